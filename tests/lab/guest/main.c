@@ -17,8 +17,6 @@
 #include "net.h"
 #include "options.h"
 
-static const double tick = 0.005;  // the loop's step: writes and checks come in portions of this, so that beats are on time
-
 static void set_up_system(void) {
   mkdir("/proc", 0755);
   mkdir("/dev", 0755);
@@ -61,6 +59,8 @@ static void sleep_until(double when) {
 }
 
 static void run(void) {
+  // The loop's step: writes and checks come in portions of this, so that beats are on time.
+  const double tick = (double)option("tick", 5) / 1e3;
   const double beat = (double)option("beat", 10) / 1e3, heartbeat = (double)option("hb", 200) / 1e3;
   const double check_budget = tick * (double)option("check", 15) / 100;
   double wake = seconds_now(), last_beat = wake, next_beat = wake, next_report = wake, longest = 0;

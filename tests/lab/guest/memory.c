@@ -12,7 +12,7 @@
 static uint8_t* memory;
 static uint32_t* generations;  // of the working set's pages, kept apart so that a page that lost a write cannot vouch for itself
 static uint64_t working_set, next_write, next_check;
-static int whole_pages;
+static int whole_pages, zipf, catches_up;
 static double rate, debt_since;  // pages a second; the moment from which `owed` counts
 static uint64_t owed_from;
 static struct mix mix;
@@ -36,6 +36,8 @@ int memory_fill(void) {
   const uint64_t pages = (uint64_t)option("fill", 0) * 256;
   mix = (struct mix){option("zero", 40), option("text", 40)};
   whole_pages = !option_is("write", "word");
+  catches_up = (int)option("catch_up", 1);
+  zipf = option_is("order", "zipf");
   const long mib = option("dirty", 0);
   rate = mib < 0 ? -1 : (double)mib * 256;
   working_set = rate != 0 ? (uint64_t)option("wss", 16) * 256 : 0;
@@ -50,7 +52,18 @@ int memory_fill(void) {
   return 0;
 }
 
+// The page of rank k is written about 1 / k as often as the hottest: each doubling of ranks gets as many writes.
+static uint64_t draw_page(void) {
+  enum { prime = 1000003 };  // spreads the ranks over the working set
+  const long doublings = 64 - __builtin_clzll(working_set);
+  for (;;) {
+    const uint64_t first = (uint64_t)1 << random() % doublings, rank = first + (uint64_t)random() % first;
+    if (rank <= working_set) return rank * prime % working_set;
+  }
+}
+
 static void write_next(void) {
+  if (zipf) next_write = draw_page();
   uint64_t* at = page_at(next_write);
   uint32_t* generation = &generations[next_write];
   counters.lost_writes += at[1] < *generation;  // cheap, and finds what the slower check would find written over
@@ -67,6 +80,11 @@ void memory_dirty(double now, double most) {
   enum { batch = 16 };
   if (working_set == 0) return;
   const double end = now + most;
+  // No more is owed than a little over one tick's worth, of which `most` is half.
+  if (!catches_up && rate > 0 && (now - debt_since) * rate - (double)(counters.written - owed_from) > 2.5 * most * rate) {
+    debt_since = now - 2.5 * most;
+    owed_from = counters.written;
+  }
   for (;;) {
     for (int i = 0; i < batch; ++i) {
       if (rate > 0 && (double)(counters.written - owed_from) >= (now - debt_since) * rate) return;

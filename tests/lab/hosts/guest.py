@@ -25,12 +25,15 @@ class Load:
     span: int = 64
     check: int = 15
     beat_ms: int = 10
+    tick_ms: int = 5  # a guest that wakes less often leaves the machine's processors to others
+    order: str = "turns"  # of its writes; or "zipf"
+    catch_up: bool = True  # False: it writes less when it is throttled
 
     def command_line(self) -> str:
         # The kernel's check of its timer fails where the guest gets little processor time.
         return (f"console=ttyS0 quiet panic=-1 no_timer_check fill={self.fill} zero={self.zero} text={self.text} dirty={self.dirty} "
                 f"wss={self.working_set} write={self.write} disk={self.disk} span={self.span} check={self.check} "
-                f"beat={self.beat_ms}")
+                f"beat={self.beat_ms} tick={self.tick_ms} order={self.order} catch_up={self.catch_up:d}")
 
 
 class Health(NamedTuple):

@@ -8,6 +8,11 @@ from .host import DEVICE
 from .process import Failed, run, wait_until
 
 
+def hold_to(rate: str, namespace: str, device: str, burst: str):
+    """What leaves by that device."""
+    run(["tc", "-n", namespace, "qdisc", "add", "dev", device, "root", "tbf", "rate", rate, "burst", burst, "latency", "20ms"])
+
+
 class Veth:
     """As fast as the machine copies, or as `rate` says (tc's words: "1gbit")."""
 
@@ -17,8 +22,7 @@ class Veth:
     def join(self, folder: Path, a, b, limit: float):
         run(["ip", "link", "add", DEVICE, "netns", a.namespace, "type", "veth", "peer", "name", DEVICE, "netns", b.namespace])
         for host in (a, b) if self.rate else ():
-            run(["tc", "-n", host.namespace, "qdisc", "add", "dev", DEVICE, "root", "tbf", "rate", self.rate, "burst", "1m",
-                 "latency", "20ms"])
+            hold_to(self.rate, host.namespace, DEVICE, "1m")
 
     def leave(self):
         pass  # the devices go with their namespaces
@@ -30,7 +34,10 @@ class Veth:
 
 
 class Switch:
-    """Between three hosts, as fast as the machine copies."""
+    """Between three hosts, as fast as the machine copies, or each port as `rate` says, both ways (tc's words: "50mbit")."""
+
+    def __init__(self, rate=""):
+        self.rate = rate
 
     def join(self, folder: Path, *hosts, limit: float):
         namespace = state.namespace_of(folder.name, "switch")
@@ -42,6 +49,8 @@ class Switch:
             port = f"to-{host.name}"
             run(["ip", "link", "add", DEVICE, "netns", host.namespace, "type", "veth", "peer", "name", port, "netns", namespace])
             run([*inside, "set", port, "master", "bridge", "up"])
+            for end in ((host.namespace, DEVICE), (namespace, port)) if self.rate else ():
+                hold_to(self.rate, *end, "32k")
 
     def leave(self):
         pass  # as a Veth's
