@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <cstring>
 #include <iostream>
+#include <set>
 
 #include "cli/agent/clock.hpp"
 #include "cli/agent/plan_scenario.hpp"
@@ -45,22 +46,36 @@ std::optional<OrderedJson> look(ApiClient& client, const std::string& at, const 
   }
 }
 
-// What the planned guests write, as their hosts measured it for the plan's forecast.
-std::map<std::string, double> writes_of(ApiClient& client, const OrderedJson& plan) {
-  std::map<std::string, double> writes;
+std::string forecast_of(const OrderedJson& move) {
+  return "/v1/guests/" + segment(move.value("uuid", std::string())) +
+         "/forecast?to=" + segment(move.value("to", std::string()));
+}
+
+// Of the planned guests, from what their hosts measured for the plan.
+std::map<std::string, OrderedJson> forecasts_of(ApiClient& client, const OrderedJson& plan) {
+  std::map<std::string, OrderedJson> forecasts;
   for (const OrderedJson& move : plan.at("moves")) {
-    const std::string uuid = move.value("uuid", std::string());
     try {
-      const OrderedJson said =
-          client.ask("GET", "/v1/guests/" + segment(uuid) + "/forecast?to=" + segment(move.value("to", std::string())));
-      if (const auto rate = said.find("writes_bps"); rate != said.end() && rate->is_number())
-        writes[uuid] = rate->get<double>();
+      OrderedJson said = client.ask("GET", forecast_of(move));
+      forecasts[move.value("uuid", std::string())] = std::move(said);
     } catch (const Error& error) {
       if (error.code() == make_error_code(Errc::cancelled)) throw;
       // The scenario says that it is not known.
     }
   }
-  return writes;
+  return forecasts;
+}
+
+// One after the other: paths that share a line would each seem slower than they are.
+void try_paths(ApiClient& client, const OrderedJson& plan) {
+  std::set<std::pair<std::string, std::string>> asked;
+  for (const OrderedJson& move : plan.at("moves")) {
+    const std::string from = move.value("from", std::string()), to = move.value("to", std::string());
+    if (!asked.emplace(from, to).second) continue;
+    if (!client.ask("GET", forecast_of(move)).value("ends", OrderedJson()).is_null()) continue;
+    std::cerr << "dwcp: trying the path from " << printable(from) << " to " << printable(to) << std::endl;
+    client.ask("POST", forecast_of(move));
+  }
 }
 
 void keep_scenario(ApiClient& client, const PlanOrder& o, const OrderedJson& plan, double within_s) {
@@ -68,7 +83,7 @@ void keep_scenario(ApiClient& client, const PlanOrder& o, const OrderedJson& pla
   live.state = client.ask("GET", "/v1/state");
   live.rules = client.ask("GET", "/v1/rules").value("rules", OrderedJson::array());
   live.plan = plan;
-  live.writes_bps = writes_of(client, plan);
+  live.forecasts = forecasts_of(client, plan);
   live.within_s = within_s;
   write_file(o.keep, scenario_of(live), false);
   if (!o.json && !o.simulate) std::cout << "  dwcp run " << o.keep << " tries it in the simulator" << std::endl;
@@ -120,11 +135,13 @@ ExitCode carry_out(const PlanOrder& o) {
   if (!o.within.empty()) within_s = to_seconds(parse_duration(o.within).value());
   if (!o.by.empty()) within_s = to_seconds(time_until(o.by, std::time(nullptr)).value());
   if (!o.within.empty() || !o.by.empty()) wanted["within_s"] = within_s;
+  if (o.try_path) try_paths(client, client.ask("POST", "/v1/plans", wanted));
   OrderedJson plan = client.ask("POST", "/v1/plans", wanted);
   if (!o.json) std::cout << render_plan(plan, reports::style_of(STDOUT_FILENO)) << std::flush;
   if (o.dry_run) {
     if (plan.at("moves").empty()) {
-      if (!o.keep.empty()) std::cerr << "dwcp: no guest would move: there is nothing to try in the simulator" << std::endl;
+      if (!o.keep.empty())
+        std::cerr << "dwcp: no guest would move: there is nothing to try in the simulator" << std::endl;
     } else if (!o.keep.empty()) {
       keep_scenario(client, o, plan, within_s);
       if (o.simulate) run_scenario(o);

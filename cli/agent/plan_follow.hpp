@@ -14,6 +14,7 @@ struct PlanOrder {
   std::string within = {}, by = {};  // as people type them; empty: it takes as long as it takes
   std::string keep = {};             // of a dry run: a file for the cluster and the plan as a scenario; empty: none
   bool simulate = false;             // and it is run
+  bool try_path = false;             // those of the plan that nobody knows, before it is made
 };
 
 // Passed when all that were to go have arrived; of a dry run, when it is not known that they would be late.

@@ -18,8 +18,10 @@ constexpr double assumed_rate_bps = 1e9, assumed_rtt_s = 0.0005;
 constexpr double with_headers = 1.04;                                   // what a line carries for a path's payload
 constexpr std::uint64_t simulated_memory_max = std::uint64_t{1} << 30;  // of all guests; more is made coarser
 constexpr std::uint64_t guest_page = 4096, pages_min_of_guest = 256;    // of each guest, then
-constexpr double begins_s = 10;                                         // the hosts have found each other by then
-constexpr double lasts_s = 24 * 3600;                                   // at most
+// More is what streams that fill a short queue do to one another, and the simulated ones will again.
+constexpr double lines_lose_most = 0.01;
+constexpr double begins_s = 10;        // the hosts have found each other by then
+constexpr double lasts_s = 24 * 3600;  // at most
 
 // JSON's texts are YAML's as well.
 std::string quoted_text(const std::string& text) {
@@ -52,37 +54,48 @@ std::string time_text(double seconds) {
   return us % 1'000'000 == 0 ? std::to_string(us / 1'000'000) + "s" : std::to_string(us) + "us";
 }
 
+// What memory holds, as shares of it.
+struct Holds {
+  double blank = 0, shrinks = 1;
+};
+
 // What a guest's last move showed of its memory.
 struct LastMove {
   std::string guest, ended_at;
-  std::uint64_t zero = 0, text = 0, data = 0;  // shares of it, of ten thousand; the rest does not shrink
-  std::uint64_t again = 0;                     // bytes that were sent once more, each round
+  Holds holds;
+  std::uint64_t again = 0;  // bytes that were sent once more, each round
 };
 
 // None: it sent no pages that were encoded.
 std::optional<LastMove> seen_in(const LiveJson& migration, std::uint64_t memory) {
   const auto report = migration.find("report");
   if (report == migration.end() || !report->is_object() || !report->contains("classes")) return {};
-  double zero = 0, raw = 0, shrunk = 0, made = 0;
+  double zero = 0, all = 0, made = 0;
   for (const auto& [name, bytes] : report->at("classes").items()) {
-    const double in = number_at(bytes, "bytes_in");
-    if (name == "zero") zero += in;
-    if (name == "raw") raw += in;
-    if (name != "lz4" && name != "zstd") continue;
-    shrunk += in;
+    if (name != "zero" && name != "raw" && name != "lz4" && name != "zstd") continue;
+    if (name == "zero") zero = number_at(bytes, "bytes_in");
+    all += number_at(bytes, "bytes_in");
     made += number_at(bytes, "bytes_out");
   }
-  const double all = zero + raw + shrunk;
   if (all <= 0) return {};
-  // Between text, which shrinks 20 times, and data, which does so 3 times (scenarios' `content`).
-  const double data = shrunk > 0 ? std::clamp((made / shrunk - 1.0 / 20) / (1.0 / 3 - 1.0 / 20), 0.0, 1.0) : 0;
-  const auto share = [&](double bytes) { return static_cast<std::uint64_t>(10'000 * bytes / all); };
-  LastMove move{text_at(migration, "guest"), text_at(migration, "ended_at"), share(zero), share(shrunk * (1 - data)),
-                share(shrunk * data)};
+  LastMove move{text_at(migration, "guest"), text_at(migration, "ended_at"), {zero / all, made / all}};
   const std::uint64_t read = whole_at(*report, "bytes_guest"), rounds = whole_at(*report, "rounds");
   move.again =
       (read - std::min(read, memory)) / std::max<std::uint64_t>(1, rounds - std::min<std::uint64_t>(rounds, 1));
   return move;
+}
+
+// As scenarios' `content`, of which text shrinks 20 times, data 3 times, and what is random not at all.
+std::string content_text(const Holds& holds) {
+  constexpr double text_shrinks = 1.0 / 20, data_shrinks = 1.0 / 3;
+  const double rest = 1 - std::clamp(holds.blank, 0.0, 1.0), shrinks = rest > 0 ? holds.shrinks / rest : 1;
+  const auto share = [&](double of_rest) {
+    return static_cast<std::uint64_t>(10'000 * rest * std::clamp(of_rest, 0.0, 1.0));
+  };
+  const std::uint64_t text = share((data_shrinks - shrinks) / (data_shrinks - text_shrinks));
+  const std::uint64_t random = share((shrinks - data_shrinks) / (1 - data_shrinks));
+  return "{zero: " + share_text(10'000 - share(1)) + ", repetitive: " + share_text(text) +
+         ", low_entropy: " + share_text(share(1) - text - random) + ", random: " + share_text(random) + "}";
 }
 
 class ScenarioText {
@@ -170,7 +183,7 @@ class ScenarioText {
       const double rtt = number_at(path, "rtt_s");
       rate_bps = std::max(rate_bps, number_at(path, "rate_bps"));
       if (rtt > 0) rtt_s = rtt_s > 0 ? std::min(rtt_s, rtt) : rtt;
-      loss = std::max(loss, number_at(path, "loss"));
+      if (const double lost = number_at(path, "loss"); lost <= lines_lose_most) loss = std::max(loss, lost);
     }
   };
 
@@ -198,6 +211,10 @@ class ScenarioText {
     line("\ntopology:");
     if (!sites.empty()) line("  sites: " + list(sites));
     line("  hosts:");
+    std::string hypervisor;
+    for (const std::string part : {"setup", "switchover"})
+      if (const double takes = hypervisors_take((part + "_s").c_str()); takes > 0)
+        hypervisor += ", " + part + ": " + time_text(takes);
     for (const auto& [name, host] : hosts_) {
       std::string words = "    " + quoted_text(name) + ": {memory: " +
                           bytes_text(std::max(guest_page, whole_at(*host, "memory_free_bytes") + guests_on_.at(name)));
@@ -208,7 +225,7 @@ class ScenarioText {
           words += std::string(", ") + place + ": " + quoted_text(its);
       if (const auto has = host->find("has"); has != host->end() && has->is_array() && !has->empty())
         words += ", has: " + has->dump(-1, ' ', true, LiveJson::error_handler_t::replace);
-      line(words + "}");
+      line(words + hypervisor + "}");
     }
     line("  switches: " + list(switches));
     line("  links:");
@@ -240,22 +257,40 @@ class ScenarioText {
                           ", vcpus: " + std::to_string(std::clamp<std::uint64_t>(whole_at(*guest, "vcpus"), 1, 1024));
       if (key_of(*guest) != text_at(*guest, "name")) words += ", name: " + quoted_text(text_at(*guest, "name"));
       const LastMove* const last = last_move_of(*guest);
-      if (last) words += ", content: " + content_text(*last);
-      const auto writes = live_.writes_bps.find(uuid);
-      if (writes != live_.writes_bps.end() && writes->second >= 1) {
+      const LiveJson& forecast = forecast_of(uuid);
+      const bool is_foretold = number_at(forecast, "memory_shrinks_to") > 0;
+      if (is_foretold)
+        words += ", content: " +
+                 content_text({number_at(forecast, "memory_blank"), number_at(forecast, "memory_shrinks_to")});
+      else if (last)
+        words += ", content: " + content_text(last->holds);
+      if (const double writes = number_at(forecast, "writes_bps"); writes >= 1) {
         // Where no move has shown it, that may be anywhere.
         const std::uint64_t again = last ? last->again / guest_page * guest_page : 0;
-        words += ", dirty: {pattern: constant, rate: " + rate_text(writes->second) +
+        words += ", dirty: {pattern: constant, rate: " + rate_text(writes) +
                  ", working_set: " + bytes_text(again > 0 ? std::min(again, memory_of(*guest)) : memory_of(*guest)) +
                  "}";
       }
       std::string assumed;
-      if (!last) assumed = "  # nothing like it has moved yet: what it holds is assumed";
-      if (writes == live_.writes_bps.end()) assumed = "  # what it writes was not measured";
+      if (!is_foretold && !last) assumed = "  # nothing like it has moved yet: what it holds is assumed";
+      if (!forecast.value("writes_bps", LiveJson()).is_number()) assumed = "  # what it writes was not measured";
       line(words + "}" + (goes(uuid) ? assumed : ""));
     }
   }
 
+  // An empty one where there is none.
+  const LiveJson& forecast_of(const std::string& uuid) const {
+    static const LiveJson none = LiveJson::object();
+    const auto found = live_.forecasts.find(uuid);
+    return found == live_.forecasts.end() || !found->second.is_object() ? none : found->second;
+  }
+  // Hosts of one cluster are alike in that, as a rule: the middle one of all that are known. 0: none is.
+  double hypervisors_take(const char* key) const {
+    std::vector<double> all;
+    for (const auto& [uuid, forecast] : live_.forecasts) all.push_back(number_at(forecast, key));
+    std::ranges::sort(all);
+    return all.empty() ? 0 : all[all.size() / 2];
+  }
   // Its own, or that of a guest named alike.
   const LastMove* last_move_of(const LiveJson& guest) const {
     if (const auto own = last_moves_.find(text_at(guest, "uuid")); own != last_moves_.end()) return &own->second;
@@ -265,12 +300,6 @@ class ScenarioText {
   bool goes(const std::string& uuid) const {
     return std::ranges::any_of(live_.plan.at("moves"),
                                [&](const LiveJson& move) { return text_at(move, "uuid") == uuid; });
-  }
-
-  static std::string content_text(const LastMove& move) {
-    return "{zero: " + share_text(move.zero) + ", repetitive: " + share_text(move.text) +
-           ", low_entropy: " + share_text(move.data) +
-           ", random: " + share_text(10'000 - move.zero - move.text - move.data) + "}";
   }
 
   void write_plan() {

@@ -8,9 +8,9 @@
 namespace dwcp::cli {
 
 struct LiveCluster {
-  nlohmann::ordered_json state, plan, rules;      // as the API has them: /v1/state, a plan, /v1/rules
-  std::map<std::string, double> writes_bps = {};  // by UUID, as far as it was measured
-  double within_s = 0;                            // the plan's deadline, since its beginning; 0: none
+  nlohmann::ordered_json state, plan, rules;                     // as the API has them: /v1/state, a plan, /v1/rules
+  std::map<std::string, nlohmann::ordered_json> forecasts = {};  // of the guests that go, by UUID
+  double within_s = 0;                                           // the plan's deadline, since its beginning; 0: none
 };
 
 // A file that `dwcp run` takes. What is not known is assumed, and said in a comment.

@@ -15,6 +15,9 @@ inline void add_plan_options(CLI::App& app, PlanOrder& order) {
   app.add_flag("--simulate", order.simulate,
                "run that scenario at once, and show its report; with --json its result instead of the plan")
       ->needs(keep);
+  app.add_flag("--try-path", order.try_path,
+               "send data for some seconds over each path of the plan that is not known, to see what it carries")
+      ->needs(dry_run);
   const auto within = app.add_option("--within", order.within,
                                      "such as 10min: all are to have arrived by then, and get what they need for that "
                                      "of lines that several share; says whether they will");

@@ -77,6 +77,10 @@ Json json_of(const node::Foretold& said) {
   for (const auto& [what, says] : said.made_of) json["made_of"].push_back({{"what", what}, {"says", says}});
   json["text"] = said.text;
   json["writes_bps"] = said.writes ? Json(said.writes->value) : Json();
+  json["memory_blank"] = said.blank ? Json(*said.blank) : Json();
+  json["memory_shrinks_to"] = said.shrinks ? Json(*said.shrinks) : Json();
+  json["setup_s"] = to_seconds(said.takes.setup);
+  json["switchover_s"] = to_seconds(said.takes.hypervisors);
   return json;
 }
 

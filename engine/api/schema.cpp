@@ -350,7 +350,11 @@ Schema forecast() {
            {"unknown", Kind::texts, "What is not known, and what would make it known."},
            {"made_of", Kind::objects, "From what this is said.", "Source"},
            {"text", Kind::text, "All of it in a sentence."},
-           {"writes_bps", Kind::whole, "Memory that the guest writes anew; null: not measured.", "", null}}};
+           {"writes_bps", Kind::whole, "Memory that the guest writes anew; null: not measured.", "", null},
+           {"memory_blank", Kind::number, "The share of its memory that holds zeros; null: not known.", "", null},
+           {"memory_shrinks_to", Kind::number, "The share that is left when it is encoded; null: not known.", "", null},
+           {"setup_s", Kind::number, "What the hypervisors take before its first page, and after its downtime."},
+           {"switchover_s", Kind::number, "What they take of the downtime."}}};
 }
 
 Schema remedy() {

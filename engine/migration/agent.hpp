@@ -95,6 +95,7 @@ struct Report {
   std::optional<mode::Mode> mode = {};     // of the path, at the end; none: it was not known yet
   std::string path = {};                   // why: mode::Detector::reason()
   Duration deciding{0};                    // of the downtime: until the cluster had decided
+  Bytes memory{0};                         // of the guest
 };
 
 enum class Phase { starting, copying, switching_over, fetching };
@@ -136,6 +137,7 @@ struct HandOver {
 struct SwitchoverTakes {
   Duration hypervisors{0};
   Duration decision{0};  // the cluster's; 0: it was not asked yet, or nobody is
+  Duration setup{0};     // of the hypervisors, before the guest's first page and after its downtime
 };
 
 class Agent {
@@ -173,12 +175,13 @@ class Agent {
   std::vector<HandOver> unsettled() const;
   // What is known of the paths to other nodes.
   const mode::Paths& paths() const;
-  // Finds out what the path to `node` carries, for paths() to tell: sends for `lasts` what is forgotten there. Throws
-  // Error as a connection does.
+  // Finds out what the path to `node` carries, for paths() to tell: sends what is forgotten there, for `lasts` at most.
+  // Throws Error as a connection does.
   Task<void> try_path(NodeId node, std::vector<platform::Endpoint> at, Duration lasts);
   SwitchoverTakes switchover_takes() const;
   // How a guest would go to `node` as things are now, where `request` leaves that to the engine.
   Movement movement_to(const NodeId& node, const Request& request) const;
+  const NodeId& node() const;
   // Whether run() has recovered, and accepts migrations.
   bool ready() const;
 

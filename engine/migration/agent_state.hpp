@@ -49,6 +49,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
         hypervisor(h),
         config(std::move(c)),
         switchover(h.switchover_typical()),
+        setup_takes(h.setup_typical()),
         kept(config.encoding.kept_windows, config.encoding.keep_window),
         paths(config.mode),
         shares(config.links),
@@ -161,6 +162,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   Hypervisor& hypervisor;
   AgentConfig config;
   SwitchoverCost switchover;  // of guests that left this host
+  Duration setup_takes;       // likewise: SwitchoverTakes::setup
   KeptWindows kept;
   mode::Paths paths;  // told by path_watch.hpp
   LinkShares shares;

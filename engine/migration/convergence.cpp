@@ -14,6 +14,14 @@ constexpr double seconds_in_line_then = 0.04;                // seconds, as the 
 constexpr double line_worth_waiting_for = 0.02;              // seconds
 constexpr Duration line_looked_at_over = std::chrono::milliseconds(300);
 constexpr unsigned patience_rounds = 2;  // without progress, before the guest is throttled (further)
+// QEMU throttles by itself, a step in two seconds or so. Rounds until then are not held against the guest.
+constexpr Duration throttle_comes_within = std::chrono::seconds(5);
+// Hot pages wait where a round leaves more than this of the one before: other guests are soon there anyway, and would
+// only stand still for longer.
+constexpr double shrinks_slowly = 0.5;
+// Of the downtime's time for pages. No more may wait than fits: a hypervisor stops a guest by itself as soon as that
+// has written nothing.
+constexpr double share_for_hot = 0.55;
 
 double under_way(const Measurement& m) { return static_cast<double>((m.wire_bytes_made - m.wire_bytes_acked).value); }
 
@@ -30,8 +38,9 @@ Convergence::Recent Convergence::recent(const Measurement& now) const {
   };
   const Bytes guest = now.guest_bytes_read - old.guest_bytes_read;
   // Too few bytes in the window say nothing of the ratio: take the whole migration's.
-  const double wire_per_guest = guest < MiB(1) ? ratio(now.wire_bytes_made, now.guest_bytes_read)
-                                               : ratio(now.wire_bytes_made - old.wire_bytes_made, guest);
+  const double wire_per_guest =
+      guest < MiB(1) ? ratio(now.wire_bytes_made, now.guest_bytes_read)
+                     : ratio(now.wire_bytes_made - std::min(now.wire_bytes_made, old.wire_bytes_made), guest);
   return {rate_of(now.wire_bytes_acked - old.wire_bytes_acked, now.time - old.time), std::max(wire_per_guest, 1e-4)};
 }
 
@@ -62,7 +71,28 @@ double Convergence::chance_of_repeat(double bytes) const {
 bool Convergence::line_empties() const {
   const Measurement& now = window_.back();
   const Measurement& old = before(line_looked_at_over);
-  return (now.wire_bytes_made - old.wire_bytes_made) * 2 < now.wire_bytes_acked - old.wire_bytes_acked;
+  return (now.wire_bytes_made - std::min(now.wire_bytes_made, old.wire_bytes_made)) * 2 <
+         now.wire_bytes_acked - old.wire_bytes_acked;
+}
+
+// Whether it has long given the path about as much as that carries.
+bool Convergence::guest_fills_line(BitRate path) const {
+  const Measurement &old = window_.front(), &now = window_.back();
+  const Bytes made = now.wire_bytes_made - std::min(now.wire_bytes_made, old.wire_bytes_made);
+  return old.rounds > 1 && now.time - old.time >= window_length / 2 &&
+         made > bytes_in(now.time - old.time, path) * 4 / 5;
+}
+
+// Of a guest that writes little: whether something has still to arrive of what was there to send when that first would
+// have fitted. A segment of it that is lost is then repaired while the guest runs.
+bool Convergence::bulk_is_under_way(const Measurement& now, double bytes_per_second, double wire_per_guest,
+                                    double pages_that_fit) {
+  const auto remaining = static_cast<double>(now.remaining.value),
+             made = static_cast<double>(now.wire_bytes_made.value);
+  if (remaining > pages_that_fit || !bulk_ends_) bulk_ends_ = made + remaining * wire_per_guest;
+  if (static_cast<double>(now.dirty_rate.value) / 8 * wire_per_guest > bytes_per_second / 2) return false;
+  const double left = std::min(*bulk_ends_, made) - static_cast<double>(now.wire_bytes_acked.value);
+  return left > line_worth_waiting_for * bytes_per_second;
 }
 
 Decision Convergence::decide(const Measurement& now) {
@@ -101,8 +131,11 @@ Decision Convergence::decide(const Measurement& now) {
                       ": this path's round trips and the hypervisors alone take " + to_string(seconds(fixed));
   // Where the path's own round trips take it all no throttling helps: the guest is stopped with as little as can be.
   const double time_for_pages = std::max(to_seconds(policy_.downtime_max) - fixed, to_seconds(time_for_pages_least));
+  const double pages_that_fit = time_for_pages * bytes_per_second / r.wire_per_guest;
+  if (shrinks_slowly_) decision.room_for_hot = Bytes(static_cast<std::uint64_t>(share_for_hot * pages_that_fit));
   // To wait for a line that empties costs the guest nothing.
-  const bool wait = line > line_worth_waiting_for && line_empties();
+  const bool bulk_travels = bulk_is_under_way(now, bytes_per_second, r.wire_per_guest, pages_that_fit);
+  const bool wait = bulk_travels || (line > line_worth_waiting_for && line_empties());
   if (const double left = time_for_pages - line; left > 0 && !wait)
     decision.switchover_limit = Bytes(static_cast<std::uint64_t>(left * bytes_per_second / r.wire_per_guest));
   const auto allowed = std::min(now.remaining, decision.switchover_limit);
@@ -114,7 +147,13 @@ Decision Convergence::decide(const Measurement& now) {
   const double net = bytes_per_second / r.wire_per_guest - static_cast<double>(now.dirty_rate.value) / 8;
   if (net > 0) decision.eta = seconds(static_cast<double>(now.remaining.value) / net);
   // When what is left would fit, only the line has to empty: then the rounds say nothing of convergence.
-  if (!gave_up_ && remaining_on_wire / bytes_per_second <= time_for_pages) return decision;
+  const unsigned rounds_begun = now.rounds - std::min(now.rounds, std::exchange(round_seen_, now.rounds));
+  if (!gave_up_ && remaining_on_wire / bytes_per_second <= time_for_pages && !guest_fills_line(path)) {
+    rounds_excused_ += rounds_begun;
+    return decision;
+  }
+  if (throttle_asked_ && now.throttle_percent != throttle_asked_->beside) throttle_asked_.reset();
+  if (throttle_asked_ && now.time - throttle_asked_->at < throttle_comes_within) rounds_excused_ += rounds_begun;
   return when_dirtying_wins(now, std::move(decision));
 }
 
@@ -124,11 +163,14 @@ Decision Convergence::when_dirtying_wins(const Measurement& now, Decision decisi
     return decision;
   }
   if (now.rounds < 2 || now.rounds == round_judged_) return decision;
-  // A round is judged once, at its start: it made progress when it left at least a tenth less dirty than the one
-  // before.
-  const bool progress = remaining_at_last_round_.value == 0 ||
-                        now.remaining.value < remaining_at_last_round_.value - remaining_at_last_round_.value / 10;
+  // A round is judged once, at its start: it made progress when it left at least a tenth less dirty than the last one
+  // that did. Rounds that are larger and smaller by turns make none.
+  const bool progress = remaining_to_beat_ == Bytes(0) || now.remaining < remaining_to_beat_ - remaining_to_beat_ / 10;
+  if (progress) remaining_to_beat_ = now.remaining;
   rounds_without_progress_ = progress ? 0 : rounds_without_progress_ + 1;
+  shrinks_slowly_ |=
+      remaining_at_last_round_.value > 0 &&
+      static_cast<double>(now.remaining.value) > shrinks_slowly * static_cast<double>(remaining_at_last_round_.value);
   round_judged_ = now.rounds;
   remaining_at_last_round_ = now.remaining;
   if (now.remaining <= decision.switchover_limit) return decision;
@@ -136,14 +178,17 @@ Decision Convergence::when_dirtying_wins(const Measurement& now, Decision decisi
   const bool throttle_left = now.throttle_percent < policy_.throttle_max;
   if (rounds_without_progress_ >= patience_rounds && throttle_left) {
     rounds_without_progress_ = 0;
+    remaining_to_beat_ = now.remaining;
     const unsigned next = now.throttle_percent == 0 ? throttle_first : now.throttle_percent + throttle_step;
+    if (!throttle_asked_) throttle_asked_ = {now.time, now.throttle_percent};
     decision.kind = Decision::Kind::throttle;
     decision.throttle_percent = std::min(next, policy_.throttle_max);
     decision.reason = "round " + std::to_string(now.rounds) + " left " + to_string(now.remaining) +
                       " dirty, no less than the round before; the guest keeps " +
                       std::to_string(100 - decision.throttle_percent) + " % of its vCPU time";
   } else if (policy_.when_not_converging != WhenNotConverging::go_on &&
-             (now.rounds >= policy_.rounds_max || (rounds_without_progress_ >= patience_rounds && !throttle_left))) {
+             (now.rounds >= policy_.rounds_max + rounds_excused_ ||
+              (rounds_without_progress_ >= patience_rounds && !throttle_left))) {
     const bool stop = policy_.when_not_converging == WhenNotConverging::stop_guest;
     gave_up_ = stop;
     decision.kind = stop ? Decision::Kind::stop_guest : Decision::Kind::cancel;

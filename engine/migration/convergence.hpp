@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <string>
 
 #include "engine/base/units.hpp"
@@ -14,7 +15,7 @@ namespace dwcp::migration {
 struct Measurement {
   TimePoint time;
   unsigned rounds = 0;  // as OutgoingStatus
-  Bytes remaining{0};   // dirty in the guest, not yet read from the stream
+  Bytes remaining{0};   // dirty in the guest and not yet read from the stream, or waiting as hot pages
   BitRate dirty_rate{0};
   unsigned throttle_percent = 0;
   Bytes guest_bytes_read{0};      // from the stream, since its start
@@ -37,6 +38,7 @@ struct Decision {
   BitRate goodput{0};              // of the wire, over the last window
   Duration eta{0};                 // until the switchover, 0: unknown
   std::string reason;              // said aloud when not empty
+  Bytes room_for_hot{0};           // memory that may wait for the guest's stop, of what it writes most often
 };
 
 class Convergence {
@@ -59,14 +61,24 @@ class Convergence {
   const Measurement& before(Duration age) const;
   double chance_of_repeat(double bytes) const;
   bool line_empties() const;
+  bool guest_fills_line(BitRate path) const;
+  bool bulk_is_under_way(const Measurement& now, double bytes_per_second, double wire_per_guest, double pages_that_fit);
   Decision when_dirtying_wins(const Measurement& now, Decision decision);
 
   Policy policy_;
   Duration fixed_cost_;
   std::deque<Measurement> window_;
-  unsigned round_judged_ = 0;  // the newest round that throttling was decided on
-  Bytes remaining_at_last_round_{0};
+  unsigned round_judged_ = 0;                     // the newest round that throttling was decided on
+  unsigned round_seen_ = 0, rounds_excused_ = 0;  // those said nothing of convergence
+  Bytes remaining_at_last_round_{0}, remaining_to_beat_{0};
   unsigned rounds_without_progress_ = 0;
+  struct Asked {
+    TimePoint at;
+    unsigned beside = 0;  // percent that were in force
+  };
+  std::optional<Asked> throttle_asked_;  // and not yet in force
+  std::optional<double> bulk_ends_;      // bytes on the wire, from the start
+  bool shrinks_slowly_ = false;          // what is left, from round to round
   bool gave_up_ = false;
   bool told_of_latency_ = false;
 };

@@ -22,6 +22,9 @@ struct EncodingConfig {
   // one guest, learns of those of another: only where all guests trust each other.
   bool share_windows = false;
   bool compress = true;  // false: zero, unchanged and raw only
+  // Of pages that the guest writes in round after round, and that wait for its stop; never more than fits into the
+  // downtime. 0: each travels as it comes.
+  Bytes hot_pages = MiB(128);
 
   friend bool operator==(const EncodingConfig&, const EncodingConfig&) = default;
 };

@@ -16,6 +16,7 @@
 
 #include "engine/base/bytes.hpp"
 #include "engine/base/units.hpp"
+#include "engine/migration/memory_sample.hpp"
 #include "engine/platform/task.hpp"
 
 namespace dwcp::migration {
@@ -38,12 +39,6 @@ struct HostResources {
   std::optional<Bytes> memory_free = {};       // that guests which come may still take
   unsigned processors = 0;                     // 0: not known
   std::optional<double> processors_used = {};  // on average, since it was asked before
-};
-
-// How much a running guest writes to its memory, as it was seen in passing: different pages, whole ones.
-struct GuestWrites {
-  BitRate rate{0};
-  BitRate least{0}, most{0};  // nine of ten truths lie between them, as far as a look so short can tell
 };
 
 // A disk that may travel with its guest.
@@ -215,6 +210,11 @@ class Hypervisor {
   }
   // Of a guest that runs or is paused.
   virtual Task<std::vector<HeldDisk>> disks(VmId /*vm*/) { co_return std::vector<HeldDisk>(); }
+  // Reads some of a running guest's memory twice, about so far `apart`, without holding it up. Empty: it cannot.
+  virtual Task<MemorySample> sample(VmId /*vm*/, Duration /*apart*/) { co_return MemorySample(); }
+  // What the hypervisors of both hosts typically take before a guest's first page leaves and after it runs there,
+  // before any migration was seen.
+  virtual Duration setup_typical() const { return Duration(0); }
 };
 
 }  // namespace dwcp::migration

@@ -34,7 +34,10 @@ DWCP_TABLE(migration::EncodingConfig) {
               "share_windows", &Encoding::share_windows,
               "Whether a guest may begin with what another one left. Who sees how many bytes a migration takes, and "
               "chooses contents of one guest, learns of those of another: only where all guests trust each other.")
-          .optional("compress", &Encoding::compress, "Whether pages are compressed.");
+          .optional("compress", &Encoding::compress, "Whether pages are compressed.")
+          .optional("hot_pages", &Encoding::hot_pages,
+                    "Memory for pages that a guest writes in round after round, and that wait for its stop instead of "
+                    "travelling each time: per migration, and never more than fits into the downtime; 0B: none wait.");
   return table;
 }
 

@@ -91,8 +91,9 @@ Task<void> Outgoing::begin() {
                                    "' cannot have its own streams carried; its guests go encoded");
   MoveOptions wanted = options();
   GuestOffer guest = co_await agent_->hypervisor.describe(request_.vm, std::move(wanted));
+  setup_ = platform.now() - started_;
   const std::string uuid = guest.guest.uuid;
-  memory_ = guest.guest.memory;
+  report_.memory = memory_ = guest.guest.memory;
   const Epoch highest = co_await highest_epoch(uuid);
   entry_ = {request_.vm, Epoch(highest.value + 1), Role::source, Step::intent, request_.destination, {}, uuid};
   entry_.by_cluster = agent_->config.arbiter != nullptr;
@@ -108,6 +109,7 @@ Task<void> Outgoing::begin() {
   if (movement_ != Movement::post_copy) {
     encoding_.delta_cache = agent_->budget(request_.vm, "delta_cache", encoding_.delta_cache);
     encoding_.match_window = agent_->budget(request_.vm, "match_window", encoding_.match_window);
+    encoding_.hot_pages = agent_->budget(request_.vm, "hot_pages", encoding_.hot_pages);
   }
   Offer terms{request_.vm,      entry_.epoch,          agent_->config.node,
               std::move(guest), encoding_.delta_cache, encoding_.match_window};
@@ -213,6 +215,7 @@ Task<void> Outgoing::move() {
   // Pipes may carry before the hypervisor has said that they do.
   transfer_began_ = platform.now();
   guest_ = co_await agent_->hypervisor.start_outgoing(request_.vm, std::move(agreed), *pipes_);
+  setup_ += platform.now() - transfer_began_;
   if (sender_) transfer_began_ = platform.now();
   agent_->line.begin(request_.vm, transfer_began_);
   agent_->on_line[request_.vm] = session_;
@@ -314,6 +317,7 @@ Task<void> Outgoing::hand_over() {
   if (request_.movement == Movement::post_copy && switched_ && settlement == Settlement::destination_runs)
     co_await fetch_rest();
   std::string not_concluded;
+  const TimePoint concluding = platform.now();
   try {
     report_.outcome = co_await agent_->conclude(entry_, settlement);
   } catch (const Error& error) {
@@ -327,6 +331,8 @@ Task<void> Outgoing::hand_over() {
     agent_->scope.spawn(agent_->settle_and_conclude(entry_));
     co_return;
   }
+  if (answered && report_.outcome == Outcome::completed)
+    agent_->setup_takes = (agent_->setup_takes + setup_ + (platform.now() - concluding)) / 2;
   if (settlement == Settlement::destination_cannot) report_.reason = "the destination could not run the guest";
   if (settlement == Settlement::destination_dead)
     report_.reason = "node '" + entry_.partner.text + "' was confirmed dead, and the guest may have run there; " +

@@ -107,6 +107,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   TimePoint started_{}, transfer_began_{};
   std::optional<TimePoint> stopped_;  // the guest stands still since
   Duration journal_cost_{0};          // of one durable record, measured
+  Duration setup_{0};                 // what the hypervisors have taken outside of transfer and downtime
 
   std::shared_ptr<amst::Session> session_;
   std::shared_ptr<PipeBoard> pipes_;

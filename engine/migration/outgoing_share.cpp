@@ -4,7 +4,8 @@
 namespace dwcp::migration {
 namespace {
 
-constexpr Bytes tells_the_ratio = MiB(4);  // of memory that was encoded: less says nothing of the rest
+// Of memory that was encoded: less says nothing of the rest. So much is read before anything has arrived.
+constexpr Bytes tells_the_ratio = KiB(1536);
 constexpr Duration look_at_line_first = std::chrono::milliseconds(5),
                    look_at_line_later = std::chrono::milliseconds(50);
 // Its destination forgets a session that says nothing; it is made anew when its turn has come.

@@ -12,10 +12,11 @@ constexpr unsigned looks_per_record = 10;                        // of the progr
 constexpr Duration near_switchover = std::chrono::seconds(1);    // of predicted downtime
 constexpr Duration line_near_switchover = std::chrono::milliseconds(40);  // of traffic that waits in line then
 constexpr Duration line_near_end_of_round = std::chrono::milliseconds(150);
-constexpr double near_end_of_round = 0.5;  // seconds that the rest of its memory takes
+constexpr double near_end_of_round = 0.5;                       // seconds that the rest of its memory takes
+constexpr Duration line_least = std::chrono::milliseconds(80);  // batches are encoded, applied and acknowledged
 constexpr Duration line_of_pipes = std::chrono::milliseconds(20);
 constexpr Bytes pipe_line_least = MiB(1);
-constexpr Bytes under_way_least = MiB(1);
+constexpr Bytes hypervisors_say = KiB(256);  // to each other, at most, before the guest travels
 
 }  // namespace
 
@@ -152,7 +153,13 @@ Task<void> Outgoing::act(const Decision& decision) {
   // A guest that had to wait may have nothing left to send, by which the path could be judged.
   if (limit == Bytes(0)) limit = held_limit_;
   held_limit_ = limit > Bytes(0) && !may_stop_guest() ? limit : Bytes(0);
-  co_await guest_->allow_switchover(held_limit_ > Bytes(0) ? Bytes(0) : limit);
+  if (held_limit_ > Bytes(0)) limit = Bytes(0);
+  if (sender_) {
+    sender_->let_hot_pages_wait(decision.room_for_hot);
+    const Bytes within = sender_->dirty_within(report_.forced_stop ? Bytes(0) : limit);
+    if (!report_.forced_stop) limit = within;
+  }
+  co_await guest_->allow_switchover(limit);
 }
 
 // A path may carry more than hypervisors and processors give it, or take from it.
@@ -186,15 +193,18 @@ Measurement Outgoing::measure() const {
   const OutgoingStatus guest = guest_->status();
   const platform::PathSample path = session_->path();
   const SenderCounters sent = sender_ ? sender_->counters() : pipe_counters();
+  // Large chunks are acknowledged long after most of them has arrived, and then together.
+  const mode::Detector* line = agent_->paths.find(entry_.partner);
+  const bool line_is_known = sender_ && line && !line->rate_is_least() && line->rate() > BitRate(0);
   return {.time = agent_->platform.now(),
           .rounds = guest.rounds,
-          .remaining = guest.remaining,
+          .remaining = sent.hot.with(guest.remaining),
           .dirty_rate = guest.dirty_rate,
           .throttle_percent = guest.throttle_percent,
           .guest_bytes_read = sent.guest_read,
           .wire_bytes_made = sent.wire_made,
           .wire_bytes_acked = sent.wire_acked,
-          .link = sent.link,
+          .link = line_is_known ? std::min(sent.link, line->rate()) : sent.link,
           .rtt = path.rtt_smoothed,
           .rtt_min = path.rtt_min,
           .retransmits = path.segments_retransmitted};
@@ -206,6 +216,9 @@ void Outgoing::watch_transfer(const Measurement& now) {
   report_.window_peak = std::max(report_.window_peak, session.window);
   report_.rounds = std::max(report_.rounds, now.rounds);
   if (stopped_) return;
+  // A hypervisor may say that it has begun, and only then start the destination's.
+  if (now.rounds == 0 && now.guest_bytes_read < hypervisors_say && guest_->status().disk_total == Bytes(0))
+    setup_ += now.time - std::exchange(transfer_began_, now.time);
   report_.transfer_time = now.time - transfer_began_;
   report_.bytes_acknowledged = now.wire_bytes_acked;
 }
@@ -222,13 +235,15 @@ void Outgoing::size_pipeline(const Decision& decision, const Measurement& now) {
                                                            : static_cast<double>(now.wire_bytes_made.value) /
                                                                  static_cast<double>(now.guest_bytes_read.value);
   const double rest = static_cast<double>(now.remaining.value) * per_guest * 8 / static_cast<double>(now.link.value);
-  // What may be on its way when the guest stops, for half of the downtime to be left for what it still dirties.
-  const Bytes under_way =
-      std::max(under_way_least, bytes_in(decision.way_and_back + request_.policy.downtime_max / 2, now.link));
+  // What may be on its way when the guest stops, for most of the downtime to be left for what it still dirties; and
+  // the more, the farther the end of the round is.
+  const Duration line = stopped_ ? request_.policy.downtime_max : request_.policy.downtime_max / 3;
+  sender_->read_ahead(bytes_in(decision.way_and_back + std::max(line, line_least), now.link),
+                      bytes_in(from_seconds(rest), now.link));
   if (decision.downtime_predicted < near_switchover)
-    sender_->keep_line_short(line_near_switchover, under_way);
+    sender_->keep_line_short(line_near_switchover);
   else if (now.rounds > 0 && rest < near_end_of_round)
-    sender_->keep_line_short(line_near_end_of_round, under_way);
+    sender_->keep_line_short(line_near_end_of_round);
   else
     sender_->work_in_bulk();
 }
@@ -283,6 +298,8 @@ void Outgoing::fill_report() {
     const SenderCounters sent = sender_->counters();
     report_.bytes_guest = sent.guest_read;
     report_.classes = sent.classes;
+    if (sent.hot.replaced > Bytes(0))
+      agent_->platform.record("migration.hot_pages", {{"vm", request_.vm.text}, {"spared_bytes", sent.hot.replaced}});
   }
   const amst::Stats wire = session_->stats();
   report_.movement = movement_;

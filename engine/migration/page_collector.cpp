@@ -4,6 +4,12 @@
 
 namespace dwcp::migration {
 
+Bytes Batch::content() const {
+  Bytes all{0};
+  for (const hde::PageIn& page : pages) all += Bytes(page.content.size());
+  return all;
+}
+
 ByteSpan StreamBuffer::take_unfed() {
   const ByteSpan unfed = buffer_.bytes().subspan(fed_, filled_ - fed_);
   fed_ = filled_;
@@ -25,7 +31,29 @@ std::vector<Batch> PageCollector::take_batches() {
   std::vector<Batch> batches;
   for (auto& pages : closed_) batches.push_back({buffer_->view(), std::move(pages)});
   closed_.clear();
+  // They are newer than what is in those of the same pages.
+  for (HotPages::Pages leaving = hot_.take_leaving(); !leaving.empty();) batches.push_back(batch_of(leaving));
   return batches;
+}
+
+// Takes the first of them.
+Batch PageCollector::batch_of(HotPages::Pages& pages) {
+  const std::size_t most = std::clamp<std::size_t>(content_limit_.value / page_size.value, 1, hde::max_batch_pages);
+  const std::size_t size = std::min(pages.size(), most) * page_size.value;
+  const auto memory = std::make_shared_for_overwrite<std::byte[]>(size);
+  Batch batch{Slice(memory, ByteSpan(memory.get(), size)), {}};
+  for (std::byte* place = memory.get(); place < memory.get() + size; place += page_size.value) {
+    const auto page = pages.extract(pages.begin());
+    std::ranges::copy(*page.mapped(), place);
+    batch.pages.push_back({page.key(), next_version_, ByteSpan(place, page_size.value)});
+  }
+  ++next_version_;
+  return batch;
+}
+
+void PageCollector::on_ram_end() {
+  ram_ended_ = true;
+  hot_.set_room(Bytes(0));
 }
 
 void PageCollector::on_opaque(qemu_stream::Part part, ByteSpan bytes) {
@@ -43,6 +71,8 @@ void PageCollector::on_page(qemu_stream::BlockIndex block, PageIndex page, qemu_
 
 void PageCollector::add(qemu_stream::BlockIndex block, PageIndex page, ByteSpan content) {
   const hde::PageKey key{static_cast<std::uint32_t>(block.value), page};
+  if (std::exchange(last_, key) >= key) ++turns_;
+  if (turns_ > 0 && hot_.keeps(key, content)) return;
   if (!open_.empty() &&
       (key <= open_.back().key || open_.size() == hde::max_batch_pages || open_content_ >= content_limit_))
     close_batch();

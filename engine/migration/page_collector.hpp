@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/hde/page.hpp"
+#include "engine/migration/hot_pages.hpp"
 #include "engine/platform/buffer_pool.hpp"
 #include "engine/qemu_stream/reader.hpp"
 
@@ -13,20 +14,22 @@ namespace dwcp::migration {
 struct Batch {
   Slice input;
   std::vector<hde::PageIn> pages;
+
+  Bytes content() const;  // of those that are not zero
 };
 
 // A buffer that the stream is read into, and fed to the reader from. Its first pages are kept free for those pages
 // whose beginning was fed earlier than their end: so every content of a batch lies within one block of memory.
 class StreamBuffer {
  public:
-  static constexpr std::size_t reserved_pages = 8;
+  static constexpr std::size_t reserved_pages = 24;
   static constexpr Bytes size = MiB(2) + page_size * reserved_pages;
   explicit StreamBuffer(platform::Buffer buffer) : buffer_(std::move(buffer)) {}
 
   MutableByteSpan room() const { return buffer_.bytes().subspan(filled_); }
   // `count` bytes of room() were read.
   void advance(std::size_t count) { filled_ += count; }
-  bool has_unfed() const { return fed_ < filled_; }
+  Bytes unfed() const { return Bytes(filled_ - fed_); }
   // What was read since the last call.
   ByteSpan take_unfed();
   // Too little room is left for reading to be worth a call, or for another page that straddles two feeds.
@@ -55,9 +58,13 @@ class PageCollector final : public qemu_stream::Visitor {
   // A batch is closed when it holds so much content: large ones compress better, small ones spread over the streams.
   void set_content_limit(Bytes limit) { content_limit_ = limit; }
   // Pages since the last take, in batches: a new one begins when the page order turns back (a new round), so that no
-  // batch holds two versions of a page, and at hde::max_batch_pages.
-  bool has_pages() const { return !closed_.empty() || !open_.empty(); }
+  // batch holds two versions of a page, and at hde::max_batch_pages. Hot ones come when they wait no longer: with the
+  // end of RAM at the latest.
   std::vector<Batch> take_batches();
+  // How often the order of pages has turned back.
+  unsigned turns() const { return turns_; }
+  void set_room_for_hot(Bytes room) { hot_.set_room(ram_ended_ ? Bytes(0) : room); }
+  HotSet waiting() const { return hot_.waiting(); }
   std::vector<Opaque> take_opaque() { return std::exchange(opaque_, {}); }
   bool ram_ended() const { return ram_ended_; }
   // The section that hides the rest of the stream from the reader; empty when none.
@@ -68,12 +75,13 @@ class PageCollector final : public qemu_stream::Visitor {
   void on_page(qemu_stream::BlockIndex block, PageIndex page, qemu_stream::PageSpan bytes) override;
   void on_zero_page(qemu_stream::BlockIndex block, PageIndex page) override { add(block, page, {}); }
   void on_section_end() override {}
-  void on_ram_end() override { ram_ended_ = true; }
+  void on_ram_end() override;
   void on_unreadable(std::string_view section) override { unreadable_ = section; }
 
  private:
   void add(qemu_stream::BlockIndex block, PageIndex page, ByteSpan content);
   void close_batch();
+  Batch batch_of(HotPages::Pages& pages);
 
   StreamBuffer* buffer_ = nullptr;
   std::vector<std::vector<hde::PageIn>> closed_;
@@ -81,7 +89,10 @@ class PageCollector final : public qemu_stream::Visitor {
   Bytes open_content_{0};
   Bytes content_limit_{~std::uint64_t{0}};
   std::vector<Opaque> opaque_;
+  HotPages hot_;
   Version next_version_{1};  // one for all pages of a batch
+  std::optional<hde::PageKey> last_;
+  unsigned turns_ = 0;
   bool ram_ended_ = false;
   std::string unreadable_;
 };

@@ -24,6 +24,8 @@ class PathEstimate {
   }
   // Somebody had to wait for the path.
   void was_full() { full_ = true; }
+  // Somebody had to wait for acknowledgements: the path is full, or it was given too little to show what it carries.
+  void was_awaited() { awaited_ = true; }
   // `more`: others wait in the session for a stream.
   void acknowledged(Bytes wire, bool more) {
     acked_ += wire;
@@ -38,6 +40,8 @@ class PathEstimate {
 
   BitRate carries() const { return carries_; }      // while it was the bottleneck; 0: not known yet
   BitRate may_carry() const { return may_carry_; }  // for the choice of codecs
+  // What arrives at present, as long as that is much more than was known before; else 0.
+  BitRate growing(TimePoint now) const { return samples_ == 0 ? rate_of(acked_, now - sampled_) : growing_; }
   // It has not been found to carry much more for a while.
   bool steady(TimePoint now) const;
 
@@ -48,7 +52,7 @@ class PathEstimate {
   };
   BitRate rate_lately() const;
 
-  BitRate carries_{0}, may_carry_{0};
+  BitRate carries_{0}, may_carry_{0}, growing_{0};
   BitRate steady_rate_{0};
   TimePoint sampled_, steady_since_;
   std::array<Sample, 4> lately_{};
@@ -56,7 +60,7 @@ class PathEstimate {
   // Since the last sample.
   Bytes acked_{0};
   unsigned acknowledgements_ = 0, batches_ = 0;
-  bool full_ = false, always_more_ = true, hungry_ = true;
+  bool full_ = false, awaited_ = false, always_more_ = true, hungry_ = true;
 };
 
 }  // namespace dwcp::migration

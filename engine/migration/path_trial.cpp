@@ -7,6 +7,8 @@ namespace dwcp::migration {
 namespace {
 
 constexpr Duration trial_look_every = std::chrono::milliseconds(50);
+constexpr Duration trial_least = std::chrono::seconds(1);
+constexpr int trial_round_trips = 15;
 constexpr Duration trial_connect_patience = std::chrono::seconds(5);
 
 // A destination forgets pages that come before an offer.
@@ -17,6 +19,11 @@ Task<void> fill_session(std::shared_ptr<amst::Session> session) {
     std::vector<Slice> payload(1, Slice(blank, ByteSpan(*blank)));
     co_await session->send(options, std::move(payload));
   }
+}
+
+// Its streams have got going, and fill it.
+bool is_shown(const mode::Detector* path, Duration tried) {
+  return path && !path->rate_is_least() && tried >= trial_least + trial_round_trips * path->rtt();
 }
 
 }  // namespace
@@ -30,11 +37,11 @@ Task<void> Agent::try_path(NodeId node, std::vector<platform::Endpoint> at, Dura
       amst::connect(platform, std::move(at), state->self(), state->config.session, expected));
   const auto leave = std::shared_ptr<void>(
       nullptr, [session](void*) { session->abort(Failure(Errc::session_closed, "the path was tried")); });
-  const TimePoint end = platform.now() + lasts;
+  const TimePoint began = platform.now(), end = began + lasts;
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
     PathWatch watch(state, session);
     scope.spawn(fill_session(session));
-    while (platform.now() < end) {
+    while (platform.now() < end && !is_shown(state->paths.find(node), platform.now() - began)) {
       co_await platform::sleep_for(platform, trial_look_every);
       watch.look(true);
     }
@@ -43,8 +50,11 @@ Task<void> Agent::try_path(NodeId node, std::vector<platform::Endpoint> at, Dura
   co_await platform::in_scope(platform, std::move(body));
 }
 
+const NodeId& Agent::node() const { return state_->config.node; }
+
 SwitchoverTakes Agent::switchover_takes() const {
-  return {.hypervisors = state_->switchover.expected(), .decision = state_->cluster_takes};
+  return {
+      .hypervisors = state_->switchover.expected(), .decision = state_->cluster_takes, .setup = state_->setup_takes};
 }
 
 }  // namespace dwcp::migration

@@ -1,17 +1,16 @@
 #include "engine/migration/stream_sender.hpp"
 
-#include <array>
 #include <deque>
 #include <map>
 #include <optional>
 
 #include "engine/amst/features.hpp"
-#include "engine/hde/codec.hpp"
-#include "engine/hde/codec_chooser.hpp"
 #include "engine/hde/encoder.hpp"
-#include "engine/migration/page_collector.hpp"
+#include "engine/migration/codec_trial.hpp"
+#include "engine/migration/opaque_cutter.hpp"
 #include "engine/migration/path_estimate.hpp"
-#include "engine/migration/stream_chunks.hpp"
+#include "engine/migration/read_ahead.hpp"
+#include "engine/migration/stream_intake.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -28,11 +27,10 @@ constexpr Bytes bulk_batch = MiB(1);
 constexpr Bytes bulk_line_least = MiB(3);  // also of a path that is not known yet
 constexpr Duration bulk_line = std::chrono::milliseconds(500);
 constexpr int bulk_line_round_trips = 2;  // on top: what a stream is late with while it repairs a loss, others take
-// Of the devices' state, for which the guest stands still: small enough for several streams to carry it at once.
-constexpr std::uint64_t opaque_pieces = 32;
-constexpr Bytes opaque_piece_least = KiB(32);
-constexpr Bytes worth_packing{512};
-constexpr Bytes short_batch_least = KiB(256);  // smaller ones hardly compress
+constexpr Bytes short_line_least = KiB(256);
+// Streams that have just begun send twice as much with each round trip, and are seen to do so late.
+constexpr int growth_round_trips = 4;
+constexpr Duration growth_time = std::chrono::milliseconds(150);
 // A codec that takes a quarter of a second for a batch holds up all behind it, so it is for paths that have been as
 // slow for a while, not for those that are only beginning.
 constexpr hde::Codec quick_enough = hde::Codec::zstd9;
@@ -52,10 +50,9 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
                 std::move(window)),
         chooser(hde::CodecChooserConfig{.cores = p.compute().cores()}),
         changed(p, p.control()),
-        reader(collector),
+        cutter(session->chunk_max()),
         path_estimate(p.now()) {
     chooser.limit(quick_enough);
-    collector.set_content_limit(std::min(bulk_batch, content_max()));
   }
 
   // ---- the pipeline's coroutines
@@ -63,14 +60,13 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   Task<void> flush_stale();
   Task<void> plan_batches(platform::Scope& scope);
   Task<hde::Plan> plan(Batch batch);
-  Task<void> encode_and_send(hde::Plan plan, amst::Priority priority);
-  Task<void> compare(hde::CodecChooser::Trial trial, Slice whole, Duration took);
+  Task<void> encode_and_send(hde::Plan plan, Bytes content, amst::Priority priority);
   Task<void> send_opaque();
-  Task<std::optional<ByteVector>> packed(ByteSpan bytes, hde::Codec codec);
   Task<void> wait_for_room(Bytes size);
+  Task<void> wait_to_read();
+  Bytes dirty_that_fits() const;
 
-  void begin_buffer(platform::Buffer fresh);
-  void feed();
+  void line_up();
   void on_acknowledged(hde::BatchId batch);
   void tell_encoder();
   void observe_link();
@@ -78,6 +74,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   // A batch is closed by the page that reaches the limit, and must fit a chunk whatever the codec makes of it.
   Bytes content_max() const { return session->chunk_max() - hde::batch_overhead_max - page_size; }
   unsigned encodings_max() const { return encodings_per_core * platform.compute().cores(); }
+  Bytes under_way() const { return counters.wire_made + ahead.to_come() - counters.wire_acked; }
   // Every page that was read has its place in the session's sequence.
   bool idle() const { return waiting.empty() && repairs.empty() && !planning && encoding == 0; }
 
@@ -89,13 +86,12 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   hde::CodecChooser chooser;
   platform::Event changed;  // anything below
 
-  PageCollector collector;
-  qemu_stream::Reader reader;
-  std::unique_ptr<StreamBuffer> buffer;
+  StreamIntake intake;
+  PageCollector& collector = intake.collector();
   std::deque<Batch> waiting;
   std::deque<hde::PageVersion> missing;  // asked for, not yet looked at
   std::deque<hde::Plan> repairs;
-  std::array<std::uint64_t, 3> opaque_sent{};  // bytes, by part
+  OpaqueCutter cutter;
   bool input_ended = false;
   bool planning = false;
   unsigned encoding = 0;
@@ -105,47 +101,65 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   std::map<hde::BatchId, Bytes> in_flight;  // sizes
   std::vector<hde::BatchId> acknowledged;   // not yet told to the encoder
   Bytes unacknowledged{0};
-  Bytes under_way_max{~std::uint64_t{0}};
+  ReadAhead ahead;
+  Bytes fits{0}, fits_beside{0};  // dirty_within(), and what was under way then
   bool in_bulk = true;
   Bytes line_limit = bulk_line_least;  // of what may wait in the session for a stream
   PathEstimate path_estimate;
+  Duration rtt = session->path().rtt_min;
   Duration lanes_at_link_sample{0};  // processor time
   SenderCounters counters;
 };
 
-void StreamSender::State::begin_buffer(platform::Buffer fresh) {
-  buffer = std::make_unique<StreamBuffer>(std::move(fresh));
-  collector.begin_buffer(buffer.get());
-}
-
-// Parses what was read and puts its pages in line. Opaque pieces stay in the collector until send_opaque().
-void StreamSender::State::feed() {
-  if (buffer->has_unfed())
-    if (auto fed = reader.feed(buffer->take_unfed()); !fed) throw Error(fed.error());
-  for (auto& batch : collector.take_batches()) {
+// Opaque pieces stay in the collector until send_opaque().
+void StreamSender::State::line_up() {
+  for (auto& batch : intake.take_batches()) {
     counters.guest_read += page_size * batch.pages.size();
+    ahead.read(batch.content());
     waiting.push_back(std::move(batch));
   }
   changed.notify_all();
 }
 
-Task<void> StreamSender::State::read_stream(OutgoingGuest& guest) {
-  begin_buffer(co_await pool.acquire());
+Task<void> StreamSender::State::wait_to_read() {
   for (;;) {
-    while (unacknowledged > under_way_max) co_await changed.wait();
-    const std::size_t count = co_await guest.read_some(buffer->room());
-    buffer->advance(count);
-    if (count > 0 && !buffer->full()) {
-      changed.notify_all();  // flush_stale() feeds what waits too long
-      continue;
+    const bool may_grow = collector.turns() == 0 || counters.link == BitRate(0);
+    const BitRate growing = may_grow ? path_estimate.growing(platform.now()) : BitRate(0);
+    ahead.allow_growth(bytes_in(growth_time + growth_round_trips * rtt, growing));
+    if (ahead.has_room(counters.wire_made - counters.wire_acked)) co_return;
+    if (unacknowledged > ahead.to_come()) path_estimate.was_awaited();
+    co_await changed.wait();
+  }
+}
+
+Bytes StreamSender::State::dirty_that_fits() const {
+  const Bytes taken = ahead.content_of(under_way() - std::min(under_way(), fits_beside));
+  return collector.waiting().dirty_within(fits - std::min(fits, taken));
+}
+
+Task<void> StreamSender::State::read_stream(OutgoingGuest& guest) {
+  unsigned turns_seen = 0;
+  for (bool first = true;; first = false) {
+    co_await wait_to_read();
+    if (intake.needs_buffer()) {
+      line_up();
+      intake.begin(co_await pool.acquire());
     }
-    feed();
+    const Bytes batch = ahead.batch() < bulk_batch ? ahead.batch() : Bytes(0);
+    const std::size_t count = co_await guest.read_some(intake.room(batch, std::min(bulk_batch, content_max())));
+    if (first) path_estimate = PathEstimate(platform.now());  // the hypervisor may have taken its time, or disks
+    intake.took(count);
+    if (count == 0 || intake.has_batch()) line_up();
+    if (std::exchange(turns_seen, collector.turns()) != collector.turns()) ahead.round_ended(platform.now());
+    changed.notify_all();
+    if (intake.has_gathered()) continue;  // flush_stale() takes what waits too long
     co_await send_opaque();
     if (count == 0) break;
+    if (fits > Bytes(0) && under_way() > fits_beside && !guest.status().guest_stopped)
+      co_await guest.allow_switchover(dirty_that_fits());
     while (waiting.size() >= batches_waiting_max) co_await changed.wait();
-    if (buffer->full()) begin_buffer(co_await pool.acquire());
   }
-  if (auto ended = reader.finish(); !ended) throw Error(ended.error());
+  intake.finish();
   if (!collector.unreadable().empty())
     platform.record("migration.unreadable_section", {{"section", collector.unreadable()}});
   input_ended = true;
@@ -154,64 +168,35 @@ Task<void> StreamSender::State::read_stream(OutgoingGuest& guest) {
 
 Task<void> StreamSender::State::flush_stale() {
   while (!input_ended) {
-    while (!buffer || !buffer->has_unfed()) {
+    while (!intake.has_gathered()) {
       if (input_ended) co_return;
       co_await changed.wait();
     }
     co_await platform::sleep_for(platform, stale_after);
     // While others are before them, nothing is gained: they may wait for their batch to fill up.
-    if (input_ended || !buffer->has_unfed() || !idle()) continue;
-    feed();
+    if (input_ended || !intake.has_gathered() || !idle()) continue;
+    line_up();
     co_await send_opaque();
   }
 }
 
 Task<void> StreamSender::State::send_opaque() {
   const std::vector<PageCollector::Opaque> collected = collector.take_opaque();
-  std::vector<OpaquePiece> pieces;  // offsets are given before anything is awaited: two callers may be here
-  for (const auto& opaque : collected) {
-    auto& sent = opaque_sent[static_cast<std::size_t>(opaque.part)];
-    const Bytes wanted = std::clamp(Bytes(opaque.bytes.size() / opaque_pieces), opaque_piece_least, opaque_piece_max);
-    const Bytes piece_max = std::min(wanted, session->chunk_max() - opaque_head);
-    for (ByteSpan rest(opaque.bytes); !rest.empty();) {
-      const ByteSpan bytes = rest.first(std::min<std::size_t>(rest.size(), piece_max.value));
-      pieces.push_back({opaque.part, collector.ram_ended(), sent, bytes});
-      sent += bytes.size();
-      rest = rest.subspan(bytes.size());
-    }
-  }
+  // Offsets are given before anything is awaited: two callers may be here.
+  const std::vector<OpaquePiece> pieces = cutter.cut(
+      collected, collector.ram_ended(), bytes_in(rtt, std::max(counters.link, path_estimate.growing(platform.now()))));
   const bool may_pack = config.compress && (session->peer().features & amst::feature_packed_pieces) != 0;
-  for (auto& piece : pieces) {
+  for (const OpaquePiece& piece : pieces) {
     const bool tail = piece.part == qemu_stream::Part::tail;
     const hde::Codec codec = may_pack ? chooser.choose() : hde::Codec::none;
-    const auto shrunk = co_await packed(piece.bytes, codec);
-    if (shrunk) {
-      piece.size = static_cast<std::uint32_t>(piece.bytes.size());
-      piece.codec = hde::wire_codec(codec);
-      piece.bytes = *shrunk;
-    }
+    const Slice chunk = co_await packed_chunk(platform, piece, codec);
     // The barrier holds the tail back at the destination until everything sent before it has been applied there.
     while (tail && !idle()) co_await changed.wait();
     const amst::ChunkOptions options{
         .channel = opaque_channel, .priority = amst::Priority::switchover, .barrier = tail};
-    std::vector<Slice> payload(1, encode(piece));
+    std::vector<Slice> payload(1, chunk);
     co_await session->send(options, std::move(payload));
   }
-}
-
-// Nothing where they do not shrink. The guest stands still for most of what comes here.
-Task<std::optional<ByteVector>> StreamSender::State::packed(ByteSpan bytes, hde::Codec codec) {
-  if (codec == hde::Codec::none || bytes.size() < worth_packing.value) co_return std::nullopt;
-  const auto out = std::make_shared<ByteVector>(bytes.size() - bytes.size() / 8);
-  const auto length = std::make_shared<std::optional<std::size_t>>();
-  std::function<platform::WorkList()> work = [in = Slice::copy_of(bytes), out, length, codec] {
-    *length = hde::compress(codec, in.bytes(), *out);
-    return platform::WorkList{hde::compress_work(codec, in.size())};
-  };
-  co_await platform.compute().run("encode", std::move(work));
-  if (!*length) co_return std::nullopt;
-  out->resize(**length);
-  co_return std::move(*out);
 }
 
 Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
@@ -233,19 +218,22 @@ Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
     }
     const bool repair = !repairs.empty();
     std::optional<hde::Plan> next;
+    Bytes content{0};
     if (repair) {
       next.emplace(std::move(repairs.front()));
       repairs.pop_front();
     } else {
       Batch batch = std::move(waiting.front());
       waiting.pop_front();
+      content = batch.content();
       planning = true;
       next.emplace(co_await plan(std::move(batch)));
       planning = false;
     }
     ++encoding;
     if (next->searched() > Bytes(0)) turns.push_back(next->id());
-    scope.spawn(encode_and_send(std::move(*next), repair ? amst::Priority::requested : amst::Priority::background));
+    scope.spawn(
+        encode_and_send(std::move(*next), content, repair ? amst::Priority::requested : amst::Priority::background));
     changed.notify_all();
   }
 }
@@ -272,7 +260,7 @@ Task<hde::Plan> StreamSender::State::plan(Batch batch) {
   co_return std::move(*job->plan);
 }
 
-Task<void> StreamSender::State::encode_and_send(hde::Plan plan, amst::Priority priority) {
+Task<void> StreamSender::State::encode_and_send(hde::Plan plan, Bytes content, amst::Priority priority) {
   const auto self = shared_from_this();
   auto leave = std::shared_ptr<void>(nullptr, [self](void*) {
     --self->encoding;
@@ -295,6 +283,8 @@ Task<void> StreamSender::State::encode_and_send(hde::Plan plan, amst::Priority p
   const Slice whole = encoded.whole;
   counters.classes += encoded.stats;
   counters.wire_made += encoded.size;
+  ahead.encoded(content, encoded.size);
+  changed.notify_all();
   path_estimate.batch_made(session->stats().queued == Bytes(0) && !waiting.empty());
   // What a batch copies from is sent before it: else the session's window could be full of batches that wait for one
   // which waits for room in it.
@@ -312,28 +302,9 @@ Task<void> StreamSender::State::encode_and_send(hde::Plan plan, amst::Priority p
   const auto trial = chooser.trial();
   if (!trial || whole.empty() || !in_bulk || comparing) co_return;
   leave.reset();  // nothing waits for what follows
-  co_await compare(*trial, whole, cpu);
-}
-
-// Of what was sent, so the path does not wait for it.
-Task<void> StreamSender::State::compare(hde::CodecChooser::Trial trial, Slice whole, Duration took) {
-  const auto self = shared_from_this();
   comparing = true;
-  const auto done = std::shared_ptr<void>(nullptr, [self](void*) { self->comparing = false; });
-  const Slice sample = whole.sub(0, hde::CodecChooser::trial_size(trial, whole.size()));
-  std::array<hde::CodecChooser::Made, 2> made;
-  for (const std::size_t i : {0, 1}) {
-    const hde::Codec codec = i == 0 ? trial.used : trial.rival;
-    const auto size = std::make_shared<Bytes>();
-    std::function<platform::WorkList()> work = [sample, codec, size] {
-      *size = hde::compressed_size(codec, sample.bytes());
-      return platform::WorkList{hde::compress_work(codec, sample.size())};
-    };
-    made[i].cpu = co_await platform.compute().run("encode", std::move(work));
-    made[i].size = *size;
-  }
-  chooser.observe_trial(trial, Bytes(sample.size()), made[0], made[1],
-                        took * static_cast<std::int64_t>(sample.size()) / static_cast<std::int64_t>(whole.size()));
+  leave = std::shared_ptr<void>(nullptr, [self](void*) { self->comparing = false; });
+  co_await compare_codecs(platform, chooser, *trial, whole, cpu);
 }
 
 // The session says nothing when a stream takes something: it is looked at.
@@ -403,7 +374,6 @@ StreamSender::~StreamSender() = default;
 
 Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(StreamEnd)> on_end) {
   const auto state = state_;
-  state->path_estimate = PathEstimate(state->platform.now());
   state->lanes_at_link_sample = state->lanes_time();
   std::function<Task<void>(platform::Scope&)> body = [state, &guest, &on_end](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->flush_stale());
@@ -411,8 +381,7 @@ Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(Stre
     co_await state->read_stream(guest);
     while (!state->idle()) co_await state->changed.wait();
     const hde::Digest digest = state->encoder.digest();
-    const auto tail = state->opaque_sent[static_cast<std::size_t>(qemu_stream::Part::tail)];
-    const StreamEnd end{digest.low(), digest.high(), tail};
+    const StreamEnd end{digest.low(), digest.high(), state->cutter.size_of(qemu_stream::Part::tail)};
     co_await on_end(end);
   };
   co_await platform::in_scope(state->platform, std::move(body));
@@ -427,24 +396,39 @@ void StreamSender::work_in_bulk() {
   state_->in_bulk = true;
   const Duration line = bulk_line + bulk_line_round_trips * state_->session->path().rtt_min;
   state_->line_limit = std::max(bulk_line_least, bytes_in(line, state_->counters.link));
-  state_->under_way_max = Bytes(~std::uint64_t{0});
-  state_->collector.set_content_limit(std::min(bulk_batch, state_->content_max()));
   state_->changed.notify_all();
 }
 
-void StreamSender::keep_line_short(Duration waiting, Bytes under_way_max) {
-  const Bytes line = bytes_in(waiting, state_->counters.link);
-  const auto streams = std::max<std::size_t>(1, state_->session->stats().streams.size());
+void StreamSender::keep_line_short(Duration waiting) {
   state_->in_bulk = false;
   state_->chooser.limit(quick_enough);
-  state_->line_limit = std::max(line, short_batch_least);
-  state_->under_way_max = under_way_max;
-  state_->collector.set_content_limit(
-      std::clamp(line / streams, short_batch_least, std::min(StreamBuffer::size, state_->content_max())));
+  state_->line_limit = std::max(bytes_in(waiting, state_->counters.link), short_line_least);
+}
+
+void StreamSender::read_ahead(Bytes line, Bytes more) {
+  state_->ahead.allow(line, more, state_->platform.now());
   state_->changed.notify_all();
 }
 
-SenderCounters StreamSender::counters() const { return state_->counters; }
+void StreamSender::let_hot_pages_wait(Bytes room) {
+  state_->collector.set_room_for_hot(std::min(room, state_->config.hot_pages));
+  // Those that have lost their place go with what is being gathered, if there is something.
+  if (!state_->intake.has_gathered()) state_->line_up();
+}
+
+Bytes StreamSender::dirty_within(Bytes limit) {
+  state_->fits = limit;
+  state_->fits_beside = state_->under_way();
+  return state_->dirty_that_fits();
+}
+
+SenderCounters StreamSender::counters() const {
+  SenderCounters counters = state_->counters;
+  counters.wire_made += state_->ahead.to_come();
+  counters.hot = state_->collector.waiting();
+  return counters;
+}
+
 hde::KeptWindow StreamSender::kept_window() const { return state_->encoder.kept_window(); }
 
 }  // namespace dwcp::migration

@@ -12,6 +12,7 @@
 #include "engine/hde/literals.hpp"
 #include "engine/hde/page.hpp"
 #include "engine/migration/agent.hpp"
+#include "engine/migration/hot_pages.hpp"
 #include "engine/migration/hypervisor.hpp"
 #include "engine/migration/messages.hpp"
 #include "engine/platform/platform.hpp"
@@ -19,11 +20,12 @@
 namespace dwcp::migration {
 
 struct SenderCounters {
-  Bytes guest_read{0};  // memory: 4096 for every page of the stream, zero ones included
-  Bytes wire_made{0};   // payload of the chunks made
+  Bytes guest_read{0};  // memory: 4096 for every page of the stream that travels, zero ones included
+  Bytes wire_made{0};   // payload of the chunks made, and about what will be of the pages that were read
   Bytes wire_acked{0};  // of these, acknowledged
   BitRate link{0};      // what the path carries, as measured while it was the bottleneck; 0: not known yet
   hde::ClassStats classes;
+  HotSet hot = {};
 };
 
 class StreamSender {
@@ -41,12 +43,19 @@ class StreamSender {
   Task<void> run(OutgoingGuest& guest, std::function<Task<void>(StreamEnd)> on_end);
   // The destination could not decode these pages: they go out again in full, ahead of the others. Until run() returns.
   void resend(const Missing& missing);
-  // How the bytes are handed to the session. In bulk about a second ahead of the path, in batches that compress well;
-  // with a short line only what its streams can take within `waiting`, in batches small enough for all of them to have
-  // some.
+  // How the bytes are handed to the session. In bulk about a second ahead of the path; with a short line only what its
+  // streams can take within `waiting`, and by quick codecs.
   void work_in_bulk();
-  // The guest's stream is not read on while more than `under_way_max` is unacknowledged.
-  void keep_line_short(Duration waiting, Bytes under_way_max);
+  void keep_line_short(Duration waiting);
+  // The guest's stream is not read on while what was read of it and has not arrived takes more on the wire than `line`,
+  // and `more` until this round ends. The less that is, the smaller are the batches.
+  void read_ahead(Bytes line, Bytes more);
+  // So much of the pages that the guest writes most often may wait for the stream's end, within
+  // EncodingConfig::hot_pages.
+  void let_hot_pages_wait(Bytes room);
+  // How much the guest may have dirty when it stops, where `limit` would fit beside what is under way now. The guest is
+  // told less and less of it while its stream is read on, until the next call.
+  Bytes dirty_within(Bytes limit);
   SenderCounters counters() const;
   // After run().
   hde::KeptWindow kept_window() const;

@@ -19,7 +19,9 @@ std::optional<PastMove> past_move_in(const ClusterMigration& migration) {
     classes[page_class].in = bytes("bytes_in");
     classes[page_class].out = bytes("bytes_out");
   }
-  auto shown = shown_by(classes);
+  const auto memory = json.find("bytes_memory");
+  const bool has_memory = memory != json.end() && memory->is_number_unsigned();
+  auto shown = shown_by(classes, Bytes(has_memory ? memory->get<std::uint64_t>() : 0));
   if (!shown) return {};
   shown->id = migration.id;
   shown->guest = migration.guest;

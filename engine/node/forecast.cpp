@@ -14,9 +14,19 @@ namespace {
 using migration::GuestState;
 using migration::Movement;
 
-constexpr Duration paths_looked_at_every = std::chrono::milliseconds(250);
-
 std::string quoted_name(const std::string& name) { return "'" + name + "'"; }
+
+// Of so little memory a sample tells more of what is written than QEMU's own does.
+constexpr Bytes sampled_finely = MiB(512);
+
+std::optional<migration::GuestWrites> surer(const std::optional<migration::GuestWrites>& told,
+                                            const std::optional<migration::MemoryHolds>& holds, Bytes memory) {
+  if (!holds || holds->compared == 0) return told;
+  const migration::GuestWrites sampled =
+      migration::writes_by_sample(holds->written * holds->compared, memory / holds->compared, Forecaster::write_look);
+  const auto unseen = [](const migration::GuestWrites& writes) { return writes.most - writes.rate; };
+  return told && unseen(*told) <= unseen(sampled) ? told : sampled;
+}
 
 }  // namespace
 
@@ -71,20 +81,7 @@ Task<void> Forecaster::try_path(std::string to) {
   if (!tried_now_.insert(peer).second)
     throw Error(Errc::refused, "the path to " + quoted_name(to) + " is being tried already; ask again in a moment");
   const auto leave = std::shared_ptr<void>(nullptr, [this, peer](void*) { tried_now_.erase(peer); });
-  std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
-    scope.spawn(keep_looking());
-    co_await node_.agent().try_path(peer, std::move(at), path_trial);
-    scope.cancel();
-  };
-  co_await platform::in_scope(node_.platform(), std::move(body));
-  look_at_paths();
-}
-
-Task<void> Forecaster::keep_looking() {
-  for (;;) {
-    co_await platform::sleep_for(node_.platform(), paths_looked_at_every);
-    look_at_paths();
-  }
+  co_await knows_.try_path(node_.platform(), node_.agent(), peer, std::move(at));
 }
 
 Task<void> Forecaster::look_at(VmId vm, Look look) {
@@ -98,13 +95,33 @@ Task<void> Forecaster::look_at(VmId vm, Look look) {
   const TimePoint now = node_.platform().now();
   const auto known = seen_.find(vm);
   if (look == Look::known || (known->second.looked && now - *known->second.looked < write_look_holds)) co_return;
-  const std::optional<migration::GuestWrites> writes = co_await node_.hypervisor().writes(vm, write_look);
+  std::optional<migration::GuestWrites> writes;
+  std::optional<migration::MemoryHolds> holds;
+  std::function<Task<void>(platform::Scope&)> both = [&](platform::Scope& scope) -> Task<void> {
+    if (knows_.needs_sample(info.uuid) || info.memory <= sampled_finely) scope.spawn(sample(vm, holds));
+    writes = co_await node_.hypervisor().writes(vm, write_look);
+  };
+  co_await platform::in_scope(node_.platform(), std::move(both));
   // Others may have pushed it out meanwhile.
   Seen& seen = seen_[vm];
   seen.guest.info = info;
-  seen.guest.writes = writes;
+  seen.guest.writes = surer(writes, holds, info.memory);
+  seen.guest.holds = holds;
   seen.at = now;
   if (writes) seen.looked = now;  // what could not be told may be told the next time
+}
+
+Task<void> Forecaster::sample(VmId vm, std::optional<migration::MemoryHolds>& holds) {
+  // Shared with the job, which may outlive this coroutine when that is cancelled.
+  const auto read = std::make_shared<migration::MemorySample>();
+  const auto found = std::make_shared<std::optional<migration::MemoryHolds>>();
+  *read = co_await node_.hypervisor().sample(vm, write_look);
+  std::function<WorkList()> work = [read, found] {
+    *found = migration::holds_of(*read);
+    return migration::work_for(*read);
+  };
+  co_await node_.platform().compute().run("sample", std::move(work));
+  holds = *found;
 }
 
 Inputs Forecaster::inputs_of(const Order& order, const GuestSeen& seen, unsigned beside) const {
@@ -140,6 +157,9 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   said.movement = name_of(inputs.movement);
   said.made_of = inputs.made_of;
   if (seen.writes) said.writes = seen.writes->rate;
+  said.blank = inputs.guest.blank;
+  if (inputs.guest.shrinks) said.shrinks = inputs.guest.shrinks->first;
+  said.takes = node_.agent().switchover_takes();
   if (!inputs.path)
     said.unknown.push_back(
         "what the path to " + quoted_name(order.to) +

@@ -17,7 +17,8 @@ namespace dwcp::node {
 class Cluster;
 class Node;
 
-//   measure   what the guest writes is looked at for `write_look`, where that was not done of late
+//   measure   what the guest writes is looked at for `write_look`, where that was not done of late; and meanwhile a
+//             sample of its memory, where that tells more than is known
 //   known     at once, from what is known
 enum class Look { measure, known };
 
@@ -42,13 +43,16 @@ struct Foretold {
   std::vector<Remedy> remedies = {};      // where it does not surely fit
   std::string text = {};                  // all of it in a sentence
   std::optional<BitRate> writes = {};     // of its memory, as measured
+  // What else a simulation of it needs. Shares of its memory; none: not known.
+  std::optional<double> blank = {}, shrinks = {};
+  migration::SwitchoverTakes takes = {};
 };
 
 class Forecaster {
  public:
   static constexpr Duration write_look = std::chrono::seconds(1);
   static constexpr Duration write_look_holds = std::chrono::minutes(1);  // so long it is not looked at anew
-  static constexpr Duration path_trial = std::chrono::seconds(3);
+  static constexpr Duration path_trial = Foresight::path_trial;
   static constexpr std::size_t guests_max = 4096;  // that are known; the oldest are forgotten
 
   // The node outlives it.
@@ -77,7 +81,7 @@ class Forecaster {
     TimePoint at{};
   };
   Task<void> look_at(VmId vm, Look look);
-  Task<void> keep_looking();
+  Task<void> sample(VmId vm, std::optional<migration::MemoryHolds>& holds);
   Inputs inputs_of(const Order& order, const GuestSeen& seen, unsigned beside) const;
   NodeId peer_of(const std::string& to) const;
 

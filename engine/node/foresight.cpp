@@ -14,10 +14,13 @@ using migration::Movement;
 constexpr double unseen_writes = 0.01;
 // What it wrote in a second is not what it will write in the minutes to come.
 constexpr double writes_vary = 3;
-// Memory that no engine encodes: zeros are left out, and what else there is may be compressed, or not.
-constexpr double plain_off = 1.6, plain_unknown_off = 2.5;
-constexpr pba::Shrinks plain_unknown{0.6, 1};
+// A sample is compressed otherwise than a migration's batches are, and tells little of what is written.
+constexpr double sample_codec_off = 1.15, sampled_again_off = 1.6, unseen_again_off = 3, unseen_again = 0.4;
 
+// Times its mean: what a transfer that was over within its slow start may be taken to have got in the end.
+constexpr std::uint64_t got_most = 4;
+constexpr int going_after = 40;  // round trips
+constexpr Duration worth_telling = std::chrono::milliseconds(50);
 constexpr Duration foretold_within = std::chrono::seconds(10), path_seen_well = std::chrono::milliseconds(1500);
 
 BitRate share_of(BitRate rate, double share) {
@@ -30,28 +33,33 @@ pba::MovingBy moving_by(Movement movement) {
 }
 
 // How the guest's memory shrinks, and from what that is known.
-std::string take_shrinking(const std::optional<PastMoves::Known>& known, Movement movement, pba::MovingGuest& guest) {
-  const bool is_encoded = movement == Movement::pre_copy;
-  if (!known) {
-    if (!is_encoded) guest.shrinks = plain_unknown;
-    if (!is_encoded) guest.shrinks_off = plain_unknown_off;
+std::string take_shrinking(const PastMoves& past, const std::string& name, const GuestSeen& seen,
+                           pba::MovingGuest& guest) {
+  std::string from;
+  if (const auto& holds = seen.holds; holds && !past.has_moved(seen.info.uuid)) {
+    guest.shrinks = pba::Shrinks{holds->shrinks, holds->again.value_or(unseen_again)};
+    guest.shrinks_off = std::exp(std::hypot(std::log(holds->off), std::log(sample_codec_off)));
+    guest.again_off = holds->again ? sampled_again_off : unseen_again_off;
+    guest.blank = holds->blank;
+    from = "as a sample of it does";
+  } else if (const auto known = past.of(name, seen.info.uuid)) {
+    guest.shrinks = known->shrinks;
+    guest.shrinks_off = known->off;
+    guest.blank = known->blank;
+    from = known->says;
+  } else {
     return "not known: neither it nor one of its kind has moved";
   }
-  guest.shrinks = known->shrinks;
-  guest.shrinks_off = known->off;
-  if (!is_encoded) {
-    const double least = std::min(known->shrinks.first, 1 - known->blank), most = std::max(least, 1 - known->blank);
-    guest.shrinks = pba::Shrinks{std::sqrt(least * most), 1};
-    guest.shrinks_off = known->off * std::max(plain_off, std::sqrt(most / std::max(least, 1e-3)));
-  }
-  return std::to_string(static_cast<int>(std::lround(100 * guest.shrinks->first))) + " %, " + known->says;
+  return std::to_string(static_cast<int>(std::lround(100 * guest.shrinks->first))) + " %, " + from;
 }
 
 std::string take_writes(const GuestSeen& seen, pba::MovingGuest& guest) {
   if (seen.writes) {
     guest.writes = seen.writes->rate;
-    guest.writes_least = share_of(seen.writes->least, 1 / writes_vary);
-    guest.writes_most = share_of(seen.writes->most, writes_vary) + BitRate(1);
+    guest.writes_at_once = seen.writes_at_once;
+    // That the look was off, and the guest changes its ways besides, is rarer than one time in twenty.
+    guest.writes_least = std::min(seen.writes->least, share_of(seen.writes->rate, 1 / writes_vary));
+    guest.writes_most = std::max(seen.writes->most, share_of(seen.writes->rate, writes_vary)) + BitRate(1);
     return to_string(seen.writes->rate) + ", as it was looked at";
   }
   guest.writes_most = rate_of(seen.info.memory, std::chrono::seconds(1));
@@ -119,13 +127,15 @@ Inputs Foresight::inputs_of(const Way& way, const GuestSeen& seen, TimePoint now
   from("memory", to_string(seen.info.memory));
   if (seen.disks > Bytes(0)) from("disks", to_string(seen.disks));
   from("writes", take_writes(seen, in.guest));
-  from("memory shrinks to", take_shrinking(past_->of(way.vm, seen.info.uuid), in.movement, in.guest));
+  from("memory shrinks to", take_shrinking(*past_, way.vm, seen, in.guest));
 
-  const auto [hypervisors, decision] = way.switchover;
+  const auto [hypervisors, decision, setup] = way.switchover;
   from("switchover", to_string(hypervisors) + " of the hypervisors" +
                          (decision > Duration(0) ? ", " + to_string(decision) + " until the cluster has decided" : ""));
   in.path = paths_.meanwhile(way.to, now, {.hypervisors = hypervisors, .decision = decision});
+  if (setup >= worth_telling) from("setup", to_string(setup) + " of the hypervisors, before and after");
   if (!in.path) return in;
+  in.path->setup = setup;
   from("path", to_string(in.path->rate.p50) + (in.path->rate_is_least ? " or more, " : ", ") + to_string(in.path->rtt));
   if (in.movement == Movement::pre_copy) in.path->processed = processing_.expected();
   share_path(*in.path, way.beside);
@@ -140,16 +150,31 @@ void Foresight::learn(const migration::Report& report, const NodeId& peer, const
   look(paths);
   // Disks are in what went over the wire, and in nothing else that is reported.
   const Bytes sent = report.bytes_wire - std::min(report.bytes_wire, report.bytes_resent);
-  const Duration took = report.transfer_time + report.downtime, rtt = paths.rtt(peer);
-  const BitRate got = pba::rate_under_way(sent, took, rtt);
-  // Of several that shared the path none shows what it carries.
+  const bool pages_follow = report.movement == Movement::post_copy;
+  const Duration took = pages_follow ? report.total_time : report.transfer_time + report.downtime,
+                 rtt = paths.rtt(peer);
+  const BitRate got = pba::rate_under_way(sent, took, rtt), plain = rate_of(sent, took);
+  // A path that was seen full carries that: a transfer gets less, for its beginning and end, or beside others.
   const mode::Detector* path = paths.find(peer);
-  const bool was_shared = path && !path->rate_is_least() && path->rate() > got * 2;
-  if (got > BitRate(0))
-    paths_.glimpse(peer, was_shared ? path->rate() : got, now);
+  const bool was_full = path && !path->rate_is_least();
+  if (was_full)
+    paths_.glimpse(peer, std::max(path->rate(), plain), now);
+  else if (got > BitRate(0))
+    paths_.glimpse(peer, std::max(std::min(got, plain * got_most), paths.rate(peer)), now);
   else if (took > Duration(0))  // so few bytes are a lower bound only
-    paths_.glimpse(peer, rate_of(sent, took), now, std::max(rtt, Duration(1)));
-  if (report.movement == Movement::pre_copy) processing_.learn(report, paths.rate(peer));
+    paths_.glimpse(peer, plain, now, std::max(rtt, Duration(1)));
+  // One that was over within its slow start left room on the path, and no processor was to blame.
+  if (report.movement == Movement::pre_copy && report.transfer_time > going_after * rtt)
+    processing_.learn(report, paths.rate(peer));
+}
+
+Task<void> Foresight::try_path(platform::Platform& platform, migration::Agent& agent, NodeId peer,
+                               std::vector<platform::Endpoint> at) {
+  co_await agent.try_path(peer, std::move(at), path_trial);
+  look(agent.paths());
+  // What the path carried in the end, when the streams had got going, is what a transfer gets.
+  if (const mode::Detector* path = agent.paths().find(peer); path && !path->rate_is_least())
+    paths_.glimpse(peer, path->rate(), platform.now());
 }
 
 bool is_time_to_foretell(std::optional<Duration> said, Duration since) {

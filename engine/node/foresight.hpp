@@ -1,5 +1,5 @@
-// What a host knows of its paths and of moves that are over, and what follows from that for a migration. Without I/O,
-// so that simulated hosts, which have no node, say the same.
+// What a host knows of its paths and of moves that are over, and what follows from that for a migration. Without I/O of
+// its own, so that simulated hosts, which have no node, say the same.
 #pragma once
 
 #include <memory>
@@ -17,6 +17,8 @@ struct GuestSeen {
   migration::GuestInfo info;
   std::optional<migration::GuestWrites> writes = {};  // none: nobody looked
   Bytes disks{0};                                     // that would travel
+  std::optional<migration::MemoryHolds> holds = {};   // none: nobody looked
+  BitRate writes_at_once{0};                          // pba::MovingGuest::writes_at_once
 };
 
 struct Way {
@@ -59,12 +61,19 @@ class Foresight {
 
   Inputs inputs_of(const Way& way, const GuestSeen& guest, TimePoint now) const;
 
+  // Whether a sample of its memory would tell more than is known.
+  bool needs_sample(const std::string& uuid) const { return !past_->has_moved(uuid); }
+
   // ---- what it learns from
   void look(const mode::Paths& paths) { paths_.look(paths); }  // once a second or more often while guests move
   // A migration that is under way to `peer`: until its path has been measured.
   void look(const NodeId& peer, const migration::Progress& progress, TimePoint now);
   // One from here to `peer` is over.
   void learn(const migration::Report& report, const NodeId& peer, const mode::Paths& paths, TimePoint now);
+  // Finds out what the path to `peer` carries: migration::Agent::try_path(), which throws.
+  static constexpr Duration path_trial = std::chrono::seconds(3);  // at most
+  Task<void> try_path(platform::Platform& platform, migration::Agent& agent, NodeId peer,
+                      std::vector<platform::Endpoint> at);
   PastMoves& past() { return *past_; }
 
  private:

@@ -13,7 +13,7 @@ constexpr double share_least = 0.002;
 
 }  // namespace
 
-std::optional<PastMove> shown_by(const hde::ClassStats& classes) {
+std::optional<PastMove> shown_by(const hde::ClassStats& classes, Bytes memory) {
   using hde::PageClass;
   Bytes first_read{0}, first_sent{0}, again_read{0}, again_sent{0};
   for (std::size_t i = 0; i < hde::page_class_count; ++i) {
@@ -22,11 +22,23 @@ std::optional<PastMove> shown_by(const hde::ClassStats& classes) {
     (again ? again_read : first_read) += classes[kind].in;
     (again ? again_sent : first_sent) += classes[kind].out;
   }
+  const Bytes zeros = classes[PageClass::zero].in;
+  // Whole pages beyond all of its memory had been written since, and are taken to shrink as the others did.
+  if (memory > zeros && first_read > memory) {
+    const Bytes more = first_read - memory;
+    const Bytes sent(
+        static_cast<std::uint64_t>(static_cast<double>(first_sent.value) * static_cast<double>(more.value) /
+                                   static_cast<double>((first_read - zeros).value)));
+    first_read -= more;
+    first_sent -= sent;
+    again_read += more;
+    again_sent += sent;
+  }
   const auto shrinks = pba::shrinks_of(first_read, first_sent, again_read, again_sent);
   if (!shrinks) return {};
   PastMove move;
   move.shrinks = *shrinks;
-  move.blank = static_cast<double>(classes[PageClass::zero].in.value) / static_cast<double>(first_read.value);
+  move.blank = static_cast<double>(zeros.value) / static_cast<double>(first_read.value);
   return move;
 }
 

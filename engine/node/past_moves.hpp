@@ -17,8 +17,8 @@ struct PastMove {
   double blank = 0;  // the share of its memory that held nothing but zeros
 };
 
-// Of pages that were encoded, by class. None: none were.
-std::optional<PastMove> shown_by(const hde::ClassStats& classes);
+// Of pages that were encoded, by class, of a guest with so much memory (0: not known). None: none were.
+std::optional<PastMove> shown_by(const hde::ClassStats& classes, Bytes memory = Bytes(0));
 
 // "web-12" is of the kind "web-", as "web-1" is.
 std::string kind_of(const std::string& guest);
@@ -28,6 +28,7 @@ class PastMoves {
   static constexpr std::size_t guests_max = 4096;  // those whose last move is the oldest are forgotten
 
   bool knows(const std::string& uuid, const std::string& id) const;
+  bool has_moved(const std::string& uuid) const { return last_.contains(uuid); }
   // The last one of each guest counts.
   void learn(PastMove move);
 

@@ -13,6 +13,8 @@ struct Known {
   double decision = 0;                            // of others: seconds
   double memory = 0, disks = 0, working_set = 0;  // bytes
   double writes = 0;                              // bytes per second
+  double at_once = 0;                             // so many times as fast in a tenth of a second, >= 1; 0: unknown
+  double setup = 0;                               // seconds
   Shrinks shrinks;
   double processed = 0;  // bytes of memory per second that processors get through; 0: any
 };

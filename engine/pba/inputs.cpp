@@ -12,9 +12,11 @@ void each_input(Inputs& in, const Take& take) {
   take("writes_bps", in.guest.writes);
   take("writes_least_bps", in.guest.writes_least);
   take("writes_most_bps", in.guest.writes_most);
+  take("writes_at_once_bps", in.guest.writes_at_once);
   take("working_set_bytes", in.guest.working_set);
   take("disk_bytes", in.guest.disks);
   take("shrinks_off", in.guest.shrinks_off);
+  take("again_off", in.guest.again_off);
   take("rate_p5_bps", in.path.rate.p5);
   take("rate_p10_bps", in.path.rate.p10);
   take("rate_p50_bps", in.path.rate.p50);
@@ -25,6 +27,7 @@ void each_input(Inputs& in, const Take& take) {
   take("loss", in.path.loss);
   take("switchover_s", in.path.switchover);
   take("decision_s", in.path.decision);
+  take("setup_s", in.path.setup);
   take("processed_least_bps", in.path.processed.least);
   take("processed_bps", in.path.processed.likely);
   take("processed_most_bps", in.path.processed.most);
@@ -63,6 +66,7 @@ void set(T& value, double number) {
 NamedNumbers named(const ForecastInputs& inputs) {
   NamedNumbers numbers;
   each_input(inputs, [&](const char* name, const auto& value) { numbers[name] = number_of(value); });
+  if (inputs.guest.blank) numbers["blank"] = *inputs.guest.blank;
   if (!inputs.guest.shrinks) return numbers;
   numbers["shrinks_first"] = inputs.guest.shrinks->first;
   numbers["shrinks_again"] = inputs.guest.shrinks->again;
@@ -74,6 +78,7 @@ ForecastInputs inputs_in(const NamedNumbers& numbers) {
   each_input(inputs, [&](const char* name, auto& value) {
     if (const auto found = numbers.find(name); found != numbers.end()) set(value, found->second);
   });
+  if (const auto blank = numbers.find("blank"); blank != numbers.end()) inputs.guest.blank = blank->second;
   const auto first = numbers.find("shrinks_first"), again = numbers.find("shrinks_again");
   if (first != numbers.end() && again != numbers.end()) inputs.guest.shrinks = Shrinks{first->second, again->second};
   return inputs;

@@ -10,14 +10,19 @@ namespace dwcp::pba {
 namespace {
 
 // How far the course itself is off where all is known, as a factor: found by simulated migrations.
-constexpr double time_off = 1.2, downtime_off = 3.2, wire_off = 1.2;
+constexpr double time_less = 1.08, time_more = 1.2, downtime_less = 1.4, downtime_more = 2.6, wire_off = 1.1;
 constexpr double given_up_off = 3;  // when it is seen that there is no end
 // What is known of a guest is of another time: as factors, too.
 constexpr double writes_off = 1.3, shrinks_off = 1.1;
 constexpr Shrinks usual{0.45, 0.4};
-constexpr double usual_off = 2.2;
+constexpr double usual_off = 2.2, usual_blank = 0.3;
 // CUBIC and BBR both leave something of a path that loses; so much is seen of it at a percent.
 constexpr double loss_most = 0.5;
+
+// The hypervisors' own streams are compressed in pieces, where processors keep up with the path: always on slow ones.
+constexpr double pieces_off = 1.05;
+constexpr BitRate packed_up_to(500'000'000), plain_from(3'000'000'000);
+constexpr double setup_off = 1.6;
 
 constexpr double shrinks_least = 0.01;
 constexpr Bytes again_least = MiB(1);
@@ -29,7 +34,7 @@ double seconds_of(Duration d) { return to_seconds(d); }
 // Each way in which it may be off counts by itself: as factors they add up by their squares.
 class Spread {
  public:
-  explicit Spread(double own) { add(own, own); }
+  Spread(double less, double more) { add(less, more); }
   void add(double down, double up) {
     down_ += std::pow(std::log(std::max(down, 1.0)), 2);
     up_ += std::pow(std::log(std::max(up, 1.0)), 2);
@@ -42,7 +47,7 @@ class Spread {
 };
 
 struct Spreads {
-  Spread time{time_off}, downtime{downtime_off}, wire{wire_off};
+  Spread time{time_less, time_more}, downtime{downtime_less, downtime_more}, wire{wire_off, wire_off};
   unsigned ends = 0, courses = 0;
 
   void take(const Course& likely, const Course& other) {
@@ -56,6 +61,15 @@ struct Spreads {
     add(wire, likely.wire, other.wire);
   }
 };
+
+// Of streams that no engine encodes: zeros are left out, and no page is told by its former version.
+Shrinks in_pipes(const MovingGuest& guest, bool packed) {
+  const Shrinks encoded = guest.shrinks.value_or(usual);
+  const double content = std::max(1 - guest.blank.value_or(usual_blank), encoded.first);
+  if (!packed) return {content, 1};
+  const double first = std::min(content, encoded.first * pieces_off);
+  return {first, std::max(encoded.again, first / std::max(content, shrinks_least))};
+}
 
 Range<Duration> durations(double likely, const Spread& spread) {
   const auto time = [](double seconds) { return from_seconds(std::min(seconds, seconds_most)); };
@@ -90,22 +104,28 @@ std::optional<MigrationForecast> forecast(const MovingGuest& guest, const Moving
   };
   if (path.rate.p50 == BitRate(0)) return {};
   const auto memory = static_cast<double>(guest.memory.value);
-  const Known known{.bytes_per_second = carries(path.rate.p50),
-                    .rtt = seconds_of(path.rtt),
-                    .switchover = seconds_of(path.switchover),
-                    .decision = seconds_of(path.decision),
-                    .memory = memory,
-                    .disks = static_cast<double>(guest.disks.value),
-                    .working_set = guest.working_set > Bytes(0)
-                                       ? std::min(memory, static_cast<double>(guest.working_set.value))
-                                       : memory,
-                    .writes = static_cast<double>(guest.writes.value) / 8,
-                    .shrinks = guest.shrinks.value_or(usual),
-                    .processed = static_cast<double>(path.processed.likely.value) / 8};
+  const bool is_encoded = terms.by == MovingBy::pre_copy;
+  const Known known{
+      .bytes_per_second = carries(path.rate.p50),
+      .rtt = seconds_of(path.rtt),
+      .switchover = seconds_of(path.switchover),
+      .decision = seconds_of(path.decision),
+      .memory = memory,
+      .disks = static_cast<double>(guest.disks.value),
+      .working_set =
+          guest.working_set > Bytes(0) ? std::min(memory, static_cast<double>(guest.working_set.value)) : memory,
+      .writes = static_cast<double>(guest.writes.value) / 8,
+      .at_once =
+          guest.writes_at_once > BitRate(0) && guest.writes > BitRate(0)
+              ? std::max(1.0, static_cast<double>(guest.writes_at_once.value) / static_cast<double>(guest.writes.value))
+              : 0,
+      .setup = seconds_of(path.setup),
+      .shrinks = is_encoded ? guest.shrinks.value_or(usual) : in_pipes(guest, path.rate.p50 < plain_from),
+      .processed = static_cast<double>(path.processed.likely.value) / 8};
   const Course likely = course_of(known, terms);
 
   Spreads spreads;
-  if (!likely.ends) spreads.time = spreads.wire = Spread(given_up_off);
+  if (!likely.ends) spreads.time = spreads.wire = Spread(given_up_off, given_up_off);
   const auto also = [&](auto change) {
     Known other = known;
     change(other);
@@ -119,6 +139,13 @@ std::optional<MigrationForecast> forecast(const MovingGuest& guest, const Moving
   for (const double by : {1 / shrinks_by, shrinks_by}) {
     also([&](Known& k) { k.shrinks = {std::min(1.0, k.shrinks.first * by), std::min(1.0, k.shrinks.again * by)}; });
   }
+  if (guest.again_off > shrinks_by)
+    for (const double by : {1 / guest.again_off, guest.again_off})
+      also([&](Known& k) { k.shrinks.again = std::min(1.0, k.shrinks.again * by); });
+  if (!is_encoded && path.rate.p50 > packed_up_to)
+    also([&](Known& k) { k.shrinks = in_pipes(guest, path.rate.p50 >= plain_from); });
+  if (path.setup > Duration(0))
+    for (const double by : {1 / setup_off, setup_off}) also([&](Known& k) { k.setup *= by; });
   const auto bytes = [](BitRate rate) { return static_cast<double>(rate.value) / 8; };
   also([&](Known& k) {
     k.writes = guest.writes_most > BitRate(0) ? std::min(bytes(guest.writes_least), k.writes) : k.writes / writes_off;

@@ -36,6 +36,11 @@ struct MovingGuest {
   double shrinks_off = 0;               // factor by which these may be off; 0: as little as those of its own last move
   // Between which `writes` lies, where that is known less well than just measured; 0: it is not.
   BitRate writes_least{0}, writes_most{0};
+  // As `writes`, which is of a second, of a tenth of it: more where it writes the same pages again and again. 0:
+  // unknown.
+  BitRate writes_at_once{0};
+  std::optional<double> blank = {};  // the share of its memory that holds nothing but zeros; empty: unknown
+  double again_off = 0;              // as `shrinks_off`, where Shrinks::again is known less well than that
 };
 
 // The path as it is expected to be meanwhile.
@@ -48,6 +53,7 @@ struct MovingPath {
   Duration decision{0};                                 // what others take to agree to it
   // Guest memory that the processors of both hosts get through: read, made smaller, written. 0: they never limit.
   Range<BitRate> processed = {};
+  Duration setup{0};  // what the hypervisors take before the first page, and after the downtime
 };
 
 //   pre_copy   encoded, in rounds, while the guest runs at the source

@@ -94,6 +94,7 @@ bool is_in_files(const pugi::xml_node& domain) {
 
 void read_memory(const pugi::xml_node& domain, DomainFacts& facts) {
   facts.memory_in_files = is_in_files(domain);
+  facts.memory_plugged = !domain.child("devices").child("memory").empty();
   const auto huge = domain.child("memoryBacking").child("hugepages");
   if (!huge) return;
   facts.huge_pages = true;

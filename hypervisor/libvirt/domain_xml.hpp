@@ -27,6 +27,7 @@ struct DomainFacts {
   bool huge_pages = false;
   Bytes huge_page{0};            // 0: the host's default
   bool memory_in_files = false;  // which may have held something before
+  bool memory_plugged = false;   // some of it is in devices, at addresses of their own
 };
 Result<DomainFacts> read_domain(const std::string& xml);
 

@@ -40,6 +40,8 @@ constexpr Duration break_patience = std::chrono::seconds(30);
 // A first estimate, which every migration corrects: of the 0.2 s that guests stood still between the lab's hosts on a
 // link without delay, what pages do not explain.
 constexpr Duration switchover_of_qemu = std::chrono::milliseconds(150);
+// Likewise: most of it is the start of the destination's QEMU, and the end of the source's.
+constexpr Duration setup_of_qemu = std::chrono::milliseconds(800);
 
 std::string token(platform::Platform& platform) {
   std::array<std::byte, 8> random{};
@@ -51,14 +53,6 @@ std::string token(platform::Platform& platform) {
     text += digits[std::to_integer<unsigned>(byte) & 15];
   }
   return text;
-}
-
-std::filesystem::path daemon_socket(const Config& config) {
-  if (const std::string named = socket_in(config.uri); !named.empty()) return named;
-  if (!config.socket.empty()) return config.socket;
-  for (const char* usual : {"/run/libvirt/virtqemud-sock", "/run/libvirt/libvirt-sock"})
-    if (std::filesystem::exists(usual)) return usual;
-  throw Error(Errc::unreachable, "no libvirt daemon listens in /run/libvirt; name its socket in libvirt.socket");
 }
 
 class LibvirtHypervisor final : public migration::Hypervisor, public migration::Restarting {
@@ -102,6 +96,10 @@ class LibvirtHypervisor final : public migration::Hypervisor, public migration::
     return look_at_writes(platform_, calls_, std::move(vm), lasts);
   }
   Task<std::vector<migration::HeldDisk>> disks(VmId vm) override { return look_at_disks(calls_, std::move(vm)); }
+  Task<migration::MemorySample> sample(VmId vm, Duration apart) override {
+    return look_at_memory(platform_, calls_, std::move(vm), apart);
+  }
+  Duration setup_typical() const override { return setup_of_qemu; }
   Task<std::string> definition(VmId vm) override { return definition_of(calls_, vm); }
   Task<void> start(VmId vm, std::string definition) override { return start_anew(calls_, vm, definition); }
   Task<std::optional<std::string>> objection(VmId vm, std::string definition) override {

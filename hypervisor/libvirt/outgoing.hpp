@@ -6,6 +6,7 @@
 #include "hypervisor/libvirt/migration_call.hpp"
 #include "hypervisor/libvirt/paths.hpp"
 #include "hypervisor/libvirt/relay.hpp"
+#include "hypervisor/libvirt/rounds.hpp"
 #include "hypervisor/libvirt/stop.hpp"
 
 namespace dwcp::libvirt {
@@ -74,6 +75,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
 
   migration::OutgoingStatus status_;  // but for when the guest stopped
   Stop stop_;
+  Rounds rounds_;
   bool downtime_set_ = false, has_stats_ = false;
   bool at_rest_ = false, called_off_ = false;
 

@@ -29,6 +29,7 @@ struct JobStats {
 struct JobSight {
   bool copying = false, running = false, stopped = false;
   migration::OutgoingStatus status;
+  Bytes sent{0};  // memory, zero pages included
 };
 
 JobSight see(virConnectPtr connection, const VmId& vm, unsigned long long set_downtime_ms) {
@@ -44,8 +45,9 @@ JobSight see(virConnectPtr connection, const VmId& vm, unsigned long long set_do
   sight.copying =
       (stats.type == VIR_DOMAIN_JOB_UNBOUNDED || stats.type == VIR_DOMAIN_JOB_BOUNDED) && sight.status.rounds > 0;
   sight.status.remaining = Bytes(stats[VIR_DOMAIN_JOB_MEMORY_REMAINING]);
-  const std::uint64_t page = stats[VIR_DOMAIN_JOB_MEMORY_PAGE_SIZE];
-  sight.status.dirty_rate = BitRate(stats[VIR_DOMAIN_JOB_MEMORY_DIRTY_RATE] * (page ? page : 4096) * 8);
+  const std::uint64_t page = std::max(stats[VIR_DOMAIN_JOB_MEMORY_PAGE_SIZE], page_size.value);
+  sight.sent = Bytes((stats[VIR_DOMAIN_JOB_MEMORY_NORMAL] + stats[VIR_DOMAIN_JOB_MEMORY_CONSTANT]) * page);
+  sight.status.dirty_rate = BitRate(stats[VIR_DOMAIN_JOB_MEMORY_DIRTY_RATE] * page * 8);
   sight.status.throttle_percent = static_cast<unsigned>(stats[VIR_DOMAIN_JOB_AUTO_CONVERGE_THROTTLE]);
   sight.status.disk_total = Bytes(stats[VIR_DOMAIN_JOB_DISK_TOTAL]);
   sight.status.disk_copied = Bytes(stats[VIR_DOMAIN_JOB_DISK_PROCESSED]);
@@ -82,6 +84,7 @@ Task<bool> Departure::look() {
     status_.remaining = sight.status.remaining;
     status_.dirty_rate = sight.status.dirty_rate;
     status_.throttle_percent = sight.status.throttle_percent;
+    rounds_.see(sight.status.rounds, sight.sent, sight.status.remaining, platform_.now());
   }
   if (sight.running) stop_.seen_running(begun);
   if (sight.stopped && !stop_.when()) {
@@ -101,7 +104,7 @@ void Departure::allow_switchover(Bytes limit) {
   // Of carried streams QEMU knows best, and stops the guest by itself (MoveOptions::downtime): what the guest has
   // written since the last round began it counts before it does.
   const bool by_itself = options_.movement == migration::Movement::carried;
-  const bool fits = !by_itself && has_stats_ && limit.value > 0 && status_.remaining <= limit;
+  const bool fits = !by_itself && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
   if (stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   stop_.asked(platform_.now());
   scope_->spawn(alone(platform_, "stop", suspend()));

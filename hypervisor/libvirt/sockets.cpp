@@ -9,6 +9,7 @@
 #include <boost/asio/write.hpp>
 
 #include "engine/platform/deadline.hpp"
+#include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -111,6 +112,14 @@ Task<std::size_t> read_some(Socket& socket, MutableByteSpan into) {
 
 Task<void> write_all(Socket& socket, ByteSpan bytes) {
   co_await asio::async_write(socket, asio::buffer(bytes.data(), bytes.size()), asio::use_awaitable);
+}
+
+std::filesystem::path daemon_socket(const Config& config) {
+  if (const std::string named = socket_in(config.uri); !named.empty()) return named;
+  if (!config.socket.empty()) return config.socket;
+  for (const char* usual : {"/run/libvirt/virtqemud-sock", "/run/libvirt/libvirt-sock"})
+    if (std::filesystem::exists(usual)) return usual;
+  throw Error(Errc::unreachable, "no libvirt daemon listens in /run/libvirt; name its socket in libvirt.socket");
 }
 
 }  // namespace dwcp::libvirt

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "engine/platform/platform.hpp"
+#include "hypervisor/libvirt/config.hpp"
 #include "hypervisor/libvirt/qemu_process.hpp"
 
 namespace dwcp::libvirt {
@@ -45,5 +46,8 @@ Task<std::shared_ptr<Socket>> connect_socket(platform::Platform& platform, std::
 // 0 at the end, also when the peer was killed.
 Task<std::size_t> read_some(Socket& socket, MutableByteSpan into);
 Task<void> write_all(Socket& socket, ByteSpan bytes);
+
+// Where this host's daemon listens. Throws Error(unreachable).
+std::filesystem::path daemon_socket(const Config& config);
 
 }  // namespace dwcp::libvirt

@@ -56,8 +56,8 @@ std::uint64_t Guest::sync(TimePoint now, std::vector<Frame>* written) {
   return dirty_count_ - before;
 }
 
-std::uint64_t Guest::would_write(TimePoint from, TimePoint to) const {
-  if (!running_) return 0;
+std::vector<Frame> Guest::would_write(TimePoint from, TimePoint to) const {
+  if (!running_) return {};
   const double speed = 1 - throttle_percent_ / 100.0;
   Dirtying likely = dirtying_;
   likely.run(ran_until_, from, speed);
@@ -65,7 +65,7 @@ std::uint64_t Guest::would_write(TimePoint from, TimePoint to) const {
   likely.run(from, to, speed);
   std::vector<Frame> frames = likely.take();
   std::ranges::sort(frames);
-  return static_cast<std::uint64_t>(std::ranges::unique(frames).begin() - frames.begin());
+  return frames;
 }
 
 void Guest::load(std::vector<std::uint32_t> versions) { versions_ = std::move(versions); }

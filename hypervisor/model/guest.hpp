@@ -40,8 +40,9 @@ class Guest {
   // Replaces all versions: the guest was loaded. Precondition: as many as frames.
   void load(std::vector<std::uint32_t> versions);
   std::uint64_t writes_made() const { return writes_made_; }
-  // How many different pages it writes from `from` to `to`, if it goes on as it does. Changes nothing of it.
-  std::uint64_t would_write(TimePoint from, TimePoint to) const;
+  // The pages that it writes from `from` to `to`, if it goes on as it does: ascending, each as often as it is written.
+  // Changes nothing of it.
+  std::vector<Frame> would_write(TimePoint from, TimePoint to) const;
 
   // Dirty tracking, as a hypervisor's dirty bitmap: beginning it makes all frames dirty.
   void track();

@@ -21,6 +21,7 @@ struct HostOptions {
   // Whether the memory of guests that come in is held against what their sources had: GuestReport::wrong_pages. It
   // takes the processor a second for 2 to 4 GiB, in which a guest of a live world stands still.
   bool compare = true;
+  Duration setup_time{0};  // until the first page of a guest leaves
 };
 
 // How the hypervisor answers its agent. What it is told to do is done at once all the same, or never.
@@ -97,6 +98,8 @@ class GuestHost {
     std::vector<migration::HeldDisk> disks;
   };
   std::optional<Glance> glance(const VmId& vm, Duration lasts) const;
+  // Likewise, of its memory. Empty: it does not run here.
+  migration::MemorySample sample(const VmId& vm, Duration apart) const;
 
   // Pages that differ between a guest here and the same guest there; all of them when it is absent at either. A
   // running guest counts as of its last dirty-bitmap synchronisation: compare when it is paused, or as it is let run.

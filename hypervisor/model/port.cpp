@@ -102,6 +102,7 @@ void GuestHost::Port::spawn(const VmId& vm, Task<void> task) {
 
 Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(VmId vm, migration::MoveOptions options,
                                                                                 migration::Pipes& pipes) {
+  if (state_->options.setup_time > Duration(0)) co_await platform::sleep_for(platform_, state_->options.setup_time);
   State::Resident& resident = state_->resident(vm);
   const auto& giving = resident.giving;
   const bool given = giving && giving->given && !giving->served;

@@ -54,6 +54,8 @@ class GuestHost::Port final : public migration::Hypervisor, public migration::Re
   bool carries() const override { return true; }
   Task<std::optional<migration::GuestWrites>> writes(VmId vm, Duration lasts) override;
   Task<std::vector<migration::HeldDisk>> disks(VmId vm) override;
+  Task<migration::MemorySample> sample(VmId vm, Duration apart) override;
+  Duration setup_typical() const override { return state_->options.setup_time; }
 
  private:
   migration::GuestInfo look_up(const VmId& vm) const;

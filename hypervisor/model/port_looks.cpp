@@ -1,4 +1,4 @@
-// What can be known of a guest that stays: how much it writes, and what its disks hold.
+// What can be known of a guest that stays: how much it writes, and what its memory and its disks hold.
 #include <algorithm>
 
 #include "engine/platform/deadline.hpp"
@@ -9,8 +9,31 @@ namespace dwcp::model {
 namespace {
 
 migration::GuestWrites writes_of(const Guest& guest, TimePoint from, TimePoint to) {
-  const BitRate rate = rate_of(page_size * guest.would_write(from, to), to - from);
+  std::vector<Frame> frames = guest.would_write(from, to);
+  const auto different = static_cast<std::uint64_t>(std::ranges::unique(frames).begin() - frames.begin());
+  const BitRate rate = rate_of(page_size * different, to - from);
   return {.rate = rate, .least = rate, .most = rate};
+}
+
+migration::MemorySample sample_of(const Guest& guest, TimePoint from, TimePoint to) {
+  using migration::MemorySample;
+  const Blueprint& blueprint = guest.blueprint();
+  const std::vector<Frame> written = guest.would_write(from, to);
+  MemorySample sample;
+  sample.before.resize(MemorySample::runs_of(blueprint.memory()) * MemorySample::run.value);
+  sample.after.resize(written.empty() ? 0 : sample.before.size());
+  for (std::size_t at = 0; at < sample.before.size(); at += page_size.value) {
+    const Bytes run = MemorySample::place_of(static_cast<unsigned>(at / MemorySample::run.value), blueprint.memory());
+    const Frame frame((run.value + at % MemorySample::run.value) / page_size.value);
+    blueprint.generate(frame, guest.version(frame), PageBytes(&sample.before[at], page_size.value));
+    if (written.empty()) continue;
+    const auto writes = static_cast<std::uint32_t>(std::ranges::equal_range(written, frame).size());
+    if (writes == 0)
+      std::copy_n(&sample.before[at], page_size.value, &sample.after[at]);
+    else
+      blueprint.generate(frame, guest.version(frame) + writes, PageBytes(&sample.after[at], page_size.value));
+  }
+  return sample;
 }
 
 }  // namespace
@@ -20,6 +43,12 @@ Task<std::optional<migration::GuestWrites>> GuestHost::Port::writes(VmId vm, Dur
   co_await platform::sleep_for(platform_, lasts);
   const TimePoint to = std::max(state_->now(), from + lasts);
   co_return writes_of(*state_->resident(vm).guest, from, to);  // throws when it has gone
+}
+
+Task<migration::MemorySample> GuestHost::Port::sample(VmId vm, Duration apart) {
+  const TimePoint from = state_->now();
+  co_await platform::sleep_for(platform_, apart);
+  co_return sample_of(*state_->resident(vm).guest, from, from + apart);
 }
 
 Task<std::vector<migration::HeldDisk>> GuestHost::Port::disks(VmId vm) {
@@ -45,6 +74,13 @@ std::optional<GuestHost::Glance> GuestHost::glance(const VmId& vm, Duration last
   const TimePoint from = std::max(TimePoint{}, state_->now() - lasts);
   return Glance{state_->look_up(state_->name_of(vm)), writes_of(*resident->guest, from, from + lasts),
                 state_->disks_of(*resident)};
+}
+
+migration::MemorySample GuestHost::sample(const VmId& vm, Duration apart) const {
+  const State::Resident* resident = state_->find_listed(vm);
+  if (resident == nullptr || !resident->guest->running()) return {};
+  const TimePoint from = std::max(TimePoint{}, state_->now() - apart);
+  return sample_of(*resident->guest, from, from + apart);
 }
 
 }  // namespace dwcp::model

@@ -92,6 +92,16 @@ DWCP_TABLE(RecallEvent) {
   return table;
 }
 
+DWCP_TABLE(TryPathEvent) {
+  static const auto table =
+      ObjectTable<TryPathEvent>("try_path",
+                                "A host sends to another for up to 3 s, as by `dwcp migrate --dry-run --try-path`. "
+                                "Migrations there are then forecast before they begin.")
+          .required("from", &TryPathEvent::from, "The host that sends.", StandsFor{a_host})
+          .required("to", &TryPathEvent::to, "The other one.", StandsFor{a_host});
+  return table;
+}
+
 DWCP_TABLE(RebalanceEvent) {
   static const auto table =
       ObjectTable<RebalanceEvent>(
@@ -136,7 +146,8 @@ DWCP_TABLE(Event) {
                   Case<EvacuateEvent>{"evacuate", "Empties a host."}, Case<ChurnEvent>{"churn", "Moves VMs about."},
                   Case<RecallEvent>{"recall", "Moves a VM back."},
                   Case<RebalanceEvent>{"rebalance", "Evens out what hosts have to carry."},
-                  Case<PlanEvent>{"plan", "Moves VMs as was planned before."});
+                  Case<PlanEvent>{"plan", "Moves VMs as was planned before."},
+                  Case<TryPathEvent>{"try_path", "Finds out what a path carries."});
   return table;
 }
 

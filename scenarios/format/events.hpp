@@ -68,9 +68,15 @@ struct PlanEvent {
   migration::Policy policy;
   bool copy_disks = false;
 };
+// A host finds out what its path to another carries, for its forecasts.
+struct TryPathEvent {
+  std::string from, to;
+};
 struct Event {
   Duration at{0};
-  std::variant<MigrateEvent, CancelEvent, EvacuateEvent, ChurnEvent, RecallEvent, RebalanceEvent, PlanEvent> what;
+  std::variant<MigrateEvent, CancelEvent, EvacuateEvent, ChurnEvent, RecallEvent, RebalanceEvent, PlanEvent,
+               TryPathEvent>
+      what;
 
   template <class Kind>
   const Kind* as() const {

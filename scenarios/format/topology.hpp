@@ -20,8 +20,9 @@ struct Host {
   unsigned cores = 8;
   std::optional<Duration> sync;
   bool rdma = false;
-  std::string rack = {};              // of its site
-  std::vector<std::string> has = {};  // what rules may ask for: "gpu"
+  std::string rack = {};                                // of its site
+  std::vector<std::string> has = {};                    // what rules may ask for: "gpu"
+  std::optional<Duration> setup = {}, switchover = {};  // of its hypervisor
 };
 
 struct Link {

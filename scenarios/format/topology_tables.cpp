@@ -23,7 +23,12 @@ DWCP_TABLE(Host) {
               "keep their cache when the power fails.")
           .optional("rdma", &Host::rdma, "Whether it has an RDMA adapter, with a port on each link; in `sim` only.")
           .optional("rack", &Host::rack, "The rack in which it stands, for `evacuate` and the rules of `cluster`.")
-          .optional("has", &Host::has, "What rules may ask for, such as `[gpu]`.");
+          .optional("has", &Host::has, "What rules may ask for, such as `[gpu]`.")
+          .optional("setup", &Host::setup,
+                    "What its hypervisor takes until the first page of a guest leaves; libvirt starts a QEMU "
+                    "meanwhile. Left out: nothing.")
+          .optional("switchover", &Host::switchover,
+                    "What it takes to load a guest that has arrived, which stands still meanwhile. Left out: 5 ms.");
   return table;
 }
 

@@ -8,12 +8,12 @@ else()
 endif()
 # Without clusters and live worlds: what a fresh checkout builds first (cli/CMakeLists.txt).
 dwcp_component(runner
-  SOURCES aggregate.cpp allocator.cpp cluster_plan.cpp credentials.cpp engine_config.cpp event_log.cpp experiment.cpp fault_plan.cpp foreteller.cpp guests.cpp interrupt.cpp job.cpp judge.cpp
+  SOURCES aggregate.cpp allocator.cpp cluster_plan.cpp credentials.cpp engine_config.cpp event_log.cpp experiment.cpp fault_plan.cpp foreign_forecaster.cpp foreteller.cpp guests.cpp interrupt.cpp job.cpp judge.cpp line_channel.cpp
     migration_metrics.cpp movements.cpp player.cpp progress_series.cpp requests.cpp resident.cpp sample.cpp result_folder.cpp runner.cpp shell_words.cpp suite.cpp throughput.cpp ${simulation}
   PUBLIC dwcp::itp dwcp::scenario_format dwcp::checkers dwcp::reports dwcp::migration dwcp::foresight dwcp::model
   PRIVATE dwcp::build_info PkgConfig::zstd PkgConfig::lz4 ${simulator})
 dwcp_component(scenarios
-  SOURCES line_channel.cpp live.cpp live_host.cpp live_network.cpp live_report.cpp worlds.cpp ${simulated}
+  SOURCES live.cpp live_host.cpp live_network.cpp live_report.cpp worlds.cpp ${simulated}
   PUBLIC dwcp::runner dwcp::node
   PRIVATE dwcp::native ${simulator})
 dwcp_cold(dwcp_runner)

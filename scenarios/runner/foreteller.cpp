@@ -10,12 +10,6 @@ namespace {
 // As agents look before a move is asked for; and for a moment, which shows how much it writes where it writes the same
 // pages again and again.
 constexpr Duration write_look = std::chrono::seconds(1), write_glance = std::chrono::milliseconds(100);
-constexpr double pace_off = 2;
-constexpr double writes_anew = 0.8;  // of what it wrote at that pace, when it writes to ever other pages
-
-BitRate share_of(BitRate rate, double share) {
-  return BitRate(static_cast<std::uint64_t>(static_cast<double>(rate.value) * share));
-}
 
 template <class T>
 reports::Interval<T> interval_of(const pba::Range<T>& range, unsigned weight = 1) {
@@ -28,32 +22,26 @@ std::string in_order(TimePoint time) {
   return std::string(20 - std::min<std::size_t>(20, digits.size()), '0') + digits;
 }
 
-// The part of its memory that a guest writes to. 0: all of it, as far as can be seen.
-Bytes written_part(const migration::GuestWrites& writes) {
-  const Bytes seen = bytes_in(write_look, writes.least);
-  return seen < bytes_in(write_look, share_of(writes.rate, writes_anew)) ? seen : Bytes(0);
-}
-
-// Of a move that no engine encoded: what hypervisors made of the guest's memory.
-std::optional<node::PastMove> shown_by_streams(const migration::Report& report, const node::GuestSeen& guest) {
-  if (report.movement == migration::Movement::pre_copy || report.outcome != migration::Outcome::completed) return {};
-  const double sent = static_cast<double>((report.bytes_wire - std::min(report.bytes_wire, guest.disks)).value);
-  const double share = std::clamp(sent / static_cast<double>(guest.info.memory.value), 0.01, 1.0);
-  node::PastMove move;
-  move.shrinks = {share, 1};
-  move.blank = 1 - share;
-  return move;
-}
-
 }  // namespace
+
+Task<void> Foreteller::try_path(NodeId peer, std::vector<platform::Endpoint> at) {
+  try {
+    co_await knows_.try_path(platform_, agent_, peer, std::move(at));
+    platform_.record("path.tried", {{"peer", peer.text}, {"rate_bps", agent_.paths().rate(peer) * weight_}});
+  } catch (const Error& error) {
+    platform_.record("path.not_tried", {{"peer", peer.text}, {"reason", error.detail()}});
+  }
+}
 
 void Foreteller::begins(const std::string& vm, const migration::Request& request) {
   const auto look = guests_.glance(VmId(vm), write_look), glance = guests_.glance(VmId(vm), write_glance);
   if (!look || !glance || !request.destination_node) return;
-  const BitRate mean = look->writes.rate, more = std::max(mean, glance->writes.rate);
-  Moving moving{request, {look->info, migration::GuestWrites{more, mean, more}}, platform_.now()};
+  Moving moving{request, {look->info, look->writes}, platform_.now()};
+  moving.guest.writes_at_once = glance->writes.rate;
+  if (knows_.needs_sample(look->info.uuid))
+    moving.guest.holds = migration::holds_of(guests_.sample(VmId(vm), write_look));
   if (request.copy_disks) moving.guest.disks = node::travelling(look->disks, request.disks);
-  knows_.look(agent_.paths());
+  look_at_paths();
   foretell(moving);
   moving_.insert_or_assign(request.vm, std::move(moving));
 }
@@ -61,9 +49,14 @@ void Foreteller::begins(const std::string& vm, const migration::Request& request
 void Foreteller::goes_on(const migration::Progress& progress) {
   const auto found = moving_.find(progress.vm);
   if (found == moving_.end()) return;
-  knows_.look(agent_.paths());
+  look_at_paths();
   knows_.look(*found->second.request.destination_node, progress, platform_.now());
   foretell(found->second);
+}
+
+void Foreteller::look_at_paths() {
+  knows_.look(agent_.paths());
+  if (foreign_) foreign_->look(agent_.node().text, agent_.paths());
 }
 
 void Foreteller::foretell(Moving& moving) {
@@ -76,10 +69,8 @@ void Foreteller::foretell(Moving& moving) {
     return other.first != request.vm && other.second.request.destination_node == request.destination_node;
   }));
   node::Inputs inputs = knows_.inputs_of(way, moving.guest, now);
-  inputs.guest.working_set = written_part(*moving.guest.writes);
-  // What it wrote in a second is then no sign of how little it may write.
-  if (inputs.guest.working_set > Bytes(0))
-    inputs.guest.writes_least = share_of(moving.guest.writes->rate, 1 / pace_off);
+  if (!inputs.path) return;
+  const bool by_model = foreign_ && foreign_->revise(agent_.node().text, way.to, now, *inputs.path);
   const pba::MovingTerms terms = inputs.terms(node::terms_of(request.policy));
   const auto said = inputs.forecast(terms);
   if (!said) return;
@@ -89,6 +80,7 @@ void Foreteller::foretell(Moving& moving) {
                                   .wire = interval_of(said->wire, weight_),
                                   .after = now - moving.began,
                                   .known = pba::named({inputs.guest, *inputs.path, terms})};
+  if (by_model) moving.said->known["rate_by_forecaster"] = 1;
 }
 
 std::optional<reports::Foretold> Foreteller::ended(const migration::Report& report) {
@@ -97,9 +89,7 @@ std::optional<reports::Foretold> Foreteller::ended(const migration::Report& repo
   const Moving moving = std::move(found->second);
   moving_.erase(found);
   knows_.learn(report, *moving.request.destination_node, agent_.paths(), platform_.now());
-  auto shown = node::shown_by(report.classes);
-  if (!shown) shown = shown_by_streams(report, moving.guest);
-  if (shown) {
+  if (auto shown = node::shown_by(report.classes, report.memory)) {
     shown->guest = report.vm.text;
     shown->uuid = moving.guest.info.uuid;
     shown->ended_at = in_order(platform_.now());

@@ -8,17 +8,30 @@
 #include "engine/node/foresight.hpp"
 #include "hypervisor/model/host.hpp"
 #include "reports/foretold.hpp"
+#include "scenarios/runner/foreign_forecaster.hpp"
 
 namespace dwcp::scenarios {
 
+// What all hosts of a world have for their forecasts.
+struct CommonKnowledge {
+  std::shared_ptr<node::PastMoves> past = std::make_shared<node::PastMoves>();  // they tell one another
+  std::shared_ptr<ForeignForecaster> forecaster = {};                           // null: none
+};
+
 class Foreteller {
  public:
-  // `past`: what hosts tell one another of moves that are over. `weight`: bytes that each byte stands for (sample.hpp).
-  // References outlive it, as the agent's life does.
-  Foreteller(platform::Platform& platform, const migration::Agent& agent, const model::GuestHost& guests,
-             std::shared_ptr<node::PastMoves> past, unsigned weight = 1)
-      : platform_(platform), agent_(agent), guests_(guests), knows_(std::move(past)), weight_(weight) {}
+  // `weight`: bytes that each byte stands for (sample.hpp). References outlive it, as the agent's life does.
+  Foreteller(platform::Platform& platform, migration::Agent& agent, const model::GuestHost& guests,
+             const CommonKnowledge& common, unsigned weight = 1)
+      : platform_(platform),
+        agent_(agent),
+        guests_(guests),
+        knows_(common.past),
+        foreign_(common.forecaster),
+        weight_(weight) {}
 
+  // What keeps it from that is recorded.
+  Task<void> try_path(NodeId peer, std::vector<platform::Endpoint> at);
   // `vm` as the scenario calls it.
   void begins(const std::string& vm, const migration::Request& request);
   void goes_on(const migration::Progress& progress);
@@ -34,12 +47,14 @@ class Foreteller {
     TimePoint began{};
     std::optional<reports::Foretold> said = {};
   };
+  void look_at_paths();
   void foretell(Moving& moving);
 
   platform::Platform& platform_;
-  const migration::Agent& agent_;
+  migration::Agent& agent_;
   const model::GuestHost& guests_;
   node::Foresight knows_;
+  std::shared_ptr<ForeignForecaster> foreign_;
   unsigned weight_;
   std::map<VmId, Moving> moving_;
 };

@@ -64,9 +64,13 @@ model::HostOptions guest_host_options(const Scenario& scenario, const std::strin
   // The firmware's and the screen's blocks come on top of the memory that a scenario speaks of.
   constexpr Bytes blocks_beside_ram = MiB(64);
   const auto guests = scenario.vms.size();
-  return {.memory = scenario.topology.hosts.at(host).memory + blocks_beside_ram * guests,
-          .seed = Random(seed, "host." + host)(),
-          .shared = std::move(shared)};
+  const Host& its = scenario.topology.hosts.at(host);
+  model::HostOptions options{.memory = its.memory + blocks_beside_ram * guests,
+                             .seed = Random(seed, "host." + host)(),
+                             .shared = std::move(shared)};
+  if (its.setup) options.setup_time = *its.setup;
+  if (its.switchover) options.load_time = *its.switchover;
+  return options;
 }
 
 VmId name_of(const Scenario& scenario, const std::string& vm) {

@@ -20,9 +20,10 @@ struct Job {
   std::filesystem::path folder;  // exists; gets the run's files
   std::string reproduce;         // the command that runs this again
   bool network_namespaces = false;
-  std::filesystem::path captures;  // folder for what the links carried; empty: none is kept
-  bool timeline = false;           // writes timeline.json
-  bool report = false;             // writes report.html
+  std::filesystem::path captures;         // folder for what the links carried; empty: none is kept
+  bool timeline = false;                  // writes timeline.json
+  bool report = false;                    // writes report.html
+  std::filesystem::path forecaster = {};  // the socket of a ForeignForecaster; empty: none
 };
 
 using OnProgress = std::function<void(const reports::RunProgress&)>;

@@ -159,15 +159,27 @@ class Conductor : private Player::World {
   }
 
   void migrate(std::size_t attempt, const std::string& from, const MigrateEvent& event) override {
-    Json destination = Json::array(), what;
-    for (const Path& path : paths_between(scenario_.topology, from, event.to)) {
-      const auto& [first, second] = network_.ends[path.last()];
-      const bool is_first = scenario_.topology.links[path.last()].between.front() == event.to;
-      destination.push_back(platform::to_string(is_first ? first : second));
-    }
+    Json what;
     table_of<MigrateEvent>().write(event, what);
-    hosts_.at(from).channel.send(
-        {{"do", "migrate"}, {"attempt", attempt}, {"event", std::move(what)}, {"destination", std::move(destination)}});
+    hosts_.at(from).channel.send({{"do", "migrate"},
+                                  {"attempt", attempt},
+                                  {"event", std::move(what)},
+                                  {"destination", ends_of(from, event.to)}});
+  }
+  void try_path(const TryPathEvent& event) override {
+    hosts_.at(event.from)
+        .channel.send({{"do", "try_path"}, {"to", event.to}, {"destination", ends_of(event.from, event.to)}});
+  }
+
+  // Of all paths between them, at `to`.
+  Json ends_of(const std::string& from, const std::string& to) const {
+    Json ends = Json::array();
+    for (const Path& path : paths_between(scenario_.topology, from, to)) {
+      const auto& [first, second] = network_.ends[path.last()];
+      const bool is_first = scenario_.topology.links[path.last()].between.front() == to;
+      ends.push_back(platform::to_string(is_first ? first : second));
+    }
+    return ends;
   }
 
   void do_what_is_due() {

@@ -90,7 +90,7 @@ class LiveHost {
       auto config = agent_config(job_.scenario, name_, std::move(listen));
       config.credentials = credentials_for(job_.scenario, job_.seed, name_);
       migration::Agent agent(platform, *hypervisor, std::move(config));
-      Foreteller foreteller(platform, agent, guests_, past_);
+      Foreteller foreteller(platform, agent, guests_, common_);
       foreteller_ = &foreteller;
       agent.on_progress([this](const migration::Progress& p) {
         foreteller_->goes_on(p);
@@ -116,6 +116,9 @@ class LiveHost {
           attempt_of_[name_of(job_.scenario, order.at("event").at("vm").get<std::string>()).text] =
               order.at("attempt").get<std::size_t>();
           scope.spawn(migrate(agent, order));
+        } else if (what == "try_path") {
+          scope.spawn(foreteller_->try_path(NodeId(order.at("to").get<std::string>()),
+                                            endpoints_from(order.at("destination"))));
         } else if (what == "cancel") {
           agent.cancel(name_of(job_.scenario, order.at("vm").get<std::string>()));
         } else if (what == "kill" || what == "quit") {
@@ -166,7 +169,7 @@ class LiveHost {
   LineChannel conductor_;
   std::int64_t began_ns_;
   model::GuestHost guests_;
-  std::shared_ptr<node::PastMoves> past_ = std::make_shared<node::PastMoves>();
+  CommonKnowledge common_;
   Foreteller* foreteller_ = nullptr;               // of this life
   std::deque<Json> orders_;                        // taken and not yet followed
   std::map<std::string, std::size_t> attempt_of_;  // by VM

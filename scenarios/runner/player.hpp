@@ -25,6 +25,7 @@ class Player {
     virtual void migrate(std::size_t attempt, const std::string& from, const MigrateEvent& event) = 0;
     // Asks all agents: whoever moves it rolls back.
     virtual void cancel(const std::string& vm) = 0;
+    virtual void try_path(const TryPathEvent& event) = 0;
     virtual void record(std::string_view name, platform::Fields fields) = 0;
   };
 
@@ -63,6 +64,7 @@ class Player {
   void play(const RecallEvent& event);
   void play(const RebalanceEvent& event) { carry_out(event.at_once, movements_.of(event)); }
   void play(const PlanEvent& event) { carry_out(event.at_once, movements_.of(event, told_to_leave(event.by)), true); }
+  void play(const TryPathEvent& event) { world_.try_path(event); }
   void carry_out(unsigned at_once, std::vector<Movements::Step> steps, bool each_host = false);
 
   void at(Duration time, std::function<void()> then);

@@ -33,6 +33,7 @@ std::string reproduce_line(const RunOptions& options, const Scenario& scenario, 
   for (const auto* assignments : {&options.overrides, &scenario.swept})
     for (const std::string& assignment : *assignments) line += " --set " + shell_quoted(assignment);
   if (options.network_namespaces) line += " --netns";
+  if (!options.forecaster.empty()) line += " --forecaster " + shell_quoted(options.forecaster.string());
   return line;
 }
 
@@ -102,7 +103,8 @@ class Batch {
             options_.network_namespaces,
             options_.captures,
             true,
-            options_.report};
+            options_.report,
+            options_.forecaster};
     running_.emplace_back(std::move(job), run_world_);
   }
 
@@ -269,7 +271,11 @@ RunOutcome run_scenarios(const RunOptions& options, const Worlds& worlds) {
   std::vector<std::vector<Scenario>> loaded;
   for (const auto& file : files) {
     loaded.push_back(load_sweep(file, options.overrides).value());
-    for (const Scenario& scenario : loaded.back()) worlds.check(scenario);
+    for (const Scenario& scenario : loaded.back()) {
+      worlds.check(scenario);
+      if (!options.forecaster.empty() && scenario.world == WorldKind::live)
+        throw Error(Errc::bad_value, "--forecaster is for simulated worlds, and " + scenario.name + " is a live one");
+    }
   }
   check_single(options, loaded);
   const InterruptGuard guard;

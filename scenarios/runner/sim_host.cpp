@@ -32,7 +32,7 @@ Task<void> SimHost::live(platform::Platform& platform) {
   if (registry) registry->serve(config);
   migration::Agent agent(platform, *hypervisor, config);
   const auto leave = std::shared_ptr<void>(nullptr, [this](void*) { ended(); });
-  Foreteller foreteller(platform, agent, *guests_, past_, machine_.options().weight);
+  Foreteller foreteller(platform, agent, *guests_, common_, machine_.options().weight);
   agent_ = &agent;
   foreteller_ = &foreteller;
   registry_ = registry.get();
@@ -92,6 +92,13 @@ Task<void> SimHost::migrate_in(platform::Platform& platform, std::size_t attempt
     foreteller_->forget(vm);
     experiment_.give_up(attempt, Failure(error.code(), error.detail()).message());
   }
+}
+
+void SimHost::try_path(const std::string& to, std::vector<platform::Endpoint> at) {
+  if (!ready())
+    return world_.record("path.not_tried", {{"peer", to}, {"reason", "the agent of " + name_ + " is not there"}});
+  program_->spawn(
+      [this, to, at = std::move(at)](platform::Platform&) { return foreteller_->try_path(NodeId(to), at); });
 }
 
 void SimHost::kill() {

@@ -24,8 +24,7 @@ class SimHost {
   sim::Program& program() { return *program_; }
 
   void place(model::Catalogue catalogue, model::HostOptions options);
-  // What all hosts know of moves that are over.
-  void know(std::shared_ptr<node::PastMoves> past) { past_ = std::move(past); }
+  void know(CommonKnowledge common) { common_ = std::move(common); }
   // What guests do from now on is told to nobody. May be called before they are placed.
   void stop_watching() {
     if (guests_) guests_->observe({});
@@ -40,6 +39,8 @@ class SimHost {
 
   // Asks the agent. Precondition: ready().
   void migrate(std::size_t attempt, migration::Request request);
+  // Unless the agent is not there.
+  void try_path(const std::string& to, std::vector<platform::Endpoint> at);
   bool cancel(const VmId& vm) { return agent_ && agent_->cancel(vm); }
   // What the agent knows of the cluster's decisions; null: it has no part in them, or is not there.
   const acp::Registry* registry() const { return registry_ ? &registry_->known() : nullptr; }
@@ -70,7 +71,7 @@ class SimHost {
   migration::Agent* agent_ = nullptr;  // of the present life
   ClusterPart* registry_ = nullptr;    // likewise; null without a cluster
   Foreteller* foreteller_ = nullptr;   // likewise
-  std::shared_ptr<node::PastMoves> past_ = std::make_shared<node::PastMoves>();
+  CommonKnowledge common_;
   bool ready_ = false;
   std::vector<VmId> ran_;  // when the power failed
 };

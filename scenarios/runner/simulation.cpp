@@ -96,10 +96,11 @@ class Simulation : private Player::World {
     link_totals_.watch(links_);
     const auto catalogue = make_catalogue(sample_, job_.seed);
     const auto shared = std::make_shared<model::Storage>();
-    const auto past = std::make_shared<node::PastMoves>();
+    CommonKnowledge common;
+    if (!job_.forecaster.empty()) common.forecaster = std::make_shared<ForeignForecaster>(job_.forecaster);
     for (const auto& [name, host] : hosts_) {
       host->place(catalogue, guest_host_options(sample_, name, job_.seed, shared));
-      host->know(past);
+      host->know(common);
     }
     for (const auto& [name, vm] : scenario_.vms) hosts_.at(vm.host)->guests().boot(VmId(name));
     for (const auto& [name, host] : hosts_) {
@@ -158,6 +159,9 @@ class Simulation : private Player::World {
   bool is_ready(const std::string& host) const override { return hosts_.at(host)->ready(); }
   void cancel(const std::string& vm) override {
     for (const auto& [name, host] : hosts_) host->cancel(name_of(scenario_, vm));
+  }
+  void try_path(const TryPathEvent& event) override {
+    hosts_.at(event.from)->try_path(event.to, paths(event.from, event.to));
   }
   void record(std::string_view name, platform::Fields fields) override { world_.record(name, std::move(fields)); }
   void migrate(std::size_t attempt, const std::string& from, const MigrateEvent& event) override {

@@ -62,7 +62,7 @@ TEST_P(ReportedFigures, AreThoseOfTheWorld) {
   EXPECT_FALSE(report.forced_stop);
   EXPECT_EQ(report.deciding, 0s);
   if (GetParam() != Movement::pre_copy) return;
-  EXPECT_LE(report.downtime, report.downtime_predicted * 3 / 2);
+  EXPECT_LE(report.downtime, report.downtime_predicted + 40ms) << "what its devices take is not known the first time";
   EXPECT_GE(report.downtime, report.downtime_predicted / 4);
   EXPECT_GE(report.rounds, 2u);
   Bytes in{0}, out{0};

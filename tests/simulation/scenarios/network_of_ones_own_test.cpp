@@ -75,11 +75,11 @@ TEST_F(OnesOwn, OthersTrafficTakesItsPartOfTheLine) {
   for (const std::string fidelity : {"fidelity=packet", "fidelity=flow"}) {
     ASSERT_EQ(run_scenarios(options({fidelity, "topology.links.path.rate=20Mbit/s", "vms.guest.memory=64MiB"})),
               RunOutcome::passed);
-    const auto alone = result().migrations.at(0).total_time;
+    const BitRate alone = result().migrations.at(0).goodput;
     ASSERT_EQ(run_scenarios(options({fidelity, "topology.links.path.rate=20Mbit/s", "vms.guest.memory=64MiB",
                                      "traffic=[{from: a, to: b, rate: 15Mbit/s}]"})),
               RunOutcome::passed);
-    EXPECT_GT(result().migrations.at(0).total_time, alone * 11 / 10) << fidelity;
+    EXPECT_LT(result().migrations.at(0).goodput, alone * 95 / 100) << fidelity << ": one stream beside eight";
     EXPECT_EQ(run_scenarios(options({fidelity, "topology.links.path.rate=20Mbit/s", "vms.guest.memory=64MiB",
                                      "traffic=[{from: a, to: b, rate: 15Mbit/s, streams: 4}]"})),
               RunOutcome::passed)

@@ -39,7 +39,7 @@ LiveCluster two_sites() {
   live.plan["moves"] = TestJson::array({planned("web", "a", "c #2"), planned("db: \"main\"", "a", "b")});
   const TestJson rule = {{"id", 1}, {"rule", "apart web db*"}};
   live.rules = TestJson::array({rule});
-  live.writes_bps["web on a"] = 2.5e6;
+  live.forecasts["web on a"] = {{"writes_bps", 2.5e6}};
   live.within_s = 600;
   return live;
 }
@@ -76,10 +76,26 @@ TEST(PlanScenario, KnowsWhatAGuestsLastMoveShowed) {
   former["report"]["classes"] = {{"raw", bytes(256, 256)}};
   for (const TestJson& known : {TestJson::array({former, migration}), TestJson::array({migration, former})}) {
     live.state["migrations"] = known;
-    EXPECT_THAT(scenario_of(live), HasSubstr("content: {zero: 25.00%, repetitive: 50.00%, low_entropy: 0.00%, random: "
-                                             "25.00%}, dirty: {pattern: constant, rate: 2500000bit/s, "
+    EXPECT_THAT(scenario_of(live), HasSubstr("content: {zero: 25.00%, repetitive: 0.00%, low_entropy: 71.26%, random: "
+                                             "3.74%}, dirty: {pattern: constant, rate: 2500000bit/s, "
                                              "working_set: 8MiB}}\n"));
   }
+}
+
+TEST(PlanScenario, KnowsWhatForecastsSayOfGuestsAndHypervisors) {
+  LiveCluster live = two_sites();
+  live.forecasts["web on a"] = {
+      {"writes_bps", 0}, {"memory_blank", 0.5}, {"memory_shrinks_to", 0.025}, {"setup_s", 1.5}, {"switchover_s", 0.2}};
+  const std::string text = scenario_of(live);
+  EXPECT_THAT(text, HasSubstr("content: {zero: 50.00%, repetitive: 50.00%, low_entropy: 0.00%, random: 0.00%}}\n"));
+  EXPECT_THAT(text, HasSubstr(", setup: 1500000us, switchover: 200000us}\n"));
+}
+
+TEST(PlanScenario, DoesNotBlameALineForWhatAFullQueueLost) {
+  LiveCluster live = two_sites();
+  EXPECT_THAT(scenario_of(live), HasSubstr("loss: 0.1"));
+  live.state["paths"][0]["loss"] = 0.4;
+  EXPECT_THAT(scenario_of(live), Not(HasSubstr("loss")));
 }
 
 TEST(PlanScenario, SaysWhatIsAssumed) {

@@ -157,19 +157,34 @@ TEST(Convergence, WithoutAcknowledgementsNothingIsPredicted) {
   EXPECT_EQ(d.kind, Decision::Kind::go_on);
 }
 
+TEST(Convergence, AGuestThatKeepsTheLineFullIsThrottledHoweverShortItsRoundsAre) {
+  Convergence c(Policy{.downtime_max = 100ms}, 15ms);
+  Measurement m{.time = TimePoint{}, .remaining = page_size * 4, .link = BitRate(80'000'000), .rtt = 20ms};
+  m.wire_bytes_made = m.guest_bytes_read = MiB(1);
+  for (m.rounds = 2; m.rounds < 30; ++m.rounds) {
+    m.time += 50ms;
+    for (Bytes* bytes : {&m.guest_bytes_read, &m.wire_bytes_made, &m.wire_bytes_acked})
+      *bytes += bytes_in(50ms, m.link);
+    if (c.decide(m).kind == Decision::Kind::throttle) break;
+  }
+  EXPECT_GT(m.rounds, 20u) << "for a second it may have been the line alone";
+  EXPECT_LT(m.rounds, 30u);
+}
+
 TEST(Convergence, WhenOnlyTheLineHasToEmptyNobodyIsThrottled) {
   Convergence c(Policy{.downtime_max = 100ms}, 15ms);
   Measurement m{.time = TimePoint{}, .link = BitRate(80'000'000), .rtt = 20ms};
+  m.wire_bytes_made = m.guest_bytes_read = MiB(64);  // nearly 7 s of the path wait
   for (unsigned round = 1; round < 100; ++round) {
     m.time += 50ms;
     m.rounds = round;
     m.remaining = page_size * 4;
-    m.guest_bytes_read += MiB(1);
-    m.wire_bytes_made += MiB(1);
-    m.wire_bytes_acked = m.wire_bytes_made - std::min(m.wire_bytes_made, MiB(8));  // 0.8 s of the path wait
+    m.guest_bytes_read += m.remaining;
+    m.wire_bytes_made += m.remaining;
+    m.wire_bytes_acked += bytes_in(50ms, m.link);
     const Decision d = c.decide(m);
     EXPECT_EQ(d.kind, Decision::Kind::go_on) << "round " << round;
-    EXPECT_EQ(d.switchover_limit > Bytes(0), m.wire_bytes_made < MiB(1)) << "round " << round;
+    EXPECT_EQ(d.switchover_limit, Bytes(0)) << "round " << round;
   }
 }
 

@@ -23,16 +23,19 @@ class Hopeless {
       now_.wire_bytes_made = now_.guest_bytes_read = now_.wire_bytes_acked;
       now_.rounds = round;
       const Decision decision = convergence_.decide(now_);
+      room_for_hot_ = decision.room_for_hot;
       if (decision.kind == Kind::throttle) now_.throttle_percent = decision.throttle_percent;
       if (decision.kind != Kind::go_on) decisions.push_back(decision.kind);
     }
     return decisions;
   }
   unsigned throttle() const { return now_.throttle_percent; }
+  Bytes room_for_hot() const { return room_for_hot_; }
   void leaves(Bytes dirty) { now_.remaining = dirty; }
 
  private:
   Convergence convergence_;
+  Bytes room_for_hot_{0};
   Measurement now_{.time = TimePoint{},
                    .remaining = MiB(512),
                    .dirty_rate = BitRate(900'000'000),
@@ -59,6 +62,47 @@ TEST(Rounds, OneThatMakesProgressStartsTheCountAnew) {
   EXPECT_TRUE(guest.decisions_in(4, 1).empty());
   EXPECT_TRUE(guest.decisions_in(5, 1).empty()) << "the first without progress since";
   EXPECT_EQ(guest.decisions_in(6, 1), std::vector{Kind::throttle});
+}
+
+TEST(Rounds, ThoseThatAreLargerAndSmallerByTurnsMakeNoProgress) {
+  Hopeless guest(Policy{.throttle_max = 50});
+  guest.decisions_in(2, 1);
+  guest.leaves(MiB(600));
+  EXPECT_TRUE(guest.decisions_in(3, 1).empty());
+  guest.leaves(MiB(512));
+  EXPECT_EQ(guest.decisions_in(4, 1), std::vector{Kind::throttle});
+}
+
+TEST(Rounds, HotPagesHaveRoomOnceOneLeavesMoreThanHalfOfTheLast) {
+  Hopeless guest(Policy{});
+  guest.decisions_in(2, 2);
+  guest.leaves(MiB(200));
+  guest.decisions_in(3, 2);
+  EXPECT_EQ(guest.room_for_hot(), Bytes(0));
+  guest.leaves(MiB(120));
+  guest.decisions_in(4, 2);
+  EXPECT_NEAR(static_cast<double>(guest.room_for_hot().value), 0.55 * 0.255 * 100e6, 1e3);
+}
+
+TEST(Rounds, AGuestThatWritesLittleRunsOnUntilTheBulkHasArrived) {
+  for (const BitRate writes : {BitRate(8'000'000), BitRate(700'000'000)}) {
+    Convergence convergence(Policy{}, 15ms);
+    Measurement now{.time = TimePoint{}, .rounds = 2, .dirty_rate = writes, .link = BitRate(800'000'000), .rtt = 100ms};
+    now.wire_bytes_acked = MiB(64);
+    now.wire_bytes_made = now.guest_bytes_read = MiB(72);  // on its way; nothing of it waits
+    EXPECT_EQ(convergence.decide(now).switchover_limit == Bytes(0), writes < now.link / 2);
+    now.time += 100ms;
+    now.wire_bytes_acked = MiB(72);
+    now.wire_bytes_made = now.guest_bytes_read = MiB(76);
+    EXPECT_GT(convergence.decide(now).switchover_limit, Bytes(0)) << "nobody waits for what it has written since";
+  }
+}
+
+TEST(Rounds, ThoseInWhichAHypervisorIsAboutToThrottleDoNotCountForAWhile) {
+  Convergence convergence(Policy{.rounds_max = 10, .when_not_converging = WhenNotConverging::cancel}, 15ms);
+  Measurement now{.time = TimePoint{}, .rounds = 2, .remaining = MiB(512), .link = BitRate(800'000'000), .rtt = 20ms};
+  for (; now.rounds < 100 && convergence.decide(now).kind != Kind::cancel; ++now.rounds) now.time += 100ms;
+  EXPECT_NEAR(now.rounds, 10 + 50, 2);
 }
 
 // Also where that is between two steps.

@@ -51,6 +51,8 @@ TEST_F(NodeForecast, a_path_that_was_tried_is_known) {
   EXPECT_LT(said.said->total_time.least, said.said->total_time.most);
   EXPECT_GE(said.said->wire.most, MiB(1));
   EXPECT_TRUE(said.unknown.empty());
+  EXPECT_NEAR(said.blank.value(), 0.35, 0.15) << "it has never moved: a sample of its memory says that";
+  EXPECT_LT(said.shrinks.value(), 1 - *said.blank);
 }
 
 TEST_F(NodeForecast, of_the_next_guest_follows_from_the_last_and_stands_in_its_report) {

@@ -71,6 +71,17 @@ TEST(PastMoves, are_read_from_what_hosts_report) {
   }
 }
 
+// Of 8 MiB, 4 were zeros; 2 more were written meanwhile, and went whole.
+TEST(PastMoves, tell_what_was_sent_again_from_what_the_guest_holds) {
+  ClusterMigration migration;
+  migration.report = R"({"bytes_memory":8388608,"classes":{"zero":{"bytes_in":4194304,"bytes_out":0},
+                                                           "zstd":{"bytes_in":6291456,"bytes_out":3145728}}})";
+  const auto shown = past_move_in(migration).value();
+  EXPECT_DOUBLE_EQ(shown.blank, 0.5);
+  EXPECT_DOUBLE_EQ(shown.shrinks.first, 0.25);
+  EXPECT_DOUBLE_EQ(shown.shrinks.again, 0.5);
+}
+
 migration::Report of(Bytes guest, Bytes wire, Duration took) {
   migration::Report report;
   report.bytes_guest = guest;

@@ -130,6 +130,25 @@ TEST(MigrationForecast, a_decision_of_others_is_part_of_the_downtime) {
       0.2, 1e-6);
 }
 
+TEST(MigrationForecast, a_guest_that_comes_back_to_its_pages_takes_fewer_bytes) {
+  MovingGuest anywhere = quiet;
+  anywhere.writes = anywhere.writes_at_once = BitRate(2'000'000'000);
+  MovingGuest same = anywhere;
+  same.writes_at_once = anywhere.writes * 4;
+  EXPECT_LT(forecast(same, fast, {})->wire.likely * 3, forecast(anywhere, fast, {})->wire.likely * 2);
+}
+
+TEST(MigrationForecast, streams_that_are_carried_shrink_on_slow_paths_only) {
+  MovingGuest guest = quiet;
+  guest.blank = 0.25;
+  const auto share = [&](std::uint64_t mbits) {
+    const auto said = forecast(guest, {.rate = about(mbits), .rtt = 100us}, {.by = MovingBy::carried});
+    return static_cast<double>(said->wire.likely.value) / static_cast<double>(guest.memory.value);
+  };
+  EXPECT_NEAR(share(100), 0.52, 0.02);
+  EXPECT_NEAR(share(25'000), 0.75, 0.01);
+}
+
 TEST(MigrationForecast, whatever_is_asked_there_is_an_answer) {
   Random random(7);
   const auto any = [&](double most) { return static_cast<std::uint64_t>(std::pow(most, random.uniform())) - 1; };

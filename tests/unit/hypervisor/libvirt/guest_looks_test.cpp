@@ -30,5 +30,18 @@ TEST(Sampled, ManyWritesAreSurer) {
   EXPECT_GT(width(MiB(10)), 1);
 }
 
+TEST(Sampled, MemoryIsReadWhereEveryPcHasRamAndAllOverIt) {
+  for (const Bytes memory : {MiB(128), GiB(2), MiB(2816), GiB(4), GiB(512)}) {
+    unsigned high = 0;
+    for (unsigned run = 0; run < 256; ++run) {
+      const Bytes from = address_of_run(run, memory), to = from + migration::MemorySample::run;
+      high += from >= GiB(4);
+      EXPECT_GE(from, MiB(1));
+      EXPECT_LE(to, from >= GiB(4) ? GiB(4) + memory - MiB(3584) : std::min(memory, GiB(2))) << to_string(memory);
+    }
+    EXPECT_EQ(high > 250, memory == GiB(512));
+  }
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt

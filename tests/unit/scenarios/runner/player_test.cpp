@@ -70,6 +70,7 @@ events:
   void migrate(std::size_t, const std::string& from, const MigrateEvent& event) override {
     asked_.push_back(event.vm + " from " + from + " to " + event.to);
   }
+  void try_path(const TryPathEvent&) override {}
   void cancel(const std::string& vm) override { asked_.push_back("cancel " + vm); }
   void record(std::string_view name, platform::Fields) override { asked_.emplace_back(name); }
 

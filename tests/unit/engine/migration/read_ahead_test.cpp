@@ -1,0 +1,59 @@
+// How far a guest's stream is read ahead, and in what pieces the devices' state goes.
+#include "engine/migration/read_ahead.hpp"
+
+#include <gtest/gtest.h>
+
+#include "engine/migration/opaque_cutter.hpp"
+
+namespace dwcp::migration {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(ReadingAhead, CountsWhatIsNotEncodedYetAsItWillShrink) {
+  ReadAhead ahead;
+  ahead.allow(MiB(1), Bytes(0), TimePoint{});
+  ahead.read(MiB(4));
+  EXPECT_FALSE(ahead.has_room(Bytes(0))) << "nothing is known of how it shrinks";
+  ahead.encoded(MiB(2), KiB(512));
+  EXPECT_EQ(ahead.to_come(), KiB(512));
+  EXPECT_TRUE(ahead.has_room(KiB(511)));
+  EXPECT_FALSE(ahead.has_room(KiB(512)));
+  EXPECT_EQ(ahead.batch(), KiB(256));
+}
+
+TEST(ReadingAhead, HasALeastHoweverSlowThePathIs) {
+  ReadAhead ahead;
+  ahead.allow(Bytes(1), Bytes(0), TimePoint{});
+  EXPECT_TRUE(ahead.has_room(ReadAhead::least - Bytes(1)));
+  EXPECT_FALSE(ahead.has_room(ReadAhead::least));
+  EXPECT_EQ(ahead.batch(), KiB(32));
+}
+
+TEST(ReadingAhead, EndsWithTheRoundWhateverAHypervisorStillSaysOfIt) {
+  ReadAhead ahead;
+  const TimePoint now{1min};
+  ahead.allow(MiB(1), MiB(20), now);
+  EXPECT_TRUE(ahead.has_room(MiB(20)));
+  ahead.round_ended(now);
+  EXPECT_FALSE(ahead.has_room(MiB(1)));
+  ahead.allow(MiB(1), MiB(20), now + 100ms);
+  EXPECT_FALSE(ahead.has_room(MiB(1)));
+  ahead.allow(MiB(1), MiB(20), now + 200ms);
+  EXPECT_TRUE(ahead.has_room(MiB(20)));
+}
+
+TEST(DeviceState, GoesInAsManyPiecesAsThePathHoldsBurstsOf) {
+  const std::vector<PageCollector::Opaque> state{{qemu_stream::Part::tail, ByteVector(KiB(256).value)}};
+  OpaqueCutter cutter(MiB(4));
+  EXPECT_EQ(cutter.cut(state, true, KiB(6)).size(), 1u);
+  EXPECT_EQ(cutter.cut(state, true, KiB(64)).size(), 4u);
+  EXPECT_EQ(cutter.cut(state, true, MiB(10)).size(), 8u);
+  const std::vector<OpaquePiece> unknown = cutter.cut(state, true, Bytes(0));
+  EXPECT_EQ(unknown.size(), 8u);
+  EXPECT_EQ(unknown.front().offset, KiB(768).value);
+  EXPECT_EQ(cutter.size_of(qemu_stream::Part::tail), MiB(1).value);
+}
+
+}  // namespace
+}  // namespace dwcp::migration
