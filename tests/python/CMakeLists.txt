@@ -14,6 +14,7 @@ function(python_case name timeout)
 endfunction()
 
 python_case(simulate 120)
+python_case(forecaster 120)
 python_case(scenario 60)
 python_case(results 120)
 python_case(pictures 120)

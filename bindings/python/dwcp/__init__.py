@@ -29,6 +29,7 @@ from ._events import Event, Events
 from ._explore import explore
 from ._findings import Findings
 from ._forecast import Forecast, Range
+from ._forecaster import PathSample, PathSeen
 from ._load import load
 from ._moving import Migration, Progress
 from ._program import find_program
@@ -85,6 +86,8 @@ __all__ = [
     "Move",
     "NotAllowed",
     "NotFound",
+    "PathSample",
+    "PathSeen",
     "Plan",
     "Problem",
     "ProgramNotFound",

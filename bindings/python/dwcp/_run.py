@@ -25,6 +25,7 @@ def run_program(
     cancel: threading.Event | None = None,
     report: bool = True,
     deadline: float | None = None,
+    forecaster: Path | None = None,
 ) -> list[Path]:
     """Runs the scenario and returns the folders of its results, which lie below `into`.
 
@@ -34,6 +35,8 @@ def run_program(
     if seed is not None:
         command += ["--seed", str(seed)]
     command += _check.arguments_of(overrides)
+    if forecaster is not None:
+        command += ["--forecaster", forecaster]
     if not report:
         command.append("--no-report")
     if on_line is None:

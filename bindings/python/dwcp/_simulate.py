@@ -14,6 +14,7 @@ from typing import Any, NamedTuple, overload
 
 from . import _check, _pool, _process, _progress
 from ._folders import Stage
+from ._forecaster import Forecaster, serving
 from ._program import find_program
 from ._result import Result
 from ._results import Results
@@ -33,12 +34,14 @@ def simulate(
     scenario: ScenarioLike, *, seed: int | None = ..., seeds: None = ..., set: Mapping[str, object] | None = ...,
     jobs: int = ..., out: str | os.PathLike[str] | None = ..., check: bool = ..., progress: bool | None = ...,
     program: str | os.PathLike[str] | None = ..., report: bool = ..., timeout: float | None = ...,
+    forecaster: Forecaster | None = ...,
 ) -> Result: ...
 @overload
 def simulate(
     scenario: ScenarioLike, *, seed: None = ..., seeds: Iterable[int], set: Mapping[str, object] | None = ...,
     jobs: int = ..., out: str | os.PathLike[str] | None = ..., check: bool = ..., progress: bool | None = ...,
     program: str | os.PathLike[str] | None = ..., report: bool = ..., timeout: float | None = ...,
+    forecaster: Forecaster | None = ...,
 ) -> Results: ...
 def simulate(
     scenario: ScenarioLike,
@@ -53,6 +56,7 @@ def simulate(
     program: str | os.PathLike[str] | None = None,
     report: bool = True,
     timeout: float | None = None,
+    forecaster: Forecaster | None = None,
 ) -> Result | Results:
     """Runs a scenario: a file, a mapping laid out like one, or a :class:`dwcp.Scenario`.
 
@@ -70,6 +74,9 @@ def simulate(
     :param progress: whether to show where it is; by itself on a terminal and in a notebook.
     :param report: whether each result gets its report.html.
     :param timeout: seconds for all of it; then the processes are ended and TimedOut is raised.
+    :param forecaster: your own model of paths. Whenever a migration is forecast it is called with a :class:`dwcp.PathSeen`,
+        and returns the bit/s that the migration will get, or ``(least, likely, most)``, or None for dwcp's own forecast.
+        What it raises is raised here.
 
     Raises ScenarioError, before anything runs, when the scenario is not valid; ValueError for one that is several runs
     by itself (`repeat`, `sweep`: :func:`dwcp.sweep` is for them); RunFailed when a run gave no result; Aborted when
@@ -92,11 +99,11 @@ def simulate(
         document = _check.resolve(found, source, overrides)
         _refuse_several(document, source.name)
         on_line = shown.show if len(wanted) == 1 and shown.shown else None
-        with Stage(out) as stage:
+        with Stage(out) as stage, serving(forecaster) as socket:
 
             def one(number: int, cancel: threading.Event) -> Result:
                 part = stage.part(number)
-                how = _How(overrides, on_line, cancel, report, deadline)
+                how = _How(overrides, on_line, cancel, report, deadline, socket)
                 folder = _run_one(found, source, part, wanted[number], how)
                 return Result(stage.publish(folder, part), parameters={} if set is None else set, scratch=stage.scratch)
 
@@ -167,6 +174,7 @@ class _How(NamedTuple):
     cancel: threading.Event
     report: bool
     deadline: float | None
+    forecaster: Path | None
 
 
 def _run_one(program: Path, source: _check.Source, part: Path, seed: int | None, how: _How) -> Path:
