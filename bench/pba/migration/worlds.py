@@ -67,9 +67,9 @@ def world_of(number):
                                writes=int(rate / 8 * draw.uniform(1.5, 4)), stubborn="cancel", downtime=0.1)
 
 
-def scenario_of(worlds, seed, packets=False):
+def scenario_of(worlds, seed, packets=False, tried=True):
     """One scenario file with these worlds side by side, none of which sees another. Without packets streams are fluid, which
-    costs a third."""
+    costs a third. `tried`: each direction of a line is, before its first move."""
     lines = [
         "name: forecasts/worlds",
         f"seed: {seed}",
@@ -84,8 +84,11 @@ def scenario_of(worlds, seed, packets=False):
         lines += [f"  {world.number}-guest:", f"    host: a-{world.number}"] + [f"    {key}" for key in guest_of(world)]
     lines += ["events:"]
     for turn in range(len(TURNS)):
-        at = 2 + turn * (TIMEOUT + 20)
-        lines += [f"  - {{at: {at}s, migrate: {move_of(world, 'a' if turn == 1 else 'b')}}}" for world in worlds]
+        at = 10 + turn * (TIMEOUT + 30)
+        one, other = "ba" if turn == 1 else "ab"
+        if tried and turn < 2:
+            lines += [f"  - {{at: {at - 9}s, try_path: {{from: {one}-{world.number}, to: {other}-{world.number}}}}}" for world in worlds]
+        lines += [f"  - {{at: {at}s, migrate: {move_of(world, other)}}}" for world in worlds]
     # What a guest does not make is no failure of the run.
     lines += ["expect:", "  - migrations.rolled_back >= 0", "  - migrations.not_begun >= 0"]
     return "\n".join(lines) + "\n"
