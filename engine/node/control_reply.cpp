@@ -120,7 +120,7 @@ OrderedJson report_json(const Job& job, const std::string& node) {
           {"bytes_wire", r.bytes_wire.value},
           {"bytes_resent", r.bytes_resent.value},
           {"goodput_bps", rate_of(r.bytes_acknowledged, r.transfer_time).value},
-          {"transfer", {{"time_s", to_seconds(r.transfer_time)}, {"bytes_acknowledged", r.bytes_acknowledged.value}}},
+          {"bytes_acknowledged", r.bytes_acknowledged.value},
           {"forecast",
            {{"downtime_s", to_seconds(r.downtime_predicted)},
             {"downtime_max_s", to_seconds(job.policy.downtime_max)},

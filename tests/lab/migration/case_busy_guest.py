@@ -14,7 +14,7 @@ def is_stopped_when_the_rest_fits(short):
         rests = []
         for _ in range(1 if short else 4):
             report = stage.move("--max-downtime", f"{DOWNTIME_S}s")
-            rests.append(report["bytes_wire"] - report["transfer"]["bytes_acknowledged"])
+            rests.append(report["bytes_wire"] - report["bytes_acknowledged"])
             # Bytes, since times are a busy machine's.
             if rests[-1] > 1.5 * DOWNTIME_S * LINE + DEVICES:
                 raise Failed(f"{rests[-1] / 1e6:.1f} MB travelled while the guest stood still: {report}")
