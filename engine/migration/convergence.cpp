@@ -130,7 +130,9 @@ Decision Convergence::decide(const Measurement& now) {
     decision.reason = "the downtime cannot stay within " + to_string(policy_.downtime_max) +
                       ": this path's round trips and the hypervisors alone take " + to_string(seconds(fixed));
   // Where the path's own round trips take it all no throttling helps: the guest is stopped with as little as can be.
-  const double time_for_pages = std::max(to_seconds(policy_.downtime_max) - fixed, to_seconds(time_for_pages_least));
+  // Hosts whose hypervisors take long are slow in all else, and their rounds are no shorter.
+  const double time_for_pages =
+      std::max(to_seconds(policy_.downtime_max) - fixed, to_seconds(std::max(time_for_pages_least, fixed_cost_ / 3)));
   const double pages_that_fit = time_for_pages * bytes_per_second / r.wire_per_guest;
   if (shrinks_slowly_) decision.room_for_hot = Bytes(static_cast<std::uint64_t>(share_for_hot * pages_that_fit));
   // To wait for a line that empties costs the guest nothing.

@@ -24,8 +24,6 @@ class PathEstimate {
   }
   // Somebody had to wait for the path.
   void was_full() { full_ = true; }
-  // Somebody had to wait for acknowledgements: the path is full, or it was given too little to show what it carries.
-  void was_awaited() { awaited_ = true; }
   // `more`: others wait in the session for a stream.
   void acknowledged(Bytes wire, bool more) {
     acked_ += wire;
@@ -60,7 +58,7 @@ class PathEstimate {
   // Since the last sample.
   Bytes acked_{0};
   unsigned acknowledgements_ = 0, batches_ = 0;
-  bool full_ = false, awaited_ = false, always_more_ = true, hungry_ = true;
+  bool full_ = false, always_more_ = true, hungry_ = true;
 };
 
 }  // namespace dwcp::migration

@@ -127,7 +127,7 @@ Task<void> StreamSender::State::wait_to_read() {
     const BitRate growing = may_grow ? path_estimate.growing(platform.now()) : BitRate(0);
     ahead.allow_growth(bytes_in(growth_time + growth_round_trips * rtt, growing));
     if (ahead.has_room(counters.wire_made - counters.wire_acked)) co_return;
-    if (unacknowledged > ahead.to_come()) path_estimate.was_awaited();
+    // This says nothing of the path: where busy processors make acknowledgements late, less and less would be read.
     co_await changed.wait();
   }
 }

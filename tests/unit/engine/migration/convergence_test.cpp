@@ -41,6 +41,13 @@ TEST(Convergence, SaysOnceThatPathAndHypervisorsAloneTakeTheDowntime) {
   EXPECT_NEAR(static_cast<double>(second.switchover_limit.value), 0.03 * 250e6, 1e3);  // still moves on
 }
 
+TEST(Convergence, SlowHypervisorsLeavePagesAThirdOfWhatTheyTake) {
+  Convergence c(Policy{.downtime_max = 300ms}, 600ms);
+  Path path(c, BitRate(1'000'000'000));
+  path.look(1, MiB(1), BitRate(0));
+  EXPECT_NEAR(static_cast<double>(path.look(1, MiB(1), BitRate(0)).switchover_limit.value), 0.2 * 250e6, 1e3);
+}
+
 TEST(Convergence, LimitIsWhatFitsIntoTheDowntime) {
   Convergence c(Policy{.downtime_max = 300ms}, 15ms);
   Path path(c, BitRate(800'000'000));  // 100 MB/s on the wire, 200 MB/s of guest memory
