@@ -13,6 +13,28 @@ function(dwcp_component name)
   set_property(GLOBAL APPEND PROPERTY DWCP_COMPONENTS dwcp_${name})
 endfunction()
 
+# dwcp_test_compilation(TARGET): compiling takes longer than running for all tests but those of tests/simulation and tests/property, which
+# are optimised a little more. The headers that all of them include are parsed once for each of the two kinds.
+function(dwcp_test_compilation target)
+  set(kind Og)
+  if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/(simulation|property)(/|$)")
+    set(kind O1)
+  endif()
+  set(common test_headers_${kind})
+  set(targets ${target})
+  if(NOT TARGET ${common})
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/tests/nothing.cpp CONTENT "")
+    add_executable(${common} ${PROJECT_BINARY_DIR}/tests/nothing.cpp)  # a program as they are: libraries get other flags
+    target_precompile_headers(${common} PRIVATE ${PROJECT_SOURCE_DIR}/tests/precompiled.hpp)
+    list(APPEND targets ${common})
+  endif()
+  foreach(one IN LISTS targets)
+    target_compile_options(${one} PRIVATE $<$<CONFIG:Release>:-${kind}> -fpch-preprocess)
+    target_link_libraries(${one} PRIVATE dwcp_options dwcp::platform GTest::gmock GTest::gtest GTest::gtest_main)
+  endforeach()
+  target_precompile_headers(${target} REUSE_FROM ${common})
+endfunction()
+
 # dwcp_test(NAME SOURCES... [LIBS libs...] [LABELS labels...] [TIMEOUT s] [C_MALLOC]): a GoogleTest program; every case is a ctest case.
 # Labels with a meaning to ./dwcp test: slow (only with --slow), release_only (not under a sanitizer, where it would
 # take minutes or measure the sanitizer). Property tests get a fixed seed from ctest, so that a red build stays red; run the
@@ -27,8 +49,8 @@ function(dwcp_test name)
   endif()
   add_executable(test_${name} ${ARG_SOURCES})
   dwcp_unity(test_${name})
-  dwcp_cold(test_${name})
-  target_link_libraries(test_${name} PRIVATE dwcp_options ${ARG_LIBS} GTest::gmock GTest::gtest GTest::gtest_main)
+  target_link_libraries(test_${name} PRIVATE ${ARG_LIBS})
+  dwcp_test_compilation(test_${name})
   target_compile_definitions(test_${name} PRIVATE DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   # The memory that the program dwcp has: simulated worlds take a fifth less of the processor with it. C_MALLOC: the C library's, or what
   # LIBS brings.
