@@ -21,6 +21,15 @@ struct FleetHost {
   std::string objection = {};                   // why it takes no guests: "does not answer"; empty: it does
   std::optional<Bytes> memory = {}, free = {};  // none: not known, and it takes nobody
   unsigned processors = 0;                      // 0: likewise
+  // What its own line carries each way, and that of its rack to all others. None: not known, and not in the way.
+  std::optional<BitRate> port = {}, uplink = {};
+};
+
+// What migrations found between two hosts.
+struct FleetPath {
+  Index from = 0, to = 0;
+  BitRate rate{0};
+  bool is_least = false;  // it may carry more
 };
 
 struct FleetGuest {
@@ -51,6 +60,7 @@ struct Fleet {
   std::vector<FleetHost> hosts = {};
   std::vector<FleetGuest> guests = {};
   std::vector<Rule> rules = {};
+  std::vector<FleetPath> paths = {};
 };
 
 // The number of each host's domain: hosts with the same one are in one host, rack or site.

@@ -48,6 +48,8 @@ class Occupancy {
   // over, memory may not.
   double fullness_with(Index guest, Index host) const;
   double fullness(Index host) const { return fullness_of(host, 0, 0); }
+  // Less than a tenth of its memory would be left, or its processors be promised more than four times.
+  bool is_crowded_with(Index guest, Index host) const;
   double fullness_without(Index guest) const;  // of its host
 
  private:

@@ -36,7 +36,11 @@ std::unordered_map<Index, std::vector<Index>> units_in(const Fleet& fleet) {
 }  // namespace
 
 Placing::Placing(const Fleet& fleet, Occupancy begin, std::vector<bool> leaving)
-    : fleet_(fleet), leaving_(std::move(leaving)), now_(std::move(begin)), units_(units_in(fleet)) {}
+    : fleet_(fleet),
+      leaving_(std::move(leaving)),
+      now_(std::move(begin)),
+      traffic_(fleet, leaving_),
+      units_(units_in(fleet)) {}
 
 const std::vector<Index>& Placing::unit_of(Index guest) const {
   static const std::vector<Index> alone;
@@ -54,27 +58,43 @@ bool Placing::is_far(Index guest, Index host) const {
   return fleet_.hosts[host].site != (site ? *site : fleet_.hosts[now_.at(guest)].site);
 }
 
+Placing::Choice Placing::if_in_time(Index guest, Index host) const {
+  const bool crowded = traffic_.counts() && now_.is_crowded_with(guest, host);
+  return {is_far(guest, host), crowded, 0, now_.fullness_with(guest, host), host};
+}
+
+Placing::Choice Placing::with_delay(Index guest, Choice choice) const {
+  if (!choice.crowded) choice.delay = traffic_.delay(guest, now_.at(guest), choice.host);
+  return choice;
+}
+
 std::vector<Placing::Choice> Placing::choices(Index guest) const {
   std::vector<Choice> found;
   const Index from = now_.at(guest);
   for (Index host = 0; host < fleet_.hosts.size(); ++host)
     if (host != from && may_be_at(guest, host) && !now_.obstacle(guest, host))
-      found.push_back({is_far(guest, host), now_.fullness_with(guest, host), host});
+      found.push_back(with_delay(guest, if_in_time(guest, host)));
   std::ranges::sort(found);
   return found;
 }
 
-bool Placing::settle_alone(Index guest) {
+bool Placing::place_alone(Index guest) {
   const Index from = now_.at(guest);
-  std::optional<Choice> best;
+  std::optional<Choice> best, emptiest;
   looks_ += fleet_.hosts.size();
   for (Index host = 0; host < fleet_.hosts.size(); ++host) {
     if (host == from || now_.obstacle(guest, host) || !may_be_at(guest, host)) continue;
-    const Choice one{is_far(guest, host), now_.fullness_with(guest, host), host};
+    Choice one = if_in_time(guest, host);
+    if (best && *best < one) continue;
+    if (!emptiest || one < *emptiest) emptiest = one;
+    one = with_delay(guest, one);
     if (!best || one < *best) best = one;
   }
-  if (best) now_.enter(guest, best->host);
-  return best.has_value();
+  if (!best) return false;
+  now_.enter(guest, best->host);
+  unit_ = {guest};
+  arrive(emptiest->fullness < best->fullness);
+  return true;
 }
 
 // By the rules that keep it with those of its unit that have their places.
@@ -119,9 +139,9 @@ bool Placing::each_place(Index guest, const std::function<bool()>& take) {
 
 bool Placing::place(Index guest, unsigned depth) {
   if (!fleet_.guests[guest].may_move) return false;
-  const bool alone = unit_of(guest).empty();
-  if (alone ? settle_alone(guest) : each_place(guest, [] { return true; })) {
-    if (alone) unit_ = {guest};
+  if (unit_of(guest).empty()) {
+    if (place_alone(guest)) return true;
+  } else if (each_place(guest, [] { return true; })) {
     arrive();
     return true;
   }
@@ -199,18 +219,22 @@ std::vector<Index> Placing::in_the_way(Index guest, Index host, Obstacle obstacl
   return others;
 }
 
-void Placing::arrive() {
+void Placing::arrive(bool is_sooner) {
   ++number_;
   for (const Index guest : unit_) {
     if (!fleet_.guests[guest].may_move || now_.target(guest) == now_.at(guest)) continue;
     from_.push_back(now_.at(guest));
-    hops_.push_back({guest, now_.target(guest), number_});
+    hops_.push_back({guest, now_.target(guest), number_, is_sooner});
+    traffic_.add(guest, now_.at(guest), now_.target(guest));
     now_.arrive(guest);
   }
 }
 
 void Placing::go_back(std::size_t hops) {
-  for (; hops_.size() > hops; hops_.pop_back(), from_.pop_back()) now_.move(hops_.back().guest, from_.back());
+  for (; hops_.size() > hops; hops_.pop_back(), from_.pop_back()) {
+    traffic_.remove(hops_.back().guest, from_.back(), hops_.back().to);
+    now_.move(hops_.back().guest, from_.back());
+  }
 }
 
 void Placing::hop(Index guest, Index host) {

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "engine/itp/occupancy.hpp"
+#include "engine/itp/traffic.hpp"
 
 namespace dwcp::itp {
 
@@ -11,6 +12,7 @@ namespace dwcp::itp {
 struct Hop {
   Index guest, to;
   std::size_t number;
+  bool is_sooner = false;  // than by an emptier host
 };
 
 class Placing {
@@ -41,24 +43,28 @@ class Placing {
 
  private:
   struct Choice {
-    bool far;  // on another site
-    double fullness;
+    bool far;      // on another site
+    bool crowded;  // no time that is saved is worth that
+    double delay, fullness;
     Index host;
     friend auto operator<=>(const Choice&, const Choice&) = default;
   };
+  Choice if_in_time(Index guest, Index host) const;
+  Choice with_delay(Index guest, Choice choice) const;
   bool may_be_at(Index guest, Index host) const;
   bool is_far(Index guest, Index host) const;
   bool suits_the_others(Index guest, Index host, std::size_t placed) const;
   std::vector<Choice> choices(Index guest) const;
   bool settle(std::size_t placed, const std::function<bool()>& take);
-  bool settle_alone(Index guest);
+  bool place_alone(Index guest);
   bool make_room(Index guest, Index host, unsigned depth);
   std::vector<Index> in_the_way(Index guest, Index host, Obstacle obstacle) const;
-  void arrive();
+  void arrive(bool is_sooner = false);
 
   const Fleet& fleet_;
   const std::vector<bool> leaving_;
   Occupancy now_;
+  Traffic traffic_;                                      // of all hops
   std::unordered_map<Index, std::vector<Index>> units_;  // of guests that have to be with others
   std::vector<Hop> hops_;
   std::vector<Index> from_;      // of each hop

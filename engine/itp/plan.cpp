@@ -68,15 +68,18 @@ FleetPlan in_waves(const Fleet& fleet, const std::vector<Hop>& found, const Plac
   for (unsigned wave = 1; plan.moves.size() < hops.size(); ++wave) {
     const std::size_t first = plan.moves.size();
     for (std::size_t i = 0; i < hops.size(); ++i) {
-      const auto& [guest, to, number] = hops[i];
+      const Hop& hop = hops[i];
       if ((*waves)[i] != wave) continue;
-      plan.moves.push_back(
-          {guest, now.at(guest), to, wave, why_there(fleet, now, to), why_not_elsewhere(fleet, now, guest, to)});
-      now.enter(guest, to);
+      plan.moves.push_back({hop.guest, now.at(hop.guest), hop.to, wave, why_there(fleet, now, hop.to),
+                            why_not_elsewhere(fleet, now, hop)});
+      now.enter(hop.guest, hop.to);
     }
     for (std::size_t i = first; i < plan.moves.size(); ++i) now.arrive(plan.moves[i].guest);
   }
-  std::ranges::sort(plan.moves, {}, [](const Move& move) { return std::pair(move.wave, move.guest); });
+  // The largest first: none is left over at the end that goes alone, and leaves most of its host's line unused.
+  std::ranges::sort(plan.moves, {}, [&](const Move& move) {
+    return std::tuple(move.wave, ~fleet.guests[move.guest].memory.value, move.guest);
+  });
   return plan;
 }
 

@@ -25,12 +25,12 @@ struct Stay {
 };
 
 struct FleetPlan {
-  std::vector<Move> moves = {};  // by wave
+  std::vector<Move> moves = {};  // by wave, and in the order in which they are to begin
   std::vector<Stay> stay = {};   // of those who were to go
 };
 
-// The guest goes to the host that is then least full, on its own site if one there takes it. Others move where nothing
-// else helps.
+// The guest goes to the host that is then least full, on its own site if one there takes it, and of those whose lines
+// do not keep the plan waiting. Others move where nothing else helps.
 FleetPlan place(const Fleet& fleet, Index guest);
 // All guests of the hosts go, and nobody comes there.
 FleetPlan empty(Fleet fleet, const std::vector<Index>& hosts);

@@ -80,17 +80,25 @@ std::string why_there(const Fleet& fleet, const Occupancy& now, Index host) {
          counted(fleet.hosts[host].processors, "processor");
 }
 
-std::string why_not_elsewhere(const Fleet& fleet, const Occupancy& now, Index guest, Index host) {
+std::string why_not_elsewhere(const Fleet& fleet, const Occupancy& now, const Hop& hop) {
+  const Index guest = hop.guest, host = hop.to;
+  const double fullness = now.fullness_with(guest, host);
   Against against;
+  Listing slower(named_max);
   std::size_t fuller = 0, farther = 0;
   for (Index other = 0; other < fleet.hosts.size(); ++other) {
     if (other == host || other == now.at(guest)) continue;
     if (const Obstacle obstacle = now.obstacle(guest, other))
       against.add(fleet, now, other, obstacle);
+    else if (fleet.hosts[other].site != fleet.hosts[host].site)
+      ++farther;
+    else if (hop.is_sooner && now.fullness_with(guest, other) < fullness)
+      slower.add(fleet.hosts[other].name);
     else
-      ++(fleet.hosts[other].site == fleet.hosts[host].site ? fuller : farther);
+      ++fuller;
   }
   std::string text = against.text(fleet);
+  if (slower.count() > 0) join(text, "the way to " + slower.text() + " would take longer");
   if (fuller > 0) join(text, counted(fuller, "other") + " would be no emptier");
   if (farther > 0) join(text, std::to_string(farther) + (farther == 1 ? " is" : " are") + " on another site");
   return text;

@@ -69,8 +69,8 @@ std::optional<std::vector<unsigned>> waves_of(const Occupancy& begin, const std:
 }
 
 std::vector<Hop> straight(const Fleet& fleet, const std::vector<Hop>& hops, const Placing& units) {
-  std::unordered_map<Index, Index> last;
-  for (const Hop& hop : hops) last[hop.guest] = hop.to;
+  std::unordered_map<Index, const Hop*> last;
+  for (const Hop& hop : hops) last[hop.guest] = &hop;
   std::vector<Hop> ways;
   std::set<Index> told;
   for (const Hop& hop : hops) {
@@ -78,8 +78,8 @@ std::vector<Hop> straight(const Fleet& fleet, const std::vector<Hop>& hops, cons
     if (unit.empty()) unit = {hop.guest};
     for (const Index guest : unit)
       if (const auto to = last.find(guest);
-          told.insert(guest).second && to != last.end() && to->second != fleet.guests[guest].host)
-        ways.push_back({guest, to->second, unit.front() + std::size_t{1}});
+          told.insert(guest).second && to != last.end() && to->second->to != fleet.guests[guest].host)
+        ways.push_back({guest, to->second->to, unit.front() + std::size_t{1}, to->second->is_sooner});
   }
   return ways;
 }

@@ -6,7 +6,6 @@ namespace dwcp::bench::placement {
 namespace {
 
 constexpr std::size_t hosts_in_rack = 20;
-constexpr itp::Amount promised = 4;  // guests' processors for each that is there
 
 Room small_guest(Random& random) { return {512 << random.below(3), 1}; }
 

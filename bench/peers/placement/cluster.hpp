@@ -14,6 +14,8 @@ namespace dwcp::bench::placement {
 using itp::Index;
 using itp::Places;
 
+constexpr itp::Amount promised = 4;  // guests' processors for each that is there
+
 // What a host has and a guest needs.
 struct Room {
   itp::Amount memory = 0;  // MiB

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "engine/itp/plan.hpp"
 #include "engine/pba/shares.hpp"
 
 namespace dwcp::bench::placement {
@@ -31,6 +32,7 @@ class Paths {
     }
     return path;
   }
+  BitRate uplink(Index rack) const { return links[2 * (hosts_ + rack)].rate; }
 
   std::vector<pba::SharedLink> links = {};
 
@@ -104,41 +106,32 @@ double seconds_to_leave(const Cluster& cluster, const std::vector<Leaving>& leav
   return std::ranges::max(seconds);
 }
 
-// Memory and processors are limits; what a host receives is a load with a threshold. Whoever stays is no guest here:
-// only the room that is left is. Nobody may stay on a host that is to be empty, which is dearer than all else.
-itp::Model model_for(const Cluster& cluster, const std::vector<Leaving>& leaving, const std::vector<Room>& rooms) {
-  enum { memory, processors, received, resources };
-  constexpr Amount without_end = Amount{1} << 50;
-  itp::Model model;
-  model.resources = {{false, 100}, {false, 0}, {false, 1}};
-  const std::size_t hosts = cluster.hosts.size();
-  const double seconds = seconds_to_leave(cluster, leaving);
-  std::vector<Room> left(hosts);
-  for (const Leaving& one : leaving) {
-    left[one.from].memory += one.guest.memory;
-    left[one.from].processors += one.guest.processors;
+// Guests that stay are there as what they take: one on each host, which does not move.
+itp::Fleet fleet_of(const Cluster& cluster, const Wires& wires, const std::vector<Leaving>& leaving,
+                    const std::vector<Room>& rooms) {
+  const auto bytes = [](Amount mebibytes) { return MiB(static_cast<std::uint64_t>(mebibytes)); };
+  const Paths paths(cluster, wires);
+  itp::Fleet fleet;
+  for (const Leaving& one : leaving)
+    fleet.guests.push_back({.name = std::to_string(fleet.guests.size()),
+                            .host = one.from,
+                            .memory = bytes(one.guest.memory),
+                            .vcpus = static_cast<unsigned>(one.guest.processors)});
+  for (Index host = 0; host < cluster.hosts.size(); ++host) {
+    const Room& all = cluster.hosts[host];
+    fleet.hosts.push_back({.name = std::to_string(host),
+                           .rack = std::to_string(cluster.racks[host]),
+                           .memory = bytes(all.memory),
+                           .free = bytes(rooms[host].memory),
+                           .processors = static_cast<unsigned>(all.processors / promised),
+                           .port = cluster.rates[host],
+                           .uplink = paths.uplink(cluster.racks[host])});
+    fleet.guests.push_back({.name = "others",
+                            .host = host,
+                            .vcpus = static_cast<unsigned>(all.processors - rooms[host].processors),
+                            .may_move = false});
   }
-  for (std::size_t host = 0; host < hosts; ++host) {
-    const bool empties = left[host].memory > 0;
-    const Room& room = empties ? left[host] : rooms[host];
-    const double most = seconds * static_cast<double>(cluster.rates[host].value) / 8 / 1048576;
-    model.capacity.insert(model.capacity.end(), {room.memory, room.processors, without_end});
-    model.threshold.insert(model.threshold.end(), {empties ? 0 : room.memory, room.processors,
-                                                   empties ? without_end : static_cast<Amount>(most)});
-    model.host_zone.push_back(cluster.racks[host]);
-    model.host_site.push_back(0);
-    for (std::size_t to = 0; to < hosts; ++to)
-      model.distance.push_back(cluster.racks[host] == cluster.racks[to] ? 0 : 1);
-  }
-  for (const Leaving& one : leaving) {
-    model.guest_group.push_back(static_cast<Index>(model.groups.size()));
-    model.groups.emplace_back();
-    model.needs.insert(model.needs.end(), {one.guest.memory, one.guest.processors, one.guest.memory});
-    model.price.push_back(0);
-    model.origin.push_back(one.from);
-  }
-  model.distance_weight = 256;
-  return model;
+  return fleet;
 }
 
 }  // namespace
@@ -160,17 +153,21 @@ double seconds_at_least(const Cluster& cluster, const Wires& wires, const std::v
   return least + to_seconds(wires.each_least);
 }
 
-std::vector<Leaving> ours(const Cluster& cluster, std::vector<Leaving> leaving, const std::vector<Room>& rooms,
-                          Random random, const itp::Passed& passed) {
-  const itp::Model model = model_for(cluster, leaving, rooms);
-  const itp::Found found = itp::search(model, random, passed);
-  for (std::size_t i = 0; i < leaving.size(); ++i) {
-    leaving[i].to = found.places[i];
-    if (leaving[i].to == leaving[i].from) throw std::runtime_error("ours: a guest finds no host");
+std::vector<Leaving> ours(const Cluster& cluster, const Wires& wires, const std::vector<Leaving>& leaving,
+                          std::vector<Room> rooms) {
+  std::vector<Index> emptied;
+  for (const Leaving& one : leaving) emptied.push_back(one.from);
+  const itp::FleetPlan plan = itp::empty(fleet_of(cluster, wires, leaving, rooms), emptied);
+  if (!plan.stay.empty()) throw std::runtime_error("ours: a guest stays: " + plan.stay.front().why);
+  std::vector<Leaving> planned;
+  for (const itp::Move& move : plan.moves) {
+    const Room& guest = leaving[move.guest].guest;
+    if (move.wave > 1 || !rooms[move.to].holds(guest))
+      throw std::runtime_error("ours: host " + std::to_string(move.to) + " gets more than the others may give it");
+    rooms[move.to].take(guest);
+    planned.push_back({guest, move.from, move.to});
   }
-  // The largest first: none is left over at the end that goes alone.
-  std::ranges::stable_sort(leaving, std::ranges::greater{}, [](const Leaving& one) { return one.guest.memory; });
-  return leaving;
+  return planned;
 }
 
 }  // namespace dwcp::bench::placement

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "bench/peers/placement/cluster.hpp"
-#include "engine/itp/search.hpp"
 
 namespace dwcp::bench::placement {
 
@@ -28,9 +27,9 @@ double seconds_for(const Cluster& cluster, const Wires& wires, const std::vector
 double seconds_at_least(const Cluster& cluster, const Wires& wires, const std::vector<Leaving>& leaving,
                         const std::vector<Room>& rooms);
 
-// Hosts and an order from engine/itp's search, for guests that leave; `rooms`: what is left on each host, none on those
-// that are to be empty.
-std::vector<Leaving> ours(const Cluster& cluster, std::vector<Leaving> leaving, const std::vector<Room>& rooms,
-                          Random random, const itp::Passed& passed);
+// Hosts and an order for guests that leave, as `dwcp evacuate` plans them; `rooms`: what is left on each host, none on
+// those that are to be empty.
+std::vector<Leaving> ours(const Cluster& cluster, const Wires& wires, const std::vector<Leaving>& leaving,
+                          std::vector<Room> rooms);
 
 }  // namespace dwcp::bench::placement

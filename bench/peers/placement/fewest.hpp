@@ -1,8 +1,6 @@
 // On how few hosts guests find room.
 #pragma once
 
-#include <optional>
-
 #include "bench/peers/placement/cluster.hpp"
 #include "engine/itp/search.hpp"
 
@@ -12,8 +10,5 @@ std::size_t hosts_in_use(const Places& places);
 
 // Places that use few hosts, by engine/itp's search from places that are known.
 Places fewest_hosts(const Cluster& cluster, Places places, std::size_t least, Random random, const itp::Passed& passed);
-
-// No places use fewer: guests are divided at will (a linear programme, solved by GLPK). None: built without GLPK.
-std::optional<double> hosts_at_least(const Cluster& cluster);
 
 }  // namespace dwcp::bench::placement

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <string>
 
+#include "bench/peers/placement/bound.hpp"
 #include "bench/peers/placement/clock.hpp"
 #include "bench/peers/placement/evacuation.hpp"
 #include "bench/peers/placement/fewest.hpp"
@@ -56,15 +57,14 @@ bool fewest(std::size_t hosts, std::size_t guests, const TableWanted& wanted) {
     if (places && (best.empty() || row.others[i] < static_cast<double>(hosts_in_use(best)))) best = std::move(*places);
   }
   if (best.empty()) throw std::runtime_error("nobody finds room for the guests: fewer would");
-  const std::optional<double> bound = hosts_at_least(cluster);
+  const double bound = hosts_at_least(cluster);
   auto* clock = clock_for(wanted.processor_time);
-  const std::size_t least = bound ? static_cast<std::size_t>(std::ceil(*bound - 1e-6)) : 1;
+  const std::size_t least = static_cast<std::size_t>(std::ceil(bound - 1e-6));
   row.ours = static_cast<double>(
       hosts_in_use(fewest_hosts(cluster, best, least, random, until(clock() + wanted.seconds, clock))));
   print_row(row, 0);
-  if (bound) std::printf("  %9.1f  %.3f", *bound, row.ours / static_cast<double>(least));
-  std::printf("\n");
-  return !bound || row.ours <= bound_goal * static_cast<double>(least);
+  std::printf("  %9.1f  %.3f\n", bound, row.ours / static_cast<double>(least));
+  return row.ours <= bound_goal * static_cast<double>(least);
 }
 
 // Every `each`th host of the first `racks` racks is to be empty; on the others is as much as before.
@@ -92,8 +92,7 @@ bool evacuation(const char* name, std::size_t racks, std::size_t each, const Tab
     for (std::size_t k = 0; to && k < to->size(); ++k) theirs[k].to = (*to)[k];
     row.others[i] = to ? seconds_for(cluster, wires, theirs) : no_room;
   }
-  auto* clock = clock_for(wanted.processor_time);
-  row.ours = seconds_for(cluster, wires, ours(cluster, leaving, rooms, random, until(clock() + wanted.seconds, clock)));
+  row.ours = seconds_for(cluster, wires, ours(cluster, wires, leaving, rooms));
   const double least = seconds_at_least(cluster, wires, leaving, rooms);
   print_row(row, 1);
   std::printf("  %9.1f  %.3f\n", least, row.ours / least);

@@ -47,6 +47,9 @@ Fleet random_fleet(Random& random, FleetSize most) {
     host.memory = GiB(64);
     host.free = GiB(random.below(9));
     host.processors = static_cast<unsigned>(2 + random.below(6));
+    // By its number: the worlds stay what they are, whether lines are known or not.
+    if (hosts % 2 == 0) host.port = BitRate(100'000'000 << i % 4);
+    if (guests % 2 == 0) host.uplink = BitRate(50'000'000 << i % 2);
     fleet.hosts.push_back(std::move(host));
   }
   for (std::size_t i = 0; i < guests; ++i) {

@@ -34,6 +34,61 @@ std::string way(const FleetPlan& plan) {
   return all;
 }
 
+constexpr BitRate gigabit{1'000'000'000};
+
+// Four guests of h0; h1 is the emptiest host by far.
+Fleet with_an_empty_host() {
+  return fleet_of({host_in("r1", GiB(48)), host_in("r2", GiB(64)), host_in("r1", GiB(32))},
+                  {guest_on(0, "a"), guest_on(0, "b"), guest_on(0, "c"), guest_on(0, "d")});
+}
+
+TEST(FleetPlan, TheLargestGuestsBeginFirst) {
+  Fleet fleet = with_an_empty_host();
+  fleet.guests[2].memory = GiB(6);
+  fleet.guests[0].memory = GiB(1);
+  EXPECT_EQ(way(empty(fleet, {0})), "1:2>1 1:1>1 1:3>1 1:0>1 ");
+}
+
+TEST(FleetPlan, ASlowPortGetsWhatItCarriesWhileTheOthersGo) {
+  Fleet fleet = with_an_empty_host();
+  for (FleetHost& host : fleet.hosts) host.port = gigabit;
+  EXPECT_EQ(way(empty(fleet, {0})), "1:0>1 1:1>1 1:2>1 1:3>1 ");
+  fleet.hosts[1].port = gigabit / 3;
+  const FleetPlan plan = empty(fleet, {0});
+  EXPECT_EQ(way(plan), "1:0>1 1:1>2 1:2>2 1:3>2 ");
+  EXPECT_EQ(plan.moves[1].elsewhere, "the way to h1 would take longer");
+}
+
+TEST(FleetPlan, GuestsStayInTheirRackWhereItsUplinkIsInTheWay) {
+  Fleet fleet = with_an_empty_host();
+  for (FleetHost& host : fleet.hosts) host.port = gigabit;
+  fleet.hosts[0].uplink = gigabit / 10;
+  EXPECT_EQ(way(empty(fleet, {0})), "1:0>2 1:1>2 1:2>2 1:3>2 ");
+  fleet.hosts[0].uplink.reset();
+  fleet.hosts[1].uplink = gigabit / 10;
+  EXPECT_EQ(way(empty(fleet, {0})), "1:0>2 1:1>2 1:2>2 1:3>2 ");
+}
+
+TEST(FleetPlan, APathIsAvoidedThatWasFoundMuchSlowerThanOthers) {
+  Fleet fleet = with_an_empty_host();
+  fleet.paths = {{0, 1, gigabit / 10}, {0, 2, gigabit}};
+  EXPECT_EQ(way(empty(fleet, {0})), "1:0>2 1:1>2 1:2>2 1:3>2 ");
+  EXPECT_EQ(way(place(fleet, 0)), "1:0>2 ");
+  fleet.paths[0].is_least = true;
+  EXPECT_EQ(way(place(fleet, 0)), "1:0>1 ") << "it may carry more";
+  fleet.paths[0] = {0, 1, BitRate(600'000'000)};
+  EXPECT_EQ(way(place(fleet, 0)), "1:0>1 ") << "measurements differ by so much";
+}
+
+TEST(FleetPlan, NoHostIsCrowdedToSaveTimeAndNoneFullerForAMoment) {
+  Fleet fleet = with_an_empty_host();
+  fleet.paths = {{0, 1, gigabit / 10}, {0, 2, gigabit}};
+  fleet.hosts[2].free = GiB(15);
+  EXPECT_EQ(way(empty(fleet, {0})), "1:0>2 1:1>2 1:2>1 1:3>1 ");
+  fleet.guests[0].memory = MiB(64);
+  EXPECT_EQ(way(place(fleet, 0)), "1:0>1 ");
+}
+
 TEST(FleetPlan, KeepsEveryRuleAtEveryMoment) {
   Random random(11);
   std::size_t moves = 0, waves = 0, together = 0, stay = 0;

@@ -38,7 +38,7 @@ TEST(Plan, SendsEachWhereRoomIsAndNamesThoseWhoStay) {
       share<ClusterGuest>({running("db", GiB(32)), moving, off, paused, running("web", GiB(2)), running("x", GiB(3))});
   const Plan plan = plan_evacuation(cluster, "a");
   ASSERT_EQ(plan.moves.size(), 2u);
-  EXPECT_EQ(plan.moves[0].guest + plan.moves[0].to + plan.moves[1].guest + plan.moves[1].to, "webbxb");
+  EXPECT_EQ(plan.moves[0].guest + plan.moves[0].to + plan.moves[1].guest + plan.moves[1].to, "xbwebb");
   ASSERT_EQ(plan.stay.size(), 4u);
   EXPECT_THAT(plan.stay[0].reason, HasSubstr("a.1.7"));
   EXPECT_THAT(plan.stay[1].reason, HasSubstr("shut off"));

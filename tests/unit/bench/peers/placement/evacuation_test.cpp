@@ -39,8 +39,8 @@ TEST(Evacuation, OursLeaveAndHaveRoom) {
   for (std::size_t i = 0; i < at.size(); ++i)
     if (at[i] < 4) leaving.push_back({cluster.guests[i], at[i], at[i]});
   for (Index host = 0; host < 4; ++host) rooms[host] = {};
-  int left = 200;
-  const std::vector<Leaving> moves = ours(cluster, leaving, rooms, Random(1), [&] { return 1 - --left / 200.0; });
+  const std::vector<Leaving> moves = ours(cluster, {}, leaving, rooms);
+  EXPECT_LE(seconds_for(cluster, {}, moves), 1.05 * seconds_at_least(cluster, {}, leaving, rooms));
   EXPECT_EQ(moves.size(), leaving.size());
   for (const Leaving& one : moves) {
     ASSERT_TRUE(rooms[one.to].holds(one.guest));
@@ -60,9 +60,6 @@ TEST(Fewest, OursNeedNoMoreHostsThanWasKnown) {
   for (std::size_t i = 0; i < places.size(); ++i) {
     ASSERT_TRUE(empty[places[i]].holds(cluster.guests[i]));
     empty[places[i]].take(cluster.guests[i]);
-  }
-  if (const std::optional<double> bound = hosts_at_least(cluster)) {
-    EXPECT_GE(static_cast<double>(hosts_in_use(places)), *bound - 1e-6);
   }
 }
 
