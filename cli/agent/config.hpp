@@ -71,6 +71,7 @@ struct RegistrySection {
 struct PlaceSection {
   std::string site, rack;
   std::vector<std::string> has;
+  std::optional<BitRate> port, uplink;
 };
 
 struct ControlSection {

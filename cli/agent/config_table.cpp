@@ -130,7 +130,11 @@ DWCP_TABLE(PlaceSection) {
       ObjectTable<PlaceSection>("place", "Where this host stands and what it has, for `dwcp cluster rules` and plans.")
           .optional("site", &PlaceSection::site, "Such as `paris`; hosts of one site are near each other.")
           .optional("rack", &PlaceSection::rack, "Such as `r1`: what fails or is switched off together, in its site.")
-          .optional("has", &PlaceSection::has, "What some guests need and not all hosts have, such as `[gpu, ssd]`.");
+          .optional("has", &PlaceSection::has, "What some guests need and not all hosts have, such as `[gpu, ssd]`.")
+          .optional("port", &PlaceSection::port,
+                    "What its line carries each way: plans do not queue guests at slow ports.")
+          .optional("uplink", &PlaceSection::uplink,
+                    "Likewise of its rack, to all others: guests stay in their rack where that is sooner.");
   return table;
 }
 

@@ -59,30 +59,35 @@ std::string forecast_line(const PlanJson& plan, const reports::Style& style) {
   return "  " + sign + forecast + "\n";
 }
 
-}  // namespace
-
-std::string render_plan(const PlanJson& plan, const reports::Style& style) {
-  const std::size_t width = name_width(plan);
-  const PlanJson moves = plan.value("moves", PlanJson::array()), stay = plan.value("stay", PlanJson::array());
-  std::string text;
-  unsigned wave = 1;
-  for (const PlanJson& move : moves) {
-    if (const unsigned its = move.value("wave", 1U); its != std::exchange(wave, its)) text += "  then\n";
-    std::string why =
-        to_string(Bytes(move.value("memory_bytes", std::uint64_t{0}))) + ": there " + text_of(move, "why");
-    if (const std::string others = text_of(move, "elsewhere"); !others.empty()) why += "; " + others;
-    text += name_cell(move, width) + way(plan, move) + "  " + time_cell(move) + paint(style, Ink::dim, why) + "\n" +
-            doubt_line(move, width + 4, style);
-  }
-  for (const PlanJson& guest : stay)
-    text += name_cell(guest, width) + paint(style, Ink::bad, "stays") + "  " + text_of(guest, "reason") + "\n";
-  if (moves.empty() && stay.empty())
-    text += text_of(plan, "kind") == "rebalance" ? "  all is as it should be: nobody has to move\n"
-                                                 : "  no guest is there\n";
-  return text + forecast_line(plan, style);
+std::string seconds_text(const PlanJson& object, const char* key) {
+  const auto found = object.find(key);
+  return found != object.end() && found->is_number() ? to_string(from_seconds(found->get<double>())) : "";
 }
 
-std::string render_end(const PlanJson& plan) {
+// What it took beside what was forecast at first. Agents of before say neither.
+std::string took_line(const PlanJson& plan) {
+  const PlanJson earlier = plan.value("earlier", PlanJson::array());
+  const std::string took = seconds_text(plan, "took_s");
+  if (took.empty() || plan.value("moves", PlanJson::array()).empty()) return "";
+  std::string text = "it took " + took;
+  if (const PlanJson over = (earlier.empty() ? plan : earlier[0]).value("over_s", PlanJson()); over.is_object())
+    text += "; forecast: " + seconds_text(over, "likely") + " (" + seconds_text(over, "least") + " to " +
+            seconds_text(over, "most") + ")";
+  if (earlier.size() == 1) text += "; it was planned again once";
+  if (earlier.size() > 1) text += "; it was planned again " + std::to_string(earlier.size()) + " times";
+  return text + "\n";
+}
+
+PlanJson not_over(PlanJson plan) {
+  PlanJson moves = PlanJson::array();
+  for (const PlanJson& move : plan.value("moves", PlanJson::array()))
+    if (const std::string state = text_of(move, "state"); state == "planned" || state == "running")
+      moves.push_back(move);
+  plan["moves"] = std::move(moves);
+  return plan;
+}
+
+std::string outcome_line(const PlanJson& plan) {
   const PlanJson moves = plan.value("moves", PlanJson::array());
   const bool whole = all_went(plan);
   if (text_of(plan, "kind") != "evacuate") {
@@ -105,9 +110,39 @@ std::string render_end(const PlanJson& plan) {
          command + "\n";
 }
 
+}  // namespace
+
+std::string render_plan(const PlanJson& plan, const reports::Style& style) {
+  const std::size_t width = name_width(plan);
+  const PlanJson moves = plan.value("moves", PlanJson::array()), stay = plan.value("stay", PlanJson::array());
+  std::string text;
+  unsigned wave = 1;
+  for (const PlanJson& move : moves) {
+    if (const unsigned its = move.value("wave", 1U); its != std::exchange(wave, its)) text += "  then\n";
+    std::string why =
+        to_string(Bytes(move.value("memory_bytes", std::uint64_t{0}))) + ": there " + text_of(move, "why");
+    if (const std::string others = text_of(move, "elsewhere"); !others.empty()) why += "; " + others;
+    text += name_cell(move, width) + way(plan, move) + "  " + time_cell(move) + paint(style, Ink::dim, why) + "\n" +
+            doubt_line(move, width + 4, style);
+  }
+  for (const PlanJson& guest : stay)
+    text += name_cell(guest, width) + paint(style, Ink::bad, "stays") + "  " + text_of(guest, "reason") + "\n";
+  if (moves.empty() && stay.empty() && plan.value("earlier", PlanJson::array()).empty())
+    text += text_of(plan, "kind") == "rebalance" ? "  all is as it should be: nobody has to move\n"
+                                                 : "  no guest is there\n";
+  return text + forecast_line(plan, style);
+}
+
+std::string render_end(const PlanJson& plan) { return took_line(plan) + outcome_line(plan); }
+
 std::string PlanNews::of(const PlanJson& plan, const reports::Style& style) {
   const std::size_t width = name_width(plan);
   std::string text;
+  if (const PlanJson earlier = plan.value("earlier", PlanJson::array()); earlier.size() > planned_again_) {
+    planned_again_ = earlier.size();
+    text += paint(style, Ink::accent, "planned again after " + seconds_text(earlier.back(), "until_s")) + ": " +
+            text_of(earlier.back(), "reason") + "\n" + render_plan(not_over(plan), style);
+  }
   for (const PlanJson& move : plan.value("moves", PlanJson::array())) {
     const std::string state = text_of(move, "state");
     if (state == "planned") continue;

@@ -12,10 +12,10 @@ namespace dwcp::cli {
 // Who goes where and why, and who stays.
 std::string render_plan(const nlohmann::ordered_json& plan, const reports::Style& style);
 
-// What became of it, in a line with its end.
+// What it took beside its forecast, and what became of it; lines with their ends.
 std::string render_end(const nlohmann::ordered_json& plan);
 
-// Tells of each move once when it begins and once when it has ended.
+// Tells of each move once when it begins and once when it has ended, and what is left whenever that is planned again.
 class PlanNews {
  public:
   // Lines, empty when there is nothing new.
@@ -23,6 +23,7 @@ class PlanNews {
 
  private:
   std::map<std::string, std::string> told_;  // state and destination by UUID
+  std::size_t planned_again_ = 0;
 };
 
 // Whether every guest that was to go has arrived, and none that runs was left out.

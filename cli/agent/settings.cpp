@@ -231,6 +231,7 @@ class Maker {
     check("rack", file_.place.rack);
     for (const std::string& word : file_.place.has) check("has", word);
     node.place = {file_.place.site, file_.place.rack, file_.place.has};
+    node.wires = {file_.place.port, file_.place.uplink};
   }
 
   static std::optional<mode::Mode> insisted(PathMode wanted) {

@@ -40,10 +40,23 @@ std::string_view name_of(Running state) {
 Json or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
 
 Json or_null(const std::optional<Bytes>& size) { return size ? Json(size->value) : Json(); }
+Json or_null(const std::optional<BitRate>& rate) { return rate ? Json(rate->value) : Json(); }
+Json or_null(const std::optional<Duration>& time) { return time ? Json(to_seconds(*time)) : Json(); }
 
 template <class T>
 Json or_null(const std::optional<T>& value) {
   return value ? Json(*value) : Json();
+}
+
+Json json_of(const node::EarlierPlan& plan) {
+  Json moves = Json::array();
+  for (const node::EarlierPlan::Move& move : plan.moves)
+    moves.push_back({{"guest", move.guest}, {"to", move.to}, {"over_s", range_json(move.over)}});
+  return {{"until_s", to_seconds(plan.until)},
+          {"reason", plan.reason},
+          {"over_s", range_json(plan.over)},
+          {"forecast", plan.forecast},
+          {"moves", std::move(moves)}};
 }
 
 template <class T, class Write>
@@ -76,6 +89,8 @@ std::string text_of(const node::ClusterHost& host, TimePoint now) {
     json["site"] = f->place.site;
     json["rack"] = f->place.rack;
     json["has"] = f->place.has;
+    json["port_bps"] = or_null(f->wires.port);
+    json["uplink_bps"] = or_null(f->wires.uplink);
   } else {
     for (const Key& key : schema_named("Host").keys)
       if (const std::string name(key.name); !json.contains(name)) json[name] = nullptr;
@@ -154,7 +169,8 @@ std::string text_of(const node::Plan& plan) {
                              {"elsewhere", move.elsewhere},
                              {"over_s", range_json(move.over)},
                              {"arrives", fits(move.arrives)},
-                             {"doubt", move.doubt}});
+                             {"doubt", move.doubt},
+                             {"took_s", or_null(move.took)}});
   json["stay"] = Json::array();
   for (const node::StayingGuest& guest : plan.stay)
     json["stay"].push_back(
@@ -168,6 +184,9 @@ std::string text_of(const node::Plan& plan) {
   json["forecast"] = plan.forecast;
   json["outlives"] = plan.outlives;
   json["instead_of"] = or_null(plan.instead_of);
+  json["earlier"] = Json::array();
+  for (const node::EarlierPlan& earlier : plan.earlier) json["earlier"].push_back(json_of(earlier));
+  json["took_s"] = or_null(plan.took);
   return to_text(json);
 }
 

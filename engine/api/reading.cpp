@@ -41,6 +41,16 @@ Duration seconds_in(const Json& json, const char* key) {
   return from_seconds(std::clamp(value_in<double>(json, key).value_or(0), 0.0, longest));
 }
 
+std::optional<Duration> known_seconds_in(const Json& json, const char* key) {
+  if (!has(json, key)) return {};
+  return seconds_in(json, key);
+}
+
+std::optional<BitRate> known_rate_in(const Json& json, const char* key) {
+  if (!has(json, key)) return {};
+  return BitRate(json[key].get<std::uint64_t>());
+}
+
 node::ClusterHost host_in(const Json& json, TimePoint now) {
   node::ClusterHost host{.name = json.at("name").get<std::string>()};
   host.presence = one_of<node::Presence>(json, "state", std::array<std::string_view, 4>{"alive", "suspect", "dead"});
@@ -62,6 +72,7 @@ node::ClusterHost host_in(const Json& json, TimePoint now) {
   f.outgoing = value_in<std::size_t>(json, "outgoing").value_or(0);
   f.unsettled = value_in<std::size_t>(json, "hand_overs_unsettled").value_or(0);
   f.place = {text_in(json, "site"), text_in(json, "rack"), texts_in(json, "has")};
+  f.wires = {known_rate_in(json, "port_bps"), known_rate_in(json, "uplink_bps")};
   return host;
 }
 
@@ -138,7 +149,20 @@ node::PlannedMove move_in(const Json& json) {
           .elsewhere = text_in(json, "elsewhere"),
           .over = range_in<Duration>(json, "over_s", seconds_in),
           .arrives = fits_in(json, "arrives"),
-          .doubt = text_in(json, "doubt")};
+          .doubt = text_in(json, "doubt"),
+          .took = known_seconds_in(json, "took_s")};
+}
+
+node::EarlierPlan earlier_in(const Json& json) {
+  node::EarlierPlan plan{.until = seconds_in(json, "until_s"),
+                         .reason = text_in(json, "reason"),
+                         .over = range_in<Duration>(json, "over_s", seconds_in),
+                         .forecast = text_in(json, "forecast")};
+  if (has(json, "moves"))
+    for (const Json& move : json["moves"])
+      plan.moves.push_back(
+          {text_in(move, "guest"), text_in(move, "to"), range_in<Duration>(move, "over_s", seconds_in)});
+  return plan;
 }
 
 node::Plan plan_in(const Json& json) {
@@ -164,6 +188,9 @@ node::Plan plan_in(const Json& json) {
   plan.forecast = text_in(json, "forecast");
   plan.outlives = value_in<bool>(json, "outlives").value_or(false);
   plan.instead_of = text_in(json, "instead_of");
+  if (has(json, "earlier"))
+    for (const Json& earlier : json["earlier"]) plan.earlier.push_back(earlier_in(earlier));
+  plan.took = known_seconds_in(json, "took_s");
   return plan;
 }
 

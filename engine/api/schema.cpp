@@ -63,7 +63,9 @@ Schema host() {
            {"hand_overs_unsettled", Kind::whole, "Guests for which it waits for another host's word.", "", null},
            {"site", Kind::text, "Where it stands; empty: its configuration does not say.", "", null},
            {"rack", Kind::text, "Likewise, of its site.", "", null},
-           {"has", Kind::texts, "What rules may ask for, such as gpu.", "", null}}};
+           {"has", Kind::texts, "What rules may ask for, such as gpu.", "", null},
+           {"port_bps", Kind::whole, "What its line carries; null: its configuration does not say.", "", null},
+           {"uplink_bps", Kind::whole, "Likewise of its rack's.", "", null}}};
 }
 
 Schema guest() {
@@ -138,7 +140,27 @@ Schema plan() {
            {"keeps", Kind::text, "Whether that is in time; null: not known, or no `by`.", "yes|perhaps|no", null},
            {"forecast", Kind::text, "The same in a sentence, with what would help."},
            {"outlives", Kind::flag, "Once it has begun, another agent goes on with it when its own dies."},
-           {"instead_of", Kind::text, "Id of a lost agent's plan that this one goes on with.", "", null}}};
+           {"instead_of", Kind::text, "Id of a lost agent's plan that this one goes on with.", "", null},
+           {"earlier", Kind::objects, "What it was before it was planned again, the first one first.", "EarlierPlan"},
+           {"took_s", Kind::number, "From its beginning until it was over; null: it is not.", "", null}}};
+}
+
+Schema earlier_plan() {
+  return {"EarlierPlan",
+          "What a plan was until a move took longer than forecast.",
+          {{"until_s", Kind::number, "Since the plan's beginning."},
+           {"reason", Kind::text, "Who was late."},
+           {"over_s", Kind::object, "As forecast of all of it; null: not known.", "Range", null},
+           {"forecast", Kind::text, "The same in a sentence."},
+           {"moves", Kind::objects, "That were not over by then.", "EarlierMove"}}};
+}
+
+Schema earlier_move() {
+  return {"EarlierMove",
+          "One guest of an earlier plan.",
+          {{"guest", Kind::text, "Its name."},
+           {"to", Kind::text, "Where it was to go."},
+           {"over_s", Kind::object, "As forecast; null: not known.", "Range", null}}};
 }
 
 Schema planned_move() {
@@ -157,7 +179,8 @@ Schema planned_move() {
            {"elsewhere", Kind::text, "What speaks against other hosts."},
            {"over_s", Kind::object, "From the plan's beginning until it is over; null: not known.", "Range", null},
            {"arrives", Kind::text, "Whether it does, and in time; null: not known.", "yes|perhaps|no", null},
-           {"doubt", Kind::text, "Why that is not sure, and what would help."}}};
+           {"doubt", Kind::text, "Why that is not sure, and what would help."},
+           {"took_s", Kind::number, "From the plan's beginning until it was over; null: it is not.", "", null}}};
 }
 
 Schema staying_guest() {
@@ -385,12 +408,16 @@ Schema problem() {
 }  // namespace
 
 const std::vector<Schema>& schemas() {
-  static const std::vector<Schema> all = {
-      cluster(),          state(),         you(),           host(),         guest(),         path(),
-      migration(),        order(),         plan(),          planned_move(), staying_guest(), plan_order(),
-      registry(),         registry_host(), waiting_guest(), join_request(), membership(),    forecast(),
-      forecast_options(), range(),         remedy(),        source(),       problem(),       rule(),
-      rule_order(),       kept_plan(),     registry_group()};
+  static const std::vector<Schema> all = {cluster(),       state(),         you(),
+                                          host(),          guest(),         path(),
+                                          migration(),     order(),         plan(),
+                                          planned_move(),  earlier_plan(),  earlier_move(),
+                                          staying_guest(), plan_order(),    registry(),
+                                          registry_host(), waiting_guest(), join_request(),
+                                          membership(),    forecast(),      forecast_options(),
+                                          range(),         remedy(),        source(),
+                                          problem(),       rule(),          rule_order(),
+                                          kept_plan(),     registry_group()};
   return all;
 }
 

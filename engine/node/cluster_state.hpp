@@ -9,6 +9,7 @@
 #include "engine/base/units.hpp"
 #include "engine/mode/mode.hpp"
 #include "engine/node/host_place.hpp"
+#include "engine/node/host_wires.hpp"
 #include "engine/node/job.hpp"
 #include "engine/pba/migration_forecast.hpp"
 
@@ -29,6 +30,7 @@ struct HostFigures {
   std::optional<Bytes> memory = {}, memory_free = {};
   std::size_t guests = 0, incoming = 0, outgoing = 0, unsettled = 0;
   HostPlace place = {};
+  HostWires wires = {};
   friend bool operator==(const HostFigures&, const HostFigures&) = default;
 };
 
@@ -110,10 +112,11 @@ struct PlannedMove {
   std::string reason = {};     // why it did not arrive
   unsigned wave = 1;           // it begins when all of the wave before are over
   std::string elsewhere = {};  // what speaks against other hosts
-  // As forecast when the plan was made. `over`: since the plan's beginning; none: not known.
+  // As forecast when the plan was made, or made again. `over`: since the plan's beginning; none: not known.
   std::optional<pba::Range<Duration>> over = {};
-  std::optional<Fits> arrives = {};  // by the plan's deadline, if it has one; none: not known
-  std::string doubt = {};            // why it does not surely arrive, or what is not known; what would help
+  std::optional<Fits> arrives = {};   // by the plan's deadline, if it has one; none: not known
+  std::string doubt = {};             // why it does not surely arrive, or what is not known; what would help
+  std::optional<Duration> took = {};  // from the plan's beginning until it was over
   friend bool operator==(const PlannedMove&, const PlannedMove&) = default;
 };
 
@@ -121,6 +124,21 @@ struct StayingGuest {
   std::string guest, uuid, reason;
   std::string host = {};
   friend bool operator==(const StayingGuest&, const StayingGuest&) = default;
+};
+
+// What a plan was until its moves took longer than forecast, and the rest of it was planned again.
+struct EarlierPlan {
+  struct Move {
+    std::string guest, to;
+    std::optional<pba::Range<Duration>> over = {};
+    friend bool operator==(const Move&, const Move&) = default;
+  };
+  Duration until{0};   // since its beginning
+  std::string reason;  // who was late
+  std::optional<pba::Range<Duration>> over = {};
+  std::string forecast = {};
+  std::vector<Move> moves = {};  // that were not over by then
+  friend bool operator==(const EarlierPlan&, const EarlierPlan&) = default;
 };
 
 struct Plan {
@@ -140,6 +158,8 @@ struct Plan {
   std::string forecast = {};                      // the same in a sentence
   bool outlives = false;                          // once it has begun, another agent goes on with it when its own dies
   std::string instead_of = {};  // id of the one that a lost agent began, and this one goes on with; empty: none
+  std::vector<EarlierPlan> earlier = {};  // the first one first
+  std::optional<Duration> took = {};      // none: it is not over
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 // Lists are shared, and never change: one that is the same object says the same.

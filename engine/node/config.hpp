@@ -12,6 +12,7 @@
 #include "engine/acp/etcd/etcd.hpp"
 #include "engine/migration/agent.hpp"
 #include "engine/node/host_place.hpp"
+#include "engine/node/host_wires.hpp"
 #include "engine/node/watchdog.hpp"
 
 namespace dwcp::node {
@@ -55,6 +56,7 @@ struct NodeConfig {
   bool discovery = false;
   std::optional<RegistryConfig> registry = {};  // none: hosts settle their hand-overs between themselves
   HostPlace place = {};
+  HostWires wires = {};
 };
 
 }  // namespace dwcp::node

@@ -1,4 +1,4 @@
-// What control_reply.hpp's report_text() wrote of a migration, read again: also what other hosts wrote.
+// What control_reply.hpp wrote of a migration's progress and end, read again: also what other hosts wrote.
 #pragma once
 
 #include "engine/node/cluster_state.hpp"
@@ -8,5 +8,13 @@ namespace dwcp::node {
 
 // What it showed of its guest's memory. None: it encoded none, or says nothing that can be understood.
 std::optional<PastMove> past_move_in(const ClusterMigration& migration);
+
+// Of one that is under way.
+struct MoveLeft {
+  std::optional<Duration> time = {};  // at its present pace; none: it has none
+  Duration silent_for{0};             // since its destination was reached last
+  Bytes sent{0};                      // on the wire
+};
+MoveLeft left_of(const ClusterMigration& migration);
 
 }  // namespace dwcp::node

@@ -25,6 +25,8 @@ itp::FleetHost fleet_host(const ClusterHost& host) {
   made.site = figures.place.site;
   made.rack = figures.place.rack;
   made.has = figures.place.has;
+  made.port = figures.wires.port;
+  made.uplink = figures.wires.uplink;
   made.memory = figures.memory;
   made.free = figures.memory_free;
   made.processors = figures.processors.value_or(0);
@@ -98,6 +100,9 @@ FleetView fleet_view(const ClusterState& cluster, const GuestRules& rules, const
   for (const std::string& host : without)
     if (const auto found = hosts.find(host); found != hosts.end())
       view.fleet.hosts[found->second].objection = "did not take it";
+  for (const ClusterPath& path : *cluster.paths)
+    if (const auto from = hosts.find(path.from), to = hosts.find(path.to); from != hosts.end() && to != hosts.end())
+      view.fleet.paths.push_back({from->second, to->second, path.rate, path.rate_is_least});
   const Ways ways(cluster);
   for (const ClusterGuest& guest : *cluster.guests) {
     const auto at = hosts.find(guest.host);

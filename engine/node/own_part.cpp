@@ -177,6 +177,7 @@ ClusterHost OwnPart::host_of(const Status& status) const {
   for (const platform::Endpoint& at : node_.config().agent.listen) figures.endpoints.push_back(to_string(at));
   figures.takes_guests = status.closed.empty();
   figures.place = node_.config().place;
+  figures.wires = node_.config().wires;
   if (guests_.resources.processors > 0) figures.processors = guests_.resources.processors;
   figures.processors_used = guests_.resources.processors_used;
   figures.memory = guests_.resources.memory;

@@ -1,4 +1,5 @@
 // When plans will be over: the host of each guest says what its move takes, and plan_times.hpp what follows.
+#include "engine/node/control_report.hpp"
 #include "engine/node/plans.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -8,6 +9,7 @@ namespace {
 constexpr std::size_t asked_at_once = 64;  // hosts about their guests; so many are looked at, of one host the rest not
 constexpr Duration patience_with_forecasts = std::chrono::seconds(6);
 constexpr Duration least_left = std::chrono::seconds(1);
+constexpr int pace_changes_by = 2;  // when one beside it begins or ends
 
 }  // namespace
 
@@ -21,7 +23,25 @@ Plans::Within Plans::left(const Plan& plan) const {
   return std::max<Duration>(least_left, *by - cluster_.time_of_day());
 }
 
+// Of one that is under way, at the pace that it has now.
+Task<Foretold> Plans::foretell_rest(std::string migration) {
+  const ClusterStatePtr state = co_await cluster_.whole();
+  const auto found = std::ranges::find(*state->migrations, migration, &ClusterMigration::id);
+  Foretold said;
+  if (found == state->migrations->end()) {
+    said.unknown.push_back("its host says nothing of migration " + migration);
+  } else if (found->state == JobState::ended) {
+    said.said.emplace();
+  } else if (const std::optional<Duration> time = left_of(*found).time) {
+    said.said.emplace().total_time = {*time / pace_changes_by, *time, *time * pace_changes_by};
+  } else {
+    said.unknown.push_back(found->guest + " makes no headway at present");
+  }
+  co_return said;
+}
+
 Task<Foretold> Plans::foretell_move(PlannedMove move, Look look, unsigned beside) {
+  if (move.state == MoveState::running) co_return co_await foretell_rest(move.migration);
   Order order;
   order.vm = VmId(move.uuid);
   order.to = move.to;
@@ -40,8 +60,8 @@ Task<void> Plans::foretell(std::shared_ptr<Plan> plan) {
   const auto said = std::make_shared<std::vector<Foretold>>(plan->moves.size(), silent);
   const auto beside = std::make_shared<const std::vector<unsigned>>(moves_beside(*plan, turns()));
   const auto next = std::make_shared<std::size_t>(0);
-  // A guest that goes alone is not kept waiting.
-  const std::size_t measured = plan->kind == PlanKind::place ? 0 : asked_at_once;
+  // A guest that goes alone is not kept waiting, nor is a plan that runs.
+  const std::size_t measured = plan->kind == PlanKind::place || !plan->earlier.empty() ? 0 : asked_at_once;
   const auto ask = [](Plans& self, auto its, auto all, auto others, auto turn, std::size_t looks) -> Task<void> {
     while (*turn < its->moves.size()) {
       const std::size_t i = (*turn)++;

@@ -1,9 +1,8 @@
-// How a plan is carried out: wave by wave, and in a wave as many guests at once as hosts give and take.
+// One guest of a plan: its migration is begun and followed, and another host is tried when one does not take it.
 #include <algorithm>
 
 #include "engine/node/control_reply.hpp"
 #include "engine/node/plans.hpp"
-#include "engine/platform/scope.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -13,139 +12,107 @@ constexpr Duration silence_max = std::chrono::minutes(2);  // of a host about a 
 
 }  // namespace
 
-Task<void> Plans::carry_out(std::string id) {
-  unsigned last = 0;
-  for (const PlannedMove& move : find(id)->moves) last = std::max(last, move.wave);
-  for (unsigned wave = 1; wave <= last && find(id)->state == PlanState::running; ++wave)
-    co_await carry_out_wave(id, wave);
-  change(id, [](Plan& its) {
-    if (its.state == PlanState::running) its.state = PlanState::ended;
-  });
-  busy_.erase(id);
-  changed_.notify_all();
+PlannedMove Plans::move_of(const Run& run, const std::string& guest) const {
+  return find(run.id)->moves[run.going.at(guest)];
 }
 
-Task<void> Plans::carry_out_wave(std::string id, unsigned wave) {
-  const auto going = std::make_shared<std::set<std::size_t>>();
-  const auto go = [](Plans& self, std::string plan, std::size_t index,
-                     std::shared_ptr<std::set<std::size_t>> all) -> Task<void> {
-    co_await self.move(std::move(plan), index);
-    all->erase(index);
-    self.changed_.notify_all();
-  };
-  const auto body = [this, id, wave, going, go](platform::Scope& scope) -> Task<void> {
-    std::set<std::size_t> waiting;
-    const PlanPtr made = find(id);
-    for (std::size_t i = 0; i < made->moves.size(); ++i)
-      if (made->moves[i].wave == wave) waiting.insert(i);
-    for (;;) {
-      const PlanPtr plan = find(id);
-      if (waiting.empty() || plan->state != PlanState::running) co_return;
-      for (auto next = waiting.begin(); next != waiting.end();) {
-        if (!has_turn(*plan, plan->moves[*next], *going, turns())) {  // no place on its host's board yet
-          ++next;
-          continue;
-        }
-        going->insert(*next);
-        scope.spawn(go(*this, id, *next, going));
-        next = waiting.erase(next);
-      }
-      if (!waiting.empty()) co_await changed_.wait();
-    }
-  };
-  co_await platform::in_scope(node_.platform(), body);
-  // The next wave counts on the room that this one has left behind.
-  for (const PlannedMove& move : find(id)->moves)
-    for (const std::string& host : {move.from, move.to})
-      if (move.wave == wave && host != cluster_.name()) cluster_.has_moved(host);
+void Plans::change_move(const Run& run, const std::string& guest, const std::function<void(PlannedMove&)>& how) {
+  change(run.id, [&](Plan& its) { how(its.moves[run.going.at(guest)]); });
 }
 
-Task<void> Plans::move(std::string id, std::size_t index) {
+Task<void> Plans::move(RunPtr run, std::string guest) {
   std::vector<std::string> tried;
-  if (const PlannedMove known = find(id)->moves[index]; !known.migration.empty()) {  // an agent that died began it
-    if (co_await follow(id, index, known.migration) != Arrival::elsewhere_maybe) co_return;
+  if (const PlannedMove known = move_of(*run, guest); known.state == MoveState::running) {  // by an agent that died
+    if (co_await follow(run, guest) != Arrival::elsewhere_maybe) co_return;
     tried.push_back(known.to);
   }
   do {
     const GuestRules rules = co_await rules_.rules();  // and what else the registry has by now
     const ClusterStatePtr state = co_await cluster_.whole();
-    if (find(id)->state != PlanState::running) co_return;
-    if (!is_ours(*find(id))) co_return leave_to_heir(id);
-    const PlannedMove move = find(id)->moves[index];
+    if (find(run->id)->state != PlanState::running) co_return;
+    if (!is_ours(*find(run->id))) co_return leave_to_heir(run->id);
+    const PlannedMove move = move_of(*run, guest);
     const NextHost next = next_host(*state, rules, move, tried);
     if (next.to.empty()) {
-      if (tried.empty())
-        change(id, [&](Plan& its) {
-          its.moves[index].state = MoveState::failed;
-          its.moves[index].reason = next.why;
-        });
+      if (tried.empty()) end_move(*run, guest, MoveState::failed, next.why);
       co_return;
     }
     if (next.to != move.to)
-      change(id, [&](Plan& its) {
-        its.moves[index].to = next.to;
-        its.moves[index].why = next.why + "; " + move.to +
-                               (tried.empty() ? " has no place for it any more" : " did not take it: " + move.reason);
+      change_move(*run, guest, [&](PlannedMove& its) {
+        its.to = next.to;
+        its.why = next.why + "; " + move.to +
+                  (tried.empty() ? " has no place for it any more" : " did not take it: " + move.reason);
       });
-    if (co_await try_move(id, index) != Arrival::elsewhere_maybe) co_return;
+    if (co_await try_move(run, guest) != Arrival::elsewhere_maybe) co_return;
     tried.push_back(next.to);
-  } while (tried.size() < hosts_tried_max && find(id)->state == PlanState::running);
+  } while (tried.size() < hosts_tried_max && find(run->id)->state == PlanState::running);
 }
 
-Task<Plans::Arrival> Plans::try_move(std::string id, std::size_t index) {
-  const PlanPtr plan = find(id);
+Task<Plans::Arrival> Plans::try_move(RunPtr run, std::string guest) {
+  const PlanPtr plan = find(run->id);
+  const PlannedMove move = move_of(*run, guest);
   Order order;
-  order.vm = VmId(plan->moves[index].uuid);
-  order.to = plan->moves[index].to;
+  order.vm = VmId(guest);
+  order.to = move.to;
   order.asked_by = plan->asked_by;
   order.within = left(*plan);
   Failure failure;
   std::string migration;
   try {
-    migration = (co_await cluster_.migrate_from(plan->moves[index].from, std::move(order))).id;
+    migration = (co_await cluster_.migrate_from(move.from, std::move(order))).id;
   } catch (const Error& error) {
     failure = Failure(error.code(), error.detail());
   }
   if (failure.code) {
-    end_move(id, index, MoveState::failed, failure.message());
+    end_move(*run, guest, MoveState::failed, failure.message());
     co_return Arrival::stays;
   }
-  change(id, [&](Plan& its) {
-    its.moves[index].state = MoveState::running;
-    its.moves[index].migration = migration;
-    its.moves[index].reason.clear();
+  change_move(*run, guest, [&](PlannedMove& its) {
+    its.state = MoveState::running;
+    its.migration = migration;
+    its.reason.clear();
+    its.took.reset();
   });
-  co_return co_await follow(std::move(id), index, std::move(migration));
+  co_return co_await follow(std::move(run), std::move(guest));
 }
 
-void Plans::end_move(const std::string& id, std::size_t index, MoveState state, std::string reason) {
-  change(id, [&](Plan& its) {
-    its.moves[index].state = state;
-    its.moves[index].reason = std::move(reason);
+void Plans::end_move(const Run& run, const std::string& guest, MoveState state, std::string reason) {
+  change_move(run, guest, [&](PlannedMove& its) {
+    its.state = state;
+    its.reason = std::move(reason);
+    its.took = node_.platform().now() - run.began;
   });
 }
 
-Task<Plans::Arrival> Plans::follow(std::string id, std::size_t index, std::string migration) {
-  const ClusterMigration ended = co_await until_ended(id, migration);
+Task<Plans::Arrival> Plans::follow(RunPtr run, std::string guest) {
+  const ClusterMigration ended = co_await until_ended(run, guest);
   if (ended.outcome == "completed") {
-    end_move(id, index, MoveState::completed, {});
+    end_move(*run, guest, MoveState::completed, {});
     co_return Arrival::there;
   }
-  end_move(id, index, ended.outcome == "cancelled" ? MoveState::cancelled : MoveState::failed, ended.reason);
+  if (ended.outcome == "cancelled" && run->turned.contains(guest) && find(run->id)->state == PlanState::running) {
+    change_move(*run, guest, [](PlannedMove& its) { its.state = MoveState::planned; });
+    co_return Arrival::stays;
+  }
+  run->turned.erase(guest);  // nobody waits while another host is tried
+  changed_.notify_all();
+  end_move(*run, guest, ended.outcome == "cancelled" ? MoveState::cancelled : MoveState::failed, ended.reason);
   const bool is_settled = ended.outcome != "cancelled" && ended.outcome != "undecided";
   co_return is_settled&& never_left(ended.report) ? Arrival::elsewhere_maybe : Arrival::stays;
 }
 
-Task<ClusterMigration> Plans::until_ended(std::string id, std::string migration) {
-  const std::string host = host_in(migration);
+Task<ClusterMigration> Plans::until_ended(RunPtr run, std::string guest) {
+  const std::string migration = move_of(*run, guest).migration, host = host_in(migration);
   TimePoint told = node_.platform().now();
   for (bool called_off = false;;) {
-    if (!called_off && find(id)->state == PlanState::cancelled) {
+    if (!called_off && (find(run->id)->state == PlanState::cancelled || run->turned.contains(guest))) {
       called_off = true;
       try {
-        co_await cluster_.cancel(migration, find(id)->asked_by);
+        co_await cluster_.cancel(migration, find(run->id)->asked_by);
       } catch (const Error&) {
         // It has ended, or is decided: it arrives.
+        if (run->turned.erase(guest) > 0) called_off = false;
+        changed_.notify_all();
       }
     }
     ClusterStatePtr state;

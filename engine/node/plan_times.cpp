@@ -104,7 +104,8 @@ std::string names_of(const Plan& plan, Fits arrives) {
 
 std::string sentence_of(const Plan& plan, const std::vector<Foretold>& said, std::optional<Duration> left) {
   if (plan.moves.empty()) return "";
-  std::string text = plan.over ? "it takes " + spread(*plan.over) : "when it is over is not known";
+  const std::string takes = plan.earlier.empty() ? "it takes " : "the rest takes ";
+  std::string text = plan.over ? takes + spread(*plan.over) : "when it is over is not known";
   if (!plan.over)
     if (const auto one = std::ranges::find_if(said, [](const Foretold& its) { return !its.unknown.empty(); });
         one != said.end())

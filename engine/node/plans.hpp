@@ -1,6 +1,6 @@
 // The plans of this host: what people were shown, and what became of it. A guest that its host of choice does not take
-// goes to the next best one. plans.cpp keeps them, plan_forecast.cpp says how long they take, plan_moves.cpp carries
-// them out, plan_heirs.cpp goes on with those of agents that died.
+// goes to the next best one. plans.cpp keeps them, plan_forecast.cpp says how long they take, plan_waves.cpp and
+// plan_moves.cpp carry them out, plan_heirs.cpp goes on with those of agents that died.
 #pragma once
 
 #include <deque>
@@ -12,6 +12,7 @@
 
 #include "engine/node/cluster.hpp"
 #include "engine/node/plan.hpp"
+#include "engine/node/plan_again.hpp"
 #include "engine/node/plan_book.hpp"
 #include "engine/node/plan_times.hpp"
 #include "engine/node/rule_book.hpp"
@@ -20,8 +21,9 @@ namespace dwcp::node {
 
 class Plans {
  public:
-  static constexpr std::size_t kept_max = 64;        // the oldest that are not busy are forgotten
-  static constexpr std::size_t hosts_tried_max = 3;  // for one guest
+  static constexpr std::size_t kept_max = 64;          // the oldest that are not busy are forgotten
+  static constexpr std::size_t hosts_tried_max = 3;    // for one guest
+  static constexpr std::size_t planned_again_max = 8;  // after that a plan takes as long as it does
   // Who carries a plan out and says nothing of it for so long has died.
   static constexpr Duration heirs_wait = std::chrono::seconds(15);
 
@@ -66,20 +68,39 @@ class Plans {
   // ---- plan_forecast.cpp
   Turns turns() const;
   Task<void> foretell(std::shared_ptr<Plan> plan);
+  Task<Foretold> foretell_rest(std::string migration);
   Task<Foretold> foretell_move(PlannedMove move, Look look, unsigned beside);
   // Until the plan's deadline; none: it has none. Those that are late have a little left.
   Within left(const Plan& plan) const;
 
-  // ---- plan_moves.cpp
+  // A plan that is being carried out. Guests are their UUIDs.
+  struct Run {
+    std::string id;
+    TimePoint began;
+    TimePoint looked{};  // at whether guests are sooner elsewhere
+    Going going = {};
+    std::set<std::string> turned = {};  // of those: who is called off, to go elsewhere
+  };
+  using RunPtr = std::shared_ptr<Run>;
+
+  // ---- plan_waves.cpp
   Task<void> carry_out(std::string id);
-  Task<void> carry_out_wave(std::string id, unsigned wave);
-  Task<void> move(std::string id, std::size_t index);
+  Task<void> lead(RunPtr run, platform::Scope& scope);
+  void begin_moves(const RunPtr& run, unsigned wave, platform::Scope& scope);
+  void ask_anew(const Plan& plan);  // the hosts between which it has moved guests
+  Task<std::string> why_again(RunPtr run);
+  Task<void> plan_again(RunPtr run, std::string reason);
+
+  // ---- plan_moves.cpp
+  PlannedMove move_of(const Run& run, const std::string& guest) const;
+  void change_move(const Run& run, const std::string& guest, const std::function<void(PlannedMove&)>& how);
+  Task<void> move(RunPtr run, std::string guest);
   // Whether the guest arrived; if not, whether another host may be tried.
   enum class Arrival { there, elsewhere_maybe, stays };
-  Task<Arrival> try_move(std::string id, std::size_t index);
-  void end_move(const std::string& id, std::size_t index, MoveState state, std::string reason);
-  Task<Arrival> follow(std::string id, std::size_t index, std::string migration);
-  Task<ClusterMigration> until_ended(std::string id, std::string migration);
+  Task<Arrival> try_move(RunPtr run, std::string guest);
+  void end_move(const Run& run, const std::string& guest, MoveState state, std::string reason);
+  Task<Arrival> follow(RunPtr run, std::string guest);
+  Task<ClusterMigration> until_ended(RunPtr run, std::string guest);
 
   // ---- plan_heirs.cpp
   bool can_keep(const Plan& plan) const;

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import urllib.parse
+from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
@@ -28,7 +29,7 @@ _OVER = ("completed", "failed", "cancelled")
 _REPORTS_ASKED_MAX = 12
 MOVE_COLUMNS = [
     "guest", "from", "to", "memory_bytes", "why", "state", "reason", "migration", "uuid", "wave", "elsewhere",
-    "over_s.least", "over_s.likely", "over_s.most", "arrives", "doubt",
+    "over_s.least", "over_s.likely", "over_s.most", "arrives", "doubt", "took_s",
 ]  # fmt: skip
 
 
@@ -66,7 +67,7 @@ class Plan(UnderWay[Move]):
     @property
     def moves(self) -> pandas.DataFrame:
         """One row a guest that moves: guest, from, to, memory_bytes, why, state, ..., and when it is over, in seconds since the plan's
-        beginning, as forecast: over_s.least, over_s.likely, over_s.most; arrives, doubt."""
+        beginning, as forecast: over_s.least, over_s.likely, over_s.most; arrives, doubt; and when it was: took_s."""
         rows = (_frames.flat({key: value for key, value in move.items() if value is not None or key != "over_s"})
                 for move in self.data["moves"])  # fmt: skip
         return _frames.frame_of(rows, MOVE_COLUMNS)
@@ -87,6 +88,20 @@ class Plan(UnderWay[Move]):
     def forecast(self) -> str:
         """The same in a sentence, with who does not make it and what would help."""
         return str(self.data.get("forecast") or "")
+
+    @property
+    def took_s(self) -> float | None:
+        """From its beginning until it was over; None: it is not."""
+        took: float | None = self.data.get("took_s")
+        return took
+
+    @property
+    def earlier(self) -> pandas.DataFrame:
+        """One row each time that it took longer than forecast, and was planned again: until_s, reason, and what was forecast until then:
+        forecast, over_s.least, over_s.likely, over_s.most."""
+        rows = (_frames.flat({key: value for key, value in one.items() if value is not None and key != "moves"})
+                for one in self.data.get("earlier") or [])  # fmt: skip
+        return _frames.frame_of(rows, ["until_s", "reason", "forecast", "over_s.least", "over_s.likely", "over_s.most"])
 
     @property
     def stay(self) -> pandas.DataFrame:
@@ -119,7 +134,17 @@ class Plan(UnderWay[Move]):
             if not any(behind):
                 break
             await line.world.sleep(ASK_MOST_S)
+        self._forget_turned(plan)
         self._take(plan)
+
+    def _forget_turned(self, plan: Mapping[str, Any]) -> None:
+        """A migration that the plan itself has called off, for another host, does not make it one that was aborted."""
+        if not plan.get("earlier"):
+            return
+        last = {move.get("migration") for move in plan["moves"]}
+        for key, migration in list(self._heard.migrations.items()):
+            if key not in last and migration.get("outcome") in (None, "cancelled"):
+                del self._heard.migrations[key]
 
     async def _is_behind(self, line: Line, move: Mapping[str, Any]) -> bool:
         """Hears of a guest's migration, and says whether the plan knows more of it: an agent hears of others' a moment later."""
@@ -166,11 +191,14 @@ class Plan(UnderWay[Move]):
         if self.state == "planned":
             raise Error(f"{printable(self._asked().name)} has not begun; run() begins it")
         steps, of = [], len(self.data["moves"])
-        for place, move in enumerate(self.data["moves"]):
-            state, before = str(move["state"]), told.get(str(place))
-            if state in ("planned", before):
+        hops: Counter[str] = Counter()  # a move's place in the list changes when the plan is made again
+        for move in self.data["moves"]:
+            guest = str(move.get("uuid") or move["guest"])
+            hops[guest] += 1
+            key, state = f"{guest} {hops[guest]}", str(move["state"])
+            if state == "planned" or told.get(key) == (state, move["to"]):
                 continue
-            told[str(place)] = state
+            told[key] = (state, move["to"])
             if state in _OVER:
                 told["over"] = told.get("over", 0) + 1
             reason = str(move.get("reason") or "")

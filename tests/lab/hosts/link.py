@@ -10,7 +10,7 @@ from .process import Failed, run, wait_until
 
 def hold_to(rate: str, namespace: str, device: str, burst: str):
     """What leaves by that device."""
-    run(["tc", "-n", namespace, "qdisc", "add", "dev", device, "root", "tbf", "rate", rate, "burst", burst, "latency", "20ms"])
+    run(["tc", "-n", namespace, "qdisc", "replace", "dev", device, "root", "tbf", "rate", rate, "burst", burst, "latency", "20ms"])
 
 
 class Veth:
@@ -40,7 +40,7 @@ class Switch:
         self.rate = rate
 
     def join(self, folder: Path, *hosts, limit: float):
-        namespace = state.namespace_of(folder.name, "switch")
+        namespace = self._namespace = state.namespace_of(folder.name, "switch")
         run(["ip", "netns", "add", namespace])
         inside = ["ip", "-n", namespace, "link"]
         run([*inside, "add", "bridge", "type", "bridge"])
@@ -51,6 +51,10 @@ class Switch:
             run([*inside, "set", port, "master", "bridge", "up"])
             for end in ((host.namespace, DEVICE), (namespace, port)) if self.rate else ():
                 hold_to(self.rate, *end, "32k")
+
+    def hold(self, host, rate: str):
+        """What the host's port takes from now on."""
+        hold_to(rate, self._namespace, f"to-{host.name}", "32k")
 
     def leave(self):
         pass  # as a Veth's

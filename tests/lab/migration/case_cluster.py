@@ -92,4 +92,33 @@ def evacuation(short):
                 agent.stop()
 
 
-CASES = [evacuation]
+def a_port_turns_slow(short):
+    """After the paths were tried, B's port carries next to nothing: who was to go there goes to C."""
+    switch = Switch("100mbit")
+    with Lab(switch) as lab:
+        a, b, c = joined(lab)
+        try:
+            load = Load(fill=48, dirty=1, working_set=4, check=2, beat_ms=100, tick_ms=50)
+            guests = [Guest(lab, name=name, memory=160, load=load) for name in ("web-1", "web-2", "db-1")]
+            for guest in guests:
+                guest.start(lab.a)
+            for guest in guests:
+                guest.wait_filled()
+            plan = a.ask("evacuate", "A", "--dry-run", "--try-path", "--json")
+            if {move["to"] for move in plan["moves"]} != {"B", "C"}:
+                raise Failed(f"guests were to go to both other hosts: {plan}")
+            switch.hold(lab.b, "1mbit")
+            command = a.command("evacuate", "A")
+            said = "".join(command.communicate(timeout=240))
+            places = {guest.name: guest.host().name for guest in guests}
+            if command.returncode != 0 or set(places.values()) != {"C"} or "planned again" not in said:
+                raise Failed(f"exit {command.returncode}; they run on {places}\n{said}")
+            if harmed := [health for guest in guests if not (health := guest.check()).whole]:
+                raise Failed(f"a guest took harm: {harmed}")
+            return said
+        finally:
+            for agent in (a, b, c):
+                agent.stop()
+
+
+CASES = [evacuation, a_port_turns_slow]

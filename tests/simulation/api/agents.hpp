@@ -31,6 +31,7 @@ class Agents {
   void start(const std::string& host) { hosts_.at(host).program->start(); }
   void cut(const std::string& host) { hosts_.at(host).link->cut(); }
   void mend(const std::string& host) { hosts_.at(host).link->restore(); }
+  void set_rate(const std::string& host, BitRate rate) { hosts_.at(host).link->set_rate(rate); }
   void run_for(Duration time) { world_.run_until(world_.now() + time); }
   // False: it did not come to that.
   bool until(const std::function<bool()>& goal, Duration limit);

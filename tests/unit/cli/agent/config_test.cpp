@@ -72,7 +72,7 @@ peer_modes: {host-b: auto}
 discovery: false
 registry: {kind: hosts, voters: 3, witness: true, lease: 20s, fence: {program: /bin/true, after: 90s, timeout: 7s}}
 links: {wan: {rate: 1Gbit/s, reserve: 100Mbit/s, to: [host-b]}}
-place: {site: paris, rack: r1, has: [gpu]}
+place: {site: paris, rack: r1, has: [gpu], port: 25Gbit/s, uplink: 100Gbit/s}
 )");
   ASSERT_TRUE(settings) << settings.error().detail;
   const migration::AgentConfig& agent = settings->node.agent;
@@ -123,6 +123,7 @@ place: {site: paris, rack: r1, has: [gpu]}
   EXPECT_EQ(settings->node.place.site, "paris");
   EXPECT_EQ(settings->node.place.rack, "r1");
   EXPECT_EQ(settings->node.place.has, std::vector<std::string>{"gpu"});
+  EXPECT_EQ(settings->node.wires, (node::HostWires{BitRate(25'000'000'000), BitRate(100'000'000'000)}));
   ASSERT_TRUE(settings->node.registry && settings->node.registry->fence);
   const node::RegistryConfig& registry = *settings->node.registry;
   EXPECT_EQ(registry.voters, 3u);

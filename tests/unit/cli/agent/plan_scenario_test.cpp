@@ -119,5 +119,21 @@ TEST(PlanView, SaysWhenItIsOverAndWhoIsLate) {
   EXPECT_THAT(text, HasSubstr("it takes 30 s; it has 10 s"));
 }
 
+TEST(PlanView, TellsOnceThatItWasPlannedAgainAndAtTheEndWhatWasForecastAtFirst) {
+  const reports::Style plain{.colour = false, .width = 80};
+  TestJson plan = two_sites().plan;
+  plan["over_s"] = {{"least", 20}, {"likely", 30}, {"most", 40}};
+  EXPECT_THAT(render_end(plan), Not(HasSubstr("it took"))) << "agents of before do not say it";
+  plan["took_s"] = 35;
+  EXPECT_THAT(render_end(plan), HasSubstr("it took 35 s; forecast: 30 s (20 s to 40 s)\n"));
+  PlanNews news;
+  EXPECT_THAT(news.of(plan, plain), Not(HasSubstr("planned again")));
+  plan["earlier"] = {
+      {{"until_s", 12}, {"reason", "web was late"}, {"over_s", {{"least", 4}, {"likely", 5}, {"most", 9}}}}};
+  EXPECT_THAT(news.of(plan, plain), HasSubstr("planned again after 12 s: web was late\n"));
+  EXPECT_EQ(news.of(plan, plain), "");
+  EXPECT_THAT(render_end(plan), HasSubstr("it took 35 s; forecast: 5 s (4 s to 9 s); it was planned again once\n"));
+}
+
 }  // namespace
 }  // namespace dwcp::cli
