@@ -35,12 +35,13 @@ function(dwcp_test_compilation target)
   target_precompile_headers(${target} REUSE_FROM ${common})
 endfunction()
 
-# dwcp_test(NAME SOURCES... [LIBS libs...] [LABELS labels...] [TIMEOUT s] [C_MALLOC]): a GoogleTest program; every case is a ctest case.
+# dwcp_test(NAME SOURCES... [LIBS libs...] [LABELS labels...] [SLOW cases...] [TIMEOUT s] [C_MALLOC]): a GoogleTest program; every case is
+# a ctest case. SLOW: patterns of those that get that label, since they take long and a shorter one shows much the same.
 # Labels with a meaning to ./dwcp test: slow (only with --slow), release_only (not under a sanitizer, where it would
 # take minutes or measure the sanitizer). Property tests get a fixed seed from ctest, so that a red build stays red; run the
 # program itself for fresh ones.
 function(dwcp_test name)
-  cmake_parse_arguments(ARG "C_MALLOC" "TIMEOUT" "SOURCES;LIBS;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "C_MALLOC" "TIMEOUT" "SOURCES;LIBS;LABELS;SLOW" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
   endif()
@@ -58,10 +59,23 @@ function(dwcp_test name)
     target_link_libraries(test_${name} PRIVATE dwcp::allocator)
   endif()
   set(properties TIMEOUT ${ARG_TIMEOUT} ENVIRONMENT RC_PARAMS=seed=1)
+  set(others *)
+  if(ARG_SLOW)
+    list(JOIN ARG_SLOW : slow)
+    set(others -${slow})
+    gtest_discover_tests(test_${name} TEST_PREFIX ${name}. TEST_FILTER ${slow} DISCOVERY_MODE PRE_TEST PROPERTIES ${properties} LABELS slow)
+  endif()
   if(ARG_LABELS)  # an empty value would swallow the property after it
     list(APPEND properties LABELS "${ARG_LABELS}")
   endif()
-  gtest_discover_tests(test_${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST PROPERTIES ${properties})
+  gtest_discover_tests(test_${name} TEST_PREFIX ${name}. TEST_FILTER ${others} DISCOVERY_MODE PRE_TEST PROPERTIES ${properties})
+endfunction()
+
+# dwcp_lab_program(TARGET...): what only runs in a lab is built when that begins, and with the slow tests.
+function(dwcp_lab_program)
+  if(NOT DWCP_BUILD_SLOW_TESTS)
+    set_target_properties(${ARGN} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
 endfunction()
 
 # dwcp_test_part(NAME SOURCES... [LIBS libs...]): what several test programs have in common, as `dwcp_NAME`. Each compiles it together with

@@ -3,19 +3,20 @@ if(NOT TARGET dwcp::explore OR NOT TARGET dwcp::sim)
   return()
 endif()
 
+if(NOT DWCP_BUILD_SLOW_TESTS)
+  return()
+endif()
+
 # The same test for all of them.
 add_library(planted_test OBJECT planted_test.cpp)
 target_link_libraries(planted_test PRIVATE dwcp_options dwcp::explore GTest::gmock GTest::gtest)
 target_compile_definitions(planted_test PRIVATE DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   DWCP_PROGRAM="$<TARGET_FILE:dwcp_program>")
 
-# planted_bug(NAME LABEL): test_planted_NAME, with bugs/NAME.cmake in the engine. Of the component that it is in only the sources
+# planted_bug(NAME): test_planted_NAME, with bugs/NAME.cmake in the engine. Of the component that it is in only the sources
 # with the bug are compiled anew. The program has them before the library's, and the linker takes the first of two definitions; since
 # the library is compiled with -fPIC, calls within it go where the linker says, too.
-function(planted_bug name label)
-  if(label STREQUAL slow AND NOT DWCP_BUILD_SLOW_TESTS)
-    return()
-  endif()
+function(planted_bug name)
   set(bug ${CMAKE_CURRENT_SOURCE_DIR}/bugs/${name}.cmake)
   include(${bug})
   set(folder ${PROJECT_SOURCE_DIR}/engine/${component})
@@ -43,13 +44,13 @@ const char* const planted_scenario = "@CMAKE_CURRENT_SOURCE_DIR@/scenarios/@scen
 const char* const planted_kind = "@kind@";
 }
 ]==])
-  dwcp_test(planted_${name} SOURCES ${which} LIBS dwcp::explore TIMEOUT 300 LABELS ${label})
+  dwcp_test(planted_${name} SOURCES ${which} LIBS dwcp::explore TIMEOUT 300 LABELS slow)
   target_sources(test_planted_${name} PRIVATE $<TARGET_OBJECTS:planted_test> $<TARGET_OBJECTS:planted_${name}>)
   target_link_options(test_planted_${name} PRIVATE -Wl,--allow-multiple-definition)
   add_dependencies(test_planted_${name} dwcp_program)
 endfunction()
 
-planted_bug(resumes_after_hand_over slow)
-planted_bug(counts_chunks_twice release_only)
-planted_bug(speaks_before_it_writes slow)
-planted_bug(takes_stale_bases slow)
+planted_bug(resumes_after_hand_over)
+planted_bug(counts_chunks_twice)
+planted_bug(speaks_before_it_writes)
+planted_bug(takes_stale_bases)

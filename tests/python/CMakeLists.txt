@@ -22,8 +22,8 @@ python_case(interrupt 120)
 python_case(jobs 180)
 python_case(explore 180)
 python_case(cluster 600)
-python_case(docs 600)
-python_case(notebooks 600)
+python_case(docs 900)
+python_case(notebooks 900)
 python_case(live_parts 60)
 python_case(live 300)
 python_case(monitoring 120)
@@ -34,16 +34,8 @@ python_case(leaks 300)
 python_case(types 300)
 python_case(install 900)
 
-# Many worlds and many processes.
-set_tests_properties(python.cluster PROPERTIES LABELS slow)
-
-# What takes minutes: tutorials, and all notebooks.
-foreach(case docs notebooks)
-  add_test(NAME python.${case}_all COMMAND ${CMAKE_COMMAND} -E env DWCP_TEST_TUTORIALS=1
-    ${DWCP_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/run.py ${case})
-  get_test_property(python.${case} ENVIRONMENT environment)
-  set_tests_properties(python.${case}_all PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS slow ENVIRONMENT "${environment}")
-endforeach()
+# Many worlds and many processes; all that documents and notebooks show.
+set_tests_properties(python.cluster python.docs python.notebooks PROPERTIES LABELS slow)
 
 # As python.install, with an extension for which the engine is compiled anew, as for a user who only calls pip.
 add_test(NAME python.install_from_nothing COMMAND ${CMAKE_COMMAND} -E env DWCP_TEST_FROM_NOTHING=1

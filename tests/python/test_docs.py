@@ -24,10 +24,6 @@ for ((element = 0; element <= last; ++element)); do SLURM_ARRAY_TASK_ID=$element
 """
 
 
-# They simulate for minutes: `./dwcp test --slow` runs them.
-tutorial = unittest.skipUnless(os.environ.get("DWCP_TEST_TUTORIALS"), "with --slow only")
-
-
 def blocks(page: Path) -> list[tuple[int, str, str]]:
     """Line, language and text of each."""
     text = page.read_text(encoding="utf-8")
@@ -74,7 +70,6 @@ class Docs(FolderCase):
                         self.run_in_shell(text, cluster.scheduler_address)
         self.assertGreater(min(ran.values()), 4)
 
-    @tutorial
     def test_the_tutorial_leads_to_a_gate(self) -> None:
         ran = 0
         for line, language, text in blocks(PAGES[1]):
@@ -85,7 +80,6 @@ class Docs(FolderCase):
         self.assertGreater(ran, 8)
         self.assertTrue((self.folder / "gate.xml").is_file())
 
-    @tutorial
     def test_an_evacuation_is_planned_and_gated(self) -> None:
         ran = blocks(PAGES[3])
         for line, language, text in ran:
@@ -95,7 +89,6 @@ class Docs(FolderCase):
         self.assertGreater(len(ran), 5)
         self.assertTrue((self.folder / "evacuation.xml").is_file())
 
-    @tutorial
     def test_a_failing_seed_is_read(self) -> None:
         wanted = [(line, text) for line, language, text in blocks(PAGES[2]) if language == "sh"]
         for line, text in wanted:

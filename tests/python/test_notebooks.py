@@ -13,8 +13,6 @@ from support import ROOT, FolderCase, needs, needs_extension
 
 NOTEBOOKS = sorted((ROOT / "docs/notebooks").glob("*.ipynb"))
 LINES_MAX = 200
-# What most people open first; the others run with `./dwcp test --slow`.
-FIRST = ("first-simulation", "live-cluster")
 
 
 class Form(unittest.TestCase):
@@ -36,15 +34,13 @@ class Form(unittest.TestCase):
 @needs_extension()
 class Run(FolderCase):
     def test_each_of_them(self) -> None:
-        chosen = [path for path in NOTEBOOKS if path.stem in FIRST or os.environ.get("DWCP_TEST_TUTORIALS")]
-        self.assertGreaterEqual(len(chosen), len(FIRST))
         python = os.environ.get("DWCP_PYTHON", sys.executable)
         done = subprocess.run(
-            [python, "-m", "nbconvert", "--to", "notebook", "--execute", "--output-dir", self.folder, *chosen],
+            [python, "-m", "nbconvert", "--to", "notebook", "--execute", "--output-dir", self.folder, *NOTEBOOKS],
             capture_output=True, text=True, env={**os.environ, "PYDEVD_DISABLE_FILE_VALIDATION": "1"},
         )  # fmt: skip
         self.assertEqual(done.returncode, 0, done.stderr)
-        for path in chosen:
+        for path in NOTEBOOKS:
             with self.subTest(path.name):
                 self.check(self.folder / path.name)
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Does a real QEMU accept what qemu_stream::Writer writes?
 
-  run.py QEMU REWRITE      QEMU: qemu-system-x86_64; REWRITE: the program qemu_stream_rewrite
+  run.py QEMU REWRITE      QEMU: qemu-system-x86_64; REWRITE: the program of `ninja -C build/release qemu_stream_rewrite`
 
 For pc and q35: a running guest migrates into a file; the file is rewritten with its pages in another order; one QEMU
 loads the file, another the rewritten one, by -incoming. Their memories must be equal, and equal to the source's, which

@@ -2,6 +2,7 @@
 function(lab_rdma_program name)
   add_executable(${name} content.cpp pair.cpp ${ARGN})
   dwcp_unity(${name})
+  dwcp_lab_program(${name})
   target_link_libraries(${name} PRIVATE dwcp_options dwcp::native GTest::gmock GTest::gtest GTest::gtest_main)
   target_compile_definitions(${name} PRIVATE DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 endfunction()

@@ -175,7 +175,6 @@ TEST(CongestionByPath, CubicIsKeptWhereItCarriesAsMuchAndWastesLess) {
 TEST(CongestionByPath, AStreamThatJoinsLaterGetsWhatWasFound) {
   Stage stage = short_path(0.01);
   stage.dialing.streams = 2;
-  stage.links[0].rate = BitRate(2'000'000'000);
   stage.dialing.stream_timeout = 1s;
   std::size_t joined_before = 0;
   const Ran ran = run(std::move(stage), 14s, [&](TwoNodes& nodes) {

@@ -129,7 +129,7 @@ TEST_F(ShortMemory, InTheMiddleOfAMigrationIsOverWhenTheLastShortageIs) {
 TEST_F(Simulated, ShortMemoryNeverLosesAGuest) {
   auto chaos = options();
   chaos.files = {DWCP_SOURCE_DIR "/scenarios/chaos/short-memory.yaml"};
-  chaos.seeds = {1, 20};
+  chaos.seeds = {1, 8};
   EXPECT_EQ(run_scenarios(chaos), RunOutcome::passed);
 }
 

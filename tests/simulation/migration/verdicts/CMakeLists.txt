@@ -7,6 +7,10 @@ dwcp_test(migration_verdicts
   LIBS ${libraries}
   TIMEOUT 300)
 
+if(NOT DWCP_BUILD_SLOW_TESTS)
+  return()
+endif()
+
 # With a bug in the source's half of the engine: as tests/planted does it, and found by seeds.cpp.
 set(bug ${PROJECT_SOURCE_DIR}/tests/planted/bugs/uses_an_epoch_twice.cmake)
 set(plant ${PROJECT_SOURCE_DIR}/tests/planted/plant.cmake)
@@ -21,6 +25,7 @@ target_link_libraries(planted_uses_an_epoch_twice PRIVATE dwcp_options ${migrati
 dwcp_test(planted_uses_an_epoch_twice
   SOURCES court.cpp seeds.cpp planted_test.cpp ../two_hosts.cpp
   LIBS ${libraries}
+  LABELS slow
   TIMEOUT 300)
 target_sources(test_planted_uses_an_epoch_twice PRIVATE $<TARGET_OBJECTS:planted_uses_an_epoch_twice>)
 target_link_options(test_planted_uses_an_epoch_twice PRIVATE -Wl,--allow-multiple-definition)
