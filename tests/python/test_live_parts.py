@@ -10,9 +10,9 @@ from typing import Any
 from unittest import mock
 
 import dwcp
-from dwcp import _agents, _events, _heard, _http, _line, _world
+from dwcp import _agents, _evacuation, _events, _heard, _http, _line, _world
 from dwcp.errors import refusal
-from support import FolderCase
+from support import FolderCase, needs
 
 CHUNKED = (
     b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nX: y\r\n\r\n5\r\nhello\r\n7;a=b\r\n, world\r\n0\r\nTrailer: z\r\n\r\n"
@@ -204,6 +204,45 @@ class Agents(FolderCase):
         for options in ({"address": "a", "socket": "b"}, {"certificate": "a"}, {"address": "a", "key": "b"}):
             with self.subTest(options), self.assertRaises(ValueError):
                 dwcp.connect(**options)
+
+
+class PlannedAgain(unittest.TestCase):
+    EARLIER = {"until_s": 9.0, "reason": "a was late", "forecast": "", "over_s": {"least": 1, "likely": 2, "most": 3}, "moves": []}
+
+    def plan(self, *moves: tuple[str, str, str], **more: Any) -> _evacuation.Plan:
+        listed = [{"guest": guest, "from": "x", "to": to, "state": state, "migration": guest + to} for guest, to, state in moves]
+        return _evacuation.Plan(mock.Mock(), {"id": "p", "state": "running", "moves": listed, **more}, self.heard, "test")
+
+    def setUp(self) -> None:
+        self.heard = _heard.Heard(0.0)
+        self.told: dict[str, Any] = {}
+
+    def steps(self, *moves: tuple[str, str, str]) -> list[tuple[str, str, str, int]]:
+        return [(step.guest, step.to, step.state, step.number) for step in self.plan(*moves)._news(self.told)]
+
+    def test_each_step_is_told_once_wherever_the_move_stands_in_the_list(self) -> None:
+        self.steps(("a", "y", "running"), ("b", "z", "completed"))
+        self.assertEqual(self.steps(("b", "z", "completed"), ("a", "y", "running")), [])
+        self.assertEqual(self.steps(("b", "z", "completed"), ("a", "z", "running")), [("a", "z", "running", 1)])
+
+    def test_a_guest_for_which_another_host_is_tried_fails_once_and_counts_once(self) -> None:
+        self.assertEqual(self.steps(("a", "y", "failed")), [("a", "y", "failed", 1)])
+        self.assertEqual(self.steps(("a", "z", "failed")), [])
+        self.assertEqual(self.steps(("a", "z", "running")), [("a", "z", "running", 0)])
+        self.assertEqual(self.steps(("a", "z", "completed")), [("a", "z", "completed", 1)])
+
+    def test_only_what_the_plan_itself_called_off_is_forgotten(self) -> None:
+        for key, outcome in (("ay", "cancelled"), ("az", "completed"), ("bz", "cancelled"), ("by", "rolled_back")):
+            self.heard.hear({"id": key, "state": "ended", "outcome": outcome})
+        plan = self.plan(("a", "z", "completed"), ("b", "z", "cancelled"), earlier=[self.EARLIER])
+        plan._forget_turned(plan.data)
+        self.assertEqual(sorted(self.heard.migrations), ["az", "by", "bz"])
+
+    @needs("pandas")
+    def test_forecast_and_truth(self) -> None:
+        plan = self.plan(earlier=[self.EARLIER], took_s=12.5)
+        self.assertEqual((plan.took_s, plan.earlier["reason"][0], plan.earlier["over_s.most"][0]), (12.5, "a was late", 3))
+        self.assertEqual((self.plan().took_s, len(self.plan().earlier)), (None, 0))
 
 
 class LongMigrations(unittest.TestCase):

@@ -196,11 +196,11 @@ class Plan(UnderWay[Move]):
             guest = str(move.get("uuid") or move["guest"])
             hops[guest] += 1
             key, state = f"{guest} {hops[guest]}", str(move["state"])
-            if state == "planned" or told.get(key) == (state, move["to"]):
+            news = state if state in _OVER else f"{state} {move['to']}"
+            if state == "planned" or told.get(key) == news:
                 continue
-            told[key] = (state, move["to"])
-            if state in _OVER:
-                told["over"] = told.get("over", 0) + 1
+            told["over"] = told.get("over", 0) + (news in _OVER) - (told.get(key) in _OVER)  # another host may be tried
+            told[key] = news
             reason = str(move.get("reason") or "")
             steps.append(Move(str(move["guest"]), str(move["from"]), str(move["to"]), state, reason, told.get("over", 0), of))
         return steps
