@@ -231,6 +231,11 @@ class Maker {
     check("rack", file_.place.rack);
     for (const std::string& word : file_.place.has) check("has", word);
     node.place = {file_.place.site, file_.place.rack, file_.place.has};
+    for (const auto& [key, rate] : {std::pair("port", file_.place.port), std::pair("uplink", file_.place.uplink)})
+      if (rate == BitRate(0))
+        problem(
+            std::string("/place/") + key,
+            std::string("place.") + key + ": a line that carries nothing; its rate, such as 10Gbit/s, would be right");
     node.wires = {file_.place.port, file_.place.uplink};
   }
 

@@ -51,6 +51,13 @@ TEST_F(AgentConfig, TheShortestOneHasSensibleDefaults) {
   EXPECT_EQ(settings->libvirt.uri, "qemu:///system");
 }
 
+TEST_F(AgentConfig, ALineThatCarriesNothingIsRefused) {
+  for (const std::string key : {"port", "uplink"})
+    EXPECT_THAT(
+        error_of("node: a\nlisten: ['127.0.0.1:4700']\nsecurity: {plain_text: true}\nplace: {" + key + ": 0bit/s}\n"),
+        HasSubstr("place." + key + ": a line that carries nothing"));
+}
+
 TEST_F(AgentConfig, EveryKeyReachesItsPlace) {
   const auto settings = load(R"(
 node: host-a
