@@ -22,9 +22,12 @@ Occupancy::Occupancy(const Fleet& fleet)
   std::ranges::sort(guests_rules_);
   at_.reserve(fleet.guests.size());
   for (const FleetGuest& guest : fleet.guests) {
-    at_.push_back(guest.host);
     vcpus_[guest.host] += guest.vcpus;
-    if (guest.moving_to) vcpus_[*guest.moving_to] += guest.vcpus;
+    if (guest.moving_to) {
+      vcpus_[*guest.moving_to] += guest.vcpus;
+      next_[at_.size()] = *guest.moving_to;
+    }
+    at_.push_back(guest.host);
   }
   for (std::size_t i = 0; i < guests_rules_.size(); ++i) {
     const Index guest = guests_rules_[i].first;
@@ -32,8 +35,6 @@ Occupancy::Occupancy(const Fleet& fleet)
     count(guest, at_[guest]);
     if (const auto& to = fleet.guests[guest].moving_to) count(guest, *to);
   }
-  for (Index guest = 0; guest < fleet.guests.size(); ++guest)
-    if (const auto& to = fleet.guests[guest].moving_to) next_[guest] = *to;
 }
 
 std::span<const std::pair<Index, Index>> Occupancy::rules_of(Index guest) const {
