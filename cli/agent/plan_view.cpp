@@ -64,7 +64,7 @@ std::string seconds_text(const PlanJson& object, const char* key) {
   return found != object.end() && found->is_number() ? to_string(from_seconds(found->get<double>())) : "";
 }
 
-// What it took beside what was forecast at first. Agents of before say neither.
+// What it took beside what was forecast at first. Empty where its agent does not say.
 std::string took_line(const PlanJson& plan) {
   const PlanJson earlier = plan.value("earlier", PlanJson::array());
   const std::string took = seconds_text(plan, "took_s");

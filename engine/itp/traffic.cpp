@@ -12,6 +12,7 @@ constexpr double uplink_use_most = 0.8;
 // Measured rates differ by less than this with whatever else was sent at the time.
 constexpr std::uint64_t slow_by = 2;
 
+// Not a Duration: a rack's guests on a path that carries next to nothing take longer than one holds.
 double seconds_on(std::int64_t bytes, BitRate rate) {
   return 8 * static_cast<double>(bytes) / static_cast<double>(std::max<std::uint64_t>(1, rate.value));
 }

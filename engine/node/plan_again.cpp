@@ -21,7 +21,7 @@ const ClusterPath* path_of(const ClusterState& cluster, const std::string& from,
   return found == cluster.paths->end() || found->rate == BitRate(0) ? nullptr : &*found;
 }
 
-// 0: the path is not known.
+// 0: the path is not known. Not a Duration, which what a dying path was measured to carry would overflow.
 double seconds_on(Bytes bytes, const ClusterPath* path) {
   return path ? 8 * static_cast<double>(bytes.value) / static_cast<double>(path->rate.value) : 0;
 }
