@@ -7,6 +7,7 @@ namespace {
 
 // More than jitter makes of a round trip: a queue stands.
 constexpr double queue_share = 0.25;
+constexpr double queue_often = 0.2;  // of the time: more than first bursts make
 constexpr Duration shows_within = std::chrono::milliseconds(100);
 constexpr Duration takes_most = std::chrono::hours(24);
 constexpr Duration queue_least = std::chrono::milliseconds(2);
@@ -57,9 +58,21 @@ void LineTurns::see(const VmId& vm, const Look& look, TimePoint now) {
   found->second.arrivals.see(look, now);
   // Whoever waits will know it when the next one begins.
   const std::string& host = found->second.wish.to;
-  if (const bool wide_now = rate_to(host) >= wide; wide_now || queue_stands(look) || queue_overflows(look))
-    for (auto& [other, member] : members_)
-      if (member.wish.to == host) member.full = !wide_now;
+  const bool wide_now = rate_to(host) >= wide, queue = queue_stands(look);
+  for (auto& [other, member] : members_) {
+    if (member.wish.to != host) continue;
+    if (wide_now || queue || queue_overflows(look)) member.full = !wide_now;
+    if (member.goes) continue;
+    ++member.looks;
+    member.looks_at_queue += queue ? 1 : 0;
+  }
+}
+
+// Without a queue it is losses that hold streams back, and each one more carries more.
+bool LineTurns::takes_few_streams(const VmId& vm, BitRate rate, Duration rtt) const {
+  const Member& member = members_.at(vm);
+  return static_cast<double>(member.looks_at_queue) > queue_often * static_cast<double>(member.looks) &&
+         rate > BitRate(0) && rate < narrow && transfer_time(member.wish.size, rate) > worth_a_session * rtt;
 }
 
 bool LineTurns::comes_before(const Member& a, const Member& b) {

@@ -26,6 +26,11 @@ class LineTurns {
   // Nor does one who takes so many times as long as his size would, if that is more than hold_least.
   static constexpr int hold_most = 3;
   static constexpr Duration hold_least = std::chrono::seconds(10);
+  // A line that carries less is filled by few streams, and more drown each other's last segments, for which the guest
+  // stands still. Whoever has seen that while he waited takes so many, if a new session is little to all that he sends.
+  static constexpr BitRate narrow{10'000'000};
+  static constexpr unsigned few_streams = 2;
+  static constexpr int worth_a_session = 30;  // round trips
 
   struct Wish {
     std::string to = {};  // the host
@@ -50,6 +55,10 @@ class LineTurns {
 
   // `known`: what the line to that host is known to carry; `rtt`: its least round trip. Precondition: it has asked.
   bool may_go(const VmId& vm, std::optional<BitRate> known, Duration rtt, TimePoint now) const;
+  // Likewise. `rate`: what the line carries at least.
+  bool takes_few_streams(const VmId& vm, BitRate rate, Duration rtt) const;
+  // What arrives there of all who are on the line.
+  BitRate rate_to(const std::string& host) const;
 
  private:
   // Rates that transports tell are of moments: together they can be more than the line carries.
@@ -66,10 +75,10 @@ class LineTurns {
     std::optional<TimePoint> goes = {}, began = {};
     Look look = {};
     Arrivals arrivals = {};
-    bool full = false;  // the line was, since it began
+    bool full = false;                            // the line was, since it began
+    std::uint64_t looks = 0, looks_at_queue = 0;  // at others, while it waited
   };
   static bool comes_before(const Member& a, const Member& b);
-  BitRate rate_to(const std::string& host) const;
   // Whether `other`, who is on the line, has `member` wait.
   bool holds_up(const Member& other, const Member& member, std::optional<BitRate> known, Duration rtt,
                 TimePoint now) const;

@@ -171,8 +171,10 @@ void Outgoing::encode_for_older_peer(Offer& terms) {
 
 Task<void> Outgoing::connect() {
   platform::Platform& platform = agent_->platform;
-  session_ = co_await amst::connect(platform, request_.destination, agent_->self(), agent_->config.session,
-                                    request_.destination_node);
+  amst::SessionConfig config = agent_->config.session;
+  config.streams = streams_.value_or(config.streams);
+  config.streams_min = std::min(config.streams_min, config.streams);
+  session_ = co_await amst::connect(platform, request_.destination, agent_->self(), config, request_.destination_node);
   entry_.partner = session_->peer().node;
   // Named, here and below: g++ 12 destroys an aggregate twice that is made within a co_await expression.
   pipes_ = std::make_shared<PipeBoard>(platform, session_, true);

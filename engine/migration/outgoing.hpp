@@ -52,6 +52,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   Task<void> take_turn();
   Task<void> look_at_line();
   void tell_of_turn(BitRate line);
+  void fit_streams(Duration rtt);
   void encode_for_older_peer(Offer& terms);
   // Of a downtime: what no page causes.
   Duration fixed_cost() const;
@@ -110,6 +111,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   Duration setup_{0};                 // what the hypervisors have taken outside of transfer and downtime
 
   std::shared_ptr<amst::Session> session_;
+  std::optional<unsigned> streams_;  // of its sessions; none: as configured
   std::shared_ptr<PipeBoard> pipes_;
   EncodingConfig encoding_;               // within the memory that there was at the beginning
   hde::KeptWindow window_;                // that the sender begins with

@@ -105,7 +105,19 @@ Task<void> Outgoing::take_turn() {
     co_await look_at_line();
   }
   line.go(request_.vm, platform.now());
+  fit_streams(rtt);
   if (!session_) co_await while_in_time(connect());
+}
+
+// A session's first bursts take most of what waits, on every stream that it has: so it is made anew.
+void Outgoing::fit_streams(Duration rtt) {
+  const mode::Detector* path = agent_->paths.find(entry_.partner);
+  const BitRate rate = std::max(path ? path->rate() : BitRate(0), agent_->line.rate_to(entry_.partner.text));
+  const std::size_t few = LineTurns::few_streams * request_.destination.size();
+  if (few >= agent_->config.session.streams || !agent_->line.takes_few_streams(request_.vm, rate, rtt)) return;
+  streams_ = static_cast<unsigned>(few);
+  agent_->platform.record("migration.few_streams", {{"vm", request_.vm.text}, {"streams", *streams_}});
+  if (session_) std::exchange(session_, nullptr)->abort(Failure(Errc::session_closed, "it takes fewer streams"));
 }
 
 void Outgoing::claim_share() {

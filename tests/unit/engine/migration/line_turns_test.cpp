@@ -191,5 +191,27 @@ TEST(LineTurns, WhoeverDoesNotArriveHoldsTheOthersUpForAWhileOnly) {
   EXPECT_TRUE(line.may_go(second));
 }
 
+TEST(FewStreams, AreForWhoHasSeenAQueueOnANarrowLineAndHasMuchToSend) {
+  const auto takes_few = [](Duration rtt_seen, BitRate rate, Bytes size) {
+    LineTurns line;
+    const VmId ahead("ahead"), behind("behind");
+    line.ask(ahead, {.to = "b", .size = MiB(8)}, {});
+    line.go(ahead, {});
+    line.begin(ahead, {});
+    line.ask(behind, {.to = "b", .size = size}, {});
+    line.see(ahead, {.rtt = 300ms, .rtt_least = 100ms}, TimePoint{} + 100ms);  // the first burst
+    for (const Duration at : {1s, 2s, 3s, 4s, 5s})
+      line.see(ahead, {.rtt = rtt_seen, .rtt_least = 100ms}, TimePoint{} + at);
+    EXPECT_FALSE(line.takes_few_streams(ahead, rate, 100ms)) << "it has not waited";
+    return line.takes_few_streams(behind, rate, 100ms);
+  };
+  constexpr BitRate slow(2'000'000);
+  EXPECT_TRUE(takes_few(200ms, slow, MiB(8)));
+  EXPECT_FALSE(takes_few(101ms, slow, MiB(8))) << "losses hold it back";
+  EXPECT_FALSE(takes_few(200ms, LineTurns::narrow, MiB(8)));
+  EXPECT_FALSE(takes_few(200ms, BitRate(0), MiB(8)));
+  EXPECT_FALSE(takes_few(200ms, slow, KiB(512))) << "a new session would take longer than it saves";
+}
+
 }  // namespace
 }  // namespace dwcp::migration::line_turns_test
