@@ -57,25 +57,21 @@ std::string elsewhere(const Fleet& fleet, const Rule& rule, const Where& at) {
 
 }  // namespace
 
+Index Domains::of_next(const FleetHost& host) {
+  if (level_ == Level::host) return hosts_++;
+  // Lists are long, and neighbours in them often are neighbours.
+  const Place place{host.site, level_ == Level::rack ? std::string_view(host.rack) : ""};
+  if (known_.empty() || place != last_->first)
+    last_ = known_.try_emplace(place, static_cast<Index>(known_.size())).first;
+  return last_->second;
+}
+
 std::vector<Index> domains_of(const std::vector<FleetHost>& hosts, Level level) {
-  std::vector<Index> domains;
-  domains.reserve(hosts.size());
-  std::map<std::pair<std::string_view, std::string_view>, Index> known;
-  for (const FleetHost& host : hosts) {
-    if (level == Level::host) {
-      domains.push_back(static_cast<Index>(domains.size()));
-      continue;
-    }
-    // Lists are long, and neighbours in them often are neighbours.
-    if (const FleetHost* before = &host == hosts.data() ? nullptr : &host - 1;
-        before && before->site == host.site && (level == Level::site || before->rack == host.rack)) {
-      domains.push_back(domains.back());
-      continue;
-    }
-    const std::string_view rack = level == Level::rack ? std::string_view(host.rack) : "";
-    domains.push_back(known.try_emplace({host.site, rack}, static_cast<Index>(known.size())).first->second);
-  }
-  return domains;
+  std::vector<Index> numbers;
+  numbers.reserve(hosts.size());
+  Domains domains(level);
+  for (const FleetHost& host : hosts) numbers.push_back(domains.of_next(host));
+  return numbers;
 }
 
 bool is_at(const FleetHost& host, const std::string& place) {

@@ -1,8 +1,10 @@
 // Hosts, their guests and what operators want to hold between them: what plans are made from. Plain values.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/units.hpp"
@@ -65,6 +67,21 @@ struct Fleet {
 
 // The number of each host's domain: hosts with the same one are in one host, rack or site.
 std::vector<Index> domains_of(const std::vector<FleetHost>& hosts, Level level);
+// The same, host after host. They outlive it.
+class Domains {
+ public:
+  explicit Domains(Level level) : level_(level) {}
+  Domains(const Domains&) = delete;
+  Domains& operator=(const Domains&) = delete;
+  Index of_next(const FleetHost& host);
+
+ private:
+  using Place = std::pair<std::string_view, std::string_view>;  // site and rack
+  Level level_;
+  Index hosts_ = 0;
+  std::map<Place, Index> known_;
+  std::map<Place, Index>::const_iterator last_;
+};
 // Whether `place` names the host, its rack or its site, or something that it has.
 bool is_at(const FleetHost& host, const std::string& place);
 

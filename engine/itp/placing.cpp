@@ -39,7 +39,7 @@ Placing::Placing(const Fleet& fleet, Occupancy begin, std::vector<bool> leaving)
     : fleet_(fleet),
       leaving_(std::move(leaving)),
       now_(std::move(begin)),
-      traffic_(fleet, leaving_),
+      traffic_(fleet, leaving_, now_.knows_lines()),
       units_(units_in(fleet)) {}
 
 const std::vector<Index>& Placing::unit_of(Index guest) const {
@@ -55,7 +55,8 @@ bool Placing::may_be_at(Index guest, Index host) const {
 
 bool Placing::is_far(Index guest, Index host) const {
   const std::optional<std::string>& site = fleet_.guests[guest].site;
-  return fleet_.hosts[host].site != (site ? *site : fleet_.hosts[now_.at(guest)].site);
+  if (site) return fleet_.hosts[host].site != *site;
+  return now_.domain(Level::site, host) != now_.domain(Level::site, now_.at(guest));
 }
 
 Placing::Choice Placing::if_in_time(Index guest, Index host) const {
@@ -82,8 +83,12 @@ bool Placing::place_alone(Index guest) {
   const Index from = now_.at(guest);
   std::optional<Choice> best, emptiest;
   looks_ += fleet_.hosts.size();
+  Occupancy::Obstacles obstacles(now_, guest);
   for (Index host = 0; host < fleet_.hosts.size(); ++host) {
-    if (host == from || now_.obstacle(guest, host) || !may_be_at(guest, host)) continue;
+    if (host == from || obstacles.at(host)) continue;
+    if (best && !best->far && !best->crowded && best->delay == 0 && best->fullness <= now_.fullness_with(guest, host))
+      continue;  // most are left out here
+    if (!may_be_at(guest, host)) continue;
     Choice one = if_in_time(guest, host);
     if (best && *best < one) continue;
     if (!emptiest || one < *emptiest) emptiest = one;

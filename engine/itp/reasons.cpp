@@ -86,11 +86,12 @@ std::string why_not_elsewhere(const Fleet& fleet, const Occupancy& now, const Ho
   Against against;
   Listing slower(named_max);
   std::size_t fuller = 0, farther = 0;
+  Occupancy::Obstacles obstacles(now, guest);
   for (Index other = 0; other < fleet.hosts.size(); ++other) {
     if (other == host || other == now.at(guest)) continue;
-    if (const Obstacle obstacle = now.obstacle(guest, other))
+    if (const Obstacle obstacle = obstacles.at(other))
       against.add(fleet, now, other, obstacle);
-    else if (fleet.hosts[other].site != fleet.hosts[host].site)
+    else if (now.domain(Level::site, other) != now.domain(Level::site, host))
       ++farther;
     else if (hop.is_sooner && now.fullness_with(guest, other) < fullness)
       slower.add(fleet.hosts[other].name);

@@ -21,9 +21,8 @@ std::int64_t size_of(const FleetGuest& guest) { return static_cast<std::int64_t>
 
 }  // namespace
 
-Traffic::Traffic(const Fleet& fleet, const std::vector<bool>& leaving) : fleet_(fleet) {
-  const auto is_known = [](const FleetHost& host) { return host.port || host.uplink; };
-  if (fleet.paths.empty() && std::ranges::none_of(fleet.hosts, is_known)) return;
+Traffic::Traffic(const Fleet& fleet, const std::vector<bool>& leaving, bool knows_lines) : fleet_(fleet) {
+  if (fleet.paths.empty() && !knows_lines) return;
   std::map<Index, std::int64_t> sent;  // by host
   std::vector<Index> moving;
   for (Index row = 0; row < fleet.guests.size(); ++row) {

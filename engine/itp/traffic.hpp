@@ -13,7 +13,7 @@ namespace dwcp::itp {
 class Traffic {
  public:
   // The fleet outlives it. `leaving`: by guest.
-  Traffic(const Fleet& fleet, const std::vector<bool>& leaving);
+  Traffic(const Fleet& fleet, const std::vector<bool>& leaving, bool knows_lines);
 
   // False: nobody has to leave, or nothing is known of lines.
   bool counts() const { return anyway_ > 0; }

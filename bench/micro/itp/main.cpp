@@ -10,7 +10,9 @@ namespace dwcp::itp {
 namespace {
 
 constexpr Index hosts_each_rack = 20, rules = 4, guests_each_rule = 8;
-constexpr int runs = 7;
+// Long enough that what else the machine does for a moment is not the median.
+constexpr std::size_t runs_least = 7;
+constexpr std::chrono::seconds time_least(2);
 
 Fleet make_fleet(Index hosts, Index guests, Bytes free) {
   Random random(1);
@@ -39,13 +41,15 @@ template <class Make>
 void measure(const char* what, const Make& make) {
   std::vector<double> took;
   FleetPlan plan;
-  for (int run = 0; run < runs; ++run) {
+  const auto until = std::chrono::steady_clock::now() + time_least;
+  while (took.size() < runs_least || std::chrono::steady_clock::now() < until) {
     const auto begun = std::chrono::steady_clock::now();
     plan = make();
     took.push_back(std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - begun).count());
   }
   std::ranges::sort(took);
-  std::printf("%-44s %9.2f ms   %zu move, %zu stay\n", what, took[runs / 2], plan.moves.size(), plan.stay.size());
+  std::printf("%-44s %9.2f ms   %zu move, %zu stay\n", what, took[took.size() / 2], plan.moves.size(),
+              plan.stay.size());
 }
 
 int run() {
