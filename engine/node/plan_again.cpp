@@ -48,6 +48,29 @@ std::optional<pba::Range<Duration>> later(std::optional<pba::Range<Duration>> ra
   return range;
 }
 
+// A new plan counts on no room that moves under way will leave behind. Where guests were to go for which it finds no
+// place therefore, they and those who make room for them keep their moves, after all others.
+void keep_later_moves(const Plan& plan, const std::set<std::string>& fixed, Plan& rest) {
+  std::set<std::string> taken = fixed;
+  for (const PlannedMove& move : rest.moves) taken.insert(move.uuid);
+  std::vector<PlannedMove> dropped;
+  for (const PlannedMove& move : plan.moves)
+    if (!taken.contains(move.uuid)) dropped.push_back(move);
+  std::set<std::string_view> guests;
+  for (const PlannedMove& move : dropped) guests.insert(move.uuid);
+  const std::size_t stranded =
+      std::erase_if(rest.stay, [&](const StayingGuest& one) { return guests.contains(one.uuid); });
+  const bool nothing_new = taken.size() == fixed.size();
+  if (dropped.empty() || (stranded == 0 && !(plan.kind == PlanKind::rebalance && nothing_new))) return;
+  const unsigned first = std::ranges::min(dropped, {}, &PlannedMove::wave).wave;
+  const unsigned last = std::ranges::max(rest.moves, {}, &PlannedMove::wave).wave;
+  for (PlannedMove& move : dropped) {
+    move.wave = move.wave - first + last + 1;
+    move.over.reset();
+    rest.moves.push_back(std::move(move));
+  }
+}
+
 }  // namespace
 
 bool is_over(const PlannedMove& move) { return move.state != MoveState::planned && move.state != MoveState::running; }
@@ -100,6 +123,7 @@ Plan plan_rest(const ClusterState& cluster, const PlanWish& wish, const GuestRul
     if (is_over(move) || is_going(plan, i, going)) fixed.insert(move.uuid);
     if (!is_over(move) && is_going(plan, i, going)) rest.moves.push_back(move);
   }
+  const bool some_go = !rest.moves.empty();
 
   ClusterState now = cluster;  // in which this plan has promised no places but these
   std::vector<Plan> plans = *cluster.plans;
@@ -119,6 +143,7 @@ Plan plan_rest(const ClusterState& cluster, const PlanWish& wish, const GuestRul
   }
   rest.stay = std::move(made.stay);
   std::erase_if(rest.stay, [&](const StayingGuest& guest) { return fixed.contains(guest.uuid); });
+  if (some_go) keep_later_moves(plan, fixed, rest);
   return rest;
 }
 

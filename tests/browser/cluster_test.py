@@ -192,6 +192,17 @@ class Cluster(unittest.TestCase):
         self.wait("cluster.host.get(arguments[0]).takes_guests", "it was not released", host)
         self.check_quiet()
 
+    def test_a_plan_says_that_it_was_planned_again(self):
+        self.driver.execute_script("""
+            cluster.take('plan', {id: 'late', kind: 'evacuate', host: 'host-a', state: 'running', stay: [],
+              moves: [{guest: 'web-1', state: 'completed'}, {guest: 'web-2', state: 'running'}], forecast: 'the rest takes 40 s (35 to 52 s)',
+              earlier: [{reason: 'web-1 was to be at host-b after 9 s'}, {reason: 'web-2 was to be at host-b after 21 s'}]})""")
+        self.driver.execute_async_script(DRAWN)
+        self.shot("planned-again")
+        self.assertEqual(self.find(".emptying .note").text,
+                         "Planned again 2 times: web-2 was to be at host-b after 21 s; the rest takes 40 s (35 to 52 s)")
+        self.check_quiet()
+
     def test_plans_for_a_rack_and_for_all_say_why(self):
         self.find(".host[data-host='host-a'] .act").click()
         self.wait("document.getElementById('plan').open", "no plan was shown")

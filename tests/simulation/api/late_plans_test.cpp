@@ -1,6 +1,8 @@
 // Plans that take longer than forecast, among whole agents in a simulated network.
 #include <gmock/gmock.h>
 
+#include <set>
+
 #include "tests/simulation/api/agents.hpp"
 
 namespace dwcp::api {
@@ -11,15 +13,20 @@ using test::Agents;
 using test::Json;
 using testing::HasSubstr;
 
-// A host with four guests, which would go to `near` and `wide` in turns. Both paths were tried.
-class LatePlans : public testing::Test {
+class LatePlan : public testing::Test {
  protected:
-  LatePlans()
-      : agents({{"full", "r1"}, {"near", "r1"}, {"wide", "r1"}},
-               {{"vm-1", "full"}, {"vm-2", "full"}, {"vm-3", "full"}, {"vm-4", "full"}}, MiB(64)) {
+  LatePlan(const std::vector<Agents::HostWanted>& hosts, const std::map<std::string, std::string>& guests)
+      : agents(hosts, guests, MiB(64)) {
     agents.decide_together();
-    for (const std::string to : {"near", "wide"}) agents.ask("full", "POST", "/v1/guests/vm-1/forecast?to=" + to);
-    planned = agents.ask("full", "POST", "/v1/plans", {{"evacuate", "full"}});
+  }
+  void try_paths(const std::string& guest) {
+    const std::string from = agents.host_of(guest);
+    for (const std::string to : {"near", "wide"})
+      if (to != from) agents.ask(from, "POST", "/v1/guests/" + guest + "/forecast?to=" + to);
+    agents.run_for(3s);
+  }
+  void plan(const Json& order) {
+    planned = agents.ask("full", "POST", "/v1/plans", order);
     at = "/v1/plans/" + planned["id"].get<std::string>();
   }
   Json run() {
@@ -46,6 +53,17 @@ class LatePlans : public testing::Test {
   Agents agents;
   Json planned;
   std::string at;
+};
+
+// A host with four guests, which would go to `near` and `wide` in turns. Both paths were tried.
+class LatePlans : public LatePlan {
+ protected:
+  LatePlans()
+      : LatePlan({{"full", "r1"}, {"near", "r1"}, {"wide", "r1"}},
+                 {{"vm-1", "full"}, {"vm-2", "full"}, {"vm-3", "full"}, {"vm-4", "full"}}) {
+    try_paths("vm-1");
+    plan({{"evacuate", "full"}});
+  }
 };
 
 TEST_F(LatePlans, OneThatKeepsToItsForecastIsDoneAsPlanned) {
@@ -107,6 +125,58 @@ TEST_F(LatePlans, OneThatWasPlannedAgainIsCalledOffLikeAnyOther) {
     EXPECT_EQ(move["state"], "cancelled") << ended;
     EXPECT_EQ(agents.host_of(move["guest"]), "full");
   }
+}
+
+// Two guests on each host of a rack.
+class LatePlansOfRacks : public LatePlan {
+ protected:
+  LatePlansOfRacks()
+      : LatePlan({{"full", "r1"}, {"next", "r1"}, {"near", "r2"}, {"wide", "r2"}},
+                 {{"vm-1", "full"}, {"vm-2", "full"}, {"vm-3", "next"}, {"vm-4", "next"}}) {
+    try_paths("vm-1");
+    try_paths("vm-3");
+  }
+};
+
+TEST_F(LatePlansOfRacks, GuestsOfAllItsHostsGoElsewhere) {
+  plan({{"evacuate_rack", "r1"}});
+  agents.set_rate("near", BitRate(2'000'000));
+  const Json ended = run();
+  expect_all_at("wide", ended);
+  EXPECT_GE(ended["earlier"].size(), 1u);
+  EXPECT_LT(ended["took_s"], 90);
+}
+
+TEST_F(LatePlansOfRacks, ALaterWaveStillWaitsForThoseThatMakeRoom) {
+  for (const std::string rule : {"keep vm-1 in next", "apart vm-1 vm-3"})
+    agents.ask("full", "POST", "/v1/rules", {{"rule", rule}});
+  plan({{"evacuate", "full"}});
+  ASSERT_EQ(planned["moves"].back()["guest"], "vm-1");
+  ASSERT_EQ(planned["moves"].back()["wave"], 2);
+  agents.set_rate("next", BitRate(20'000'000));
+  agents.ask("full", "POST", at + "/run");
+  ASSERT_TRUE(agents.until([&] { return agents.host_of("vm-1") == "next"; }, 5min))
+      << agents.ask("full", "GET", at)["stay"];
+  EXPECT_THAT(agents.host_of("vm-3"), testing::AnyOf("near", "wide"));
+  const Json ended = to_its_end();
+  EXPECT_GE(ended["earlier"].size(), 1u);
+  EXPECT_EQ(ended["moves"].size(), 3u);
+  for (const Json& move : ended["moves"]) EXPECT_EQ(agents.moves_of(move["guest"]), 1u) << move["guest"];
+}
+
+TEST_F(LatePlansOfRacks, RebalancingMendsItsRuleHoweverLate) {
+  agents.ask("full", "POST", "/v1/rules", {{"rule", "apart vm-*"}});
+  plan({{"rebalance", true}});
+  ASSERT_EQ(planned["moves"].size(), 2u);
+  agents.set_rate("near", BitRate(10'000'000));
+  const Json ended = run();
+  EXPECT_GE(ended["earlier"].size(), 1u);
+  std::set<std::string> hosts;
+  for (const std::string guest : {"vm-1", "vm-2", "vm-3", "vm-4"}) {
+    hosts.insert(agents.host_of(guest));
+    EXPECT_LE(agents.moves_of(guest), 1u);
+  }
+  EXPECT_THAT(hosts, testing::ElementsAre("full", "near", "next", "wide"));
 }
 
 }  // namespace

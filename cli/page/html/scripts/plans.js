@@ -109,7 +109,7 @@
     return [...last.values()];
   };
   cluster.makePlan = (id) => {
-    const one = {title: element('b'), sum: element('span', {class: 'way'}), done: element('i'), percent: element('span', {class: 'percent'}), list: element('ul', {class: 'left'}), problem: element('p', {class: 'bad', role: 'alert'})};
+    const one = {title: element('b'), sum: element('span', {class: 'way'}), done: element('i'), percent: element('span', {class: 'percent'}), list: element('ul', {class: 'left'}), again: element('p', {class: 'note'}), problem: element('p', {class: 'bad', role: 'alert'})};
     one.act = element('button', {type: 'button', onclick: async () => {
       const plan = cluster.plan.get(id);
       put(one.problem, '');
@@ -121,7 +121,7 @@
       }
     }});
     one.node = element('article', {class: 'move emptying'}, element('header', {}, element('div', {}, one.title, one.sum), one.act),
-      element('div', {class: 'progress'}, element('span', {class: 'bar', 'aria-hidden': 'true'}, one.done), one.percent), one.list, one.problem);
+      element('div', {class: 'progress'}, element('span', {class: 'bar', 'aria-hidden': 'true'}, one.done), one.percent), one.again, one.list, one.problem);
     return one;
   };
   cluster.drawPlan = (one, plan) => {
@@ -134,6 +134,8 @@
     put(one.sum, `${gone} of ${many(plan.moves.length, 'guest')} moved`);
     one.done.style.width = `${plan.moves.length ? gone / plan.moves.length * 100 : 100}%`;
     put(one.percent, `${gone}/${plan.moves.length}`);
+    const earlier = plan.earlier || [];
+    put(one.again, earlier.length ? `Planned again${earlier.length > 1 ? ` ${earlier.length} times` : ''}: ${earlier.at(-1).reason}${running && plan.forecast ? `; ${plan.forecast}` : ''}` : '');
     put(one.act, running ? 'Call off' : 'Release');
     one.act.disabled = !cluster.mayAct();
     one.list.replaceChildren(...left.map((stay) => element('li', {}, element('b', {}, stay.guest), ` ${stay.reason}`)));
