@@ -44,7 +44,9 @@ Run setup_run(CLI::App& app) {
   app.add_option("--set", run.overrides, "override a value of the scenario: key=value, such as engine.streams=4")
       ->allow_extra_args(false)
       ->take_all();
-  app.add_option("--jobs", run.jobs, "runs at once")->check(CLI::Range(1, 1024))->capture_default_str();
+  app.add_option("--jobs", run.jobs, "runs at once, of seeds and of simulated scenarios")
+      ->check(CLI::Range(1, 1024))
+      ->capture_default_str();
   app.add_option("--out", run.out, "folder for results")->capture_default_str();
   app.add_flag("--json", run.json, "print result.json, and nothing else");
   app.add_flag("--quiet", run.quiet, "no progress");

@@ -72,33 +72,28 @@ class Batch {
         run_world_(run_world),
         alone_(alone),
         scenario_(std::move(scenario)),
-        out_(reports::style_of(STDOUT_FILENO)),
-        progress_(options.quiet) {
+        out_(reports::style_of(STDOUT_FILENO)) {
     const std::uint64_t first = options.seeds ? options.seeds->first : options.seed.value_or(scenario_.seed);
     const std::uint64_t count =
         options.seeds ? options.seeds->second - first + 1 : options.repeat.value_or(scenario_.repeat);
     for (std::uint64_t i = 0; i < count; ++i) seeds_.push_back(first + i);
   }
 
-  // What finished, by seed; not empty unless interrupted.
-  std::vector<reports::FinishedRun> run() {
-    const std::string time = folder_time();
-    std::size_t next = 0;
-    while ((next < seeds_.size() || !running_.empty()) && !interrupted()) {
-      while (next < seeds_.size() && running_.size() < options_.jobs) start(seeds_[next++], time);
-      wait();
-      if (!running_.empty()) progress_.show([this](const reports::Style& style) { return progress_text(style); });
-    }
-    progress_.clear();
-    running_.clear();
-    return finish();
-  }
+  const Scenario& scenario() const { return scenario_; }
+  bool has_begun() const { return started_ > 0; }
+  bool has_more() const { return started_ < seeds_.size(); }
+  std::size_t running() const { return running_.size(); }
+  bool is_live() const { return scenario_.world == WorldKind::live; }
 
- private:
-  void start(std::uint64_t seed, const std::string& time) {
+  void start_next() {
+    if (started_ == 0) {
+      began_ = Clock::now();
+      time_ = folder_time();
+    }
+    const std::uint64_t seed = seeds_[started_++];
     Job job{scenario_,
             seed,
-            make_result_folder(options_.out, scenario_.name, time, seed),
+            make_result_folder(options_.out, scenario_.name, time_, seed),
             reproduce_line(options_, scenario_, seed),
             options_.network_namespaces,
             options_.captures,
@@ -108,10 +103,11 @@ class Batch {
     running_.emplace_back(std::move(job), run_world_);
   }
 
-  void wait() {
-    std::vector<pollfd> descriptors;
+  void add_to(std::vector<pollfd>& descriptors) const {
     for (const JobProcess& process : running_) descriptors.push_back({process.descriptor(), POLLIN, 0});
-    poll(descriptors.data(), descriptors.size(), static_cast<int>(redraw_interval.count()));
+  }
+
+  void take_progress() {
     for (auto it = running_.begin(); it != running_.end();) {
       if (it->take_progress()) {
         ++it;
@@ -131,7 +127,9 @@ class Batch {
     return reports::render_progress(finished_.size(), failed_, seeds_.size(), wall_s(), scenario_.name, style);
   }
 
+  // What finished, by seed; not empty unless interrupted.
   std::vector<reports::FinishedRun> finish() {
+    running_.clear();
     std::sort(finished_.begin(), finished_.end(),
               [](const auto& a, const auto& b) { return a.result.seed < b.result.seed; });
     std::vector<reports::Result> results;
@@ -152,18 +150,41 @@ class Batch {
     return std::move(finished_);
   }
 
+ private:
   const RunOptions& options_;
   const RunWorld& run_world_;
   const bool alone_;
   Scenario scenario_;
   reports::Style out_;
-  reports::ProgressLine progress_;
   std::vector<std::uint64_t> seeds_;
+  std::size_t started_ = 0;
+  std::string time_;  // in the names of its folders
   std::list<JobProcess> running_;
   std::vector<reports::FinishedRun> finished_;
   std::size_t failed_ = 0;
   Clock::time_point began_ = Clock::now();
 };
+
+// Until the first of them is over. Those behind it take the jobs that it leaves, but a world that runs in real time has
+// no other scenario beside it.
+void run_first(std::list<Batch>& batches, const RunOptions& options) {
+  reports::ProgressLine progress(options.quiet);
+  const Batch& first = batches.front();
+  while ((first.has_more() || first.running() > 0) && !interrupted()) {
+    std::size_t running = 0;
+    for (const Batch& batch : batches) running += batch.running();
+    for (Batch& batch : batches) {
+      if (&batch != &first && (batch.is_live() || first.is_live())) break;
+      for (; batch.has_more() && running < options.jobs; ++running) batch.start_next();
+    }
+    std::vector<pollfd> descriptors;
+    for (const Batch& batch : batches) batch.add_to(descriptors);
+    poll(descriptors.data(), descriptors.size(), static_cast<int>(redraw_interval.count()));
+    for (Batch& batch : batches) batch.take_progress();
+    if (first.running() > 0) progress.show([&](const reports::Style& style) { return first.progress_text(style); });
+  }
+  progress.clear();
+}
 
 RunOutcome worst(const std::vector<reports::Result>& results) {
   RunOutcome outcome = RunOutcome::passed;
@@ -228,10 +249,12 @@ RunOutcome run_group(const RunOptions& options, const RunWorld& run_world, Group
   const bool alone = group.scenarios.size() == 1;
   std::vector<reports::RowOfRuns> rows;
   RunOutcome outcome = RunOutcome::passed;
-  for (Scenario& scenario : group.scenarios) {
-    if (interrupted()) break;
-    const auto labels = labels_of(scenario);
-    auto runs = Batch(options, run_world, std::move(scenario), alone).run();
+  std::list<Batch> batches;
+  for (Scenario& scenario : group.scenarios) batches.emplace_back(options, run_world, std::move(scenario), alone);
+  for (; !batches.empty() && (!interrupted() || batches.front().has_begun()); batches.pop_front()) {
+    const auto labels = labels_of(batches.front().scenario());
+    run_first(batches, options);
+    auto runs = batches.front().finish();
     std::vector<reports::Result> results;
     for (const reports::FinishedRun& run : runs) results.push_back(run.result);
     std::ranges::move(runs, std::back_inserter(finished));

@@ -113,6 +113,23 @@ TEST_F(Program, ManySeedsAreSummarised) {
   EXPECT_THAT(run_.output, HasSubstr("p90"));
 }
 
+TEST_F(Program, ScenariosShareTheJobsAndAreToldInTheirOrder) {
+  const auto file = out_ / "sweep.yaml";
+  std::filesystem::create_directories(out_);
+  std::ofstream(file) << R"(name: sweep
+duration: 1min
+topology: {hosts: {a: {}, b: {}}, links: [{between: [a, b], rate: 1Gbit/s, delay: 1ms}]}
+vms: {guest: {host: a, memory: 4MiB, content: {zero: 0%, repetitive: 0%, low_entropy: 0%, random: 100%}}}
+events: [{at: 1s, migrate: {vm: guest, to: b}}]
+sweep: {vms.guest.memory: [32MiB, 1MiB]}
+)";
+  const Ended ran = run(file.string() + " --jobs 2 --json");
+  ASSERT_EQ(ran.status, 0) << ran.output;
+  const std::size_t small_one = ran.output.find("\"1MiB\"");
+  ASSERT_NE(small_one, std::string::npos);
+  EXPECT_LT(ran.output.find("\"32MiB\""), small_one);
+}
+
 TEST_F(Program, ReportsAreWrittenUnlessNotWanted) {
   EXPECT_EQ(run(small).status, 0);
   const auto report = latest() / "report.html";
