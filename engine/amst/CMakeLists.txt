@@ -4,7 +4,7 @@ dwcp_component(amst
     data_streams_write.cpp dialer.cpp greetings.cpp handshake.cpp handshake_wire.cpp lies.cpp mailbox.cpp options.cpp
     pace.cpp pacer.cpp path_fit.cpp path_trials.cpp paths.cpp proof.cpp ranges.cpp rdma_joining.cpp rdma_ring.cpp rdma_transport.cpp
     receive_ledger.cpp receive_memory.cpp receiving.cpp send_queue.cpp sending.cpp session.cpp session_core.cpp
-    session_life.cpp stall_watch.cpp stand_ins.cpp stream_climber.cpp stream_count.cpp tls_transport.cpp transport.cpp
+    session_life.cpp stall_watch.cpp stand_ins.cpp stream_climber.cpp stream_count.cpp tail_watch.cpp tls_transport.cpp transport.cpp
     wire.cpp wire_error.cpp
   PUBLIC dwcp::base dwcp::platform dwcp::security
   PRIVATE PkgConfig::libcrypto)

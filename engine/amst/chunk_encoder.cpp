@@ -18,6 +18,14 @@ void ChunkEncoder::add(Outgoing chunk) {
   frame.checksum = wire::header_checksum(frame.header);
 }
 
+void ChunkEncoder::add_probe() {
+  wire::FrameHeader header;
+  header.type = wire::FrameType::probe;
+  header.session_tag = session_tag_;
+  size_ += Bytes(wire::header_size);
+  chunks_.emplace_back().header = wire::write_header(header);
+}
+
 void ChunkEncoder::take_payload(Frame& frame, std::size_t& room) {
   const auto& payload = frame.chunk.payload;
   while (room > 0 && frame.slice < payload.size()) {
@@ -48,7 +56,7 @@ std::span<const boost::asio::const_buffer> ChunkEncoder::next(Bytes payload_max)
     take_payload(frame, room);
     if (frame.slice < frame.chunk.payload.size()) break;
     store_le(frame.trailer.data(), frame.checksum);
-    piece_.emplace_back(frame.trailer.data(), frame.trailer.size());
+    if (frame.chunk.length > Bytes(0)) piece_.emplace_back(frame.trailer.data(), frame.trailer.size());
     ++finished_;
   }
   return piece_;

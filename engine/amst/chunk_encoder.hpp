@@ -18,6 +18,7 @@ class ChunkEncoder {
   ChunkEncoder(std::uint32_t session_tag, bool check_bodies) : session_tag_(session_tag), check_bodies_(check_bodies) {}
 
   void add(Outgoing chunk);
+  void add_probe();
   // The next frame bytes with about `payload_max` bytes of payload (> 0); valid until the next call. Empty at the end.
   std::span<const boost::asio::const_buffer> next(Bytes payload_max);
   bool done() const { return chunks_.size() == finished_; }
@@ -25,7 +26,7 @@ class ChunkEncoder {
 
  private:
   struct Frame {
-    Outgoing chunk;
+    Outgoing chunk;  // empty: a probe
     wire::HeaderBytes header;
     wire::TrailerBytes trailer;
     std::uint32_t checksum = 0;

@@ -57,10 +57,12 @@ Task<ReceivedChunk> ChunkReader::next() {
 }
 
 Task<wire::FrameHeader> ChunkReader::read_header() {
-  co_await read_all(transport_, MutableByteSpan(header_).subspan(header_filled_), counter_);
-  auto header = wire::parse_header(header_, rules_);
-  if (header.has_error()) throw Error(header.error());
-  co_return *header;
+  for (;; header_filled_ = 0) {
+    co_await read_all(transport_, MutableByteSpan(header_).subspan(header_filled_), counter_);
+    auto header = wire::parse_header(header_, rules_);
+    if (header.has_error()) throw Error(header.error());
+    if (header->type == wire::FrameType::chunk) co_return *header;
+  }
 }
 
 Task<std::uint32_t> ChunkReader::read_payload(MutableByteSpan payload, std::uint32_t checksum) {

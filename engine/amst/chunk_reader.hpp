@@ -41,7 +41,7 @@ class ChunkReader {
   // that a chunk costs one call of the system and not three.
   static constexpr std::size_t tail_size = wire::trailer_size + wire::header_size;
 
-  Task<wire::FrameHeader> read_header();
+  Task<wire::FrameHeader> read_header();  // of a chunk: probes are passed over
   // Fills `payload`, and the tail with at least the trailer; returns the payload's checksum.
   Task<std::uint32_t> read_payload(MutableByteSpan payload, std::uint32_t checksum);
 

@@ -68,7 +68,8 @@ class ControlChannel {
   const PathWatch& path() const { return path_; }
   bool silent() const { return path_.silent(life_.now()); }
   void data_came() { path_.data_came(life_.now()); }
-  Duration rtt() const { return rtt_; }                 // of heartbeats, smoothed; 0: none answered yet
+  Duration rtt() const { return rtt_; }  // of heartbeats, smoothed; 0: none answered yet
+  std::size_t heartbeats_unanswered() const { return connection_ ? connection_->asked.size() : 0; }
   bool peer_closed() const { return inbox_.closed(); }  // in order
   // Everything that was sent has been applied; only the peer's answer to the goodbye is missing.
   bool only_goodbye_left() const { return outbox_.only_closing_left() && sending_.queue().chunks() == 0; }

@@ -95,6 +95,7 @@ Failure ControlChannel::dispatch(ControlConnection& connection, const wire::Fram
       return {};
     }
     case FrameType::chunk:
+    case FrameType::probe:
       break;
   }
   return {Errc::protocol_error, "a chunk on the control connection"};

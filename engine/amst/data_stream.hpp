@@ -38,6 +38,8 @@ struct DataStream {
   std::uint64_t read_seen = 0;        // bytes
   platform::Event wake;
   bool reported = false;  // its path
+  bool probe_due = false;
+  std::optional<ConnectionId> relieves;  // what is out on that one, it is to send, too
 
   bool doubtful = false;                     // it does not move though the path is back
   bool superseded = false;                   // a newer stream of its index is open

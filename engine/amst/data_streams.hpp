@@ -51,6 +51,10 @@ class DataStreams {
   // ---- what is thought of them
   void set_doubtful(ConnectionId id, bool doubtful);
   void set_leaving(ConnectionId id, bool leaving);
+  // A probe follows what the stream has written.
+  void probe(ConnectionId id);
+  // Another one sends what is out on it, too: the peer takes what comes first.
+  void relieve(ConnectionId id, ConnectionId by);
   // One rate for all of them; 0: none.
   void set_rate(BitRate rate) { pacer_.set_rate(rate, life_.now()); }
   BitRate rate() const { return pacer_.rate(); }

@@ -33,6 +33,10 @@ Task<void> DataStreams::write(Stream stream) {
       if (!stream->usable()) {
         sending_.wake_one();  // as below
         co_await stream->wake.wait();
+      } else if (stream->probe_due || stream->relieves) {
+        sending_.wake_one();  // as below
+        ChunkEncoder batch = sending_.take_help(*stream);
+        co_await write_batch(stream, batch);
       } else if (const Duration wait = commit_delay(stream->look.path); wait > Duration(0)) {
         sending_.wake_one();  // what this stream was woken for, another may take
         co_await platform::sleep_for(life_.platform, wait);
@@ -54,6 +58,18 @@ Task<void> DataStreams::write(Stream stream) {
     reason = data_failure(error);
   }
   lose(stream, reason);
+}
+
+void DataStreams::probe(ConnectionId id) {
+  const Stream stream = held(id);
+  stream->probe_due = true;
+  stream->wake.notify_all();
+}
+
+void DataStreams::relieve(ConnectionId id, ConnectionId by) {
+  const Stream stream = held(by);
+  stream->relieves = id;
+  stream->wake.notify_all();
 }
 
 Task<void> DataStreams::write_batch(const Stream& stream, ChunkEncoder& batch) {

@@ -19,7 +19,10 @@ constexpr std::uint16_t version_min = 1, version_max = 1;
 constexpr std::uint64_t feature_chunk_checksums = 1;
 // Data streams may go by RDMA. Named by a host that can, and is configured to.
 constexpr std::uint64_t feature_rdma = 2;
-constexpr std::uint64_t features_known = feature_chunk_checksums | feature_rdma | feature_packed_pieces;
+// Data streams may carry probes between their chunks.
+constexpr std::uint64_t feature_probes = 8;
+constexpr std::uint64_t features_known =
+    feature_chunk_checksums | feature_rdma | feature_packed_pieces | feature_probes;
 
 struct VersionRange {
   std::uint16_t low = version_min, high = version_max;

@@ -37,7 +37,7 @@ const SendQueue::Key* SendQueue::find_next() const {
     if (entry.committed) return &key;  // has its room already
     if (entry.options.barrier && *never_committed_.begin() < key.second) continue;
     // What is next waits for room: a smaller chunk behind it must not starve it.
-    return window_bytes_ + entry.length <= share(peer_window_, key.first) ? &key : nullptr;
+    return window_bytes_ + copies_ + entry.length <= share(peer_window_, key.first) ? &key : nullptr;
   }
   return nullptr;
 }
@@ -55,6 +55,18 @@ std::optional<Outgoing> SendQueue::take(ConnectionId on, Bytes offset) {
   entry.committed = true;
   BOOST_ASSERT(window_bytes_ <= peer_window_);
   return out;
+}
+
+std::optional<Outgoing> SendQueue::take_over(ConnectionId from, ConnectionId on, Bytes offset) {
+  const Bytes most = std::min(peer_window_ / 4, peer_window_ - window_bytes_);
+  for (auto& [sequence, entry] : entries_) {
+    if (entry.on != from || copies_ + entry.length > most) continue;
+    copies_ += entry.length;
+    entry.on = on;
+    entry.offset = offset;
+    return Outgoing{Sequence(sequence), entry.options, entry.payload, entry.length, entry.length, true};
+  }
+  return std::nullopt;
 }
 
 void SendQueue::unqueue(std::uint64_t sequence, const Entry& entry) {

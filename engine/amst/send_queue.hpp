@@ -50,6 +50,10 @@ class SendQueue {
   // lowest sequence first within one. Empty when nothing is queued or what is next has no room in the peer's window. A
   // barrier waits until every lower sequence was committed: its room at the peer can then always become free.
   std::optional<Outgoing> take(ConnectionId on, Bytes offset);
+  // A chunk that is out on `from` is committed to `on` instead, though it may still come over the first. Nobody says
+  // when that copy has arrived, and it takes room then: so the peer's window is smaller by it for good, by a quarter at
+  // most. Empty when none is out there, or none has such room.
+  std::optional<Outgoing> take_over(ConnectionId from, ConnectionId on, Bytes offset);
   bool ready() const { return find_next() != nullptr; }
 
   // From the peer, both idempotent. protocol_error for a sequence that was never committed.
@@ -100,6 +104,7 @@ class SendQueue {
   std::set<Key> queue_;
   std::set<std::uint64_t> never_committed_;
   Bytes total_bytes_{0}, queued_bytes_{0}, window_bytes_{0}, held_bytes_{0};
+  Bytes copies_{0};  // of take_over()
 };
 
 }  // namespace dwcp::amst

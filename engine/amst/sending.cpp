@@ -86,6 +86,21 @@ ChunkEncoder Sending::take_batch(DataStream& stream) {
   return batch;
 }
 
+ChunkEncoder Sending::take_help(DataStream& stream) {
+  ChunkEncoder batch(life_.tag, life_.agreement.checks_bodies());
+  if (std::exchange(stream.probe_due, false)) batch.add_probe();
+  for (const std::optional<ConnectionId> other = std::exchange(stream.relieves, {}); other;) {
+    auto chunk = queue_.take_over(*other, stream.id, stream.committed + batch.wire_size() + Bytes(wire::header_size));
+    if (!chunk) break;
+    resent_ += chunk->length;
+    ++chunks_resent_;
+    batch.add(std::move(*chunk));
+  }
+  stream.committed += batch.wire_size();
+  ++stream.batches;
+  return batch;
+}
+
 Task<void> Sending::wait_for_work(std::shared_ptr<DataStream> stream) {
   idle_.push_back(stream);
   co_await stream->wake.wait();

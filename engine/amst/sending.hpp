@@ -28,6 +28,8 @@ class Sending {
   // ---- for data streams
   // What the stream writes next. Precondition: queue().ready().
   ChunkEncoder take_batch(DataStream& stream);
+  // What it was asked to write for TailWatch; may be nothing by now.
+  ChunkEncoder take_help(DataStream& stream);
   // Returns when it is this stream's turn, or it is no longer usable.
   Task<void> wait_for_work(std::shared_ptr<DataStream> stream);
   // Each stream that took a chunk wakes the next, as long as there is work: none sleeps while chunks wait, and a single

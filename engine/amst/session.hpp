@@ -81,6 +81,9 @@ class Session {
   // From now on this side gives a peer that is gone at least so long to come back, whatever was agreed: for what
   // neither can undo.
   void hold_on(Duration least);
+  // For so long somebody waits for the last bytes: a few more follow them on each connection, so that one that is lost
+  // costs a round trip or two, and not TCP's timeout.
+  void hurry(Duration time);
 
   State state() const;
   Stats stats() const;

@@ -21,6 +21,7 @@ SessionCore::SessionCore(platform::Platform& platform_port, SessionConfig c, Agr
       streams(*this, sending, receiving, paths),
       control(*this, sending, receiving, streams),
       pace(*this, sending, control, streams),
+      tail_watch(*this, sending.queue(), control, streams),
       trials_(*this, sending, streams),
       count_(*this, sending, paths, control, pace, trials_, streams),
       stand_ins_(*this, sending.queue(), control, pace, paths, streams),

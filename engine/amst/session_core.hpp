@@ -15,6 +15,7 @@
 #include "engine/amst/session.hpp"
 #include "engine/amst/stand_ins.hpp"
 #include "engine/amst/stream_count.hpp"
+#include "engine/amst/tail_watch.hpp"
 
 namespace dwcp::amst {
 
@@ -28,6 +29,7 @@ class SessionCore final : public SessionLife {
   DataStreams streams;
   ControlChannel control;
   Pace pace;
+  TailWatch tail_watch;
 
   // ---- for users; see Session
   void release(Sequence sequence);

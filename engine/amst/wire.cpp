@@ -25,7 +25,7 @@ Failure check_flags(FrameType type, std::uint8_t flags, std::uint16_t channel) {
 }
 
 Failure check_place(const FrameHeader& header, const FrameRules& rules) {
-  if ((header.type == FrameType::chunk) != rules.data)
+  if ((header.type == FrameType::chunk || header.type == FrameType::probe) != rules.data)
     return broken("frame type " + std::to_string(static_cast<int>(header.type)) + " on the wrong kind of connection");
   if (header.session_tag != rules.session_tag) return broken("a frame of another session");
   const bool numbered =
@@ -37,6 +37,7 @@ Failure check_place(const FrameHeader& header, const FrameRules& rules) {
     return {Errc::frame_too_large,
             std::to_string(header.length) + " bytes; the most is " + std::to_string(rules.length_max)};
   if (header.type == FrameType::chunk && header.length == 0) return broken("an empty chunk");
+  if (header.type == FrameType::probe && header.length > 0) return broken("a probe with a body");
   return {};
 }
 

@@ -14,7 +14,7 @@ namespace dwcp::amst::wire {
 // ---- frames
 
 enum class FrameType : std::uint8_t {
-  chunk = 1,  // the only type on data streams; all others travel on control connections
+  chunk = 1,  // on data streams, as probes are; all others travel on control connections
   message = 2,
   closing = 3,  // a message without a body: the sender has closed in order
   acknowledge = 4,
@@ -23,8 +23,9 @@ enum class FrameType : std::uint8_t {
   heartbeat_reply = 7,
   stream_gone = 8,
   abort = 9,
+  probe = 10,  // a header alone, which says nothing (tail_watch.hpp)
 };
-constexpr std::uint8_t frame_type_max = 9;
+constexpr std::uint8_t frame_type_max = 10;
 
 constexpr std::size_t header_size = 24;
 constexpr std::size_t trailer_size = 4;
@@ -47,7 +48,7 @@ std::uint32_t header_checksum(const HeaderBytes& header);
 
 // What this connection may carry.
 struct FrameRules {
-  bool data = false;             // chunks only, or everything else only
+  bool data = false;             // chunks and probes only, or everything else only
   std::uint32_t length_max = 0;  // of a body
   std::uint32_t session_tag = 0;
   bool body_checked = true;  // the trailer covers a chunk's body, not the header alone (feature_chunk_checksums)

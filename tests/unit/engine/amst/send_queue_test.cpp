@@ -34,6 +34,30 @@ TEST_F(SendQueueTest, HigherPriorityOvertakes) {
   EXPECT_EQ(take(), 0u);
 }
 
+TEST_F(SendQueueTest, WhatAnotherConnectionTakesOverKeepsItsRoomAtThePeerForGood) {
+  push(150);
+  push(60);
+  take(first);
+  take(first);
+  EXPECT_EQ(queue_.take_over(first, second, Bytes(0))->sequence, Sequence(1));
+  EXPECT_FALSE(queue_.take_over(first, second, Bytes(0))) << "more than a quarter of the window";
+  EXPECT_EQ(queue_.requeue(first, Bytes(0)), 1u) << "the other is out on the second";
+  std::vector<Acknowledged> released;
+  EXPECT_FALSE(queue_.released({1, 2}, released).code);
+  push(550);
+  push(1);
+  EXPECT_EQ(take(), 3u);
+  EXPECT_EQ(take(), 0u) << "the first copy may still come";
+}
+
+TEST_F(SendQueueTest, NothingIsTakenOverWhileThePeersWindowIsFull) {
+  push(700, Priority::switchover);
+  push(60, Priority::switchover);
+  take(second);
+  take(first);
+  EXPECT_FALSE(queue_.take_over(first, second, Bytes(0)));
+}
+
 TEST_F(SendQueueTest, SaysWhatIsOutOnWhichConnection) {
   push(10);
   push(20, Priority::requested);

@@ -72,11 +72,21 @@ TEST(FrameHeader, EveryDamagedBitIsSeen) {
 
 TEST(FrameHeader, UnknownBitsAndTypesAreRefused) {
   EXPECT_EQ(parse_header(changed(0, 0), data_rules).error().code, Errc::protocol_error);
-  EXPECT_EQ(parse_header(changed(0, 10), data_rules).error().code, Errc::protocol_error);
+  EXPECT_EQ(parse_header(changed(0, 11), data_rules).error().code, Errc::protocol_error);
   EXPECT_EQ(parse_header(changed(1, 0b1000), data_rules).error().code, Errc::protocol_error);
   EXPECT_EQ(parse_header(changed(1, 0b0011), data_rules).error().code, Errc::protocol_error) << "priority 3";
   EXPECT_EQ(parse_header(changed(7, 1), data_rules).error().code, Errc::frame_too_large);
   EXPECT_EQ(parse_header(changed(16, 0), data_rules).error().code, Errc::protocol_error) << "another session";
+}
+
+TEST(FrameHeader, AProbeIsAHeaderAloneOnADataStream) {
+  FrameHeader probe;
+  probe.type = FrameType::probe;
+  probe.session_tag = data_rules.session_tag;
+  EXPECT_FALSE(parse_header(write_header(probe), data_rules).has_error());
+  EXPECT_EQ(parse_header(write_header(probe), control_rules).error().code, Errc::protocol_error);
+  probe.length = 1;
+  EXPECT_EQ(parse_header(write_header(probe), data_rules).error().code, Errc::protocol_error);
 }
 
 TEST(FrameHeader, ChunksAndControlFramesKeepToTheirConnections) {
