@@ -16,20 +16,28 @@ constexpr Duration line_looked_at_over = std::chrono::milliseconds(300);
 constexpr unsigned patience_rounds = 2;  // without progress, before the guest is throttled (further)
 // QEMU throttles by itself, a step in two seconds or so. Rounds until then are not held against the guest.
 constexpr Duration throttle_comes_within = std::chrono::seconds(5);
-// Hot pages wait where a round leaves more than this of the one before: other guests are soon there anyway, and would
-// only stand still for longer.
-constexpr double shrinks_slowly = 0.5;
-// Of the downtime's time for pages. No more may wait than fits: a hypervisor stops a guest by itself as soon as that
-// has written nothing.
-constexpr double share_for_hot = 0.55;
+// Of what the last round that made progress left. Throttling is for guests that would get there slowly, too, as QEMU's
+// is; none of these is given up.
+constexpr double progress_to_go_on = 0.9, progress_unthrottled = 0.7;
+// Of the downtime's time for pages, for hot ones. While rounds are larger than that: all but what may be in line, as a
+// hypervisor stops a guest by itself as soon as that has written nothing. Then those that are sure to come again;
+// of a guest that writes little none, which would only stand still for longer.
+constexpr double share_for_hot_far = 0.65, share_for_hot_near = 0.3;
+// Rounds whose hot pages wait shrink slowly, and would fit first when they take all of the downtime.
+constexpr double share_aimed_at = 0.5;
 
 double under_way(const Measurement& m) { return static_cast<double>((m.wire_bytes_made - m.wire_bytes_acked).value); }
+
+bool writes_little(const Measurement& m, double bytes_per_second, double wire_per_guest) {
+  return static_cast<double>(m.dirty_rate.value) / 8 * wire_per_guest <= bytes_per_second / 2;
+}
 
 Duration seconds(double s) { return from_seconds(std::min(s, 1e9)); }
 
 }  // namespace
 
-Convergence::Convergence(Policy policy, Duration fixed_cost) : policy_(policy), fixed_cost_(fixed_cost) {}
+Convergence::Convergence(Policy policy, Duration fixed_cost, Bytes hot_most)
+    : policy_(policy), fixed_cost_(fixed_cost), hot_most_(hot_most) {}
 
 Convergence::Recent Convergence::recent(const Measurement& now) const {
   const Measurement& old = window_.front();
@@ -90,7 +98,7 @@ bool Convergence::bulk_is_under_way(const Measurement& now, double bytes_per_sec
   const auto remaining = static_cast<double>(now.remaining.value),
              made = static_cast<double>(now.wire_bytes_made.value);
   if (remaining > pages_that_fit || !bulk_ends_) bulk_ends_ = made + remaining * wire_per_guest;
-  if (static_cast<double>(now.dirty_rate.value) / 8 * wire_per_guest > bytes_per_second / 2) return false;
+  if (!writes_little(now, bytes_per_second, wire_per_guest)) return false;
   const double left = std::min(*bulk_ends_, made) - static_cast<double>(now.wire_bytes_acked.value);
   return left > line_worth_waiting_for * bytes_per_second;
 }
@@ -134,12 +142,21 @@ Decision Convergence::decide(const Measurement& now) {
   const double time_for_pages =
       std::max(to_seconds(policy_.downtime_max) - fixed, to_seconds(std::max(time_for_pages_least, fixed_cost_ / 3)));
   const double pages_that_fit = time_for_pages * bytes_per_second / r.wire_per_guest;
-  if (shrinks_slowly_) decision.room_for_hot = Bytes(static_cast<std::uint64_t>(share_for_hot * pages_that_fit));
+  const unsigned rounds_begun = now.rounds - std::min(now.rounds, std::exchange(round_seen_, now.rounds));
+  if (rounds_begun > 0 && now.rounds > 1) {
+    if (static_cast<double>(now.remaining.value) > pages_that_fit)
+      share_for_hot_ = share_for_hot_far;
+    else if (share_for_hot_ > 0)
+      share_for_hot_ = writes_little(now, bytes_per_second, r.wire_per_guest) ? 0 : share_for_hot_near;
+  }
+  decision.room_for_hot = std::min(hot_most_, Bytes(static_cast<std::uint64_t>(share_for_hot_ * pages_that_fit)));
+  const bool aims_lower = decision.room_for_hot > Bytes(0) && now.throttle_percent < policy_.throttle_max;
+  const double aim = aims_lower ? share_aimed_at : 1;
   // To wait for a line that empties costs the guest nothing.
   const bool bulk_travels = bulk_is_under_way(now, bytes_per_second, r.wire_per_guest, pages_that_fit);
   const bool wait = bulk_travels || (line > line_worth_waiting_for && line_empties());
   if (const double left = time_for_pages - line; left > 0 && !wait)
-    decision.switchover_limit = Bytes(static_cast<std::uint64_t>(left * bytes_per_second / r.wire_per_guest));
+    decision.switchover_limit = Bytes(static_cast<std::uint64_t>(aim * left * bytes_per_second / r.wire_per_guest));
   const auto allowed = std::min(now.remaining, decision.switchover_limit);
   const double allowed_on_wire = static_cast<double>(allowed.value) * r.wire_per_guest;
   // What does not fit yet moves from the guest into the line, up to what may wait there then.
@@ -149,8 +166,7 @@ Decision Convergence::decide(const Measurement& now) {
   const double net = bytes_per_second / r.wire_per_guest - static_cast<double>(now.dirty_rate.value) / 8;
   if (net > 0) decision.eta = seconds(static_cast<double>(now.remaining.value) / net);
   // When what is left would fit, only the line has to empty: then the rounds say nothing of convergence.
-  const unsigned rounds_begun = now.rounds - std::min(now.rounds, std::exchange(round_seen_, now.rounds));
-  if (!gave_up_ && remaining_on_wire / bytes_per_second <= time_for_pages && !guest_fills_line(path)) {
+  if (!gave_up_ && remaining_on_wire / bytes_per_second <= aim * time_for_pages && !guest_fills_line(path)) {
     rounds_excused_ += rounds_begun;
     return decision;
   }
@@ -165,19 +181,18 @@ Decision Convergence::when_dirtying_wins(const Measurement& now, Decision decisi
     return decision;
   }
   if (now.rounds < 2 || now.rounds == round_judged_) return decision;
-  // A round is judged once, at its start: it made progress when it left at least a tenth less dirty than the last one
-  // that did. Rounds that are larger and smaller by turns make none.
-  const bool progress = remaining_to_beat_ == Bytes(0) || now.remaining < remaining_to_beat_ - remaining_to_beat_ / 10;
+  // A round is judged once, at its start, and beside the last one that made progress: rounds that are larger and
+  // smaller by turns make none.
+  const bool throttle_left = now.throttle_percent < policy_.throttle_max;
+  const bool progress =
+      remaining_to_beat_ == Bytes(0) ||
+      static_cast<double>(now.remaining.value) <
+          (throttle_left ? progress_unthrottled : progress_to_go_on) * static_cast<double>(remaining_to_beat_.value);
   if (progress) remaining_to_beat_ = now.remaining;
   rounds_without_progress_ = progress ? 0 : rounds_without_progress_ + 1;
-  shrinks_slowly_ |=
-      remaining_at_last_round_.value > 0 &&
-      static_cast<double>(now.remaining.value) > shrinks_slowly * static_cast<double>(remaining_at_last_round_.value);
   round_judged_ = now.rounds;
-  remaining_at_last_round_ = now.remaining;
   if (now.remaining <= decision.switchover_limit) return decision;
 
-  const bool throttle_left = now.throttle_percent < policy_.throttle_max;
   if (rounds_without_progress_ >= patience_rounds && throttle_left) {
     rounds_without_progress_ = 0;
     remaining_to_beat_ = now.remaining;
@@ -186,7 +201,7 @@ Decision Convergence::when_dirtying_wins(const Measurement& now, Decision decisi
     decision.kind = Decision::Kind::throttle;
     decision.throttle_percent = std::min(next, policy_.throttle_max);
     decision.reason = "round " + std::to_string(now.rounds) + " left " + to_string(now.remaining) +
-                      " dirty, no less than the round before; the guest keeps " +
+                      " dirty, hardly less than those before; the guest keeps " +
                       std::to_string(100 - decision.throttle_percent) + " % of its vCPU time";
   } else if (policy_.when_not_converging != WhenNotConverging::go_on &&
              (now.rounds >= policy_.rounds_max + rounds_excused_ ||

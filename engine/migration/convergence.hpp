@@ -47,8 +47,8 @@ class Convergence {
   static constexpr Duration time_for_pages_least = std::chrono::milliseconds(30);
 
   // `fixed_cost` is the part of the downtime that no page causes: stopping, device state, loading, the hand-over's
-  // journal.
-  Convergence(Policy policy, Duration fixed_cost);
+  // journal. `hot_most`: of the pages that may wait for the guest's stop.
+  Convergence(Policy policy, Duration fixed_cost, Bytes hot_most = Bytes(0));
   Decision decide(const Measurement& now);
 
  private:
@@ -67,10 +67,11 @@ class Convergence {
 
   Policy policy_;
   Duration fixed_cost_;
+  Bytes hot_most_;
   std::deque<Measurement> window_;
   unsigned round_judged_ = 0;                     // the newest round that throttling was decided on
   unsigned round_seen_ = 0, rounds_excused_ = 0;  // those said nothing of convergence
-  Bytes remaining_at_last_round_{0}, remaining_to_beat_{0};
+  Bytes remaining_to_beat_{0};
   unsigned rounds_without_progress_ = 0;
   struct Asked {
     TimePoint at;
@@ -78,7 +79,7 @@ class Convergence {
   };
   std::optional<Asked> throttle_asked_;  // and not yet in force
   std::optional<double> bulk_ends_;      // bytes on the wire, from the start
-  bool shrinks_slowly_ = false;          // what is left, from round to round
+  double share_for_hot_ = 0;             // of what fits; 0 until a round has not
   bool gave_up_ = false;
   bool told_of_latency_ = false;
 };

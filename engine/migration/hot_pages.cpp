@@ -9,8 +9,6 @@ namespace {
 constexpr double share_over_rooms = 8;
 // Whatever was seen, some of what the guest writes last is taken to be new.
 constexpr double share_most = 0.75;
-// Rounds that shrink slowly would fit first when they take all of the downtime. Others are well within it by then.
-constexpr double limit_used = 0.75;
 
 Bytes times(Bytes size, double factor) {
   return Bytes(static_cast<std::uint64_t>(static_cast<double>(size.value) * factor));
@@ -23,7 +21,6 @@ Bytes HotSet::with(Bytes dirty) const { return std::max(dirty, pages + times(dir
 // More may come to wait until the guest stops: all of the room counts.
 Bytes HotSet::dirty_within(Bytes limit) const {
   if (room == Bytes(0)) return limit;
-  limit = times(limit, limit_used);
   return limit <= room ? Bytes(0) : std::min(limit, times(limit - room, 1 / (1 - share)));
 }
 
@@ -57,8 +54,9 @@ bool HotPages::keeps(hde::PageKey key, ByteSpan content) {
   share_ += ((place ? 1 : 0) - share_) / (share_over_rooms * static_cast<double>(room_));
   if (content.empty()) return false;
   if (held_.size() == room_) {
-    // Who is ahead by one may only have been the first to come in this round.
-    if (heat <= by_heat_.begin()->first + 1) return false;
+    // Pages come in their order: one that lies behind this one may yet come in this round.
+    const auto& [least, coldest] = *by_heat_.begin();
+    if (heat <= least + (coldest > key ? 1 : 0)) return false;
     let_coldest_leave();
   }
   Held& held = held_[key];

@@ -208,7 +208,7 @@ Task<std::optional<Message>> Outgoing::offer(const Offer& terms, std::optional<K
 Task<void> Outgoing::move() {
   platform::Platform& platform = agent_->platform;
   if (agent_->config.arbiter) expected_deciding_ = agent_->cluster_takes;
-  convergence_.emplace(request_.policy, fixed_cost());
+  convergence_.emplace(request_.policy, fixed_cost(), movement_ == Movement::pre_copy ? encoding_.hot_pages : Bytes(0));
   if (movement_ == Movement::pre_copy)
     sender_ = std::make_unique<StreamSender>(platform, session_, encoding_, std::move(window_));
   MoveOptions agreed = options();

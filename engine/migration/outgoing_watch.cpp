@@ -57,6 +57,7 @@ void Outgoing::notice_stop() {
   // A hypervisor that has not been told when says so by no time at all.
   stopped_ = guest.stopped_at == TimePoint{} ? agent_->platform.now() : guest.stopped_at;
   agent_->platform.record("migration.guest_stopped", {{"vm", request_.vm.text}, {"round", guest.rounds}});
+  session_->hurry(watched_->may_stand);
   changed_.notify_all();
 }
 

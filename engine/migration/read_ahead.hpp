@@ -28,8 +28,11 @@ class ReadAhead {
   // On top of that, while the path may carry more than is known.
   void allow_growth(Bytes more) { growth_ = more; }
 
-  // Contents of pages, without those that are zero.
-  void read(Bytes content) { unencoded_ += content; }
+  // Contents of pages, without those that are zero. The end of the round is nearer by them.
+  void read(Bytes content) {
+    unencoded_ += content;
+    more_ -= std::min(more_, wire_of(content));
+  }
   void encoded(Bytes content, Bytes wire) {
     unencoded_ -= content;
     const double weight = std::min(1.0, to_double(content) / to_double(remembered));
@@ -37,7 +40,7 @@ class ReadAhead {
   }
 
   // What is read and not yet encoded will take on the wire.
-  Bytes to_come() const { return Bytes(static_cast<std::uint64_t>(to_double(unencoded_) * shrinks_)); }
+  Bytes to_come() const { return wire_of(unencoded_); }
   // The contents that take so much.
   Bytes content_of(Bytes wire) const {
     return Bytes(static_cast<std::uint64_t>(to_double(wire) / std::max(shrinks_, shrinks_least)));
@@ -53,6 +56,7 @@ class ReadAhead {
   static constexpr double shrinks_least = 0.125;  // the next batch may not shrink at all
   static constexpr Duration hypervisor_tells_within = std::chrono::milliseconds(200);
   Bytes limit() const { return line_ + more_ + growth_; }
+  Bytes wire_of(Bytes content) const { return Bytes(static_cast<std::uint64_t>(to_double(content) * shrinks_)); }
   static double to_double(Bytes size) { return static_cast<double>(size.value); }
 
   Bytes line_ = first, more_{0}, growth_{0};

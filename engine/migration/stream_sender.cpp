@@ -411,7 +411,7 @@ void StreamSender::read_ahead(Bytes line, Bytes more) {
 }
 
 void StreamSender::let_hot_pages_wait(Bytes room) {
-  state_->collector.set_room_for_hot(std::min(room, state_->config.hot_pages));
+  state_->collector.set_room_for_hot(room);
   // Those that have lost their place go with what is being gathered, if there is something.
   if (!state_->intake.has_gathered()) state_->line_up();
 }

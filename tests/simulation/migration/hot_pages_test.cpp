@@ -36,7 +36,7 @@ TEST(HotPagesLast, SpareBytesOfAGuestThatWritesMuchWithinItsDowntime) {
   EXPECT_FALSE(without.spared);
   EXPECT_TRUE(with.spared);
   EXPECT_LT(with.report.bytes_wire, without.report.bytes_wire * 85 / 100);
-  EXPECT_LE(with.report.downtime, Policy().downtime_max * 5 / 4);
+  EXPECT_LE(with.report.downtime, without.report.downtime);
   EXPECT_FALSE(with.report.forced_stop);
 }
 

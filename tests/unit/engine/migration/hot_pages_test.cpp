@@ -58,9 +58,10 @@ TEST_F(Hot, TheHottestHaveTheRoom) {
   hot_.set_room(page_size * 2);
   EXPECT_TRUE(comes(1));
   for (int round = 0; round < 5; ++round) EXPECT_TRUE(comes(2));
+  EXPECT_FALSE(comes(0));
+  EXPECT_FALSE(comes(0)) << "page 1 may yet come in this round";
   EXPECT_FALSE(comes(3));
-  EXPECT_FALSE(comes(3));
-  EXPECT_TRUE(comes(3));
+  EXPECT_TRUE(comes(3)) << "it has not";
   EXPECT_THAT(leaving(), ElementsAre(Left(1, 1)));
   hot_.set_room(page_size);
   EXPECT_THAT(leaving(), ElementsAre(Left(3, 1)));
@@ -75,8 +76,8 @@ TEST_F(Hot, WhatWaitsCountsAsRemainingAndWhatIsWrittenToItOnlyOnce) {
   EXPECT_EQ(set.with(Bytes(0)), page_size * 10);
   EXPECT_NEAR(static_cast<double>(set.with(page_size * 40).value) / 4096, 40, 0.1) << "never less than is dirty";
   EXPECT_NEAR(static_cast<double>(set.with(page_size * 8).value) / 4096, 14, 0.5);
-  EXPECT_NEAR(static_cast<double>(set.dirty_within(page_size * 20).value) / 4096, 10, 1) << "three quarters of it";
-  EXPECT_EQ(set.dirty_within(page_size * 13), Bytes(0));
+  EXPECT_NEAR(static_cast<double>(set.dirty_within(page_size * 15).value) / 4096, 10, 1);
+  EXPECT_EQ(set.dirty_within(page_size * 10), Bytes(0));
 }
 
 TEST_F(Hot, WhateverHappensTheNewestVersionOfEachPageTravelsLast) {

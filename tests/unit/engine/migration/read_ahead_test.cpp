@@ -43,6 +43,16 @@ TEST(ReadingAhead, EndsWithTheRoundWhateverAHypervisorStillSaysOfIt) {
   EXPECT_TRUE(ahead.has_room(MiB(20)));
 }
 
+// Else a whole round is in line when the hypervisor finds that a guest has fallen quiet, and stops it.
+TEST(ReadingAhead, IsLessByWhatIsReadOfTheRoundBetweenTwoLooks) {
+  ReadAhead ahead;
+  ahead.allow(MiB(1), MiB(20), TimePoint{});
+  ahead.read(MiB(10));
+  EXPECT_TRUE(ahead.has_room(Bytes(0)));
+  ahead.read(MiB(1));
+  EXPECT_FALSE(ahead.has_room(Bytes(0))) << "11 MiB are in line, and 9 left of the round";
+}
+
 TEST(DeviceState, GoesInAsManyPiecesAsThePathHoldsBurstsOf) {
   const std::vector<PageCollector::Opaque> state{{qemu_stream::Part::tail, ByteVector(KiB(256).value)}};
   OpaqueCutter cutter(MiB(4));

@@ -12,7 +12,7 @@ using Kind = Decision::Kind;
 // A guest of which as much is dirty after each round, far more than fits into a downtime.
 class Hopeless {
  public:
-  explicit Hopeless(const Policy& policy) : convergence_(policy, 15ms) {}
+  explicit Hopeless(const Policy& policy) : convergence_(policy, 15ms, GiB(1)) {}
 
   // What is decided in so many looks at one round, without those that change nothing.
   std::vector<Kind> decisions_in(unsigned round, int looks) {
@@ -23,19 +23,21 @@ class Hopeless {
       now_.wire_bytes_made = now_.guest_bytes_read = now_.wire_bytes_acked;
       now_.rounds = round;
       const Decision decision = convergence_.decide(now_);
-      room_for_hot_ = decision.room_for_hot;
+      last_ = decision;
       if (decision.kind == Kind::throttle) now_.throttle_percent = decision.throttle_percent;
       if (decision.kind != Kind::go_on) decisions.push_back(decision.kind);
     }
     return decisions;
   }
   unsigned throttle() const { return now_.throttle_percent; }
-  Bytes room_for_hot() const { return room_for_hot_; }
+  double room_for_hot() const { return static_cast<double>(last_.room_for_hot.value); }
+  double may_leave() const { return static_cast<double>(last_.switchover_limit.value); }
+  void writes(BitRate rate) { now_.dirty_rate = rate; }
   void leaves(Bytes dirty) { now_.remaining = dirty; }
 
  private:
   Convergence convergence_;
-  Bytes room_for_hot_{0};
+  Decision last_;
   Measurement now_{.time = TimePoint{},
                    .remaining = MiB(512),
                    .dirty_rate = BitRate(900'000'000),
@@ -58,7 +60,7 @@ TEST(Rounds, OneThatMakesProgressStartsTheCountAnew) {
   Hopeless guest(Policy{.throttle_max = 50});
   guest.decisions_in(2, 1);
   EXPECT_TRUE(guest.decisions_in(3, 1).empty());
-  guest.leaves(MiB(400));
+  guest.leaves(MiB(300));
   EXPECT_TRUE(guest.decisions_in(4, 1).empty());
   EXPECT_TRUE(guest.decisions_in(5, 1).empty()) << "the first without progress since";
   EXPECT_EQ(guest.decisions_in(6, 1), std::vector{Kind::throttle});
@@ -73,15 +75,42 @@ TEST(Rounds, ThoseThatAreLargerAndSmallerByTurnsMakeNoProgress) {
   EXPECT_EQ(guest.decisions_in(4, 1), std::vector{Kind::throttle});
 }
 
-TEST(Rounds, HotPagesHaveRoomOnceOneLeavesMoreThanHalfOfTheLast) {
+TEST(Rounds, AGuestThatGetsThereSlowlyIsThrottledWhereItMayBeAndNeverGivenUp) {
+  for (const unsigned most : {0u, 50u}) {
+    Hopeless guest(Policy{.throttle_max = most});
+    for (unsigned round = 2, dirty = 512; round < 8; ++round, dirty = dirty * 87 / 100) {
+      guest.leaves(MiB(dirty));
+      for (const Kind kind : guest.decisions_in(round, 1)) EXPECT_EQ(kind, Kind::throttle);
+    }
+    EXPECT_EQ(guest.throttle() > 0, most > 0);
+  }
+}
+
+constexpr double fits = 0.255 * 100e6;
+
+TEST(Rounds, HotPagesHaveRoomOnceOneDoesNotFitAndLessWhenOneDoes) {
   Hopeless guest(Policy{});
+  guest.leaves(MiB(20));
   guest.decisions_in(2, 2);
-  guest.leaves(MiB(200));
-  guest.decisions_in(3, 2);
-  EXPECT_EQ(guest.room_for_hot(), Bytes(0));
+  EXPECT_EQ(guest.room_for_hot(), 0);
+  EXPECT_NEAR(guest.may_leave(), fits, 1e3);
   guest.leaves(MiB(120));
+  guest.decisions_in(3, 2);
+  EXPECT_NEAR(guest.room_for_hot(), 0.65 * fits, 1e3);
+  guest.leaves(MiB(5));
   guest.decisions_in(4, 2);
-  EXPECT_NEAR(static_cast<double>(guest.room_for_hot().value), 0.55 * 0.255 * 100e6, 1e3);
+  EXPECT_NEAR(guest.room_for_hot(), 0.3 * fits, 1e3);
+  EXPECT_NEAR(guest.may_leave(), 0.5 * fits, 1e3) << "more than waits, or it would never stop";
+  guest.writes(BitRate(100'000'000));
+  guest.decisions_in(5, 2);
+  EXPECT_EQ(guest.room_for_hot(), 0) << "it is soon there, with next to nothing left";
+}
+
+TEST(Rounds, AGuestThatMayNotBeThrottledHasAllOfItsDowntimeThoughHotPagesWait) {
+  Hopeless guest(Policy{.throttle_max = 0});
+  guest.decisions_in(2, 2);
+  EXPECT_GT(guest.room_for_hot(), 0);
+  EXPECT_NEAR(guest.may_leave(), fits, 1e3);
 }
 
 TEST(Rounds, AGuestThatWritesLittleRunsOnUntilTheBulkHasArrived) {
