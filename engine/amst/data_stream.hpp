@@ -21,6 +21,12 @@ struct Look {
   Traffic traffic() const;
 };
 
+// What TailWatch asks a stream to write next.
+struct TailHelp {
+  bool probe = false;
+  std::optional<ConnectionId> relieves;  // what is out on that one
+};
+
 struct DataStream {
   DataStream(platform::Platform& platform, ConnectionId connection, unsigned slot, std::shared_ptr<Transport> t,
              Duration timeout);
@@ -38,8 +44,7 @@ struct DataStream {
   std::uint64_t read_seen = 0;        // bytes
   platform::Event wake;
   bool reported = false;  // its path
-  bool probe_due = false;
-  std::optional<ConnectionId> relieves;  // what is out on that one, it is to send, too
+  TailHelp help;
 
   bool doubtful = false;                     // it does not move though the path is back
   bool superseded = false;                   // a newer stream of its index is open

@@ -33,7 +33,7 @@ Task<void> DataStreams::write(Stream stream) {
       if (!stream->usable()) {
         sending_.wake_one();  // as below
         co_await stream->wake.wait();
-      } else if (stream->probe_due || stream->relieves) {
+      } else if (stream->help.probe || stream->help.relieves) {
         sending_.wake_one();  // as below
         ChunkEncoder batch = sending_.take_help(*stream);
         co_await write_batch(stream, batch);
@@ -62,13 +62,13 @@ Task<void> DataStreams::write(Stream stream) {
 
 void DataStreams::probe(ConnectionId id) {
   const Stream stream = held(id);
-  stream->probe_due = true;
+  stream->help.probe = true;
   stream->wake.notify_all();
 }
 
 void DataStreams::relieve(ConnectionId id, ConnectionId by) {
   const Stream stream = held(by);
-  stream->relieves = id;
+  stream->help.relieves = id;
   stream->wake.notify_all();
 }
 

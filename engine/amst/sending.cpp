@@ -88,8 +88,9 @@ ChunkEncoder Sending::take_batch(DataStream& stream) {
 
 ChunkEncoder Sending::take_help(DataStream& stream) {
   ChunkEncoder batch(life_.tag, life_.agreement.checks_bodies());
-  if (std::exchange(stream.probe_due, false)) batch.add_probe();
-  for (const std::optional<ConnectionId> other = std::exchange(stream.relieves, {}); other;) {
+  const auto [probe, other] = std::exchange(stream.help, {});
+  if (probe) batch.add_probe();
+  while (other) {
     auto chunk = queue_.take_over(*other, stream.id, stream.committed + batch.wire_size() + Bytes(wire::header_size));
     if (!chunk) break;
     resent_ += chunk->length;

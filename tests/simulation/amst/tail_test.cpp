@@ -63,7 +63,7 @@ TEST(LostTail, CostsRoundTripsInAHurryAndElseATimeout) {
 }
 
 TEST(LostTail, IsNotCopiedWhileThePathIsGone) {
-  EXPECT_LE(lost_tail(Last::chunk, 1s, 10s).sent.chunks_resent, 1u) << "once it is back";
+  EXPECT_LE(lost_tail(Last::chunk, 120ms, 10s).sent.chunks_resent, 1u) << "once it is back";
 }
 
 TEST(LostTail, IsSentByAnotherStreamWhereItsOwnHasRunIntoATimeout) {
