@@ -143,7 +143,8 @@ Decision Convergence::decide(const Measurement& now) {
       std::max(to_seconds(policy_.downtime_max) - fixed, to_seconds(std::max(time_for_pages_least, fixed_cost_ / 3)));
   const double pages_that_fit = time_for_pages * bytes_per_second / r.wire_per_guest;
   const unsigned rounds_begun = now.rounds - std::min(now.rounds, std::exchange(round_seen_, now.rounds));
-  if (rounds_begun > 0 && now.rounds > 1) {
+  // Also when the line has run empty: a guest that has fallen quiet begins no further round.
+  if ((rounds_begun > 0 || under_way(now) == 0) && now.rounds > 1) {
     if (static_cast<double>(now.remaining.value) > pages_that_fit)
       share_for_hot_ = share_for_hot_far;
     else if (share_for_hot_ > 0)
