@@ -72,13 +72,7 @@ ChunkEncoder Sending::take_batch(DataStream& stream) {
     auto chunk = queue_.take(stream.id, stream.committed + batch.wire_size() + Bytes(wire::header_size));
     if (!chunk) break;
     if (chunk->options.priority == Priority::switchover) limit = std::min(limit, urgent_batch_size);
-    if (chunk->repeated) {
-      resent_ += chunk->again;
-      if (chunk->again > Bytes(0)) ++chunks_resent_;
-    } else {
-      payload_sent_ += chunk->length;
-      ++chunks_sent_;
-    }
+    count(*chunk);
     batch.add(std::move(*chunk));
   }
   stream.committed += batch.wire_size();
@@ -93,13 +87,22 @@ ChunkEncoder Sending::take_help(DataStream& stream) {
   while (other) {
     auto chunk = queue_.take_over(*other, stream.id, stream.committed + batch.wire_size() + Bytes(wire::header_size));
     if (!chunk) break;
-    resent_ += chunk->length;
-    ++chunks_resent_;
+    count(*chunk);
     batch.add(std::move(*chunk));
   }
   stream.committed += batch.wire_size();
   ++stream.batches;
   return batch;
+}
+
+void Sending::count(const Outgoing& chunk) {
+  if (chunk.repeated) {
+    resent_ += chunk.again;
+    if (chunk.again > Bytes(0)) ++chunks_resent_;
+  } else {
+    payload_sent_ += chunk.length;
+    ++chunks_sent_;
+  }
 }
 
 Task<void> Sending::wait_for_work(std::shared_ptr<DataStream> stream) {

@@ -55,6 +55,8 @@ class Sending {
   void add_to(Stats& stats) const;
 
  private:
+  void count(const Outgoing& chunk);
+
   SessionLife& life_;
   SendQueue queue_;
   std::vector<std::shared_ptr<DataStream>> idle_;  // waiting for work, longest first

@@ -10,7 +10,7 @@ namespace {
 constexpr Duration tail_looks_apart_least = std::chrono::milliseconds(5);
 // A receiver may put off its acknowledgement for so long.
 constexpr Duration still_least = std::chrono::milliseconds(40);
-// Of the time for which it has been waited already: the longer that is, the less a round trip counts.
+// Looks are at least this part of the wait so far apart: the longer that is, the less a round trip counts.
 constexpr int tail_looks_each_wait = 16;
 // Heartbeats of two round trips. With more unanswered the path is gone, and whatever is written waits for timers that
 // double meanwhile: idle streams are better left fresh for its return.
