@@ -146,7 +146,8 @@ class Batch {
     }
     std::cout << std::flush;
     if (interrupted())
-      std::cerr << "dwcp: interrupted; " << finished_.size() << " of " << seeds_.size() << " runs were finished\n";
+      std::cerr << "dwcp: interrupted; " << finished_.size() << " of " << seeds_.size() << " runs were finished"
+                << (alone_ ? "" : " (" + scenario_.name + ")") << "\n";
     return std::move(finished_);
   }
 
