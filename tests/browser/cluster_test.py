@@ -125,7 +125,7 @@ class Cluster(unittest.TestCase):
         self.assertIn(name, self.find("#carried").text)
         self.shot("dragged")
         ActionChains(self.driver).release().perform()
-        self.wait("document.querySelector('.move .figures dd').textContent.includes('bit/s')", "no rate was shown")
+        self.wait("document.querySelector('.move .figures dd')?.textContent.includes('bit/s')", "no rate was shown")
         self.shot("moving")
         self.check_arrives(uuid, to)
         self.check_quiet()
