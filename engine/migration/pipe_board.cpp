@@ -1,6 +1,7 @@
 #include "engine/migration/pipe_board.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "engine/hde/codec_chooser.hpp"
 #include "engine/hde/page.hpp"
@@ -11,6 +12,7 @@ namespace {
 
 // Less than this much smaller is not worth the other side's work: one part in...
 constexpr std::size_t gain_least = 16;
+constexpr std::size_t pieces_per_core = 2;  // of one pipe, between its writer and the session
 
 // Whether any of a few places looks as if it could be compressed.
 bool may_shrink(ByteSpan bytes) {
@@ -73,7 +75,7 @@ class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<L
   // Whether there is something left to read.
   Task<bool> next_head();
   Task<void> open_next();
-  Task<void> pack_and_send(PipePiece piece, Slice bytes);
+  Task<void> send_in_turn(PipePiece piece, Slice bytes, bool compress);
   Task<void> send(const PipePiece& piece, Slice bytes);
 
   std::shared_ptr<Side> side_;
@@ -83,7 +85,8 @@ class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<L
 
   std::uint64_t written_ = 0;
   bool ended_ = false;
-  unsigned packing_ = 0;  // pieces that are being compressed, or wait for the session
+  std::set<std::uint64_t>
+      unsent_;  // offsets of pieces that are being compressed, or wait for their turn or the session
   hde::CodecChooser chooser_;
 
   std::map<std::uint64_t, amst::Delivery> pieces_;  // by offset
@@ -166,28 +169,33 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
                     .bytes = {}};
     written_ += piece.size;
     if (!traits_.urgent) side_->written += Bytes(piece.size);
-    if (!traits_.compress || !may_shrink(first.bytes())) {
+    const bool compress = traits_.compress && may_shrink(first.bytes());
+    if (!compress && unsent_.empty()) {
       co_await send(piece, std::move(first));
       continue;
     }
-    while (packing_ > side_->platform.compute().cores()) co_await changed_.wait();
+    while (unsent_.size() >= pieces_per_core * side_->platform.compute().cores()) co_await changed_.wait();
     side_->check();
-    ++packing_;
-    side_->packing->spawn(pack_and_send(piece, std::move(first)));
+    unsent_.insert(piece.offset);
+    side_->packing->spawn(send_in_turn(piece, std::move(first), compress));
   }
 }
 
-// Several at once: pieces are put together by their offsets.
-Task<void> PipeBoard::Line::pack_and_send(PipePiece piece, Slice bytes) {
+// Several are compressed at once, but none overtakes another: the session's window could be full of pieces that the
+// reader cannot take before one which waits for room in it.
+Task<void> PipeBoard::Line::send_in_turn(PipePiece piece, Slice bytes, bool compress) {
   const auto self = shared_from_this();
-  const auto leave = std::shared_ptr<void>(nullptr, [self](void*) {
-    --self->packing_;
+  const auto leave = std::shared_ptr<void>(nullptr, [self, offset = piece.offset](void*) {
+    self->unsent_.erase(offset);
     self->wake();
   });
   try {
-    Packed packed = co_await pack(bytes);
-    piece.codec = packed.codec;
-    if (piece.codec != hde::WireCodec::stored) bytes = Slice::adopt(std::move(packed.bytes));
+    if (compress) {
+      Packed packed = co_await pack(bytes);
+      piece.codec = packed.codec;
+      if (piece.codec != hde::WireCodec::stored) bytes = Slice::adopt(std::move(packed.bytes));
+    }
+    while (*unsent_.begin() != piece.offset) co_await changed_.wait();
     co_await send(piece, std::move(bytes));
   } catch (const Error&) {
     // the session ended: whoever writes next is told
@@ -196,7 +204,7 @@ Task<void> PipeBoard::Line::pack_and_send(PipePiece piece, Slice bytes) {
 
 Task<void> PipeBoard::Line::end() {
   if (std::exchange(ended_, true)) co_return;
-  while (packing_ > 0) co_await changed_.wait();
+  while (!unsent_.empty()) co_await changed_.wait();
   side_->check();
   const PipePiece piece{.pipe = id_, .traits = traits_, .end = true, .offset = written_, .bytes = {}};
   co_await send(piece, {});

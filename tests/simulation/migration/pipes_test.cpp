@@ -87,6 +87,31 @@ TEST(Pipes, CarryBytesInOrderThroughOutagesAndLoss) {
   EXPECT_TRUE(got_back == back);
 }
 
+// Pieces that went ahead of one that is being compressed would fill the window, and nobody could read them.
+TEST(Pipes, APieceThatIsBeingCompressedKeepsItsPlaceInTheWindow) {
+  ByteVector there(MiB(8).value);
+  std::ranges::generate(std::span(there).subspan(PipePiece::size_max.value),
+                        [random = Random(1)]() mutable { return static_cast<std::byte>(random()); });
+  amst::test::Stage stage;
+  stage.accepting.chunk_max = MiB(1);
+  stage.accepting.receive_window = MiB(2);
+  TwoNodes nodes(stage);
+  ByteVector got;
+  nodes.left(with_board(true, [&](PipeBoard& board, Platform&) -> Task<void> {
+    board.set_link(BitRate(100'000'000));
+    const auto pipe = board.open(bulk);
+    co_await pipe->write(there);
+    co_await pipe->end();
+    co_await nodes.left_session->drained();
+  }));
+  nodes.right(with_board(false, [&](PipeBoard& board, Platform&) -> Task<void> {
+    const auto pipe = co_await board.accept();
+    got = co_await read_all(*pipe);
+  }));
+  nodes.finish(60s);
+  EXPECT_TRUE(got == there);
+}
+
 // Here the end follows alone; a peer may say it with the last bytes, and they count.
 TEST(Pipes, MayEndWithTheirLastBytes) {
   TwoNodes nodes;
