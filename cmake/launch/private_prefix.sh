@@ -54,8 +54,8 @@ ensure_valijson() {
   [[ -d $prefix/usr/include/valijson || -d /usr/include/valijson ]] || private_files libvalijson-dev include/valijson
 }
 
-# For tests and a bench, which do without where it is not to be had.
-ensure_etcd() {
-  [[ -x $prefix/usr/bin/etcd ]] || command -v etcd >/dev/null || ! has_apt || (private_files etcd-server bin/etcd) ||
-    say "tests that need etcd are skipped"
+# private_program PACKAGE NAME: for tests and benches, which do without where it is not to be had.
+private_program() {
+  [[ -x $prefix/usr/bin/$2 ]] || command -v "$2" >/dev/null || ! has_apt || (private_files "$1" "bin/$2") ||
+    say "tests that need $2 are skipped"
 }

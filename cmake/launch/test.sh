@@ -81,7 +81,8 @@ run_tests() {
     ensure_packages program test
   fi
   install_offered "${browser_packages[@]}" "${lint_packages[@]}"
-  ensure_etcd
+  private_program etcd-server etcd
+  [[ $python == OFF ]] || private_program prometheus promtool
   local options=(DWCP_BUILD_TESTS=ON DWCP_BUILD_PYTHON="$python")
   [[ $excluded == *slow* ]] || options+=(DWCP_BUILD_SLOW_TESTS=ON)
   configure "$preset" "${options[@]}"

@@ -12,7 +12,7 @@ from pathlib import Path
 from support import ROOT, FolderCase
 
 MONITORING = ROOT / "packaging/monitoring"
-PROMTOOL = shutil.which("promtool")
+PROMTOOL = shutil.which("promtool") or shutil.which("promtool", path=Path(__file__).resolve().parents[2] / "build/deps/usr/bin")
 
 
 @unittest.skipIf(PROMTOOL is None, "not installed: promtool (Debian's package prometheus)")
