@@ -34,7 +34,8 @@ DWCP_TABLE(amst::SessionConfig) {
                     Range{0, streams_max})
           .optional("congestion", &Session::congestion,
                     "Congestion control of the streams. `auto` takes `bbr`, which copes with loss, on paths of 2 ms "
-                    "round trip and more where the kernel offers it, else the system's own, and tries the other one "
+                    "round trip and more where the kernel offers it, else the system's own (`cubic` in place of "
+                    "`bbr`), and tries the other one "
                     "where the path loses; `default` the system's own; what is asked for by name must be there.")
           .optional("rdma", &Session::rdma,
                     "Whether data goes by RDMA where both hosts can; TCP carries on where that fails.")

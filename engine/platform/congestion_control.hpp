@@ -9,7 +9,8 @@
 namespace dwcp::platform {
 
 // by_path: what suits the path's round trip, as the connection's handshake measured it: bbr, which a loss does not slow
-// down, from `far_rtt` on where the host offers it, else platform_default.
+// down, from `far_rtt` on where the host offers it; else platform_default, and cubic where that is bbr, whose timers
+// cost a fast path much of a processor.
 enum class CongestionControl { platform_default, bbr, cubic, by_path };
 std::string_view name_of(CongestionControl);
 

@@ -51,7 +51,10 @@ std::string kernel_setting(const char* path) {
 }  // namespace
 
 void set_congestion_control(int socket, CongestionControl wanted) {
-  if (wanted == CongestionControl::by_path) wanted = suitable_for(sample_path(socket).rtt_smoothed);
+  if (wanted == CongestionControl::by_path) {
+    const PathSample path = sample_path(socket);
+    wanted = suitable_for(path.rtt_smoothed, path.congestion);
+  }
   const char* name = algorithm_name(wanted);
   if (name == nullptr) return;
   if (setsockopt(socket, IPPROTO_TCP, TCP_CONGESTION, name, static_cast<socklen_t>(std::strlen(name))) == 0) return;
@@ -72,9 +75,10 @@ bool offers(CongestionControl congestion) {
   return taken;
 }
 
-CongestionControl suitable_for(Duration rtt) {
-  const bool bbr = rtt >= far_rtt && offers(CongestionControl::bbr);
-  return bbr ? CongestionControl::bbr : CongestionControl::platform_default;
+CongestionControl suitable_for(Duration rtt, CongestionControl in_force) {
+  if (rtt < far_rtt && in_force != CongestionControl::bbr) return CongestionControl::platform_default;
+  const CongestionControl wanted = rtt < far_rtt ? CongestionControl::cubic : CongestionControl::bbr;
+  return offers(wanted) ? wanted : CongestionControl::platform_default;
 }
 
 namespace {

@@ -21,8 +21,8 @@ void set_congestion_control(int socket, CongestionControl wanted);
 // Whether this process may use it on this host.
 bool offers(CongestionControl congestion);
 
-// What by_path means on this host.
-CongestionControl suitable_for(Duration rtt);
+// What by_path means on this host, for a socket that runs `in_force`.
+CongestionControl suitable_for(Duration rtt, CongestionControl in_force = CongestionControl::platform_default);
 
 // From TCP_INFO and TCP_CONGESTION; fields that this kernel does not give stay 0.
 PathSample sample_path(int socket);

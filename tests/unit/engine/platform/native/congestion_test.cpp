@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 #include <sched.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -67,6 +68,19 @@ TEST(NativeCongestion, ALongPathGetsBbrWhereTheHostHasIt) {
   const bool has = offers(CongestionControl::bbr);
   EXPECT_EQ(suitable_for(far_rtt), has ? CongestionControl::bbr : CongestionControl::platform_default);
   EXPECT_EQ(suitable_for(far_rtt / 2), CongestionControl::platform_default);
+}
+
+// BBR's timers take a quarter of the processor at some Gbit/s. Another control, as DCTCP, is the operator's choice.
+TEST(NativeCongestion, AShortPathGetsCubicInPlaceOfBbrOnly) {
+  if (!offers(CongestionControl::bbr) || !offers(CongestionControl::cubic)) GTEST_SKIP() << "needs bbr and cubic";
+  for (const auto of_host : {CongestionControl::bbr, CongestionControl::cubic}) {
+    const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
+    set_congestion_control(socket, of_host);
+    tune(socket, {.congestion = CongestionControl::by_path});
+    EXPECT_EQ(sample_path(socket).congestion, CongestionControl::cubic);
+    ::close(socket);
+  }
+  EXPECT_EQ(suitable_for(far_rtt / 2, CongestionControl::platform_default), CongestionControl::platform_default);
 }
 
 }  // namespace
