@@ -36,6 +36,8 @@ constexpr double found_min = 0.01;
 // not this migration's alone, and with a full one. Between them as a power, since codecs differ by factors. Measured on
 // captured guests (bench/peers/encoding): the least decides how much time fewer bytes may cost where the cores limit.
 constexpr double link_weight_least = 1.7, link_weight_most = 100;
+// The most is of one core, not of each: guests want them, too. Many have no less than this, for the quick codecs.
+constexpr double link_weight_of_many = 5;
 // Contents of which a codec leaves more than this.
 constexpr double incompressible = 0.9;
 // A line is full with so much, so that it shows in a copy of a second, too, what limits.
@@ -68,6 +70,7 @@ void CodecChooser::age(double in) {
   std::ranges::for_each(compared_, fade);
   if (!windowed_) searched_ = {searched_.in * by, searched_.left * by, searched_.seconds * by};
   plain_ = {plain_.in * by, plain_.seconds * by};
+  passed_ = {passed_.in * by, passed_.passed * by};
 }
 
 void CodecChooser::observe_link(BitRate rate) {
@@ -86,15 +89,21 @@ void CodecChooser::limit(Codec strongest) {
   if (std::exchange(strongest_, limited) != limited) settle();
 }
 
-void CodecChooser::observe_codec(Codec codec, Bytes in, Bytes out, Duration cpu) {
+void CodecChooser::observe_codec(Codec codec, Bytes in, Bytes out, Duration cpu, Bytes passed) {
   if (in.value == 0 || out.value == 0 || cpu <= Duration::zero()) return;
-  const auto bytes = static_cast<double>(in.value), made = static_cast<double>(out.value);
-  const double seconds = to_seconds(cpu);
-  age(bytes);
+  const auto all = static_cast<double>(in.value);
+  age(all);
   if (codec == Codec::none) {
-    plain_.in += bytes;
-    plain_.seconds += seconds;
-  } else if (codec == best_ || !config_.trials_are_sent) {
+    plain_.in += all;
+    plain_.seconds += to_seconds(cpu);
+    return settle();
+  }
+  passed = std::min({passed, in, out});
+  passed_.in += all;
+  passed_.passed += static_cast<double>(passed.value);
+  const auto bytes = static_cast<double>((in - passed).value), made = static_cast<double>((out - passed).value);
+  const double seconds = bytes > 0 ? to_seconds(cpu) : 0;
+  if (codec == best_ || !config_.trials_are_sent) {
     const Cost expected = relative(codec);
     level_.in += bytes;
     level_.out += made;
@@ -103,7 +112,7 @@ void CodecChooser::observe_codec(Codec codec, Bytes in, Bytes out, Duration cpu)
     level_.seconds_expected += bytes * expected.seconds;
   } else {
     // A trial that was sent: other contents than those of the codec in use, so it takes many to say something.
-    const Cost now = cost(codec), expected = relative(codec);
+    const Cost now = cost_of_given(codec), expected = relative(codec);
     Figures& own = compared_[index_of(codec)];
     own.out += made;
     own.out_expected += bytes * now.out / expected.out;
@@ -184,8 +193,15 @@ CodecChooser::Cost CodecChooser::relative(Codec codec) const {
 // On the contents of now, with these cores.
 CodecChooser::Cost CodecChooser::cost(Codec codec) const {
   const Usual& plain = usual[index_of(Codec::none)];
-  if (codec == Codec::none)
-    return {1, (plain_.seconds + usual_weight / plain.bytes_per_second) / (plain_.in + usual_weight)};
+  const Cost none{1, (plain_.seconds + usual_weight / plain.bytes_per_second) / (plain_.in + usual_weight)};
+  if (codec == Codec::none) return none;
+  const Cost given = cost_of_given(codec);
+  const double passed = passed_.passed / (passed_.in + usual_weight);
+  return {std::lerp(given.out, none.out, passed), std::lerp(given.seconds, none.seconds, passed)};
+}
+
+// Of those that it is given.
+CodecChooser::Cost CodecChooser::cost_of_given(Codec codec) const {
   const Usual& modest = usual[index_of(Codec::zstd1)];
   const double slow = (level_.seconds + usual_weight / modest.bytes_per_second) /
                       (level_.seconds_expected + usual_weight / modest.bytes_per_second);
@@ -220,7 +236,8 @@ BitRate CodecChooser::expected(Codec codec) const {
 }
 
 CodecChooser::Option CodecChooser::best_with(const Planning& planning) const {
-  const double link_weight = link_weight_least * std::pow(link_weight_most / link_weight_least, line_ * line_);
+  const double link_weight = std::min(link_weight_least * std::pow(link_weight_most / link_weight_least, line_ * line_),
+                                      std::max(link_weight_of_many, link_weight_most / config_.cores));
   // What is worth searching for matches is worth compressing.
   Option best{strongest_, HUGE_VAL};
   for (std::size_t i = planning.windowed ? index_of(Codec::lz4) : 0; i <= index_of(strongest_); ++i) {

@@ -40,8 +40,9 @@ class CodecChooser {
   // No codec above this one from now on, nor above the configuration's.
   void limit(Codec strongest);
   // One batch: `in` bytes became `out` in `cpu` time of one core, with what the codec left as it is: it travels too
-  // (Encoded::whole_in, whole_out). Ignored when one of them is 0.
-  void observe_codec(Codec codec, Bytes in, Bytes out, Duration cpu);
+  // (Encoded::whole_in, whole_out). Ignored when one of them is 0. `passed`: so many of both no codec is given, since
+  // they look incompressible; no stronger one gains on them.
+  void observe_codec(Codec codec, Bytes in, Bytes out, Duration cpu, Bytes passed = Bytes(0));
   // `cpu` time of one core went into handing `wire` bytes to the path (copies, checksums, encryption). Until it is
   // known bytes count as free on their way, and a fast path makes every codec look too slow.
   void observe_carriage(Bytes wire, Duration cpu);
@@ -91,6 +92,9 @@ class CodecChooser {
   struct Searched {
     double in = 0, left = 0, seconds = 0;
   };
+  struct Passed {
+    double in = 0, passed = 0;
+  };
   struct Spent {
     double in = 0, seconds = 0;
   };
@@ -107,6 +111,7 @@ class CodecChooser {
   double fading(double in) const;
   void age(double in);
   Cost relative(Codec codec) const;
+  Cost cost_of_given(Codec codec) const;
   Cost cost(Codec codec) const;
   Busy busy(Codec codec, const Planning& planning) const;
   Planning with_window() const;
@@ -125,6 +130,7 @@ class CodecChooser {
   double link_ = 0;                            // bytes per second
   double carriage_ = 0;                        // seconds of one core per byte of the wire
   Figures level_;                              // of all codecs but `none`, beside what relative() says
+  Passed passed_;                              // of the same
   Spent plain_;                                // of `none`
   std::array<Figures, codec_count> compared_;  // beside usual contents and cores
   Searched searched_;

@@ -72,6 +72,9 @@ struct Encoded {
   // What the codec was given of these, for CodecChooser::trial(); empty when it was given nothing.
   Slice whole;
   WorkList work;  // of plan() and encode() together, but for the search (Plan::searched)
+
+  // Of `whole_in`: what was neither found in the window nor given to the codec.
+  Bytes passed() const { return whole_in - std::min(whole_in, stats.matched + Bytes(whole.size())); }
 };
 
 // What becomes of pages that the receiver could not decode.

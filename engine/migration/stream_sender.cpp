@@ -279,7 +279,7 @@ Task<void> StreamSender::State::encode_and_send(hde::Plan plan, Bytes content, a
   };
   const Duration cpu = co_await platform.compute().run("encode", std::move(work));
   hde::Encoded& encoded = job->encoded;
-  chooser.observe_codec(job->codec, encoded.whole_in - encoded.stats.matched, encoded.whole_out, cpu);
+  chooser.observe_codec(job->codec, encoded.whole_in - encoded.stats.matched, encoded.whole_out, cpu, encoded.passed());
   const Slice whole = encoded.whole;
   counters.classes += encoded.stats;
   counters.wire_made += encoded.size;

@@ -120,7 +120,8 @@ void Migration::encode_and_decode(hde::Plan plan, std::uint64_t guest, double pl
   const hde::Codec codec = setup_.fixed ? setup_.fixed->codec : chooser_.choose();
   hde::Encoded encoded = encoding_([&] { return hde::Encoder::encode(std::move(plan), codec); });
   const double encode = encoding_.last();
-  chooser_.observe_codec(codec, encoded.whole_in - encoded.stats.matched, encoded.whole_out, from_seconds(encode));
+  chooser_.observe_codec(codec, encoded.whole_in - encoded.stats.matched, encoded.whole_out, from_seconds(encode),
+                         encoded.passed());
   compare_codecs(encoded.whole, encode);
   Answer answer = decode(in_one_piece(encoded));
   encoding_.heap_of([&] { encoded.payload.clear(); });

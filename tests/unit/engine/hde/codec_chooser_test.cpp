@@ -54,6 +54,22 @@ TEST(CodecChooser, MoreCoresAllowMoreCompression) {
   EXPECT_EQ(chooser_at(10'000_Mbit, Line::empty, 32).best(), Codec::zstd1);
 }
 
+TEST(CodecChooser, ALargeHostPaysNoMoreForASecondOfTheLink) {
+  for (const unsigned cores : {1, 2, 8, 16}) EXPECT_EQ(chooser_at(100_Mbit, Line::full, cores).best(), Codec::zstd9);
+}
+
+// As much is left of both. Of the second nearly all of it is pages that no codec sees.
+TEST(CodecChooser, NoStrongerCodecGainsOnPagesThatPassIt) {
+  const auto best_after = [](Bytes passed) {
+    CodecChooser chooser = chooser_at(20_Mbit, Line::full);
+    const Duration cpu = from_seconds(static_cast<double>((MiB(1) - passed).value) / 0.045e9);
+    for (int i = 0; i < 100; ++i) chooser.observe_codec(Codec::zstd9, MiB(1), KiB(330), cpu, passed);
+    return chooser.best();
+  };
+  EXPECT_GE(best_after(Bytes(0)), Codec::zstd16);
+  EXPECT_LE(best_after(KiB(300)), Codec::zstd9);
+}
+
 // A path that carries more than the processors can hand to it: what counts is the processor's time for each page, with
 // what its bytes cost on their way.
 TEST(CodecChooser, BytesThatCostMuchOnTheirWayAreWorthCompressing) {
