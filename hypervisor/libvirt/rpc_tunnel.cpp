@@ -27,6 +27,7 @@ RpcTunnel::RpcTunnel(platform::Platform& platform, std::shared_ptr<migration::Pi
 
 Task<void> RpcTunnel::run() {
   const auto self = shared_from_this();
+  bool refused = false;
   try {
     std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
       scope.spawn(carry_calls());
@@ -37,9 +38,14 @@ Task<void> RpcTunnel::run() {
     why_ended_ = "the destination's libvirt daemon closed the connection";
   } catch (const boost::system::system_error& error) {
     why_ended_ = error.what();
+    refused = error.code() == Errc::protocol_error || error.code() == Errc::refused;
   }
   ended_ = true;
   close();
+  if (!refused) co_return;
+  // The source's libvirt would wait for ever for the answer.
+  platform_.record("libvirt.call_refused", {{"vm", approval_.vm}, {"reason", why_ended_}});
+  co_await pipe_->end();
 }
 
 // Throws what the call is refused for.

@@ -51,7 +51,11 @@ class Client final : public migration::Pipe {
     changed_.notify_all();
     co_return;
   }
-  Task<void> end() override { co_return; }
+  Task<void> end() override {
+    told_of_end = true;
+    co_return;
+  }
+  bool told_of_end = false;
 
   void says(ByteVector call) {
     calls_.push_back(std::move(call));
@@ -211,6 +215,7 @@ TEST_F(Tunnel, WhatIsNoPartOfAMigrationEndsIt) {
       why = error.detail();
     }
     EXPECT_NE(why.find("procedure 12"), std::string::npos) << why;
+    EXPECT_TRUE(self.client->told_of_end) << "its libvirt would wait for ever";
   });
 }
 
