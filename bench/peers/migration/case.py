@@ -1,21 +1,25 @@
 """One case: a fresh guest on A, one way of moving it to B, and what that took."""
+import mmap
 import os
 import sys
 import time
+from statistics import median
 
 from hosts import Failed, Guest, Load
 from movers import Stopped
 from processors import GUEST, Processors
+from system_disk import SystemDisk
 
 MEMORY_MIB = 1024
 BOOTS_MAX = 3    # an emulated guest may not come up where others want the processors ("IO-APIC + timer doesn't work")
 SETTLED_S = 0.5  # heartbeats are still judged so long after the end
 
 
-def new_guest(lab, write: str):
+def new_guest(lab, write: str, disk: bool = False):
     """Filled and running on A. One that does not come up says nothing of what would have moved it: it is booted again."""
+    load = Load(fill=512, zero=40, text=40, dirty=5, working_set=32, write=write, disk=2 if disk else 0, span=8)
     for boot in range(1, BOOTS_MAX + 1):
-        guest = Guest(lab, memory=MEMORY_MIB, load=Load(fill=512, zero=40, text=40, dirty=5, working_set=32, write=write))
+        guest = Guest(lab, memory=MEMORY_MIB, load=load, disk=SystemDisk() if disk else None)
         try:
             guest.start(lab.a)
             guest.wait_filled()
@@ -27,12 +31,22 @@ def new_guest(lab, write: str):
             guest.destroy()
 
 
-def measured(lab, mover, write: str, seconds: float):
+def warm_memory() -> None:
+    """Where the lab runs in a virtual machine, that gives free memory back within seconds, and its first use then takes a destination
+    four times as long. Whoever came soon after another migration would win."""
+    with mmap.mmap(-1, 2 * MEMORY_MIB << 20, flags=mmap.MAP_PRIVATE) as memory:
+        memory.madvise(mmap.MADV_HUGEPAGE)  # as QEMU does
+        for at in range(0, len(memory), mmap.PAGESIZE):
+            memory[at] = 1
+
+
+def measured(lab, mover, write: str, disk: bool, seconds: float):
     """A dict of figures; `outcome` is completed, stopped or failed. After the last two the lab is to be thrown away."""
     case = {"outcome": "completed", "load": round(os.getloadavg()[0], 1)}
     try:
-        guest = new_guest(lab, write)
-        mover.ready(lab)
+        guest = new_guest(lab, write, disk)
+        mover.ready(guest, lab)
+        warm_memory()
         guest.mark()
         bytes_before = sent(lab)
         with Processors(lab.a) as source, Processors(lab.b) as destination:
@@ -54,7 +68,23 @@ def measured(lab, mover, write: str, seconds: float):
         mover.end()
     if case["outcome"] == "completed":
         guest.destroy()
+        for host in lab.hosts.values() if disk else ():
+            guest.disk.remove(host)
     return case
+
+
+def is_good(case) -> bool:
+    return case["outcome"] == "completed" and case["whole"]
+
+
+def typical(runs):
+    """Of the runs of one mover: medians of time and downtime, and all else of the run in the middle. One that went wrong stands
+    for all."""
+    if bad := [run for run in runs if not is_good(run)]:
+        return bad[0]
+    middle = sorted(runs, key=lambda run: run["total_s"])[len(runs) // 2]
+    keys = ("total_s", "downtime_s")
+    return {**middle, **{key: median(run[key] for run in runs) for key in keys}, "runs": [{key: run[key] for key in keys} for run in runs]}
 
 
 def look_after(guest, lab, case):

@@ -20,6 +20,7 @@ class Link:
     congestion: Optional[str] = None  # the hosts' default
     rate: float = 0                   # bits/s of the line; 0: as fast as the machine copies
     delay: float = 0                  # seconds, each way
+    disk: bool = False                # the guest has a local one, which travels
 
     def between_hosts(self):
         if not self.options:
@@ -44,6 +45,7 @@ LINKS = (
     Link("veth", "veth, unlimited"),
     Link("10g", "10 Gbit/s", rate=10e9),
     Link("1g", "1 Gbit/s", rate=1e9),
+    Link("1g-disk", "1 Gbit/s, with a local disk", rate=1e9, disk=True),
     wan("clean", "100 Mbit/s", None),
     wan("cubic-0.1", "100 Mbit/s, 50 ms RTT, 0.1 % loss, CUBIC", "cubic", "0.1%"),
     wan("bbr-0.1", "100 Mbit/s, 50 ms RTT, 0.1 % loss, BBR", "bbr", "0.1%"),

@@ -32,12 +32,13 @@ class Libvirt:
     def missing(self):
         return None
 
-    def ready(self, lab):
-        pass
+    def ready(self, guest, lab):
+        if guest.disk:
+            guest.disk.create_empty(lab.b)
 
     def carry(self, guest, lab, seconds: float):
         command = ["virsh", "-q", "-c", "qemu:///system", "migrate", guest.name, "--live", "--persistent", "--undefinesource",
-                   *self.flags, lab.b.peer_uri]
+                   *self.flags, *(["--copy-storage-all"] if guest.disk else []), lab.b.peer_uri]
         finish(lab.a.popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True), seconds, "virsh migrate")
         return {}
 
@@ -59,13 +60,14 @@ class Dwcp:
         words = subprocess.run([self.program, "--help"], capture_output=True, text=True).stdout
         return None if re.search(r"^\s+agent\b", words, re.M) else f"{self.program} has no command 'agent'"
 
-    def ready(self, lab):
+    def ready(self, guest, lab):
         from migration.agents import Agents  # it takes the program from the environment when it is loaded
         self._agents = Agents(lab)
         self._agents.__enter__()
 
     def carry(self, guest, lab, seconds: float):
-        return json.loads(finish(self._agents[lab.a].begin(guest.name, lab.b, *self.flags), seconds, "dwcp migrate"))
+        flags = [*self.flags, *(["--copy-storage"] if guest.disk else [])]
+        return json.loads(finish(self._agents[lab.a].begin(guest.name, lab.b, *flags), seconds, "dwcp migrate"))
 
     def stages(self, lab):
         """Processor seconds of either side by stage, as the agents count them; the agents are new."""
@@ -82,14 +84,15 @@ class Dwcp:
         self._agents = None
 
 
-def movers(program: str):
-    parallel = ("--parallel", "--parallel-connections", "8")
+def movers(program: str, plain_text: bool = False):
+    tls = () if plain_text else ("--tls",)
+    parallel = (*tls, "--parallel", "--parallel-connections", "8")
     return [
-        Libvirt("precopy", "QEMU default"),
+        Libvirt("precopy", "QEMU default", *tls),
         Libvirt("multifd", "multifd ×8", *parallel),
         Libvirt("zstd", "multifd ×8 + zstd", *parallel, "--compressed", "--comp-methods", "zstd"),
-        Libvirt("xbzrle", "XBZRLE", "--compressed", "--comp-methods", "xbzrle", "--comp-xbzrle-cache", str(256 << 20)),
-        Libvirt("postcopy", "post-copy", "--postcopy", "--postcopy-after-precopy"),
+        Libvirt("xbzrle", "XBZRLE", *tls, "--compressed", "--comp-methods", "xbzrle", "--comp-xbzrle-cache", str(256 << 20)),
+        Libvirt("postcopy", "post-copy", *tls, "--postcopy", "--postcopy-after-precopy"),
         Dwcp(program),
         Dwcp(program, "encoded", "DWCP --encode", "--encode"),
         Dwcp(program, "carried", "DWCP --carry", "--carry"),

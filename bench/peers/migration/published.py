@@ -5,7 +5,7 @@ from published import NoFigures
 FILE = "README.md"
 PEERS = ["--peers", "precopy,zstd,dwcp"]
 QUICK = ["--only", "veth,clean,cubic-0.1", *PEERS, "--stop", "60"]
-FULL = [*PEERS, "--stop", "150"]
+FULL = [*PEERS, "--stop", "60", "--times", "3"]
 
 
 def cell(case, best: bool) -> str:
@@ -42,4 +42,7 @@ def rows(result):
 
 
 def seeds(result) -> str:
-    return f"losses by seed {result['asked']['seed']}, one migration each"
+    asked = result["asked"]
+    times = asked.get("times", 1)
+    security = "all under TLS, " if asked.get("tls") else ""
+    return f"{security}losses by seed {asked['seed']}, " + ("one migration each" if times == 1 else f"medians of {times} migrations in turns")

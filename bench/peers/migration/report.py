@@ -20,6 +20,8 @@ def limits(link):
     bounds = {}
     if link["delay_s"]:
         bounds["downtime"] = link["delay_s"], "the delay, one way"
+    if link.get("disk"):  # of which the least is not known
+        return bounds
     if least := content["compressed"]:
         bounds["bytes over the link"] = least * MTU_FRAME / MTU_PAYLOAD, f"{WHAT} by zstd -3, in full frames one way"
     # Where no line is slower than a compressor, compressing is no bound of the time.

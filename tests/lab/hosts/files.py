@@ -9,6 +9,7 @@ from pathlib import Path
 
 STOCK_USER = "libvirt-qemu"
 STOCK_ID = 64055  # of user and group, where the machine has none of that name
+QEMU_PKI = "/etc/libvirt/pki"  # empty until somebody wants QEMU to encrypt (qemu_tls.py)
 
 LIBVIRTD_CONF = """listen_tls = 0
 listen_tcp = 1
@@ -28,10 +29,12 @@ security_default_confined = 0
 namespaces = [ ]
 cgroup_controllers = [ ]
 stdio_handler = "file"
+migrate_tls_x509_cert_dir = "{pki}"
 """
 
 # (folder, mode, whether it belongs to QEMU's user): the postinst of libvirt-daemon-system, and the lab's own for serial lines.
 FOLDERS = (
+    (QEMU_PKI, 0o755, False),
     ("/var/lib/libvirt/images", 0o711, False),
     ("/var/lib/libvirt/boot", 0o711, False),
     ("/var/cache/libvirt", 0o711, False),
@@ -55,7 +58,7 @@ def lay(host, addresses, user: str):
     etc.mkdir(parents=True)
     uuid = str(ord(host.name) % 10) * 8 + "-aaaa-4aaa-8aaa-0000000000aa"
     (etc / "libvirtd.conf").write_text(LIBVIRTD_CONF.format(uuid=uuid))
-    (etc / "qemu.conf").write_text(QEMU_CONF.format(user=user))
+    (etc / "qemu.conf").write_text(QEMU_CONF.format(user=user, pki=QEMU_PKI))
 
     # libvirt does not start where the user that it was built for has no name (libvirt-daemon-system would make it).
     for file, line in (("passwd", f"{STOCK_USER}:x:{STOCK_ID}:{STOCK_ID}::/var/lib/libvirt:/usr/sbin/nologin\n"),
