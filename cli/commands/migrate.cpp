@@ -19,7 +19,7 @@ struct MigrateCommand {
   std::string vm, to, socket = default_control_socket, max_downtime, timeout, on_timeout, mode, within, by;
   std::vector<std::string> copy_disks, keep_disks;
   bool post_copy = false, carry = false, encode = false, copy_storage = false, overwrite = false, eject = false;
-  bool detach = false, json = false, quiet = false, dry_run = false, try_path = false;
+  bool sync_writes = false, detach = false, json = false, quiet = false, dry_run = false, try_path = false;
   std::optional<unsigned> throttle_max, priority;
 };
 
@@ -40,6 +40,7 @@ OrderedJson request_of(const MigrateCommand& o) {
   if (!o.keep_disks.empty()) request["keep_disks"] = o.keep_disks;
   if (o.overwrite) request["overwrite"] = true;
   if (o.eject) request["eject"] = true;
+  if (o.sync_writes) request["sync_writes"] = true;
   if (!o.max_downtime.empty()) request["downtime_max_s"] = to_seconds(parse_duration(o.max_downtime).value());
   if (!o.timeout.empty()) request["timeout_s"] = to_seconds(parse_duration(o.timeout).value());
   if (!o.on_timeout.empty()) request["on_timeout"] = o.on_timeout;
@@ -156,6 +157,8 @@ Run setup_migrate(CLI::App& app) {
       ->allow_extra_args(false);
   app.add_flag("--overwrite", options->overwrite, "write over files that lie at the destination in its disks' places");
   app.add_flag("--eject", options->eject, "take out media that the destination lacks");
+  app.add_flag("--sync-writes", options->sync_writes,
+               "writes to disks that travel wait for the destination, so that their copy catches up");
   app.add_option("--max-downtime", options->max_downtime, "such as 300ms; the configuration's when left out");
   app.add_option("--timeout,--max-time", options->timeout,
                  "how long it may take, such as 10min; the configuration's when left out");

@@ -329,6 +329,8 @@ Schema order() {
            {"keep_disks", Kind::texts, "Disks that stay."},
            {"overwrite", Kind::flag, "What lies in a travelling disk's place at the destination is replaced."},
            {"eject", Kind::flag, "Media that the destination lacks are taken out."},
+           {"sync_writes", Kind::flag,
+            "Writes to disks that travel wait for the destination, so that their copy catches up."},
            {"mode", Kind::text, "What the path is taken for.", "auto|datacenter|hybrid|internet"}},
           true};
 }

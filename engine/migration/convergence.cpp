@@ -12,6 +12,8 @@ constexpr std::size_t window_samples_max = 256;
 constexpr unsigned throttle_first = 20, throttle_step = 10;  // QEMU's auto-converge
 constexpr double seconds_in_line_then = 0.04;                // seconds, as the sender's pipeline is then sized
 constexpr double line_worth_waiting_for = 0.02;              // seconds
+constexpr double bulk_end = 1;                               // seconds of the first round
+constexpr Duration disks_lag_anyway = std::chrono::milliseconds(100);  // so often QEMU's mirror looks for writes
 constexpr Duration line_looked_at_over = std::chrono::milliseconds(300);
 constexpr unsigned patience_rounds = 2;  // without progress, before the guest is throttled (further)
 // QEMU throttles by itself, a step in two seconds or so. Rounds until then are not held against the guest.
@@ -117,6 +119,10 @@ Decision Convergence::decide(const Measurement& now) {
   if (path.value == 0) return decision;  // nothing is known of the path yet
 
   const double bytes_per_second = static_cast<double>(path.value) / 8;
+  // A hypervisor stops its guest by itself when a round leaves next to nothing, however far the disks are behind.
+  const bool bulk_goes_on =
+      now.rounds <= 1 && static_cast<double>(now.remaining.value) * r.wire_per_guest > bulk_end * bytes_per_second;
+  decision.disks_first = !bulk_goes_on && now.disks_take > std::max(policy_.downtime_max / 2, disks_lag_anyway);
   const double way_and_back = to_seconds(decision.way_and_back);
   // What is on its way does not wait; only the rest of what is unacknowledged does, at the rate at which it now gets
   // less: of several paths the slowest may be the only one that is still busy.
@@ -127,12 +133,13 @@ Decision Convergence::decide(const Measurement& now) {
     const double pace = std::clamp(static_cast<double>(lately.value) / 8, bytes_per_second / 4, bytes_per_second);
     line = under_way(now) / pace - way_and_back;
   }
+  const double disks = to_seconds(now.disks_take);
   const double remaining_on_wire = static_cast<double>(now.remaining.value) * r.wire_per_guest;
   // The way of the last page, of the destination's promise, and of the commit; the guest then runs. A round trip more
   // when some of the last pages need a second try.
   const double fixed = to_seconds(fixed_cost_) + 1.5 * way_and_back +
                        way_and_back * chance_of_repeat(under_way(now) + remaining_on_wire);
-  decision.downtime_predicted = seconds(fixed + line + remaining_on_wire / bytes_per_second);
+  decision.downtime_predicted = seconds(fixed + line + disks + remaining_on_wire / bytes_per_second);
 
   if (fixed > to_seconds(policy_.downtime_max) && !std::exchange(told_of_latency_, true))
     decision.reason = "the downtime cannot stay within " + to_string(policy_.downtime_max) +
@@ -156,18 +163,20 @@ Decision Convergence::decide(const Measurement& now) {
   // To wait for a line that empties costs the guest nothing.
   const bool bulk_travels = bulk_is_under_way(now, bytes_per_second, r.wire_per_guest, pages_that_fit);
   const bool wait = bulk_travels || (line > line_worth_waiting_for && line_empties());
-  if (const double left = time_for_pages - line; left > 0 && !wait)
+  if (const double left = time_for_pages - line - disks; left > 0 && !wait)
     decision.switchover_limit = Bytes(static_cast<std::uint64_t>(aim * left * bytes_per_second / r.wire_per_guest));
   const auto allowed = std::min(now.remaining, decision.switchover_limit);
   const double allowed_on_wire = static_cast<double>(allowed.value) * r.wire_per_guest;
   // What does not fit yet moves from the guest into the line, up to what may wait there then.
-  const bool fits = line + remaining_on_wire / bytes_per_second <= time_for_pages;
-  const double line_then = fits ? line : std::max(line, seconds_in_line_then);
+  const bool fits = line + disks + remaining_on_wire / bytes_per_second <= time_for_pages;
+  const double line_then = (fits ? line : std::max(line, seconds_in_line_then)) + std::min(disks, time_for_pages / 2);
   decision.downtime_at_limit = seconds(fixed + line_then + allowed_on_wire / bytes_per_second);
   const double net = bytes_per_second / r.wire_per_guest - static_cast<double>(now.dirty_rate.value) / 8;
   if (net > 0) decision.eta = seconds(static_cast<double>(now.remaining.value) / net);
   // When what is left would fit, only the line has to empty: then the rounds say nothing of convergence.
-  if (!gave_up_ && remaining_on_wire / bytes_per_second <= aim * time_for_pages && !guest_fills_line(path)) {
+  // Nor do they while memory waits for disks.
+  const bool would_fit = remaining_on_wire / bytes_per_second <= aim * time_for_pages && !guest_fills_line(path);
+  if (!gave_up_ && (would_fit || decision.disks_first)) {
     rounds_excused_ += rounds_begun;
     return decision;
   }

@@ -25,6 +25,7 @@ struct Measurement {
   Duration rtt{0};                // smoothed, with what waits in the path's queues
   Duration rtt_min{0};            // without; 0: unknown
   std::uint64_t retransmits = 0;  // segments that the transport had to repeat, since the start
+  Duration disks_take{0};         // for what has not arrived of disks that travel
 };
 
 struct Decision {
@@ -39,6 +40,7 @@ struct Decision {
   Duration eta{0};                 // until the switchover, 0: unknown
   std::string reason;              // said aloud when not empty
   Bytes room_for_hot{0};           // memory that may wait for the guest's stop, of what it writes most often
+  bool disks_first = false;        // memory is to wait until they have caught up
 };
 
 class Convergence {

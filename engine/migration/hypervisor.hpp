@@ -62,6 +62,8 @@ struct DiskChoice {
   bool overwrite =
       false;           // what lies at the destination in a travelling disk's place, and is no leftover of this guest
   bool eject = false;  // media that the destination lacks
+  // A write to a disk that travels is complete when the destination has it, too: the copy then always catches up.
+  bool sync_writes = false;
   friend bool operator==(const DiskChoice&, const DiskChoice&) = default;
 };
 
@@ -88,13 +90,14 @@ struct GuestOffer {
 };
 
 struct OutgoingStatus {
-  unsigned rounds = 0;                  // completed synchronisations of the dirty bitmap; the bulk pass is round 1
-  Bytes remaining{0};                   // dirty memory that is not yet in the stream
-  BitRate dirty_rate{0};                // memory dirtied lately, as bits per second; 0 before the first measurement
-  unsigned throttle_percent = 0;        // of vCPU time taken from the guest
-  bool guest_stopped = false;           // the switchover has begun: the guest is paused and the stream goes to its end
-  TimePoint stopped_at{};               // when; with guest_stopped only
-  Bytes disk_total{0}, disk_copied{0};  // of disks that travel with the guest
+  unsigned rounds = 0;            // completed synchronisations of the dirty bitmap; the bulk pass is round 1
+  Bytes remaining{0};             // dirty memory that is not yet in the stream
+  BitRate dirty_rate{0};          // memory dirtied lately, as bits per second; 0 before the first measurement
+  unsigned throttle_percent = 0;  // of vCPU time taken from the guest
+  bool guest_stopped = false;     // the switchover has begun: the guest is paused and the stream goes to its end
+  TimePoint stopped_at{};         // when; with guest_stopped only
+  // Of disks that travel with the guest. They differ by what has not arrived, also of what it writes meanwhile.
+  Bytes disk_total{0}, disk_copied{0};
 };
 
 // One ordered byte stream between the two hypervisors of one migration. It is carried by the migration's session and,
@@ -124,6 +127,7 @@ struct PipeTraits {
   std::uint8_t purpose = 0;  // told to the peer; its meaning belongs to the hypervisors
   bool urgent = false;       // overtakes bulk data: commands, requests for single pages
   bool compress = false;     // worth trying: memory and disk contents
+  bool disk = false;         // goes before memory where it has fallen behind; not told to the peer
 };
 
 class Pipes {

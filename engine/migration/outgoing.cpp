@@ -215,6 +215,7 @@ Task<void> Outgoing::move() {
   // Until more is known: what is worth to be carried is not worth to be compressed.
   if (movement_ == Movement::carried) pipes_->set_link(path_unlimited);
   // Pipes may carry before the hypervisor has said that they do.
+  if (!sender_) pipes_->set_bulk_limit(pipe_line_);
   transfer_began_ = platform.now();
   guest_ = co_await agent_->hypervisor.start_outgoing(request_.vm, std::move(agreed), *pipes_);
   setup_ += platform.now() - transfer_began_;

@@ -8,6 +8,7 @@
 
 #include "engine/migration/agent_state.hpp"
 #include "engine/migration/convergence.hpp"
+#include "engine/migration/disk_lag.hpp"
 #include "engine/migration/path_estimate.hpp"
 #include "engine/migration/path_watch.hpp"
 #include "engine/migration/standstill.hpp"
@@ -93,7 +94,10 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   void take_share(const Measurement& now);
   void notice_stop();
   void notice_standstill();
+  Bytes disks_behind() const;
+  void watch_disks(const Decision& decision, const Measurement& now);
   void size_pipeline(const Decision& decision, const Measurement& now);
+  void size_pipe_line(const Decision& decision, const Measurement& now);
   void tell_progress(const Decision& decision, const Measurement& now);
   Phase phase() const;
   void record_progress(const Decision& decision, const Measurement& now);
@@ -118,7 +122,9 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   std::unique_ptr<StreamSender> sender_;  // of pre-copy
   // Of post-copy, where the hypervisors' own streams go through pipes: what these carry.
   std::optional<PathEstimate> pipe_path_;
-  Bytes pipes_carried_{0}, pipe_line_{0};  // so far, at the last look; and what may wait in line
+  // What may wait in line, unless the path is known to be fast or slow: processors are late to answer at times.
+  static constexpr Bytes pipe_line_usual = MiB(1);
+  Bytes pipes_carried_{0}, pipe_line_ = pipe_line_usual;  // so far, at the last look; and what may wait in line
   std::unique_ptr<OutgoingGuest> guest_;
   Bytes memory_{0};     // of the guest
   std::string agreed_;  // what the destination's hypervisor said to its description
@@ -143,6 +149,8 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   bool late_ = false;              // it was told that it cannot be over in time
   bool too_slow_ = false;          // the path, for streams that are not encoded
   bool disks_begun_ = false;
+  DiskLag disk_lag_;
+  bool told_of_disks_ = false;
   ErrorCode failure_;  // what ended it
 };
 

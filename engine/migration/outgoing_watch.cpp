@@ -15,13 +15,16 @@ constexpr Duration line_near_end_of_round = std::chrono::milliseconds(150);
 constexpr double near_end_of_round = 0.5;                       // seconds that the rest of its memory takes
 constexpr Duration line_least = std::chrono::milliseconds(80);  // batches are encoded, applied and acknowledged
 constexpr Duration line_of_pipes = std::chrono::milliseconds(20);
-constexpr Bytes pipe_line_least = MiB(1);
+constexpr Duration line_of_slow_pipes = std::chrono::milliseconds(80);  // where the usual one would take longer
+constexpr Bytes pipe_line_least = KiB(128);
 constexpr Bytes hypervisors_say = KiB(256);  // to each other, at most, before the guest travels
 
 }  // namespace
 
 Task<void> Outgoing::steer() {
   path_watch_.emplace(agent_, session_);
+  // A hypervisor that is to give the migration up may have to be rid of its pages first.
+  const auto release = std::shared_ptr<void>(nullptr, [pipes = pipes_](void*) { pipes->let_disks_go_first(false); });
   if (!stopped_) claim_share();
   for (unsigned look = 0;; ++look) {
     path_watch_->look(!sender_ && session_->stats().window >= pipe_line_ / 2);
@@ -35,6 +38,7 @@ Task<void> Outgoing::steer() {
     const Decision decision = convergence_->decide(now);
     if (!stopped_) co_await keep_time(decision);
     if (!stopped_) co_await act(decision);
+    if (!stopped_) watch_disks(decision, now);
     size_pipeline(decision, now);
     tell_progress(decision, now);
     if (look % looks_per_record == 0) record_progress(decision, now);
@@ -90,7 +94,7 @@ Task<void> Outgoing::keep_time(const Decision& decision) {
   const bool post_copy = request_.movement == Movement::post_copy;
   const bool late = policy.timeout > Duration(0) && agent_->platform.now() - started_ > policy.timeout;
   if (late && !timed_out_) give_up_waiting(decision);
-  const bool switch_now = post_copy_on_timeout() ? timed_out_ : report_.rounds > 1;
+  const bool switch_now = post_copy_on_timeout() ? timed_out_ : report_.rounds > 1 && !decision.disks_first;
   if (!post_copy || !switch_now || cancelled_ || !may_stop_guest() || std::exchange(switched_, true)) co_return;
   watched_->pages_follow = true;
   session_->hold_on(in_between_patience);
@@ -122,7 +126,8 @@ void Outgoing::tell(std::string reason) {
 // 0: unknown. Disks go before memory, and of memory nothing is measured until then.
 Duration Outgoing::downtime_if_stopped(const Decision& decision) const {
   const OutgoingStatus guest = guest_->status();
-  if (guest.disk_copied >= guest.disk_total) return decision.downtime_predicted;
+  const bool memory_is_measured = guest.rounds > 0 && decision.downtime_predicted > Duration(0);
+  if (memory_is_measured || guest.disk_copied >= guest.disk_total) return decision.downtime_predicted;
   if (guest.disk_copied == Bytes(0)) return Duration(0);
   const Bytes rest = guest.disk_total - guest.disk_copied + memory_;
   return from_seconds(to_seconds(agent_->platform.now() - transfer_began_) * static_cast<double>(rest.value) /
@@ -197,6 +202,9 @@ Measurement Outgoing::measure() const {
   // Large chunks are acknowledged long after most of them has arrived, and then together.
   const mode::Detector* line = agent_->paths.find(entry_.partner);
   const bool line_is_known = sender_ && line && !line->rate_is_least() && line->rate() > BitRate(0);
+  // Of encoded memory the sender sees only what the disks leave to it.
+  const BitRate whole = std::max(sent.link, line ? line->rate() : BitRate(0));
+  const Duration disks = whole > BitRate(0) ? transfer_time(pipes_->on_the_wire(disks_behind()), whole) : Duration(0);
   return {.time = agent_->platform.now(),
           .rounds = guest.rounds,
           .remaining = sent.hot.with(guest.remaining),
@@ -208,7 +216,29 @@ Measurement Outgoing::measure() const {
           .link = line_is_known ? std::min(sent.link, line->rate()) : sent.link,
           .rtt = path.rtt_smoothed,
           .rtt_min = path.rtt_min,
-          .retransmits = path.segments_retransmitted};
+          .retransmits = path.segments_retransmitted,
+          .disks_take = disks - std::min(disks, path.rtt_min)};
+}
+
+Bytes Outgoing::disks_behind() const {
+  const OutgoingStatus guest = guest_->status();
+  return guest.disk_total - std::min(guest.disk_total, guest.disk_copied);
+}
+
+// A guest may write much for a while. Until memory travels nothing is given up for that: a timeout does, if any.
+void Outgoing::watch_disks(const Decision& decision, const Measurement& now) {
+  const Bytes behind = disks_behind();
+  const bool held_up = !silent_since_ && (decision.disks_first || behind > now.remaining);
+  const Duration stuck = disk_lag_.look(behind + now.remaining, held_up, now.time);
+  if (stuck < DiskLag::told_after || report_.forced_stop) return;
+  const std::string said = "the guest writes to its disks about as fast as the path carries it, and their copy is " +
+                           to_string(behind) + " behind; with --sync-writes its writes wait for the path";
+  if (!std::exchange(told_of_disks_, true)) tell(said);
+  const WhenNotConverging policy = request_.policy.when_not_converging;
+  if (stuck < DiskLag::given_up_after || now.rounds == 0 || policy == WhenNotConverging::go_on) return;
+  if (policy == WhenNotConverging::cancel) throw Error(Errc::not_converging, said);
+  accept_downtime(decision.downtime_predicted);
+  tell(said + "; by policy it is stopped, for " + to_string(decision.downtime_predicted) + " by forecast");
 }
 
 // Looked at before the guest's stop is noticed, so that the last look is at most look_every later.
@@ -225,12 +255,15 @@ void Outgoing::watch_transfer(const Measurement& now) {
 }
 
 // The bulk may fill every buffer; near the switchover what waits in line is downtime. A hypervisor may switch over by
-// itself as soon as nothing is left, so the line is to be short before that.
+// itself as soon as nothing is left, so the line is to be short before that, and disks are not to fall behind.
 void Outgoing::size_pipeline(const Decision& decision, const Measurement& now) {
+  const bool disks_first = disk_lag_.moves(guest_->status().disk_copied, now.time) && decision.disks_first &&
+                           !stopped_ && !report_.forced_stop;
   if (!sender_) {
-    pipe_line_ = std::max(pipe_line_least, bytes_in(decision.way_and_back + line_of_pipes, now.link));
-    return pipes_->set_bulk_limit(pipe_line_);
+    pipes_->let_disks_go_first(disks_first);
+    return size_pipe_line(decision, now);
   }
+  sender_->hold_back(disks_first);
   if (now.link.value == 0) return;
   const double per_guest = now.guest_bytes_read.value == 0 ? 1.0
                                                            : static_cast<double>(now.wire_bytes_made.value) /
@@ -247,6 +280,16 @@ void Outgoing::size_pipeline(const Decision& decision, const Measurement& now) {
     sender_->keep_line_short(line_near_end_of_round);
   else
     sender_->work_in_bulk();
+}
+
+// On a slow path the usual line takes longer than the guest may stand still: there it runs down with the round.
+void Outgoing::size_pipe_line(const Decision& decision, const Measurement& now) {
+  const bool known = pipe_path_ && pipe_path_->carries() > BitRate(0);
+  const Bytes at_the_end = bytes_in(decision.way_and_back + line_of_slow_pipes, now.link);
+  const Bytes of_slow_path = known ? at_the_end + (now.remaining + disks_behind()) / 2 : pipe_line_usual;
+  pipe_line_ = std::max(std::clamp(of_slow_path, pipe_line_least, pipe_line_usual),
+                        bytes_in(decision.way_and_back + line_of_pipes, now.link));
+  pipes_->set_bulk_limit(pipe_line_);
 }
 
 void Outgoing::tell_progress(const Decision& decision, const Measurement& now) {

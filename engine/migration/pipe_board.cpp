@@ -12,6 +12,7 @@ namespace {
 
 // Less than this much smaller is not worth the other side's work: one part in...
 constexpr std::size_t gain_least = 16;
+constexpr Bytes shrinking_remembered = MiB(4);
 constexpr std::size_t pieces_per_core = 2;  // of one pipe, between its writer and the session
 
 // Whether any of a few places looks as if it could be compressed.
@@ -36,6 +37,9 @@ struct PipeBoard::Side {
   std::deque<std::shared_ptr<Line>> arrived;  // opened by the peer, not yet accepted
   platform::Event arrived_one;
   Bytes bulk_limit{~std::uint64_t{0}};
+  std::multiset<PipeId> under_way;  // once for each piece
+  bool disks_first = false;
+  double disks_shrink_to = 1;
   platform::Event room;  // below it, or the session ended
   Bytes written{0};      // in bulk
   BitRate link{0};
@@ -43,6 +47,15 @@ struct PipeBoard::Side {
 
   void check() const {
     if (failed) throw Error(*failed);
+  }
+  // What the peer has not read of other pipes holds no pipe back that has nothing under way: its reader may be waiting
+  // for just this one, as QEMU does for all of its channels at a round's end.
+  bool holds_back(PipeId pipe, const PipeTraits& traits) const {
+    if (traits.urgent || failed) return false;
+    if (disks_first && !traits.disk) return true;
+    const amst::Stats stats = session->stats();
+    const Bytes unread = under_way.contains(pipe) ? Bytes(0) : std::min(stats.held_by_peer, stats.window);
+    return stats.window - unread > bulk_limit;
   }
 };
 
@@ -75,6 +88,7 @@ class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<L
   // Whether there is something left to read.
   Task<bool> next_head();
   Task<void> open_next();
+  bool may_begin_another(std::uint64_t offset) const;
   Task<void> send_in_turn(PipePiece piece, Slice bytes, bool compress);
   Task<void> send(const PipePiece& piece, Slice bytes);
 
@@ -157,8 +171,7 @@ Task<void> PipeBoard::Line::open_next() {
 Task<void> PipeBoard::Line::give(Slice bytes) {
   if (ended_) throw Error(Errc::internal, "pipe " + std::to_string(id_) + " is written to after its end");
   while (!bytes.empty()) {
-    while (!traits_.urgent && !side_->failed && side_->session->stats().window > side_->bulk_limit)
-      co_await side_->room.wait();
+    while (side_->holds_back(id_, traits_)) co_await side_->room.wait();
     side_->check();
     Slice first = bytes.sub(0, std::min<std::size_t>(bytes.size(), PipePiece::size_max.value));
     bytes.remove_prefix(first.size());
@@ -174,11 +187,17 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
       co_await send(piece, std::move(first));
       continue;
     }
-    while (unsent_.size() >= pieces_per_core * side_->platform.compute().cores()) co_await changed_.wait();
+    while (!may_begin_another(piece.offset)) co_await changed_.wait();
     side_->check();
     unsent_.insert(piece.offset);
     side_->packing->spawn(send_in_turn(piece, std::move(first), compress));
   }
+}
+
+// What is being compressed is downtime, too, when the guest stops.
+bool PipeBoard::Line::may_begin_another(std::uint64_t offset) const {
+  return unsent_.empty() || (unsent_.size() < pieces_per_core * side_->platform.compute().cores() &&
+                             Bytes(offset - *unsent_.begin()) / 2 < side_->bulk_limit);
 }
 
 // Several are compressed at once, but none overtakes another: the session's window could be full of pieces that the
@@ -235,10 +254,16 @@ Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
 }
 
 Task<void> PipeBoard::Line::send(const PipePiece& piece, Slice bytes) {
-  const amst::ChunkOptions options{
-      .channel = pipes_channel, .priority = traits_.urgent ? amst::Priority::switchover : amst::Priority::background};
+  const amst::ChunkOptions options{.channel = pipes_channel,
+                                   .priority = traits_.urgent ? amst::Priority::switchover : amst::Priority::background,
+                                   .tag = id_};
+  if (traits_.disk && piece.size > 0) {
+    const double weight = piece.size / static_cast<double>(shrinking_remembered.value);
+    side_->disks_shrink_to += weight * (static_cast<double>(bytes.size()) / piece.size - side_->disks_shrink_to);
+  }
   std::vector<Slice> payload(1, encode_head(piece));
   if (!bytes.empty()) payload.push_back(std::move(bytes));
+  side_->under_way.insert(id_);
   co_await side_->session->send(options, std::move(payload));
 }
 
@@ -247,8 +272,11 @@ PipeBoard::PipeBoard(platform::Platform& platform, std::shared_ptr<amst::Session
       next_id_(dialed ? 1 : 2),
       packing_(platform, platform.control()) {
   side_->packing = &packing_;
-  side_->session->on_acknowledged(pipes_channel, [weak = std::weak_ptr(side_)](std::uint64_t) {
-    if (const auto side = weak.lock()) side->room.notify_all();
+  side_->session->on_acknowledged(pipes_channel, [weak = std::weak_ptr(side_)](std::uint64_t pipe) {
+    const auto side = weak.lock();
+    if (!side) return;
+    side->under_way.extract(static_cast<PipeId>(pipe));
+    side->room.notify_all();
   });
 }
 
@@ -298,8 +326,16 @@ void PipeBoard::set_bulk_limit(Bytes limit) {
   side_->room.notify_all();
 }
 
+void PipeBoard::let_disks_go_first(bool first) {
+  if (std::exchange(side_->disks_first, first) && !first) side_->room.notify_all();
+}
+
 void PipeBoard::set_link(BitRate rate) { side_->link = rate; }
 Bytes PipeBoard::written() const { return side_->written; }
+
+Bytes PipeBoard::on_the_wire(Bytes of_disks) const {
+  return Bytes(static_cast<std::uint64_t>(static_cast<double>(of_disks.value) * side_->disks_shrink_to));
+}
 
 void PipeBoard::fail(const Failure& why) {
   if (side_->failed) return;

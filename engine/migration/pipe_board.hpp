@@ -30,10 +30,14 @@ class PipeBoard final : public Pipes {
   Task<Failure> carry();
   // How many bytes the session may have under way when a pipe that is not urgent sends more.
   void set_bulk_limit(Bytes limit);
+  // While this holds, of the pipes that are not urgent only those of disks send.
+  void let_disks_go_first(bool first);
   // What the path may carry, by which it is judged what to compress; 0: what streams say of it.
   void set_link(BitRate rate);
   // What was written to the pipes that are not urgent, before it was compressed.
   Bytes written() const;
+  // What so much of disks takes on the wire, as their contents have shrunk of late.
+  Bytes on_the_wire(Bytes of_disks) const;
 
  private:
   class Line;

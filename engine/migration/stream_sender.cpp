@@ -103,7 +103,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   Bytes unacknowledged{0};
   ReadAhead ahead;
   Bytes fits{0}, fits_beside{0};  // dirty_within(), and what was under way then
-  bool in_bulk = true;
+  bool in_bulk = true, held_back = false;
   Bytes line_limit = bulk_line_least;  // of what may wait in the session for a stream
   PathEstimate path_estimate;
   Duration rtt = session->path().rtt_min;
@@ -126,7 +126,7 @@ Task<void> StreamSender::State::wait_to_read() {
     const bool may_grow = collector.turns() == 0 || counters.link == BitRate(0);
     const BitRate growing = may_grow ? path_estimate.growing(platform.now()) : BitRate(0);
     ahead.allow_growth(bytes_in(growth_time + growth_round_trips * rtt, growing));
-    if (ahead.has_room(counters.wire_made - counters.wire_acked)) co_return;
+    if (!held_back && ahead.has_room(counters.wire_made - counters.wire_acked)) co_return;
     // This says nothing of the path: where busy processors make acknowledgements late, less and less would be read.
     co_await changed.wait();
   }
@@ -408,6 +408,10 @@ void StreamSender::keep_line_short(Duration waiting) {
 void StreamSender::read_ahead(Bytes line, Bytes more) {
   state_->ahead.allow(line, more, state_->platform.now());
   state_->changed.notify_all();
+}
+
+void StreamSender::hold_back(bool held) {
+  if (std::exchange(state_->held_back, held) && !held) state_->changed.notify_all();
 }
 
 void StreamSender::let_hot_pages_wait(Bytes room) {

@@ -50,6 +50,8 @@ class StreamSender {
   // The guest's stream is not read on while what was read of it and has not arrived takes more on the wire than `line`,
   // and `more` until this round ends. The less that is, the smaller are the batches.
   void read_ahead(Bytes line, Bytes more);
+  // While this holds the guest's stream is not read.
+  void hold_back(bool held);
   // So much of the pages that the guest writes most often may wait for the stream's end.
   void let_hot_pages_wait(Bytes room);
   // How much the guest may have dirty when it stops, where `limit` would fit beside what is under way now. The guest is

@@ -125,7 +125,8 @@ void read_options(Fields& fields, Order& order) {
   order.disks = {.copy = fields.names("copy_disks"),
                  .keep = fields.names("keep_disks"),
                  .overwrite = fields.flag("overwrite"),
-                 .eject = fields.flag("eject")};
+                 .eject = fields.flag("eject"),
+                 .sync_writes = fields.flag("sync_writes")};
   order.mode = path_mode(fields);
 }
 
@@ -226,6 +227,7 @@ std::string order_text(const Order& order) {
   say("keep_disks", order.disks.keep);
   say("overwrite", order.disks.overwrite);
   say("eject", order.disks.eject);
+  say("sync_writes", order.disks.sync_writes);
   if (order.mode) json["mode"] = mode::name_of(*order.mode);
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }

@@ -123,7 +123,12 @@ Verdict judge_of_old_source(const Disk& disk, const Sight& sight) {
 }
 
 std::string to_text(const Agreement& a) {
-  return Json{{"format", answer_format}, {"copy", a.copy}, {"eject", a.eject}}.dump();
+  return Json{{"format", answer_format}, {"copy", a.copy}, {"eject", a.eject}, {"sync_writes", true}}.dump();
+}
+
+bool lets_writes_wait(const std::string& answer) {
+  const Json json = Json::parse(answer, nullptr, false);
+  return json.is_object() && json.value("sync_writes", Json()) == true;
 }
 
 Result<Agreement> parse_agreement(const std::string& text) {

@@ -40,6 +40,8 @@ struct Agreement {
 std::string to_text(const Agreement& agreement);
 // Of foreign bytes. Errors: protocol_error.
 Result<Agreement> parse_agreement(const std::string& text);
+// Whether who gave that answer takes a migration with DiskChoice::sync_writes. Older agents do not.
+bool lets_writes_wait(const std::string& answer);
 
 // At the source: what is done of it. `answer` is empty where the destination's agent gives none: then what the user
 // asked for travels. Throws Error(protocol_error) when the destination wants a disk that must not be copied.

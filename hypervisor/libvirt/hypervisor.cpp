@@ -218,6 +218,9 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     if (const auto mark = leaving.marks->missing(); !mark.empty())
       throw Error(Errc::hypervisor_failed, mark.string() + " was removed while the other host was to look for it");
     Agreement agreed = settle(leaving.description.disks, options.agreed);
+    if (options.disks.sync_writes && !agreed.copy.empty() && !lets_writes_wait(options.agreed))
+      throw Error(Errc::refused,
+                  "the destination's agent is too old for --sync-writes; bring it up to date, or leave that out");
     disks_.leaves(connection, vm, leaving.description.disks, agreed);
     host_start_.suspend(connection, vm);  // while it moves libvirt changes nothing of it
     leaving.marks->remove();

@@ -66,6 +66,7 @@ MigrationTerms terms_of(const migration::MoveOptions& options, const std::vector
   }
   if (!disks.empty()) {
     terms.flags |= VIR_MIGRATE_NON_SHARED_DISK;
+    if (options.disks.sync_writes) terms.flags |= VIR_MIGRATE_NON_SHARED_SYNCHRONOUS_WRITES;
     terms.texts.emplace_back(VIR_MIGRATE_PARAM_DISKS_URI, "unix://" + paths.disks().string());
     // Named one by one: libvirt's own choice takes network disks and shared devices along, and copies them onto
     // themselves.

@@ -121,8 +121,8 @@ Task<void> Departure::accept_disks() {
   const auto self = shared_from_this();
   for (;;) {
     auto socket = co_await disk_listener_->accept();
-    const auto pipe =
-        pipes_->open({.purpose = static_cast<std::uint8_t>(Purpose::disk), .urgent = false, .compress = true});
+    const auto pipe = pipes_->open(
+        {.purpose = static_cast<std::uint8_t>(Purpose::disk), .urgent = false, .compress = true, .disk = true});
     co_await announce(*pipe);
     scope_->spawn(alone(platform_, "disk", relay(platform_, socket, pipe)));
   }

@@ -56,6 +56,10 @@ class Departure : public std::enable_shared_from_this<Departure> {
   void close_sockets();
   void check_ended();
 
+  // Of carried streams QEMU knows best when to stop the guest (MoveOptions::downtime): what the guest has written since
+  // the last round began it counts before it does. But it does not count what the copy of a disk lacks.
+  bool stops_by_itself() const { return options_.movement == migration::Movement::carried && disks_.empty(); }
+
   platform::Platform& platform_;
   Calls& calls_;
   VmId vm_;

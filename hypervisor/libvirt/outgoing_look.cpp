@@ -32,7 +32,23 @@ struct JobSight {
   Bytes sent{0};  // memory, zero pages included
 };
 
-JobSight see(virConnectPtr connection, const VmId& vm, unsigned long long set_downtime_ms) {
+// The migration's own figures of disks stand still once memory travels. Those of a disk's block job go on: its
+// end moves with what the guest writes.
+void see_copies(virDomainPtr domain, const std::vector<std::string>& disks, migration::OutgoingStatus& status) {
+  Bytes total{0}, copied{0};
+  for (const std::string& disk : disks) {
+    virDomainBlockJobInfo copy{};
+    if (virDomainGetBlockJobInfo(domain, disk.c_str(), &copy, 0) < 0)
+      throw_last(Errc::hypervisor_failed, "the copy of disk " + disk);
+    total += Bytes(copy.end);
+    copied += Bytes(copy.cur);
+  }
+  status.disk_total = total;
+  status.disk_copied = copied;
+}
+
+JobSight see(virConnectPtr connection, const VmId& vm, const std::vector<std::string>& disks,
+             unsigned long long set_downtime_ms) {
   JobSight sight;
   const Domain domain = look_up(connection, vm);
   if (!domain) return sight;
@@ -53,6 +69,7 @@ JobSight see(virConnectPtr connection, const VmId& vm, unsigned long long set_do
   sight.status.disk_copied = Bytes(stats[VIR_DOMAIN_JOB_DISK_PROCESSED]);
   if (sight.copying && set_downtime_ms > 0 && virDomainMigrateSetMaxDowntime(domain.get(), set_downtime_ms, 0) < 0)
     throw_last(Errc::hypervisor_failed, "the downtime of the migration");
+  if (sight.copying && sight.running) see_copies(domain.get(), disks, sight.status);
   return sight;
 }
 
@@ -67,11 +84,11 @@ migration::OutgoingStatus Departure::status() const {
 
 Task<bool> Departure::look() {
   const auto by_itself = std::chrono::duration_cast<std::chrono::milliseconds>(options_.downtime).count();
-  const std::int64_t downtime_ms = options_.movement == migration::Movement::carried
+  const std::int64_t downtime_ms = stops_by_itself()
                                        ? std::clamp<std::int64_t>(by_itself, natural_downtime_ms, longest_downtime_ms)
                                        : natural_downtime_ms;
-  const auto ask = [vm = vm_, set_ms = downtime_set_ ? 0 : downtime_ms](virConnectPtr connection) {
-    return see(connection, vm, static_cast<unsigned long long>(set_ms));
+  const auto ask = [vm = vm_, disks = disks_, set_ms = downtime_set_ ? 0 : downtime_ms](virConnectPtr connection) {
+    return see(connection, vm, disks, static_cast<unsigned long long>(set_ms));
   };
   const TimePoint begun = platform_.now();
   const JobSight sight = co_await calls_.run(ask);
@@ -101,10 +118,7 @@ Task<bool> Departure::look() {
 void Departure::allow_switchover(Bytes limit) {
   // Whoever has it stopped whatever is left need not wait until its disks are copied, and its memory is counted.
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
-  // Of carried streams QEMU knows best, and stops the guest by itself (MoveOptions::downtime): what the guest has
-  // written since the last round began it counts before it does.
-  const bool by_itself = options_.movement == migration::Movement::carried;
-  const bool fits = !by_itself && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
+  const bool fits = !stops_by_itself() && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
   if (stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   stop_.asked(platform_.now());
   scope_->spawn(alone(platform_, "stop", suspend()));

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "engine/platform/scope.hpp"
+
 namespace dwcp::model {
 
 namespace {
 
 constexpr Duration mirror_interval = std::chrono::milliseconds(20);  // between two looks at what the guest wrote
+constexpr Bytes receipt_every = KiB(256), under_way_most = MiB(16);  // the latter as QEMU's
 constexpr std::size_t contents_piece = DiskConfig::block_least.value;
 
 struct BlockHead {
@@ -50,6 +53,17 @@ std::uint64_t DiskMirror::dirty_blocks() const {
   return sum;
 }
 
+Bytes DiskMirror::total() const {
+  if (!in_step_ || handed_over_ || cancelled_ || failure_) return total_;
+  guest_->sync_disks(now_());
+  Bytes behind = unconfirmed_;
+  for (const std::size_t disk : disks_) {
+    const GuestDisk& tracked = guest_->disks()[disk];
+    behind += tracked.config().block() * tracked.dirty_blocks();
+  }
+  return copied() + behind;
+}
+
 Task<void> DiskMirror::run() {
   const auto self = shared_from_this();
   std::exception_ptr thrown;
@@ -65,28 +79,58 @@ Task<void> DiskMirror::run() {
 }
 
 Task<void> DiskMirror::mirror() {
-  for (;;) {
-    if (cancelled_) co_return co_await pipe_->end();
+  std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
+    scope.spawn(hear_receipts());
+    co_await send_passes();
+    while (!handed_over_ && !cancelled_) co_await changed_.wait();
+    scope.cancel();
+  };
+  co_await platform::in_scope(platform_, std::move(body));
+  co_await pipe_->end();
+}
+
+// Each over what is dirty when it begins. None waits for the receipt of the one before.
+Task<void> DiskMirror::send_passes() {
+  while (!cancelled_) {
+    const bool last = last_ && !guest_->running();
     guest_->sync_disks(now_());
     for (const std::size_t disk : disks_)
-      while (guest_->disks()[disk].dirty_blocks() > 0 && !cancelled_) co_await send_block(disk);
-    if (cancelled_) continue;
-    const bool last = last_ && !guest_->running();
-    co_await say(*pipe_, last ? Saying::disks_end : Saying::receipt);
-    const auto receipt = co_await hear(*pipe_, 0);
-    if (!receipt || receipt->saying != Saying::receipt)
-      throw Error(Errc::hypervisor_failed, "the destination gave the disks up");
-    in_step_ = true;
-    if (last) {
-      handed_over_ = true;
-      changed_.notify_all();
-      co_return co_await pipe_->end();
-    }
-    changed_.notify_all();
-    do {
-      if (!last_ && !cancelled_) co_await changed_.wait_until(platform_.now() + mirror_interval);
+      for (auto left = guest_->disks()[disk].dirty_blocks(); left > 0 && !cancelled_; --left) {
+        co_await send_block(disk);
+        if (unasked_ >= receipt_every) co_await ask_for_receipt(Receipt::of_blocks);
+        while (unconfirmed_ >= under_way_most && !cancelled_) co_await changed_.wait();
+      }
+    if (cancelled_) co_return;
+    co_await ask_for_receipt(last ? Receipt::of_all : Receipt::of_pass);
+    if (last) co_return;
+    guest_->sync_disks(now_());
+    while (!last_ && !cancelled_ && dirty_blocks() == 0) {
+      co_await changed_.wait_until(platform_.now() + mirror_interval);
       guest_->sync_disks(now_());
-    } while (!last_ && !cancelled_ && dirty_blocks() == 0);
+    }
+  }
+}
+
+Task<void> DiskMirror::ask_for_receipt(Receipt kind) {
+  asked_.emplace_back(kind, std::exchange(unasked_, Bytes(0)));
+  co_await say(*pipe_, kind == Receipt::of_all ? Saying::disks_end : Saying::receipt);
+}
+
+Task<void> DiskMirror::hear_receipts() {
+  while (!handed_over_) {
+    const auto receipt = co_await hear(*pipe_, 0);
+    if (!receipt || receipt->saying != Saying::receipt || asked_.empty())
+      throw Error(Errc::hypervisor_failed, "the destination gave the disks up");
+    const auto [kind, size] = asked_.front();
+    asked_.pop_front();
+    unconfirmed_ -= size;
+    if (in_step_) {
+      total_ += size;
+      copied_ = total_;
+    }
+    in_step_ = in_step_ || kind != Receipt::of_blocks;
+    handed_over_ = kind == Receipt::of_all;
+    changed_.notify_all();
   }
 }
 
@@ -99,6 +143,8 @@ Task<void> DiskMirror::send_block(std::size_t disk) {
   for (Bytes written{0}; written < from.config().block(); written += Bytes(contents_piece))
     fields.put_bytes(contents_of(head));
   const ByteVector body = fields.take();
+  unconfirmed_ += from.config().block();
+  unasked_ += from.config().block();
   co_await say(*pipe_, Saying::block, body);
   copied_ = std::min(total_, copied_ + from.config().block());
 }

@@ -2,6 +2,8 @@
 // each write as it comes, and the guest is let go only with nothing left to mirror.
 #pragma once
 
+#include <deque>
+
 #include "engine/platform/event.hpp"
 #include "hypervisor/model/guest.hpp"
 #include "hypervisor/model/pipe_messages.hpp"
@@ -23,11 +25,17 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
   Task<void> handed_over();
   void cancel();
 
-  Bytes total() const { return total_; }
+  // Once in step, with what the guest has written since and is not known to have arrived.
+  Bytes total() const;
   Bytes copied() const { return copied_; }
 
  private:
+  enum class Receipt { of_blocks, of_pass, of_all };
+
   Task<void> mirror();
+  Task<void> send_passes();
+  Task<void> ask_for_receipt(Receipt kind);
+  Task<void> hear_receipts();
   Task<void> send_block(std::size_t disk);
   Task<void> wait_for(const bool& what);
   std::uint64_t dirty_blocks() const;
@@ -39,6 +47,8 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
   std::shared_ptr<migration::Pipe> pipe_;
   platform::Event changed_;
   Bytes total_{0}, copied_{0};
+  Bytes unconfirmed_{0}, unasked_{0};  // sent without a receipt so far; and of that, none was asked for
+  std::deque<std::pair<Receipt, Bytes>> asked_;
   bool in_step_ = false, last_ = false, handed_over_ = false, cancelled_ = false;
   std::optional<Failure> failure_;
 };

@@ -117,8 +117,11 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
   const auto leaving = leaving_disks(resident, options);
   const bool all_travel = leaving.size() == resident.guest->disks().size();
   if (!leaving.empty() && !options.recover) {
+    if (options.disks.sync_writes)
+      throw Error(Errc::refused, "a modelled guest's writes cannot wait for the destination; leave sync_writes out");
     std::vector<std::size_t> disks(leaving.begin(), leaving.end());
-    auto pipe = pipes.open({.purpose = static_cast<std::uint8_t>(Purpose::disks), .urgent = false, .compress = false});
+    auto pipe = pipes.open(
+        {.purpose = static_cast<std::uint8_t>(Purpose::disks), .urgent = false, .compress = false, .disk = true});
     mirror = std::make_shared<DiskMirror>(platform_, resident.guest, std::move(disks), state_->now, std::move(pipe));
     spawn(vm, mirror->run());
   }

@@ -171,7 +171,7 @@ class Cluster:
         copy_disks: Iterable[str] | None = None, keep_disks: Iterable[str] | None = None, overwrite: bool | None = None,
         eject: bool | None = None, downtime_max_s: float | None = None, timeout_s: float | None = None,
         on_timeout: str | None = None, throttle_max_percent: int | None = None,
-        within_s: float | None = None, priority: int | None = None,
+        within_s: float | None = None, priority: int | None = None, sync_writes: bool | None = None,
     ) -> Migration:
         """Begins to move a running guest, and returns at once: `cluster.migrate("web-1", to="host-b").wait()`.
 
@@ -186,6 +186,7 @@ class Cluster:
         :param keep_disks: which are there already.
         :param overwrite: whether disks of those names there may be written over.
         :param eject: whether removable media are taken out.
+        :param sync_writes: whether writes to disks that travel wait for the destination, so that their copy catches up.
         :param downtime_max_s: how long the guest may stand still.
         :param timeout_s: how long it may take until the guest stops.
         :param on_timeout: what is done then: "cancel", "pause" or "post-copy".

@@ -1,10 +1,14 @@
 """A guest that writes much, on a slow line, is stopped only when what is left fits into its downtime."""
-from hosts import Failed, Load, Wan
+import re
+
+from case_disks import monitor_logged
+from hosts import Disk, Failed, Load, Wan
 from stage import Stage
 
 LINE = 50e6 / 8  # bytes a second
 DOWNTIME_S = 1.0
 DEVICES = 0.5e6  # bytes of their state, at most
+BEHIND_MOST = 12e6  # bytes of a disk, which shrink to half: half a second of its line
 
 
 def is_stopped_when_the_rest_fits(short):
@@ -21,4 +25,37 @@ def is_stopped_when_the_rest_fits(short):
         return f"at most {max(rests) / 1e6:.1f} MB travelled while it stood still; {stage.must_be_whole()}"
 
 
-CASES = [is_stopped_when_the_rest_fits]
+def with_busy_disk(writes: int, span: int):
+    """MiB a second, within so many; half of it is text, and the line carries some 22 of that."""
+    load = Load(fill=64, zero=0, text=0, dirty=2, working_set=8, disk=writes, span=span, check=5)
+    return Stage(link=Wan("delay=1ms,rate=100Mbit/s"), load=load, memory=160, disk=Disk(mib=256), settings="encoding: {kept_windows: 0B}\n")
+
+
+def behind_at_the_stop(host, log_from: int) -> int:
+    """Bytes: what the copy had to do in all, less what it had done when QEMU last told of it before the stop."""
+    log = host.path("/var/log/libvirt/libvirtd.log").read_bytes()[log_from:].decode(errors="replace")
+    before, _, after = log.partition('"event": "STOP"')
+    done = re.findall(r'"offset": (\d+)', before)
+    return int(re.findall(r'"len": (\d+)', after)[0]) - int(done[-1])
+
+
+def its_disk_catches_up_first(short):
+    """While memory travels the disk's copy falls behind, and QEMU does not count that."""
+    with monitor_logged(), with_busy_disk(writes=7, span=16) as stage:
+        for kind in ("--encode", "--carry"):
+            source = stage.here()
+            seen = source.path("/var/log/libvirt/libvirtd.log").stat().st_size
+            stage.move(kind)
+            if (behind := behind_at_the_stop(source, seen)) > BEHIND_MOST:
+                raise Failed(f"{kind}: the copy was {behind / 1e6:.1f} MB behind when the guest stopped")
+        return f"{stage.must_be_whole()}"
+
+
+def its_writes_wait_when_asked(short):
+    """Without that the copy of this disk never catches up."""
+    with with_busy_disk(writes=30, span=64) as stage:
+        report = stage.move("--sync-writes", "--timeout", "2min")
+        return f"{report['total_time_s']:.0f} s; {stage.must_be_whole()}"
+
+
+CASES = [is_stopped_when_the_rest_fits, its_disk_catches_up_first, its_writes_wait_when_asked]

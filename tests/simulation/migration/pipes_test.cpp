@@ -156,6 +156,31 @@ TEST(Pipes, AreNotOpenedWithoutEnd) {
   EXPECT_EQ(answer, Errc::out_of_budget);
 }
 
+TEST(Pipes, OneThatIsNotReadHoldsUpNoOther) {
+  TwoNodes nodes;
+  nodes.left(with_board(true, [&](PipeBoard& board, Platform& platform) -> Task<void> {
+    board.set_bulk_limit(MiB(1));
+    const auto full = board.open(bulk), other = board.open(bulk);
+    const ByteVector noise = content(MiB(8).value, 3);
+    std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
+      scope.spawn(full->write(noise));
+      co_await platform::sleep_for(platform, 5s);
+      co_await other->write(as_bytes("the round is over"));
+      co_await other->end();
+      scope.cancel();
+    };
+    co_await platform::in_scope(platform, std::move(body));
+  }));
+  std::string got;
+  nodes.right(with_board(false, [&](PipeBoard& board, Platform&) -> Task<void> {
+    const auto full = co_await board.accept(), other = co_await board.accept();
+    const ByteVector all = co_await read_all(*other);
+    got = as_text(all);
+  }));
+  nodes.finish(60s);
+  EXPECT_EQ(got, "the round is over");
+}
+
 // Whether the window holds the bulk up, or before that the line that it may fill.
 class FullPipe : public ::testing::TestWithParam<Bytes> {};
 INSTANTIATE_TEST_SUITE_P(Limits, FullPipe, ::testing::Values(Bytes(~std::uint64_t{0}), MiB(1)),

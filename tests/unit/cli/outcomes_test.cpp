@@ -92,18 +92,19 @@ TEST_F(Outcomes, MigrateSucceedsOnlyWhenTheGuestRunsThere) {
 
 TEST_F(Outcomes, WhatTheOptionsSayIsAskedFor) {
   const std::vector<std::string> answers{accepted + ended_as("completed")};
-  EXPECT_EQ(status_of({"migrate",      "web-1",   "--to",           "host-b", "--post-copy", "--copy-storage",
-                       "--copy-disk",  "vda",     "--copy-disk",    "vdb",    "--keep-disk", "vdc",
-                       "--overwrite",  "--eject", "--max-downtime", "40ms",   "--timeout",   "10min",
-                       "--on-timeout", "pause",   "--throttle-max", "20",     "--quiet"},
+  EXPECT_EQ(status_of({"migrate",      "web-1",   "--to",           "host-b", "--post-copy",   "--copy-storage",
+                       "--copy-disk",  "vda",     "--copy-disk",    "vdb",    "--keep-disk",   "vdc",
+                       "--overwrite",  "--eject", "--max-downtime", "40ms",   "--timeout",     "10min",
+                       "--on-timeout", "pause",   "--throttle-max", "20",     "--sync-writes", "--quiet"},
                       answers),
             0)
       << said_;
-  EXPECT_THAT(asked_, testing::ElementsAre(
-                          R"({"do":"migrate","vm":"web-1","to":"host-b","follow":true,"post_copy":true,)"
-                          R"("copy_storage":true,"copy_disks":["vda","vdb"],"keep_disks":["vdc"],"overwrite":true,)"
-                          R"("eject":true,"downtime_max_s":0.04,"timeout_s":600.0,"on_timeout":"pause",)"
-                          R"("throttle_max_percent":20,"dwcp":1,"id":1})"));
+  EXPECT_THAT(asked_,
+              testing::ElementsAre(
+                  R"({"do":"migrate","vm":"web-1","to":"host-b","follow":true,"post_copy":true,)"
+                  R"("copy_storage":true,"copy_disks":["vda","vdb"],"keep_disks":["vdc"],"overwrite":true,)"
+                  R"("eject":true,"sync_writes":true,"downtime_max_s":0.04,"timeout_s":600.0,"on_timeout":"pause",)"
+                  R"("throttle_max_percent":20,"dwcp":1,"id":1})"));
   EXPECT_EQ(status_of({"migrate", "web-1", "--to", "host-b", "--quiet"}, answers), 0);
   EXPECT_THAT(asked_,
               testing::ElementsAre(R"({"do":"migrate","vm":"web-1","to":"host-b","follow":true,"dwcp":1,"id":1})"));

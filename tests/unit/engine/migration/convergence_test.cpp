@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/migration/disk_lag.hpp"
+
 namespace dwcp::migration {
 namespace {
 
@@ -39,6 +41,40 @@ TEST(Convergence, SaysOnceThatPathAndHypervisorsAloneTakeTheDowntime) {
   const Decision second = path.look(1, MiB(1), BitRate(0));
   EXPECT_EQ(second.reason, "");
   EXPECT_NEAR(static_cast<double>(second.switchover_limit.value), 0.03 * 250e6, 1e3);  // still moves on
+}
+
+TEST(Convergence, DisksThatAreBehindCountAsDowntimeAndGoFirstOnceTheBulkIsOver) {
+  Convergence c(Policy{.downtime_max = 300ms}, 10ms);
+  Measurement now{
+      .time = TimePoint{}, .rounds = 1, .remaining = GiB(1), .link = BitRate(800'000'000), .disks_take = 1s};
+  EXPECT_FALSE(c.decide(now).disks_first);
+  now.remaining = MiB(1);
+  const Decision behind = c.decide(now);
+  EXPECT_TRUE(behind.disks_first);
+  EXPECT_EQ(behind.switchover_limit, Bytes(0));
+  EXPECT_GT(behind.downtime_predicted, 1s);
+  now.disks_take = 90ms;
+  const Decision near = c.decide(now);
+  EXPECT_FALSE(near.disks_first);
+  EXPECT_NEAR(static_cast<double>(near.switchover_limit.value), 0.2 * 100e6, 1e3);
+}
+
+TEST(DiskLag, DisksThatStandStillAreNotWaitedFor) {
+  DiskLag lag;
+  const TimePoint begin = TimePoint{} + 10s;
+  EXPECT_TRUE(lag.moves(MiB(1), begin));
+  EXPECT_TRUE(lag.moves(MiB(1), begin + 100ms));
+  EXPECT_FALSE(lag.moves(MiB(1), begin + 300ms));
+  EXPECT_TRUE(lag.moves(MiB(2), begin + 400ms));
+}
+
+TEST(DiskLag, OnlyTimeInWhichDisksHoldItUpWithoutProgressCounts) {
+  DiskLag lag;
+  EXPECT_EQ(lag.look(MiB(8), true, TimePoint{} + 1s), 0s);
+  EXPECT_EQ(lag.look(MiB(9), true, TimePoint{} + 3s), 2s);
+  EXPECT_EQ(lag.look(MiB(9), false, TimePoint{} + 60s), 2s);
+  EXPECT_EQ(lag.look(MiB(8), true, TimePoint{} + 61s), 3s);
+  EXPECT_EQ(lag.look(MiB(7), true, TimePoint{} + 62s), 0s);
 }
 
 TEST(Convergence, SlowHypervisorsLeavePagesAThirdOfWhatTheyTake) {

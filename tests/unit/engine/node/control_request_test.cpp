@@ -40,9 +40,10 @@ TEST(ControlRequest, ReadsAMigration) {
 
 TEST(ControlRequest, ReadsWhichDisksTravel) {
   const auto request = parse(
-      R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","copy_disks":["vda"],"keep_disks":["vdb","sda"],"eject":true})");
+      R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","copy_disks":["vda"],"keep_disks":["vdb","sda"],"eject":true,"sync_writes":true})");
   ASSERT_TRUE(request) << request.error().message();
-  const migration::DiskChoice wanted{.copy = {"vda"}, .keep = {"vdb", "sda"}, .overwrite = false, .eject = true};
+  const migration::DiskChoice wanted{
+      .copy = {"vda"}, .keep = {"vdb", "sda"}, .overwrite = false, .eject = true, .sync_writes = true};
   EXPECT_EQ(std::get<MigrateRequest>(request->what).order.disks, wanted);
   EXPECT_NE(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","copy_disks":"vda"})").find("a list of up to"),
             std::string::npos);

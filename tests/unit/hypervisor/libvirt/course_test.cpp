@@ -87,6 +87,13 @@ TEST_F(Terms, OfAPlainMigration) {
   EXPECT_EQ(terms.numbers, Numbers{});
 }
 
+TEST_F(Terms, LetWritesWaitOnlyWhereDisksTravel) {
+  const migration::MoveOptions options{.disks = {.sync_writes = true}};
+  EXPECT_EQ(terms_of(options, {"vda"}, paths).flags,
+            always | VIR_MIGRATE_NON_SHARED_DISK | VIR_MIGRATE_NON_SHARED_SYNCHRONOUS_WRITES);
+  EXPECT_EQ(terms_of(options, {}, paths).flags, always);  // libvirt refuses the one without the other
+}
+
 TEST_F(Terms, NameTheDisksThatTravelAndTheThrottlesLimit) {
   const MigrationTerms terms = terms_of({.throttle_max = 30}, {"vda", "vdc"}, paths);
   EXPECT_EQ(terms.flags, always | VIR_MIGRATE_NON_SHARED_DISK | VIR_MIGRATE_AUTO_CONVERGE);

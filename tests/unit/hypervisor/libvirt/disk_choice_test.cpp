@@ -134,6 +134,8 @@ TEST(Agreement, RoundTrip) {
 }
 
 TEST(Agreement, ThatIsNoneIsRefused) {
+  EXPECT_TRUE(lets_writes_wait(to_text(Agreement{})));
+  for (const char* older : {"", R"({"format":1,"copy":["vda"],"eject":[]})"}) EXPECT_FALSE(lets_writes_wait(older));
   for (const char* text : {"null", "{}", "[]", "{", R"({"format":2,"copy":[],"eject":[]})",
                            R"({"format":1,"copy":"vda","eject":[]})", R"({"format":1,"copy":[1],"eject":[]})"}) {
     const auto parsed = parse_agreement(text);
