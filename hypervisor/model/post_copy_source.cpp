@@ -93,6 +93,7 @@ Task<void> GuestHost::Giver::push() {
       if (failure_) co_return;
       co_await changed_.wait();
     }
+    if (mirror_) co_await mirror_->in_step();  // as with libvirt, disks go before memory
     TimePoint began = platform_.now();
     while (state_->gives(vm_, giving_) && !failure_) {
       // In a live world making pages takes time, and whatever else the agent does waits.
