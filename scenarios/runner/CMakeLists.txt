@@ -16,4 +16,4 @@ dwcp_component(scenarios
   SOURCES live.cpp live_host.cpp live_network.cpp live_report.cpp worlds.cpp ${simulated}
   PUBLIC dwcp::runner dwcp::node
   PRIVATE dwcp::native ${simulator})
-dwcp_cold(dwcp_runner)
+dwcp_cold(dwcp_runner dwcp_scenarios)
