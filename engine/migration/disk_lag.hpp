@@ -13,8 +13,12 @@ class DiskLag {
   static constexpr Duration told_after = std::chrono::seconds(20), given_up_after = std::chrono::minutes(2);
 
   // For how long the disks have held the migration up since it was nearer to its end than ever. `left`: of disks and
-  // memory.
-  Duration look(Bytes left, bool held_up, TimePoint now) {
+  // memory. It leaps when memory begins to travel, so the count begins anew then.
+  Duration look(Bytes left, bool held_up, TimePoint now, bool memory_travels) {
+    if (memory_travels && !std::exchange(memory_travels_, true)) {
+      least_ = nothing_seen;
+      stuck_ = Duration(0);
+    }
     const TimePoint before = std::exchange(looked_, now);
     if (!held_up) return stuck_;
     stuck_ = left < least_ ? Duration(0) : stuck_ + (now - before);
@@ -31,10 +35,12 @@ class DiskLag {
 
  private:
   static constexpr Duration stands_after = std::chrono::milliseconds(200);
+  static constexpr Bytes nothing_seen{~std::uint64_t{0}};
 
   Bytes copied_{0};
   TimePoint moved_at_{};
-  Bytes least_{~std::uint64_t{0}};
+  bool memory_travels_ = false;
+  Bytes least_ = nothing_seen;
   TimePoint looked_{};
   Duration stuck_{0};
 };

@@ -229,7 +229,7 @@ Bytes Outgoing::disks_behind() const {
 void Outgoing::watch_disks(const Decision& decision, const Measurement& now) {
   const Bytes behind = disks_behind();
   const bool held_up = !silent_since_ && (decision.disks_first || behind > now.remaining);
-  const Duration stuck = disk_lag_.look(behind + now.remaining, held_up, now.time);
+  const Duration stuck = disk_lag_.look(behind + now.remaining, held_up, now.time, now.rounds > 0);
   if (stuck < DiskLag::told_after || report_.forced_stop) return;
   const std::string said = "the guest writes to its disks about as fast as the path carries it, and their copy is " +
                            to_string(behind) + " behind; with --sync-writes its writes wait for the path";

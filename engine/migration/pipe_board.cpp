@@ -99,8 +99,8 @@ class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<L
 
   std::uint64_t written_ = 0;
   bool ended_ = false;
-  std::set<std::uint64_t>
-      unsent_;  // offsets of pieces that are being compressed, or wait for their turn or the session
+  // Offsets of pieces that are being compressed, or wait for their turn or the session.
+  std::set<std::uint64_t> unsent_;
   hde::CodecChooser chooser_;
 
   std::map<std::uint64_t, amst::Delivery> pieces_;  // by offset

@@ -70,11 +70,18 @@ TEST(DiskLag, DisksThatStandStillAreNotWaitedFor) {
 
 TEST(DiskLag, OnlyTimeInWhichDisksHoldItUpWithoutProgressCounts) {
   DiskLag lag;
-  EXPECT_EQ(lag.look(MiB(8), true, TimePoint{} + 1s), 0s);
-  EXPECT_EQ(lag.look(MiB(9), true, TimePoint{} + 3s), 2s);
-  EXPECT_EQ(lag.look(MiB(9), false, TimePoint{} + 60s), 2s);
-  EXPECT_EQ(lag.look(MiB(8), true, TimePoint{} + 61s), 3s);
-  EXPECT_EQ(lag.look(MiB(7), true, TimePoint{} + 62s), 0s);
+  EXPECT_EQ(lag.look(MiB(8), true, TimePoint{} + 1s, true), 0s);
+  EXPECT_EQ(lag.look(MiB(9), true, TimePoint{} + 3s, true), 2s);
+  EXPECT_EQ(lag.look(MiB(9), false, TimePoint{} + 60s, true), 2s);
+  EXPECT_EQ(lag.look(MiB(8), true, TimePoint{} + 61s, true), 3s);
+  EXPECT_EQ(lag.look(MiB(7), true, TimePoint{} + 62s, true), 0s);
+}
+
+TEST(DiskLag, ALongCatchingUpIsProgressAlthoughTheFirstCopyCameNearer) {
+  DiskLag lag;
+  EXPECT_EQ(lag.look(KiB(64), true, TimePoint{} + 1s, false), 0s);
+  for (int minute = 1; minute <= 5; ++minute)
+    EXPECT_EQ(lag.look(GiB(6 - minute), true, TimePoint{} + minute * 60s, true), 0s);
 }
 
 TEST(Convergence, SlowHypervisorsLeavePagesAThirdOfWhatTheyTake) {
