@@ -20,6 +20,7 @@ python_test_packages=(python3-pandas python3-matplotlib python3-distributed pyth
 docs_packages=(python3 mkdocs mkdocs-material)
 # Reports and the site are tried in a browser where the system has these; elsewhere those tests are skipped.
 browser_packages=(chromium chromium-driver python3-selenium)
+mutant_packages=(bubblewrap)
 lint_packages=(shellcheck)
 
 has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }

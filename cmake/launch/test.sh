@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# ./dwcp test, and ./dwcp test --lab
+# ./dwcp test, with --lab and --mutants
 
 # Shows what ctest says only where it matters: failures with their output, and the line that counts.
 show_test_results() {
@@ -56,9 +56,22 @@ run_lab() {
   exit "$failed"
 }
 
+# Bugs are planted in a copy of the release's build, which has to be whole once.
+run_mutants() {
+  if [[ ! -d $root/build/mutants/release && " $* " != *" --help "* ]]; then
+    lock_build
+    ensure_packages program test python mutant
+    configure release DWCP_BUILD_TESTS=ON DWCP_BUILD_PYTHON=ON
+    build release all
+    exec 9>&-
+  fi
+  exec /usr/bin/python3 -B "$root/tests/mutants/run.py" "$@"
+}
+
 run_tests() {
   local preset=release excluded=slow arguments=()
   [[ ${1-} != --lab ]] || run_lab "${@:2}"
+  [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
   for argument in "$@"; do
     case $argument in
       --slow) excluded= ;;
