@@ -109,10 +109,19 @@ class TryProcess {
       return;
     }
     const auto host = static_cast<std::size_t>(found - hosts.begin());
-    if (what == "start" && !hosts_[host]->lives()) hosts_[host]->start();
+    if (what == "start" && !hosts_[host]->lives()) start_again(host);
     if (what == "kill" && hosts_[host]->lives()) {
       hosts_[host]->kill();
       tell("killed", host, "'s agent is dead; its guests run on. 'start " + name + "' begins another");
+    }
+  }
+
+  // Its file may have been edited meanwhile: a mistake there is that host's alone.
+  void start_again(std::size_t host) {
+    try {
+      hosts_[host]->start();
+    } catch (const Error& error) {
+      host_failed(host, {error.code(), error.detail()});
     }
   }
 
