@@ -3,9 +3,15 @@ dwcp_test(cli SOURCES exit_codes_test.cpp outcomes_test.cpp program_test.cpp
   ${PROJECT_SOURCE_DIR}/cli/exit_codes.cpp LIBS dwcp::base)
 target_compile_definitions(test_cli PRIVATE DWCP_PROGRAM="$<TARGET_FILE:dwcp_program>")
 add_dependencies(test_cli dwcp_program)
+# What its commands are made of, without a process.
+dwcp_test(cli_parts
+  SOURCES cluster/invitations_test.cpp security/credential_watch_test.cpp security/files_test.cpp try/layout_test.cpp try/orders_test.cpp
+    try/screen_test.cpp
+  LIBS dwcp::cli_try)
 find_program(DWCP_SYSTEM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
 if(DWCP_SYSTEM_PYTHON)
-  foreach(name IN ITEMS orders printed_text received_files shown statuses transfer_options try)
+  foreach(name IN ITEMS gate membership orders page pki printed_text received_files registry scenarios shown statuses transfer_options
+      transfer_output try try_orders)
     add_test(NAME cli.${name}
       COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:dwcp_program>)
     set_tests_properties(cli.${name} PROPERTIES TIMEOUT 300)

@@ -1,0 +1,151 @@
+"""dwcp gate, of results and other builds that are made up here: what it records, what it prints where, and what it refuses."""
+
+from __future__ import annotations
+
+import json
+import unittest
+from datetime import datetime, timezone
+
+from program_case import ABORTED, FAILED, INVALID, PASSED, SCENARIO, THRESHOLD, USAGE, ProgramCase, result
+
+UPDATE = "--update --why because"
+
+
+class Gate(ProgramCase):
+    def recorded(self) -> None:
+        self.file("good/result.json", result())
+        self.file("bad/result.json", result(wire=2_000_000))
+        self.output(f"gate good --baseline base.json {UPDATE}")
+
+    def test_a_folder_has_a_baseline_of_each_suite(self) -> None:
+        for i, name in enumerate(("north/a", "north/b", "south/a")):
+            self.file(f"runs/{i}/result.json", result(name))
+        self.file("runs/bench.json", '{"bench": "codecs", "rows": []}')
+        (self.folder / "there.json").mkdir()
+        days = {datetime.now(timezone.utc).date().isoformat()}
+        for folder in ("new", "there.json"):
+            self.assertEqual(self.output(f"gate runs --baseline {folder} {UPDATE}"),
+                             f"{folder}/north.json: 2 recorded, of them 2 new\n{folder}/south.json: 1 recorded, of them 1 new\n")
+            self.assertEqual(self.names_in(folder), ["north.json", "south.json"])
+        days.add(datetime.now(timezone.utc).date().isoformat())
+        (entry,) = json.loads(self.text_of("new/south.json"))["history"]
+        self.assertEqual(entry["why"], "because")
+        self.assertIn(entry["date"], days)
+
+    def test_an_update_tells_what_became_of_the_rest(self) -> None:
+        self.recorded()
+        self.file("other/result.json", result(seed=2))
+        for words, told in (
+            ("other", "1 recorded, of them 1 new; 1 were not run and stay (--drop-missing)"),
+            ("good --drop-missing", "1 recorded, of them 0 new; 1 dropped"),
+            ("good --spread other --spread bad", "1 recorded, of them 0 new; 1 tolerances widened"),
+        ):
+            self.assertEqual(self.output(f"gate {words} --baseline base.json {UPDATE}"), f"base.json: {told}\n")
+        self.output("gate bad --baseline base.json")
+
+    def test_nothing_is_recorded_unless_all_is_fit(self) -> None:
+        self.file("runs/1/result.json", result("north/a", commit="abc-dirty"))
+        self.file("runs/2/result.json", result("south/a", world="live"))
+        self.assertEqual(self.dwcp(f"gate runs --baseline base {UPDATE}")[0], USAGE)
+        self.assertEqual(self.names_in("."), ["runs"])
+        self.assertEqual(self.dwcp(f"gate runs/1 --baseline base {UPDATE}"), (
+            PASSED, "base/north.json: 1 recorded, of them 1 new\n",
+            "dwcp: the figures are of abc-dirty: of a build with changes that are not committed, which nobody can build again\n"))
+
+    def test_quiet_is_one_line_only_where_all_is_well(self) -> None:
+        self.recorded()
+        self.file("other/result.json", result(seed=2))
+        self.assertRegex(self.output("gate good --baseline base.json --quiet"), r"^\d+ figures within their limits, 1 run\n$")
+        self.assertIn("✗ migration.bytes_wire", self.output("gate bad --baseline base.json --quiet", THRESHOLD))
+        self.assertIn("there is no result of it", self.output("gate other --baseline base.json --quiet", FAILED))
+        plain = self.output("gate good --baseline base.json")
+        self.assertRegex(plain, r"✓ \d+ figures within their limits")
+        self.assertNotIn("migration.bytes_wire", plain)
+        self.assertIn("migration.bytes_wire", self.output("gate good --baseline base.json --all"))
+
+    def test_annotations_are_for_github_and_never_among_json(self) -> None:
+        self.recorded()
+        gate, annotation = "gate bad --baseline base.json", "::error file=a.yaml"
+        self.assertNotIn(annotation, self.output(gate, THRESHOLD, GITHUB_ACTIONS="false"))
+        self.assertIn(annotation, self.output(gate, THRESHOLD, GITHUB_ACTIONS="true"))
+        status, output, beside = self.dwcp(f"{gate} --annotations --json --junit gate.xml")
+        self.assertEqual((status, json.loads(output)["verdict"]), (THRESHOLD, "regressed"))
+        self.assertIn(annotation, beside)
+        self.assertIn("<failure", self.text_of("gate.xml"))
+        status, _, said = self.dwcp(f"{gate} --junit none/gate.xml")
+        self.assertEqual((status, said), (FAILED, "dwcp: storage failed: 'none/gate.xml' could not be written\n"))
+
+    def test_what_is_missing_of_its_command_line_is_named(self) -> None:
+        for words, message in (
+            ("runs", "gate needs --baseline (figures that follow from seeds), --against (a wall clock), or both"),
+            ("--baseline base.json", "nothing to gate: name a folder of results, scenario files, or a suite with --suite"),
+            ("runs --baseline base.json --update", "--update needs --why: the reason stays in the baseline"),
+            (f"runs --against ./other {UPDATE}", "--update needs --baseline, the file or folder to record in"),
+            ("runs --against ./other", "--against needs scenarios to run: name files, or a suite with --suite"),
+        ):
+            self.refuses(f"gate {words}", USAGE, f"bad value: {message}")
+
+    def test_it_runs_suites_and_files_and_misses_nothing_else(self) -> None:
+        self.file("library/suite/a.yaml", SCENARIO)
+        self.file("b.yml", SCENARIO.replace("suite/a", "suite/b"))
+        self.file("elsewhere/result.json", result("suite/c"))
+        status, output, said = self.dwcp(f"gate b.yml elsewhere --suite suite --scenarios library --baseline base.json --out a/b --quiet {UPDATE}")
+        if "has no simulator" in said:
+            self.skipTest("a build without a simulator")
+        self.assertEqual((status, output), (PASSED, "base.json: 3 recorded, of them 3 new\n"), said)
+        self.assertEqual(len(list(self.folder.glob("a/b/*/suite/*/latest"))), 2)
+        self.assertRegex(self.output("gate --suite suite --scenarios library --baseline base.json --out a/b --quiet"), "limits, 1 run\n$")
+
+    def test_the_self_test_tells_each_case(self) -> None:
+        *cases, last = self.output("gate --self-test").splitlines()
+        self.assertEqual(last, "the gate finds what it must")
+        self.assertGreater(len(cases), 10)
+        for case in cases:
+            self.assertRegex(case, r"^  ✓ \w.*  \(.+\)$")
+
+
+class Against(ProgramCase):
+    """The other build is a script, which is called as `run SCENARIO --quiet --out FOLDER`."""
+
+    GATE = "gate a.yaml --against ./other --out out"
+    LEAVES = 'mkdir "$5" && cp left.json "$5/result.json"'
+
+    def test_what_the_other_build_refuses_is_told(self) -> None:
+        self.refuses(self.GATE, USAGE, "not found: './other' cannot be run: No such file or directory")
+        for does, status, message in (
+            ("exit 104", INVALID, "bad scenario: see above"),
+            ("exit 2", USAGE, "bad value: './other run' refused what it was given"),
+            ("echo nobody hears this; exit 3", FAILED, "internal error: './other run' ended with status 3 and left no result"),
+            ("kill -9 $$", FAILED, "internal error: './other run' ended with status 137 and left no result"),
+            ("exit 105", ABORTED, "cancelled: './other run' ended with status 105 and left no result"),
+        ):
+            self.script("other", does)
+            self.refuses(self.GATE, status, message)
+        self.assertEqual(len(self.names_in("out")), 6, "each has a folder of its own, also within one second")
+        for name in self.names_in("out"):
+            self.assertRegex(name, r"^20\d{6}-\d{6}(-[2-6])?$")
+
+    def test_an_interruption_is_told_from_a_run_that_gave_up(self) -> None:
+        self.script("other", f"{self.LEAVES}; exit 105")
+        self.file("left.json", result())
+        self.refuses(self.GATE, ABORTED, "cancelled: the runs were interrupted")
+        self.file("left.json", result(verdict="aborted", reason="time is up"))
+        status, _, said = self.dwcp(self.GATE)
+        self.assertEqual(status, USAGE)
+        self.assertRegex(said, "^dwcp: bad value: suite/a did not pass: .*time is up")
+        self.refuses("gate a.yaml --against ./other --out other/out", FAILED, "storage failed: no folder for results in 'other/out': Not a directory")
+
+    def test_the_two_take_turns_in_beginning_and_the_slower_is_found(self) -> None:
+        self.file("a.yaml", SCENARIO)
+        self.file("left.json", result(wall_time_s=1e-6))
+        self.script("other", f'echo "$@" >>calls; {self.LEAVES}')
+        wall = {one["metric"]: one for one in self.json_of(f"{self.GATE} --repeats 6", THRESHOLD)["wall_clock"]}
+        self.assertEqual({metric: (one["scenario"], one["count_before"], one["count_now"]) for metric, one in wall.items()},
+                         {"run.cpu_time_s": ("suite/a", 6, 6), "run.wall_time_s": ("suite/a", 6, 6)})
+        self.assertEqual((wall["run.wall_time_s"]["median_before"], wall["run.wall_time_s"]["outcome"]), (1e-6, "regression"))
+        (folder,) = self.names_in("out")
+        self.assertEqual(self.text_of("calls").splitlines(), [f"run a.yaml --quiet --out out/{folder}/{turn}-before" for turn in (1, 4, 5, 8, 9, 12)])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,110 @@
+"""What dwcp cluster tells of hosts, rules and who decides, where shown.txt has no screen of it."""
+
+from __future__ import annotations
+
+import os
+import pty
+import unittest
+
+from program_case import FAILED, PASSED, PATIENCE, ProgramCase
+from scripted_agent import Agent
+
+REGISTRY = "GET /v1/registry"
+HOSTS = {"GET /v1/cluster": {"cluster": "prod", "hosts": 1, "guests": 2, "answered_by": "a"},
+         "GET /v1/hosts": {"hosts": [{"name": "a", "state": "alive", "guests": 2, "takes_guests": False, "text": "is emptied"}]}}
+TABLE = "\n  prod  2 guests on 1 hosts\n\n  host  state      guests  memory free\n  a     alive           2            -  is emptied\n"
+RAFT = {"part": "votes", "protocol": "raft", "leader": "a", "hosts": [{"name": "a", "part": "votes", "durable": 9, "silent_s": 5}]}
+BY_RAFT = ("  by Raft, as the hosts that vote trust one another: none may lie\n  0 guests, 0 of them protected; 0 decisions\n"
+           "  no fence is configured: only 'dwcp cluster lost' confirms that a host is dead\n")
+
+
+class Registry(ProgramCase):
+    def agent(self, answers: dict) -> Agent:
+        agent = Agent(self.folder / "s", answers)
+        self.addCleanup(agent.end)
+        return agent
+
+    def test_each_group_is_told_with_how_it_decides(self) -> None:
+        here = {"here": True, "hosts": ["a", "b", "c"], "guests": 2}
+        self.agent({REGISTRY: RAFT | {"groups": [
+            {"domain": "far", "hosts": ["x", "y"], "guests": 1, "leader": "x"},
+            here | {"domain": "led", "leader": "b"},
+            here | {"domain": "new"},
+            here | {"domain": "few", "no_majority_s": 3},
+            here | {"domain": "ill", "no_majority_s": 3, "trouble": "its disk is full"}]}})
+        self.assertEqual(self.output("cluster registry --socket s"), f"""
+  1 host votes by Raft, a leads
+{BY_RAFT}\
+  far decides about 1 guest of its own, by 2 hosts
+  led decides about 2 guests of its own, by 3 hosts; b leads
+  new decides about 2 guests of its own, by 3 hosts; it is about to begin
+  few decides about 2 guests of its own, by 3 hosts; most of those that vote are away, and these guests stay where they are
+  ill decides about 2 guests of its own, by 3 hosts; its disk is full
+
+  host  part    on its disk
+  a     votes             9
+
+""")
+
+    def test_without_a_majority_guests_move_where_their_own_group_has_one(self) -> None:
+        others = [{"domain": "far"}, {"domain": "few", "here": True, "no_majority_s": 3}]
+        self.agent({REGISTRY: [RAFT | {"no_majority_s": 4, "groups": groups} for groups in (others, [{"domain": "own", "here": True}, *others])]})
+        for moves in ("and none moves", "and move inside own alone"):
+            self.assertEqual(self.output("cluster registry --socket s", FAILED).splitlines()[1],
+                             f"  no majority for 4 s: guests run on, {moves}, until enough of those that vote are back")
+
+    def test_the_table_is_as_wide_as_its_names_and_not_there_without_hosts(self) -> None:
+        self.agent({REGISTRY: [{"part": "none"}, RAFT | {"protocol": "etcd", "hosts": [{"name": "longer", "part": "asks", "silent_s": 6}]}]})
+        self.assertEqual(self.output("cluster registry --socket s", FAILED),
+                         f"\n  nobody decides yet: 'dwcp cluster begin' on one host makes a registry of this cluster\n{BY_RAFT}\n\n")
+        lines = self.output("cluster registry --socket s").splitlines()
+        self.assertEqual([lines[1], *lines[-3:]],
+                         ["  0 hosts vote, a leads", "  host    part    on its disk", "  longer  asks              -  silent for 6 s", ""])
+
+    def test_hosts_are_shown_also_where_nobody_decides(self) -> None:
+        refused, unknown, broken = ((status, {"code": code, "detail": "no"}) for status, code in ((409, 202), (404, 104), (500, 500)))
+        self.agent(HOSTS | {REGISTRY: [RAFT, refused, unknown, broken]})
+        self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n  1 host votes by Raft, a leads\n\n")
+        self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n")
+        self.assertEqual(self.json_of("cluster status --socket s"), HOSTS["GET /v1/cluster"] | HOSTS["GET /v1/hosts"] | {"registry": None})
+        self.refuses("cluster status --socket s", FAILED, "storage failed: no")
+
+    def test_what_is_wrong_is_red_on_a_terminal(self) -> None:
+        hosts = {"hosts": [{"name": "a", "state": "alive"}, {"name": "b", "state": "dead"}]}
+        self.agent(HOSTS | {"GET /v1/hosts": hosts, REGISTRY: [RAFT, RAFT | {"no_majority_s": 4}]})
+        ours, its = pty.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, its)
+        for order in ("registry", "registry", "status"):
+            self.start(f"cluster {order} --socket s", {"TERM": "xterm"}, stdout=its).wait(PATIENCE)
+        os.write(its, b"END")
+        shown = b""
+        while not shown.endswith(b"END"):
+            shown += os.read(ours, 4096)
+        for painted in (b"32m1 host votes", b"31mno majority", b"32malive", b"31mdead"):
+            self.assertIn(painted, shown)
+
+    def test_a_host_leaves_when_no_guest_runs_there(self) -> None:
+        guests = [{"guests": [{"state": state} for state in states.split()]} for states in ("running off paused", "off")]
+        self.agent(HOSTS | {"GET /v1/guests?here": guests})
+        self.refuses("cluster leave --socket s", FAILED, "refused by the peer: this host has 2 guests that run; 'dwcp evacuate a' moves them away")
+        self.assertEqual(self.output("cluster leave --socket s"), "a has no part in the cluster's decisions any more. Now end its agent:\n"
+                                                                  "  systemctl disable --now dwcp-agent\nThe other hosts forget it three days later.\n")
+
+    def test_names_travel_as_one_part_of_a_path(self) -> None:
+        agent = self.agent({})
+        self.assertEqual(self.output("cluster lost a/b --yes --socket s"), "a/b is taken for dead; nobody waits for its word any more\n")
+        self.assertEqual(self.output("cluster back a/b --socket s"), "a/b is a host like any other again\n")
+        self.output("cluster rules remove 1/2 --socket s")
+        self.assertEqual(agent.asked, ["POST /v1/hosts/a%2Fb/lost", "POST /v1/hosts/a%2Fb/back", "DELETE /v1/rules/1%2F2"])
+
+    def test_rules_that_hold_need_no_advice_and_programs_get_what_the_agent_said(self) -> None:
+        rule = {"id": 3, "rule": "apart a b"}
+        self.agent({"GET /v1/rules": {"rules": [rule]}, "POST /v1/rules": rule, "DELETE /v1/rules/3": rule})
+        self.assertEqual(self.dwcp("cluster rules --socket s"), (PASSED, "   3  apart a b\n", ""))
+        for words, said in (("", {"rules": [rule]}), ("apart a b", rule), ("remove 3", rule)):
+            self.assertEqual(self.json_of(f"cluster rules {words} --socket s"), said)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,73 @@
+"""dwcp try as a person meets it: its first screen, the orders that are typed, and agents that do not come back."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import signal
+import subprocess
+import unittest
+
+from program_case import PASSED, ProgramCase
+
+SMALL = "try --hosts 2 --guests 1 --memory 1MiB"
+
+
+class TryOrders(ProgramCase):
+    def order(self, cluster: subprocess.Popen, *lines: str) -> None:
+        print(*lines, sep="\n", file=cluster.stdin, flush=True)
+
+    def first_screen(self, cluster: subprocess.Popen) -> str:
+        screen = ""
+        while not re.search("Ctrl-C.*\n\n$", screen):
+            line = cluster.stdout.readline()
+            self.assertTrue(line, screen)
+            screen += line
+        return screen
+
+    def with_a_browser(self) -> dict:
+        os.mkfifo(self.folder / "opened")
+        self.script("bin/xdg-open", 'echo "$@" >opened')
+        (self.folder / "bin/sh").symlink_to("/bin/sh")
+        return {"PATH": str(self.folder / "bin"), "DISPLAY": "of-the-test"}
+
+    def test_a_person_gets_the_page_and_is_told_what_became_of_each_order(self) -> None:
+        cluster = self.start(f"{SMALL} --link 50Mbit/s,1ms", self.with_a_browser())
+        screen = self.first_screen(cluster)
+        self.assertIn("2 hosts, 2 modelled guests, links of 50 Mbit/s, 1 ms\n", screen)
+        self.assertIn(f"Its page, for one browser: {self.text_of('opened')}", screen)
+        self.order(cluster, "start host-a", "kill host-b", "kill host-b", "start host-b")
+        self.assertEqual(cluster.stdout.readline(), "  host-b's agent is dead; its guests run on. 'start host-b' begins another\n")
+        self.assertEqual(cluster.stdout.readline(), "  host-b is back, and has found its guests running\n")
+        wrong = ("kill", "kill host-c", "stop host-a", "host-a")
+        self.order(cluster, *wrong)
+        for order in wrong:
+            self.assertEqual(cluster.stderr.readline(), f"dwcp: '{order}'; 'kill HOST' or 'start HOST' would be right, of host-a to host-b\n")
+        cluster.send_signal(signal.SIGHUP)
+        self.assertEqual(self.end_of(cluster), (PASSED, "", ""))
+
+    def comes_back_once_it_is_mended(self, mistake: tuple[str, str], told: str) -> None:
+        cluster = self.start(f"{SMALL} --json --no-page --folder tried")
+        host = json.loads(cluster.stdout.readline())["hosts"][1]
+        right = self.text_of("tried/host-b/agent.yaml")
+        self.file("tried/host-b/agent.yaml", right.replace(mistake[0].format(**host), mistake[1]))
+        self.order(cluster, "kill host-b", "start host-b")
+        self.assertEqual(json.loads(cluster.stdout.readline()), {"killed": "host-b"})
+        self.assertRegex(cluster.stderr.readline(), f"^dwcp: {told}; 'start host-b' begins another\n$")
+        self.file("tried/host-b/agent.yaml", right)
+        self.order(cluster, "start host-b")
+        self.assertEqual(json.loads(cluster.stdout.readline()), {"ready": "host-b"})
+
+    def test_an_agent_that_fails_leaves_the_cluster_running(self) -> None:
+        taken = self.held_port()
+        taken.listen()
+        self.comes_back_once_it_is_mended(("{endpoint}", f"127.0.0.1:{taken.getsockname()[1]}"),
+                                          r"Address already in use: the agent of host-b ended: listening on 127\.0\.0\.1:\d+")
+
+    def test_a_mistake_in_its_file_leaves_the_cluster_running(self) -> None:
+        self.comes_back_once_it_is_mended(("place:", "plaice:"), "bad configuration: the agent of host-b ended: .*plaice: unknown key.*")
+
+
+if __name__ == "__main__":
+    unittest.main()
