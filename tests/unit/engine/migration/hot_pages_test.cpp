@@ -102,5 +102,23 @@ TEST_F(Hot, WhateverHappensTheNewestVersionOfEachPageTravelsLast) {
   EXPECT_GT(hot_.waiting().replaced, MiB(10));
 }
 
+TEST_F(Hot, SomeOfWhatIsWrittenIsAlwaysTakenToBeNewAndAllOfItWithoutRoom) {
+  hot_.set_room(page_size);
+  for (int round = 0; round < 100; ++round) comes(7);
+  EXPECT_EQ(hot_.waiting().share, 0.75);
+  EXPECT_EQ(hot_.waiting().room, page_size);
+  EXPECT_EQ(hot_.waiting().dirty_within(MiB(1)), MiB(1)) << "never more than fits by itself";
+  EXPECT_EQ(hot_.waiting().dirty_within(KiB(1)), Bytes(0));
+  hot_.set_room(Bytes(0));
+  EXPECT_EQ(hot_.waiting().share, 0);
+}
+
+TEST_F(Hot, APageStaysHotHoweverOftenItComes) {
+  hot_.set_room(page_size);
+  for (int round = 0; round < 256; ++round) comes(7);
+  EXPECT_FALSE(comes(9));
+  EXPECT_FALSE(hot_.keeps({1, PageIndex(7)}, ByteVector(page_size.value))) << "of another block";
+}
+
 }  // namespace
 }  // namespace dwcp::migration

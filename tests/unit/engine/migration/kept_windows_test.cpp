@@ -72,5 +72,24 @@ TEST(KeptWindows, ANewerOneTakesTheFormersPlace) {
   EXPECT_TRUE(kept.take(peer, name("web", 2), VmId("web"), false, at(2s)));
 }
 
+TEST(KeptWindows, OfAnotherPeerStayWhenTheGuestLeavesANewOne) {
+  KeptWindows kept(MiB(1), 1h);
+  kept.keep(other, name("web", 1), window(1000), at(0s));
+  kept.keep(peer, name("web", 2), window(1000), at(0s));
+  kept.keep(peer, name("web", 3), {}, at(0s));
+  EXPECT_FALSE(kept.take_for(peer, VmId("web"), true, at(1s))) << "an empty one is worth nothing";
+  EXPECT_TRUE(kept.take_for(other, VmId("web"), false, at(1s)));
+}
+
+TEST(KeptWindows, MayFillTheBudgetAndAreNotGivenAfterTheirTime) {
+  for (const Duration later : {59s, 60s}) {
+    KeptWindows kept(window(1000).size(), 60s);
+    kept.keep(peer, name("web"), window(1000), at(0s));
+    KeptWindows same = kept;
+    EXPECT_EQ(kept.take_for(peer, VmId("web"), false, at(later)).has_value(), later < 60s);
+    EXPECT_EQ(same.take(peer, name("web"), VmId("web"), false, at(later)).has_value(), later < 60s);
+  }
+}
+
 }  // namespace
 }  // namespace dwcp::migration

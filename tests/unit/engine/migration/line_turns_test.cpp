@@ -213,5 +213,153 @@ TEST(FewStreams, AreForWhoHasSeenAQueueOnANarrowLineAndHasMuchToSend) {
   EXPECT_FALSE(takes_few(200ms, slow, KiB(512))) << "a new session would take longer than it saves";
 }
 
+TEST(LineTurns, NobodyWaitsForThoseWhoGoElsewhere) {
+  for (const BitRate rate : {megabits(8), megabits(100)}) {
+    Line line(rate);
+    line.turns.ask(first, {.to = "host-c", .size = MiB(64)}, line.now);
+    line.ask(second);
+    EXPECT_TRUE(line.may_go(second));
+    line.begin(first);
+    EXPECT_TRUE(line.may_go(second));
+  }
+}
+
+TEST(LineTurns, TheEarlierDeadlineGoesFirstWhoeverAskedFirst) {
+  Line line(megabits(8));
+  line.ask(first, MiB(64), {.due = TimePoint{} + 60s, .priority = 9});
+  line.ask(second, MiB(64), {.due = TimePoint{} + 50s});
+  line.ask(third, MiB(64), {.due = TimePoint{} + 50s});
+  EXPECT_FALSE(line.may_go(first));
+  EXPECT_TRUE(line.may_go(second));
+  EXPECT_FALSE(line.may_go(third));
+}
+
+TEST(LineTurns, WhoIsHeldUpHoldsNobodyUpBehindHim) {
+  Line line(megabits(8));
+  line.ask(first, MiB(256));
+  line.begin(first);
+  line.ask(second, MiB(64));
+  line.ask(third, MiB(63));
+  EXPECT_FALSE(line.may_go(second)) << "four times as much is not much larger";
+  EXPECT_TRUE(line.may_go(third));
+  line.turns.see(first, {.carried = MiB(300)}, line.now);
+  EXPECT_FALSE(line.may_go(third)) << "more than its size has travelled, and little is left";
+}
+
+TEST(LineTurns, NobodyIsHeldUpForLessThanTenSecondsOrMoreThanThreeDays) {
+  for (const auto& [rate, held] : {std::pair(megabits(40), Duration(10s)), std::pair(BitRate(8), Duration(72h))}) {
+    Line line(rate);
+    line.ask(first, MiB(1));
+    line.ask(second);
+    line.now += 5s;
+    line.begin(first);
+    line.now += held;
+    EXPECT_FALSE(line.may_go(second));
+    line.now += 1ms;
+    EXPECT_TRUE(line.may_go(second));
+  }
+}
+
+TEST(LineTurns, ALineIsWideFromFiftyMegabits) {
+  for (const BitRate rate : {megabits(49), megabits(50)}) {
+    Line line(rate);
+    line.ask(first);
+    line.ask(second);
+    line.begin(first);
+    line.now += 1s;
+    EXPECT_EQ(line.may_go(second), rate == megabits(50));
+  }
+}
+
+TEST(LineTurns, WhatShowsAFullLine) {
+  struct Case {
+    LineTurns::Look look;
+    bool full;
+  };
+  for (const Case& one : {Case{{.rtt = 27ms, .rtt_least = 20ms}, false}, Case{{.rtt = 28ms, .rtt_least = 20ms}, true},
+                          Case{{.rtt = 28ms}, false}, Case{{.segments = 49, .repeated = 40}, false},
+                          Case{{.segments = 50, .repeated = 5}, true}, Case{{.segments = 50, .repeated = 4}, false}}) {
+    Line line;
+    line.ask(first);
+    line.begin(first);
+    line.turns.see(first, one.look, line.now);
+    line.ask(second);
+    line.now += 1s;
+    EXPECT_EQ(line.may_go(second), !one.full) << to_string(one.look.rtt) << ", " << one.look.segments;
+  }
+}
+
+TEST(LineTurns, ALineThatWasWideOnceIsNoLongerTakenForFull) {
+  Line line;
+  line.ask(first);
+  line.ask(second);
+  line.begin(first);
+  line.see(first, megabits(8), 3 * rtt);
+  line.see(first, megabits(60), rtt);
+  line.see(first, megabits(8), rtt);
+  line.now += 1s;
+  EXPECT_TRUE(line.may_go(second));
+}
+
+TEST(LineTurns, WhoSawTheLineFullWaitsAlsoForOneWhoAskedLater) {
+  Line line;
+  line.ask(first);
+  line.ask(second);
+  line.begin(first);
+  line.see(first, megabits(3), 3 * rtt);
+  line.turns.leave(first);
+  line.ask(third);
+  line.begin(third);
+  line.now += 1s;
+  EXPECT_FALSE(line.may_go(second));
+}
+
+TEST(LineTurns, AnUnknownLineShowsWithinFourOfItsLeastRoundTripsAndATenthOfASecond) {
+  for (const auto& [seen, shows] : {std::pair(0ms, 180ms), std::pair(10ms, 140ms), std::pair(40ms, 180ms)}) {
+    Line line;
+    line.now += 5s;
+    line.ask(first);
+    line.ask(second);
+    line.begin(first);
+    line.turns.see(first, {.rtt_least = seen}, line.now);
+    line.now += shows;
+    EXPECT_FALSE(line.may_go(second));
+    line.now += 1ms;
+    EXPECT_TRUE(line.may_go(second));
+  }
+}
+
+TEST(LineTurns, WhatArrivesIsSummedByHostOverARoundTripAndNoLessThanFiftyMilliseconds) {
+  Line line;
+  line.now += 5s;
+  line.ask(first);
+  line.ask(second);
+  line.turns.ask(third, {.to = "host-c"}, line.now);
+  for (const VmId& vm : {first, second, third}) line.begin(vm);
+  const auto arrived = [&](const VmId& vm, std::uint64_t bytes, Duration least, Duration after) {
+    line.turns.see(vm, {.arrived = Bytes(bytes), .rtt_least = least}, line.now + after);
+    return line.turns.rate_to("host-b");
+  };
+  EXPECT_EQ(arrived(third, 100'000, 1ms, 50ms), BitRate(0));
+  EXPECT_EQ(arrived(first, 50'000, 1ms, 49ms), BitRate(0));
+  EXPECT_EQ(arrived(first, 50'000, 1ms, 50ms), megabits(8));
+  EXPECT_EQ(arrived(second, 25'000, 100ms, 99ms), megabits(8));
+  EXPECT_EQ(arrived(second, 25'000, 100ms, 100ms), megabits(10));
+  EXPECT_EQ(arrived(first, 75'000, 1ms, 100ms), megabits(6));
+  EXPECT_EQ(arrived(first, 10'000, 1ms, 150ms), megabits(2)) << "a connection has gone, and its count with it";
+}
+
+TEST(LineTurns, NothingIsLearnedOfWhoHasLeftOrHasNotBegun) {
+  Line line;
+  line.turns.begin(third, line.now);
+  line.see(third, megabits(8), 3 * rtt);
+  line.ask(first);
+  line.ask(second);
+  line.turns.go(first, line.now);
+  line.see(first, megabits(8), 3 * rtt);
+  line.now += 1s;
+  EXPECT_TRUE(line.may_go(second));
+}
+
 }  // namespace
 }  // namespace dwcp::migration::line_turns_test

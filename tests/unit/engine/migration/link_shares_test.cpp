@@ -202,5 +202,168 @@ TEST(LinkShares, links_to_other_hosts_do_not_count) {
   EXPECT_EQ(line.rate("one"), BitRate(0));
 }
 
+// Migrations that say what the test wants them to, once a second.
+struct Sharers {
+  explicit Sharers(std::map<std::string, LinkConfig> links = {}) : shares(std::move(links)) {}
+  void join(const std::string& name, LinkShares::Wish wish, BitRate path = BitRate(0)) {
+    shares.join(VmId(name), std::move(wish));
+    standing[name] = {.left = MiB(1), .path = path};
+    rate(name);
+  }
+  // In Mbit/s.
+  double rate(const std::string& name) {
+    return static_cast<double>(shares.look(VmId(name), standing.at(name), now).value) / 1e6;
+  }
+  // A second in which they carry so many Mbit/s.
+  void second(const std::map<std::string, std::uint64_t>& carried = {}) {
+    for (const auto& [name, speed] : carried) {
+      standing.at(name).carried += bytes_in(1s, megabits(speed));
+      rate(name);
+    }
+    now += 1s;
+    rate(standing.begin()->first);
+  }
+  LinkShares shares;
+  std::map<std::string, LinkShares::Standing> standing;
+  TimePoint now = TimePoint{} + 1h;
+};
+
+TEST(LinkShares, are_made_once_a_second_by_weight_of_the_lines_that_name_the_host) {
+  Sharers all({{"to-b", {.rate = megabits(100), .to = {"x", "b"}}}, {"to-c", {.rate = megabits(7), .to = {"c"}}}});
+  all.join("plain", {.to = "b"});
+  all.join("preferred", {.to = "b", .priority = 3});
+  all.join("unnamed", {.to = "d"});
+  all.now += 999ms;
+  EXPECT_EQ(all.rate("plain"), 0);
+  all.now += 1ms;
+  EXPECT_EQ(all.rate("plain"), 20);
+  EXPECT_EQ(all.rate("preferred"), 80);
+  EXPECT_EQ(all.rate("unnamed"), 0);
+  all.shares.stop(VmId("gone"));
+  all.shares.leave(VmId("gone"));
+  EXPECT_EQ(all.rate("plain"), 20);
+  all.shares.stop(VmId("preferred"));
+  EXPECT_EQ(all.rate("plain"), 5);
+  EXPECT_EQ(all.rate("unnamed"), 0);
+  all.shares.leave(VmId("preferred"));
+  all.now += 999ms;
+  EXPECT_EQ(all.rate("plain"), 20);
+}
+
+TEST(LinkShares, whoever_is_alone_is_held_back_only_by_a_reserve) {
+  for (const std::uint64_t reserve : {0u, 30u}) {
+    Sharers all({{"uplink", {.rate = megabits(100), .reserve = megabits(reserve)}}});
+    all.join("one", {.to = "b", .priority = 3});
+    all.standing["one"].left = Bytes(0);
+    all.second();
+    EXPECT_EQ(all.rate("one"), reserve > 0 ? 70 : 0);
+  }
+}
+
+TEST(LinkShares, whoever_gives_way_keeps_a_twentieth_of_an_equal_share_of_his_narrowest_line) {
+  Sharers all({{"a-narrow", {.rate = megabits(100)}}, {"b-wide", {.rate = megabits(1000)}}});
+  all.join("other", {.to = "b"});
+  all.join("tight", {.to = "b", .due = all.now + 11s});
+  all.standing["tight"].left = Bytes(100'000'000);
+  all.second({{"tight", 0}});
+  EXPECT_EQ(all.rate("tight"), 100);
+  EXPECT_EQ(all.rate("other"), 2.5);
+}
+
+TEST(LinkShares, of_two_that_cannot_both_be_in_time_the_lesser_is_late_and_stays_so) {
+  Sharers all(uplink);
+  all.join("large", {.to = "b", .due = all.now + 11s, .priority = 1});
+  all.join("small", {.to = "b", .due = all.now + 11s});
+  all.standing["large"].left = seconds_of_line(7);
+  all.standing["small"].left = seconds_of_line(6);
+  all.second({{"large", 0}, {"small", 0}});
+  EXPECT_TRUE(all.shares.in_time(VmId("large")));
+  EXPECT_FALSE(all.shares.in_time(VmId("small")));
+  all.join("later", {.to = "b", .due = all.now + 10s, .priority = 0});
+  all.shares.leave(VmId("large"));
+  all.standing.erase("large");
+  all.standing["later"].left = seconds_of_line(7);
+  all.second({{"later", 0}});
+  EXPECT_TRUE(all.shares.in_time(VmId("later")));
+  EXPECT_FALSE(all.shares.in_time(VmId("small")));
+}
+
+TEST(LinkShares, on_a_path_without_a_name_the_one_who_comes_first_is_not_held_back) {
+  const auto due = [](Duration in) { return std::optional(TimePoint{} + 1h + in); };
+  using Wish = LinkShares::Wish;
+  for (const auto& [first, behind] :
+       {std::pair(Wish{.priority = 1}, Wish{}), std::pair(Wish{.priority = 2}, Wish{.priority = 1}),
+        std::pair(Wish{.due = due(50s)}, Wish{.priority = 9}),
+        std::pair(Wish{.due = due(50s)}, Wish{.due = due(60s), .priority = 9})})
+    for (const std::string name : {"a", "z"}) {
+      Sharers all;
+      all.join(name, {"b", first.due, first.priority}, megabits(100));
+      all.join("m", {"b", behind.due, behind.priority}, megabits(100));
+      all.join("elsewhere", {"c", due(10s), 9}, megabits(100));
+      all.second();
+      EXPECT_EQ(all.rate(name), 0) << name << first.priority << behind.priority;
+      EXPECT_GT(all.rate("m"), 0) << name << first.priority << behind.priority;
+    }
+}
+
+TEST(LinkShares, a_path_without_a_name_is_slowly_forgotten_and_tried_for_more_every_fourth_time) {
+  Sharers all;
+  all.join("first", {.to = "b", .priority = 2}, megabits(400));
+  all.join("other", {.to = "b"});
+  all.join("third", {.to = "c"}, megabits(400));
+  double quarter = 100;
+  for (const double tried : {1.25, 1.0, 1.0, 1.0, 1.25}) {
+    all.second();
+    EXPECT_NEAR(all.rate("other"), (quarter *= 0.99) * tried, 0.01);
+  }
+  all.shares.leave(VmId("first"));
+  all.join("first", {.to = "b", .priority = 2}, megabits(40));
+  all.second();
+  EXPECT_NEAR(all.rate("other"), quarter * 0.99, 0.01) << "somebody still uses it";
+  for (const char* name : {"first", "other"}) all.shares.leave(VmId(name));
+  all.join("first", {.to = "b", .priority = 2}, megabits(40));
+  all.join("other", {.to = "b"});
+  all.second();
+  EXPECT_NEAR(all.rate("other"), 9.9, 0.01) << "nobody did for a moment";
+}
+
+TEST(LinkShares, a_path_without_a_name_carries_what_it_was_seen_to) {
+  Sharers all;
+  all.join("first", {.to = "b", .priority = 2});
+  all.join("other", {.to = "b"});
+  all.second();
+  EXPECT_EQ(all.rate("other"), 0) << "nothing is known of it";
+  all.second({{"first", 300}, {"other", 100}});
+  EXPECT_NEAR(all.rate("other"), 100, 0.01);
+  all.second({{"first", 800}, {"other", 100}});
+  EXPECT_NEAR(all.rate("other"), 150, 0.01) << "a burst counts in part";
+  all.standing["first"].carried = Bytes(1);
+  all.second({{"first", 0}});
+  EXPECT_LT(all.rate("other"), 200) << "a count that falls is no flood";
+}
+
+TEST(LinkShares, all_may_take_more_step_by_step_while_the_fullest_line_has_room) {
+  Sharers all({{"to-b", {.rate = megabits(110), .reserve = megabits(10), .to = {"b"}}},
+               {"to-c", {.rate = megabits(1010), .reserve = megabits(10), .to = {"c"}}}});
+  all.join("one", {.to = "b"});
+  all.join("two", {.to = "c"});
+  all.second({{"one", 80}, {"two", 100}});
+  EXPECT_NEAR(all.rate("one"), 100 * 95.0 / 80, 0.01);
+  all.second({{"one", 0}, {"two", 100}});
+  EXPECT_NEAR(all.rate("one"), 100 * 95.0 / 80 * 1.25, 0.01);
+  all.second({{"one", 500}, {"two", 100}});
+  EXPECT_NEAR(all.rate("one"), 100 * 95.0 / 80, 0.01);
+  all.second({{"one", 500}, {"two", 100}});
+  EXPECT_NEAR(all.rate("one"), 100, 0.01) << "never less than his share";
+}
+
+TEST(LinkShares, a_line_must_leave_something_to_migrations) {
+  EXPECT_EQ(objection_to(LinkConfig{}), "a line that carries nothing; its rate, such as 1Gbit/s, would be right");
+  EXPECT_EQ(objection_to(LinkConfig{megabits(10), megabits(9)}), "");
+  EXPECT_NE(objection_to(LinkConfig{megabits(10), megabits(10)}), "");
+  EXPECT_EQ(objection_to(LinkConfig{megabits(10), megabits(20)}),
+            "a reserve of 20 Mbit/s leaves migrations nothing of 10 Mbit/s; less would be right");
+}
+
 }  // namespace
 }  // namespace dwcp::migration

@@ -70,5 +70,53 @@ TEST(MemorySamples, LieEvenlyHoweverFewAreRead) {
   }
 }
 
+TEST(MemorySamples, AreAnEighthOfTheMemoryAndSixteenRunsAtLeast) {
+  EXPECT_EQ(MemorySample::runs_of(MiB(1)), 16u);
+  EXPECT_EQ(MemorySample::runs_of(MiB(8)), 64u);
+  EXPECT_FALSE(holds_of({runs(15)}));
+  const MemoryHolds least = holds_of({ByteVector(16 * MemorySample::run.value)}).value();
+  EXPECT_DOUBLE_EQ(least.shrinks, 1.0 / 32);
+  EXPECT_NEAR(least.off, 3.29, 0.01);
+  EXPECT_EQ(least.written, 0);
+}
+
+TEST(MemorySamples, TellOfWrittenPagesFromThreeOnByTheSmallerOfPagesAndChanges) {
+  for (const std::size_t pages : {2u, 3u}) {
+    MemorySample sample{runs(16), runs(16)};
+    // Every other byte is as it was: the changes look like noise, and the pages do not.
+    for (std::size_t at = 0; at < pages * page_size.value; ++at) {
+      if ((sample.before[at] & std::byte{1}) == std::byte{0}) sample.before[at] = std::byte{'a'};
+      sample.after[at] = std::byte{'a'};
+    }
+    sample.after.resize(2 * sample.after.size());
+    const MemoryHolds holds = holds_of(sample).value();
+    EXPECT_EQ(holds.compared, 16u);
+    EXPECT_DOUBLE_EQ(holds.written, static_cast<double>(pages) / 64);
+    EXPECT_EQ(holds.again.has_value(), pages == 3);
+    EXPECT_LT(holds.again.value_or(0), 0.01);
+  }
+}
+
+TEST(MemorySamples, AreCompressedThoroughlyFromTwoMebibytesOn) {
+  for (const auto& [size, level] : {std::pair(KiB(2032), 3), std::pair(MiB(2), 9)}) {
+    const WorkList work = work_for({ByteVector(size.value)});
+    ASSERT_EQ(work.size(), 1u);
+    EXPECT_EQ(work[0].level, level);
+    EXPECT_EQ(work[0].input, size);
+  }
+}
+
+TEST(MemorySamples, TellHowMuchIsWrittenAndHowSureThatIs) {
+  struct Case {
+    double changed, least, most;
+  };
+  for (const Case& one : {Case{0, 0, 3.005}, Case{1, 0, 4.686}, Case{100, 83.55, 117.892}}) {
+    const GuestWrites writes = writes_by_sample(one.changed, Bytes(250'000), std::chrono::seconds(2));
+    EXPECT_NEAR(static_cast<double>(writes.rate.value), one.changed * 1e6, 1e3);
+    EXPECT_NEAR(static_cast<double>(writes.least.value), one.least * 1e6, 1e3);
+    EXPECT_NEAR(static_cast<double>(writes.most.value), one.most * 1e6, 1e3);
+  }
+}
+
 }  // namespace
 }  // namespace dwcp::migration

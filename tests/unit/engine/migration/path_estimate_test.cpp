@@ -97,5 +97,41 @@ TEST(PathEstimate, IsSteadyWhenItHasNotGrownForAWhile) {
   EXPECT_TRUE(path.estimate.steady(path.now));
 }
 
+TEST(PathEstimate, GrowsWhileAQuarterMoreArrivesThanWasKnown) {
+  EstimatedPath path;
+  PathEstimate fresh{TimePoint(1s)};
+  fresh.acknowledged(Bytes(1'000'000), false);
+  EXPECT_EQ(fresh.growing(TimePoint(1500ms)), 16_Mbit) << "before the first sample";
+  path.second(80_Mbit, true);
+  EXPECT_EQ(path.estimate.growing(path.now), 80_Mbit);
+  path.second(100_Mbit, true);
+  EXPECT_EQ(path.estimate.carries(), 85_Mbit);
+  EXPECT_EQ(path.estimate.growing(path.now), 0_Mbit);
+  path.second(120_Mbit, true);
+  EXPECT_EQ(path.estimate.growing(path.now), 120_Mbit);
+}
+
+TEST(PathEstimate, EachSampleIsOfItsOwnTime) {
+  EstimatedPath path;
+  path.second(80_Mbit, false);
+  path.more = true;
+  path.second(40_Mbit, false, true);
+  EXPECT_EQ(path.estimate.carries(), 70_Mbit) << "always more since the last one";
+  EXPECT_EQ(path.estimate.may_carry(), 640_Mbit) << "and always hungry";
+  path.estimate.acknowledged(Bytes(8'750'000), true);
+  path.estimate.sample(path.now + 1s, false);
+  EXPECT_EQ(path.estimate.may_carry(), 70_Mbit) << "no batch was made";
+}
+
+TEST(PathEstimate, IsSteadyTwoSecondsAfterItGrewByMoreThanAQuarter) {
+  EstimatedPath path;
+  path.second(80_Mbit, true);
+  path.second(160_Mbit, true);
+  EXPECT_FALSE(path.estimate.steady(TimePoint(2999ms)));
+  EXPECT_TRUE(path.estimate.steady(TimePoint(3s)));
+  path.second(104_Mbit, true);
+  EXPECT_FALSE(path.estimate.steady(TimePoint(3s)));
+}
+
 }  // namespace
 }  // namespace dwcp::migration

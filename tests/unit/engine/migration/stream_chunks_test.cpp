@@ -76,5 +76,28 @@ TEST(StreamChunks, DamagedPiecesAreErrorsOrAsLargeAsTheySay) {
   EXPECT_GT(refused, 1000u);
 }
 
+TEST(StreamChunks, WhatIsWrongWithAPieceIsSaid) {
+  const auto said = [](const OpaquePiece& piece, std::size_t cut = 0) {
+    const Slice payload = encode(piece);
+    const auto back = decode_opaque(payload.bytes().first(payload.size() - cut));
+    return back ? "" : back.error().message();
+  };
+  constexpr auto tail = qemu_stream::Part::tail;
+  constexpr auto zstd = hde::WireCodec::zstd;
+  const auto headless = [](int size) {
+    return "protocol error: an opaque piece of " + std::to_string(size) +
+           " bytes does not begin with its part and offset";
+  };
+  EXPECT_EQ(said({tail, true, 0, {}}, 1), headless(9));
+  EXPECT_EQ(said({qemu_stream::Part{3}, true, 0, {}}), headless(10));
+  EXPECT_EQ(said({tail, true, 0, {}, hde::WireCodec{3}, 1}), headless(14));
+  EXPECT_EQ(said({tail, true, 0, {}, zstd, 1 << 20}), "");
+  EXPECT_EQ(said({tail, true, 0, {}, zstd, (1 << 20) + 1}),
+            "protocol error: an opaque piece says that it holds 1048577 bytes; the most is 1 MiB");
+  const auto unpacked = unpack(OpaquePiece{tail, true, 0, as_bytes("abc"), zstd, 7});
+  ASSERT_FALSE(unpacked);
+  EXPECT_EQ(unpacked.error().message(), "protocol error: an opaque piece of 3 bytes does not decompress to 7");
+}
+
 }  // namespace
 }  // namespace dwcp::migration::stream_chunks_test
