@@ -165,9 +165,12 @@ Task<void> Agent::State::admit(const Offer& offer, const NodeId& from) {
                                    "'; name it in security.offers_from of its configuration, or in peers where "
                                    "security.named_peers_only is set");
   if (const std::string why = config.closed ? config.closed() : ""; !why.empty()) throw Error(Errc::refused, why);
-  if (incoming.size() >= config.incoming_max)
-    throw Error(Errc::refused, "node '" + config.node.text + "' takes " + std::to_string(config.incoming_max) +
-                                   " migrations at once, and has them");
+  const auto check_room = [this] {
+    if (incoming.size() >= config.incoming_max)
+      throw Error(Errc::refused, "node '" + config.node.text + "' takes " + std::to_string(config.incoming_max) +
+                                     " migrations at once, and has them");
+  };
+  check_room();
   if (offer.guest.guest.memory.value == 0 || offer.delta_cache > delta_cache_max ||
       offer.match_window > match_window_max)
     throw Error(Errc::bad_value, who + " is offered with memory " + to_string(offer.guest.guest.memory) +
@@ -198,6 +201,7 @@ Task<void> Agent::State::admit(const Offer& offer, const NodeId& from) {
   // Offered twice at once: the second to fail would take the first one's guest along.
   if (std::ranges::any_of(incoming, [&](const auto& one) { return one.first.vm == offer.vm; }))
     throw Error(Errc::already_exists, who + " is on its way to node '" + config.node.text + "' already");
+  check_room();  // others may have been admitted while the hypervisor was asked
 }
 
 // Brings the guest to the point where only the source's word is missing.
