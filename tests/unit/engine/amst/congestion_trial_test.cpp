@@ -231,5 +231,119 @@ TEST(CongestionTrial, WhatTheHostRefusesLeavesAllAsItWas) {
   EXPECT_TRUE(path.outcomes.empty());
 }
 
+TEST(CongestionTrial, ARefusalIsFollowedByARestAndMeansNothingWithoutATrial) {
+  Path path({1e8, lossy}, {9e8, lossy});
+  path.trial.refused(path.now);
+  EXPECT_EQ(path.trial.wanted(), std::nullopt);
+  path.run(3250ms);
+  path.trial.refused(path.now);
+  path.run(CongestionTrial::rest_first);
+  EXPECT_EQ(path.began.size(), 1U);
+  path.run(2s);
+  EXPECT_EQ(path.began.size(), 2U);
+}
+
+TEST(CongestionTrial, BeginsFromItsThresholdsOn) {
+  struct Case {
+    Control running;
+    Duration rtt;
+    Carries is;
+    bool tried;
+  };
+  constexpr Control cubic = Control::cubic, bbr = Control::bbr;
+  for (const Case& one : {Case{cubic, 1ms, {9e8, 0.00049}, false}, Case{cubic, 1ms, {9e8, 0.00051}, true},
+                          Case{bbr, 1ms, {9e8, 0.049}, false}, Case{bbr, 1ms, {9e8, 0.051, 50ms}, true},
+                          Case{cubic, 1ms, {9e8, lossy, 2ms}, true}, Case{cubic, 1ms, {9e8, lossy, 2001us}, false},
+                          Case{cubic, 20ms, {9e8, lossy, 10ms}, true}, Case{cubic, 20ms, {9e8, lossy, 10001us}, false},
+                          Case{cubic, 0ms, {9e8, lossy}, false}}) {
+    Path path(one.is, one.is, one.running);
+    path.now_seen.rtt_least = one.rtt;
+    path.now_seen.rate_limit = BitRate(1'010'000'000);  // not near enough to hold it back
+    path.run(3250ms);
+    EXPECT_EQ(path.trial.trying(), one.tried) << one.is.again << " with a queue of " << to_string(one.is.queue);
+  }
+}
+
+TEST(CongestionTrial, BbrHasToCarryATenthMore) {
+  for (const auto& [rate, kept] : {std::pair(1.09e8, false), {1.11e8, true}}) {
+    Path path({1e8, lossy}, {rate, 2 * lossy});
+    path.run(6s);
+    ASSERT_EQ(path.outcomes.size(), 1U);
+    EXPECT_EQ(path.outcomes.front().kept(), kept);
+    EXPECT_NEAR(path.outcomes.front().again_during, 2 * lossy, 0.001);
+  }
+}
+
+TEST(CongestionTrial, AnyChangeIsFollowedByASettlingAndAWholeMeasurement) {
+  using Change = void (*)(CongestionTrial::Look&);
+  for (const Change change :
+       std::initializer_list<Change>{[](CongestionTrial::Look& look) { look.disturbed = true; },
+                                     [](CongestionTrial::Look& look) { ++look.streams; },
+                                     [](CongestionTrial::Look& look) { look.running = Control::bbr; }}) {
+    Path path({1e8, 0.1, 50ms}, {1e8, 0.1});
+    path.run(2250ms);
+    path.cubic.queue = 0ms;
+    change(path.now_seen);
+    path.run(250ms);
+    path.now_seen.disturbed = false;
+    path.run(10s);
+    EXPECT_EQ(path.began, std::vector{TimePoint(1h + 2500ms + 3s)});
+  }
+}
+
+TEST(CongestionTrial, TheQueueIsThatOfTheLastMeasurement) {
+  Path path({1e8, lossy, 3ms}, {1e8, lossy});
+  path.run(9250ms);
+  EXPECT_FALSE(path.trial.trying());
+  path.cubic.queue = 2ms;
+  path.run(2s);
+  EXPECT_TRUE(path.trial.trying());
+}
+
+// It carries five times as much for a while, and then loses.
+TEST(CongestionTrial, OnlyBbrIsComparedByItsBestAndOnlyByThatOfItsLastThreeMeasurements) {
+  struct Case {
+    Control running;
+    Duration fast, slow;
+    bool disturbed;
+    double before;
+  };
+  for (const Case& one : {Case{Control::cubic, 3250ms, 0s, false, 1e8}, Case{Control::bbr, 3250ms, 2s, false, 5e8},
+                          Case{Control::bbr, 3250ms, 4s, false, 1e8}, Case{Control::bbr, 1250ms, 0s, false, 1e8},
+                          Case{Control::bbr, 3250ms, 250ms, true, 1e8}}) {
+    Path path({5e8}, {5e8}, one.running);
+    path.run(one.fast);
+    path.cubic = path.bbr = {1e8};
+    path.now_seen.disturbed = one.disturbed;
+    path.run(one.slow);
+    path.now_seen.disturbed = false;
+    path.cubic = path.bbr = {1e8, 0.1};
+    path.run(6s);
+    ASSERT_EQ(path.outcomes.size(), 1U);
+    EXPECT_NEAR(static_cast<double>(path.outcomes.front().before.value), one.before, 1e6) << to_string(one.slow);
+  }
+}
+
+TEST(CongestionTrial, OnePauseExcusesTheWholeTrialAndNotTheNext) {
+  Path path({1e8, lossy}, {0});
+  path.run(3250ms);
+  path.now_seen.busy = false;
+  path.run(250ms);
+  path.now_seen.busy = true;
+  path.run(1min);
+  ASSERT_EQ(path.outcomes.size(), 2U);
+  EXPECT_EQ(path.outcomes[0].verdict, Verdict::too_little_sent);
+  EXPECT_EQ(path.outcomes[0].again_during, 0) << "of no segments";
+  EXPECT_EQ(path.outcomes[1].verdict, Verdict::does_not_pay);
+  EXPECT_EQ(path.under_bbr, 3s);
+}
+
+TEST(CongestionTrial, OneThatIsDisturbedAtOnceHasCarriedNothing) {
+  Path path({1e8, lossy}, {9e8, lossy});
+  path.run(3250ms);
+  path.now_seen.disturbed = true;
+  EXPECT_EQ(path.trial.look(path.now_seen, path.now).value().during, BitRate(0));
+}
+
 }  // namespace
 }  // namespace dwcp::amst

@@ -144,5 +144,32 @@ TEST(CarriedRate, AWindowThatWasCutDoesNotCount) {
   EXPECT_EQ(carried.best(), BitRate(0));
 }
 
+TEST(Pacer, ADebtIsPaidAtTheRateOfItsTimeAndForgivenWithTheLimit) {
+  Pacer pacer(BitRate(8'000'000));
+  pacer.spend(Bytes(3000), at(1s));
+  EXPECT_EQ(pacer.delay(at(1s)), 3ms + 1ns) << "the bucket starts empty";
+  pacer.correct(Bytes(3000), Bytes(2000));
+  pacer.set_rate(BitRate(4'000'000), at(1001ms));
+  EXPECT_EQ(pacer.delay(at(1001ms)), 2ms + 1ns);
+  pacer.set_rate(BitRate(0), at(1001ms));
+  pacer.spend(Bytes(5000), at(2s));
+  pacer.correct(Bytes(0), Bytes(5000));
+  EXPECT_EQ(pacer.delay(at(2s)), 0ms);
+  pacer.set_rate(BitRate(8'000'000), at(3s));
+  pacer.spend(Bytes(1000), at(4s));
+  EXPECT_EQ(pacer.delay(at(4s)), 1ms + 1ns);
+  pacer.spend(Bytes(11'000), at(5s));
+  EXPECT_EQ(pacer.delay(at(5s)), 1ms + 1ns) << "a pause earns 10 ms";
+  EXPECT_EQ(Pacer(BitRate(1'000'000'000)).piece(), KiB(256));
+}
+
+TEST(PathFit, AWaitIsOneToAHundredMilliseconds) {
+  EXPECT_EQ(commit_delay(sample(0ms, BitRate(80'000'000), MiB(9), Bytes(400'000))), 0ms);
+  EXPECT_EQ(commit_delay(sample(0ms, BitRate(80'000'000), MiB(9), Bytes(400'001))), 1ms);
+  EXPECT_EQ(commit_delay(sample(0ms, BitRate(0), MiB(9), KiB(128) + Bytes(1))), 100ms);
+  EXPECT_EQ(fitting_chunk(BitRate(0), KiB(100)), KiB(100));
+  EXPECT_EQ(round_trip(at(5s), 4'000'000'000, 1s), Duration(1s));
+}
+
 }  // namespace
 }  // namespace dwcp::amst

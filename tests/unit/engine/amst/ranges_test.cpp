@@ -49,5 +49,17 @@ TEST(RangeSet, WorksAtTheEndOfTheNumbers) {
   EXPECT_TRUE(set.contains(sequence_max));
 }
 
+TEST(RangeSet, ContainsBothEndsOfItsRangesAndNothingBeside) {
+  RangeSet set;
+  set.insert({2, 3});
+  set.insert({5, 5});
+  set.insert({8, 12});
+  EXPECT_EQ(set.insert({9, 10}), 0u);
+  EXPECT_EQ(set.insert({7, 8}), 1u);
+  std::string held;
+  for (std::uint64_t number = 0; number <= 13; ++number) held += set.contains(number) ? 'x' : '.';
+  EXPECT_EQ(held, "..xx.x.xxxxxx.");
+}
+
 }  // namespace
 }  // namespace dwcp::amst

@@ -186,5 +186,63 @@ TEST_F(SendQueueTest, TheNumberOfChunksIsBounded) {
   EXPECT_FALSE(queue.has_room(Priority::switchover, Bytes(1)));
 }
 
+TEST_F(SendQueueTest, WhatIsSentAgainNeedsNoRoomAndCountsTheMostThatEverLeft) {
+  push(700);
+  std::uint64_t id = 1;
+  take(ConnectionId(id), Bytes(50));
+  for (const auto& [transmitted, again] : {std::pair(20u, 0u), {350u, 300u}, {60u, 300u}, {9000u, 700u}}) {
+    queue_.requeue(ConnectionId(id), Bytes(transmitted));
+    EXPECT_EQ(queue_.queued(), Bytes(700));
+    EXPECT_TRUE(queue_.out().empty());
+    EXPECT_EQ(queue_.take(ConnectionId(++id), Bytes(50)).value().again, Bytes(again));
+    EXPECT_EQ(queue_.queued(), Bytes(0));
+    EXPECT_EQ(queue_.unreleased(), Bytes(700));
+  }
+}
+
+TEST_F(SendQueueTest, AConnectionIsAsUrgentAndAsUnluckyAsAnyOfItsChunks) {
+  push(10, Priority::switchover);
+  take(first);
+  queue_.requeue(first, Bytes(0));
+  push(10);
+  take(second);
+  take(second);
+  EXPECT_TRUE(queue_.out()[second].urgent);
+  EXPECT_EQ(queue_.out()[second].lost, 1u);
+}
+
+TEST_F(SendQueueTest, WhatThePeerHasIsLetGoAndHeldOnceUntilItIsReleased) {
+  const auto memory = std::make_shared<ByteVector>(100);
+  queue_.push({}, {Slice(memory, *memory)});
+  push(30);
+  take();
+  take();
+  for (int times = 0; times < 2; ++times) EXPECT_FALSE(queue_.received({1, 1}).code);
+  EXPECT_EQ(memory.use_count(), 1);
+  EXPECT_EQ(queue_.held(), Bytes(100));
+  EXPECT_EQ(queue_.queued(), Bytes(0));
+  std::vector<Acknowledged> released;
+  EXPECT_FALSE(queue_.released({1, 1}, released).code);
+  EXPECT_EQ(queue_.held(), Bytes(0));
+  EXPECT_EQ(queue_.unreleased(), Bytes(30));
+}
+
+TEST_F(SendQueueTest, ASmallChunkDoesNotStarveALargeOneThatWaitsForRoom) {
+  for (const std::size_t size : {500u, 201u, 1u}) push(size);
+  EXPECT_EQ(take(), 1u);
+  EXPECT_EQ(take(), 0u);
+}
+
+TEST_F(SendQueueTest, OnlyWhatIsOutOnThatConnectionIsTakenOverUpToAQuarterOfTheWindow) {
+  push(10);
+  push(200);
+  take(second);
+  take(first);
+  const Outgoing copy = queue_.take_over(first, second, Bytes(0)).value();
+  EXPECT_EQ(copy.sequence, Sequence(2));
+  EXPECT_EQ(copy.again, Bytes(200));
+  EXPECT_TRUE(copy.repeated);
+}
+
 }  // namespace
 }  // namespace dwcp::amst

@@ -124,5 +124,21 @@ TEST(StreamWatch, AnIdleStreamIsNeverStalled) {
   EXPECT_EQ(w.stream.standing(w.path, rtt, moment(60500ms)), Standing::good) << "its time starts with its data";
 }
 
+TEST(PathWatch, DataSpeaksForItOnlyAsLongAsAnySignWould) {
+  Watched w;
+  w.path.data_came(moment(3s));
+  EXPECT_FALSE(w.path.silent(moment(5s)));
+  EXPECT_TRUE(w.path.silent(moment(5001ms)));
+}
+
+TEST(StreamWatch, ATotalThatGoesBackAndReturnsIsNoProgress) {
+  Watched w;
+  w.stream.look(Bytes(1000), true, moment(1s));
+  w.stream.look(Bytes(0), true, moment(2s));
+  w.stream.look(Bytes(1000), true, moment(3s));
+  EXPECT_EQ(w.stream.still(moment(4s)), 3s);
+  EXPECT_EQ(w.stream.acknowledged(), Bytes(1000));
+}
+
 }  // namespace
 }  // namespace dwcp::amst

@@ -22,7 +22,10 @@ class Climb {
       const unsigned open = climber_.target();
       ++seen[open];
       carried_ += rate_(open) / 4;
-      if (open != before_) ++changes;
+      if (open != before_) {
+        ++changes;
+        course += std::to_string(now_.time_since_epoch() / 1ms) + ":" + std::to_string(open) + " ";
+      }
       before_ = open;
       climber_.look(Bytes(static_cast<std::uint64_t>(carried_)), open, busy, 50ms, now_ + 250ms);
     }
@@ -37,6 +40,7 @@ class Climb {
 
   std::map<unsigned, unsigned> seen;  // how often
   unsigned changes = 0;
+  std::string course;  // "milliseconds:streams " of each
 
  private:
   StreamClimber climber_;
@@ -104,6 +108,48 @@ TEST(StreamClimber, TriesNothingWithinOneNumber) {
   climb.run(60s);
   EXPECT_EQ(climb.seen.size(), 1u);
   EXPECT_EQ(climb.target(), 8u);
+}
+
+TEST(StreamClimber, EachTryHasASettlingAndAMeasurementAndRestsDoubleUpToTheirBound) {
+  Climb climb({1, 16}, each_adds);
+  climb.run(400s);
+  EXPECT_EQ(climb.course,
+            "0:4 1750:6 3500:9 5250:13 7000:16 8750:11 10500:16 19250:11 21000:16 37750:11 39500:16 72250:11 74000:16 "
+            "138750:11 140500:16 269250:11 271000:16 399750:11 ");
+}
+
+TEST(StreamClimber, AtTheLeastItRestsAtOnceAndShortlyAgainWhenMoreHaveHelped) {
+  Climb climb({4, 6}, one_fills_it);
+  climb.run(16s);
+  climb.becomes(each_adds);
+  climb.run(30s);
+  EXPECT_EQ(climb.course, "0:4 1750:6 3500:4 12250:6 14000:4 30750:6 32500:4 34250:6 43000:4 44750:6 ");
+}
+
+TEST(StreamClimber, MoreHaveToCarryATwentiethMoreThanThoseBefore) {
+  Climb climb({1, 16}, [](unsigned streams) { return streams <= 4 ? 1e6 : streams == 6 ? 1.06e6 : 1.11e6; });
+  climb.run(8s);
+  EXPECT_EQ(climb.course, "0:4 1750:6 3500:9 5250:4 7000:6 ");
+}
+
+TEST(StreamClimber, SmallLossesOfFewerDoNotAddUp) {
+  Climb climb({1, 16}, [](unsigned streams) { return 1e6 - 15e3 * (4 - std::min(streams, 4U)); });
+  climb.run(8s);
+  EXPECT_EQ(climb.course, "0:4 1750:6 3500:3 5250:2 7000:3 ");
+}
+
+TEST(StreamClimber, MeasuresOnlyWhileAllAreOpenAndBusyAndForTwelveRoundTrips) {
+  for (const bool busy : {true, false}) {
+    StreamClimber climber({1, 16}, TimePoint{});
+    const auto target_at = [&climber](Duration time) {
+      climber.look(MiB(1), 4, true, 1s, TimePoint(time));
+      return climber.target();
+    };
+    target_at(12s);
+    climber.look(MiB(1), busy ? 3 : 4, busy, 1s, TimePoint(20s));
+    for (const Duration time : {31s, 32s, 43s}) EXPECT_EQ(target_at(time), 4u);
+    EXPECT_EQ(target_at(44s), 6u);
+  }
 }
 
 }  // namespace
