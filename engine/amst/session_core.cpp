@@ -192,6 +192,8 @@ void SessionCore::end(Failure reason, Farewell farewell) {
   // The peer has applied everything, and has most likely read the closing too, and gone.
   if (ended_.code == Errc::session_lost && control.only_goodbye_left())
     ended_ = {Errc::session_closed, "the peer went away while this side was closing"};
+  // A part that failed has told nobody (SessionLife::guard).
+  if (ended_.code == Errc::internal && farewell == Farewell::told) control.send_abort(ended_);
   const Stats figures = stats();
   platform.record("amst.session_ended", {{"peer", peer()},
                                          {"session", text_of(agreement.session)},
