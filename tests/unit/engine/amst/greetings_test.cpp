@@ -83,5 +83,35 @@ TEST_F(GreetingsTest, ANetworkOfIpv6CountsAsOneAddress) {
   EXPECT_EQ(gone_, std::vector<std::string>{"2001:db8::1"});
 }
 
+TEST_F(GreetingsTest, WhereAllHaveProvedWhoTheyAreNobodyFindsRoom) {
+  greetings_.befriend(make_address("10.0.0.1"));
+  for (int i = 0; i < 4; ++i) greetings_.proved(*come("10.0.0.2"));
+  EXPECT_FALSE(come("10.0.0.1"));
+  EXPECT_TRUE(gone_.empty());
+}
+
+TEST_F(GreetingsTest, OnlySilentOnesCountAgainstTheirAddress) {
+  come("10.0.0.1");
+  greetings_.proved(*come("10.0.0.2"));
+  greetings_.proved(*come("10.0.0.2"));
+  come("10.0.0.2");
+  come("10.0.0.3");
+  EXPECT_EQ(gone_, std::vector<std::string>{"10.0.0.1"});
+}
+
+TEST_F(GreetingsTest, APeerTakesRoomFromAnotherWhereNoStrangerHasAny) {
+  greetings_.befriend(make_address("10.0.0.1"));
+  greetings_.befriend(make_address("2001:db8::1"));
+  greetings_.forget(make_address("10.0.0.9"));  // who never was one
+  for (int i = 0; i < 4; ++i) come("10.0.0.1");
+  greetings_.proved(99);  // which is none of them
+  EXPECT_TRUE(come("2001:db8::2"));
+  EXPECT_EQ(gone_, std::vector<std::string>{"10.0.0.1"});
+  EXPECT_FALSE(come("10.0.0.9"));
+  greetings_.forget(make_address("2001:db8::3"));
+  EXPECT_TRUE(come("10.0.0.9"));
+  EXPECT_EQ(gone_.back(), "2001:db8::2");
+}
+
 }  // namespace
 }  // namespace dwcp::amst

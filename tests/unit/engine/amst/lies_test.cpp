@@ -39,5 +39,15 @@ TEST(Lies, FramesHaveTheChecksumOfTheLie) {
   EXPECT_EQ(out, wire::write_frame(wire::FrameType::message, 5, 9, bytes(4)));
 }
 
+TEST(Lies, AChunkMayBeAsLargeAsAgreed) { EXPECT_EQ(said_instead({bytes(10)}).at(0).size(), 10u); }
+
+TEST(Lies, ALiarIsGivenTheWholeTruth) {
+  struct Honest final : platform::Liar {
+    std::vector<ByteVector> instead_of(std::string_view, ByteVector truth) override { return {truth}; }
+  } liar;
+  const auto said = lied_payload(liar, {Slice::copy_of(as_bytes("ab")), Slice::copy_of(as_bytes("c"))}, Bytes(10));
+  EXPECT_EQ(as_text(said.at(0).bytes()), "abc");
+}
+
 }  // namespace
 }  // namespace dwcp::amst

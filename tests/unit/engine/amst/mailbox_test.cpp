@@ -79,5 +79,22 @@ TEST(Inbox, NothingComesAfterTheClosingLetter) {
   EXPECT_EQ(inbox.arrived({2, false, {}}).error().code, Errc::protocol_error);
 }
 
+TEST(Outbox, AnOlderCountOfThePeerTakesNoRoomBack) {
+  Outbox outbox(1);
+  outbox.push(text("a"));
+  EXPECT_FALSE(outbox.acknowledge(1, 1).code);
+  EXPECT_FALSE(outbox.acknowledge(0, 0).code);
+  EXPECT_TRUE(outbox.has_room());
+  EXPECT_TRUE(outbox.all_received());
+}
+
+TEST(Inbox, TheClosingLetterNeedsNoRoom) {
+  Inbox inbox(1);
+  EXPECT_TRUE(*inbox.arrived({1, false, {}}));
+  EXPECT_EQ(inbox.arrived({2, false, {}}).error().detail, "more than 1 messages outstanding");
+  EXPECT_TRUE(inbox.arrived({2, true, {}}).value());
+  EXPECT_EQ(inbox.received(), 2u);
+}
+
 }  // namespace
 }  // namespace dwcp::amst

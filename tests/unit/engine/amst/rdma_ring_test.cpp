@@ -94,5 +94,15 @@ TEST(RdmaRing, APeerThatBreaksTheRulesIsFoundOut) {
   EXPECT_EQ(ring.arrived(slot_size).code, Errc::protocol_error);  // its slot was not given back
 }
 
+TEST(RdmaRing, AMessageMayHaveOneByteBesideItsTagAndTheRingGoesRound) {
+  ReceiveRing ring(slots, slot_size, 16);
+  for (std::uint32_t i = 0; i <= slots; ++i) {
+    ASSERT_FALSE(ring.arrived(17).code);
+    EXPECT_EQ(ring.front().offset, i % slots * slot_size);
+    ring.pop();
+    ring.gave_back();
+  }
+}
+
 }  // namespace
 }  // namespace dwcp::amst

@@ -119,5 +119,35 @@ TEST_F(ReceiveLedgerTest, ASenderBeyondTheBoundIsRefused) {
   EXPECT_EQ(result.error().code, Errc::protocol_error);
 }
 
+TEST_F(ReceiveLedgerTest, WhatWaitsAtABarrierOrIsWithTheConsumerIsOutstandingToo) {
+  const std::uint64_t most = Limits::chunks_outstanding_max;
+  arrive(1);
+  next();
+  arrive(2, Priority::background, true);
+  for (std::uint64_t i = 3; i <= most; ++i) arrive(i);
+  EXPECT_TRUE(ledger_.arrived(Sequence(most + 1), {}, Slice::adopt(ByteVector(10))).has_error());
+  ledger_.release(Sequence(1));
+  EXPECT_TRUE(ledger_.arrived(Sequence(most + 1), {}, Slice::adopt(ByteVector(10))).has_value());
+}
+
+TEST_F(ReceiveLedgerTest, ASenderThatLeavesGapsForEverIsRefused) {
+  std::uint64_t taken = 0;
+  while (taken < 2 * Limits::chunks_outstanding_max &&
+         ledger_.arrived(Sequence(2 * taken + 2), {}, Slice::adopt(ByteVector(10))).has_value()) {
+    ledger_.release(Sequence(next()));
+    ++taken;
+  }
+  EXPECT_EQ(taken, Limits::chunks_outstanding_max + 1);
+}
+
+TEST_F(ReceiveLedgerTest, ABarrierWithNothingBeforeItIsNextAtOnceAndOneThatOpensKeepsItsPriority) {
+  arrive(1, Priority::background, true);
+  EXPECT_EQ(next(), 1u);
+  arrive(3);
+  arrive(2, Priority::switchover, true);
+  ledger_.release(Sequence(1));
+  EXPECT_EQ(next(), 2u);
+}
+
 }  // namespace
 }  // namespace dwcp::amst
