@@ -1,0 +1,5 @@
+find_program(DWCP_SYSTEM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
+if(DWCP_SYSTEM_PYTHON AND NOT DWCP_SANITIZE)
+  add_test(NAME mutants.rewriting COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/rewriting_test.py)
+  set_tests_properties(mutants.rewriting PROPERTIES TIMEOUT 120)
+endif()
