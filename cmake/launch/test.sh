@@ -74,6 +74,7 @@ run_tests() {
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
   for argument in "$@"; do
     case $argument in
+      --help | -h) usage | sed -n '/^\.\/dwcp test/,/^\.\/dwcp fuzz/p' | sed '$d' && return 0 ;;
       --slow) excluded= ;;
       --asan | --tsan) preset=${argument#--} ;;
       *) arguments+=("$argument") ;;
