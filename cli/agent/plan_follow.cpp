@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <iostream>
 #include <set>
@@ -95,6 +96,10 @@ void keep_scenario(ApiClient& client, const PlanOrder& o, const OrderedJson& pla
   std::vector<const char*> arguments = {"dwcp", "run", o.keep.c_str()};
   if (o.json) arguments.push_back("--json");
   arguments.push_back(nullptr);
+  // The client holds Ctrl-C back, and a mask outlives exec.
+  sigset_t none;
+  sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::execv("/proc/self/exe", const_cast<char* const*>(arguments.data()));
   throw Error(Errc::internal, std::string("'dwcp run' does not start: ") + std::strerror(errno));
 }
