@@ -63,6 +63,7 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
   Task<void> receive(IncomingGuest& guest, platform::Scope& scope);
   Task<void> take_pages(IncomingGuest& guest, amst::Delivery delivery);
   Task<void> take_opaque(IncomingGuest& guest, amst::Delivery delivery);
+  Task<void> write_in_order(IncomingGuest& guest, qemu_stream::Part part);
   Task<void> write_piece(IncomingGuest& guest, Slice payload);
   Task<Slice> contents(OpaquePiece piece, Slice payload);
   Task<void> complete(std::shared_ptr<hde::Unpacked> batch);
@@ -190,8 +191,15 @@ Task<void> StreamReceiver::State::take_opaque(IncomingGuest& guest, amst::Delive
     throw Error(Errc::protocol_error, "more than " + std::to_string(opaque_pieces_ahead_max) +
                                           " opaque pieces came before their predecessors");
   ahead.emplace(std::pair(piece->part, piece->offset), std::move(delivery));
+  co_await write_in_order(guest, piece->part);
+  if (piece->part == qemu_stream::Part::prefix) co_await write_in_order(guest, qemu_stream::Part::between);
+}
+
+Task<void> StreamReceiver::State::write_in_order(IncomingGuest& guest, qemu_stream::Part part) {
+  // Commands overtake the prefix as pages do.
+  if (part == qemu_stream::Part::between && !writer.ready() && !ram_finished) co_return;
   for (;;) {
-    const auto next = ahead.find({piece->part, opaque_written[static_cast<std::size_t>(piece->part)]});
+    const auto next = ahead.find({part, opaque_written[static_cast<std::size_t>(part)]});
     if (next == ahead.end()) co_return;
     const amst::Delivery ready = std::move(next->second);
     ahead.erase(next);
