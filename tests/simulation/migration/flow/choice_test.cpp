@@ -1,0 +1,128 @@
+// How a guest travels where that is left to the engine, and what becomes of a choice that proves wrong.
+#include "tests/simulation/migration/flow/moves.hpp"
+
+namespace dwcp::migration::flow_test {
+namespace {
+
+void leave_open(Moves& moves) {
+  moves.request.movement = Movement::pre_copy;
+  moves.request.encoding = Encoding::by_path;
+}
+
+TEST(Choosing, CarriesOnNearPathsThatAreFastOrMayBe) {
+  using enum mode::Mode;
+  struct Case {
+    const char* what;
+    BitRate rate;
+    Duration rtt;
+    bool at_least, carried;
+    std::optional<mode::Mode> asked = {}, configured = {};
+    bool can_carry = true;
+  };
+  for (const Case& one :
+       {Case{"a datacenter", Mbit(1000), 1ms, false, true}, Case{"processors limited it", Mbit(300), 9ms, true, true},
+        Case{"too little to hope for more", Mbit(299), 1ms, true, false},
+        Case{"it was full", Mbit(300), 1ms, false, false}, Case{"not next door", Mbit(300), 10ms, true, false},
+        Case{"far", Mbit(1000), 80ms, true, false}, Case{"asked for", Mbit(300), 1ms, true, false, hybrid},
+        Case{"asked for a datacenter", Mbit(1), 80ms, false, true, datacenter},
+        Case{"configured", Mbit(300), 1ms, true, false, {}, hybrid},
+        Case{"configured, and never measured", Mbit(0), 0ms, true, false, {}, hybrid},
+        Case{"the hypervisor cannot", Mbit(1000), 1ms, false, false, {}, {}, false}}) {
+    Moves moves(quick_line, {.node = {}, .session = {.streams = 1}, .encoding = {}, .mode = {one.configured, {}}});
+    leave_open(moves);
+    moves.request.mode = one.asked;
+    moves.from.can_carry = one.can_carry;
+    if (one.rtt > 0s) moves.know_path(one.rate, one.rtt, one.at_least);
+    moves.begin();
+    EXPECT_EQ(moves.from.out.back().movement, one.carried ? Movement::carried : Movement::pre_copy) << one.what;
+  }
+}
+
+TEST(Choosing, ProbesWithASixtyFourthOfTheGuestUnlessSomethingElseWasAskedFor) {
+  enum Case { open, mode_asked, encoded, post_copy };
+  for (const Case one : {open, mode_asked, encoded, post_copy}) {
+    Moves moves({.rate = Mbit(10'000), .delay = 50us});
+    leave_open(moves);
+    moves.from.memory = MiB(128);
+    if (one == mode_asked) moves.request.mode = mode::Mode::internet;
+    if (one == encoded) moves.request.encoding = Encoding::engine;
+    if (one == post_copy) moves.request.movement = Movement::post_copy;
+    moves.begin();
+    EXPECT_EQ(moves.from.out.back().movement, one == open ? Movement::carried : moves.request.movement);
+    EXPECT_NEAR(number(moves.session().stats().payload_sent), one == open ? 2.2e6 : 0, 0.2e6) << one;
+  }
+}
+
+// It was a datacenter's, and carries a megabyte a second now.
+struct WrongChoice : Moves {
+  explicit WrongChoice(AgentConfig config = {}) : Moves({.rate = Mbit(8), .delay = 1ms}, std::move(config)) {
+    know_path(Mbit(1000), 2ms);
+    leave_open(*this);
+    from.at_first.remaining = MiB(16);
+  }
+};
+
+TEST(AWrongChoice, BeginsAnewEncodedAndCountsBothTries) {
+  WrongChoice moves({.node = {}, .session = {}, .encoding = {}, .links = {{"uplink", {Mbit(1000)}}}});
+  moves.request.policy.within = 20s;
+  const TimePoint asked = moves.world.now();
+  moves.begin();
+  moves.pours(without_end);
+  ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == 2; }));
+  EXPECT_THAT(moves.said("migration.begins_anew"),
+              ElementsAre("vm=guest reason=does not converge: the path has become too slow for streams that are not "
+                          "encoded"));
+  EXPECT_EQ(moves.from.out.back().movement, Movement::pre_copy);
+  const Duration lost = moves.last("migration.begins_anew").time - asked;
+  EXPECT_THAT(in_ms(lost), Between(1500, 5000));
+  const Bytes first(moves.last("migration.ended", "bytes_wire"));
+  moves.guest().is = {.rounds = 1, .disk_total = GiB(64), .disk_copied = KiB(4)};
+  ASSERT_TRUE(moves.until([&] { return !moves.notes().empty(); }));
+  EXPECT_THAT(moves.notes().back(), testing::StartsWith("it will not be over within " + to_string(20s - lost) + ":"));
+  const Report& report = moves.call_off();
+  EXPECT_EQ(report.total_time, moves.world.now() - asked);
+  EXPECT_EQ(report.bytes_wire, first + Bytes(moves.last("migration.ended", "bytes_wire")));
+  EXPECT_THAT(moves.source->outgoing, IsEmpty());
+  EXPECT_THAT(moves.source->on_line, IsEmpty());
+  EXPECT_THROW(moves.source->shares.in_time(vm), std::out_of_range);
+}
+
+TEST(AWrongChoice, StandsWhereBeginningAnewWouldLoseMore) {
+  enum Case { nearly_over, disks_have_begun, guest_stands, asked_for };
+  for (const Case one : {nearly_over, disks_have_begun, guest_stands, asked_for}) {
+    WrongChoice moves;
+    if (one == asked_for) moves.request.movement = Movement::carried;
+    Leaving& guest = moves.begin();
+    moves.pours(without_end);
+    if (one == nearly_over) guest.is.remaining = MiB(2);
+    if (one == disks_have_begun) guest.is.disk_copied = guest.is.disk_total = KiB(4);
+    if (one == guest_stands) moves.stop_guest();
+    ASSERT_TRUE(moves.until([&] { return moves.source->paths.mode(node_b) == mode::Mode::hybrid; }));
+    moves.pass(1s);
+    EXPECT_THAT(moves.said("migration.ended"), IsEmpty()) << one;
+  }
+}
+
+TEST(AWrongChoice, IsMadeAnewAfterALostSessionOnlyWhileNothingIsLostByIt) {
+  enum Case { anew, disks_have_begun, guest_stands, asked_for, was_encoded, time_is_up, other_failure };
+  for (const Case one : {anew, disks_have_begun, guest_stands, asked_for, was_encoded, time_is_up, other_failure}) {
+    WrongChoice moves;
+    if (one == asked_for) moves.request.movement = Movement::carried;
+    if (one == was_encoded) moves.request.mode = mode::Mode::internet;
+    if (one == time_is_up) moves.request.policy = {.timeout = 500ms, .on_timeout = OnTimeout::stop_guest};
+    Leaving& guest = moves.begin();
+    if (one == disks_have_begun) guest.is.disk_copied = guest.is.disk_total = KiB(4);
+    if (one == guest_stands) moves.stop_guest();
+    moves.pass(1s);
+    moves.session().abort({one == other_failure ? Errc::protocol_error : Errc::session_lost, "for the test"});
+    moves.pass(1s);
+    EXPECT_EQ(moves.said("migration.begins_anew").size(), one == anew ? 1u : 0u) << one;
+    ASSERT_EQ(moves.report.has_value(), one != anew) << one;
+    if (one == anew) {
+      EXPECT_EQ(moves.from.out.back().movement, Movement::pre_copy) << "though the path is still taken for fast";
+    }
+  }
+}
+
+}  // namespace
+}  // namespace dwcp::migration::flow_test
