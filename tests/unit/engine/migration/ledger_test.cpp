@@ -93,5 +93,81 @@ TEST_F(LedgerTest, TellsGuestsOfOneNameApart) {
   EXPECT_EQ(ledger->highest_epoch(VmId("debian12"), {}, Epoch(6)), Epoch(1));
 }
 
+TEST_F(LedgerTest, NoStepContradictsOneBefore) {
+  struct Case {
+    Role role;
+    Step before, next;
+    bool is_refused;
+  };
+  std::vector<Case> cases;
+  for (const Step given_up : {Step::aborted, Step::rejected, Step::taken_back})
+    for (const Step next : {Step::committed, Step::asking, Step::aborted, Step::rejected})
+      cases.push_back({Role::source, given_up, next, next == Step::committed || next == Step::asking});
+  for (const Step given_away : {Step::committed, Step::done, Step::asking})
+    for (const Step next : {Step::aborted, Step::committed, Step::done, Step::taken_back})
+      cases.push_back({Role::source, given_away, next, next == Step::aborted});
+  for (const Step next : {Step::owned, Step::serving, Step::refused, Step::aborted})
+    cases.push_back({Role::destination, Step::refused, next, next == Step::owned || next == Step::serving});
+  run([&]() -> Task<void> {
+    const auto ledger = co_await Ledger::open(platform_);
+    Entry entry = went(0, Step::intent);
+    entry.by_cluster = true;
+    for (const Case& one : cases) {
+      ++entry.epoch.value;
+      entry.role = one.role;
+      entry.step = one.before;
+      co_await ledger->record(entry);
+      entry.step = one.next;
+      const ErrorCode code = co_await platform::native::error_of(ledger->record(entry));
+      EXPECT_EQ(code, one.is_refused ? make_error_code(Errc::ownership_conflict) : ErrorCode())
+          << static_cast<int>(one.before) << " and then " << static_cast<int>(one.next);
+    }
+  });
+}
+
+TEST_F(LedgerTest, ForgetsOnlySettledHandOversOfTheSameGuestThatLeftAgain) {
+  Entry again = went(5, Step::intent);
+  again.partner = NodeId("host-c");
+  record({went(1, Step::aborted), went(2, Step::done, "y"), came(3, Step::serving, "host-c"), went(4, Step::rejected),
+          went(6, Step::done, "y"), went(7, Step::rejected), again});
+  const auto ledger = open();
+  const VmId vm("debian12");
+  std::vector<std::uint64_t> kept;
+  for (std::uint64_t epoch = 1; epoch <= 7; ++epoch)
+    if (ledger->find_outgoing(vm, Epoch(epoch))) kept.push_back(epoch);
+  EXPECT_EQ(kept, (std::vector<std::uint64_t>{1, 5, 6, 7}));
+  EXPECT_TRUE(ledger->find_incoming(vm, Epoch(3), NodeId("host-c")));
+  EXPECT_EQ(ledger->unsettled(), (std::vector{went(1, Step::aborted), again}));
+}
+
+TEST_F(LedgerTest, AGuestThatLeavesForAnotherNodeNeedsNoFormerEntry) {
+  Entry again = went(2, Step::intent);
+  again.partner = NodeId("host-c");
+  record({went(1, Step::rejected), again});
+  EXPECT_FALSE(open()->find_outgoing(VmId("debian12"), Epoch(1)));
+}
+
+// Older agents counted epochs by name, so theirs may be higher.
+TEST_F(LedgerTest, AnEntryWithAUuidIsNewerThanOneWithout) {
+  record({went(9, Step::done, ""), came(2, Step::serving, "host-a")});
+  EXPECT_EQ(open()->latest(), std::vector{came(2, Step::serving, "host-a")});
+}
+
+TEST_F(LedgerTest, EpochsGoByTheUuidWhateverTheName) {
+  Entry renamed = came(8, Step::serving, "host-a");
+  renamed.vm = VmId("alma9");
+  record({renamed, went(3, Step::done)});
+  const auto ledger = open();
+  EXPECT_EQ(ledger->highest_epoch(VmId("debian12"), "x"), Epoch(8));
+  EXPECT_EQ(ledger->highest_epoch(VmId("debian12"), "x", Epoch(8)), Epoch(8));
+  EXPECT_EQ(ledger->highest_epoch(VmId("debian12"), "x", Epoch(7)), Epoch(3));
+  EXPECT_EQ(ledger->highest_epoch(VmId("debian12")), Epoch(3));
+}
+
+TEST_F(LedgerTest, AnEntryThatNamesNoNodeAnswersToAny) {
+  record({came(1, Step::prepared, "")});
+  EXPECT_EQ(open()->find_incoming(VmId("debian12"), Epoch(1), NodeId("host-c")), came(1, Step::prepared, ""));
+}
+
 }  // namespace
 }  // namespace dwcp::migration

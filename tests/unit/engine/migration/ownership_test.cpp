@@ -100,6 +100,55 @@ TEST(Entries, GuestsOfOneNameAreToldApart) {
   EXPECT_TRUE(same_guest(entry, VmId("renamed"), "a"));
   EXPECT_TRUE(same_guest(entry, VmId("debian12"), ""));
   EXPECT_FALSE(same_guest(entry, VmId("other"), ""));
+  const Entry older{VmId("debian12"), Epoch(1), Role::source, Step::done, {}};
+  EXPECT_TRUE(same_guest(older, VmId("debian12"), "a"));
+  EXPECT_FALSE(same_guest(older, VmId("other"), "a"));
+}
+
+ByteVector entry_bytes(std::uint8_t version, std::uint8_t role, std::uint8_t step, std::uint8_t paths = 0,
+                       const ByteVector& flags = {}, const char* path = "10.0.0.1:4700") {
+  FieldWriter out;
+  out.put(version).put_text("v").put<std::uint64_t>(9).put(role).put(step).put(paths);
+  for (unsigned i = 0; i < paths; ++i) out.put_text(path);
+  return out.put_text("host-b").put_text("uuid").put_bytes(flags).take();
+}
+
+// Journals outlive releases.
+TEST(Entries, StandInTheJournalFieldByField) {
+  Entry entry{VmId("v"), Epoch(9), Role::source, Step::serving, {}, NodeId("host-b"), "uuid"};
+  const auto expect = [&](const ByteVector& bytes) {
+    EXPECT_EQ(encode(entry), bytes);
+    EXPECT_EQ(decode_entry(bytes).value(), entry);
+  };
+  entry.peer.resize(64, platform::parse_endpoint("10.0.0.1:4700").value());
+  expect(entry_bytes(3, 1, 10, 64));
+  entry = {VmId("v"), Epoch(9), Role::destination, Step::asked, {}, NodeId("host-b"), "uuid", true};
+  expect(entry_bytes(4, 2, 12, 0, {std::byte{1}}));
+  entry.whole = true;
+  expect(entry_bytes(4, 2, 12, 0, {std::byte{3}}));
+}
+
+TEST(Entries, ThatAreDamagedSayHow) {
+  const ByteVector flags{std::byte{1}};
+  const std::vector<std::pair<ByteVector, std::string>> wrong{
+      {entry_bytes(0, 1, 1), "entry of unknown version 0"},
+      {entry_bytes(5, 1, 1, 0, flags), "entry of unknown version 5"},
+      {entry_bytes(3, 0, 1), "entry is damaged"},
+      {entry_bytes(3, 3, 1), "entry is damaged"},
+      {entry_bytes(3, 1, 0), "entry is damaged"},
+      {entry_bytes(3, 1, 11), "entry is damaged"},
+      {entry_bytes(4, 1, 13, 0, flags), "entry is damaged"},
+      {entry_bytes(3, 1, 1, 65), "entry is damaged"},
+      {entry_bytes(4, 1, 1, 0, {std::byte{2}}), "entry has unknown flags"},
+      {entry_bytes(4, 1, 1, 0, {std::byte{5}}), "entry has unknown flags"},
+      {entry_bytes(4, 1, 1), "entry has a wrong length"},
+      {entry_bytes(3, 1, 1, 0, flags), "entry has a wrong length"}};
+  for (const auto& [bytes, how] : wrong) {
+    const auto entry = decode_entry(bytes);
+    EXPECT_EQ(entry ? "" : entry.error().message(), "storage failed: ownership journal: " + how);
+  }
+  const auto entry = decode_entry(entry_bytes(3, 1, 1, 1, {}, "nowhere"));
+  EXPECT_EQ(entry ? "" : entry.error().message(), platform::parse_endpoint("nowhere").error().message());
 }
 
 }  // namespace
