@@ -11,7 +11,8 @@ from pathlib import Path
 class Agent:
     """Answers by what it is asked: {"GET /v1/x": object, or (HTTP status, object), or a list of them in turn}.
 
-    Of the control protocol's answers `then` is an event that follows; a text is sent as it is.
+    Of the control protocol's answers `then` is an event that follows, or a list of them; a text is sent as it is. After one with
+    `stays` more may be asked. A function is called in the place of an answer, and there is none.
     """
 
     def __init__(self, path: Path, answers: dict) -> None:
@@ -37,15 +38,19 @@ class Agent:
                 stream.flush()
 
     def answer(self, stream) -> bool:
-        """Whether more may be asked on this connection: after a refusal."""
+        """Whether more may be asked on this connection."""
         first = stream.readline().decode()
         if first.startswith("{"):  # the control protocol
             request = json.loads(first)
             self.asked.append({key: value for key, value in request.items() if key not in ("dwcp", "id")})
-            said = {"dwcp": 1, "id": request["id"], "ok": True, **self.next_of(request["do"])}
-            news = said.pop("then", None)  # of what is followed
-            stream.write(b"".join((line if isinstance(line, str) else json.dumps(line)).encode() + b"\n" for line in (said, news) if line))
-            return not said["ok"]
+            said = self.next_of(request["do"])
+            if callable(said):
+                return said()
+            said = {"dwcp": 1, "id": request["id"], "ok": True, **said}
+            news, stays = said.pop("then", []), said.pop("stays", False)  # news of what is followed
+            lines = (said, *(news if isinstance(news, list) else [news]))
+            stream.write(b"".join((line if isinstance(line, str) else json.dumps(line)).encode() + b"\n" for line in lines))
+            return stays or not said["ok"]
         if not first:
             return False
         length = 0
@@ -56,6 +61,8 @@ class Agent:
         what = first.rsplit(" ", 1)[0]
         self.asked.append((what, json.loads(body)) if body else what)
         said = self.next_of(what)
+        if callable(said):
+            return said()
         status, answer = said if isinstance(said, tuple) else (200, said)
         if answer is not None:  # else it goes away
             text = json.dumps(answer).encode()

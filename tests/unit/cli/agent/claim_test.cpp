@@ -8,6 +8,7 @@
 #include <cstring>
 #include <fstream>
 
+#include "tests/unit/cli/agent/thrown.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
 
 namespace dwcp::cli {
@@ -67,7 +68,58 @@ TEST_F(Claim, WhatIsNoSocketIsLeftAlone) {
 }
 
 TEST_F(Claim, APathThatIsTooLongIsSaidToBe) {
-  EXPECT_THROW(claim_socket_path(folder_.path() / std::string(120, 'x')), Error);
+  const std::string longest = (path().string() + std::string(107, 'x')).substr(0, 107);
+  EXPECT_EQ(thrown_by([&] { claim_socket_path(longest); }), "nothing");
+  for (const std::string& wrong : {longest + "x", std::string()})
+    EXPECT_EQ(thrown_by([&] { claim_socket_path(wrong); }), "bad configuration: socket path '" + wrong + "' has " +
+                                                                std::to_string(wrong.size()) +
+                                                                " bytes; 1 to 107 would be right");
+}
+
+TEST_F(Claim, TheLockNamesItsHolderAndNoFormerOne) {
+  const auto file = folder_.path() / "agent.lock";
+  const std::string in_use = "state folder " + folder_.path().string() + " is in use by an agent with process id ";
+  std::ofstream(file) << "123456789012\n";
+  const FolderLock first(folder_.path());
+  const auto descriptors = open_descriptors();
+  const auto second = [&] { FolderLock lock(folder_.path()); };
+  EXPECT_EQ(refusal(second), in_use + pid());
+  std::ofstream(file) << "12";
+  EXPECT_EQ(refusal(second), in_use + "12");
+  std::ofstream(file) << "";
+  EXPECT_EQ(refusal(second), in_use + "unknown");
+  EXPECT_EQ(open_descriptors(), descriptors);
+}
+
+TEST_F(Claim, WhatTheSystemRefusesIsNamed) {
+  const std::string lock = (folder_.path() / "agent.lock").string();
+  std::filesystem::create_directory(lock);
+  EXPECT_EQ(thrown_by([&] { FolderLock first(folder_.path()); }), "storage failed: " + lock + ": Is a directory");
+}
+
+TEST_F(Claim, ASocketsFolderIsMade) {
+  claim_socket_path(folder_.path() / "run" / "control.sock");
+  EXPECT_TRUE(std::filesystem::is_directory(folder_.path() / "run"));
+}
+
+TEST_F(Claim, AnAgentThatLetsClientsWaitStillLives) {
+  const int living = listen();
+  // Each look stays in the line, which is full after two.
+  for (int look = 0; look < 5; ++look)
+    EXPECT_THAT(refusal([&] { claim_socket_path(path()); }),
+                testing::AnyOf(HasSubstr("process id " + pid() + " serves"), HasSubstr("process id unknown serves")));
+  ::close(living);
+}
+
+TEST_F(Claim, AnotherKindOfSocketIsLeftAlone) {
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  std::strcpy(address.sun_path, path().c_str());
+  const int other = ::socket(AF_UNIX, SOCK_DGRAM, 0);
+  ASSERT_EQ(::bind(other, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+  EXPECT_THAT(thrown_by([&] { claim_socket_path(path()); }), HasSubstr("storage failed: " + path().string() + ": "));
+  EXPECT_TRUE(std::filesystem::exists(path()));
+  ::close(other);
 }
 
 }  // namespace

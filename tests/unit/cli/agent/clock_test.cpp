@@ -56,5 +56,20 @@ TEST_F(Clock, WhatIsNoTimeOrIsOverIsRefused) {
   EXPECT_NE(time_until("2026-12-20 10:00", now).error().detail.find("is over"), std::string::npos);
 }
 
+TEST_F(Clock, ThisVeryMinuteIsTomorrowsUnlessItsDayIsNamed) {
+  const std::time_t now = at("2026-12-31 21:00:00");
+  EXPECT_EQ(time_until("21:00", now).value(), 24h);
+  EXPECT_EQ(time_until("21:00", now - 1).value(), 1s);
+  EXPECT_EQ(time_until("2026-12-31 21:00", now).error().detail,
+            "'2026-12-31 21:00' is over; a time that is still to come would be right");
+  EXPECT_EQ(time_until("soon", now).error().detail,
+            "'soon' is no time of day; 22:30 or '2026-12-21 22:30' would be right");
+}
+
+TEST_F(Clock, ADayMayBeLonger) {
+  EXPECT_EQ(time_until("22:30", at("2026-10-24 22:40:00")).value(), 24h + 50min);
+  EXPECT_EQ(time_until("02:30", at("2026-03-29 12:00:00")).value(), 14h + 30min) << "today had no such time";
+}
+
 }  // namespace
 }  // namespace dwcp::cli

@@ -3,8 +3,10 @@
 
 #include <gmock/gmock.h>
 
+#include <csignal>
 #include <fstream>
 
+#include "tests/unit/cli/agent/thrown.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
 
 namespace dwcp::cli {
@@ -99,6 +101,58 @@ TEST_F(FenceProgram, IsRefusedWhereItCannotWork) {
   wanted.parameters.clear();
   wanted.hosts = {{"host-b", {{"ip", {std::string(40'000, '1')}}}}};
   EXPECT_THAT(fence_objection(wanted), HasSubstr(".hosts.host-b: more than 32 KiB"));
+}
+
+TEST_F(FenceProgram, HasParametersThatAreEachOneLine) {
+  FenceSection wanted = script("");
+  for (const std::string key : {"", "a=b", "#a", "a\tb"}) {
+    wanted.hosts = {{"b", {{key, {"x"}}}}};
+    EXPECT_THAT(fence_objection(wanted), testing::MatchesRegex("\\.hosts\\.b: '.*' is no parameter's name.*")) << key;
+  }
+  for (const std::string value : {"null", "a\rb"}) {
+    wanted.hosts = {{"b", {{"ip", {value}}}}};
+    EXPECT_EQ(fence_objection(wanted), ".hosts.b.ip: a value on one line would be right");
+  }
+}
+
+TEST_F(FenceProgram, GetsNoMoreThanAPipeHoldsAndAtLeastASecond) {
+  FenceSection wanted = script("");
+  wanted.parameters = {{"x", {""}}};
+  std::string& value = wanted.parameters["x"].text;
+  value.assign(32 * 1024 - fence_input(wanted, "").size(), 'x');
+  EXPECT_EQ(fence_objection(wanted), "");
+  value += "x";
+  EXPECT_EQ(fence_objection(wanted), ".parameters: more than 32 KiB of them");
+  value.resize(value.size() - 3);
+  wanted.hosts = {{"b", {}}};
+  EXPECT_EQ(fence_objection(wanted), "");
+  wanted.timeout = std::chrono::milliseconds(999);
+  EXPECT_EQ(fence_objection(wanted), ".timeout: at least 1s would be right");
+}
+
+TEST_F(FenceProgram, ReadsNothingThatIsMeantForAnotherHost) {
+  FenceSection wanted;
+  wanted.hosts = {{"b", {{"plug", {"7"}}, {"action", {"on"}}}}};
+  EXPECT_EQ(fence_input(wanted, "b"), "action=off\nnodename=b\nplug=7\n");
+  EXPECT_EQ(fence_input(wanted, "c"), "action=off\nnodename=c\nplug=c\n");
+}
+
+TEST_F(FenceProgram, ItsLastWordsAreTold) {
+  const std::string ended = "'" + script("").program + "' ended with status ";
+  EXPECT_EQ(run_for(script("exit 2"), "b"), ended + "2");
+  const auto descriptors = open_descriptors();
+  EXPECT_EQ(run_for(script("echo; exit 2"), "b"), ended + "2");
+  EXPECT_EQ(run_for(script("printf '%0600d no \\n' 7; exit 3"), "b"), ended + "3: " + std::string(506, '0') + "7 no");
+  EXPECT_EQ(open_descriptors(), descriptors);
+}
+
+TEST_F(FenceProgram, HasSignalsAsProgramsExpectThem) {
+  const auto before = std::signal(SIGUSR1, SIG_IGN);
+  EXPECT_THAT(run_for(script("kill -USR1 $$"), "b"), HasSubstr("was ended by signal " + std::to_string(SIGUSR1)));
+  std::signal(SIGUSR1, before);
+  // The file that is not there makes it fail, so that its words are told.
+  const FenceSection look{.program = "/bin/grep", .arguments = {"-sh", "SigBlk", "/proc/self/status", "/nowhere"}};
+  EXPECT_THAT(run_for(look, "b"), HasSubstr("0000000000000000"));
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include "cli/agent/log.hpp"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <sstream>
 
@@ -45,6 +45,38 @@ TEST(Log, LeavesDetailsOutUnlessAskedFor) {
   EXPECT_EQ(out.str(), "");
   Log(out, {.format = LogFormat::text, .detail = true}, false).write(detail);
   EXPECT_EQ(out.str(), "migration.progress\n");
+}
+
+TEST(Log, QuotesWhatWouldNotStandForItself) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"a!~", "a!~"}, {"a=b", R"("a=b")"}, {"a\"b", R"("a\"b")"}, {"a\\b", R"("a\\b")"}, {"a\x7f", "\"a\x7f\""}};
+  for (const auto& [text, shown] : cases) EXPECT_EQ(text_line({{}, "a", "x", {{"v", text}}}), "x v=" + shown);
+}
+
+TEST(Log, GivesUnitsOnlyToWholeNumbersFromZeroOn) {
+  const platform::Record odd{
+      {}, "a", "x", {{"early_ns", -5}, {"none_ns", 0}, {"said_bytes", "many"}, {"half_bps", 0.5}, {"done", false}}};
+  EXPECT_EQ(text_line(odd), "x early_ns=-5 none=0ns said_bytes=many half_bps=0.500000 done=false");
+}
+
+TEST(Log, BeginsWithTheTimeUnlessAJournalKeepsIt) {
+  const auto line = [](LogFormat format, bool stamped) {
+    std::ostringstream out;
+    Log(out, {.format = format, .detail = false}, stamped).write({{}, "a", "agent.ready", {}});
+    return out.str();
+  };
+  const std::string time = "20[0-9-]{8}T[0-9:]{8}\\.[0-9]{3}Z";
+  EXPECT_EQ(line(LogFormat::text, false), "agent.ready\n");
+  EXPECT_THAT(line(LogFormat::text, true), testing::MatchesRegex(time + " agent.ready\n"));
+  EXPECT_THAT(line(LogFormat::json, false),
+              testing::MatchesRegex("\\{\"time\":\"" + time + "\",\"name\":\"agent.ready\",\"node\":\"a\"\\}\n"));
+  EXPECT_EQ(utc_text(WallTime(std::chrono::microseconds(59'999'999))), "1970-01-01T00:00:59.999Z");
+}
+
+TEST(Log, KnowsWhatIsADetail) {
+  for (const char* name : {"migration.progress", "amst.stream_joined", "node.request_refused", "libvirt.call"})
+    EXPECT_TRUE(is_detail(name)) << name;
+  EXPECT_FALSE(is_detail("migration.ended"));
 }
 
 }  // namespace

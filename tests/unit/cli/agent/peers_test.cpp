@@ -7,6 +7,7 @@
 
 #include "cli/agent/settings.hpp"
 #include "engine/platform/native/native_platform.hpp"
+#include "tests/unit/cli/agent/stand_ins.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
 
 namespace dwcp::cli {
@@ -40,6 +41,7 @@ class Peers : public ::testing::Test {
   }
 
   platform::native::TemporaryFolder folder_;
+  OwnNames names_;
 };
 
 TEST_F(Peers, ANameThatIsNotKnownIsAWarning) {
@@ -58,13 +60,62 @@ TEST_F(Peers, WhatCannotBeAnAddressIsAnError) {
 }
 
 TEST_F(Peers, NamesAreLookedUpWhenTheyAreAskedFor) {
-  const auto find = peer_finder({{"named", {"10.0.0.2:4700", "localhost:4701"}},
+  names_.addresses = {{"b.test", "10.0.0.9"}};
+  const auto find = peer_finder({{"named", {"10.0.0.2:4700", "b.test:4701"}},
+                                 {"half", {"x.test:1", "b.test:2"}},
                                  {"plain", {"10.0.0.3:4700"}},
-                                 {"lost", {"no-such-host.invalid:4700"}}});
-  EXPECT_THAT(found(find, "named"), AllOf(HasSubstr("10.0.0.2:4700"), HasSubstr(":4701")));
+                                 {"lost", {"x.test:1", "y.test:2"}}});
+  EXPECT_EQ(found(find, "named"), "10.0.0.2:4700 10.0.0.9:4701 ");
+  EXPECT_THAT(names_.asked, ElementsAre("b.test"));
+  EXPECT_EQ(found(find, "half"), "10.0.0.9:2 ");
   EXPECT_EQ(found(find, "plain"), "") << "it is where it was";
   EXPECT_EQ(found(find, "unheard of"), "");
-  EXPECT_THAT(found(find, "lost"), HasSubstr("host 'no-such-host.invalid'"));
+  EXPECT_THAT(found(find, "lost"), testing::MatchesRegex("host 'x.test': [^,]+, host 'y.test': [^,]+"));
+}
+
+TEST_F(Peers, SettingsFindThemAgainWhereTheyAreNow) {
+  names_.addresses = {{"b.test", "10.0.0.2"}};
+  const Settings settings = load("  host-b: ['b.test:4700']\n").value();
+  EXPECT_THAT(describe(settings), HasSubstr("host-b at 10.0.0.2:4700\n"));
+  names_.addresses = {{"b.test", "10.0.0.3"}};
+  ASSERT_TRUE(settings.node.agent.find_peer);
+  EXPECT_EQ(found(settings.node.agent.find_peer, "host-b"), "10.0.0.3:4700 ");
+  EXPECT_EQ(found([](const NodeId& name) { return address_finder()(name.text, 2379); }, "b.test"), "10.0.0.3:2379 ");
+}
+
+TEST_F(Peers, HaveNoMoreAddressesThanASessionHasPaths) {
+  names_.addresses = {{"b.test", "10.0.0.2"}};
+  std::vector<std::string> addresses;
+  std::string first;
+  for (int port = 1; port <= 17; ++port) {
+    addresses.push_back("b.test:" + std::to_string(port));
+    if (port <= 16) first += "10.0.0.2:" + std::to_string(port) + " ";
+  }
+  EXPECT_EQ(found(peer_finder({{"b", addresses}}), "b"), first);
+}
+
+TEST_F(Peers, ANameServiceThatHangsIsWaitedForOnce) {
+  const OwnTime time;
+  names_.addresses = {{"a.test", "10.0.0.1"}, {"c.test", "10.0.0.3"}};
+  const std::string peers = "  b: ['a.test:1', 'b.test:1', 'c.test:1', '10.0.0.4:1']\n";
+  names_.takes = std::chrono::seconds(2);
+  EXPECT_THAT(describe(load(peers).value()), HasSubstr("b at 10.0.0.1:1, 10.0.0.3:1, 10.0.0.4:1\n"));
+  names_.asked.clear();
+  names_.takes += std::chrono::milliseconds(1);
+  const Settings settings = load(peers).value();
+  EXPECT_THAT(names_.asked, ElementsAre("a.test", "b.test"));
+  EXPECT_THAT(describe(settings), HasSubstr("b at 10.0.0.1:1, 10.0.0.4:1\n"));
+  EXPECT_THAT(settings.warnings,
+              ElementsAre(HasSubstr(":4:19: peers.b: host 'b.test'"),
+                          HasSubstr(":4:31: peers.b: c.test:1: the name service does not answer; it is looked up")));
+}
+
+TEST_F(Peers, TheOwnAddressMustBeFoundAtOnce) {
+  const auto file = folder_.path() / "agent.yaml";
+  std::ofstream(file) << "listen: ['a.test:4700']\nsecurity: {plain_text: true}\n";
+  const auto settings = load_settings(file, {});
+  ASSERT_FALSE(settings);
+  EXPECT_THAT(settings.error().detail, HasSubstr(":1:10: listen: host 'a.test'"));
 }
 
 }  // namespace

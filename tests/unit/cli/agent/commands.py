@@ -1,0 +1,85 @@
+"""Runs a command against a scripted agent, and keeps all that it showed and asked."""
+
+from __future__ import annotations
+
+import json
+import os
+import pty
+import signal
+import subprocess
+import sys
+import tempfile
+import termios
+import threading
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).parents[1]))
+from scripted_agent import Agent
+
+PROGRAM = os.path.abspath(sys.argv.pop(1))
+PASSED, FAILED, USAGE, ABORTED = 0, 1, 2, 105
+BAD_VALUE, NOT_FOUND, REFUSED, CONFLICT, INTERNAL = 101, 104, 202, 404, 503  # engine/base/error_table.def
+PATIENCE_S = 60
+
+
+def refusal(code: int, detail: str) -> dict:
+    return {"ok": False, "error": {"code": code, "detail": detail}}
+
+
+def http_refusal(code: int, detail: str) -> tuple:
+    return 409, {"code": code, "detail": detail}
+
+
+def line_of(said: dict) -> str:
+    return json.dumps(said, separators=(",", ":")) + "\n"
+
+
+class CommandTest(unittest.TestCase):
+    maxDiff = None
+
+    def setUp(self) -> None:
+        place = tempfile.TemporaryDirectory(prefix="dwcp-command-")
+        self.addCleanup(place.cleanup)
+        self.folder = Path(place.name)
+        self.starting = threading.Lock()  # the agent may be asked before the process is known here
+
+    def ctrl_c(self) -> bool:
+        """In the place of an answer. The connection stays."""
+        with self.starting:
+            self.process.send_signal(signal.SIGINT)
+        return True
+
+    def start(self, words: str, answers: dict, output: int = subprocess.PIPE) -> None:
+        (self.folder / "agent").unlink(missing_ok=True)
+        agent = Agent(self.folder / "agent", answers)
+        self.addCleanup(agent.end)
+        self.asked = agent.asked
+        with self.starting:
+            self.process = subprocess.Popen([PROGRAM, *words.split(), "--socket", "agent"], cwd=self.folder, env=os.environ | {"NO_COLOR": "1"},
+                                            stdin=subprocess.DEVNULL, stdout=output, stderr=output, text=True)
+        self.addCleanup(self.process.kill)
+
+    def end(self) -> tuple[int, str, str]:
+        shown, beside = self.process.communicate(timeout=PATIENCE_S)
+        return self.process.returncode, shown, beside
+
+    def command(self, words: str, answers: dict) -> tuple[int, str, str]:
+        """Its exit status, standard output and standard error."""
+        self.start(words, answers)
+        return self.end()
+
+    def on_terminal(self, words: str, answers: dict, rows: int = 40) -> tuple[int, str]:
+        """Of 80 columns. The escape character is shown as ^, a return as ^r."""
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(theirs, (rows, 80))
+        self.start(words, answers, theirs)
+        os.close(theirs)
+        said = b""
+        try:
+            while piece := os.read(ours, 65536):
+                said += piece
+        except OSError:  # its last user has gone
+            pass
+        os.close(ours)
+        return self.process.wait(PATIENCE_S), said.decode().replace("\r\n", "\n").replace("\r", "^r").replace("\x1b", "^")
