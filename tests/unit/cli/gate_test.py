@@ -144,6 +144,7 @@ class Against(ProgramCase):
                          {"run.cpu_time_s": ("suite/a", 6, 6), "run.wall_time_s": ("suite/a", 6, 6)})
         self.assertEqual((wall["run.wall_time_s"]["median_before"], wall["run.wall_time_s"]["outcome"]), (1e-6, "regression"))
         (folder,) = self.names_in("out")
+        self.assertIn("2-now", self.names_in(f"out/{folder}"))
         self.assertEqual(self.text_of("calls").splitlines(), [f"run a.yaml --quiet --out out/{folder}/{turn}-before" for turn in (1, 4, 5, 8, 9, 12)])
 
 

@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import socket
+import ssl
 import subprocess
 import unittest
 
@@ -101,6 +102,20 @@ security:
     def test_where_no_agent_answers_nobody_joins(self) -> None:
         line = self.json_of(f"{INIT} --node a --listen {self.address}")["join"].removeprefix("dwcp ")
         self.refuses(f"{line} --folder b --state of-b", FAILED, f"unreachable: no agent answers at {self.address}: Connection refused")
+
+    def test_a_certificate_is_no_proof_of_knowing_the_token(self) -> None:
+        listener = self.held_port()
+        listener.listen()
+        listener.settimeout(PATIENCE)
+        line = self.json_of(f"{INIT} --node a --listen 127.0.0.1:{listener.getsockname()[1]}")["join"].removeprefix("dwcp ")
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(self.folder / "etc/pki/node.pem", self.folder / "etc/pki/node.key")
+        joining = self.start(f"{line} --folder b --state of-b")
+        with self.assertRaises(OSError):
+            context.wrap_socket(listener.accept()[0], server_side=True).close()
+        status, _, said = self.end_of(joining)
+        self.assertEqual(status, FAILED)
+        self.assertRegex(said, "^dwcp: not trusted: .* does not know this token")
 
     def test_a_voters_key_stays_and_goes_by_the_name_of_its_host(self) -> None:
         self.output(f"{INIT} --node certified --listen {self.address}")

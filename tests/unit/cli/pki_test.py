@@ -16,6 +16,10 @@ def der_of(pem: str) -> bytes:
     return base64.b64decode("".join(pem.splitlines()[1:-1]))
 
 
+def pem_of(der: bytes) -> str:
+    return f"-----BEGIN CERTIFICATE-----\n{base64.encodebytes(der).decode()}-----END CERTIFICATE-----\n"
+
+
 def fingerprint(pem: str) -> str:
     return hashlib.sha256(der_of(pem)).digest().hex(":").upper()
 
@@ -23,8 +27,7 @@ def fingerprint(pem: str) -> str:
 def dated(pem: str, begins: str, ends: datetime) -> str:
     """The same with other dates. Nobody would trust it, but it can be shown."""
     times = iter((begins, ends.strftime("%y%m%d%H%M%S")))
-    der = re.sub(rb"(?<=\x17\x0d)\d{12}(?=Z)", lambda _: next(times).encode(), der_of(pem), count=2)
-    return f"-----BEGIN CERTIFICATE-----\n{base64.encodebytes(der).decode()}-----END CERTIFICATE-----\n"
+    return pem_of(re.sub(rb"(?<=\x17\x0d)\d{12}(?=Z)", lambda _: next(times).encode(), der_of(pem), count=2))
 
 
 class Pki(ProgramCase):
@@ -117,6 +120,12 @@ class Pki(ProgramCase):
         self.assertEqual(self.output("pki show shown/c.pem"), expected["shown/c.pem"])
         self.assertEqual([(one["file"], one["days_left"]) for one in self.json_of("pki show shown", FAILED)],
                          [("shown/a.pem", -1), ("shown/b/ca.pem", 2), ("shown/c.pem", 0), ("shown/d.pem", 1)])
+
+    def test_a_certificate_without_a_nodes_name_says_so(self) -> None:
+        self.output("pki init")
+        self.output("pki issue --role host a")
+        self.file("other.pem", pem_of(der_of(self.text_of("dwcp-pki/a/node.pem")).replace(b"dwcp://", b"http://")))
+        self.assertEqual(self.output("pki show other.pem").splitlines()[1], "  node         CN=a, no node's name")
 
     def test_what_is_no_certificate_is_named(self) -> None:
         self.file("some/notes.txt", "no certificate")

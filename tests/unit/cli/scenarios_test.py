@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import unittest
 from pathlib import Path
 
@@ -106,7 +107,7 @@ class Explore(WithSuites):
         self.assertIn(found["jobs"], (os.cpu_count(), len(os.sched_getaffinity(0))))
 
     def test_what_fails_decides_the_status(self) -> None:
-        self.assertEqual(self.json_of(f"explore a.yaml --seeds 1..1 --jobs 1 --time 1ms {FAILS}", THRESHOLD)["seeds"]["failed"], 1)
+        self.assertEqual(self.json_of(f"explore a.yaml --seeds 1..1 --jobs 1 {FAILS}", THRESHOLD)["seeds"]["failed"], 1)
 
     def test_what_cannot_be_explored_is_refused(self) -> None:
         self.refuses("explore", USAGE, "bad value: nothing to explore: name a scenario file, or a suite with --suite")
@@ -181,9 +182,20 @@ class CommandLine(ProgramCase):
     def test_one_command_is_taken_at_a_time(self) -> None:
         self.assertEqual(self.dwcp("schema explore")[:2], (USAGE, ""))
 
-    def test_help_tells_what_options_alone_do_not(self) -> None:
-        self.assertIn("send [OPTIONS] FILE... ADDR:PORT\n", self.output("send --help"))
-        self.assertIn("Examples:", self.output("try --help"))
+    def test_help_tells_the_bounds_and_the_defaults(self) -> None:
+        for command, words, options in (
+            ("send", "send [OPTIONS] FILE... ADDR:PORT\n", {"streams": "1 - 64] 4", "congestion": "auto", "codec": "auto", "patience": "5min",
+                                                           "connect-timeout": "15s", "pki": "/etc/dwcp/pki"}),
+            ("receive", "--no-replace", {"resume-timeout": "1min", "congestion": "auto"}),
+            ("try", "Examples:", {"hosts": "2 - 26] 4", "guests": "0 - 50] 3"}),
+            ("explore", "--quiet", {"time": "10min", "run-time": "2min"}),
+            ("gate", "--partial", {"repeats": "5 - 1000] 10", "jobs": "1 - 1024] 1", "out": "results/gate", "scenarios": "scenarios"}),
+            ("cluster join", "--token", {"folder": "/etc/dwcp", "state": "/var/lib/dwcp"}),
+        ):
+            said = self.output(f"{command} --help")
+            self.assertIn(words, said)
+            for option, ends in options.items():  # versions of CLI11 write =4 or [4]
+                self.assertRegex(said, rf"--{option} [^\n]*" + re.escape(ends).replace(r"\]\ ", r'\]\W{1,3}') + r'["\]]*\s', command)
 
 
 if __name__ == "__main__":

@@ -47,6 +47,24 @@ class TryOrders(ProgramCase):
         cluster.send_signal(signal.SIGHUP)
         self.assertEqual(self.end_of(cluster), (PASSED, "", ""))
 
+    def test_programs_get_no_browser_and_people_none_without_a_page(self) -> None:
+        self.script("bin/sh", ": >opened")  # by which a browser is opened, before any order is heard
+        for words, killed in (("--json", '"killed"'), ("--no-page", "is dead")):
+            cluster = self.start(f"{SMALL} {words}", {"PATH": str(self.folder / "bin"), "DISPLAY": "of-the-test"})
+            self.order(cluster, "kill host-a")
+            self.assertTrue(any(killed in line for line in cluster.stdout))
+            self.assertFalse((self.folder / "opened").exists())
+
+    def test_hosts_have_room_for_the_guests_of_others(self) -> None:
+        for memory, free in (("1GiB", 15), ("6GiB", 18)):
+            cluster = self.start(f"try --hosts 2 --guests 1 --memory {memory} --json --no-page")
+            socket = json.loads(cluster.stdout.readline())["hosts"][0]["socket"]
+            own = {}
+            while own.get("memory_free_bytes") is None:
+                own = json.loads(self.dwcp(f"cluster status --json --socket {socket}")[1])["hosts"][0]
+            self.assertEqual(round(own["memory_free_bytes"] / 2**30), free, memory)
+            cluster.kill()
+
     def comes_back_once_it_is_mended(self, mistake: tuple[str, str], told: str) -> None:
         cluster = self.start(f"{SMALL} --json --no-page --folder tried")
         host = json.loads(cluster.stdout.readline())["hosts"][1]
