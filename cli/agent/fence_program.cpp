@@ -82,7 +82,7 @@ pid_t start(const std::string& program, const std::vector<std::string>& argument
 void listen_to(Descriptor& from, std::string& words) {
   pollfd wait{from.get(), POLLIN, 0};
   if (::poll(&wait, 1, look_every_ms) <= 0) return;
-  std::array<char, 4096> buffer;
+  std::array<char, 64 * 1024> buffer;  // all that a pipe holds: after the end it is read only once
   const ssize_t count = ::read(from.get(), buffer.data(), buffer.size());
   if (count <= 0) return from.close();  // nothing more comes, and poll() waits for the time alone
   words.append(buffer.data(), static_cast<std::size_t>(count));

@@ -146,6 +146,14 @@ TEST_F(FenceProgram, ItsLastWordsAreTold) {
   EXPECT_EQ(open_descriptors(), descriptors);
 }
 
+TEST_F(FenceProgram, MaySayMoreThanAPipeHoldsAndItsEndIsStillTold) {
+  FenceSection wanted{.program = "/bin/cat", .arguments = {(folder_.path() / "much").string(), "/nowhere"}};
+  wanted.timeout = std::chrono::seconds(30);
+  std::ofstream(wanted.arguments.front()) << std::string(250'000, 'x');
+  for (int again = 0; again < 3; ++again)  // how much is left in the pipe at its end differs
+    ASSERT_THAT(run_for(wanted, "b"), HasSubstr("/nowhere"));
+}
+
 TEST_F(FenceProgram, HasSignalsAsProgramsExpectThem) {
   const auto before = std::signal(SIGUSR1, SIG_IGN);
   EXPECT_THAT(run_for(script("kill -USR1 $$"), "b"), HasSubstr("was ended by signal " + std::to_string(SIGUSR1)));
