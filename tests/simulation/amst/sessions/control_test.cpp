@@ -62,6 +62,17 @@ TEST_F(Control, AStreamThatEndedMeanwhileIsMissingInTheListAndNotToldBesides) {
   EXPECT_EQ(heard(), "welcome; acknowledge 0/0; synchronised");
 }
 
+TEST_F(Control, WhatTheUserDoesWithoutAConnectionIsToldOnTheNext) {
+  accept_session();
+  say_chunk(1);
+  hang_up(*control_);
+  use_chunk();
+  EXPECT_EQ(send_message("x").state(), "done");
+  control_ = &greet(hello(Role::control, 3));
+  synchronise({2});
+  EXPECT_EQ(heard(), "welcome; acknowledge 0/0 received 1 released 1; synchronised 2; message 1 x");
+}
+
 TEST_F(Control, ThePeersFirstListOnAConnectionSaysWhichStreamsAreGone) {
   accept_session();
   control_ = &greet(hello(Role::control, 3));

@@ -173,6 +173,7 @@ TEST_F(Dialing, ASessionThatThePeerForgotAtItsBeginningIsBegunAnew) {
 
 TEST_F(Dialing, MostAttemptsAreShortAndEveryEighthIsLong) {
   without_pauses();
+  config_.streams = 2;  // the other carries on, which is no reason for patience
   const std::vector<std::int64_t> expected{500, 500, 500, 500, 500, 500, 500, 5000, 500};
   dial_session();
   EXPECT_EQ(patience_for(*control_, 9100ms), expected);
@@ -293,6 +294,13 @@ TEST_F(Dialing, InASilenceOnlyControlIsDialedAndStreamsFollowTheFirstSignOfLife)
   EXPECT_EQ(heard(last_dialed()), "hello data 0 as 4");
 }
 
+TEST_F(Dialing, OnlyTheStreamsThatHaveAPlaceAreDialed) {
+  config_.streams = 8;
+  config_.streams_min = 2;
+  dial_session();
+  EXPECT_EQ(host_.dials.size(), 1u + 4) << "control, and as many as the search for the best number begins with";
+}
+
 // ---- several paths
 
 TEST_F(Dialing, ControlLeavesThePathOnWhichItBroke) {
@@ -305,6 +313,16 @@ TEST_F(Dialing, ControlLeavesThePathOnWhichItBroke) {
   pass(6s);
   hang_up(*control_);
   EXPECT_EQ(host_.dials.back().to, near_);
+}
+
+TEST_F(Dialing, AndEachOnWhichItIsNotWelcomed) {
+  with_two_paths();
+  paths_.push_back(place("10.0.2.2"));
+  dial_session();
+  hang_up(*control_);
+  hang_up(last_dialed());
+  wait_for_a_dial();
+  EXPECT_EQ(host_.dials.back().to, paths_[2]);
 }
 
 TEST_F(Dialing, AlsoWhenThatWasTheSecondToBeTriedAtFirst) {

@@ -1,5 +1,6 @@
 // A session's life as its user, its peer and its log see it: it opens, is suspended and resumes, and ends in one of
 // many ways.
+#include "engine/amst/session_life.hpp"
 #include "tests/simulation/amst/sessions/played_peer.hpp"
 
 namespace dwcp::amst::test {
@@ -58,6 +59,40 @@ TEST_F(Life, EachSuspensionIsToldWithItsCauseAndItsLength) {
                           "peer=there suspended_ns=500000000"));
   EXPECT_EQ(session_->stats().suspensions, 3u);
   EXPECT_EQ(told("amst.session_opened").size(), 1u);
+}
+
+TEST_F(Life, NothingIsMeasuredDuringASuspensionNorForFiveSecondsAfterIt) {
+  struct Played final : SessionLife {
+    using SessionLife::SessionLife;
+    void end(Failure, Farewell) override {}
+    void tell_peer() override {}
+    void update_state(std::string_view cause) override {
+      state_ = cause.empty() ? State::connected : State::suspended;
+      suspensions_ += cause.empty() ? 0 : 1;
+      state_since_ = now();
+    }
+  } life(host_, config_, {});
+  EXPECT_TRUE(life.disturbed());
+  life.update_state("");
+  EXPECT_FALSE(life.disturbed()) << "the beginning is no outage";
+  life.update_state("an outage");
+  pass(6s);
+  EXPECT_TRUE(life.disturbed());
+  life.update_state("");
+  pass(5s - 1ns);
+  EXPECT_TRUE(life.disturbed());
+  pass(1ns);
+  EXPECT_FALSE(life.disturbed());
+}
+
+TEST_F(Life, ALessPatientPeerDecides) {
+  terms_.resume_timeout = 1s;
+  dial_session();
+  pass(2s);
+  EXPECT_EQ(ended(), "") << "patience is for a peer that is away";
+  hang_up(*control_);
+  pass(1250ms);
+  EXPECT_THAT(ended(), StartsWith("session lost: no connection to 'there' for 1 s"));
 }
 
 TEST_F(Life, ChunksAreSignsOfLifeWhileTheControlConnectionIsHeldUp) {
@@ -296,6 +331,22 @@ TEST_F(Life, OneThatIsLetGoClosesItsConnectionsWithoutAWord) {
   EXPECT_EQ(heard(), "closed");
   EXPECT_EQ(heard(*data_), "closed");
   EXPECT_EQ(told("amst.session_ended").size(), 0u);
+}
+
+// What its user's callback holds goes with the session.
+TEST_F(Life, NothingOfItOutlivesItsUsersHandle) {
+  for (const bool dials : {false, true})
+    for (const bool aborted : {false, true}) {
+      dials ? dial_session() : accept_session();
+      const auto held = std::make_shared<int>();
+      session_->on_acknowledged([held](Sequence) {});
+      if (dials) hang_up(*data_, asio::error::connection_reset);  // an attempt is under way
+      if (aborted) session_->abort({Errc::cancelled, "enough"});
+      hang_up(*control_);
+      session_.reset();
+      pass();
+      EXPECT_EQ(held.use_count(), 1) << dials << aborted;
+    }
 }
 
 TEST_F(Life, WhatEscapesAPartEndsTheSessionAndThePeerHearsWhy) {

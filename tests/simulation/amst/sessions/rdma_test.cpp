@@ -172,6 +172,25 @@ TEST_F(ByRdma, ASessionThatEndsWhileAStreamJoinsBlamesNoAdapter) {
   EXPECT_EQ(told("amst.rdma_failed").size(), 0u);
 }
 
+TEST_F(ByRdma, AStreamChangesOverAgainOnlyWhenTheOneBeforeHasFinished) {
+  Line& by_rdma = dial_a_stream();
+  say(by_rdma, wire::write(welcome()));
+  say(by_rdma, offer(4, 4096));
+  EXPECT_EQ(connecting_.state(), "waits");
+  arrives(MessageKind::probe);
+  session_ = connecting_.take();
+  session_->set_rdma(false);
+  pass();
+  EXPECT_EQ(heard(last_dialed()), "hello data 0 as 3");
+  say(last_dialed(), wire::write(welcome()));
+  session_->set_rdma(true);
+  pass(1s);
+  EXPECT_EQ(heard(last_dialed()), "");
+  EXPECT_EQ(posted(), "probe; end");
+  arrives(MessageKind::end);
+  EXPECT_EQ(heard(last_dialed()), "hello rdma 0 as 4");
+}
+
 // ---- messages
 
 TEST_F(ByRdma, BuffersFillSlotsAndAWriterWaitsForCreditAndForItsOwnMemory) {

@@ -203,6 +203,12 @@ TEST_F(Memory, IsKeptUpToItsBoundTimeAndAgain) {
   }
 }
 
+TEST_F(Memory, ThatIsOutDoesNotCountAsKept) {
+  give_back(take(65536, 4));
+  for (int round = 0; round < 2; ++round) give_back(take(65536));
+  EXPECT_EQ(used_again(take(65536, 4)), 4);
+}
+
 TEST_F(Memory, ThatIsLargerThanTheBoundPushesNothingOut) {
   give_back(take(65536));
   give_back(take(512 * 1024));

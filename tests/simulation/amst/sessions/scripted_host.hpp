@@ -105,6 +105,9 @@ struct Dial {
 };
 
 class ScriptedHost final : public platform::Platform {
+  sim::World world_;  // first: it outlives the timers and executors of all below
+  platform::Platform& process_;
+
  public:
   ScriptedHost();
   // Virtual time, and all that is to happen at its end.
@@ -139,10 +142,6 @@ class ScriptedHost final : public platform::Platform {
   void entropy(MutableByteSpan into) override { process_.entropy(into); }
   platform::Liar* liar() override { return speaker; }
   void record(std::string_view name, platform::Fields fields) override;
-
- private:
-  sim::World world_;
-  platform::Platform& process_;
 };
 
 // Port 4700 of that address.

@@ -1,5 +1,6 @@
 // What carries a session's bytes over TCP: in plain text, and under TLS.
 #include "engine/amst/handshake.hpp"
+#include "engine/amst/rdma_transport.hpp"
 #include "engine/amst/tls_transport.hpp"
 #include "engine/security/authority.hpp"
 #include "tests/simulation/amst/sessions/played_peer.hpp"
@@ -102,6 +103,34 @@ TEST_F(Carrying, AReaderOfASlowPathIsWokenOnlyForAWholeRecord) {
   EXPECT_EQ(theirs_->low_water, 1u) << "much has come at once";
   say(*theirs_, ByteSpan(records).subspan(1000 + 32768));
   EXPECT_EQ(reading.state(), "done");
+}
+
+// By the labels of docs/wire.md, which two sides of one build would agree on whichever they are.
+TEST_F(Carrying, RdmaUnderTlsIsSealedWithTheKeyOfItsDirection) {
+  shake_hands();
+  const auto pair = std::make_shared<Pair>(platform::QueuePairOptions{KiB(16), KiB(16)});
+  const auto by_rdma =
+      std::make_shared<RdmaTransport>(host_, writer_, pair, security::Side::dialing, RdmaTransport::Ring{4, 4096});
+  by_rdma->connect(as_bytes("peer"));
+  const ByteVector whole = pattern(4096);
+  start(write_whole(*by_rdma, whole));
+  EXPECT_EQ(pair->posted, "data 4096 at 0; data 32 at 4096");
+  ByteVector opened(4096);
+  security::MessageOpener opener(reader_->exported("EXPORTER-dwcp-amst-rdma-dialing"));
+  opened.resize(opener.open(ByteSpan(pair->carried).first(4096), 4096, opened));
+  EXPECT_EQ(opened, pattern(4080));
+
+  security::MessageSealer sealer(reader_->exported("EXPORTER-dwcp-amst-rdma-accepting"));
+  const asio::const_buffer answer = asio::buffer(whole, 5);
+  sealer.seal(std::span(&answer, 1), 21, pair->exposed().first(4096));
+  pair->events.arrived(immediate_of(MessageKind::probe, 0));
+  pair->events.arrived(21);
+  pair->events.arrived(16);
+  opened.resize(5);
+  EXPECT_EQ(start(read_all(*by_rdma, opened, counter_)).state(), "done");
+  EXPECT_EQ(opened, pattern(5));
+  EXPECT_EQ(start(read_all(*by_rdma, opened, counter_)).state(),
+            "protocol error: an RDMA message of 16 bytes; 17 to 4096 would be right");
 }
 
 TEST_F(Carrying, AHandshakeThatThePeerEndsPointsAtPlainText) {
