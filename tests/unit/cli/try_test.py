@@ -152,7 +152,8 @@ class Try(unittest.TestCase):
 
     def test_it_ends_with_whoever_started_it(self) -> None:
         told = self.place / "told"
-        script = '"$0" try --json --hosts 2 >"$1" & while ! [ -s "$1" ]; do sleep 0.01; done; echo $!'
+        # The shell outlives the first look for it.
+        script = '"$0" try --json --hosts 2 >"$1" & while ! [ -s "$1" ]; do sleep 0.01; done; sleep 0.3; echo $!'
         started = subprocess.run(["sh", "-c", script, PROGRAM, told], capture_output=True, text=True, timeout=60, check=True,
                                  env=os.environ | {"TMPDIR": str(self.place)})
         while Path("/proc", started.stdout.strip(), "exe").exists() and time.sleep(0.01) is None:
