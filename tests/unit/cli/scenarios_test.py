@@ -180,7 +180,9 @@ class CommandLine(ProgramCase):
             self.assertEqual(self.dwcp(command), (USAGE, "", "dwcp: A subcommand is required\nSee: dwcp --help\n"), command)
 
     def test_one_command_is_taken_at_a_time(self) -> None:
-        self.assertEqual(self.dwcp("schema explore")[:2], (USAGE, ""))
+        status, output, said = self.dwcp("schema explore")
+        self.assertEqual((status, output), (USAGE, ""))
+        self.assertIn("not expected: explore", said)
 
     def test_help_tells_the_bounds_and_the_defaults(self) -> None:
         for command, words, options in (
