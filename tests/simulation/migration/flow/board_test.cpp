@@ -263,5 +263,14 @@ TEST(Boards, TakeAsManyPipesAsTheyMayHave) {
   EXPECT_THAT(ends.ended.value().detail, HasSubstr("the peer opens more than 256 pipes"));
 }
 
+TEST(Boards, SendWhatIsUrgentAheadOfWhatWaitsInTheSession) {
+  Written ends(slow_line, {.streams = 1});
+  ends.start(Ends::a, pour(ends.board->open({}), MiB(1)));
+  ends.pass(1ms);
+  ends.start(Ends::a, pour(ends.board->open({.urgent = true}), KiB(16)));
+  ends.pass(500ms);
+  EXPECT_EQ(std::ranges::count(ends.pieces, PipeId{3}, &PipePiece::pipe), 1);
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

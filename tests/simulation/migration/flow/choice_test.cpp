@@ -124,5 +124,35 @@ TEST(AWrongChoice, IsMadeAnewAfterALostSessionOnlyWhileNothingIsLostByIt) {
   }
 }
 
+TEST(AWrongChoice, CountsWhatTheFirstTrySentAgainAndIsNotDueUnlessItWas) {
+  WrongChoice moves;
+  moves.begin();
+  moves.pours(KiB(128));
+  moves.link->cut();
+  moves.pass(15s);
+  moves.link->restore();
+  moves.guest().is.remaining = Bytes(1);  // it is not for a slow path that it begins anew
+  ASSERT_TRUE(moves.until([&] { return moves.session().stats().window == Bytes(0); }));
+  const Bytes resent = moves.session().stats().bytes_resent;
+  EXPECT_GT(resent, Bytes(0));
+  moves.session().abort({Errc::session_lost, "for the test"});
+  ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == 2; }));
+  moves.guest().is.disk_copied = moves.guest().is.disk_total = KiB(4);
+  moves.pass(2500ms);
+  EXPECT_THAT(moves.notes(), IsEmpty());
+  EXPECT_EQ(moves.call_off().bytes_resent, resent);
+}
+
+TEST(Choosing, IsToldBeforehand) {
+  Moves moves;
+  const Agent agent(moves.at(Ends::a), moves.from, moves.source->config);
+  leave_open(moves);
+  EXPECT_EQ(agent.movement_to(node_b, moves.request), Movement::pre_copy);
+  moves.request.mode = mode::Mode::datacenter;
+  EXPECT_EQ(agent.movement_to(node_b, moves.request), Movement::carried);
+  moves.request.movement = Movement::post_copy;
+  EXPECT_EQ(agent.movement_to(node_b, moves.request), Movement::post_copy);
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

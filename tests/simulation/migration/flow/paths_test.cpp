@@ -185,5 +185,35 @@ TEST(ANode, IsWhereItIsFoundOrElseWhereItWas) {
                                                                  "peer=b reason=its name is unknown last_known=0"));
 }
 
+TEST(InPassing, APathIsFullOnlyWhileMoreWaitsInTheSessionOrBeforeIt) {
+  for (const bool others_wait : {false, true}) {
+    Dialed ends({.rate = Mbit(8), .delay = 10ms, .queue = MiB(1)});
+    PathWatch watch(ends.source, ends.sessions[Ends::a]);
+    ends.watch_for(watch, 300ms, Bytes(0));
+    ends.watch_for(watch, 2s, KiB(80), others_wait);
+    EXPECT_EQ(ends.path().rate_is_least(), !others_wait);
+  }
+}
+
+TEST(InPassing, ConnectionsThatReplaceOthersAreCountedFromTheirBeginning) {
+  Dialed ends(slow_line);
+  PathWatch watch(ends.source, ends.sessions[Ends::a]);
+  ends.watch_for(watch, 6s, KiB(256));
+  ends.link->cut();
+  ends.pass(15s);
+  ends.link->restore();
+  ASSERT_TRUE(ends.until([&] { return ends.sessions[Ends::a]->stats().window == Bytes(0); }));
+  ASSERT_GT(ends.sessions[Ends::a]->stats().streams_lost, 0u);
+  ends.source->paths = mode::Paths();
+  ends.watch_for(watch, 2s, KiB(256));
+  EXPECT_GT(ends.path().rate(), Mbit(5));
+}
+
+TEST(AProbe, IsNotForPathsOfTenMillisecondsOrMore) {
+  Dialed ends({.delay = 5ms});
+  EXPECT_EQ(ends.run(Ends::a, know_path(*ends.source, *ends.sessions[Ends::a], MiB(16))), "");
+  EXPECT_EQ(ends.sessions[Ends::a]->stats().payload_sent, Bytes(0));
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

@@ -273,5 +273,15 @@ TEST(LaggingDisks, HoldNoPipeBackOnceTheMigrationIsCalledOff) {
   EXPECT_EQ(std::tuple(rest->over, rest->error), std::tuple(true, ""));
 }
 
+TEST(PostCopies, DoNotWaitForATimeAtWhichSomethingElseIsToHappen) {
+  Moves moves;
+  moves.request.movement = Movement::post_copy;
+  moves.request.policy.timeout = 60s;
+  Leaving& guest = moves.begin();
+  guest.is.rounds = 2;
+  moves.pass(100ms);
+  EXPECT_EQ(guest.switched, 1u);
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

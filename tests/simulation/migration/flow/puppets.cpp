@@ -115,6 +115,7 @@ void Arriving::on_opaque(qemu_stream::Part part, ByteSpan bytes) {
 
 void Arriving::on_page(qemu_stream::BlockIndex block, PageIndex page, qemu_stream::PageSpan bytes) {
   memory[key_of(block, page)] = as_text(bytes);
+  ++pages_written;
 }
 
 void Arriving::on_zero_page(qemu_stream::BlockIndex block, PageIndex page) { memory[key_of(block, page)].clear(); }

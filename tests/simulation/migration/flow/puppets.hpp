@@ -72,6 +72,7 @@ struct Arriving : IncomingGuest, qemu_stream::Visitor {
 
   bool blank = false;
   Memory memory;
+  std::size_t pages_written = 0;
   std::string between, tail;
 
  private:

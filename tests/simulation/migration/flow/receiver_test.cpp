@@ -130,6 +130,7 @@ TEST(Receivers, LetSoManyBatchesWaitForWhatTheyCopyFromAndAskForTheRest) {
     ends.comes(ends.joined(std::move(ends.encoder.missing(asked).plans.at(0))));
     EXPECT_EQ(ends.unreleased(), Bytes(0));
     EXPECT_EQ(ends.arriving.memory.size(), 130 * (time + 1));
+    EXPECT_EQ(ends.arriving.pages_written, 130 * (time + 1)) << "each once";
   }
 }
 
@@ -167,6 +168,35 @@ TEST(Receivers, FailOnWhatIsNoPartOfAStream) {
                 ends.comes({Part::between, false, 0, nonsense});
               }),
               StartsWith("protocol error"));
+}
+
+TEST(Receivers, EndWhenTheyHearOfTheEndAfterAllHasCome) {
+  Receiving ends;
+  ends.prefix_comes();
+  ends.comes({Part::tail, true, 0, as_bytes("tail")});
+  EXPECT_FALSE(ends.received->over);
+  ends.receiver->stream_ends({ends.encoder.digest().low(), ends.encoder.digest().high(), 4});
+  ends.pass(1ms);
+  EXPECT_EQ(std::tuple(ends.received->over, ends.received->error), std::tuple(true, ""));
+}
+
+TEST(Receivers, TakeZerosThatNeedNoWritingForAPageThatTheyAskedFor) {
+  Receiving ends;
+  ends.arriving.blank = true;
+  ends.prefix_comes();
+  ends.batch(page_at(1), Fill::text);  // is lost
+  ends.encoder.acknowledge(hde::BatchId(1));
+  ends.comes(ends.batch(page_at(1), Fill::text));
+  EXPECT_GT(ends.unreleased(), Bytes(0)) << "it is said to be unchanged";
+  ends.comes(ends.batch(page_at(1), Fill::zeros));
+  EXPECT_EQ(ends.unreleased(), Bytes(0));
+}
+
+TEST(Receivers, TakeAnyNumberOfPiecesThatComeInOrder) {
+  Receiving ends;
+  ends.prefix_comes();
+  for (std::uint64_t offset = 0; offset < 1100; ++offset) ends.comes({Part::tail, true, offset, as_bytes("x")});
+  EXPECT_EQ(ends.arriving.tail, std::string(1100, 'x'));
 }
 
 }  // namespace

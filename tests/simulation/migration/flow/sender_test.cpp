@@ -327,5 +327,75 @@ TEST(Senders, GiveUpCompressingWhereThePathWaitsForIt) {
   EXPECT_TRUE(ends.until([&] { return ends.sender->counters().classes[hde::PageClass::raw].pages > 0; }, 250ms));
 }
 
+TEST(Senders, SendPagesThatAreAskedForAheadOfTheLine) {
+  Sending ends(slow_line, modest, {.streams = 1});
+  ends.holds = true;
+  ends.guest.stream().pages(0, 1, Fill::noise);
+  ends.pass(100ms);
+  ends.guest.stream().pages(1, 400, Fill::noise);
+  ends.pass(100ms);
+  ends.sender->resend({{{0, PageIndex(0), Version(1)}}});
+  ends.pass(800ms);
+  EXPECT_EQ(std::ranges::count_if(ends.batches, [](Bytes size) { return size < KiB(5); }), 2);
+}
+
+TEST(Senders, JudgeThePathFromTheFirstByteOfTheStreamOn) {
+  Sending ends({.rate = Mbit(32), .delay = 5ms}, modest, {.streams = 2});
+  ends.forgets = true;
+  ends.sender->hold_back(true);
+  ends.pass(10s);
+  ends.guest.endless({Fill::noise});
+  ends.sender->hold_back(false);
+  ASSERT_TRUE(ends.until([&] { return ends.sender->counters().link > BitRate(0); }));
+  EXPECT_NEAR(number(ends.sender->counters().link), 32e6, 12e6);
+}
+
+TEST(Senders, FollowAPathThatBecomesSlowerWhileTheyWaitForItsLineOrItsWindow) {
+  for (const Bytes window : {MiB(64), MiB(2)}) {
+    Sending ends({.rate = Mbit(64), .delay = 5ms}, modest,
+                 {.streams = 2, .chunk_max = KiB(512), .send_window = window});
+    ends.forgets = true;
+    ends.sender->read_ahead(MiB(4), Bytes(0));
+    ends.guest.endless({Fill::noise});
+    ends.pass(500ms);
+    ends.link->set_rate(Mbit(16));
+    ends.pass(8s);
+    EXPECT_LT(ends.sender->counters().link, Mbit(28));
+  }
+}
+
+TEST(Senders, HaveAQuarterOfAMebibyteInAShortLineAndThreeInBulkOfAPathThatIsNotKnown) {
+  Sending ends(slow_line, modest, {.streams = 1});
+  ends.holds = true;
+  ends.sender->keep_line_short(40ms);
+  ends.guest.endless({Fill::noise});
+  ends.sender->read_ahead(MiB(1), Bytes(0));
+  EXPECT_THAT(ends.most_queued(100ms), Between(KiB(150), KiB(256)));
+  ends.sender->work_in_bulk();
+  ends.sender->read_ahead(MiB(5), Bytes(0));
+  EXPECT_THAT(ends.most_queued(100ms), Between(MiB(2), MiB(3)));
+}
+
+TEST(Senders, LetPagesWaitForTheirBatchWhileOthersAreBeforeThem) {
+  Sending ends(slow_line, modest, {.streams = 1});
+  ends.sender->keep_line_short(40ms);
+  ends.guest.stream().pages(0, 256, Fill::noise);
+  ends.pass(10ms);
+  const Bytes lined_up = ends.sender->counters().guest_read;
+  ends.guest.stream().pages(256, 1, Fill::noise);
+  ends.pass(50ms);
+  EXPECT_EQ(ends.sender->counters().guest_read, lined_up);
+  ends.arrives_whole();
+}
+
+// Else the session's window could be full of batches that wait for one which waits for room in it.
+TEST(Senders, HandOverBatchesThatMayCopyFromEachOtherInTheirOrder) {
+  Sending ends(quick_line, modest, {.streams = 1});
+  ends.guest.stream().pages(0, 24, Fill::text);
+  ends.guest.stream().pages(0, 1, Fill::text);  // is encoded sooner
+  ends.pass(100ms);
+  EXPECT_THAT(ends.batches, ElementsAre(testing::Gt(KiB(40)), testing::Lt(KiB(4))));
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

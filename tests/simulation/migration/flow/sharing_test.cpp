@@ -191,5 +191,40 @@ TEST(Turns, TeachWhoWaitsThatFewStreamsFillTheLine) {
   }
 }
 
+TEST(Sharing, AllowsMoreWhileWhatArrivesLeavesRoomOnTheLine) {
+  Moves moves(quick_line, with_uplink(Mbit(4)));
+  moves.begin().is.disk_copied = KiB(4);
+  moves.pours(KiB(128));
+  moves.pass(1200ms);
+  EXPECT_EQ(moves.session().rate(), BitRate(7'500'000));
+  EXPECT_THAT(moves.notes(), IsEmpty()) << "it is not due";
+}
+
+TEST(Sharing, HoldsNobodyBackOnAPathThatMayCarryMore) {
+  Moves moves(quick_line);
+  moves.know_path(Mbit(80), 2ms, true);
+  moves.source->shares.join(neighbour, {.to = "b", .priority = 6});
+  moves.begin().is.disk_copied = KiB(4);
+  moves.pass(1200ms);
+  EXPECT_EQ(moves.session().rate(), BitRate(0));
+}
+
+TEST(Turns, AreNotTakenFromWhoIsOnTheLineButEndWhenThatProvesWide) {
+  Moves moves({.rate = Mbit(4), .delay = 5ms, .queue = KiB(512)});
+  std::optional<Report> first;
+  Request request = moves.request;
+  request.vm = neighbour;
+  moves.start(Ends::a, store(move_out(moves.source, request), first));
+  ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == 1; }));
+  moves.pours(without_end);
+  moves.pass(1s);
+  moves.request.policy.priority = 9;
+  moves.ask();
+  moves.pass(5s);
+  EXPECT_EQ(moves.from.out.size(), 1u);
+  moves.link->set_rate(Mbit(100));
+  EXPECT_TRUE(moves.until([&] { return moves.from.out.size() == 2; }, 5s));
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

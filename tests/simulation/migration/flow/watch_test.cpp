@@ -285,5 +285,94 @@ TEST(Watching, LetsHotPagesWaitCountsThemAsRemainingAndTellsWhatThatSpared) {
   EXPECT_THAT(moves.said("migration.hot_pages"), ElementsAre("vm=guest spared_bytes=24576"));
 }
 
+TEST(Watching, ReportsThePathTheLargestWindowAndWhatWasSentAgain) {
+  Moves moves;
+  moves.request.movement = Movement::post_copy;
+  moves.request.mode = mode::Mode::internet;
+  moves.begin();
+  moves.pours(KiB(512));
+  moves.link->cut();
+  moves.pass(15s);
+  moves.link->restore();
+  moves.pass(5s);
+  const auto session = moves.source->on_line.at(vm);
+  const Report& report = moves.call_off();
+  EXPECT_THAT(report.window_peak, Between(KiB(512), KiB(513)));
+  EXPECT_GT(report.bytes_resent, Bytes(0));
+  EXPECT_EQ(report.bytes_resent, session->stats().bytes_resent);
+  EXPECT_NEAR(number(report.bytes_wire), number(session->stats().bytes_wire), 200) << "but for the last word";
+  EXPECT_THAT(report.path, testing::StartsWith("internet: as asked for; measured "));
+}
+
+TEST(Watching, TrustsAcknowledgementsOfBatchesNoFurtherThanWhatThePathIsKnownToCarry) {
+  struct Case {
+    Movement movement;
+    BitRate path;
+    bool at_least;
+    double link;
+  };
+  for (const Case& one :
+       {Case{Movement::pre_copy, Mbit(2), false, 2e6}, Case{Movement::pre_copy, Mbit(2), true, 8e6},
+        Case{Movement::pre_copy, Mbit(80), false, 8e6}, Case{Movement::carried, Mbit(2), false, 8e6}}) {
+    Moves moves;
+    moves.request.movement = one.movement;
+    Leaving& guest = moves.begin();
+    one.movement == Movement::pre_copy ? guest.endless({Fill::noise}) : moves.pours(without_end);
+    moves.pass(3s);
+    // The look after the one at which the path is sampled.
+    ASSERT_TRUE(moves.until([&] { return moves.source->paths.find(node_b)->seen() == moves.world.now(); }));
+    moves.source->paths = mode::Paths();
+    moves.source->paths.add(node_b, {}, {.rtt = 20ms, .rate = one.path, .limited = one.at_least});
+    moves.pass(60ms);
+    EXPECT_NEAR(number(moves.told.back().link), one.link, 0.3 * one.link);
+    moves.call_off();
+    EXPECT_THAT(moves.said("migration.hot_pages"), IsEmpty());
+  }
+}
+
+TEST(Watching, HasTheSessionHurryWhileTheGuestStands) {
+  Moves moves;
+  moves.begin();
+  const auto sent_for_a_piece = [&] {
+    const auto sent = [&] {
+      Bytes all{0};
+      for (const amst::StreamInfo& stream : moves.session().stats().streams) all += stream.sent;
+      return all;
+    };
+    const Bytes before = sent();
+    moves.pours(KiB(16));
+    moves.pass(500ms);
+    return sent() - before;
+  };
+  moves.pass(500ms);
+  const Bytes usual = sent_for_a_piece();
+  moves.stop_guest();
+  moves.pass(60ms);
+  EXPECT_GT(sent_for_a_piece(), usual) << "a few bytes follow the last ones";
+}
+
+TEST(Watching, FollowsAPathOfPipesThatBecomesSlower) {
+  Moves moves({.rate = Mbit(32), .delay = 10ms});
+  moves.begin();
+  moves.pours(without_end);
+  moves.pass(3s);
+  moves.link->set_rate(Mbit(8));
+  moves.pass(6s);
+  EXPECT_NEAR(number(moves.told.back().link), 8e6, 3e6) << "the mean since the beginning is twice that";
+}
+
+TEST(Watching, FillsTheLineAgainWhenTheSwitchoverIsFarAgain) {
+  Moves moves({.rate = Mbit(40), .delay = 10ms});
+  moves.request.movement = Movement::pre_copy;
+  Leaving& guest = moves.begin();
+  guest.is.remaining = KiB(4);
+  guest.endless({Fill::noise});
+  moves.pass(2s);
+  EXPECT_LE(moves.session().stats().queued, KiB(256));
+  guest.is.remaining = MiB(64);
+  moves.pass(500ms);
+  EXPECT_GT(moves.session().stats().queued, MiB(1));
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

@@ -235,5 +235,33 @@ TEST(Forecast, CountsLossesByTheLooksInWhichSomethingArrived) {
   EXPECT_NEAR(ms(looks.look().downtime_predicted), 1050 + 20, 0.1) << "one round trip at most";
 }
 
+TEST(Forecast, WaitsForALineThatEmptiesHoweverMuchTheGuestWrites) {
+  for (const std::uint64_t added : {14u, 15u}) {
+    Looks looks;
+    looks.now.dirty_rate = looks.now.link;
+    looks.after(0s, MB(25), MB(25), MB(0));
+    EXPECT_EQ(looks.after(300ms, MB(added), MB(added), MB(30)).switchover_limit == Bytes(0), added == 14);
+  }
+}
+
+TEST(Forecast, GivesNobodyUpWhoIsToGoOn) {
+  Looks looks(Policy{.throttle_max = 0, .rounds_max = 5, .when_not_converging = WhenNotConverging::go_on});
+  for (int round = 0; round < 10; ++round) EXPECT_EQ(looks.next_round(GiB(1)).kind, Kind::go_on);
+}
+
+TEST(Forecast, JudgesARoundBesideTheLastThatMadeProgressOrWasThrottledAndNeverTheFirst) {
+  const auto throttled_in = [](std::initializer_list<std::uint64_t> rounds) {
+    Looks looks;
+    looks.now.remaining = MB(100);
+    looks.look();
+    std::vector<unsigned> all;
+    for (const std::uint64_t left : rounds)
+      if (looks.next_round(MB(left)).kind == Kind::throttle) all.push_back(looks.now.rounds);
+    return all;
+  };
+  EXPECT_EQ(throttled_in({1000, 800, 640, 512, 410}), std::vector<unsigned>{});
+  EXPECT_EQ(throttled_in({1000, 2000, 2000, 1300, 1300}), std::vector<unsigned>{4});
+}
+
 }  // namespace
 }  // namespace dwcp::migration::forecast_test

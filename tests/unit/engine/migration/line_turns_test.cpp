@@ -243,7 +243,8 @@ TEST(LineTurns, WhoIsHeldUpHoldsNobodyUpBehindHim) {
   EXPECT_FALSE(line.may_go(second)) << "four times as much is not much larger";
   EXPECT_TRUE(line.may_go(third));
   line.turns.see(first, {.carried = MiB(300)}, line.now);
-  EXPECT_FALSE(line.may_go(third)) << "more than its size has travelled, and little is left";
+  for (const VmId& vm : {second, third})
+    EXPECT_FALSE(line.may_go(vm)) << "more than its size has travelled, and little is left";
 }
 
 TEST(LineTurns, NobodyIsHeldUpForLessThanTenSecondsOrMoreThanThreeDays) {
@@ -358,6 +359,15 @@ TEST(LineTurns, NothingIsLearnedOfWhoHasLeftOrHasNotBegun) {
   line.turns.go(first, line.now);
   line.see(first, megabits(8), 3 * rtt);
   line.now += 1s;
+  EXPECT_TRUE(line.may_go(second));
+}
+
+TEST(LineTurns, ALineThatIsKnownAsSlowIsWideWhenSoMuchArrives) {
+  Line line(megabits(8));
+  line.ask(first);
+  line.ask(second);
+  line.begin(first);
+  line.see(first, megabits(60), rtt);
   EXPECT_TRUE(line.may_go(second));
 }
 
