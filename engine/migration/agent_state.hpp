@@ -110,8 +110,8 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   Task<GuestInfo> look_at(const Entry& entry);
   // Throws as Hypervisor::resume().
   Task<void> resume(const Entry& entry);
-  // One that is not here any more, as after a loss of power, is lost: there is nothing to wait for.
-  Task<void> resume_what_is_left(const Entry& entry);
+  // One that is not here any more, as after a loss of power, is lost: there is nothing to wait for. False then.
+  Task<bool> resume_what_is_left(const Entry& entry);
   Task<void> discard(const Entry& entry);
   Task<void> switch_off(const Entry& entry);
   // What is done with a guest; named, never made within a co_await expression (as messages).

@@ -34,13 +34,15 @@ Task<void> Agent::State::resume(const Entry& entry) {
   co_await hypervisor.resume(entry.vm);
 }
 
-Task<void> Agent::State::resume_what_is_left(const Entry& entry) {
+Task<bool> Agent::State::resume_what_is_left(const Entry& entry) {
   try {
     co_await resume(entry);
+    co_return true;
   } catch (const Error& error) {
     if (error.code() != Errc::not_found) throw;
     platform.record("migration.guest_gone", {{"vm", entry.vm.text}, {"reason", error.detail()}});
   }
+  co_return false;
 }
 
 Task<void> Agent::State::discard(const Entry& entry) {

@@ -336,11 +336,15 @@ Task<void> Outgoing::hand_over() {
   }
   if (answered && report_.outcome == Outcome::completed)
     agent_->setup_takes = (agent_->setup_takes + setup_ + (platform.now() - concluding)) / 2;
-  if (settlement == Settlement::destination_cannot) report_.reason = "the destination could not run the guest";
+  const bool runs_here = report_.outcome == Outcome::rolled_back;
+  if (settlement == Settlement::destination_cannot)
+    report_.reason =
+        std::string("the destination could not run the guest") + (runs_here ? "" : ", and it is not here any more");
   if (settlement == Settlement::destination_dead)
     report_.reason = "node '" + entry_.partner.text + "' was confirmed dead, and the guest may have run there; " +
-                     (report_.outcome == Outcome::rolled_back ? "it goes on here from where it was stopped"
-                                                              : "it is off here, to be started anew from its disks");
+                     (runs_here      ? "it goes on here from where it was stopped"
+                      : entry_.whole ? "it is not here any more"
+                                     : "it is off here, to be started anew from its disks");
 }
 
 // The guest runs at the destination, and its last pages are still here: nothing may be discarded before they are there.

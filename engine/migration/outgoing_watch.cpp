@@ -231,8 +231,8 @@ void Outgoing::watch_disks(const Decision& decision, const Measurement& now) {
   const bool held_up = !silent_since_ && (decision.disks_first || behind > now.remaining);
   const Duration stuck = disk_lag_.look(behind + now.remaining, held_up, now.time, now.rounds > 0);
   if (stuck < DiskLag::told_after || report_.forced_stop) return;
-  const std::string said = "the guest writes to its disks about as fast as the path carries it, and their copy is " +
-                           to_string(behind) + " behind; with --sync-writes its writes wait for the path";
+  const std::string said = "the copy of the guest's disks does not catch up, and is " + to_string(behind) + " behind" +
+                           (request_.disks.sync_writes ? "" : "; with --sync-writes its writes wait for the copy");
   if (!std::exchange(told_of_disks_, true)) tell(said);
   const WhenNotConverging policy = request_.policy.when_not_converging;
   if (stuck < DiskLag::given_up_after || now.rounds == 0 || policy == WhenNotConverging::go_on) return;
@@ -337,6 +337,7 @@ void Outgoing::record_progress(const Decision& decision, const Measurement& now)
 }
 
 void Outgoing::fill_report() {
+  report_.movement = movement_;
   if (!session_) return;
   if (sender_) {
     const SenderCounters sent = sender_->counters();
@@ -346,7 +347,6 @@ void Outgoing::fill_report() {
       agent_->platform.record("migration.hot_pages", {{"vm", request_.vm.text}, {"spared_bytes", sent.hot.replaced}});
   }
   const amst::Stats wire = session_->stats();
-  report_.movement = movement_;
   report_.security = amst::security_of(session_->peer());
   tell_path(*agent_, request_, entry_.partner, report_);
   report_.bytes_wire = wire.bytes_wire;

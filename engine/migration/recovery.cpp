@@ -163,7 +163,7 @@ Task<Outcome> Agent::State::conclude(Entry entry, Settlement settlement) {
         outcome = Outcome::guest_ended;
         break;
       }
-      co_await resume_what_is_left(entry);
+      if (const bool runs = co_await resume_what_is_left(entry); !runs) outcome = Outcome::guest_ended;
       entry.step = Step::taken_back;
       if (config.arbiter && !entry.by_cluster) claim_later(entry);
       break;
@@ -182,11 +182,11 @@ Task<Outcome> Agent::State::conclude(Entry entry, Settlement settlement) {
 // which it was stopped: that is all that is left of the guest. One whose disks both hosts have can only be started anew
 // from them.
 Task<Outcome> Agent::State::outlive(Entry entry) {
-  bool here = false;
+  bool here = false, runs = false;
   if (!entry.whole)
     co_await switch_off(entry);
   else if (here = co_await take_back(entry); here)
-    co_await resume_what_is_left(entry);
+    runs = co_await resume_what_is_left(entry);
   else
     co_await discard(entry);
   entry.step = here ? Step::taken_back : Step::done;
@@ -194,7 +194,7 @@ Task<Outcome> Agent::State::outlive(Entry entry) {
   platform.record(
       "migration.outlived",
       {{"vm", entry.vm.text}, {"epoch", entry.epoch.value}, {"dead", entry.partner.text}, {"owner_here", here}});
-  co_return here ? Outcome::rolled_back : Outcome::guest_ended;
+  co_return runs ? Outcome::rolled_back : Outcome::guest_ended;
 }
 
 Task<void> Agent::State::settle_and_conclude(Entry entry) {
@@ -256,7 +256,7 @@ Task<Entry> Agent::State::hear_verdict(Entry entry) {
   }
   co_await ledger->withdraw(entry);
   entry.step = Step::aborted;
-  Act act = [this, &entry] { return resume_what_is_left(entry); };
+  Act act = [this, &entry]() -> Task<void> { co_await resume_what_is_left(entry); };
   co_await until_done(entry.vm, "resume", std::move(act));
   co_return entry;
 }

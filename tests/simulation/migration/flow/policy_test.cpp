@@ -185,8 +185,8 @@ TEST(HopelessGuests, AreThrottledAndThenStoppedOrLeft) {
 }
 
 const std::string disks_lag =
-    "the guest writes to its disks about as fast as the path carries it, and their copy is 48 MiB behind; with "
-    "--sync-writes its writes wait for the path";
+    "the copy of the guest's disks does not catch up, and is 48 MiB behind; with --sync-writes its writes wait for the "
+    "copy";
 const AgentConfig quiet{.node = {}, .session = {.streams = 1, .heartbeat = 1s, .silence_limit = 3s}, .encoding = {}};
 
 TEST(LaggingDisks, AreToldOfAfterTwentySecondsAndThePolicyAppliesAfterTwoMinutesOfMemory) {
@@ -217,6 +217,17 @@ TEST(LaggingDisks, AreToldOfAfterTwentySecondsAndThePolicyAppliesAfterTwoMinutes
                       by_forecast);
     EXPECT_EQ(moves.notes(), notes);
   }
+}
+
+TEST(LaggingDisks, DoNotAdviseWhatWasAskedFor) {
+  Moves moves(slow_line, quiet);
+  moves.request.disks.sync_writes = true;
+  moves.from.at_first = {.rounds = 1, .remaining = MiB(1), .disk_total = MiB(64), .disk_copied = MiB(16)};
+  moves.begin();
+  moves.pours(KiB(64));
+  moves.pass(21s);
+  EXPECT_THAT(moves.notes(), ElementsAre("the copy of the guest's disks does not catch up, and is 48 MiB behind"));
+  moves.call_off();
 }
 
 TEST(LaggingDisks, AreNotBlamedForMemoryAPathThatIsGoneOrAGuestThatStands) {
