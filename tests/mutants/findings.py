@@ -5,6 +5,7 @@ from __future__ import annotations
 import sqlite3
 from array import array
 from collections import Counter, defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -15,7 +16,7 @@ TABLES = """
     pragma journal_mode = wal;
     pragma synchronous = off;
     create table if not exists mutants (id integer primary key, name text unique);
-    create table if not exists cases (name text primary key, passed integer, processor real, wall real, reach blob);
+    create table if not exists cases (name text primary key, passed integer, processor real, wall real, newest integer, reach blob);
     create table if not exists trials (mutant integer, test text, found integer, primary key (mutant, test));
 """
 LINES_NEAR = 10
@@ -44,10 +45,11 @@ class Findings:
 
     def _load(self) -> None:
         self.costs: dict[str, Cost] = {}  # of the cases that pass without a mutant
+        self._newest: dict[str, int] = {}  # of the mutants that there were when it ran
         self._reached_by: dict[int, list[str]] = defaultdict(list)
-        for name, passed, processor, wall, reach in self._store.execute("select * from cases"):
+        for name, passed, processor, wall, newest, reach in self._store.execute("select * from cases"):
             if passed:
-                self.costs[name] = Cost(processor, wall)
+                self.costs[name], self._newest[name] = Cost(processor, wall), newest
                 for mutant in array("I", reach):
                     self._reached_by[mutant].append(name)
         self._trials: dict[int, dict[str, bool]] = defaultdict(dict)
@@ -63,11 +65,17 @@ class Findings:
         self._in_file[mutant.path].append((mutant.line, case, found))
         self._tally[case, found] += 1
 
+    def unsurveyed(self, cases: Iterable[str], mutants: list[Mutant]) -> list[str]:
+        """Those of which it is not known whether they reach all of these."""
+        newest = max(self._ids[one] for one in mutants)
+        return [case for case in cases if self._newest.get(case, 0) < newest]
+
     def survey(self, case: str, run: Run, marks: bytes) -> None:
         """What it did not find it is asked again: it may have been changed."""
         reach = array("I", [number for one, number in self._ids.items() if marks[one.number]])
         with self._store:
-            self._store.execute("replace into cases values (?, ?, ?, ?, ?)", (case, run.passed, run.processor, run.wall, reach.tobytes()))
+            self._store.execute("replace into cases values (?, ?, ?, ?, ?, ?)",
+                                (case, run.passed, run.processor, run.wall, max(self._ids.values()), reach.tobytes()))  # fmt: skip
             self._store.execute("delete from trials where test = ? and not found", (case,))
 
     def end_survey(self, cases: set[str] | None) -> None:

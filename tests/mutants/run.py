@@ -11,6 +11,7 @@ import sys
 import tempfile
 import threading
 import time
+import zlib
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -28,6 +29,13 @@ FAILED, USAGE = 1, 2
 guard = threading.Lock()  # of the findings
 
 
+def pattern(text: str) -> str:
+    try:
+        return re.compile(text).pattern
+    except re.error as error:
+        raise argparse.ArgumentTypeError(f"'{text}' is no regular expression: {error}") from error
+
+
 def options_of(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./dwcp test --mutants", description=__doc__)
     parser.add_argument("places", nargs="*", metavar="PLACE", help="a folder, a file, FILE:LINE or FILE:FROM-TO; all by default")
@@ -35,12 +43,16 @@ def options_of(words: list[str]) -> argparse.Namespace:
     parser.add_argument("--seed", type=int, default=1, help="of the lot (1)")
     parser.add_argument("--bugs", type=Path, metavar="FILE", help="plant the bugs that a JSON file describes instead")
     parser.add_argument("--budget", type=float, default=5, metavar="SECONDS", help="of tests for each mutant (5); 0 only reports; inf")
-    parser.add_argument("-R", dest="changed", metavar="REGEX", help="tests that are new or were changed: only they are run")
+    parser.add_argument("-R", dest="changed", type=pattern, metavar="REGEX", help="tests that are new or were changed: only they are run")
     parser.add_argument("--target", action="append", default=[], help="build only this, such as test_migration; may be repeated")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), metavar="N", help="tests at once (the processors)")
     parser.add_argument("--all", action="store_true", help="list those that were found, too")
     parser.add_argument("--json", action="store_true", help="every mutant and its fate, for programs")
-    return parser.parse_args(words)
+    options = parser.parse_args(words)
+    for name, value in (("draw", options.draw), ("jobs", options.jobs)):
+        if value is not None and value < 1:
+            parser.error(f"--{name} {value}: at least 1 would be right")
+    return options
 
 
 def within(places: list[str], mutants: list[Mutant]) -> list[Mutant]:
@@ -124,6 +136,8 @@ def report(findings: Findings, mutants: list[Mutant], options: argparse.Namespac
 def bugs_of(file: Path | None) -> list[dict[str, str]]:
     try:
         bugs = json.loads(file.read_text()) if file else []
+        if file and not bugs:
+            raise ValueError("no bug is in it")
         return [{key: str(bug[key]) for key in ("name", "file", "old", "new")} for bug in bugs]
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise tree.Refusal(f"{file}: {error!r}; it is a JSON list of objects with name, file, old and new") from error
@@ -133,18 +147,19 @@ def main(options: argparse.Namespace) -> int:
     bugs = bugs_of(options.bugs)
     mutants, planted = tree.rewrite(bugs)
     chosen = within(options.places, planted if bugs else mutants)
-    if options.draw:
+    if options.draw is not None:
         lot = set(random.Random(options.seed).sample(chosen, min(options.draw, len(chosen))))
         chosen = [one for one in chosen if one in lot]
-    findings = Findings(tree.HOME / ("bugs.sqlite" if bugs else "findings.sqlite"), planted if bugs else mutants)
+    store = f"bugs-{zlib.crc32(json.dumps(bugs).encode()):08x}" if bugs else "mutants"
+    findings = Findings(tree.HOME / f"{store}.sqlite", planted if bugs else mutants)
     if options.budget > 0:
         by_ctest = tree.build(options.target)
         every = cases.listed(by_ctest)
         known = {case.name: case for case in every if re.search(options.changed or "", case.name)}
         if not known:
             raise tree.Refusal(f"no test that could reach a mutant matches '{options.changed}'; `ctest -N` in build/release lists tests")
-        new = [case for case in known.values() if options.changed or case.name not in findings.costs]
-        for_each("what tests reach:", new, options.jobs, lambda case: survey(findings, case))
+        new = list(known) if options.changed else findings.unsurveyed(known, chosen)
+        for_each("what tests reach:", new, options.jobs, lambda name: survey(findings, known[name]))
         findings.end_survey(None if "_NOT_BUILT" in by_ctest else {case.name for case in every})
         # Neighbours far apart in time: each learns from what found the others.
         for_each("trying", random.Random(0).sample(chosen, len(chosen)), options.jobs, lambda one: hunt(findings, known, one, options.budget))

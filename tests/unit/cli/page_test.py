@@ -90,6 +90,13 @@ class Here(Browser):
             browser.sendall(f"POST /v1/plans HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n{origin}\r\n".encode())
             self.assertEqual(self.problem_in(browser), (403, 0, f"this was asked by a page of {told}; only dwcp page's own may ask"))
 
+    def test_what_cannot_be_read_gets_the_status_of_its_fault(self) -> None:
+        self.open("--socket s")
+        for asked, status in (("GET / HTTP/2.0\r\n\r\n", 505), ("POST / HTTP/1.1\r\nContent-Length: 999999999\r\n\r\n", 413), ("?\r\n\r\n", 400)):
+            browser = self.connect()
+            browser.sendall(asked.encode())
+            self.assertEqual(self.problem_in(browser)[0], status)
+
     def test_sixty_four_connections_are_served_at_once(self) -> None:
         self.open("--socket s")
         served = []
