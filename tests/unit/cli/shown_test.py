@@ -7,16 +7,15 @@ from __future__ import annotations
 
 import difflib
 import os
-import pty
 import re
 import subprocess
 import sys
 import tempfile
-import termios
 import unittest
 from pathlib import Path
 
 from scripted_agent import Agent
+from terminal import Terminal
 
 PROGRAM = sys.argv.pop(1)
 SCREENS = Path(__file__).with_name("shown.txt")
@@ -247,19 +246,11 @@ class Shown(unittest.TestCase):
 
 
 def on_terminal(command: list[str], folder: Path, environment: dict) -> tuple[int, str]:
-    """Of 80 columns. What it is told besides text is shown as ^."""
-    ours, theirs = pty.openpty()
-    termios.tcsetwinsize(theirs, (40, 80))
+    terminal = Terminal()
+    theirs = terminal.theirs
     with subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs, cwd=folder, env=environment) as process:
-        os.close(theirs)
-        said = b""
-        try:
-            while piece := os.read(ours, 65536):
-                said += piece
-        except OSError:  # its last user has gone
-            pass
-        os.close(ours)
-        return process.wait(timeout=120), said.decode().replace("\r\n", "\n").replace("\r", "^r").replace("\x1b", "^")
+        shown = terminal.shown()
+        return process.wait(timeout=120), shown
 
 
 if __name__ == "__main__":

@@ -169,15 +169,19 @@ TEST(Turns, AreWaitedForWithoutASessionAfterAMinuteOrWhenThatIsLost) {
   }
 }
 
+void neighbour_fills_line(Moves& moves, std::optional<Report>& report) {
+  Request request = moves.request;
+  request.vm = neighbour;
+  moves.start(Ends::a, store(move_out(moves.source, request), report));
+  ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == 1; }));
+  moves.pours(without_end);
+}
+
 TEST(Turns, TeachWhoWaitsThatFewStreamsFillTheLine) {
   for (const unsigned configured : {8u, 2u}) {
     Moves moves({.rate = Mbit(4), .delay = 10ms, .queue_time = 200ms}, {}, configured);
     std::optional<Report> first;
-    Request request = moves.request;
-    request.vm = neighbour;
-    moves.start(Ends::a, store(move_out(moves.source, request), first));
-    ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == 1; }));
-    moves.pours(without_end);
+    ASSERT_NO_FATAL_FAILURE(neighbour_fills_line(moves, first));
     moves.ask();
     moves.pass(3s);
     EXPECT_EQ(moves.from.out.size(), 1u) << "it sees that the other fills the line";
@@ -212,11 +216,7 @@ TEST(Sharing, HoldsNobodyBackOnAPathThatMayCarryMore) {
 TEST(Turns, AreNotTakenFromWhoIsOnTheLineButEndWhenThatProvesWide) {
   Moves moves({.rate = Mbit(4), .delay = 5ms, .queue = KiB(512)});
   std::optional<Report> first;
-  Request request = moves.request;
-  request.vm = neighbour;
-  moves.start(Ends::a, store(move_out(moves.source, request), first));
-  ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == 1; }));
-  moves.pours(without_end);
+  ASSERT_NO_FATAL_FAILURE(neighbour_fills_line(moves, first));
   moves.pass(1s);
   moves.request.policy.priority = 9;
   moves.ask();

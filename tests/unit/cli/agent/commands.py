@@ -4,18 +4,17 @@ from __future__ import annotations
 
 import json
 import os
-import pty
 import signal
 import subprocess
 import sys
 import tempfile
-import termios
 import threading
 import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).parents[1]))
 from scripted_agent import Agent
+from terminal import Terminal
 
 PROGRAM = os.path.abspath(sys.argv.pop(1))
 PASSED, FAILED, USAGE, ABORTED = 0, 1, 2, 105
@@ -70,16 +69,7 @@ class CommandTest(unittest.TestCase):
         return self.end()
 
     def on_terminal(self, words: str, answers: dict, rows: int = 40) -> tuple[int, str]:
-        """Of 80 columns. The escape character is shown as ^, a return as ^r."""
-        ours, theirs = pty.openpty()
-        termios.tcsetwinsize(theirs, (rows, 80))
-        self.start(words, answers, theirs)
-        os.close(theirs)
-        said = b""
-        try:
-            while piece := os.read(ours, 65536):
-                said += piece
-        except OSError:  # its last user has gone
-            pass
-        os.close(ours)
-        return self.process.wait(PATIENCE_S), said.decode().replace("\r\n", "\n").replace("\r", "^r").replace("\x1b", "^")
+        terminal = Terminal(rows)
+        self.start(words, answers, terminal.theirs)
+        shown = terminal.shown()
+        return self.process.wait(PATIENCE_S), shown
