@@ -58,7 +58,7 @@ run_lab() {
 
 # Bugs are planted in a copy of the release's build, which has to be whole once.
 run_mutants() {
-  if [[ ! -d $root/build/mutants/release && " $* " != *" --help "* ]]; then
+  if [[ ! -d $root/build/mutants/release && ! " $* " =~ \ (--help|-h)\  ]]; then
     lock_build
     ensure_packages program test python mutant
     configure release DWCP_BUILD_TESTS=ON DWCP_BUILD_PYTHON=ON

@@ -71,12 +71,12 @@ class Findings:
         return [case for case in cases if self._newest.get(case, 0) < newest]
 
     def survey(self, case: str, run: Run, marks: bytes) -> None:
-        """What it did not find it is asked again: it may have been changed."""
+        """What came of it so far is forgotten: it, or what it tests, may have been changed."""
         reach = array("I", [number for one, number in self._ids.items() if marks[one.number]])
         with self._store:
             self._store.execute("replace into cases values (?, ?, ?, ?, ?, ?)",
                                 (case, run.passed, run.processor, run.wall, max(self._ids.values()), reach.tobytes()))  # fmt: skip
-            self._store.execute("delete from trials where test = ? and not found", (case,))
+            self._store.execute("delete from trials where test = ?", (case,))
 
     def end_survey(self, cases: set[str] | None) -> None:
         """What tests found that are gone counts no more. None: it is not known which there are."""
