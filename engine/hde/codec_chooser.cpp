@@ -54,6 +54,7 @@ constexpr Codec codec_at(std::size_t index) { return static_cast<Codec>(index); 
 CodecChooser::CodecChooser(CodecChooserConfig config) : config_(config), strongest_(config.strongest) {
   config_.cores = std::max(config_.cores, 1u);
   best_ = chosen_ = std::min(Codec::zstd1, config_.strongest);
+  windowed_ = config_.has_window;
 }
 
 double CodecChooser::fading(double in) const {
@@ -253,7 +254,8 @@ void CodecChooser::settle() {
   const Planning searching = with_window();
   const Option with = best_with(searching), without = best_with(without_window());
   const double change = 1 + (windowed_ ? -config_.hysteresis : config_.hysteresis);
-  windowed_ = strongest_ != Codec::none && searching.left < 1 - found_min && with.cost * change < without.cost;
+  windowed_ = config_.has_window && strongest_ != Codec::none && searching.left < 1 - found_min &&
+              with.cost * change < without.cost;
   best_ = windowed_ ? with.codec : without.codec;
 }
 

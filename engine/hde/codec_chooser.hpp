@@ -26,6 +26,7 @@ struct CodecChooserConfig {
   double trial_cost_max = 3.0;      // a rival is tried only when its estimate is at most this factor below the best
   bool trials_are_sent = false;     // choose() itself gives the rival: for those who cannot make a trial of their own
   Codec strongest = Codec::zstd18;  // codecs above it are not taken
+  bool has_window = true;           // of earlier contents, to copy from
 };
 
 class CodecChooser {

@@ -79,6 +79,9 @@ struct MoveOptions {
   bool recover = false;
   // Of carried: the hypervisor stops the guest by itself as soon as it reckons that the rest takes no longer.
   Duration downtime{0};
+  // Of carried, at the source: the path is slower than processors compress. Hypervisors that both can do that to their
+  // streams do; else it is left to the pipes.
+  bool compress = false;
 };
 
 // What the destination needs to know to judge whether it can take the guest.
@@ -98,6 +101,9 @@ struct OutgoingStatus {
   TimePoint stopped_at{};         // when; with guest_stopped only
   // Of disks that travel with the guest. They differ by what has not arrived, also of what it writes meanwhile.
   Bytes disk_total{0}, disk_copied{0};
+  // The hypervisor compresses its streams (MoveOptions::compress), and has written so much less to the pipes by it.
+  bool compresses = false;
+  Bytes spared{0};
 };
 
 // One ordered byte stream between the two hypervisors of one migration. It is carried by the migration's session and,

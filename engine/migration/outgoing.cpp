@@ -212,12 +212,17 @@ Task<void> Outgoing::move() {
   if (movement_ == Movement::pre_copy)
     sender_ = std::make_unique<StreamSender>(platform, session_, encoding_, std::move(window_));
   MoveOptions agreed = options();
-  // Until more is known: what is worth to be carried is not worth to be compressed.
-  if (movement_ == Movement::carried) pipes_->set_link(path_unlimited);
+  if (movement_ == Movement::carried) {
+    const std::optional<BitRate> rate = rate_worth_compressing();
+    agreed.compress = may_compress_ && rate.has_value();
+    pipes_->set_link(rate.value_or(path_unlimited));  // until more is known
+  }
   // Pipes may carry before the hypervisor has said that they do.
   if (!sender_) pipes_->set_bulk_limit(pipe_line_);
   transfer_began_ = platform.now();
   guest_ = co_await agent_->hypervisor.start_outgoing(request_.vm, std::move(agreed), *pipes_);
+  compressed_ = guest_->status().compresses;
+  if (compressed_) platform.record("migration.hypervisors_compress", {{"vm", request_.vm.text}});
   setup_ += platform.now() - transfer_began_;
   if (sender_) transfer_began_ = platform.now();
   agent_->line.begin(request_.vm, transfer_began_);

@@ -19,9 +19,11 @@ namespace dwcp::migration {
 
 class Outgoing : public std::enable_shared_from_this<Outgoing> {
  public:
-  Outgoing(std::shared_ptr<Agent::State> agent, Request request)
+  // `may_compress`: the hypervisors, streams that are carried.
+  Outgoing(std::shared_ptr<Agent::State> agent, Request request, bool may_compress)
       : agent_(std::move(agent)),
         request_(std::move(request)),
+        may_compress_(may_compress),
         movement_(request_.movement),
         changed_(agent_->platform, agent_->platform.control()) {
     report_.vm = entry_.vm = request_.vm;
@@ -34,6 +36,8 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   void leave() { watched_->over = true; }
   // After run(): it is worth another migration, which encodes.
   bool begins_anew() const;
+  // Or one in which the hypervisors do not compress.
+  bool compression_failed() const;
 
  private:
   MoveOptions options() const;
@@ -42,6 +46,8 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   Task<void> begin();
   bool may_choose() const;
   bool path_is_fast() const;
+  // What the path carries, where that is little enough for carried streams to be compressed.
+  std::optional<BitRate> rate_worth_compressing() const;
   Task<void> choose();
   void leave_slow_path(const Measurement& now);
   // With the destination, on what is moved and how, in the newest version that both speak.
@@ -105,6 +111,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
 
   std::shared_ptr<Agent::State> agent_;
   Request request_;
+  const bool may_compress_;
   Movement movement_;  // that was asked for, or what suits the path
   Report report_;
   platform::Event changed_;
@@ -148,6 +155,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   bool fetching_ = false;          // the destination runs the guest, and fetches its pages
   bool late_ = false;              // it was told that it cannot be over in time
   bool too_slow_ = false;          // the path, for streams that are not encoded
+  bool compressed_ = false;        // by the hypervisors
   bool disks_begun_ = false;
   DiskLag disk_lag_;
   bool told_of_disks_ = false;

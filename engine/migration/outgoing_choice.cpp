@@ -10,6 +10,9 @@ constexpr Duration worth_beginning_anew = std::chrono::seconds(3);  // that the 
 // Where processors were what limited, a path next door that carries so much is taken to carry a datacenter's gigabit.
 constexpr BitRate worth_trying(300'000'000);
 constexpr std::uint64_t probe_share = 64;  // of the guest's memory, at most, goes into knowing the path
+// Of a path, for each core: half of what one compresses of usual memory, since guests and the transport want it, too.
+constexpr BitRate compressed_per_core(1'500'000'000);
+constexpr unsigned compressing_cores_max = 4;  // a hypervisor has no more streams
 
 bool is_left_open(const Agent::State& agent, const Request& request) {
   return request.movement == Movement::pre_copy && request.encoding == Encoding::by_path && agent.hypervisor.carries();
@@ -33,9 +36,17 @@ Movement Agent::movement_to(const NodeId& node, const Request& request) const {
   return is_left_open(*state_, request) && is_fast(*state_, request, node) ? Movement::carried : request.movement;
 }
 
+std::optional<BitRate> Outgoing::rate_worth_compressing() const {
+  const BitRate rate = agent_->paths.rate(entry_.partner);
+  const BitRate most = compressed_per_core * std::min(agent_->platform.compute().cores(), compressing_cores_max);
+  return path_is_fast() && rate > BitRate(0) && rate < most ? std::optional(rate) : std::nullopt;
+}
+
 Task<void> Outgoing::choose() {
   if (!may_choose()) co_return;
-  if (!request_.mode) co_await know_path(*agent_, *session_, memory_ / probe_share);
+  // A migration that compresses never shows that its path carries more than processors once gave it.
+  const bool in_doubt = rate_worth_compressing() && agent_->paths.find(entry_.partner)->rate_is_least();
+  if (!request_.mode) co_await know_path(*agent_, *session_, memory_ / probe_share, in_doubt);
   if (path_is_fast()) movement_ = Movement::carried;
 }
 
@@ -43,7 +54,8 @@ Task<void> Outgoing::choose() {
 void Outgoing::leave_slow_path(const Measurement& now) {
   if (guest_->status().disk_copied > Bytes(0)) disks_begun_ = true;
   if (movement_ != Movement::carried || !may_choose() || stopped_ || disks_begun_ || now.link == BitRate(0)) return;
-  if (path_is_fast()) return;
+  // Its mode follows late: one that was tried for a datacenter's, and is that, is not known as such at once.
+  if (path_is_fast() || now.link >= worth_trying) return;
   if (bytes_in(worth_beginning_anew, now.link) > now.remaining) return;
   too_slow_ = true;
   throw Error(Errc::not_converging, "the path has become too slow for streams that are not encoded");
@@ -53,6 +65,12 @@ void Outgoing::leave_slow_path(const Measurement& now) {
 bool Outgoing::begins_anew() const {
   return movement_ == Movement::carried && may_choose() && !cancelled_ && !stopped_ && !disks_begun_ &&
          report_.outcome == Outcome::rolled_back && (too_slow_ || failure_ == Errc::session_lost);
+}
+
+// Whether a hypervisor was built with its codec shows only when it is told to begin.
+bool Outgoing::compression_failed() const {
+  return compressed_ && report_.rounds == 0 && !cancelled_ && !stopped_ && !disks_begun_ &&
+         report_.outcome == Outcome::rolled_back && (failure_ == Errc::hypervisor_failed || failure_ == Errc::refused);
 }
 
 Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
@@ -65,8 +83,8 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     agent->leave_line(vm);
   });
   Report former;
-  for (;;) {
-    const auto outgoing = std::make_shared<Outgoing>(agent, request);
+  for (bool first = true;; first = false) {
+    const auto outgoing = std::make_shared<Outgoing>(agent, request, first);
     agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
     const auto over = std::shared_ptr<void>(nullptr, [outgoing](void*) { outgoing->leave(); });
     Report report = co_await outgoing->run();
@@ -74,12 +92,13 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     report.bytes_wire += former.bytes_wire;
     report.bytes_resent += former.bytes_resent;
     const Duration left = request.policy.timeout - report.total_time;
-    if (!outgoing->begins_anew() || (request.policy.timeout > Duration(0) && left <= Duration(0))) co_return report;
+    const bool again = outgoing->begins_anew() || outgoing->compression_failed();
+    if (!again || (request.policy.timeout > Duration(0) && left <= Duration(0))) co_return report;
     platform.record("migration.begins_anew", {{"vm", vm.text}, {"reason", report.reason}});
     if (request.policy.timeout > Duration(0)) request.policy.timeout = left;
     if (request.policy.within > Duration(0))
       request.policy.within = std::max(request.policy.within - report.total_time, Duration(1));
-    request.encoding = Encoding::engine;
+    if (outgoing->begins_anew()) request.encoding = Encoding::engine;
     former = std::move(report);
   }
 }

@@ -188,7 +188,7 @@ SenderCounters Outgoing::pipe_counters() const {
   const Duration took = agent_->platform.now() - transfer_began_;
   BitRate carried = pipe_path_ ? pipe_path_->carries() : BitRate(0);
   if (carried == BitRate(0) && took > Duration(0)) carried = rate_of(session.payload_acknowledged, took);  // at least
-  return {.guest_read = pipes_->written(),
+  return {.guest_read = pipes_->written() + guest_->status().spared,
           .wire_made = session.payload_acknowledged + session.window,
           .wire_acked = session.payload_acknowledged,
           .link = carried,

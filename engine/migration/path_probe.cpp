@@ -11,6 +11,8 @@ namespace {
 
 constexpr Bytes probe_least = MiB(1);  // less says little of a fast path
 constexpr Bytes chunk_first = KiB(8), chunk_most = KiB(256);
+constexpr Bytes under_way_least = MiB(1);  // processors are late to answer at times
+constexpr BitRate line_filled(10'000'000'000);
 
 // What was acknowledged of a probe, and when.
 class Arrivals {
@@ -37,7 +39,10 @@ class Arrivals {
       return std::ranges::find_if(marks_, [part](const Mark& mark) { return mark.sum >= part; });
     };
     const auto from = after(sum_ / 2), to = after(sum_ * 7 / 8);
-    return to == marks_.end() ? BitRate(0) : rate_of(to->sum - from->sum, to->time - from->time);
+    if (to == marks_.end()) return BitRate(0);
+    // On a fast path all of that may be acknowledged at once.
+    const Mark first = from != to ? *from : to == marks_.begin() ? Mark{began_} : *std::prev(to);
+    return rate_of(to->sum - first.sum, to->time - first.time);
   }
 
  private:
@@ -56,15 +61,18 @@ class Arrivals {
   platform::Platform& platform_;
   amst::Session& session_;
   platform::Event arrived_;
+  const TimePoint began_ = platform_.now();
   std::vector<Mark> marks_;  // at most one for each chunk
   Bytes sum_{0};
 };
 
-// As much is under way as has arrived: a slow line is not left with a queue.
-Task<void> fill(Arrivals& arrivals, Bytes most, TimePoint until) {
+// The guest waits until all of it has arrived. So no more is under way than has arrived, and than fills the fastest
+// line that matters to the choice.
+Task<void> fill(Arrivals& arrivals, Bytes most, Duration rtt, TimePoint until) {
+  const Bytes under_way_most = under_way_least + bytes_in(rtt, line_filled);
   for (Bytes sent = arrivals.sum(); sent < most;) {
-    const Bytes chunk = std::clamp(arrivals.sum() / 8, chunk_first, chunk_most);
-    while (sent - arrivals.sum() > std::max(chunk_first, arrivals.sum())) {
+    const Bytes chunk = std::clamp(arrivals.sum() / 32, chunk_first, chunk_most);
+    while (sent - arrivals.sum() > std::clamp(arrivals.sum(), chunk_first, under_way_most)) {
       const bool more = co_await arrivals.more(until);
       if (!more) co_return;
     }
@@ -75,18 +83,18 @@ Task<void> fill(Arrivals& arrivals, Bytes most, TimePoint until) {
 
 }  // namespace
 
-Task<void> know_path(Agent::State& agent, amst::Session& session, Bytes most) {
+Task<void> know_path(Agent::State& agent, amst::Session& session, Bytes most, bool anew) {
   const NodeId peer = session.peer().node;
   platform::Platform& platform = agent.platform;
   most = std::min(most, probe_bytes);
-  if (most < probe_least || agent.paths.mode(peer)) co_return;
+  if (most < probe_least || (agent.paths.mode(peer) && !anew)) co_return;
   mode::Sample sample;
   // As the transport saw it: processors may be busy, and answer late.
   const platform::PathSample path = co_await session.look_at_path();
   sample.rtt = sample.rtt_least = path.rtt_min;
   if (path.rtt_min == Duration(0) || path.rtt_min >= mode::Detector::near_rtt) co_return;
   Arrivals arrivals(platform, session);
-  co_await fill(arrivals, most, platform.now() + probe_time);
+  co_await fill(arrivals, most, path.rtt_min, platform.now() + probe_time + probe_round_trips * path.rtt_min);
   co_await session.drained();  // what comes after an offer is the guest's
   sample.rate = arrivals.rate();
   sample.time = platform.now();

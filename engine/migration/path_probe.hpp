@@ -6,12 +6,13 @@
 namespace dwcp::migration {
 
 // For a migration that is about to choose by mode_of() or agent.paths, in the session that it will have: returns when
-// the path is known, or at once where it was. Nothing is sent over far paths. Where the round trip is a datacenter's it
-// sends at most `most`, and `probe_bytes`, for at most `probe_time`. A destination takes and forgets pages that come
-// before an offer: so this is nothing new to any agent.
-Task<void> know_path(Agent::State& agent, amst::Session& session, Bytes most);
+// the path is known, or at once where it was, unless `anew`. Nothing is sent over far paths. Where the round trip is a
+// datacenter's it sends at most `most`, and `probe_bytes`, for at most `probe_time` and `probe_round_trips`. A
+// destination takes and forgets pages that come before an offer: so this is nothing new to any agent.
+Task<void> know_path(Agent::State& agent, amst::Session& session, Bytes most, bool anew = false);
 
 constexpr Bytes probe_bytes = MiB(16);
-constexpr Duration probe_time = std::chrono::milliseconds(60);
+constexpr Duration probe_time = std::chrono::milliseconds(35);
+constexpr int probe_round_trips = 4;
 
 }  // namespace dwcp::migration

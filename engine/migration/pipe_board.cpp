@@ -66,8 +66,10 @@ class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<L
         id_(id),
         traits_(traits),
         changed_(side_->platform, side_->platform.control()),
-        chooser_(hde::CodecChooserConfig{
-            .cores = side_->platform.compute().cores(), .trials_are_sent = true, .strongest = hde::Codec::zstd3}) {}
+        chooser_(hde::CodecChooserConfig{.cores = side_->platform.compute().cores(),
+                                         .trials_are_sent = true,
+                                         .strongest = hde::Codec::zstd3,
+                                         .has_window = false}) {}
 
   std::uint8_t purpose() const override { return traits_.purpose; }
   Task<std::size_t> read_some(MutableByteSpan into) override;

@@ -15,10 +15,10 @@ constexpr std::size_t frame_header = 28;
 constexpr std::uint32_t procedure_open = 1, procedure_prepare = 303, procedure_finish = 306;
 constexpr std::string_view persistent_begin = "<persistent", persistent_end = "</persistent>";
 
-// VIR_MIGRATE_: LIVE, PERSIST_DEST, UNDEFINE_SOURCE, PAUSED, NON_SHARED_DISK, POSTCOPY, PARALLEL,
+// VIR_MIGRATE_: LIVE, PERSIST_DEST, UNDEFINE_SOURCE, PAUSED, NON_SHARED_DISK, COMPRESSED, POSTCOPY, PARALLEL,
 // NON_SHARED_SYNCHRONOUS_WRITES, POSTCOPY_RESUME.
 constexpr std::uint32_t flags_known =
-    1u << 0 | 1u << 3 | 1u << 4 | 1u << 5 | 1u << 6 | 1u << 15 | 1u << 17 | 1u << 18 | 1u << 19;
+    1u << 0 | 1u << 3 | 1u << 4 | 1u << 5 | 1u << 6 | 1u << 11 | 1u << 15 | 1u << 17 | 1u << 18 | 1u << 19;
 // Of QEMU's own work; they make nothing here but threads, of which QEMU takes 255 at most.
 constexpr std::array<std::string_view, 4> harmless{"auto_converge.initial", "auto_converge.increment", "bandwidth",
                                                    "parallel.connections"};
@@ -99,6 +99,7 @@ std::optional<Failure> objection(const Approval& approval, const Parameter& para
   if (name == "destination_name") return same(approval.vm);
   if (name == "migrate_uri") return same(approval.stream_uri);
   if (name == "disks_uri") return same(approval.disks_uri);
+  if (name == "compression") return same("zstd");
   if (name == "migrate_disks") {
     if (std::ranges::find(approval.disks, parameter.text) != approval.disks.end()) return std::nullopt;
     return refused("disk '" + parameter.text + "' is not to travel");

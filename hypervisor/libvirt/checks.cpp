@@ -1,5 +1,6 @@
 #include "hypervisor/libvirt/checks.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <pugixml.hpp>
@@ -10,7 +11,8 @@
 namespace dwcp::libvirt {
 namespace {
 
-constexpr unsigned long libvirt_least = 9'000'000;        // that the relayed calls were tried with
+constexpr unsigned long libvirt_least = 9'000'000;  // that the relayed calls were tried with
+constexpr unsigned long libvirt_with_zstd = 9'004'000;
 constexpr unsigned long qemu_least = 7'002'000;           // whose stream engine/qemu_stream reads
 constexpr unsigned long qemu_emulated_least = 9'000'000;  // without KVM: older ones lose the guest's writes on the way
 
@@ -80,6 +82,13 @@ void check_versions(virConnectPtr connection) {
   if (qemu < qemu_least)
     throw Error(Errc::bad_configuration,
                 "QEMU " + version_text(qemu) + " is too old; " + version_text(qemu_least) + " or newer would be right");
+}
+
+bool knows_zstd(virConnectPtr connection) {
+  unsigned long daemon = 0, library = 0;
+  if (virConnectGetLibVersion(connection, &daemon) < 0 || virGetVersion(&library, nullptr, nullptr) < 0)
+    throw_last(Errc::hypervisor_failed, "libvirt's version");
+  return std::min(daemon, library) >= libvirt_with_zstd;
 }
 
 void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts) {

@@ -9,6 +9,9 @@ namespace dwcp::libvirt {
 // Throws Error(bad_configuration) when the daemon or its QEMU is too old to serve migrations at all.
 void check_versions(virConnectPtr connection);
 
+// Whether the daemon, and the library here, know zstd for parallel migrations. Of QEMU libvirt does not tell.
+bool knows_zstd(virConnectPtr connection);
+
 // At the source. Throws Error(hypervisor_failed) naming what keeps the guest here.
 void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts);
 

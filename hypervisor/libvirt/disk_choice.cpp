@@ -123,7 +123,8 @@ Verdict judge_of_old_source(const Disk& disk, const Sight& sight) {
 }
 
 std::string to_text(const Agreement& a) {
-  return Json{{"format", answer_format}, {"copy", a.copy}, {"eject", a.eject}, {"sync_writes", true}}.dump();
+  return Json{{"format", answer_format}, {"copy", a.copy}, {"eject", a.eject}, {"sync_writes", true}, {"zstd", a.zstd}}
+      .dump();
 }
 
 bool lets_writes_wait(const std::string& answer) {
@@ -141,6 +142,7 @@ Result<Agreement> parse_agreement(const std::string& text) {
     Agreement a;
     a.copy = json.at("copy").get<std::vector<std::string>>();
     a.eject = json.at("eject").get<std::vector<std::string>>();
+    a.zstd = json.value("zstd", false);  // older agents do not say it
     if (a.copy.size() > answer_disks_max || a.eject.size() > answer_disks_max)
       return bad("names more than " + std::to_string(answer_disks_max) + " disks");
     return a;

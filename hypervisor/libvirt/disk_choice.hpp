@@ -35,6 +35,7 @@ Verdict judge_of_old_source(const Disk& disk, const Sight& sight);
 
 struct Agreement {
   std::vector<std::string> copy = {}, eject = {};  // targets: "vda"
+  bool zstd = false;                               // its libvirt lets QEMU's parallel streams be compressed so
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

@@ -218,6 +218,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     if (const auto mark = leaving.marks->missing(); !mark.empty())
       throw Error(Errc::hypervisor_failed, mark.string() + " was removed while the other host was to look for it");
     Agreement agreed = settle(leaving.description.disks, options.agreed);
+    agreed.zstd = agreed.zstd && options.compress && knows_zstd(connection);
     if (options.disks.sync_writes && !agreed.copy.empty() && !lets_writes_wait(options.agreed))
       throw Error(Errc::refused,
                   "the destination's agent is too old for --sync-writes; bring it up to date, or leave that out");
@@ -227,6 +228,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     return agreed;
   };
   const Agreement agreed = co_await calls_.run(agree);
+  options.compress = agreed.zstd;
   if (const ThrottleSteps steps = throttle_steps(options.throttle_max); steps.first > 0)
     platform_.record("libvirt.throttle",
                      {{"vm", vm.text},
@@ -250,8 +252,10 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   const auto check = [vm, description, offer, this](virConnectPtr connection) {
     Agreement agreed;
     if (!offer.options.recover) {
+      const bool zstd = knows_zstd(connection);
       check_landing(connection, calls_.host_uuid(connection), vm, description, offer.guest.memory);
       agreed = disks_.take_in(connection, vm, description, offer.options.copy_disks);
+      agreed.zstd = zstd;
       host_start_.expect(vm, read_domain(description.xml).value().uuid, description.autostart);
     }
     return std::pair(user_of_qemu(connection, description.xml).value_or(QemuProcess{0, geteuid(), getegid()}), agreed);

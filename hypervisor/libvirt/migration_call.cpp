@@ -51,6 +51,10 @@ MigrationTerms terms_of(const migration::MoveOptions& options, const std::vector
   if (options.movement == migration::Movement::carried) {
     terms.flags |= VIR_MIGRATE_PARALLEL;
     terms.numbers.emplace_back(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, parallel_connections);
+    if (options.compress) {
+      terms.flags |= VIR_MIGRATE_COMPRESSED;
+      terms.texts.emplace_back(VIR_MIGRATE_PARAM_COMPRESSION, "zstd");
+    }
   }
   if (options.recover) {
     terms.flags |= VIR_MIGRATE_POSTCOPY_RESUME;

@@ -91,8 +91,8 @@ Task<void> Departure::accept_streams() {
     // the first, with the order that these must have.
     const bool in_bulk = first != parallel;
     const Purpose purpose = parallel && !first ? Purpose::parallel : Purpose::stream;
-    const auto pipe =
-        pipes_->open({.purpose = static_cast<std::uint8_t>(purpose), .urgent = !in_bulk, .compress = in_bulk});
+    const auto pipe = pipes_->open(
+        {.purpose = static_cast<std::uint8_t>(purpose), .urgent = !in_bulk, .compress = in_bulk && !options_.compress});
     co_await announce(*pipe);
     scope_->spawn(alone(platform_, "stream", carry_stream(std::move(socket), pipe)));
   }

@@ -8,6 +8,9 @@ namespace {
 
 constexpr std::int64_t natural_downtime_ms = 1;          // QEMU's own switchover: only when next to nothing is left
 constexpr std::int64_t longest_downtime_ms = 2'000'000;  // that QEMU takes (MAX_MIGRATE_DOWNTIME)
+// QEMU reckons with what is dirty as if none of it would shrink. After so many rounds the engine's reckoning counts,
+// too.
+constexpr unsigned compressed_rounds_left_to_qemu = 4;
 
 struct JobStats {
   int type = VIR_DOMAIN_JOB_NONE, count = 0;
@@ -63,6 +66,8 @@ JobSight see(virConnectPtr connection, const VmId& vm, const std::vector<std::st
   sight.status.remaining = Bytes(stats[VIR_DOMAIN_JOB_MEMORY_REMAINING]);
   const std::uint64_t page = std::max(stats[VIR_DOMAIN_JOB_MEMORY_PAGE_SIZE], page_size.value);
   sight.sent = Bytes((stats[VIR_DOMAIN_JOB_MEMORY_NORMAL] + stats[VIR_DOMAIN_JOB_MEMORY_CONSTANT]) * page);
+  const Bytes whole(stats[VIR_DOMAIN_JOB_MEMORY_NORMAL] * page);
+  sight.status.spared = whole - std::min(whole, Bytes(stats[VIR_DOMAIN_JOB_MEMORY_PROCESSED]));
   sight.status.dirty_rate = BitRate(stats[VIR_DOMAIN_JOB_MEMORY_DIRTY_RATE] * page * 8);
   sight.status.throttle_percent = static_cast<unsigned>(stats[VIR_DOMAIN_JOB_AUTO_CONVERGE_THROTTLE]);
   sight.status.disk_total = Bytes(stats[VIR_DOMAIN_JOB_DISK_TOTAL]);
@@ -77,6 +82,7 @@ JobSight see(virConnectPtr connection, const VmId& vm, const std::vector<std::st
 
 migration::OutgoingStatus Departure::status() const {
   migration::OutgoingStatus status = status_;
+  status.compresses = options_.compress;
   status.guest_stopped = stop_.when().has_value();
   if (stop_.when()) status.stopped_at = *stop_.when();
   return status;
@@ -101,6 +107,7 @@ Task<bool> Departure::look() {
     status_.remaining = sight.status.remaining;
     status_.dirty_rate = sight.status.dirty_rate;
     status_.throttle_percent = sight.status.throttle_percent;
+    if (options_.compress) status_.spared = std::max(status_.spared, sight.status.spared);
     rounds_.see(sight.status.rounds, sight.sent, sight.status.remaining, platform_.now());
   }
   if (sight.running) stop_.seen_running(begun);
@@ -118,7 +125,8 @@ Task<bool> Departure::look() {
 void Departure::allow_switchover(Bytes limit) {
   // Whoever has it stopped whatever is left need not wait until its disks are copied, and its memory is counted.
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
-  const bool fits = !stops_by_itself() && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
+  const bool ours = !stops_by_itself() || (options_.compress && status_.rounds > compressed_rounds_left_to_qemu);
+  const bool fits = ours && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
   if (stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   stop_.asked(platform_.now());
   scope_->spawn(alone(platform_, "stop", suspend()));

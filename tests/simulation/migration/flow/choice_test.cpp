@@ -53,6 +53,70 @@ TEST(Choosing, ProbesWithASixtyFourthOfTheGuestUnlessSomethingElseWasAskedFor) {
   }
 }
 
+TEST(Choosing, AsksForCompressionWhereProcessorsOutrunAFastPath) {
+  for (const auto& [rate, compress] :
+       {std::pair(Mbit(100), false), std::pair(Mbit(1000), true), std::pair(Mbit(6000), false)}) {
+    Moves moves(quick_line);
+    moves.from.can_compress = true;
+    moves.know_path(rate, 1ms);
+    moves.begin();
+    EXPECT_EQ(moves.from.out.back().compress, compress) << to_string(rate);
+    EXPECT_EQ(moves.said("migration.hypervisors_compress").size(), compress ? 1u : 0u);
+  }
+}
+
+TEST(Choosing, ProbesAgainBeforeItCompressesForARateThatProcessorsLimited) {
+  for (const bool at_least : {false, true}) {
+    Moves moves({.rate = Mbit(10'000), .delay = 50us});
+    leave_open(moves);
+    moves.from.memory = GiB(1);
+    moves.know_path(Mbit(1000), 100us, at_least);
+    moves.begin();
+    EXPECT_EQ(moves.from.out.back().compress, !at_least);
+  }
+}
+
+TEST(HypervisorsThatCompress, AreCreditedWithWhatTheySpare) {
+  Moves moves;
+  moves.begin().is.spared = MiB(7);
+  moves.pass(200ms);
+  EXPECT_EQ(moves.told.back().sent, MiB(7));
+}
+
+TEST(HypervisorsThatCompress, AndDoNotBeginAreTriedOnceWithout) {
+  enum Case { anew, did_not_compress, had_begun, other_failure };
+  for (const Case one : {anew, did_not_compress, had_begun, other_failure}) {
+    Moves moves(quick_line);
+    moves.from.can_compress = one != did_not_compress;
+    moves.from.at_first.rounds = one == had_begun ? 1 : 0;
+    moves.know_path(Mbit(1000), 1ms);
+    moves.begin();
+    const auto fail = [&] {
+      moves.session().abort({one == other_failure ? Errc::protocol_error : Errc::hypervisor_failed, "for the test"});
+      moves.pass(1s);
+    };
+    fail();
+    ASSERT_EQ(moves.from.out.size(), one == anew ? 2u : 1u) << one;
+    if (one == anew) {
+      EXPECT_EQ(moves.from.out.back().movement, Movement::carried);
+      EXPECT_FALSE(moves.from.out.back().compress);
+      fail();
+    }
+    EXPECT_EQ(moves.end().outcome, Outcome::rolled_back) << one;
+  }
+}
+
+TEST(APathThatWasTriedForADatacenters, IsNotLeftWhileItsModeLagsBehind) {
+  Moves moves({.rate = Mbit(1000), .delay = 100us});
+  leave_open(moves);
+  moves.know_path(Mbit(850), 200us, true);
+  moves.from.at_first.remaining = GiB(1);
+  moves.begin();
+  moves.pours(without_end);
+  ASSERT_TRUE(moves.until([&] { return moves.source->paths.mode(node_b) == mode::Mode::datacenter; }));
+  EXPECT_THAT(moves.said("migration.begins_anew"), IsEmpty());
+}
+
 // It was a datacenter's, and carries a megabyte a second now.
 struct WrongChoice : Moves {
   explicit WrongChoice(AgentConfig config = {}) : Moves({.rate = Mbit(8), .delay = 1ms}, std::move(config)) {

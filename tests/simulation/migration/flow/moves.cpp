@@ -43,7 +43,8 @@ Task<GuestOffer> PuppetHost::describe(VmId name, MoveOptions options) {
 Task<std::unique_ptr<OutgoingGuest>> PuppetHost::start_outgoing(VmId, MoveOptions options, Pipes& pipes) {
   const auto guest = std::make_shared<Leaving>(ends_.at(side_));
   guest->is = at_first;
-  out.push_back({guest, options.movement, &pipes});
+  guest->is.compresses = can_compress && options.compress;
+  out.push_back({guest, options.movement, &pipes, options.compress});
   co_return std::make_unique<Going>(guest);
 }
 

@@ -26,12 +26,13 @@ class PuppetHost final : public Hypervisor {
     std::shared_ptr<Leaving> guest;
     Movement movement;
     Pipes* pipes;
+    bool compress;
   };
   std::vector<Out> out;
   OutgoingStatus at_first{.rounds = 1, .remaining = MiB(1)};
   Bytes memory = MiB(32);
   Duration switchover = 20ms;
-  bool can_carry = true;
+  bool can_carry = true, can_compress = false;
   std::map<VmId, GuestState> states;
 
  private:

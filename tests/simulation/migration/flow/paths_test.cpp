@@ -109,9 +109,7 @@ TEST(AProbe, SendsBetweenOneAndSixteenMebibytesOrNothing) {
     EXPECT_THAT(acknowledged, Between(sent, sent + std::min(sent / 8, KiB(256))));
     EXPECT_EQ(session.stats().window, Bytes(0));
     if (sent == Bytes(0)) continue;
-    if (sent > MiB(1)) {
-      EXPECT_NEAR(number(ends.path().rate()), 10e9, 4e9);
-    }
+    EXPECT_NEAR(number(ends.path().rate()), 10e9, sent > MiB(1) ? 4e9 : 8e9);
     EXPECT_EQ(ends.path().seen(), ends.world.now());
     EXPECT_EQ(ends.run(Ends::a, know_path(*ends.source, session, most)), "");
     EXPECT_EQ(session.stats().payload_acknowledged, acknowledged) << "it is known now";
@@ -122,7 +120,7 @@ TEST(AProbe, EndsSoonOnASlowLine) {
   Dialed ends({.rate = Mbit(20), .delay = 1ms, .queue = MiB(1)});
   const TimePoint began = ends.world.now();
   EXPECT_EQ(ends.run(Ends::a, know_path(*ends.source, *ends.sessions[Ends::a], MiB(16))), "");
-  EXPECT_THAT(in_ms(ends.world.now() - began), Between(60, 150));
+  EXPECT_THAT(in_ms(ends.world.now() - began), Between(39, 100));
   EXPECT_EQ(ends.path().mode(), mode::Mode::hybrid);
 }
 

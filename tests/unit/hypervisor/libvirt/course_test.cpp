@@ -113,6 +113,12 @@ TEST_F(Terms, OfCarriedStreamsAreSeveralConnections) {
   EXPECT_GE(terms.numbers.front().second, 2);
 }
 
+TEST_F(Terms, OfCarriedStreamsThatAreCompressedNameZstd) {
+  const MigrationTerms terms = terms_of({.movement = Movement::carried, .compress = true}, {}, paths);
+  EXPECT_EQ(terms.flags, always | VIR_MIGRATE_PARALLEL | VIR_MIGRATE_COMPRESSED);
+  EXPECT_EQ(terms.texts, (Texts{{"migrate_uri", stream}, {"compression", "zstd"}}));
+}
+
 TEST_F(Terms, OfABrokenPostCopyAreItsNewSocketOnly) {
   const MigrationTerms terms =
       terms_of({.movement = Movement::post_copy, .throttle_max = 30, .recover = true}, {}, paths);

@@ -133,6 +133,11 @@ TEST(Agreement, RoundTrip) {
   EXPECT_EQ(parse_agreement(to_text(agreed)).value(), agreed);
 }
 
+TEST(Agreement, SaysWhetherStreamsMayBeCompressed) {
+  EXPECT_TRUE(settle({}, to_text(Agreement{.zstd = true})).zstd);
+  for (const char* older : {"", R"({"format":1,"copy":[],"eject":[]})"}) EXPECT_FALSE(settle({}, older).zstd);
+}
+
 TEST(Agreement, ThatIsNoneIsRefused) {
   EXPECT_TRUE(lets_writes_wait(to_text(Agreement{})));
   for (const char* older : {"", R"({"format":1,"copy":["vda"],"eject":[]})"}) EXPECT_FALSE(lets_writes_wait(older));
