@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <map>
 #include <set>
@@ -44,15 +43,9 @@ constexpr Duration switchover_of_qemu = std::chrono::milliseconds(150);
 constexpr Duration setup_of_qemu = std::chrono::milliseconds(800);
 
 std::string token(platform::Platform& platform) {
-  std::array<std::byte, 8> random{};
+  TokenBytes random{};
   platform.entropy(random);
-  std::string text;
-  for (const std::byte byte : random) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    text += digits[std::to_integer<unsigned>(byte) >> 4];
-    text += digits[std::to_integer<unsigned>(byte) & 15];
-  }
-  return text;
+  return token_of(random);
 }
 
 class LibvirtHypervisor final : public migration::Hypervisor, public migration::Restarting {
