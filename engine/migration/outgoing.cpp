@@ -34,6 +34,7 @@ Task<Report> Outgoing::run() {
     co_await begin();
     co_await move();
     agent_->leave_line(request_.vm);  // what is left to say takes no room
+    path_watch_.reset();
     co_await decide();
   } catch (const Error& error) {
     failed = Failure(error.code(), error.detail());

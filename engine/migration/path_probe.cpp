@@ -99,7 +99,9 @@ Task<void> know_path(Agent::State& agent, amst::Session& session, Bytes most, bo
   sample.rate = arrivals.rate();
   sample.time = platform.now();
   sample.decides = true;
-  add_sample(agent, peer, agent.paths.new_source(), sample);
+  const mode::Source source = agent.paths.new_source();
+  add_sample(agent, peer, source, sample);
+  agent.paths.leave(peer, source);
 }
 
 }  // namespace dwcp::migration

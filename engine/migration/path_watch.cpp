@@ -34,6 +34,8 @@ PathWatch::PathWatch(std::shared_ptr<Agent::State> agent, std::shared_ptr<amst::
       source_(agent_->paths.new_source()),
       sampled_(agent_->platform.now()) {}
 
+PathWatch::~PathWatch() { agent_->paths.leave(session_->peer().node, source_); }
+
 // Where streams wait for data, or the destination has what it cannot take in as fast, a processor is what limits.
 bool PathWatch::path_is_full(const amst::Stats& stats) const {
   if (!always_more_ || session_->rate() > BitRate(0) || stats.held_by_peer > stats.unreleased / 2) return false;

@@ -10,6 +10,9 @@ namespace dwcp::migration {
 class PathWatch {
  public:
   PathWatch(std::shared_ptr<Agent::State> agent, std::shared_ptr<amst::Session> session);
+  ~PathWatch();
+  PathWatch(const PathWatch&) = delete;
+  PathWatch& operator=(const PathWatch&) = delete;
 
   // To be called several times in `sample_every`.
   // `others_wait`: who would send more, and holds it back for the sake of a short line.

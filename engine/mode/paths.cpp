@@ -28,6 +28,10 @@ std::optional<Paths::Change> Paths::add(const NodeId& peer, Source source, Sampl
   return Change{before, *after, path.detector.epoch(), path.detector.reason(sample.time)};
 }
 
+void Paths::leave(const NodeId& peer, Source source) {
+  if (const auto known = paths_.find(peer); known != paths_.end()) known->second.shares.erase(source);
+}
+
 Paths::Path& Paths::path_to(const NodeId& peer) {
   if (const auto known = paths_.find(peer); known != paths_.end()) return known->second;
   if (paths_.size() >= peers_max)

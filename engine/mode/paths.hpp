@@ -39,6 +39,9 @@ class Paths {
   // What `source` sees of the path to `peer`. Tells when that changes its mode.
   std::optional<Change> add(const NodeId& peer, Source source, Sample sample);
 
+  // It sends no more: what it saw last is not added to what others see.
+  void leave(const NodeId& peer, Source source);
+
   // Of the path to `peer`; empty and 0: not known.
   std::optional<Mode> mode(const NodeId& peer) const;
   BitRate rate(const NodeId& peer) const;  // payload that it carries, or at least that much

@@ -44,6 +44,16 @@ TEST(Paths, SeveralMigrationsMeasureOnePathTogether) {
   EXPECT_NEAR(static_cast<double>(paths.rate(host_b).value), 1.2e9, 0.1e9);
 }
 
+TEST(Paths, OneMigrationAfterTheOtherAreNotAddedUp) {
+  Paths paths;
+  TimePoint now{};
+  for (const std::uint64_t source : {1, 2}) {
+    for (int look = 0; look < 4; ++look, now += 100ms) paths.add(host_b, Source(source), full(now, 200us, 400));
+    paths.leave(host_b, Source(source));
+  }
+  EXPECT_NEAR(static_cast<double>(paths.rate(host_b).value), 400e6, 1e6);
+}
+
 TEST(Paths, APeersOwnWishIsAboveThatForAll) {
   Paths paths({.usual = Mode::hybrid, .by_peer = {{host_b, Mode::datacenter}}});
   EXPECT_EQ(paths.mode(host_b), Mode::datacenter);
