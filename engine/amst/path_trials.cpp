@@ -58,7 +58,7 @@ void PathTrials::count() {
   for (Path& one : paths_) {
     one.look.streams = 0;
     one.look.rtt = one.look.rtt_least = Duration(0);
-    one.look.disturbed = life_.disturbed();
+    one.look.disturbed = life_.disturbed() || !had_bbr_.empty();
   }
   growth_.forget_gone([this](ConnectionId id) { return streams_.find(id) != nullptr; });
   for (const DataStream& stream : streams_.all()) {
@@ -115,6 +115,21 @@ bool PathTrials::trying() const {
   return std::ranges::any_of(paths_, [](const Path& one) { return one.trial.trying(); });
 }
 
+void PathTrials::without_bbr_for(Duration time) {
+  without_bbr_until_ = std::max(without_bbr_until_, life_.now() + time);
+}
+
+std::optional<CongestionControl> PathTrials::wanted_of(const DataStream& stream) {
+  if (life_.now() < without_bbr_until_) {
+    if (stream.look.path.congestion != CongestionControl::bbr) return std::nullopt;
+    had_bbr_.insert(stream.id);
+    return CongestionControl::cubic;
+  }
+  if (had_bbr_.erase(stream.id) > 0) return CongestionControl::bbr;
+  const Path* const of = path_of(stream);
+  return of ? of->trial.wanted() : std::nullopt;
+}
+
 // What the host refuses is said once, and not asked for again.
 Task<void> PathTrials::settle() {
   if (life_.config.congestion != CongestionControl::by_path) co_return;
@@ -123,12 +138,12 @@ Task<void> PathTrials::settle() {
   for (const ConnectionId id : ids) {
     const DataStream* const stream = streams_.find(id);
     if (!stream || !runs_by_tcp(*stream)) continue;
-    const Path* const of = path_of(*stream);
-    const auto wanted = of ? of->trial.wanted() : std::nullopt;
+    const auto wanted = wanted_of(*stream);
     if (!wanted || stream->look.path.congestion == *wanted || refused_.contains(*wanted)) continue;
     const Failure failure = co_await streams_.set_congestion(id, *wanted);
     if (failure.code) refused(*wanted, failure);
   }
+  std::erase_if(had_bbr_, [this](ConnectionId id) { return streams_.find(id) == nullptr; });
 }
 
 void PathTrials::refused(CongestionControl wanted, const Failure& failure) {

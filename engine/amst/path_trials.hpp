@@ -18,6 +18,8 @@ class PathTrials {
   // To be called several times a second; settle() does what look() found.
   void look();
   Task<void> settle();
+  // For so long BBR gives way to CUBIC, from the next settle() on.
+  void without_bbr_for(Duration time);
   bool trying() const;
   void add_to(Stats& stats) const;
 
@@ -30,6 +32,7 @@ class PathTrials {
   };
 
   Path* path_of(const DataStream& stream);
+  std::optional<CongestionControl> wanted_of(const DataStream& stream);
   void count();
   void report(const Path& path, const CongestionTrial::Outcome& outcome);
   void refused(CongestionControl wanted, const Failure& failure);
@@ -40,6 +43,8 @@ class PathTrials {
   std::vector<Path> paths_;
   TrafficGrowth growth_;
   std::set<CongestionControl> refused_;  // by this host
+  TimePoint without_bbr_until_{};
+  std::set<ConnectionId> had_bbr_;
   std::uint64_t ended_ = 0, kept_ = 0;
 };
 

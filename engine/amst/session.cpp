@@ -53,7 +53,7 @@ Task<PathSample> Session::look_at_path() {
   co_return core->path();
 }
 void Session::hold_on(Duration least) { core_->hold_on(least); }
-void Session::hurry(Duration time) { core_->tail_watch.keep_for(time); }
+void Session::hurry(Duration time) { core_->hurry(time); }
 void Session::set_rdma(bool wanted) { core_->paths.set_rdma(wanted); }
 BitRate Session::rate() const { return core_->pace.rate(); }
 State Session::state() const { return core_->state(); }

@@ -82,7 +82,7 @@ class Session {
   // neither can undo.
   void hold_on(Duration least);
   // For so long somebody waits for the last bytes: a few more follow them on each connection, so that one that is lost
-  // costs a round trip or two, and not TCP's timeout.
+  // costs a round trip or two, and not TCP's timeout. A single stream on a narrow line takes all of it meanwhile.
   void hurry(Duration time);
 
   State state() const;

@@ -6,6 +6,7 @@ namespace dwcp::amst {
 namespace {
 
 constexpr Duration look_every = std::chrono::milliseconds(250);
+constexpr BitRate narrow_line(10'000'000);
 // How long the last frames of an ended session may take to leave.
 constexpr Duration linger_limit = std::chrono::seconds(2);
 // Connection ids are claimed in about rising order; ids this far below the newest are refused unseen.
@@ -67,6 +68,16 @@ Task<void> SessionCore::established() {
 
 void SessionCore::release(Sequence sequence) {
   if (const Bytes freed = receiving.release(sequence); freed > Bytes(0)) control.released(freed);
+}
+
+// The one stream that is left on a narrow line knows the part of it that it had, and BBR sends no faster for many round
+// trips. Its window holds all of such a line, and CUBIC sends by that. Several would overflow the line's queue so.
+void SessionCore::hurry(Duration time) {
+  tail_watch.keep_for(time);
+  if (ended_.code || pace.carries() >= narrow_line || std::ranges::count_if(streams.all(), &DataStream::usable) != 1)
+    return;
+  trials_.without_bbr_for(time);
+  child(trials_.settle());
 }
 
 Stats SessionCore::stats() const {

@@ -35,6 +35,7 @@ class SessionCore final : public SessionLife {
   void release(Sequence sequence);
   State state() const { return ended_.code ? State::closed : state_; }
   Stats stats() const;
+  void hurry(Duration time);
   PathSample path() const { return streams.path(control.rtt()); }
   Task<void> close();
   Task<void> parted();

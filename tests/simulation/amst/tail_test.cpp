@@ -97,6 +97,39 @@ TEST(LostTail, IsSentByAnotherStreamWhereItsOwnHasRunIntoATimeout) {
   EXPECT_GT(hurried.sent.chunks_resent, patient.sent.chunks_resent);
 }
 
+TEST(AHurry, TakesBbrFromTheOnlyStreamOfANarrowLineWhileItLasts) {
+  using enum CongestionControl;
+  struct Case {
+    std::uint64_t mbit;
+    unsigned streams;
+    CongestionControl configured, meanwhile;
+  };
+  for (const Case& one :
+       {Case{2, 1, by_path, cubic}, Case{20, 1, by_path, bbr}, Case{8, 2, by_path, bbr}, Case{2, 1, bbr, bbr}}) {
+    Stage stage;
+    stage.links = {{.rate = BitRate(one.mbit * 1'000'000), .delay = 15ms}};
+    stage.dialing = {.streams = one.streams, .congestion = one.configured};
+    TwoNodes nodes(stage);
+    Sink sink;
+    std::vector<CongestionControl> seen;
+    nodes.left([&](Platform& p, std::shared_ptr<Session> session) -> Task<void> {
+      for (std::uint64_t number = 1; number <= 16 * one.mbit; ++number)
+        co_await session->send({}, numbered(number, KiB(16)));
+      co_await session->drained();
+      session->hurry(1s);
+      for (const Duration pause : {1ms, 2000ms}) {
+        co_await platform::sleep_for(p, pause);
+        seen.push_back(session->stats().streams.front().path.congestion);
+      }
+      co_await session->close();
+    });
+    nodes.right(sink.body());
+    nodes.start();
+    nodes.finish();
+    EXPECT_EQ(seen, (std::vector{one.meanwhile, bbr})) << one.mbit << " Mbit/s";
+  }
+}
+
 TEST(LostTail, AHurryEnds) {
   const Tail brief = lost_tail(Last::chunk, 2ms, 100ms), lasting = lost_tail(Last::chunk, 2ms, 10s);
   EXPECT_LT(brief.sent.bytes_wire + KiB(1), lasting.sent.bytes_wire);

@@ -4,5 +4,7 @@ if(DWCP_SANITIZE OR NOT TARGET dwcp_program OR NOT TARGET dwcp_ns3)
 endif()
 include(Python)
 add_test(NAME promises.of_every_path COMMAND ${DWCP_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py --worlds 30)
-set_tests_properties(promises.of_every_path PROPERTIES TIMEOUT 600
+# The last stream of eight carries the devices' state, on lines of 1 to 3 Mbit/s.
+add_test(NAME promises.of_narrow_lines COMMAND ${DWCP_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py --only 72,245,259)
+set_tests_properties(promises.of_every_path promises.of_narrow_lines PROPERTIES TIMEOUT 600
   ENVIRONMENT "DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>")
