@@ -24,9 +24,10 @@ constexpr double progress_to_go_on = 0.9, progress_unthrottled = 0.7;
 // Of the downtime's time for pages, for hot ones. While rounds are larger than that: all but what may be in line, as a
 // hypervisor stops a guest by itself as soon as that has written nothing. Then those that are sure to come again;
 // of a guest that writes little none, which would only stand still for longer.
-constexpr double share_for_hot_far = 0.65, share_for_hot_near = 0.3;
+constexpr double share_for_hot_far = 0.7, share_for_hot_near = 0.3;
 // Rounds whose hot pages wait shrink slowly, and would fit first when they take all of the downtime.
 constexpr double share_aimed_at = 0.5;
+static_assert(share_for_hot_near < share_aimed_at, "what waits would leave no room, and rounds would never end");
 
 double under_way(const Measurement& m) { return static_cast<double>((m.wire_bytes_made - m.wire_bytes_acked).value); }
 

@@ -96,7 +96,7 @@ TEST(Rounds, HotPagesHaveRoomOnceOneDoesNotFitAndLessWhenOneDoes) {
   EXPECT_NEAR(guest.may_leave(), fits, 1e3);
   guest.leaves(MiB(120));
   guest.decisions_in(3, 2);
-  EXPECT_NEAR(guest.room_for_hot(), 0.65 * fits, 1e3);
+  EXPECT_NEAR(guest.room_for_hot(), 0.7 * fits, 1e3);
   guest.leaves(MiB(5));
   guest.decisions_in(4, 2);
   EXPECT_NEAR(guest.room_for_hot(), 0.3 * fits, 1e3);
