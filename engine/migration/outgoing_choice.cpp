@@ -26,6 +26,12 @@ bool is_fast(const Agent::State& agent, const Request& request, const NodeId& pa
          path->rate_is_least() && path->rate() >= worth_trying;
 }
 
+// Of a path that was tried for a datacenter's, and is one: its mode follows a dwell time later.
+bool proves_fast(const mode::Detector* path) {
+  return path && path->mode() == mode::Mode::hybrid && !path->insisted() && path->rtt() < mode::Detector::near_rtt &&
+         path->rate() >= mode::Detector::fast * 4 / 5;
+}
+
 }  // namespace
 
 bool Outgoing::may_choose() const { return is_left_open(*agent_, request_); }
@@ -54,8 +60,7 @@ Task<void> Outgoing::choose() {
 void Outgoing::leave_slow_path(const Measurement& now) {
   if (guest_->status().disk_copied > Bytes(0)) disks_begun_ = true;
   if (movement_ != Movement::carried || !may_choose() || stopped_ || disks_begun_ || now.link == BitRate(0)) return;
-  // Its mode follows late: one that was tried for a datacenter's, and is that, is not known as such at once.
-  if (path_is_fast() || now.link >= worth_trying) return;
+  if (path_is_fast() || proves_fast(agent_->paths.find(entry_.partner))) return;
   if (bytes_in(worth_beginning_anew, now.link) > now.remaining) return;
   too_slow_ = true;
   throw Error(Errc::not_converging, "the path has become too slow for streams that are not encoded");
