@@ -10,8 +10,9 @@ def there_and_back(libvirt, by_qemu: bool):
     with Stage(link=Veth("1gbit"), load=load, memory=512, libvirt=libvirt) as stage:
         for _ in range(2):
             source = stage.here()
-            report = stage.move()
-            if report["movement"] != "carried" or report["bytes_wire"] > TEXT_MIB << 20:
+            # Without the kind of `run --kind`: the path is probed only where the choice is left open.
+            report = stage.agents[source].ask("migrate", "vm1", "--to", stage.lab.other(source).name, "--json")
+            if (report["outcome"], report["movement"]) != ("completed", "carried") or report["bytes_wire"] > TEXT_MIB << 20:
                 raise Failed(f"it was not carried and compressed: {report}")
             if ("migration.hypervisors_compress" in stage.agents[source].log()) != by_qemu:
                 raise Failed(f"QEMU {'did not compress' if by_qemu else 'compressed'}:\n{stage.logs()}")

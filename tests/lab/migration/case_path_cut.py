@@ -1,7 +1,8 @@
 """The path between the hosts goes away in the middle."""
+import json
 import threading
 
-from hosts import Failed, Load, Wan
+from hosts import Failed, Load, Wan, wait_until
 from stage import Stage
 
 LINK = "delay=5ms,rate=100Mbit/s"
@@ -37,4 +38,21 @@ def for_good(short):
         return report["reason"]
 
 
-CASES = [for_ten_seconds, for_good]
+def of_a_carried_one(short):
+    """Its session is lost for good. Another begins encoded, within the same command."""
+    with Stage(link=Wan(LINK), load=LOAD, settings="session:\n  resume_timeout: 5s\n") as stage:
+        agent = stage.agents[stage.lab.a]
+        sent = stage.lab.a.bytes_sent()
+        # Without the kind of `run --kind`: who insists on one is not given another.
+        command = agent.command("migrate", "vm1", "--to", "B", "--mode", "datacenter", "--json")
+        wait_until(lambda: stage.lab.a.bytes_sent() > sent + 10e6, 60, "the guest's memory to travel")
+        stage.lab.link.cut()
+        wait_until(lambda: "migration.begins_anew" in agent.log(), 60, "the migration to begin anew")
+        stage.lab.link.restore()
+        report = json.loads(command.communicate(timeout=200)[0])
+        if (report["outcome"], report["movement"]) != ("completed", "pre-copy") or stage.settle() is not stage.lab.b:
+            raise Failed(f"{report}\n{stage.logs()}")
+        return f"{report['total_time_s']:.0f} s; {stage.must_be_whole()}"
+
+
+CASES = [for_ten_seconds, for_good, of_a_carried_one]
