@@ -156,6 +156,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   bool late_ = false;              // it was told that it cannot be over in time
   bool too_slow_ = false;          // the path, for streams that are not encoded
   bool compressed_ = false;        // by the hypervisors
+  bool probe_filled_line_ = false;
   bool disks_begun_ = false;
   DiskLag disk_lag_;
   bool told_of_disks_ = false;

@@ -26,6 +26,12 @@ bool is_fast(const Agent::State& agent, const Request& request, const NodeId& pa
          path->rate_is_least() && path->rate() >= worth_trying;
 }
 
+// By this host's processors when they compress, as far as is known.
+bool is_outrun(const Agent::State& agent, const mode::Detector* path) {
+  const BitRate most = compressed_per_core * std::min(agent.platform.compute().cores(), compressing_cores_max);
+  return path && path->rate() > BitRate(0) && path->rate() < most;
+}
+
 // Of a path that was tried for a datacenter's, and is one: its mode follows a dwell time later.
 bool proves_fast(const mode::Detector* path) {
   return path && path->mode() == mode::Mode::hybrid && !path->insisted() && path->rtt() < mode::Detector::near_rtt &&
@@ -42,17 +48,19 @@ Movement Agent::movement_to(const NodeId& node, const Request& request) const {
   return is_left_open(*state_, request) && is_fast(*state_, request, node) ? Movement::carried : request.movement;
 }
 
+// Where processors were what limited, compressing would only take them longer.
 std::optional<BitRate> Outgoing::rate_worth_compressing() const {
-  const BitRate rate = agent_->paths.rate(entry_.partner);
-  const BitRate most = compressed_per_core * std::min(agent_->platform.compute().cores(), compressing_cores_max);
-  return path_is_fast() && rate > BitRate(0) && rate < most ? std::optional(rate) : std::nullopt;
+  const mode::Detector* path = agent_->paths.find(entry_.partner);
+  if (!path_is_fast() || !is_outrun(*agent_, path) || (path->rate_is_least() && !probe_filled_line_)) return {};
+  return path->rate();
 }
 
 Task<void> Outgoing::choose() {
   if (!may_choose()) co_return;
-  // A migration that compresses never shows that its path carries more than processors once gave it.
-  const bool in_doubt = rate_worth_compressing() && agent_->paths.find(entry_.partner)->rate_is_least();
-  if (!request_.mode) co_await know_path(*agent_, *session_, memory_ / probe_share, in_doubt);
+  const mode::Detector* path = agent_->paths.find(entry_.partner);
+  const bool in_doubt = path_is_fast() && is_outrun(*agent_, path) && path->rate_is_least();
+  if (!request_.mode && (in_doubt || !agent_->paths.mode(entry_.partner)))
+    probe_filled_line_ = co_await probe_path(*agent_, *session_, memory_ / probe_share);
   if (path_is_fast()) movement_ = Movement::carried;
 }
 

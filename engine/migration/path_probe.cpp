@@ -12,6 +12,8 @@ namespace {
 constexpr Bytes probe_least = MiB(1);  // less says little of a fast path
 constexpr Bytes chunk_first = KiB(8), chunk_most = KiB(256);
 constexpr Bytes under_way_least = MiB(1);  // processors are late to answer at times
+constexpr Bytes backlog_tells = KiB(256);
+constexpr Duration look_at_backlog_every = std::chrono::milliseconds(3);
 constexpr BitRate line_filled(10'000'000'000);
 
 // What was acknowledged of a probe, and when.
@@ -66,35 +68,55 @@ class Arrivals {
   Bytes sum_{0};
 };
 
+// Where what is under way waits: in the transport here, for the line, or elsewhere, for a processor.
+class Backlog {
+ public:
+  Task<void> look(amst::Session& session, Bytes under_way, TimePoint now) {
+    if (under_way < backlog_tells || now < next_) co_return;
+    next_ = now + look_at_backlog_every;
+    const platform::PathSample path = co_await session.look_at_path();
+    for_line_ += path.unsent + path.unacknowledged > under_way / 2 ? 1 : -1;
+  }
+  bool waits_for_line() const { return for_line_ > 0; }
+
+ private:
+  TimePoint next_{};
+  int for_line_ = 0;  // looks that said so, less the others
+};
+
 // The guest waits until all of it has arrived. So no more is under way than has arrived, and than fills the fastest
 // line that matters to the choice.
-Task<void> fill(Arrivals& arrivals, Bytes most, Duration rtt, TimePoint until) {
+Task<bool> fill(platform::Platform& platform, amst::Session& session, Arrivals& arrivals, Bytes most, Duration rtt) {
+  const TimePoint until = platform.now() + probe_time + probe_round_trips * rtt;
   const Bytes under_way_most = under_way_least + bytes_in(rtt, line_filled);
-  for (Bytes sent = arrivals.sum(); sent < most;) {
-    const Bytes chunk = std::clamp(arrivals.sum() / 32, chunk_first, chunk_most);
-    while (sent - arrivals.sum() > std::clamp(arrivals.sum(), chunk_first, under_way_most)) {
-      const bool more = co_await arrivals.more(until);
-      if (!more) co_return;
+  Backlog backlog;
+  for (Bytes sent{0}; sent < most && platform.now() < until;) {
+    if (sent - arrivals.sum() <= std::clamp(arrivals.sum(), chunk_first, under_way_most)) {
+      const Bytes chunk = std::clamp(arrivals.sum() / 32, chunk_first, chunk_most);
+      co_await arrivals.send(chunk);
+      sent += chunk;
+    } else {
+      co_await arrivals.more(until);
+      co_await backlog.look(session, sent - arrivals.sum(), platform.now());
     }
-    co_await arrivals.send(chunk);
-    sent += chunk;
   }
+  co_return backlog.waits_for_line();
 }
 
 }  // namespace
 
-Task<void> know_path(Agent::State& agent, amst::Session& session, Bytes most, bool anew) {
+Task<bool> probe_path(Agent::State& agent, amst::Session& session, Bytes most) {
   const NodeId peer = session.peer().node;
   platform::Platform& platform = agent.platform;
   most = std::min(most, probe_bytes);
-  if (most < probe_least || (agent.paths.mode(peer) && !anew)) co_return;
+  if (most < probe_least) co_return false;
   mode::Sample sample;
   // As the transport saw it: processors may be busy, and answer late.
   const platform::PathSample path = co_await session.look_at_path();
   sample.rtt = sample.rtt_least = path.rtt_min;
-  if (path.rtt_min == Duration(0) || path.rtt_min >= mode::Detector::near_rtt) co_return;
+  if (path.rtt_min == Duration(0) || path.rtt_min >= mode::Detector::near_rtt) co_return false;
   Arrivals arrivals(platform, session);
-  co_await fill(arrivals, most, path.rtt_min, platform.now() + probe_time + probe_round_trips * path.rtt_min);
+  const bool filled = co_await fill(platform, session, arrivals, most, path.rtt_min);
   co_await session.drained();  // what comes after an offer is the guest's
   sample.rate = arrivals.rate();
   sample.time = platform.now();
@@ -102,6 +124,7 @@ Task<void> know_path(Agent::State& agent, amst::Session& session, Bytes most, bo
   const mode::Source source = agent.paths.new_source();
   add_sample(agent, peer, source, sample);
   agent.paths.leave(peer, source);
+  co_return filled;
 }
 
 }  // namespace dwcp::migration

@@ -59,13 +59,11 @@ class Probing : public Peers {
       const auto state = std::make_shared<Agent::State>(p, *host, config);
       const auto session = co_await dial(p);
       const TimePoint connected = p.now();
-      co_await know_path(*state, *session, probe_bytes);
+      co_await probe_path(*state, *session, probe_bytes);
       took_ = p.now() - connected;
       mode_ = state->paths.mode(NodeId("host-b"));
       rate_ = state->paths.rate(NodeId("host-b"));
       sent_ = session->stats().payload_acknowledged;
-      co_await know_path(*state, *session, probe_bytes);
-      EXPECT_EQ(sent_, mode_ ? session->stats().payload_acknowledged : sent_);
     });
   }
   Duration took_{0};

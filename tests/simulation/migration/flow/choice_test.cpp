@@ -76,6 +76,21 @@ TEST(Choosing, ProbesAgainBeforeItCompressesForARateThatProcessorsLimited) {
   }
 }
 
+TEST(Choosing, CompressesForALineThatItsProbeFilled) {
+  Moves moves({.rate = Mbit(1000), .delay = 50us});
+  leave_open(moves);
+  moves.from.memory = GiB(1);
+  moves.begin();
+  EXPECT_TRUE(moves.from.out.back().compress);
+}
+
+TEST(Choosing, DoesNotCompressForARateThatAProcessorMayHaveLimited) {
+  Moves moves(quick_line);
+  moves.know_path(Mbit(1000), 1ms, true);
+  moves.begin();
+  EXPECT_FALSE(moves.from.out.back().compress);
+}
+
 TEST(HypervisorsThatCompress, AreCreditedWithWhatTheySpare) {
   Moves moves;
   moves.begin().is.spared = MiB(7);

@@ -99,27 +99,40 @@ TEST(InPassing, AReportSaysWhatWasAskedForThoughNothingWasMeasured) {
   EXPECT_EQ(report.path, "internet: as asked for; measured 20 ms, 8 Mbit/s, no loss");
 }
 
+bool probe(Dialed& ends, Bytes most) {
+  std::optional<bool> filled;
+  EXPECT_EQ(ends.run(Ends::a, store(probe_path(*ends.source, *ends.sessions[Ends::a], most), filled)), "");
+  return filled.value();
+}
+
+TEST(AProbe, TellsWhetherTheLineHeldItBack) {
+  for (const bool by_line : {true, false}) {
+    Dialed ends({.rate = Mbit(by_line ? 1000 : 40'000), .delay = 50us});
+    if (!by_line) ends.sessions[Ends::a]->set_rate(Mbit(1000));
+    EXPECT_EQ(probe(ends, MiB(16)), by_line);
+    EXPECT_NEAR(number(ends.path().rate()), 1e9, 0.3e9);
+  }
+}
+
 TEST(AProbe, SendsBetweenOneAndSixteenMebibytesOrNothing) {
   for (const auto& [most, sent] :
        {std::pair(KiB(1023), KiB(0)), std::pair(MiB(1), MiB(1)), std::pair(GiB(1), MiB(16))}) {
     Dialed ends({.rate = Mbit(10'000), .delay = 50us});
     amst::Session& session = *ends.sessions[Ends::a];
-    EXPECT_EQ(ends.run(Ends::a, know_path(*ends.source, session, most)), "");
+    probe(ends, most);
     const Bytes acknowledged = session.stats().payload_acknowledged;
     EXPECT_THAT(acknowledged, Between(sent, sent + std::min(sent / 8, KiB(256))));
     EXPECT_EQ(session.stats().window, Bytes(0));
     if (sent == Bytes(0)) continue;
     EXPECT_NEAR(number(ends.path().rate()), 10e9, sent > MiB(1) ? 4e9 : 8e9);
     EXPECT_EQ(ends.path().seen(), ends.world.now());
-    EXPECT_EQ(ends.run(Ends::a, know_path(*ends.source, session, most)), "");
-    EXPECT_EQ(session.stats().payload_acknowledged, acknowledged) << "it is known now";
   }
 }
 
 TEST(AProbe, EndsSoonOnASlowLine) {
   Dialed ends({.rate = Mbit(20), .delay = 1ms, .queue = MiB(1)});
   const TimePoint began = ends.world.now();
-  EXPECT_EQ(ends.run(Ends::a, know_path(*ends.source, *ends.sessions[Ends::a], MiB(16))), "");
+  probe(ends, MiB(16));
   EXPECT_THAT(in_ms(ends.world.now() - began), Between(39, 100));
   EXPECT_EQ(ends.path().mode(), mode::Mode::hybrid);
 }
@@ -209,7 +222,7 @@ TEST(InPassing, ConnectionsThatReplaceOthersAreCountedFromTheirBeginning) {
 
 TEST(AProbe, IsNotForPathsOfTenMillisecondsOrMore) {
   Dialed ends({.delay = 5ms});
-  EXPECT_EQ(ends.run(Ends::a, know_path(*ends.source, *ends.sessions[Ends::a], MiB(16))), "");
+  probe(ends, MiB(16));
   EXPECT_EQ(ends.sessions[Ends::a]->stats().payload_sent, Bytes(0));
 }
 
