@@ -75,13 +75,15 @@ class Backlog {
     if (under_way < backlog_tells || now < next_) co_return;
     next_ = now + look_at_backlog_every;
     const platform::PathSample path = co_await session.look_at_path();
-    for_line_ += path.unsent + path.unacknowledged > under_way / 2 ? 1 : -1;
+    in_transport_ += path.unsent + path.unacknowledged;
+    under_way_ += under_way;
   }
-  bool waits_for_line() const { return for_line_ > 0; }
+  // Behind a full line it is two thirds, as chunks count until all of them has arrived; behind processors a tenth.
+  bool waits_for_line() const { return in_transport_ > under_way_ / 3; }
 
  private:
   TimePoint next_{};
-  int for_line_ = 0;  // looks that said so, less the others
+  Bytes in_transport_{0}, under_way_{0};  // sums of all looks
 };
 
 // The guest waits until all of it has arrived. So no more is under way than has arrived, and than fills the fastest
