@@ -14,7 +14,8 @@ KIND = []  # flags that say how guests travel which do not go by post-copy: `run
 
 
 def with_kind(options):
-    return [*options, *([] if "--post-copy" in options or "post-copy" in options else KIND)]
+    has_one = {"--post-copy", "post-copy", "--carry", "--encode"} & set(options)
+    return [*options, *([] if has_one else KIND)]
 
 
 class Agent:
