@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/hex.hpp"
 #include "engine/node/control_reply.hpp"
 #include "engine/node/registry.hpp"
 
@@ -12,13 +13,7 @@ namespace {
 std::string life_mark(platform::Platform& platform) {
   std::array<std::byte, 4> drawn{};
   platform.entropy(drawn);
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (const std::byte byte : drawn) {
-    text += digits[std::to_integer<unsigned>(byte) >> 4];
-    text += digits[std::to_integer<unsigned>(byte) & 15];
-  }
-  return text;
+  return to_hex(drawn);
 }
 
 Running running_of(migration::GuestState state) {

@@ -11,7 +11,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr int description_format = 1;
-constexpr std::size_t token_size = 2 * sizeof(TokenBytes);
+constexpr std::size_t token_size = 16;
 constexpr std::size_t disks_max = 256;
 
 bool is_token(const std::string& text) {
@@ -86,16 +86,6 @@ bool is_mark(const std::string& name) {
 }
 
 }  // namespace
-
-std::string token_of(const TokenBytes& random) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (const std::byte byte : random) {
-    text += digits[std::to_integer<unsigned>(byte) >> 4];
-    text += digits[std::to_integer<unsigned>(byte) & 15];
-  }
-  return text;
-}
 
 std::string to_text(const Description& d) {
   Json disks = Json::array();

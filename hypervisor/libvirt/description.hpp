@@ -1,7 +1,6 @@
 // What a source says of a guest to the destination's hypervisor, in GuestOffer::description.
 #pragma once
 
-#include <array>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -25,9 +24,6 @@ struct Description {
   bool copy_storage = false, overwrite = false, eject = false;  // as the user said
   std::string host_uuid = {};                                   // of the source
 };
-
-using TokenBytes = std::array<std::byte, 8>;
-std::string token_of(const TokenBytes& random);
 
 std::string to_text(const Description&);
 // Of foreign bytes. Errors: protocol_error.

@@ -3,10 +3,12 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <map>
 #include <set>
 
+#include "engine/base/hex.hpp"
 #include "engine/migration/restarting.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/checks.hpp"
@@ -43,9 +45,9 @@ constexpr Duration switchover_of_qemu = std::chrono::milliseconds(150);
 constexpr Duration setup_of_qemu = std::chrono::milliseconds(800);
 
 std::string token(platform::Platform& platform) {
-  TokenBytes random{};
+  std::array<std::byte, 8> random{};
   platform.entropy(random);
-  return token_of(random);
+  return to_hex(random);
 }
 
 class LibvirtHypervisor final : public migration::Hypervisor, public migration::Restarting {
