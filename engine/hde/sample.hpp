@@ -12,8 +12,8 @@ namespace dwcp::hde {
 // wrong "false" costs time; neither costs correctness.
 bool looks_incompressible(const std::byte* page);
 
-// Which of these pages, neighbours for the most part, are worth compressing. Neighbours behave alike: where one page
-// after the other is noise, only every 16th is looked at, until one is not; then those before it are, too.
+// Which of these pages, neighbours for the most part, are worth compressing. Noise comes in long stretches: where every
+// 13th page is noise, all are taken for it. Else each is looked at, since a guest's allocator mixes pages of all kinds.
 std::vector<bool> worth_compressing(std::span<const std::byte* const> pages);
 
 }  // namespace dwcp::hde

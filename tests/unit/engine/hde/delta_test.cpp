@@ -158,5 +158,21 @@ TEST(Sample, FindsWhatIsWorthCompressingAmongNoise) {
   EXPECT_TRUE(worth_compressing({}).empty());
 }
 
+TEST(Sample, MissesNoPageWhereKindsAreMixed) {
+  Random random(9);
+  ByteVector noise(page_bytes), text(page_bytes);
+  testing::fill_page(testing::Content::noise, random, noise);
+  testing::fill_page(testing::Content::text, random, text);
+  for (const std::size_t one_in : {2u, 3u, 8u}) {
+    std::vector<const std::byte*> pages;
+    std::vector<bool> expected;
+    for (std::size_t i = 0; i < 256; ++i) {
+      expected.push_back(i % one_in == 1);
+      pages.push_back(expected.back() ? text.data() : noise.data());
+    }
+    EXPECT_EQ(worth_compressing(pages), expected) << "one in " << one_in;
+  }
+}
+
 }  // namespace
 }  // namespace dwcp::hde
