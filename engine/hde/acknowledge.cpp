@@ -21,21 +21,23 @@ void Encoder::State::acknowledge(BatchId id) {
   if (!batch || !tracked()) return;
   for (SentPage& page : batch->pages) {
     // A newer version under way, or a repair, has taken the page over: only its acknowledgement counts.
-    if (is_under_way_in(table_.at(page.page.key), id, page.page)) settle(page);
+    if (is_under_way_in(table_.at(page.page.key), id, page.page)) settle(page, *batch);
   }
 }
 
-void Encoder::State::settle(SentPage& page) {
+void Encoder::State::settle(SentPage& page, const SentBatch& batch) {
   SentState& state = table_.at(page.page.key);
   state.set_link(Link::held);
   if (page.zero || !cache_.admits(page.worth)) return;
   if (page.kept)
     to_cache(state, page.page.key, std::move(page.kept), page.worth);
+  else if (batch.pieced && page.windowed)
+    to_cache(state, page.page.key, PiecedPage{batch.pieced, *page.windowed}, page.worth);
   else if (page.content != nullptr)
     to_cache(state, page.page.key, copy_page(page.content), page.worth);
 }
 
-void Encoder::State::to_cache(SentState& state, const PageKey& key, PageBufferPtr content, PageWorth worth) {
+void Encoder::State::to_cache(SentState& state, const PageKey& key, PageCache::Content content, PageWorth worth) {
   std::optional<PageKey> evicted;
   const PageCache::Slot slot = cache_.insert(key, std::move(content), worth, evicted);
   if (evicted) table_.at(*evicted).set_link(Link::held);

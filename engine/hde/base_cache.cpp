@@ -1,7 +1,5 @@
 #include "engine/hde/base_cache.hpp"
 
-#include <cstring>
-
 #include "engine/hde/page_cache.hpp"
 #include "engine/hde/page_table.hpp"
 
@@ -11,12 +9,13 @@ class BaseCache::State {
  public:
   State(Bytes budget, PageSink& next) : next_(next), cache_(budget) {}
 
-  void page(const PageKey& key, Version version, ByteSpan content) {
+  void page(const PageKey& key, Version version, ByteSpan content, const PiecedPage& pieced) {
     // The sender keeps by the same rule, so the two hold nearly the same pages for the same budget.
     const PageWorth worth = drop(key) ? PageWorth::sent_again : PageWorth::sent_once;
     if (cache_.admits(worth)) {
       std::optional<PageKey> evicted;
-      const PageCache::Slot slot = cache_.insert(key, copy_page(content.data()), worth, evicted);
+      PageCache::Content kept = pieced.of ? PageCache::Content(pieced) : copy_page(content.data());
+      const PageCache::Slot slot = cache_.insert(key, std::move(kept), worth, evicted);
       if (evicted) table_.at(*evicted) = seen;
       table_.at(key) = slot + first_slot;
     }
@@ -33,7 +32,7 @@ class BaseCache::State {
   bool read(const PageKey& key, MutableByteSpan content) {
     const std::uint32_t* const place = table_.find(key);
     if (place == nullptr || *place < first_slot) return false;
-    std::memcpy(content.data(), cache_.content(*place - first_slot), page_bytes);
+    cache_.read(*place - first_slot, content);
     return true;
   }
 
@@ -47,7 +46,7 @@ class BaseCache::State {
   bool drop(const PageKey& key) {
     std::uint32_t& place = table_.at(key);
     const bool was_seen = place != 0;
-    if (place >= first_slot) cache_.take(place - first_slot);
+    if (place >= first_slot) cache_.remove(place - first_slot);
     place = seen;
     return was_seen;
   }
@@ -59,7 +58,10 @@ class BaseCache::State {
 
 BaseCache::BaseCache(Bytes budget, PageSink& next) : state_(std::make_unique<State>(budget, next)) {}
 BaseCache::~BaseCache() = default;
-void BaseCache::page(const PageKey& key, Version version, ByteSpan content) { state_->page(key, version, content); }
+void BaseCache::page(const PageKey& key, Version version, ByteSpan content) { state_->page(key, version, content, {}); }
+void BaseCache::pieced_page(const PageKey& key, Version version, ByteSpan content, const PiecedPage& pieced) {
+  state_->page(key, version, content, pieced);
+}
 void BaseCache::zero(const PageKey& key, Version version) { state_->zero(key, version); }
 bool BaseCache::read(const PageKey& key, MutableByteSpan content) { return state_->read(key, content); }
 Bytes BaseCache::held() const { return state_->held(); }

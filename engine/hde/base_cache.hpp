@@ -14,6 +14,7 @@ class BaseCache final : public PageSink, public BaseSource {
   BaseCache(Bytes budget, PageSink& next);
   ~BaseCache() override;
   void page(const PageKey& key, Version version, ByteSpan content) override;
+  void pieced_page(const PageKey& key, Version version, ByteSpan content, const PiecedPage& pieced) override;
   void zero(const PageKey& key, Version version) override;
   bool read(const PageKey& key, MutableByteSpan content) override;
   Bytes held() const;

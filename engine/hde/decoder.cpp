@@ -23,7 +23,8 @@ class Decoder::State {
   enum class Outcome { applied, superseded, missing_base, checksum };
 
   Result<void> check_addresses(const std::vector<Record>& records) const;
-  Outcome apply_page(const Record& record, Content& content, bool windowed_wrong, PageSink& sink, BaseSource& bases);
+  Outcome apply_page(const Record& record, Content& content, bool windowed_wrong, const PiecedPage& pieced,
+                     PageSink& sink, BaseSource& bases);
   Outcome apply_delta_page(const Record& record, Content& content, const HeldState& held, BaseSource& bases);
   void remember(const Record& record, HeldState& held, const Hash128& hash);
 
@@ -60,11 +61,13 @@ Result<DecodeReport> Decoder::State::apply(Unpacked::Contents& batch, PageSink& 
   DecodeReport report;
   report.batch = batch.batch;
   std::size_t delta_bytes = 0;
+  PiecedPage pieced;  // the next windowed one
+  if (batch.pieced && window_.allows(*batch.pieced)) pieced.of = batch.pieced;
   for (std::size_t i = 0; i < batch.records.size(); ++i) {
     const Record& record = batch.records[i];
     if (record.kind == RecordKind::delta) delta_bytes += page_bytes;
     const PageVersion page{record.key, Version(record.version)};
-    switch (apply_page(record, batch.contents[i], batch.windowed_wrong, sink, bases)) {
+    switch (apply_page(record, batch.contents[i], batch.windowed_wrong, pieced, sink, bases)) {
       case Outcome::applied:
         ++report.applied;
         break;
@@ -78,6 +81,7 @@ Result<DecodeReport> Decoder::State::apply(Unpacked::Contents& batch, PageSink& 
         report.rejected.push_back({page, RejectReason::checksum});
         break;
     }
+    if (record.kind == RecordKind::windowed) ++pieced.number;
   }
   if (delta_bytes > 0)
     report.work = {{WorkKind::copy, 0, Bytes(delta_bytes)},
@@ -88,7 +92,7 @@ Result<DecodeReport> Decoder::State::apply(Unpacked::Contents& batch, PageSink& 
 }
 
 Decoder::State::Outcome Decoder::State::apply_page(const Record& record, Content& content, bool windowed_wrong,
-                                                   PageSink& sink, BaseSource& bases) {
+                                                   const PiecedPage& pieced, PageSink& sink, BaseSource& bases) {
   HeldState untracked;
   HeldState& held = tracked_ ? table_.at(record.key) : untracked;
   if (record.version <= held.version) return Outcome::superseded;
@@ -116,7 +120,10 @@ Decoder::State::Outcome Decoder::State::apply_page(const Record& record, Content
       if (windowed_wrong) return Outcome::checksum;
       break;
   }
-  sink.page(record.key, version, {content.bytes, page_bytes});
+  if (record.kind == RecordKind::windowed && pieced.of)
+    sink.pieced_page(record.key, version, {content.bytes, page_bytes}, pieced);
+  else
+    sink.page(record.key, version, {content.bytes, page_bytes});
   remember(record, held, content.hash);
   return Outcome::applied;
 }

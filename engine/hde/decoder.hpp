@@ -17,6 +17,8 @@
 
 namespace dwcp::hde {
 
+struct PiecedPage;
+
 // What it takes in all, tables included: memory_bound.hpp.
 struct DecoderConfig {
   History history = History::tracked;
@@ -30,6 +32,10 @@ class PageSink {
  public:
   virtual ~PageSink() = default;
   virtual void page(const PageKey& key, Version version, ByteSpan content) = 0;
+  // The same of a page whose content the decoder's window holds too: a BaseCache needs no copy of it.
+  virtual void pieced_page(const PageKey& key, Version version, ByteSpan content, const PiecedPage&) {
+    page(key, version, content);
+  }
   virtual void zero(const PageKey& key, Version version) = 0;
   // The same of a page that had no content before: nothing is to be done where memory begins with zeros.
   virtual void blank(const PageKey& key, Version version) { zero(key, version); }

@@ -104,6 +104,7 @@ void Encoder::State::search_window(Plan::Contents& plan, SentBatch& batch) {
   bool neighbours = true;
   for (std::size_t n = 0; n < found.size(); ++n) {
     plan.records[found[n]].kind = RecordKind::windowed;
+    batch.pages[found[n]].windowed = static_cast<std::uint16_t>(n);
     neighbours = neighbours && plan.sources[found[n]].content == first + n * page_bytes;
   }
   ByteSpan pages(first, found.size() * page_bytes);
@@ -116,6 +117,7 @@ void Encoder::State::search_window(Plan::Contents& plan, SentBatch& batch) {
   plan.window = window_.add(plan.id, pages, under_way_.window_floor(window_.floor()));
   plan.searched = Bytes(pages.size());
   batch.window_floor = window_.floor();
+  batch.pieced = std::move(plan.window.pieced);
 }
 
 void Encoder::State::start(BatchId id, SentBatch batch) {

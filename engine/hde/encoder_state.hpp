@@ -71,8 +71,8 @@ class Encoder::State {
   void classify(const PageIn& page, Plan::Contents& plan, SentBatch& batch, Effort& effort);
   void classify_tracked(Record& record, Plan::Contents::Source& source, SentPage& sent, Effort& effort);
   void start(BatchId id, SentBatch batch);
-  void settle(SentPage& page);
-  void to_cache(SentState& state, const PageKey& key, PageBufferPtr content, PageWorth worth);
+  void settle(SentPage& page, const SentBatch& batch);
+  void to_cache(SentState& state, const PageKey& key, PageCache::Content content, PageWorth worth);
   bool find_content(const PageVersion& page, Again& again);
   BatchId batch_of(const SentState& state) const;
   Plan plan_again(std::span<Again> pages);

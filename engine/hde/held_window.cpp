@@ -36,6 +36,7 @@ void HeldWindow::hold(BatchId batch, Literals literals) {
   const std::size_t cost = literals.cost();
   if (!batches_.emplace(batch, std::move(literals)).second) return;  // came twice
   held_ += cost;
+  allowance_.spend(cost);
   while (held_ > budget_) drop_oldest();
 }
 
@@ -72,6 +73,11 @@ HeldWindow::Presence HeldWindow::find(BatchId batch, Literals& literals) const {
   }
   const bool gone = batch <= begun_with_ || batch < floor_ || without_.contains(batch);
   return gone ? Presence::gone : Presence::awaited;
+}
+
+bool HeldWindow::allows(const PiecedPages& pages) {
+  const std::scoped_lock guard(lock_);
+  return allowance_.spend(pages.cost());
 }
 
 Bytes HeldWindow::held() const {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "engine/hde/literals.hpp"
+#include "engine/hde/pieced_pages.hpp"
 
 namespace dwcp::hde {
 
@@ -28,6 +29,8 @@ class HeldWindow {
   enum class Presence { held, awaited, gone };
   // `literals` is set where they are held.
   Presence find(BatchId batch, Literals& literals) const;
+  // Whether pages may be kept in these pieces of what it holds.
+  bool allows(const PiecedPages& pages);
   Bytes held() const;
   KeptWindow kept() const;
   // Numbers that it remembers at most of batches that came and are not held.
@@ -41,6 +44,7 @@ class HeldWindow {
   std::map<BatchId, Literals> batches_;
   std::set<BatchId> without_;  // came, and are not held; not below floor_
   std::size_t held_ = 0;
+  PiecingAllowance allowance_{budget_};
   BatchId begun_with_{0};  // what it begins with goes up to here: the rest of that is gone
   BatchId floor_{0};       // what is below is gone
   BatchId last_{0};        // of those that came

@@ -19,6 +19,9 @@ std::uint64_t table_memory(const Workload& load) {
   return (load.pages / PageTable<State>::piece_pages + 2 * load.blocks) * PageTable<State>::piece_cost;
 }
 
+// What it holds, and what bases keep alive of what it held (PiecingAllowance).
+std::uint64_t window_memory(Bytes budget) { return 2 * budget.value; }
+
 std::uint64_t batch_bytes(const Workload& load) { return load.batch_pages * page_bytes; }
 
 }  // namespace
@@ -31,7 +34,7 @@ MemoryBound encoder_memory(const EncoderConfig& config, const Workload& load) {
   if (config.history == History::tracked) {
     rest += table_memory<SentState>(load) + config.delta_cache_budget.value;
     if (config.window_budget.value > 0)
-      rest += config.window_budget.value + SentWindow::tables_max(config.window_budget, load.batch_pages);
+      rest += window_memory(config.window_budget) + SentWindow::tables_max(config.window_budget, load.batch_pages);
     rest += 2 * batch_bytes(load);  // contents that are joined
   }
   bound.working = Bytes(14 * batch_bytes(load));
@@ -41,7 +44,7 @@ MemoryBound encoder_memory(const EncoderConfig& config, const Workload& load) {
 MemoryBound decoder_memory(const DecoderConfig& config, const Workload& load) {
   MemoryBound bound;
   const std::uint64_t batch = 4 * batch_bytes(load);
-  bound.resting = Bytes(constant_memory + config.window_budget.value + load.blocks * 64 +
+  bound.resting = Bytes(constant_memory + window_memory(config.window_budget) + load.blocks * 64 +
                         HeldWindow::numbers_max(config.window_budget) * number_cost + load.batches_waiting * batch +
                         (config.history == History::tracked ? table_memory<HeldState>(load) : 0));
   bound.working = Bytes(batch);

@@ -3,7 +3,7 @@
 // tests/property/engine/hde/memory_test.cpp counts that it is so.
 //
 // For example, a guest of 16 GiB with the defaults, 64 batches of 256 pages under way and 16 waiting at the receiver:
-// 884 MiB for the encoder, and 14 MiB more for each batch in the making; 419 MiB for the decoder.
+// 1140 MiB for the encoder, and 14 MiB more for each batch in the making; 675 MiB for the decoder.
 #pragma once
 
 #include "engine/hde/decoder.hpp"
@@ -25,9 +25,9 @@ struct Workload {
 };
 
 struct MemoryBound {
-  // Between calls: the budgets, 24 bytes a page, the window's index (8 bytes for every 128 of its budget, rounded up to
-  // a power of two, so at most an eighth of it) and numbers, 48 bytes a page under way and 256 a batch, and room for
-  // one batch.
+  // Between calls: the budgets (the window's twice: bases may keep alive what it has dropped), 24 bytes a page, the
+  // window's index (8 bytes for every 128 of its budget, rounded up to a power of two, so at most an eighth of it) and
+  // numbers, 48 bytes a page under way and 256 a batch, and room for one batch.
   Bytes resting{0};
   // During a call, and in what it returned until that is freed: 14 times the content of a batch, of plan() and encode()
   // together, for every batch that is planned or encoded at once; 4 times for every one that is unpacked.

@@ -20,14 +20,14 @@ bool PageCache::admits(PageWorth worth) const {
   return worth == PageWorth::sent_again ? capacity_ > 0 : used_ < capacity_;
 }
 
-PageCache::Slot PageCache::insert(const PageKey& key, PageBufferPtr content, PageWorth worth,
+PageCache::Slot PageCache::insert(const PageKey& key, Content content, PageWorth worth,
                                   std::optional<PageKey>& evicted) {
   evicted.reset();
   if (used_ == capacity_) {
     const Slot once = ages(PageWorth::sent_once).oldest;
     const Slot victim = once != none ? once : ages(PageWorth::sent_again).oldest;
     evicted = slots_[victim].key;
-    take(victim);
+    remove(victim);
   }
   Slot slot = 0;
   if (free_ == none) {
@@ -37,7 +37,7 @@ PageCache::Slot PageCache::insert(const PageKey& key, PageBufferPtr content, Pag
     slot = free_;
     free_ = slots_[slot].older;
   }
-  slots_[slot].content = std::move(content);
+  keep(slots_[slot], std::move(content));
   slots_[slot].key = key;
   slots_[slot].worth = worth;
   link(slot);
@@ -45,11 +45,50 @@ PageCache::Slot PageCache::insert(const PageKey& key, PageBufferPtr content, Pag
   return slot;
 }
 
+void PageCache::keep(Entry& entry, Content content) {
+  if (auto* const copy = std::get_if<PageBufferPtr>(&content)) {
+    entry.copy = std::move(*copy);
+    return;
+  }
+  auto& page = std::get<PiecedPage>(content);
+  while (!pieced_.empty() && !pieced_.back().pages) pieced_.pop_back();
+  if (pieced_.empty() || pieced_.back().pages != page.of) pieced_.push_back({std::move(page.of)});
+  ++pieced_.back().held;
+  entry.batch = static_cast<std::uint32_t>(pieced_.size() - 1);
+  entry.number = page.number;
+}
+
+void PageCache::read(Slot slot, MutableByteSpan page) const {
+  const Entry& entry = slots_[slot];
+  if (entry.copy)
+    std::memcpy(page.data(), entry.copy->data(), page_bytes);
+  else
+    pieced_[entry.batch].pages->read(entry.number, page.first(page_bytes));
+}
+
+void PageCache::remove(Slot slot) {
+  Entry& entry = slots_[slot];
+  if (!entry.copy && --pieced_[entry.batch].held == 0) pieced_[entry.batch].pages.reset();
+  entry.copy.reset();
+  release(slot);
+}
+
 PageBufferPtr PageCache::take(Slot slot) {
+  PageBufferPtr page = std::move(slots_[slot].copy);
+  if (page) {
+    release(slot);
+  } else {
+    page = std::make_unique_for_overwrite<PageBuffer>();
+    read(slot, *page);
+    remove(slot);
+  }
+  return page;
+}
+
+void PageCache::release(Slot slot) {
   unlink(slot);
   slots_[slot].older = std::exchange(free_, slot);
   --used_;
-  return std::move(slots_[slot].content);
 }
 
 void PageCache::link(Slot slot) {

@@ -7,9 +7,11 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <variant>
 
 #include "engine/hde/kernels.hpp"
 #include "engine/hde/page.hpp"
+#include "engine/hde/pieced_pages.hpp"
 
 namespace dwcp::hde {
 
@@ -22,13 +24,16 @@ enum class PageWorth : std::uint8_t { sent_once, sent_again };
 class PageCache {
  public:
   using Slot = std::uint32_t;
+  // A page in pieces counts as much as a copy: both ends then hold the same pages, however each keeps them.
+  using Content = std::variant<PageBufferPtr, PiecedPage>;
   explicit PageCache(Bytes budget);
 
   // Whether insert() would take a page of this worth.
   bool admits(PageWorth worth) const;
   // Precondition: admits(worth). When another page had to go for it, `evicted` is that page.
-  Slot insert(const PageKey& key, PageBufferPtr content, PageWorth worth, std::optional<PageKey>& evicted);
-  const std::byte* content(Slot slot) const { return slots_[slot].content->data(); }
+  Slot insert(const PageKey& key, Content content, PageWorth worth, std::optional<PageKey>& evicted);
+  void read(Slot slot, MutableByteSpan page) const;
+  void remove(Slot slot);
   // Removes the page and gives its content away.
   PageBufferPtr take(Slot slot);
   Bytes held() const { return Bytes(used_ * slot_cost); }
@@ -36,9 +41,11 @@ class PageCache {
  private:
   static constexpr Slot none = ~Slot{0};
   struct Entry {
-    PageBufferPtr content;
+    PageBufferPtr copy;  // null: the page is `number` of pieced_[batch]
     PageKey key;
     Slot newer = none, older = none;
+    std::uint32_t batch = 0;
+    std::uint16_t number = 0;
     PageWorth worth = PageWorth::sent_once;
   };
   // What one page costs: content, entry, and the allocator's share. Entries are in a deque, which grows without a copy
@@ -50,6 +57,8 @@ class PageCache {
   };
 
   Ages& ages(PageWorth worth) { return ages_[static_cast<std::size_t>(worth)]; }
+  void keep(Entry& entry, Content content);
+  void release(Slot slot);
   void link(Slot slot);
   void unlink(Slot slot);
 
@@ -58,6 +67,11 @@ class PageCache {
   std::deque<Entry> slots_;
   Slot free_ = none;  // linked by `older`
   Ages ages_[2];
+  struct Pieced {
+    std::shared_ptr<const PiecedPages> pages;  // null when none of them is held any more
+    std::size_t held = 0;
+  };
+  std::deque<Pieced> pieced_;
 };
 
 }  // namespace dwcp::hde

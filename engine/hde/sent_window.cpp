@@ -65,6 +65,7 @@ std::size_t equal_before(const std::byte* a, const std::byte* b, std::size_t mos
 
 SentWindow::SentWindow(Bytes budget, KeptWindow begins_with)
     : budget_(budget.value),
+      allowance_(budget_),
       begins_with_(std::move(begins_with)),
       begun_with_(begins_with_.last),
       newest_(begins_with_.last) {
@@ -84,6 +85,7 @@ SentWindow::SentWindow(Bytes budget, KeptWindow begins_with)
     held_at_receiver_ += batch.literals.cost();
     at_receiver_.emplace_back(batch.id, batch.literals.cost());
   }
+  allowance_.spend(held_);
 }
 
 std::uint64_t SentWindow::tables_max(Bytes budget, std::size_t batch_pages) {
@@ -240,6 +242,7 @@ SentWindow::Part SentWindow::add(BatchId batch, ByteSpan pages, BatchId needed) 
 
   part.literals = {std::shared_ptr<const std::byte[]>(std::move(own)), literals};
   const std::size_t cost = part.literals.cost();
+  if (allowance_.spend(cost)) part.pieced = piece(part);
   part.held = literals > 0 && held_at_receiver_ + cost <= budget_ &&
               (first_ > begun_with_ || held_ + cost <= budget_ / 4 * searched_quarters);
   if (part.held) index(batch, anchors_);
@@ -252,6 +255,17 @@ SentWindow::Part SentWindow::add(BatchId batch, ByteSpan pages, BatchId needed) 
     held_at_receiver_ += cost;
   }
   return part;
+}
+
+std::shared_ptr<const PiecedPages> SentWindow::piece(const Part& part) {
+  const auto pages = std::make_shared<PiecedPages>(part.matches.size());
+  std::size_t own = 0;
+  for (const Match& match : part.matches) {
+    pages->append(part.literals, std::exchange(own, own + match.literals), match.literals);
+    pages->append(*find(match.source), match.offset, match.length);
+  }
+  pages->append(part.literals, own, part.literals.size - own);
+  return allowance_.spend(pages->cost()) ? pages : nullptr;
 }
 
 void SentWindow::index(BatchId batch, const std::vector<Anchor>& anchors) {

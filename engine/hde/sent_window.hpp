@@ -15,6 +15,7 @@
 #include "engine/hde/literals.hpp"
 #include "engine/hde/match_list.hpp"
 #include "engine/hde/page.hpp"
+#include "engine/hde/pieced_pages.hpp"
 
 namespace dwcp::hde {
 
@@ -24,8 +25,9 @@ class SentWindow {
   struct Part {
     Literals literals;
     std::vector<Match> matches;
-    bool held = false;  // later batches may copy from the literals
-    BatchId floor;      // what is below, neither this batch nor a later one copies from
+    bool held = false;                          // later batches may copy from the literals
+    BatchId floor;                              // what is below, neither this batch nor a later one copies from
+    std::shared_ptr<const PiecedPages> pieced;  // its pages, where they may be kept so
   };
 
   // `budget`: of the literals that the receiver has to hold at once; 0: there is no window.
@@ -67,9 +69,11 @@ class SentWindow {
   void search(ByteSpan pages, std::vector<Match>& matches);
   const Literals* find(BatchId batch) const;
   void make_room(std::size_t size, BatchId needed);
+  std::shared_ptr<const PiecedPages> piece(const Part& part);
   void index(BatchId batch, const std::vector<Anchor>& anchors);
 
   std::size_t budget_;
+  PiecingAllowance allowance_;
   KeptWindow begins_with_;  // until prepare()
   BatchId begun_with_;  // the last batch of it: contents come in the order in which they did, and a window that made
                         // room for them would drop each just before it is needed

@@ -15,16 +15,18 @@ struct SentPage {
   PageVersion page;
   PageWorth worth = PageWorth::sent_once;
   bool zero = false;
-  bool given = false;                  // its content, if only of zeroes, lies within the batch's input
-  const std::byte* content = nullptr;  // within the batch's input; null when zero or released
-  PageBufferPtr kept;                  // an unchanged page's content, on its way back to the cache
+  bool given = false;                     // its content, if only of zeroes, lies within the batch's input
+  std::optional<std::uint16_t> windowed;  // its number among the batch's windowed pages
+  const std::byte* content = nullptr;     // within the batch's input; null when zero or released
+  PageBufferPtr kept;                     // an unchanged page's content, on its way back to the cache
 };
 
 struct SentBatch {
   Slice input;     // empty when no page has content
   Bytes retained;  // of pages that lie in the input, and of those that are kept; 0: all is released
   std::vector<SentPage> pages;
-  std::optional<BatchId> window_floor;  // the first batch that it may copy from
+  std::shared_ptr<const PiecedPages> pieced;  // its windowed pages, where they may be kept so
+  std::optional<BatchId> window_floor;        // the first batch that it may copy from
 };
 
 class UnderWay {

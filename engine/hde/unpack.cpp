@@ -113,13 +113,12 @@ Result<void> Unpacker::unpack_pages(ByteSpan stored) {
   return {};
 }
 
-// Packed pages beside them would stay in memory as long as the window, and count for nothing there. Our encoder does
-// not send such batches.
+// Packed pages beside them would stay in memory as long as the window, and count for nothing there.
 Literals Unpacker::literals_alone() const {
-  const std::size_t size = to_.literals.size();
-  if (parsed_.counts.packed == 0) return {to_.storage->packed, size};
+  if (parsed_.counts.packed == 0) return to_.literals;
+  const std::size_t size = to_.literals.size;
   const auto own = std::make_shared_for_overwrite<std::byte[]>(size);
-  std::memcpy(own.get(), to_.literals.data(), size);
+  std::memcpy(own.get(), to_.literals.data.get(), size);
   return {own, size};
 }
 
@@ -133,15 +132,18 @@ Result<void> Unpacker::unpack_matches(ByteSpan stored) {
   auto matches = read_matches(list, to_.batch, window.literals, to_.windowed * page_bytes);
   if (!matches) return matches.error();
   to_.matches = std::move(*matches);
-  to_.literals = {to_.storage->packed.get(), window.literals};
+  to_.literals = {to_.storage->packed, window.literals};
   to_.windowed_checksum = window.pages;
   to_.complete = false;
   // Later batches wait for these literals only, not for the pages: their order does not make one wait for the other.
   // What was damaged would spoil each batch that copies from it.
-  if (window.held && window.literals > 0 && static_cast<std::uint32_t>(hash64(to_.literals)) == window.checksum)
-    window_.hold(to_.batch, literals_alone());
-  else
+  if (window.held && window.literals > 0 &&
+      static_cast<std::uint32_t>(hash64(to_.literals.bytes())) == window.checksum) {
+    to_.literals = literals_alone();
+    window_.hold(to_.batch, to_.literals);
+  } else {
     window_.hold_nothing(to_.batch);
+  }
   window_.drop_below(window.floor);
   if (can_complete(to_, window_)) return complete_batch(to_, window_);
   return {};
@@ -164,18 +166,12 @@ Result<void> complete_batch(Unpacked::Contents& batch, const HeldWindow& window)
   if (batch.complete) return {};
   batch.complete = true;
   const std::size_t size = batch.windowed * page_bytes;
-  auto pages = std::make_unique_for_overwrite<std::byte[]>(size);
-  std::byte* to = pages.get();
-  const std::byte* own = batch.literals.data();
-  const auto copy = [&to](const std::byte* from, std::size_t length) {
-    std::memcpy(to, from, length);
-    to += length;
-  };
+  const auto pieced = std::make_shared<PiecedPages>(batch.matches.size());
+  std::size_t own = 0;
   Literals source;
   BatchId source_id;
   for (const Match& match : batch.matches) {
-    if (match.literals > 0) copy(own, match.literals);
-    own += match.literals;
+    pieced->append(batch.literals, std::exchange(own, own + match.literals), match.literals);
     if (source.size == 0 || source_id != match.source) {
       if (window.find(match.source, source) != HeldWindow::Presence::held) return {};
       source_id = match.source;
@@ -184,10 +180,15 @@ Result<void> complete_batch(Unpacked::Contents& batch, const HeldWindow& window)
       return bad_batch("a match of " + std::to_string(match.length) + " bytes at " + std::to_string(match.offset) +
                        " of batch " + std::to_string(match.source.value) + ", which carried " +
                        std::to_string(source.size));
-    copy(source.data.get() + match.offset, match.length);
+    pieced->append(source, match.offset, match.length);
   }
-  const auto rest = static_cast<std::size_t>(pages.get() + size - to);
-  if (rest > 0) copy(own, rest);
+  pieced->append(batch.literals, own, batch.literals.size - own);
+  auto pages = std::make_unique_for_overwrite<std::byte[]>(size);
+  pieced->read(0, {pages.get(), size});
+  // Literals that the window does not hold are counted nowhere.
+  const bool held =
+      window.find(batch.batch, source) == HeldWindow::Presence::held && source.data == batch.literals.data;
+  if (held || batch.literals.size == 0) batch.pieced = pieced;
   place_pages(batch, RecordKind::windowed, pages.get());
   batch.windowed_wrong = windowed_checksum(batch) != batch.windowed_checksum;
   batch.work.push_back({WorkKind::copy, 0, Bytes(size)});

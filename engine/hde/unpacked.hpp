@@ -39,9 +39,10 @@ struct Unpacked::Contents {
 
   // Until they are complete, windowed pages have no content.
   std::vector<Match> matches;
-  ByteSpan literals;
-  std::size_t windowed = 0;             // pages
-  std::uint32_t windowed_checksum = 0;  // WindowHead::pages
+  Literals literals;
+  std::shared_ptr<const PiecedPages> pieced;  // when they are complete, and the window holds all that they are made of
+  std::size_t windowed = 0;                   // pages
+  std::uint32_t windowed_checksum = 0;        // WindowHead::pages
   bool complete = true;
   bool windowed_wrong = false;  // they are complete, and not what was sent
 };

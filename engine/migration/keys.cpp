@@ -24,7 +24,7 @@ DWCP_TABLE(migration::EncodingConfig) {
                     "Memory for the bases of deltas, per migration, on each side; 0B: no deltas.")
           .optional("match_window", &Encoding::match_window,
                     "Memory for contents that were sent and that others are copied from, per migration, on each side; "
-                    "0B: none are.")
+                    "bases of deltas may hold as much again of it. 0B: none are.")
           .optional(
               "kept_windows", &Encoding::kept_windows,
               "Of these contents, what is kept when a migration is over, for the next one of the guest between the "

@@ -6,5 +6,5 @@ if(RAPIDCHECK)
 endif()
 # A program of its own: it replaces operator new, to count.
 dwcp_test(hde_memory C_MALLOC
-  SOURCES memory_test.cpp counted_heap.cpp unreliable_session.cpp ${PROJECT_SOURCE_DIR}/tests/unit/engine/hde/pages.cpp
+  SOURCES memory_test.cpp pieced_bases_test.cpp counted_heap.cpp unreliable_session.cpp ${PROJECT_SOURCE_DIR}/tests/unit/engine/hde/pages.cpp
   LIBS dwcp::hde)
