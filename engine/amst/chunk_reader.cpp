@@ -1,6 +1,7 @@
 #include "engine/amst/chunk_reader.hpp"
 
 #include <algorithm>
+#include <bit>
 
 #include "engine/base/checksum.hpp"
 
@@ -9,6 +10,9 @@ namespace {
 
 // Checksummed at once after it was read, while it is in the cache.
 constexpr std::size_t read_at_once_max = 256 * 1024;
+// A reader sleeps until so much is there. The kernel widens a young connection's window as it sees it read, so that is
+// woken for less: for a share of what it has carried.
+constexpr std::size_t awaited_max = 128 * 1024, awaited_share = 16;
 
 // Gives its bytes back unless the chunk is whole.
 class Reservation {
@@ -74,6 +78,7 @@ Task<std::uint32_t> ChunkReader::read_payload(MutableByteSpan payload, std::uint
     if (part == payload.size())
       into[1] = asio::mutable_buffer(tail_.data() + tail_filled_, tail_.size() - tail_filled_);
     const platform::ReadBuffers list(into);
+    transport_.expect(std::min({part, awaited_max, std::bit_floor(counter_.load() / awaited_share)}));
     const std::size_t count = co_await transport_.read_some(list);
     counter_.fetch_add(count, std::memory_order_relaxed);
     const std::size_t of_payload = std::min(count, part);
@@ -81,6 +86,7 @@ Task<std::uint32_t> ChunkReader::read_payload(MutableByteSpan payload, std::uint
     payload = payload.subspan(of_payload);
     tail_filled_ += count - of_payload;
   }
+  transport_.expect(0);
   co_return checksum;
 }
 

@@ -17,7 +17,10 @@ DataStream::DataStream(platform::Platform& platform, ConnectionId connection, un
 
 Look DataStream::seen() const { return {transport->path(), Bytes(written.load(std::memory_order_relaxed))}; }
 
-Task<Look> look_on_lane(std::shared_ptr<DataStream> stream) { co_return stream->seen(); }
+Task<Look> look_on_lane(std::shared_ptr<DataStream> stream) {
+  stream->transport->expect(0);  // what trickles in is a sign of life: the next look is to see it read
+  co_return stream->seen();
+}
 
 Failure data_failure(const std::exception& error) {
   if (const auto* ours = dynamic_cast<const Error*>(&error)) return {ours->code(), ours->detail()};

@@ -1,11 +1,13 @@
 #include "engine/amst/tls_transport.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace dwcp::amst {
 namespace {
 
-constexpr std::size_t dribble_below = 32 * 1024;  // bytes at once: two records
+constexpr std::size_t record_max = 16 * 1024;          // of plain bytes
+constexpr std::size_t dribble_below = 2 * record_max;  // at once
 
 // The end of a direction is not said within TLS: sessions say their goodbyes themselves, so that a connection that was
 // cut off never passes for one that ended.
@@ -19,6 +21,10 @@ class TlsTransport final : public Transport {
   Executor executor() const override { return stream_.get_executor(); }
   Task<std::size_t> read_some(platform::ReadBuffers into) override;
   Task<std::size_t> write_some(platform::WriteBuffers from) override;
+  void expect(std::size_t bytes) override {
+    expected_ = bytes;
+    if (bytes == 0) stream_.set_receive_low_water(1);
+  }
   void shutdown_send() override { stream_.shutdown_send(); }
   void close() override { stream_.close(); }
   platform::PathSample path() const override { return stream_.path_sample(); }
@@ -37,6 +43,7 @@ class TlsTransport final : public Transport {
   // Little comes at once: on a slow path each segment would wake us, for nothing until its record is whole. Where much
   // comes at once, telling the kernel would cost more than it saves.
   bool dribbles_ = false;
+  std::size_t expected_ = 0;
 };
 
 Task<void> TlsTransport::send_records() {
@@ -49,7 +56,8 @@ Task<void> TlsTransport::send_records() {
 }
 
 Task<void> TlsTransport::receive_records() {
-  stream_.set_receive_low_water(dribbles_ ? channel_.missing() : 1);
+  const std::size_t to_come = expected_ - std::min(expected_, record_max);  // most of a record may be here
+  stream_.set_receive_low_water(std::max(to_come, dribbles_ ? channel_.missing() : 1));
   const MutableByteSpan room = channel_.room();
   const std::size_t count = co_await stream_.async_read_some(asio::buffer(room.data(), room.size()));
   channel_.received(count);

@@ -1,5 +1,7 @@
 #include "engine/amst/transport.hpp"
 
+#include <algorithm>
+
 namespace dwcp::amst {
 namespace {
 
@@ -16,6 +18,7 @@ class TcpTransport final : public Transport {
     const std::size_t count = co_await stream_.async_write_some(from);
     co_return count;
   }
+  void expect(std::size_t bytes) override { stream_.set_receive_low_water(std::max<std::size_t>(bytes, 1)); }
   void shutdown_send() override { stream_.shutdown_send(); }
   void close() override { stream_.close(); }
   platform::PathSample path() const override { return stream_.path_sample(); }

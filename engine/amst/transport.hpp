@@ -25,6 +25,9 @@ class Transport {
   // At least one byte; throw system_error, eof at the end.
   virtual Task<std::size_t> read_some(platform::ReadBuffers into) = 0;
   virtual Task<std::size_t> write_some(platform::WriteBuffers from) = 0;
+  // Of the reads that follow: so many bytes are sure to come, and fewer are of no use yet. Waking a thread costs more
+  // than decrypting a record. 0: anything is of use, to a read that waits already too.
+  virtual void expect(std::size_t /*bytes*/) {}
   virtual void shutdown_send() = 0;
   virtual void close() = 0;
   virtual platform::PathSample path() const = 0;

@@ -1,4 +1,5 @@
 // What carries a session's bytes over TCP: in plain text, and under TLS.
+#include "engine/amst/chunk_reader.hpp"
 #include "engine/amst/handshake.hpp"
 #include "engine/amst/rdma_transport.hpp"
 #include "engine/amst/tls_transport.hpp"
@@ -102,6 +103,45 @@ TEST_F(Carrying, AReaderOfASlowPathIsWokenOnlyForAWholeRecord) {
   say(*theirs_, ByteSpan(records).subspan(1000, 32768));
   EXPECT_EQ(theirs_->low_water, 1u) << "much has come at once";
   say(*theirs_, ByteSpan(records).subspan(1000 + 32768));
+  EXPECT_EQ(reading.state(), "done");
+}
+
+TEST_F(Carrying, AReaderIsNotWokenBeforeWhatItExpectsIsThere) {
+  shake_hands();
+  ByteVector got(100'000);
+  reader_->expect(got.size());
+  const auto reading = start(read_all(*reader_, got, counter_));
+  EXPECT_EQ(theirs_->low_water, got.size() - 16384) << "most of a record may have been read";
+  reader_->expect(0);
+  EXPECT_EQ(theirs_->low_water, 1u);
+  write(pattern(got.size()));
+  relay(*ours_, *theirs_);
+  EXPECT_EQ(reading.state(), "done");
+}
+
+TEST_F(Carrying, OfAChunkNoMoreIsAwaitedThanIsMissingAndLittleOnAYoungConnection) {
+  constexpr std::size_t size = 300'000;
+  ReceiveBudget budget(MiB(1));
+  ReceiveMemory memory(MiB(1));
+  const auto transport = over_tcp(Line::stream_of(theirs_));
+  ChunkReader reader(*transport, {.data = true, .length_max = size, .session_tag = 7, .body_checked = false}, budget,
+                     memory, counter_);
+  const auto header = wire::write_header(
+      {.type = wire::FrameType::chunk, .chunk = {}, .length = size, .sequence = 1, .session_tag = 7});
+  wire::TrailerBytes trailer;
+  store_le(trailer.data(), wire::header_checksum(header));
+  const auto reading = start(reader.next());
+  say(*theirs_, header);
+  say(*theirs_, pattern(20'000));
+  EXPECT_EQ(theirs_->low_water, 1024u);
+  counter_ += MiB(100).value;
+  say(*theirs_, pattern(20'000));
+  EXPECT_EQ(theirs_->low_water, KiB(128).value);
+  say(*theirs_, pattern(size - 40'100));
+  EXPECT_EQ(theirs_->low_water, 100u);
+  say(*theirs_, pattern(100));
+  EXPECT_EQ(theirs_->low_water, 1u);
+  say(*theirs_, trailer);
   EXPECT_EQ(reading.state(), "done");
 }
 
