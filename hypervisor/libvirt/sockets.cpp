@@ -6,7 +6,6 @@
 #include <boost/asio/basic_socket_acceptor.hpp>
 #include <boost/asio/basic_stream_socket.hpp>
 #include <boost/asio/redirect_error.hpp>
-#include <boost/asio/write.hpp>
 
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/uris.hpp"
@@ -110,8 +109,13 @@ Task<std::size_t> read_some(Socket& socket, MutableByteSpan into) {
   co_return count;
 }
 
+// asio::async_write would hand the kernel 64 KiB at a time, and wake QEMU for each.
 Task<void> write_all(Socket& socket, ByteSpan bytes) {
-  co_await asio::async_write(socket, asio::buffer(bytes.data(), bytes.size()), asio::use_awaitable);
+  while (!bytes.empty()) {
+    const std::size_t count =
+        co_await socket.async_write_some(asio::buffer(bytes.data(), bytes.size()), asio::use_awaitable);
+    bytes = bytes.subspan(count);
+  }
 }
 
 std::filesystem::path daemon_socket(const Config& config) {
