@@ -21,6 +21,7 @@ constexpr std::size_t batches_waiting_max = 3;                  // between readi
 constexpr unsigned encodings_per_core = 2;                      // at once
 constexpr Duration stale_after = std::chrono::milliseconds(5);  // pages do not wait longer for a full batch
 constexpr Duration look_at_line_every = std::chrono::milliseconds(5);
+constexpr Duration look_at_bulk_line_every = std::chrono::milliseconds(25);  // a twentieth of it
 constexpr Bytes bulk_batch = MiB(1);
 // What waits in line was encoded for the path as it was, is downtime when the guest stops of itself, and what the guest
 // dirties meanwhile goes in full: no version of it is known to have arrived. Enough for no stream to run dry.
@@ -50,6 +51,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
                 std::move(window)),
         chooser(hde::CodecChooserConfig{.cores = p.compute().cores()}),
         changed(p, p.control()),
+        line_moved(p, p.control()),
         cutter(session->chunk_max()),
         path_estimate(p.now()) {
     chooser.limit(quick_enough);
@@ -84,7 +86,8 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   platform::BufferPool pool;
   hde::Encoder encoder;  // touched by the planner only, and by its compute job while the planner awaits it
   hde::CodecChooser chooser;
-  platform::Event changed;  // anything below
+  platform::Event changed;     // anything below
+  platform::Event line_moved;  // for batches that wait to be sent: all that is read and planned would wake them too
 
   StreamIntake intake;
   PageCollector& collector = intake.collector();
@@ -288,7 +291,7 @@ Task<void> StreamSender::State::encode_and_send(hde::Plan plan, Bytes content, a
   path_estimate.batch_made(session->stats().queued == Bytes(0) && !waiting.empty());
   // What a batch copies from is sent before it: else the session's window could be full of batches that wait for one
   // which waits for room in it.
-  while (in_turn && turns.front() != encoded.id) co_await changed.wait();
+  while (in_turn && turns.front() != encoded.id) co_await line_moved.wait();
   co_await wait_for_room(encoded.size);
 
   unacknowledged += encoded.size;
@@ -297,6 +300,7 @@ Task<void> StreamSender::State::encode_and_send(hde::Plan plan, Bytes content, a
   const TimePoint before = platform.now();
   co_await session->send(options, std::move(encoded.payload));
   if (in_turn) turns.pop_front();
+  line_moved.notify_all();
   changed.notify_all();
   if (platform.now() > before) path_estimate.was_full();  // the session's window was
   const auto trial = chooser.trial();
@@ -311,7 +315,7 @@ Task<void> StreamSender::State::encode_and_send(hde::Plan plan, Bytes content, a
 Task<void> StreamSender::State::wait_for_room(Bytes size) {
   while (unacknowledged.value > 0 && session->stats().queued + size > std::max(line_limit, size)) {
     if (in_bulk) path_estimate.was_full();
-    co_await changed.wait_until(platform.now() + look_at_line_every);
+    co_await line_moved.wait_until(platform.now() + (in_bulk ? look_at_bulk_line_every : look_at_line_every));
   }
 }
 
@@ -321,6 +325,7 @@ void StreamSender::State::on_acknowledged(hde::BatchId batch) {
   counters.wire_acked += size;
   path_estimate.acknowledged(size, session->stats().queued > Bytes(0));
   acknowledged.push_back(batch);
+  line_moved.notify_all();
   changed.notify_all();
 }
 
