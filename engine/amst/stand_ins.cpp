@@ -6,6 +6,8 @@ namespace dwcp::amst {
 namespace {
 
 constexpr unsigned most_doublings = 10;  // of a patience that the streams' timeout ends in any case
+constexpr Duration timed_least = std::chrono::milliseconds(200);  // that says how fast a stream goes
+constexpr double crawls_from = 1.5;                               // times as long as another would take
 
 // Of what the peer has not released, what doubtful streams may hold before one of them is given up for the room.
 constexpr Bytes most_of(Bytes window) { return window - window / 4; }
@@ -20,6 +22,7 @@ void StandIns::look() {
   if (control_.silent()) return;
   for (const DataStream& stream : streams_.all())
     if (stream.open) see_whether_it_moves(stream);
+  time_streams();
   weigh();
 }
 
@@ -35,6 +38,41 @@ void StandIns::see_whether_it_moves(const DataStream& stream) {
   streams_.set_doubtful(stream.id, doubtful);
 }
 
+void StandIns::time_streams() {
+  std::erase_if(timed_, [this](const auto& timed) {
+    const DataStream* stream = streams_.find(timed.first);
+    return !stream || !stream->open || !stream->watch.outstanding();
+  });
+  const TimePoint now = life_.now();
+  for (const DataStream& stream : streams_.all()) {
+    if (!stream.open || !stream.watch.outstanding()) continue;
+    const Bytes acknowledged = stream.watch.acknowledged();
+    Timed& timed = timed_.try_emplace(stream.id, Timed{now, acknowledged}).first->second;
+    if (now - timed.since >= std::max(timed_least, 2 * control_.rtt()))
+      timed = {now, acknowledged, rate_of(acknowledged - timed.acknowledged, now - timed.since)};
+  }
+}
+
+// BBR keeps to the rate that others left it, long after they are gone. What such a stream holds, one that is idle
+// would bring much sooner; and the more so it must be, the more often that was thought of these chunks.
+bool StandIns::crawls(const DataStream& stream) const {
+  const auto timed = timed_.find(stream.id);
+  if (timed == timed_.end() || timed->second.rate == BitRate(0)) return false;
+  std::vector<BitRate> idle;
+  for (const DataStream& other : streams_.all())
+    if (other.usable() && !other.watch.outstanding()) idle.push_back(other.look.path.delivery_rate);
+  if (idle.empty()) return false;
+  std::ranges::sort(idle);
+  const BitRate usual = idle[idle.size() / 2];
+  const auto out = queue_.out();
+  const auto held = out.find(stream.id);
+  // Where somebody stands still, TailWatch helps: to give a stream up takes a round trip more.
+  if (usual == BitRate(0) || held == out.end() || held->second.urgent) return false;
+  const Duration anew = transfer_time(held->second.bytes, usual) + 2 * control_.rtt();
+  const Duration as_it_goes = transfer_time(stream.look.in_transport(), timed->second.rate);
+  return to_seconds(as_it_goes) > crawls_from * to_seconds(anew) * (1U << std::min(held->second.lost, most_doublings));
+}
+
 void StandIns::give_up(ConnectionId id, std::string_view why) {
   streams_.lose(id, {Errc::timed_out, std::string(why)});
 }
@@ -48,7 +86,7 @@ bool StandIns::may_stand_in(unsigned index) const { return life_.config.streams 
 bool StandIns::holds_up(const DataStream& stream) const {
   if (!stream.open) return false;
   const bool still = stream.watch.still(life_.now()) > std::max(control_.path().grace(), 2 * control_.rtt());
-  return stream.doubtful || (still && sender_pauses());
+  return stream.doubtful || (sender_pauses() && (still || crawls(stream)));
 }
 
 bool StandIns::sender_pauses() const {
@@ -63,7 +101,7 @@ bool StandIns::worth_sending_again(ConnectionId id, const SendQueue::Out& held) 
   const BitRate rate = pace_.carries();
   const Duration again = rate == BitRate(0) ? Duration(0) : transfer_time(held.bytes, rate);
   const Duration patience = control_.path().grace() * (1U << std::min(held.lost, most_doublings));
-  return stream.doubtful || stream.watch.still(life_.now()) >= std::max(again, patience);
+  return stream.doubtful || crawls(stream) || stream.watch.still(life_.now()) >= std::max(again, patience);
 }
 
 StandIns::Held StandIns::weigh_each(const std::map<ConnectionId, SendQueue::Out>& out) {

@@ -6,6 +6,7 @@
 //   without which the receiver does nothing with what else has arrived;
 // - one at a look, the one with the least, where they leave the others too little of the window: the next may move
 //   before its turn comes.
+// A stream that only crawls is given up too, where it holds the last chunks before a pause and others are idle.
 #pragma once
 
 #include "engine/amst/pace.hpp"
@@ -33,6 +34,8 @@ class StandIns {
   Held weigh_each(const std::map<ConnectionId, SendQueue::Out>& out);
   bool may_stand_in(unsigned index) const;
   bool holds_up(const DataStream& stream) const;
+  void time_streams();
+  bool crawls(const DataStream& stream) const;
   bool sender_pauses() const;
   bool worth_sending_again(ConnectionId id, const SendQueue::Out& held) const;
   void give_up(ConnectionId id, std::string_view why);
@@ -43,6 +46,13 @@ class StandIns {
   const Pace& pace_;
   Paths& paths_;
   DataStreams& streams_;
+  // Of streams that have had something outstanding at each look since.
+  struct Timed {
+    TimePoint since;
+    Bytes acknowledged;
+    BitRate rate{0};  // before that; 0: not known, or it stood still
+  };
+  std::map<ConnectionId, Timed> timed_;
 };
 
 }  // namespace dwcp::amst
