@@ -5,25 +5,19 @@
 namespace dwcp::migration {
 namespace {
 
-// Small enough for several streams to carry the devices' state at once.
+// Small enough for several streams to carry the devices' state at once: on a narrow line each keeps to its share of it.
 constexpr std::uint64_t opaque_pieces = 32;
 constexpr Bytes opaque_piece_least = KiB(32);
-// But no more of them than the path holds of what each sends at once: the end of such a burst is lost in a short queue,
-// and only a timer tells.
-constexpr Bytes stream_bursts = KiB(16);
 constexpr Bytes worth_packing{512};
 
 }  // namespace
 
-std::vector<OpaquePiece> OpaqueCutter::cut(const std::vector<PageCollector::Opaque>& collected, bool ram_ended,
-                                           Bytes holds) {
-  const std::uint64_t count = holds == Bytes(0)
-                                  ? opaque_pieces
-                                  : std::clamp<std::uint64_t>(holds.value / stream_bursts.value, 1, opaque_pieces);
+std::vector<OpaquePiece> OpaqueCutter::cut(const std::vector<PageCollector::Opaque>& collected, bool ram_ended) {
   std::vector<OpaquePiece> pieces;
   for (const auto& opaque : collected) {
     std::uint64_t& offset = sizes_[static_cast<std::size_t>(opaque.part)];
-    const Bytes wanted = std::clamp(Bytes(opaque.bytes.size() / count + 1), opaque_piece_least, opaque_piece_max);
+    const Bytes wanted =
+        std::clamp(Bytes(opaque.bytes.size() / opaque_pieces + 1), opaque_piece_least, opaque_piece_max);
     const Bytes piece_max = std::min(wanted, chunk_max_ - opaque_head);
     for (ByteSpan rest(opaque.bytes); !rest.empty();) {
       const ByteSpan bytes = rest.first(std::min<std::size_t>(rest.size(), piece_max.value));

@@ -11,8 +11,8 @@ namespace dwcp::migration {
 class OpaqueCutter {
  public:
   explicit OpaqueCutter(Bytes chunk_max) : chunk_max_(chunk_max) {}
-  // The pieces lie within `collected`. The path `holds` so much in a round trip; 0: not known.
-  std::vector<OpaquePiece> cut(const std::vector<PageCollector::Opaque>& collected, bool ram_ended, Bytes holds);
+  // The pieces lie within `collected`.
+  std::vector<OpaquePiece> cut(const std::vector<PageCollector::Opaque>& collected, bool ram_ended);
   // Bytes so far.
   std::uint64_t size_of(qemu_stream::Part part) const { return sizes_[static_cast<std::size_t>(part)]; }
 

@@ -186,8 +186,7 @@ Task<void> StreamSender::State::flush_stale() {
 Task<void> StreamSender::State::send_opaque() {
   const std::vector<PageCollector::Opaque> collected = collector.take_opaque();
   // Offsets are given before anything is awaited: two callers may be here.
-  const std::vector<OpaquePiece> pieces = cutter.cut(
-      collected, collector.ram_ended(), bytes_in(rtt, std::max(counters.link, path_estimate.growing(platform.now()))));
+  const std::vector<OpaquePiece> pieces = cutter.cut(collected, collector.ram_ended());
   const bool may_pack = config.compress && (session->peer().features & amst::feature_packed_pieces) != 0;
   for (const OpaquePiece& piece : pieces) {
     const bool tail = piece.part == qemu_stream::Part::tail;

@@ -135,13 +135,12 @@ TEST_F(Intakes, GatherOpaqueBytesByTheirPart) {
 
 TEST(OpaquePieces, FitTheChunksOfTheSessionAndCountByTheirPart) {
   const std::vector<PageCollector::Opaque> collected{{Part::between, ByteVector(5)},
-                                                     {Part::tail, ByteVector(MiB(2).value)}};
+                                                     {Part::tail, ByteVector(MiB(24).value)}};
   OpaqueCutter small(KiB(512)), large(MiB(4));
-  const std::vector<OpaquePiece> pieces = small.cut(collected, true, KiB(16));
-  ASSERT_EQ(pieces.size(), 6u);
+  const std::vector<OpaquePiece> pieces = small.cut(collected, true);
+  ASSERT_EQ(pieces.size(), 1u + 49);
   EXPECT_EQ(std::tuple(pieces[1].offset, pieces[1].bytes.size(), pieces[1].ram_ended), std::tuple(0u, 524'274u, true));
-  EXPECT_EQ(large.cut(collected, true, KiB(16)).size(), 1u + 2);
-  EXPECT_EQ(large.cut(collected, true, GiB(1)).size(), 1u + 32);
+  EXPECT_EQ(large.cut(collected, true).size(), 1u + 32);
 }
 
 TEST(OpaquePieces, ArePackedFromHalfAKibibyteWhereAnEighthIsGained) {

@@ -53,16 +53,14 @@ TEST(ReadingAhead, IsLessByWhatIsReadOfTheRoundBetweenTwoLooks) {
   EXPECT_FALSE(ahead.has_room(Bytes(0))) << "11 MiB are in line, and 9 left of the round";
 }
 
-TEST(DeviceState, GoesInAsManyPiecesAsThePathHoldsBurstsOf) {
+TEST(DeviceState, GoesInPiecesForSeveralStreams) {
   const std::vector<PageCollector::Opaque> state{{qemu_stream::Part::tail, ByteVector(KiB(256).value)}};
   OpaqueCutter cutter(MiB(4));
-  EXPECT_EQ(cutter.cut(state, true, KiB(6)).size(), 1u);
-  EXPECT_EQ(cutter.cut(state, true, KiB(64)).size(), 4u);
-  EXPECT_EQ(cutter.cut(state, true, MiB(10)).size(), 8u);
-  const std::vector<OpaquePiece> unknown = cutter.cut(state, true, Bytes(0));
-  EXPECT_EQ(unknown.size(), 8u);
-  EXPECT_EQ(unknown.front().offset, KiB(768).value);
-  EXPECT_EQ(cutter.size_of(qemu_stream::Part::tail), MiB(1).value);
+  EXPECT_EQ(cutter.cut(state, true).size(), 8u);
+  const std::vector<OpaquePiece> large = cutter.cut({{qemu_stream::Part::tail, ByteVector(MiB(2).value)}}, true);
+  EXPECT_EQ(large.size(), 32u);
+  EXPECT_EQ(large.front().offset, KiB(256).value);
+  EXPECT_EQ(cutter.size_of(qemu_stream::Part::tail), KiB(2304).value);
 }
 
 }  // namespace
