@@ -14,6 +14,10 @@ constexpr Duration queue_least = std::chrono::milliseconds(2);
 // A stream sends in bursts, one in each round trip.
 constexpr Duration arrives_over = std::chrono::milliseconds(50);
 
+// Waited for on top, where the first guest was too small to fill the line. With fewer the rest crowd a narrow one, with
+// more they are late on a wide one.
+constexpr int unknown_round_trips = 3;
+
 // The first bursts of its streams overflow a slow line's queue before round trips, which are smoothed, tell. Fewer
 // losses may be the path's own.
 constexpr double drowned = 0.1;
@@ -58,12 +62,14 @@ void LineTurns::see(const VmId& vm, const Look& look, TimePoint now) {
   found->second.arrivals.see(look, now);
   // Whoever waits will know it when the next one begins.
   const std::string& host = found->second.wish.to;
-  const bool wide_now = rate_to(host) >= wide, queue = queue_stands(look);
+  const BitRate together = rate_to(host);
+  const bool wide_now = together >= wide, queue = queue_stands(look);
   for (auto& [other, member] : members_) {
     if (member.wish.to != host) continue;
     if (wide_now || queue || queue_overflows(look)) member.full = !wide_now;
     if (member.goes) continue;
     ++member.looks;
+    member.best = std::max(member.best, together);
     member.looks_at_queue += queue ? 1 : 0;
   }
 }
@@ -71,6 +77,7 @@ void LineTurns::see(const VmId& vm, const Look& look, TimePoint now) {
 // Without a queue it is losses that hold streams back, and each one more carries more.
 bool LineTurns::takes_few_streams(const VmId& vm, BitRate rate, Duration rtt) const {
   const Member& member = members_.at(vm);
+  rate = std::max(rate, member.best);  // a small guest is over before its average says what the line carries
   return static_cast<double>(member.looks_at_queue) > queue_often * static_cast<double>(member.looks) &&
          rate > BitRate(0) && rate < narrow && transfer_time(member.wish.size, rate) > worth_a_session * rtt;
 }
@@ -96,7 +103,8 @@ bool LineTurns::holds_up(const Member& other, const Member& member, std::optiona
     // A little longer until it shows, by round trips that are smoothed and losses that are noticed late. A wide line is
     // mostly known sooner, by its rate.
     const Duration shows = (round_trips + 1) * rtt + shows_within;
-    if (now - member.asked > begins_within + shows + 2 * rtt) return false;  // once, not for each who goes
+    if (now - member.asked > begins_within + shows + unknown_round_trips * rtt)
+      return false;  // once, not for each who goes
     return !other.began || now - *other.began <= shows;
   }
   const Bytes left = other.wish.size - std::min(other.wish.size, other.look.carried);

@@ -77,6 +77,7 @@ class LineTurns {
     Arrivals arrivals = {};
     bool full = false;                            // the line was, since it began
     std::uint64_t looks = 0, looks_at_queue = 0;  // at others, while it waited
+    BitRate best{0};                              // that arrived of them meanwhile
   };
   static bool comes_before(const Member& a, const Member& b);
   // Whether `other`, who is on the line, has `member` wait.

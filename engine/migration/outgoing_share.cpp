@@ -23,6 +23,8 @@ void Outgoing::take_share(const Measurement& now) {
   if (stopped_) {
     agent_->shares.stop(request_.vm);
     if (session_->rate() != usual) session_->set_rate(usual);
+    // Whoever is next needs a round trip before he sends, and by then this is through.
+    if (all_sent_ && session_->stats().queued + session_->path().unsent == Bytes(0)) agent_->leave_line(request_.vm);
     return;
   }
   const OutgoingStatus guest = guest_->status();

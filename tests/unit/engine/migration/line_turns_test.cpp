@@ -213,6 +213,18 @@ TEST(FewStreams, AreForWhoHasSeenAQueueOnANarrowLineAndHasMuchToSend) {
   EXPECT_FALSE(takes_few(200ms, slow, KiB(512))) << "a new session would take longer than it saves";
 }
 
+TEST(LineTurns, ALineIsNoNarrowerThanTheMostThatArrivedWhileOneWaited) {
+  LineTurns line;
+  const VmId ahead("ahead"), behind("behind");
+  line.ask(ahead, {.to = "b", .size = MiB(8)}, {});
+  line.go(ahead, {});
+  line.begin(ahead, {});
+  line.ask(behind, {.to = "b", .size = MiB(8)}, {});
+  line.see(ahead, {.arrived = MiB(3), .rtt = 300ms, .rtt_least = 100ms}, TimePoint{} + 1s);
+  line.see(ahead, {.arrived = MiB(3), .rtt = 300ms, .rtt_least = 100ms}, TimePoint{} + 2s);
+  EXPECT_FALSE(line.takes_few_streams(behind, BitRate(2'000'000), 100ms));
+}
+
 TEST(LineTurns, NobodyWaitsForThoseWhoGoElsewhere) {
   for (const BitRate rate : {megabits(8), megabits(100)}) {
     Line line(rate);
