@@ -13,11 +13,6 @@ PLAIN_TEXT = False  # agents neither encrypt nor ask who is there
 KIND = []  # flags that say how guests travel which do not go by post-copy: `run --kind` sets them
 
 
-def with_kind(options):
-    has_one = {"--post-copy", "post-copy", "--carry", "--encode"} & set(options)
-    return [*options, *([] if has_one else KIND)]
-
-
 class Agent:
     """The agent of one host; `settings` are further lines of its configuration. The host's commands are of the same program."""
 
@@ -87,12 +82,17 @@ class Agent:
     def status(self):
         return self.ask("status", "--json")
 
+    def with_kind(self, options):
+        """A released program may know no kinds."""
+        has_one = {"--post-copy", "post-copy", "--carry", "--encode"} & set(options)
+        return [*options, *([] if has_one or self.program != PROGRAM else KIND)]
+
     def migrate(self, vm, to, *options, limit=240):
-        return self.ask("migrate", vm, "--to", to.name, "--json", *with_kind(options), limit=limit)
+        return self.ask("migrate", vm, "--to", to.name, "--json", *self.with_kind(options), limit=limit)
 
     def begin(self, vm, to, *options):
         """The process of `dwcp migrate`, under way."""
-        return self.command("migrate", vm, "--to", to.name, "--json", *with_kind(options))
+        return self.command("migrate", vm, "--to", to.name, "--json", *self.with_kind(options))
 
 
 def issue(authority: Path, *names: str):

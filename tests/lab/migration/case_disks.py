@@ -67,7 +67,7 @@ def storage_of_both():
         run(["qemu-img", "create", "-q", "-f", "raw", str(folder / "disk.raw"), "256M"])
         yield folder
     finally:
-        run(["rm", "-r", str(folder)])
+        run(["rm", "-rf", str(folder)])  # a server that is ending takes its own files away
 
 
 @contextlib.contextmanager

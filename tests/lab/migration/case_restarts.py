@@ -39,11 +39,13 @@ def served_file():
         run(["qemu-storage-daemon", "--daemonize", "--pidfile", pid, "--blockdev",
              f"driver=file,node-name=disk,filename={storage}/disk.raw", "--export",
              f"type=fuse,id=served,node-name=disk,mountpoint={file},writable=on,allow-other=on"])
+        server = int(pid.read_text())
         try:
             yield file
         finally:
             run(["umount", "--lazy", file], check=False)
-            os.kill(int(pid.read_text()), 15)
+            with contextlib.suppress(ProcessLookupError):  # it may have ended with its export
+                os.kill(server, 15)
 
 
 class OfOffice(Shared):
