@@ -33,6 +33,14 @@ class Path {
   Measurement m_{.time = TimePoint{}, .rtt = 20ms};
 };
 
+TEST(Convergence, RoundsThatPassBetweenTwoLooksCountAsOne) {
+  Convergence c(Policy{.when_not_converging = WhenNotConverging::cancel}, 15ms);
+  Path path(c, BitRate(25'000'000));
+  path.look(1, MiB(8), BitRate(20'000'000));
+  path.look(2, MiB(4), BitRate(20'000'000));
+  EXPECT_NE(path.look(33, MiB(2), BitRate(20'000'000)).kind, Decision::Kind::cancel);
+}
+
 TEST(Convergence, SaysOnceThatPathAndHypervisorsAloneTakeTheDowntime) {
   Convergence c(Policy{.downtime_max = 30ms}, 15ms);  // and 1.5 x 20 ms
   Path path(c, BitRate(1'000'000'000));
