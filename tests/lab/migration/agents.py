@@ -19,6 +19,7 @@ class Agent:
     def __init__(self, lab, host, settings="", program=PROGRAM):
         self.lab, self.host, self.settings, self.program = lab, host, settings, program
         self.process, self.flags = None, []
+        self.kind = KIND
         self.lives = 0
 
     def configuration(self):
@@ -83,9 +84,8 @@ class Agent:
         return self.ask("status", "--json")
 
     def with_kind(self, options):
-        """A released program may know no kinds."""
         has_one = {"--post-copy", "post-copy", "--carry", "--encode"} & set(options)
-        return [*options, *([] if has_one or self.program != PROGRAM else KIND)]
+        return [*options, *([] if has_one else self.kind)]
 
     def migrate(self, vm, to, *options, limit=240):
         return self.ask("migrate", vm, "--to", to.name, "--json", *self.with_kind(options), limit=limit)
@@ -119,6 +119,8 @@ class Agents:
         self.lab = lab
         make_certificates(lab)
         self.of = {name: Agent(lab, host, settings, (programs or {}).get(name, PROGRAM)) for name, host in lab.hosts.items()}
+        for agent in self.of.values() if programs else ():
+            agent.kind = []  # a released program knows one kind only
 
     def __enter__(self):
         for agent in self.of.values():
