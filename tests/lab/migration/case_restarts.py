@@ -44,8 +44,8 @@ def served_file():
             yield file
         finally:
             run(["umount", "--lazy", file], check=False)
-            with contextlib.suppress(ProcessLookupError):  # it may have ended with its export
-                os.kill(server, 15)
+            with contextlib.suppress(ProcessLookupError):  # without its export it ends, or spins for ever
+                os.kill(server, 9)
 
 
 class OfOffice(Shared):
