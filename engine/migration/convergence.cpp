@@ -183,8 +183,11 @@ Decision Convergence::decide(const Measurement& now) {
   }
   if (throttle_asked_ && now.throttle_percent != throttle_asked_->beside) throttle_asked_.reset();
   const bool throttle_comes = throttle_asked_ && now.time - throttle_asked_->at < throttle_comes_within;
-  // Rounds that pass between two looks are so short that nothing was left: dozens a second, while disks catch up.
-  rounds_excused_ += throttle_comes ? rounds_begun : rounds_begun - std::min(rounds_begun, 1U);
+  // Many rounds between two looks are so short that nothing was left: dozens a second, while disks catch up.
+  if (throttle_comes)
+    rounds_excused_ += rounds_begun;
+  else if (rounds_begun > 2)
+    rounds_excused_ += rounds_begun - 1;
   return when_dirtying_wins(now, std::move(decision));
 }
 

@@ -69,7 +69,8 @@ void LineTurns::see(const VmId& vm, const Look& look, TimePoint now) {
     if (wide_now || queue || queue_overflows(look)) member.full = !wide_now;
     if (member.goes) continue;
     ++member.looks;
-    member.best = std::max(member.best, together);
+    // On a near line what arrives behind a repaired loss is counted over too short a time.
+    if (look.rtt_least >= arrives_over) member.best = std::max(member.best, together);
     member.looks_at_queue += queue ? 1 : 0;
   }
 }

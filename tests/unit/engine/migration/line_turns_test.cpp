@@ -115,7 +115,7 @@ TEST(LineTurns, AnUnknownLineHoldsNobodyUpAgainForEachWhoGoes) {
   Line line;
   for (const VmId& vm : {first, second, third}) line.ask(vm);
   line.begin(first);
-  line.now += 22 * rtt;
+  line.now += 23 * rtt;
   EXPECT_TRUE(line.may_go(second));
   line.begin(second);
   EXPECT_TRUE(line.may_go(third));
