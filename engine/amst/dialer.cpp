@@ -192,6 +192,7 @@ Task<void> Dialer::keep_stream(unsigned index) {
     }
     const std::size_t path = paths_.choose(index % paths_.count(), attempt);
     const bool by_rdma = paths_.goes_by_rdma(path);
+    Failure failure;
     try {
       Way way(paths_.endpoint(path), lane);
       if (by_rdma) way.rdma_path = path;
@@ -208,10 +209,15 @@ Task<void> Dialer::keep_stream(unsigned index) {
       backoff.reset();
       continue;
     } catch (const boost::system::system_error& error) {
+      failure = {error.code(), error.what()};
       life_.note_trouble({error.code(), "dialing a data stream"});
       const bool only_rdma_failed = by_rdma && !paths_.goes_by_rdma(path);
       if (!only_rdma_failed) paths_.failed(path);
-      if (error.code() == Errc::session_lost) life_.end({Errc::session_lost, error.what()}, Farewell::none);
+    }
+    if (failure.code == Errc::session_lost) {
+      // If the peer ended the session just now, its reason is on the way on the control connection.
+      co_await platform::sleep_for(life_.platform, attempt_limit(0));
+      co_return life_.end(failure, Farewell::none);
     }
     ++attempt;
     co_await platform::sleep_for(life_.platform, backoff.next(random_));

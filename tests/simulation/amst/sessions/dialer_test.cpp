@@ -163,6 +163,7 @@ TEST_F(Dialing, ASessionThatThePeerForgotAtItsBeginningIsBegunAnew) {
   control_ = &welcome_last();
   synchronise({});
   refuse_last(Errc::session_lost);
+  wait_for_a_dial();
   EXPECT_EQ(heard(last_dialed()), "hello control 0 as 1");
   control_ = &welcome_last();
   say(FrameType::abort, wire::write(Failure(Errc::cancelled, "enough")));
@@ -263,11 +264,22 @@ TEST_F(Dialing, APeerThatDoesNotKnowTheSessionEndsItAndNothingIsDialedAnyMore) {
     dial_session();
     hang_up(control ? *control_ : *data_, asio::error::connection_reset);
     refuse_last(Errc::session_lost);
-    EXPECT_THAT(ended(), StartsWith("session lost: the peer says: no"));
     const std::size_t dials = host_.dials.size();
+    if (!control) pass(500ms);
+    EXPECT_THAT(ended(), StartsWith("session lost: the peer says: no"));
     pass(5s);
     EXPECT_EQ(host_.dials.size(), dials);
   }
+}
+
+TEST_F(Dialing, ThePeersReasonCountsThoughAStreamsRefusalOvertookIt) {
+  dial_session();
+  hang_up(*data_, asio::error::connection_reset);
+  refuse_last(Errc::session_lost);
+  pass(400ms);
+  say(FrameType::abort, wire::write(Failure(Errc::cancelled, "enough")));
+  pass(1s);
+  EXPECT_EQ(ended(), "cancelled: the peer says: enough");
 }
 
 TEST_F(Dialing, AGoodbyeNeedsNoAnswerWhereNobodyListensAnyMore) {
