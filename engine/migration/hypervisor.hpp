@@ -173,6 +173,9 @@ class IncomingGuest {
   virtual Task<void> write(ByteSpan stream) = 0;
   // The whole stream was written: returns when the guest is loaded. It stays paused.
   virtual Task<void> finish() = 0;
+  // Runs beside the writing of the stream, and throws as soon as the guest cannot come any more: the source may wait
+  // for this hypervisor before it sends anything to be written. Returns when it has nothing more to watch.
+  virtual Task<void> watch() { co_return; }
   // What this hypervisor says to the source's before that begins, opaque to the engine; at most
   // GuestOffer::description_max bytes. Not heard by agents that speak version 3 of the conversation.
   virtual std::string agreed() const { return {}; }

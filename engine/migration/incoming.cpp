@@ -242,6 +242,7 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
     incoming[key] = [&loading] { loading.cancel(); };
     loading.spawn(listen_while_loading(arrival));
     if (arrival->receiver) {
+      loading.spawn(guest->watch());
       co_await arrival->receiver->run(*guest);
       arrival->all_here = true;
       keep_window(source, {offer.vm, offer.epoch}, arrival->receiver->kept_window());

@@ -3,7 +3,6 @@
 #include <libvirt/virterror.h>
 
 #include <array>
-#include <pugixml.hpp>
 
 namespace dwcp::libvirt {
 
@@ -77,7 +76,7 @@ Connection Calls::take() {
       Connection connection = std::move(idle_.back());
       idle_.pop_back();
       if (virConnectIsAlive(connection.get()) == 1) return connection;
-      host_uuid_.clear();
+      capabilities_.reset();
     }
   }
   return open_connection(uri_);
@@ -95,21 +94,20 @@ void Calls::give_back(Connection connection) {
 
 void Calls::forget() {
   idle_.clear();
-  host_uuid_.clear();
+  capabilities_.reset();
 }
 
-// The daemon looks at the whole host for it, each time, and that takes it an eighth of a second; it has another only
+// The daemon looks at the whole host for them, each time, and that takes it an eighth of a second; it has others only
 // after a restart, which ends all connections.
-std::string Calls::host_uuid(virConnectPtr connection) {
+Capabilities Calls::capabilities(virConnectPtr connection) {
   {
     const std::lock_guard guard(changing_);
-    if (!host_uuid_.empty()) return host_uuid_;
+    if (capabilities_) return *capabilities_;
   }
-  pugi::xml_document capabilities;
   const std::string xml = text_of(virConnectGetCapabilities(connection));
-  capabilities.load_buffer(xml.data(), xml.size());
+  if (xml.empty()) throw_last(Errc::hypervisor_failed, "the host's capabilities");
   const std::lock_guard guard(changing_);
-  return host_uuid_ = capabilities.child("capabilities").child("host").child_value("uuid");
+  return capabilities_.emplace(read_capabilities(xml));
 }
 
 }  // namespace dwcp::libvirt

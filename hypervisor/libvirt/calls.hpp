@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "engine/platform/crossing.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/platform.hpp"
+#include "hypervisor/libvirt/capabilities.hpp"
 
 namespace dwcp::libvirt {
 
@@ -73,8 +75,8 @@ class Calls {
     }
   }
   const std::string& uri() const { return uri_; }
-  // By which libvirt tells hosts apart. On any thread.
-  std::string host_uuid(virConnectPtr connection);
+  // On any thread. Throws Error(hypervisor_failed).
+  Capabilities capabilities(virConnectPtr connection);
 
  private:
   static constexpr Duration ask_again = std::chrono::milliseconds(200);
@@ -115,7 +117,7 @@ class Calls {
   std::string uri_;
   std::mutex changing_;
   std::vector<Connection> idle_;
-  std::string host_uuid_;  // empty: to be asked for
+  std::optional<Capabilities> capabilities_;
   asio::thread_pool pool_;
 };
 

@@ -66,7 +66,7 @@ class LibvirtHypervisor final : public migration::Hypervisor, public migration::
     std::filesystem::remove_all(config_.runtime / "moves");
     const Connection connection = open_connection(calls_.uri());
     check_versions(connection.get());
-    calls_.host_uuid(connection.get());  // before a guest waits for it
+    calls_.capabilities(connection.get());  // before a guest waits for them
     for (const std::string& failure : disks_.recover(connection.get()))
       platform_.record("libvirt.not_settled", {{"reason", failure}});
     for (const std::string& failure : host_start_.recover(connection.get()))
@@ -171,14 +171,14 @@ Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
     description.qemu_version = qemu_version_of(connection, vm);
     const auto qemu = [&] {
       const auto process = process_of(vm);
-      return process ? process : user_of_qemu(connection, description.xml);
+      return process ? process : user_of_qemu(calls_.capabilities(connection), description.xml);
     };
     if (options.recover) return Leaving{description, nullptr, qemu()};  // it was checked when it left
     const DomainFacts facts = read_domain(description.xml).value();
     check_departure(connection, vm, facts);
     int autostart = 0;
     description.autostart = virDomainGetAutostart(domain.get(), &autostart) == 0 && autostart != 0;
-    description.host_uuid = calls_.host_uuid(connection);
+    description.host_uuid = calls_.capabilities(connection).host_uuid;
     std::shared_ptr<SharedMarks> marks = disks_.describe(domain.get(), facts, options, mark, description);
     return Leaving{std::move(description), std::move(marks), qemu()};
   };
@@ -245,15 +245,16 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   const Description description = parse_description(offer.description).value();
   if (!offer.options.recover) refused_.insert(vm);
   const auto check = [vm, description, offer, this](virConnectPtr connection) {
+    const Capabilities host = calls_.capabilities(connection);
     Agreement agreed;
     if (!offer.options.recover) {
       const bool zstd = knows_zstd(connection);
-      check_landing(connection, calls_.host_uuid(connection), vm, description, offer.guest.memory);
+      check_landing(connection, host.host_uuid, vm, description, offer.guest.memory);
       agreed = disks_.take_in(connection, vm, description, offer.options.copy_disks);
       agreed.zstd = zstd;
       host_start_.expect(vm, read_domain(description.xml).value().uuid, description.autostart);
     }
-    return std::pair(user_of_qemu(connection, description.xml).value_or(QemuProcess{0, geteuid(), getegid()}), agreed);
+    return std::pair(user_of_qemu(host, description.xml).value_or(QemuProcess{0, geteuid(), getegid()}), agreed);
   };
   if (offer.options.recover) co_await wait_until_broken(vm);
   const auto [qemu, agreed] = co_await calls_.run(check);

@@ -158,16 +158,25 @@ Task<void> Landing::write_stream(ByteSpan bytes) {
   }
 }
 
+Task<void> Landing::tunnel_made() {
+  while (!tunnel_) {
+    if (!failure_.empty()) throw Error(Errc::hypervisor_failed, failure_);
+    co_await changed_.wait();
+  }
+}
+
+Task<void> Landing::watch() {
+  co_await tunnel_made();
+  co_await tunnel_->watch();
+}
+
 Task<void> Landing::finish() {
   if (movement_ == migration::Movement::pre_copy) {
     ErrorCode ignored;
     if (stream_) stream_->shutdown(Socket::shutdown_send, ignored);
     while (!stream_closed_) co_await changed_.wait();
   }
-  while (!tunnel_) {
-    if (!failure_.empty()) throw Error(Errc::hypervisor_failed, failure_);
-    co_await changed_.wait();
-  }
+  co_await tunnel_made();
   if (post_copy() && !recovers_)
     co_await tunnel_->finish_called();
   else

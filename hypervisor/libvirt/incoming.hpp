@@ -24,6 +24,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
 
   // ---- as migration::IncomingGuest
   Task<void> write_stream(ByteSpan bytes);
+  Task<void> watch();
   // Pre-copy: the guest is loaded, defined and paused. Post-copy: it is ready to be started, with what came of it. Of a
   // broken post-copy that goes on: its last page has come.
   Task<void> finish();
@@ -43,6 +44,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   bool post_copy() const { return movement_ == migration::Movement::post_copy; }
   Task<void> accept_pipes(migration::Pipes& pipes);
   Task<void> serve(std::shared_ptr<migration::Pipe> pipe);
+  Task<void> tunnel_made();
   Task<void> carry_return_path();
   Task<void> connect_stream();
   Task<std::shared_ptr<Socket>> connect_to_qemu(std::filesystem::path path);
@@ -79,6 +81,7 @@ class Incoming final : public migration::IncomingGuest {
     if (!landing_->finished()) landing_->drop();
   }
   Task<void> write(ByteSpan stream) override { return landing_->write_stream(stream); }
+  Task<void> watch() override { return landing_->watch(); }
   Task<void> finish() override { return landing_->finish(); }
   std::string agreed() const override { return agreed_; }
   bool shares_no_disk() const override { return shares_no_disk_; }

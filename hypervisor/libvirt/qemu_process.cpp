@@ -66,17 +66,11 @@ std::optional<QemuProcess> user_in(const std::string& label) {
   return QemuProcess{.id = 0, .user = *uid, .group = *gid};
 }
 
-std::optional<QemuProcess> user_of_qemu(virConnectPtr connection, const std::string& domain_xml) {
-  pugi::xml_document domain, host;
+std::optional<QemuProcess> user_of_qemu(const Capabilities& host, const std::string& domain_xml) {
+  pugi::xml_document domain;
   domain.load_buffer(domain_xml.data(), domain_xml.size());
-  if (const std::string own = dac_label(domain.child("domain")); !own.empty()) return user_in(own);
-  char* raw = virConnectGetCapabilities(connection);
-  if (!raw) throw_last(Errc::hypervisor_failed, "the host's capabilities");
-  host.load_string(raw);
-  std::free(raw);
-  for (const auto& model : host.child("capabilities").child("host").children("secmodel"))
-    if (model.child_value("model") == std::string_view("dac")) return user_in(model.child_value("baselabel"));
-  return std::nullopt;
+  const std::string own = dac_label(domain.child("domain"));
+  return user_in(own.empty() ? host.qemu_label : own);
 }
 
 std::optional<unsigned long> version_in(std::istream& program) {
@@ -86,8 +80,10 @@ std::optional<unsigned long> version_in(std::istream& program) {
     program.read(block.data(), static_cast<std::streamsize>(block.size()));
     window.append(block, 0, static_cast<std::size_t>(program.gcount()));
     for (std::size_t at = window.find(version_mark); at != std::string::npos; at = window.find(version_mark, at + 1)) {
-      if (at + version_mark.size() + number_max > window.size() && program) break;  // the rest comes with the next block
-      if (const auto version = number_after_mark(std::string_view(window).substr(at + version_mark.size()))) return version;
+      if (at + version_mark.size() + number_max > window.size() && program)
+        break;  // the rest comes with the next block
+      if (const auto version = number_after_mark(std::string_view(window).substr(at + version_mark.size())))
+        return version;
     }
     const std::size_t kept = std::min(window.size(), version_mark.size() + number_max);
     window.erase(0, window.size() - kept);

@@ -19,9 +19,8 @@ struct QemuProcess {
 // Nothing when it does not run, or libvirt keeps no record of it.
 std::optional<QemuProcess> process_of(const VmId& vm);
 
-// As whom the daemon starts QEMU for a guest of that XML; nothing when it does not say. Throws
-// Error(hypervisor_failed).
-std::optional<QemuProcess> user_of_qemu(virConnectPtr connection, const std::string& domain_xml);
+// As whom the daemon starts QEMU for a guest of that XML; nothing when it does not say.
+std::optional<QemuProcess> user_of_qemu(const Capabilities& host, const std::string& domain_xml);
 // "+64055:+994", or names; in a label of libvirt's security model "dac".
 std::optional<QemuProcess> user_in(const std::string& label);
 

@@ -157,6 +157,13 @@ Task<void> RpcTunnel::to_client(ByteVector frame) {
   }
 }
 
+Task<void> RpcTunnel::watch() {
+  while (!finish_serial_ && !given_up_ && !pipe_broken_) {
+    if (ended_) throw Error(Errc::hypervisor_failed, why(why_ended_));
+    co_await changed_.wait();
+  }
+}
+
 Task<void> RpcTunnel::finish_called() {
   while (!finish_serial_) {
     if (given_up_) throw Error(Errc::hypervisor_failed, why("the source's libvirt gave the migration up"));

@@ -31,6 +31,9 @@ class RpcTunnel : public std::enable_shared_from_this<RpcTunnel> {
 
   // Carries calls and replies until the daemon's connection closes.
   Task<void> run();
+  // Throws Error(hypervisor_failed) when the connection ends under a source that still counts on it. Returns when that
+  // has called Finish, or has left: it knows why.
+  Task<void> watch();
   // The source's part is done, and it called Finish. Throws Error(hypervisor_failed) when the source's libvirt gave up,
   // or the connection ended before.
   Task<void> finish_called();

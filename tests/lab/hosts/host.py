@@ -125,11 +125,11 @@ class Host:
                     if note.startswith("trusted.libvirt."):
                         os.removexattr(file, note)
 
-    def start_libvirtd(self):
-        """It becomes a child of process 1, and survives whoever called."""
+    def start_libvirtd(self, *variables: str):
+        """It becomes a child of process 1, and survives whoever called. `variables`: NAME=VALUE, for its environment."""
         # Where libvirt finds no emulator in its path, it has no answer to what it can run.
         path = f"{self._assets.qemu.parent}:{os.environ['PATH']}"
-        self.run(["env", f"PATH={path}", "libvirtd", "--daemon", "--listen"])
+        self.run(["env", f"PATH={path}", *variables, "libvirtd", "--daemon", "--listen"])
 
         def answers():
             if self.run(["virsh", "-q", "-c", "qemu:///system", "hostname"], check=False).returncode == 0:

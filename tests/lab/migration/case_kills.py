@@ -14,6 +14,7 @@ HAND_OVER = [("source", "migration.guest_stopped"), ("target", "migration.prepar
              ("target", "migration.owner"), ("source", "migration.settled")]
 BEFORE_DECISION = [0.05, 0.2, 0.4, 0.6, 0.9, 1.3, 1.7, 2.1, ("source", "migration.guest_stopped"),
                    ("target", "migration.prepared")]
+QEMU_STARTS = ("target", "its QEMU starts")  # no record: libvirt is in the midst of a call then, and nothing was sent yet
 POINT_LIMIT = 60
 
 
@@ -27,6 +28,8 @@ def wait_for(point, stage, source, target, started):
     begin = started[side]
 
     def seen():
+        if point == QEMU_STARTS:
+            return target.path(f"/run/libvirt/qemu/{stage.guest.name}.pid").exists()
         return f'"{record}"' in agent.log()[begin:]
     try:
         wait_until(seen, POINT_LIMIT, f"{record} at the {side}", step=0.001)

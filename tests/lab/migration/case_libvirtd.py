@@ -5,14 +5,14 @@ import tempfile
 from pathlib import Path
 
 from agents import PROGRAM
-from case_kills import at_points
+from case_kills import QEMU_STARTS, at_points
 from hosts import Load
 from stage import Stage
 
 HERE = Path(__file__).resolve().parent
 LOAD = Load(fill=64, dirty=2, working_set=4)
-# --short takes the second: the guest is loaded, and nobody has decided.
-PHASES = [0.8, ("target", "migration.prepared"), ("source", "migration.guest_stopped"), ("source", "migration.decided")]
+# --short takes the second, where the guest is loaded and nobody has decided, and the last.
+PHASES = [0.8, ("target", "migration.prepared"), ("source", "migration.guest_stopped"), ("source", "migration.decided"), QEMU_STARTS]
 
 
 def restart_at(which):
@@ -32,11 +32,19 @@ def restarted_at_destination(short):
 
 
 @contextlib.contextmanager
+def library_of(source):
+    """To be preloaded."""
+    with tempfile.TemporaryDirectory() as folder:
+        library = Path(folder, "preloaded.so")
+        subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, HERE / source, "-ldl"], check=True)
+        yield library
+
+
+@contextlib.contextmanager
 def preloaded(source):
     """A program for agents that has this C file's functions in place of a library's."""
-    with tempfile.TemporaryDirectory() as folder:
-        library, program = Path(folder, "preloaded.so"), Path(folder, "dwcp")
-        subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, HERE / source, "-ldl"], check=True)
+    with library_of(source) as library:
+        program = library.with_name("dwcp")
         program.write_text(f"#!/bin/sh\nLD_PRELOAD={library} exec {PROGRAM} \"$@\"\n")
         program.chmod(0o755)
         yield program

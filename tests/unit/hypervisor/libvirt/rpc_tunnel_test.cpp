@@ -31,6 +31,7 @@ ByteVector finish_answer(std::uint32_t status, const std::vector<std::uint32_t>&
 }
 // Made here: g++ 12 cannot make them within a co_await expression.
 const ByteVector answer_done = finish_answer(0, {5}), answer_refused = finish_answer(1, {9, 10, 1, 4, 0x66756c6c});
+const ByteVector question = rpc_frame({.procedure = supports_feature, .serial = 1}, {1});
 
 // The source's libvirt, at the other end of a pipe that never fails by itself.
 class Client final : public migration::Pipe {
@@ -134,6 +135,32 @@ TEST_F(Tunnel, AGuestThatCannotBeLoadedIsToldInTheDaemonsWords) {
     }
     EXPECT_EQ(why, "full");
     EXPECT_TRUE(self.client->heard.empty()) << "its libvirt would let the guest run, unasked";
+  });
+}
+
+// The source's libvirt waits for the answer, and sends no stream whose end would tell.
+TEST_F(Tunnel, ADaemonThatDiesInACallIsNoticedAtOnce) {
+  run(FinishCall::pauses, [](Tunnel& self) -> Task<void> {
+    self.client->says(question);
+    co_await self.called();
+    self.daemon->close();
+    std::string why;
+    try {
+      co_await self.tunnel->watch();
+    } catch (const Error& error) {
+      why = error.detail();
+    }
+    EXPECT_EQ(why, "the destination's libvirt daemon closed the connection");
+  });
+}
+
+TEST_F(Tunnel, ASourceThatLeavesIsNoFaultOfTheDaemon) {
+  run(FinishCall::pauses, [](Tunnel& self) -> Task<void> {
+    self.client->goes();
+    const ByteVector call = co_await self.called();
+    EXPECT_TRUE(call.empty());
+    while (!self.tunnel->ended()) co_await platform::sleep_for(self.platform, std::chrono::milliseconds(1));
+    co_await self.tunnel->watch();
   });
 }
 

@@ -91,5 +91,15 @@ TEST(QemuUser, IsReadInTheSecurityLabel) {
     EXPECT_FALSE(user_in(bad)) << bad;
 }
 
+TEST(QemuUser, IsTheGuestsOwnLabelOrElseTheHosts) {
+  const Capabilities host = read_capabilities(R"(<capabilities><host><uuid>a-b</uuid>
+    <secmodel><model>apparmor</model><baselabel>1:1</baselabel></secmodel>
+    <secmodel><model>dac</model><baselabel type='kvm'>+64055:+994</baselabel></secmodel></host></capabilities>)");
+  EXPECT_EQ(host.host_uuid, "a-b");
+  EXPECT_EQ(user_of_qemu(host, "<domain/>").value().user, 64055u);
+  EXPECT_EQ(user_of_qemu(host, "<domain><seclabel model='dac'><label>+7:+8</label></seclabel></domain>")->user, 7u);
+  EXPECT_FALSE(user_of_qemu(read_capabilities("<capabilities/>"), "<domain/>"));
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt
