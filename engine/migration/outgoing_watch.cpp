@@ -8,6 +8,7 @@ namespace {
 
 constexpr Duration look_every = std::chrono::milliseconds(50);
 constexpr Duration glance_every = std::chrono::milliseconds(5);  // in between, whether the guest waits for a look
+constexpr Duration far_from_end = std::chrono::seconds(2);       // no glances then: each wakes a processor
 constexpr unsigned looks_per_record = 10;                        // of the progress, in the event log
 constexpr Duration near_switchover = std::chrono::seconds(1);    // of predicted downtime
 constexpr Duration line_near_switchover = std::chrono::milliseconds(40);  // of traffic that waits in line then
@@ -49,7 +50,8 @@ Task<void> Outgoing::steer() {
 // Before the first look that allows the switchover, a small guest in a datacenter may have sent everything.
 Task<void> Outgoing::until_next_look(const Decision& last) {
   const TimePoint next = agent_->platform.now() + look_every;
-  if (last.switchover_limit > Bytes(0)) co_return co_await platform::sleep_for(agent_->platform, look_every);
+  if (last.switchover_limit > Bytes(0) || last.eta > far_from_end)
+    co_return co_await platform::sleep_for(agent_->platform, look_every);
   do co_await platform::sleep_for(agent_->platform, glance_every);
   while (agent_->platform.now() < next && guest_->status().remaining > Bytes(0));
 }
