@@ -1,10 +1,12 @@
 """One case: a fresh guest on A, one way of moving it to B, and what that took."""
+import contextlib
 import mmap
 import os
 import sys
 import time
 from statistics import median
 
+import causes
 from hosts import Failed, Guest, Load
 from movers import Stopped
 from processors import GUEST, Processors
@@ -40,16 +42,18 @@ def warm_memory() -> None:
             memory[at] = 1
 
 
-def measured(lab, mover, write: str, disk: bool, seconds: float):
+def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool = False):
     """A dict of figures; `outcome` is completed, stopped or failed. After the last two the lab is to be thrown away."""
     case = {"outcome": "completed", "load": round(os.getloadavg()[0], 1)}
     try:
         guest = new_guest(lab, write, disk)
         mover.ready(guest, lab)
+        agents = causes.agents_beside([lab.a.init, lab.b.init]) if profile else []
         warm_memory()
         guest.mark()
         bytes_before = sent(lab)
-        with Processors(lab.a) as source, Processors(lab.b) as destination:
+        sampled = causes.sampled(agents) if agents else contextlib.nullcontext()
+        with sampled as by_cause, Processors(lab.a) as source, Processors(lab.b) as destination:
             begin = time.monotonic()
             try:
                 told = mover.carry(guest, lab, seconds)
@@ -59,10 +63,12 @@ def measured(lab, mover, write: str, disk: bool, seconds: float):
         forward, back = (now - before for now, before in zip(sent(lab), bytes_before))
         case.update(link_bytes=forward + back, link_bytes_back=back, source=figures(source),
                     destination=figures(destination))
+        if by_cause:
+            case["causes"] = by_cause
         if case["outcome"] == "completed":
             case.update(total_s=end - begin, told=told, stages=mover.stages(lab))
             look_after(guest, lab, case)
-    except Failed as failure:
+    except (Failed, causes.NoProfile) as failure:
         case.update(outcome="failed", why=str(failure))
     finally:
         mover.end()

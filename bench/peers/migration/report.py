@@ -118,6 +118,12 @@ def stages(case, memory: int):
             yield f"    {'':14}{stage:<36}{seconds * per_gb:>7.3f} s per GB"
         others = ", ".join(f"{name} {seconds:.2f}" for name, seconds in sorted(programs.items(), key=lambda of: -of[1]))
         yield f"    {'':12} others: {others} s"
+    both = sum(sum(side.values()) for side in case["stages"].values())
+    yield f"    {'both':<12} agents {both * per_gb:.2f} s per GB, as they count it"
+    if by_cause := case.get("causes"):
+        yield f"    {'by perf':<12} agents {sum(by_cause.values()) * per_gb:.2f} s per GB"
+        for cause, seconds in by_cause.items():
+            yield f"    {'':14}{cause:<36}{seconds * per_gb:>7.3f} s per GB"
 
 
 def comparison(link):
