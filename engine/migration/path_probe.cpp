@@ -1,6 +1,7 @@
 #include "engine/migration/path_probe.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "engine/migration/path_watch.hpp"
 #include "engine/migration/stream_chunks.hpp"
@@ -13,6 +14,7 @@ constexpr Bytes probe_least = MiB(1);  // less says little of a fast path
 constexpr Bytes chunk_first = KiB(8), chunk_most = KiB(256);
 constexpr Bytes under_way_least = MiB(1);  // processors are late to answer at times
 constexpr Bytes backlog_tells = KiB(256);
+constexpr Bytes burst_most = MiB(8);  // that a shaped line takes as fast as processors give it
 constexpr Duration look_at_backlog_every = std::chrono::milliseconds(3);
 constexpr BitRate line_filled(10'000'000'000);
 
@@ -68,37 +70,42 @@ class Arrivals {
   Bytes sum_{0};
 };
 
-// Where what is under way waits: in the transport here, for the line, or elsewhere, for a processor.
+// Where what is under way waits: in the transport here, for the line, or elsewhere, for a processor. Only the last
+// looks count: at first connections are still growing, and a shaper lets a burst through.
 class Backlog {
  public:
   Task<void> look(amst::Session& session, Bytes under_way, TimePoint now) {
-    if (under_way < backlog_tells || now < next_) co_return;
+    if (under_way < backlog_tells || (next_ && now < *next_)) co_return;
     next_ = now + look_at_backlog_every;
     const platform::PathSample path = co_await session.look_at_path();
-    in_transport_ += path.unsent + path.unacknowledged;
-    under_way_ += under_way;
+    // Behind a full line it is two thirds, as chunks count until all of them has arrived; behind processors a tenth.
+    behind_line_ = path.unsent + path.unacknowledged > under_way / 3 ? behind_line_ + 1 : 0;
   }
-  // Behind a full line it is two thirds, as chunks count until all of them has arrived; behind processors a tenth.
-  bool waits_for_line() const { return in_transport_ > under_way_ / 3; }
+  bool waits_for_line() const { return behind_line_ > 0; }
+  // One look may have met a lost segment.
+  bool is_in_doubt(Bytes arrived) const {
+    return behind_line_ == 1 || (behind_line_ == 0 && next_ && arrived < burst_most);
+  }
 
  private:
-  TimePoint next_{};
-  Bytes in_transport_{0}, under_way_{0};  // sums of all looks
+  std::optional<TimePoint> next_;
+  unsigned behind_line_ = 0;  // looks in a row
 };
 
 // The guest waits until all of it has arrived. So no more is under way than has arrived, and than fills the fastest
 // line that matters to the choice.
 Task<bool> fill(platform::Platform& platform, amst::Session& session, Arrivals& arrivals, Bytes most, Duration rtt) {
-  const TimePoint until = platform.now() + probe_time + probe_round_trips * rtt;
+  const TimePoint usually = platform.now() + probe_time + probe_round_trips * rtt;
   const Bytes under_way_most = under_way_least + bytes_in(rtt, line_filled);
   Backlog backlog;
-  for (Bytes sent{0}; sent < most && platform.now() < until;) {
+  const auto until = [&] { return backlog.is_in_doubt(arrivals.sum()) ? usually + probe_time : usually; };
+  for (Bytes sent{0}; sent < most && platform.now() < until();) {
     if (sent - arrivals.sum() <= std::clamp(arrivals.sum(), chunk_first, under_way_most)) {
       const Bytes chunk = std::clamp(arrivals.sum() / 32, chunk_first, chunk_most);
       co_await arrivals.send(chunk);
       sent += chunk;
     } else {
-      co_await arrivals.more(until);
+      co_await arrivals.more(until());
       co_await backlog.look(session, sent - arrivals.sum(), platform.now());
     }
   }
@@ -123,6 +130,9 @@ Task<bool> probe_path(Agent::State& agent, amst::Session& session, Bytes most) {
   sample.rate = arrivals.rate();
   sample.time = platform.now();
   sample.decides = true;
+  platform.record(
+      "path.probed",
+      {{"peer", peer.text}, {"size_bytes", arrivals.sum()}, {"rate_bps", sample.rate}, {"line_full", filled}});
   const mode::Source source = agent.paths.new_source();
   add_sample(agent, peer, source, sample);
   agent.paths.leave(peer, source);

@@ -114,6 +114,23 @@ TEST(AProbe, TellsWhetherTheLineHeldItBack) {
   }
 }
 
+// A shaper lets its first megabytes through at any speed, and a busy host takes long to send them.
+TEST(AProbe, FindsALineThatHoldsItBackOnlyAfterABurst) {
+  for (const Bytes burst : {MiB(2), MiB(3), MiB(4), MiB(5)}) {
+    Dialed ends({.rate = Mbit(40'000), .delay = 50us, .queue = MiB(4)});
+    amst::Session& session = *ends.sessions[Ends::a];
+    session.set_rate(Mbit(1000));
+    std::optional<bool> filled;
+    const auto job = ends.start(Ends::a, store(probe_path(*ends.source, session, MiB(16)), filled));
+    while (!job->over && session.stats().payload_acknowledged < burst) ends.pass(1ms);
+    ends.link->set_rate(Mbit(1000));
+    session.set_rate(BitRate(0));
+    ends.pass(1s);
+    EXPECT_EQ(filled, true) << to_string(burst);
+    EXPECT_THAT(ends.said("path.probed"), ElementsAre(HasSubstr("line_full=1")));
+  }
+}
+
 TEST(AProbe, SendsBetweenOneAndSixteenMebibytesOrNothing) {
   for (const auto& [most, sent] :
        {std::pair(KiB(1023), KiB(0)), std::pair(MiB(1), MiB(1)), std::pair(GiB(1), MiB(16))}) {
