@@ -36,13 +36,24 @@ PathWatch::PathWatch(std::shared_ptr<Agent::State> agent, std::shared_ptr<amst::
 
 PathWatch::~PathWatch() { agent_->paths.leave(session_->peer().node, source_); }
 
-// Where streams wait for data, or the destination has what it cannot take in as fast, a processor is what limits.
-bool PathWatch::path_is_full(const amst::Stats& stats) const {
-  if (!always_more_ || session_->rate() > BitRate(0) || stats.held_by_peer > stats.unreleased / 2) return false;
+// Linux tells the last rate that the application did not limit, however old (tcp_rate.c). One that is far above what
+// has arrived is that of a burst, and says nothing of now.
+bool streams_fill_path(std::span<const amst::StreamInfo> streams, BitRate arrived) {
+  constexpr unsigned far_above = 4;
   BitRate filling{0}, limited{0};
-  for (const amst::StreamInfo& stream : stats.streams)
-    (stream.path.application_limited ? limited : filling) += stream.path.delivery_rate;
+  for (const amst::StreamInfo& stream : streams) {
+    if (stream.path.application_limited)
+      limited += stream.path.delivery_rate;
+    else if (stream.path.delivery_rate <= arrived * far_above)
+      filling += stream.path.delivery_rate;
+  }
   return filling > limited;
+}
+
+// Where streams wait for data, or the destination has what it cannot take in as fast, a processor is what limits.
+bool PathWatch::path_is_full(const amst::Stats& stats, BitRate arrived) const {
+  if (!always_more_ || session_->rate() > BitRate(0) || stats.held_by_peer > stats.unreleased / 2) return false;
+  return streams_fill_path(stats.streams, arrived);
 }
 
 // Connections come and go, and each counts from its own beginning. The transports know what has arrived: what the
@@ -74,7 +85,7 @@ void PathWatch::look(bool others_wait) {
   sample.rate = rate_of(count(stats, sample), now - sampled_);
   // Connections that have just begun send more with each round trip.
   const bool grows = sample.rate > rate_ * 5 / 4;
-  sample.limited = grows || !path_is_full(stats);
+  sample.limited = grows || !path_is_full(stats, sample.rate);
   sample.under_way = stats.unreleased > Bytes(0);
   sample.streams = static_cast<unsigned>(std::ranges::count_if(stats.streams, &amst::StreamInfo::connected));
   // A connection that sends nothing keeps the round trip that it had, with the queue of that time.

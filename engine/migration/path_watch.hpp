@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <span>
 
 #include "engine/migration/agent_state.hpp"
 
@@ -29,7 +30,7 @@ class PathWatch {
   };
   // What was delivered since the last call; `sample` gets the segments.
   Bytes count(const amst::Stats& stats, mode::Sample& sample);
-  bool path_is_full(const amst::Stats& stats) const;
+  bool path_is_full(const amst::Stats& stats, BitRate arrived) const;
 
   std::shared_ptr<Agent::State> agent_;
   std::shared_ptr<amst::Session> session_;
@@ -40,6 +41,9 @@ class PathWatch {
   Duration rtt_least_{0};                // that the connections told last
   std::map<unsigned, Counted> counted_;  // by the stream's index
 };
+
+// Whether most of what the streams deliver is of those that always had something to send. `arrived`: of all together.
+bool streams_fill_path(std::span<const amst::StreamInfo> streams, BitRate arrived);
 
 // What the path of this migration is taken for; none: not known.
 std::optional<mode::Mode> mode_of(const Agent::State& agent, const Request& request, const NodeId& partner);

@@ -65,6 +65,20 @@ TEST(InPassing, APathThatSomethingElseLimitsCarriesAtLeastThat) {
   }
 }
 
+// As Linux told it of a veth pair on which processors limited a migration.
+TEST(InPassing, WhatAConnectionRemembersOfABurstDoesNotMakeAPathFull) {
+  const auto streams = [](std::initializer_list<std::pair<std::uint64_t, bool>> told) {
+    std::vector<amst::StreamInfo> all;
+    for (const auto& [mbit, limited] : told)
+      all.emplace_back().path = {.delivery_rate = Mbit(mbit), .application_limited = limited};
+    return all;
+  };
+  EXPECT_FALSE(streams_fill_path(streams({{28'841, true}, {33'825, false}, {51'300, false}}), Mbit(2289)));
+  EXPECT_FALSE(streams_fill_path(streams({{33'825, false}}), Mbit(2289)));
+  EXPECT_TRUE(streams_fill_path(streams({{51'300, false}, {500, false}, {100, true}}), Mbit(950))) << "one is idle";
+  EXPECT_TRUE(streams_fill_path(streams({{1900, false}}), Mbit(950))) << "acknowledgements come in bunches";
+}
+
 TEST(InPassing, LossesAreCountedOnceAndNothingWhileThePathIsGone) {
   Dialed ends({.rate = Mbit(80), .delay = 10ms, .loss = sim::LossOptions::independent(0.02), .queue = MiB(4)});
   PathWatch watch(ends.source, ends.sessions[Ends::a]);
