@@ -18,6 +18,23 @@ TEST_P(AmstRdma, CarriesEveryChunkOnce) {
   });
 }
 
+// For a link that loses packets. A device gives a queue pair up after six retries in a row, and chance has that happen
+// now and then: TCP carries its stream meanwhile. Nothing else may fail.
+TEST_P(AmstRdma, OutlastsLoss) {
+  using ::testing::HasSubstr;
+  config_.rdma_retry = 1s;
+  run([&]() -> Task<void> {
+    co_await open();
+    co_await send_while([&] { return !all_by(Carrier::rdma); });
+    co_await send(amount());
+    co_await send_while([&] { return !all_by(Carrier::rdma); });
+    co_await finish();
+    EXPECT_EQ(stats_.suspensions, 0u);
+    EXPECT_THAT(reasons_, ::testing::Each(::testing::AnyOf(::testing::Not(HasSubstr("device ")),
+                                                           HasSubstr("transport retry counter exceeded"))));
+  });
+}
+
 // RoCE v2 is dropped on the way, and TCP goes on: loudly, within the session, and back when the way is.
 TEST_P(AmstRdma, WhenRdmaBreaksTcpCarriesOn) {
   config_.rdma_retry = 3s;
