@@ -130,6 +130,7 @@ std::map<ConnectionId, SendQueue::Out> SendQueue::out() const {
     Out& out = result[*entry.on];
     out.bytes += entry.length;
     out.lost = std::max(out.lost, entry.lost);
+    out.from = std::min(out.from, entry.offset);
     out.urgent = out.urgent || entry.options.priority != Priority::background;
   }
   return result;

@@ -67,8 +67,9 @@ class SendQueue {
   // What is committed to each connection and not received.
   struct Out {
     Bytes bytes{0};
-    bool urgent = false;  // some of it has a priority above background
-    unsigned lost = 0;    // connections that went with the unluckiest of its chunks before
+    bool urgent = false;            // some of it has a priority above background
+    unsigned lost = 0;              // connections that went with the unluckiest of its chunks before
+    Bytes from{~std::uint64_t{0}};  // the offset of the oldest
   };
   std::map<ConnectionId, Out> out() const;
 

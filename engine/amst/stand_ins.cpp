@@ -1,6 +1,7 @@
 #include "engine/amst/stand_ins.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace dwcp::amst {
 namespace {
@@ -48,8 +49,11 @@ void StandIns::time_streams() {
     if (!stream.open || !stream.watch.outstanding()) continue;
     const Bytes acknowledged = stream.watch.acknowledged();
     Timed& timed = timed_.try_emplace(stream.id, Timed{now, acknowledged}).first->second;
-    if (now - timed.since >= std::max(timed_least, 2 * control_.rtt()))
-      timed = {now, acknowledged, rate_of(acknowledged - timed.acknowledged, now - timed.since)};
+    timed.committed_before = std::exchange(timed.committed, stream.committed);
+    if (now - timed.since < std::max(timed_least, 2 * control_.rtt())) continue;
+    timed.rate = rate_of(acknowledged - timed.acknowledged, now - timed.since);
+    timed.since = now;
+    timed.acknowledged = acknowledged;
   }
 }
 
@@ -68,6 +72,8 @@ bool StandIns::crawls(const DataStream& stream) const {
   const auto held = out.find(stream.id);
   // Where somebody stands still, TailWatch helps: to give a stream up takes a round trip more.
   if (usual == BitRate(0) || held == out.end() || held->second.urgent) return false;
+  // One that was given all of that since the last look may have been idle in between: its rate is then the sender's.
+  if (held->second.from >= timed->second.committed_before) return false;
   const Duration anew = transfer_time(held->second.bytes, usual) + 2 * control_.rtt();
   const Duration as_it_goes = transfer_time(stream.look.in_transport(), timed->second.rate);
   return to_seconds(as_it_goes) > crawls_from * to_seconds(anew) * (1U << std::min(held->second.lost, most_doublings));

@@ -50,7 +50,8 @@ class StandIns {
   struct Timed {
     TimePoint since;
     Bytes acknowledged;
-    BitRate rate{0};  // before that; 0: not known, or it stood still
+    BitRate rate{0};                          // before that; 0: not known, or it stood still
+    Bytes committed{0}, committed_before{0};  // to it, at this look and at the last one
   };
   std::map<ConnectionId, Timed> timed_;
 };

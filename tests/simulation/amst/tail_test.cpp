@@ -130,6 +130,27 @@ TEST(AHurry, TakesBbrFromTheOnlyStreamOfANarrowLineWhileItLasts) {
   }
 }
 
+// As the copy of a disk sends: each stream is busy now and then, and carries little in all.
+TEST(ASenderThatPauses, LosesNoStreamOfALineWithRoom) {
+  Stage stage;
+  stage.links = {{.rate = BitRate(100'000'000), .delay = 1ms}};
+  stage.dialing.streams = 8;
+  TwoNodes nodes(stage);
+  Sink sink;
+  nodes.left([&](Platform& p, std::shared_ptr<Session> session) -> Task<void> {
+    for (std::uint64_t number = 1; number <= 2000; ++number) {
+      co_await session->send({}, numbered(number, KiB(64)));
+      co_await platform::sleep_for(p, 7800us);
+    }
+    co_await session->close();
+  });
+  nodes.right(sink.body());
+  nodes.start();
+  nodes.finish();
+  EXPECT_EQ(sink.seen.size(), 2000u);
+  EXPECT_EQ(nodes.count("amst.stream_lost"), 0u);
+}
+
 TEST(LostTail, AHurryEnds) {
   const Tail brief = lost_tail(Last::chunk, 2ms, 100ms), lasting = lost_tail(Last::chunk, 2ms, 10s);
   EXPECT_LT(brief.sent.bytes_wire + KiB(1), lasting.sent.bytes_wire);
