@@ -216,7 +216,8 @@ Task<void> Outgoing::move() {
   if (movement_ == Movement::carried) {
     const std::optional<BitRate> rate = rate_worth_compressing();
     agreed.compress = may_compress_ && rate.has_value();
-    pipes_->set_link(rate.value_or(path_unlimited));  // until more is known
+    pipe_link_ = rate.value_or(path_unlimited);  // until more is known
+    pipes_->set_link(pipe_link_);
   }
   // Pipes may carry before the hypervisor has said that they do.
   if (!sender_) pipes_->set_bulk_limit(pipe_line_);

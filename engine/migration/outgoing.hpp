@@ -132,6 +132,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   // What may wait in line, unless the path is known to be fast or slow: processors are late to answer at times.
   static constexpr Bytes pipe_line_usual = MiB(1);
   Bytes pipes_carried_{0}, pipe_line_ = pipe_line_usual;  // so far, at the last look; and what may wait in line
+  BitRate pipe_link_{0};                                  // for which pipes compress
   std::unique_ptr<OutgoingGuest> guest_;
   Bytes memory_{0};     // of the guest
   std::string agreed_;  // what the destination's hypervisor said to its description

@@ -180,9 +180,13 @@ void Outgoing::look_at_pipes() {
     pipe_path_->acknowledged(session.payload_acknowledged - pipes_carried_, session.queued > Bytes(0));
   pipes_carried_ = session.payload_acknowledged;
   if (pipe_path_->due(now, session.rtt)) pipe_path_->sample(now, session.held_by_peer > session.unreleased / 2);
-  // Where processors limit what it carries, compressing would cost more than it saves.
+  // Where processors limit what it carries, compressing would cost more than it saves. But a disk's copy waits for
+  // answers, and may never fill a slow line: outside a datacenter what has arrived counts.
   const mode::Detector* path = agent_->paths.find(entry_.partner);
-  if (path && !path->rate_is_least()) pipes_->set_link(path->rate());
+  if (!path) return;
+  if (!path->rate_is_least()) pipe_link_ = path->rate();
+  const bool slow = movement_ == Movement::carried && path->mode() && !path_is_fast();
+  pipes_->set_link(slow && path->rate() > BitRate(0) ? path->rate() : pipe_link_);
 }
 
 SenderCounters Outgoing::pipe_counters() const {

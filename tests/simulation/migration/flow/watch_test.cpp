@@ -172,14 +172,21 @@ TEST(Watching, DoesNotTakeAGuestThatSendsNothingForADestinationThatTakesNothing)
   EXPECT_FALSE(moves.report) << moves.report->reason;
 }
 
-TEST(Watching, HasPipesCompressOnceThePathIsKnownToBeSlow) {
-  for (const bool at_least : {true, false}) {
-    Moves moves;
-    moves.know_path(Mbit(8), 20ms, at_least);
+// The copy of a disk waits for answers, and may never fill its line.
+TEST(Watching, HasPipesCompressUnlessThePathMayBeADatacenters) {
+  struct Case {
+    BitRate rate;
+    bool at_least, compressed;
+  };
+  for (const Case& one : {Case{Mbit(60), false, true}, Case{Mbit(60), true, true}, Case{Mbit(300), false, true},
+                          Case{Mbit(300), true, false}}) {
+    Moves moves(quick_line);
+    moves.know_path(one.rate, 2ms, one.at_least);
     moves.begin();
-    moves.pours(KiB(64), {.compress = true}, Fill::text);
+    moves.pours(KiB(64), {.compress = true, .disk = true}, Fill::text);
     moves.pass(200ms);
-    EXPECT_NEAR(number(moves.told.back().wire), number(at_least ? KiB(64) : KiB(33)), 2e3);
+    EXPECT_NEAR(number(moves.told.back().wire), number(one.compressed ? KiB(33) : KiB(64)), 2e3)
+        << to_string(one.rate) << (one.at_least ? " at least" : "");
   }
 }
 
