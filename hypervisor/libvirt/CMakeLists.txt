@@ -3,7 +3,7 @@ dwcp_component(libvirt
   SOURCES approval.cpp calls.cpp capabilities.cpp checks.cpp description.cpp device_names.cpp disk_choice.cpp disk_records.cpp
           disk_users.cpp domain_xml.cpp guests.cpp host_disks.cpp host_files.cpp host_start.cpp hypervisor.cpp image_file.cpp incoming.cpp media.cpp
           migration_call.cpp nbd_requests.cpp objections.cpp outgoing.cpp outgoing_look.cpp pool_volumes.cpp processors.cpp qemu_process.cpp relay.cpp
-          room.cpp rpc_frames.cpp rpc_tunnel.cpp shared_marks.cpp sockets.cpp sparse_pipe.cpp uris.cpp guest_clock.cpp guest_looks.cpp restart.cpp
+          room.cpp rpc_frames.cpp rpc_tunnel.cpp shared_marks.cpp sockets.cpp sparse_pipe.cpp stream_order.cpp uris.cpp guest_clock.cpp guest_looks.cpp restart.cpp
   PUBLIC dwcp::platform dwcp::native
   PRIVATE dwcp::migration PkgConfig::libvirt PkgConfig::pugixml nlohmann_json::nlohmann_json)
 dwcp_cold(dwcp_libvirt)

@@ -4,6 +4,7 @@
 
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/stream_order.hpp"
 #include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
@@ -84,6 +85,7 @@ Task<void> Departure::accept_streams() {
   const auto self = shared_from_this();
   if (read_here()) co_return co_await accept_stream();
   const bool parallel = options_.movement == migration::Movement::carried;
+  const auto order = parallel && !disks_.empty() ? std::make_shared<StreamOrder>(platform_) : nullptr;
   for (bool first = true;; first = false) {
     auto socket = co_await stream_listener_.accept();
     streams_.push_back(socket);
@@ -91,9 +93,11 @@ Task<void> Departure::accept_streams() {
     // the first, with the order that these must have.
     const bool in_bulk = first != parallel;
     const Purpose purpose = parallel && !first ? Purpose::parallel : Purpose::stream;
-    const auto pipe = pipes_->open(
-        {.purpose = static_cast<std::uint8_t>(purpose), .urgent = !in_bulk, .compress = in_bulk && !options_.compress});
+    auto pipe = pipes_->open({.purpose = static_cast<std::uint8_t>(purpose),
+                              .urgent = !in_bulk && !order,
+                              .compress = in_bulk && !options_.compress});
     co_await announce(*pipe);
+    if (order) pipe = first ? order->following(pipe) : order->leading(socket, pipe);
     scope_->spawn(alone(platform_, "stream", carry_stream(std::move(socket), pipe)));
   }
 }
