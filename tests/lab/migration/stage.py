@@ -41,7 +41,10 @@ class Stage:
         """To the other host; returns the report. Failed unless it completed and the guest runs there."""
         source = self.here()
         target = self.lab.other(source)
-        report = self.agents[source].migrate(self.guest.name, target, *options, limit=limit)
+        try:
+            report = self.agents[source].migrate(self.guest.name, target, *options, limit=limit)
+        except Failed as failure:
+            raise Failed(f"{failure}\n{self.logs()}") from None
         if report.get("outcome") != "completed":
             raise Failed(f"{source.name} -> {target.name}: {json.dumps(report)[:400]}\n{self.logs()}")
         if self.guest.host() is not target:
