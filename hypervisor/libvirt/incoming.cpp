@@ -120,9 +120,15 @@ std::filesystem::path Landing::raw_file_of(const std::string& served_as) {
 
 // Other guests' processes may be of the same user.
 Task<std::shared_ptr<Socket>> Landing::connect_to_qemu(std::filesystem::path path) {
-  auto socket = co_await connect_socket(platform_, path, qemu_patience);
-  check_peer(*socket, path, process_of(vm_));
-  co_return socket;
+  try {
+    auto socket = co_await connect_socket(platform_, path, qemu_patience);
+    check_peer(*socket, path, process_of(vm_));
+    co_return socket;
+  } catch (const Error& error) {
+    // The source's QEMU is connected to its agent, and notices nothing.
+    if (tunnel_) tunnel_->in_vain("the QEMU for guest '" + vm_.text + "' takes no connection: " + error.detail());
+    throw;
+  }
 }
 
 Task<void> Landing::connect_stream() {

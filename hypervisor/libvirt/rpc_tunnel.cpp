@@ -160,6 +160,7 @@ Task<void> RpcTunnel::to_client(ByteVector frame) {
 Task<void> RpcTunnel::watch() {
   while (!finish_serial_ && !given_up_ && !pipe_broken_) {
     if (ended_) throw Error(Errc::hypervisor_failed, why(why_ended_));
+    if (!in_vain_.empty()) throw Error(Errc::hypervisor_failed, why(in_vain_));
     co_await changed_.wait();
   }
 }
@@ -168,6 +169,7 @@ Task<void> RpcTunnel::finish_called() {
   while (!finish_serial_) {
     if (given_up_) throw Error(Errc::hypervisor_failed, why("the source's libvirt gave the migration up"));
     if (ended_ || pipe_broken_) throw Error(Errc::hypervisor_failed, why(why_ended_));
+    if (!in_vain_.empty()) throw Error(Errc::hypervisor_failed, why(in_vain_));
     co_await changed_.wait();
   }
 }
@@ -179,6 +181,11 @@ Task<void> RpcTunnel::finish_done() {
     co_await changed_.wait();
   }
   if (answer_->failed) throw Error(Errc::hypervisor_failed, answer_->message);
+}
+
+void RpcTunnel::in_vain(std::string why) {
+  in_vain_ = std::move(why);
+  changed_.notify_all();
 }
 
 Task<void> RpcTunnel::let_finish() {

@@ -39,6 +39,8 @@ class RpcTunnel : public std::enable_shared_from_this<RpcTunnel> {
   Task<void> finish_called();
   // The daemon did what Finish asks for. Throws Error(hypervisor_failed) with its words when it could not.
   Task<void> finish_done();
+  // The source's libvirt will wait for ever, and never call Finish: who waits for that, or watches, is told why.
+  void in_vain(std::string why);
   // Of FinishCall::waits. Once.
   Task<void> let_finish();
   // What the daemon answered to Finish, or will, is told to the source's libvirt.
@@ -80,7 +82,7 @@ class RpcTunnel : public std::enable_shared_from_this<RpcTunnel> {
   std::optional<ByteVector> held_answer_;
   bool answer_free_;
   bool given_up_ = false, pipe_broken_ = false, ended_ = false;
-  std::string why_ended_, refused_;
+  std::string why_ended_, refused_, in_vain_;
 };
 
 }  // namespace dwcp::libvirt

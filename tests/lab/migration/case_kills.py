@@ -3,7 +3,7 @@ import os
 import signal
 import time
 
-from hosts import Failed, Load, Wan, wait_until
+from hosts import Disk, Failed, Load, Wan, wait_until
 from stage import Stage
 
 LINK = "delay=10ms,rate=200Mbit/s"
@@ -15,6 +15,7 @@ HAND_OVER = [("source", "migration.guest_stopped"), ("target", "migration.prepar
 BEFORE_DECISION = [0.05, 0.2, 0.4, 0.6, 0.9, 1.3, 1.7, 2.1, ("source", "migration.guest_stopped"),
                    ("target", "migration.prepared")]
 QEMU_STARTS = ("target", "its QEMU starts")  # no record: libvirt is in the midst of a call then, and nothing was sent yet
+QEMU_LISTENS = ("target", "its QEMU listens")  # nor of this: nobody has connected to it yet
 POINT_LIMIT = 60
 
 
@@ -30,6 +31,8 @@ def wait_for(point, stage, source, target, started):
     def seen():
         if point == QEMU_STARTS:
             return target.path(f"/run/libvirt/qemu/{stage.guest.name}.pid").exists()
+        if point == QEMU_LISTENS:
+            return any(target.path("/run/dwcp/moves").glob("*/qemu"))
         return f'"{record}"' in agent.log()[begin:]
     try:
         wait_until(seen, POINT_LIMIT, f"{record} at the {side}", step=0.001)
@@ -106,6 +109,22 @@ def destination_qemu(short):
     return at_points(BEFORE_DECISION, kill_qemu, short)
 
 
+def listening_qemu(short):
+    """The destination's dies while libvirt's word that it is ready travels: no stream's end tells the source."""
+    def kill(*who):
+        time.sleep(0.15)
+        kill_qemu(*who)
+
+    outcomes = []
+    for disk in (None, Disk(mib=32)):
+        with Stage(link=Wan("delay=150ms,rate=200Mbit/s"), load=LOAD, disk=disk) as stage:
+            try:
+                outcomes.append(one(stage, QEMU_LISTENS, kill))
+            except Failed as failure:
+                raise Failed(f"{'with' if disk else 'without'} a disk: {failure}\n{stage.logs()}") from None
+    return "; ".join(outcomes)
+
+
 def power_of_source(short):
     """A guest that starts with its host was handed over when that lost its power: the host must not start it again when it is back."""
     with Stage(link=Wan(LINK), load=LOAD, settings="session:\n  resume_timeout: 10s\n") as stage:
@@ -144,4 +163,4 @@ def power_before(short):
         return "it started with its host"
 
 
-CASES = [source_agent, destination_agent, client, destination_qemu, power_of_source, power_before]
+CASES = [source_agent, destination_agent, client, destination_qemu, listening_qemu, power_of_source, power_before]

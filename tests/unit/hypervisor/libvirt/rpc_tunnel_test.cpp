@@ -154,6 +154,18 @@ TEST_F(Tunnel, ADaemonThatDiesInACallIsNoticedAtOnce) {
   });
 }
 
+TEST_F(Tunnel, NobodyWaitsForASourceThatCannotFinish) {
+  run(FinishCall::pauses, [](Tunnel& self) -> Task<void> {
+    platform::Scope scope(self.platform, self.platform.control());
+    scope.spawn([](RpcTunnel& told) -> Task<void> { co_return told.in_vain("QEMU is dead"); }(*self.tunnel));
+    const ErrorCode finishing = co_await platform::native::error_of(self.tunnel->finish_done());
+    const ErrorCode watching = co_await platform::native::error_of(self.tunnel->watch());
+    EXPECT_EQ(finishing, Errc::hypervisor_failed);
+    EXPECT_EQ(watching, Errc::hypervisor_failed);
+    co_await scope.join();
+  });
+}
+
 TEST_F(Tunnel, ASourceThatLeavesIsNoFaultOfTheDaemon) {
   run(FinishCall::pauses, [](Tunnel& self) -> Task<void> {
     self.client->goes();
