@@ -125,6 +125,7 @@ Task<void> Departure::accept_disks() {
   const auto self = shared_from_this();
   for (;;) {
     auto socket = co_await disk_listener_->accept();
+    disk_sockets_.push_back(socket);
     const auto pipe = pipes_->open(
         {.purpose = static_cast<std::uint8_t>(Purpose::disk), .urgent = false, .compress = true, .disk = true});
     co_await announce(*pipe);
@@ -212,11 +213,18 @@ Task<bool> Departure::has_ended_by(TimePoint deadline) {
   co_return true;
 }
 
+void Departure::close_disks() {
+  ErrorCode ignored;
+  if (disk_listener_) disk_listener_->close();
+  for (const auto& disk : disk_sockets_)
+    if (const auto socket = disk.lock()) socket->close(ignored);
+}
+
 void Departure::close_sockets() {
   ErrorCode ignored;
   rpc_listener_.close();
   stream_listener_.close();
-  if (disk_listener_) disk_listener_->close();
+  close_disks();
   for (const auto& stream : streams_)
     if (const auto socket = stream.lock()) socket->close(ignored);
   if (rpc_client_) rpc_client_->close(ignored);
@@ -229,6 +237,8 @@ Task<void> Departure::call_off() {
     // No job, no guest: the migration has ended by itself, or has not begun.
     if (const Domain domain = look_up(connection, vm)) virDomainAbortJob(domain.get());
   };
+  // A QEMU that waits for the greeting of a disk's server answers nothing, and libvirt aborts no job meanwhile.
+  close_disks();
   if (!call_.ended() && !at_rest()) co_await calls_.insist(platform_, abort);
   close_sockets();
   const bool ended = co_await has_ended_by(platform_.now() + call_off_patience);

@@ -53,6 +53,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<bool> look();  // whether the guest stands still
   Task<void> suspend();
   Task<bool> has_ended_by(TimePoint deadline);
+  void close_disks();
   void close_sockets();
   void check_ended();
 
@@ -72,9 +73,9 @@ class Departure : public std::enable_shared_from_this<Departure> {
   SocketListener rpc_listener_, stream_listener_;
   std::optional<SocketListener> disk_listener_;
   std::shared_ptr<Socket> rpc_client_;
-  std::string why_rpc_ended_;                   // empty: the destination's daemon is reached
-  std::vector<std::weak_ptr<Socket>> streams_;  // that QEMU opened
-  std::shared_ptr<Socket> stream_;              // of pre-copy
+  std::string why_rpc_ended_;                                  // empty: the destination's daemon is reached
+  std::vector<std::weak_ptr<Socket>> streams_, disk_sockets_;  // that QEMU opened
+  std::shared_ptr<Socket> stream_;                             // of pre-copy
   platform::Event changed_;
 
   migration::OutgoingStatus status_;  // but for when the guest stopped
