@@ -2,19 +2,17 @@
 
 #include <algorithm>
 
+#include "hypervisor/libvirt/nbd_protocol.hpp"
+
 namespace dwcp::libvirt {
 namespace {
 
-constexpr std::uint32_t option_magic = 0x49484156;  // of "IHAVEOPT"
-constexpr std::uint32_t request_magic = 0x25609513, wide_request_magic = 0x21e41c71;
-constexpr std::size_t word = 4, option_header = 16, request_size = 28, wide_request_size = 32;
-constexpr std::uint32_t option_export_name = 1, option_go = 7;
-constexpr std::uint16_t write = 1, trim = 4, write_zeros = 6;
-constexpr std::uint16_t at_once = 1 << 0, with_payload = 1 << 5;  // flags; the second of wide requests only
-constexpr std::size_t flags_at = 4, type_at = 6, from_at = 16, length_at = 24;
-constexpr std::uint64_t for_ever = ~std::uint64_t{0};
+using nbd::magic_of;
+using nbd::option_header;
+using nbd::word;
 
-std::uint32_t magic_of(ByteSpan piece) { return load_be<std::uint32_t>(piece.data()); }
+constexpr std::uint32_t option_export_name = 1, option_go = 7;
+constexpr std::uint64_t for_ever = ~std::uint64_t{0};
 
 bool names_a_disk(ByteSpan option) {
   const auto kind = load_be<std::uint32_t>(option.data() + 8);
@@ -29,11 +27,11 @@ std::size_t NbdRequests::size_of_piece(ByteSpan begin) const {
   if (!greeted_) return word;
   if (begin.size() < word) return 0;
   switch (magic_of(begin)) {
-    case request_magic:
-      return request_size;
-    case wide_request_magic:
-      return wide_request_size;
-    case option_magic:
+    case nbd::request_magic:
+      return nbd::request_size;
+    case nbd::wide_request_magic:
+      return nbd::wide_request_size;
+    case nbd::option_magic:
       if (begin.size() < option_header) return 0;
       return option_header + (names_a_disk(begin) && data_of(begin) <= piece_max - option_header ? data_of(begin) : 0);
     default:
@@ -72,31 +70,26 @@ std::optional<NbdZeros> NbdRequests::next(ByteSpan bytes, std::size_t& at) {
       continue;
     }
     const std::uint32_t magic = magic_of(piece);
-    if (magic == option_magic) {
+    if (magic == nbd::option_magic) {
       take_option(piece);
       continue;
     }
-    if (magic != request_magic && magic != wide_request_magic) {
+    if (magic != nbd::request_magic && magic != nbd::wide_request_magic) {
       pass_over_ = for_ever;
       continue;
     }
-    const bool wide = magic == wide_request_magic;
-    const auto type = load_be<std::uint16_t>(piece.data() + type_at);
-    const auto flags = load_be<std::uint16_t>(piece.data() + flags_at);
-    const std::uint64_t length =
-        wide ? load_be<std::uint64_t>(piece.data() + length_at) : load_be<std::uint32_t>(piece.data() + length_at);
-    if (type == write || (wide && (flags & with_payload) != 0))
-      pass_over_ = length;
-    else if (type == write_zeros)
-      return NbdZeros{begin, load_be<std::uint64_t>(piece.data() + from_at), length};
+    const nbd::Request request(piece);
+    pass_over_ = request.payload();
+    if (request.type == nbd::write_zeros && !(request.wide && (request.flags & nbd::with_payload) != 0))
+      return NbdZeros{begin, request.from, request.length};
   }
 }
 
 void make_discard(MutableByteSpan bytes, std::size_t at) {
   std::byte* const request = bytes.data() + at;
-  const auto flags = load_be<std::uint16_t>(request + flags_at);
-  store_be(request + flags_at, static_cast<std::uint16_t>(flags & at_once));
-  store_be(request + type_at, trim);
+  const auto flags = load_be<std::uint16_t>(request + nbd::flags_at);
+  store_be(request + nbd::flags_at, static_cast<std::uint16_t>(flags & nbd::at_once));
+  store_be(request + nbd::type_at, nbd::trim);
 }
 
 }  // namespace dwcp::libvirt

@@ -1,5 +1,4 @@
-// What a client writes to a server of network block devices, as far as a relay between them must understand it (the NBD
-// protocol, doc/proto.md of the project NetworkBlockDevice/nbd). Of foreign bytes; big-endian. Pure.
+// Finds the requests for zeros in what a client writes to a server of network block devices. Of foreign bytes. Pure.
 #pragma once
 
 #include <cstdint>

@@ -81,14 +81,21 @@ Task<void> Departure::carry_rpc(std::shared_ptr<Socket> client) {
   client->close(ignored);
 }
 
+// No memory travels, and so no guest, while the destination lacks a write that QEMU takes for done.
+Task<std::shared_ptr<Socket>> Departure::next_stream() {
+  auto socket = co_await stream_listener_.accept();
+  streams_.push_back(socket);
+  for (const auto& disk : written_behind_) co_await disk->settle();
+  co_return socket;
+}
+
 Task<void> Departure::accept_streams() {
   const auto self = shared_from_this();
   if (read_here()) co_return co_await accept_stream();
   const bool parallel = options_.movement == migration::Movement::carried;
   const auto order = parallel && !disks_.empty() ? std::make_shared<StreamOrder>(platform_) : nullptr;
   for (bool first = true;; first = false) {
-    auto socket = co_await stream_listener_.accept();
-    streams_.push_back(socket);
+    auto socket = co_await next_stream();
     // Post-copy's first has all pages in turn, and its second those asked for. Parallel ones have all pages, but for
     // the first, with the order that these must have.
     const bool in_bulk = first != parallel;
@@ -111,11 +118,10 @@ Task<void> Departure::carry_stream(std::shared_ptr<Socket> socket, std::shared_p
 
 Task<void> Departure::accept_stream() {
   const auto self = shared_from_this();
-  auto socket = co_await stream_listener_.accept();
+  auto socket = co_await next_stream();
   const auto pipe =
       pipes_->open({.purpose = static_cast<std::uint8_t>(Purpose::return_path), .urgent = true, .compress = false});
   co_await announce(*pipe);
-  streams_.push_back(socket);
   stream_ = socket;
   changed_.notify_all();
   scope_->spawn(alone(platform_, "return path", pipe_to_socket(pipe, socket)));
@@ -129,13 +135,36 @@ Task<void> Departure::accept_disks() {
     const auto pipe = pipes_->open(
         {.purpose = static_cast<std::uint8_t>(Purpose::disk), .urgent = false, .compress = true, .disk = true});
     co_await announce(*pipe);
-    scope_->spawn(alone(platform_, "disk", relay(platform_, socket, pipe)));
+    const bool behind = streams_.empty() && !options_.disks.sync_writes;
+    if (!behind) {
+      scope_->spawn(alone(platform_, "disk", relay(platform_, socket, pipe)));
+      continue;
+    }
+    written_behind_.push_back(std::make_shared<WriteBehindPipe>(platform_, pipe));
+    scope_->spawn(alone(platform_, "disk", write_behind(written_behind_.back())));
+    scope_->spawn(alone(platform_, "disk", relay(platform_, socket, written_behind_.back())));
+  }
+}
+
+Task<void> Departure::write_behind(std::shared_ptr<WriteBehindPipe> disk) {
+  const auto self = shared_from_this();
+  try {
+    co_await disk->run();
+  } catch (const boost::system::system_error&) {
+    // QEMU would connect again, and copy the rest in vain.
+    if (!disk->why_lost().empty()) close_disks();
+    throw;
   }
 }
 
 void Departure::check_ended() {
   if (called_off_) throw Error(Errc::cancelled, "the migration of guest '" + vm_.text + "' was called off");
-  if (call_.ended() && !call_.failure().empty()) throw Error(Errc::hypervisor_failed, call_.failure());
+  if (!call_.ended() || call_.failure().empty()) return;
+  // Of a write that failed after it was answered libvirt knows only that the connection broke.
+  for (const auto& disk : written_behind_)
+    if (const std::string why = disk->why_lost(); !why.empty())
+      throw Error(Errc::hypervisor_failed, call_.failure() + " (" + why + ")");
+  throw Error(Errc::hypervisor_failed, call_.failure());
 }
 
 Task<std::size_t> Departure::read_stream(MutableByteSpan into) {

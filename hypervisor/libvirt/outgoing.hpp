@@ -8,6 +8,7 @@
 #include "hypervisor/libvirt/relay.hpp"
 #include "hypervisor/libvirt/rounds.hpp"
 #include "hypervisor/libvirt/stop.hpp"
+#include "hypervisor/libvirt/write_behind_pipe.hpp"
 
 namespace dwcp::libvirt {
 
@@ -45,10 +46,12 @@ class Departure : public std::enable_shared_from_this<Departure> {
   bool read_here() const { return options_.movement == migration::Movement::pre_copy; }
   Task<void> accept_rpc();
   Task<void> carry_rpc(std::shared_ptr<Socket> client);
+  Task<std::shared_ptr<Socket>> next_stream();
   Task<void> accept_streams();
   Task<void> accept_stream();
   Task<void> carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe);
   Task<void> accept_disks();
+  Task<void> write_behind(std::shared_ptr<WriteBehindPipe> disk);
   Task<void> watch();
   Task<bool> look();  // whether the guest stands still
   Task<void> suspend();
@@ -73,9 +76,10 @@ class Departure : public std::enable_shared_from_this<Departure> {
   SocketListener rpc_listener_, stream_listener_;
   std::optional<SocketListener> disk_listener_;
   std::shared_ptr<Socket> rpc_client_;
-  std::string why_rpc_ended_;                                  // empty: the destination's daemon is reached
-  std::vector<std::weak_ptr<Socket>> streams_, disk_sockets_;  // that QEMU opened
-  std::shared_ptr<Socket> stream_;                             // of pre-copy
+  std::string why_rpc_ended_;                                     // empty: the destination's daemon is reached
+  std::vector<std::weak_ptr<Socket>> streams_, disk_sockets_;     // that QEMU opened
+  std::shared_ptr<Socket> stream_;                                // of pre-copy
+  std::vector<std::shared_ptr<WriteBehindPipe>> written_behind_;  // the disks opened before the first stream
   platform::Event changed_;
 
   migration::OutgoingStatus status_;  // but for when the guest stopped

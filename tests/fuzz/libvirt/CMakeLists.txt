@@ -7,4 +7,6 @@ dwcp_test_part(libvirt_check SOURCES check.cpp LIBS dwcp::libvirt)
 dwcp_fuzz(libvirt
   SOURCES fuzz_libvirt.cpp check.cpp
   PARTS engine/base/error engine/base/units hypervisor/libvirt/description hypervisor/libvirt/rpc_frames
+        hypervisor/libvirt/approval hypervisor/libvirt/disk_choice hypervisor/libvirt/domain_xml hypervisor/libvirt/image_header
+        hypervisor/libvirt/nbd_requests hypervisor/libvirt/write_behind
   LIBS PkgConfig::pugixml nlohmann_json::nlohmann_json)

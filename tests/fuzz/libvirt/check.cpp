@@ -5,9 +5,10 @@
 #include "hypervisor/libvirt/approval.hpp"
 #include "hypervisor/libvirt/description.hpp"
 #include "hypervisor/libvirt/disk_choice.hpp"
-#include "hypervisor/libvirt/disk_users.hpp"
+#include "hypervisor/libvirt/image_header.hpp"
 #include "hypervisor/libvirt/nbd_requests.hpp"
 #include "hypervisor/libvirt/rpc_frames.hpp"
+#include "hypervisor/libvirt/write_behind.hpp"
 
 namespace dwcp::libvirt::testing {
 namespace {
@@ -116,8 +117,26 @@ ByteVector nbd_request(const NbdFields& f) {
   store_be(bytes.data(), f.wide ? std::uint32_t{0x21e41c71} : std::uint32_t{0x25609513});
   store_be(bytes.data() + 4, f.flags);
   store_be(bytes.data() + 6, f.type);
+  store_be(bytes.data() + 8, f.cookie);
   store_be(bytes.data() + 16, f.from);
   store_be(bytes.data() + (f.wide ? 28 : 24), f.length);
+  return bytes;
+}
+
+ByteVector nbd_reply(std::uint64_t cookie, std::uint32_t error) {
+  ByteVector bytes(16);
+  store_be(bytes.data(), std::uint32_t{0x67446698});
+  store_be(bytes.data() + 4, error);
+  store_be(bytes.data() + 8, cookie);
+  return bytes;
+}
+
+ByteVector nbd_chunk(const NbdFields& f, ByteSpan data) {
+  ByteVector bytes = nbd_request(f);
+  bytes.resize(f.wide ? 32 : 20);
+  store_be(bytes.data(), f.wide ? std::uint32_t{0x6e8a278c} : std::uint32_t{0x668e33ef});
+  store_be(bytes.data() + bytes.size() - 4, static_cast<std::uint32_t>(data.size()));
+  bytes.insert(bytes.end(), data.begin(), data.end());
   return bytes;
 }
 
@@ -205,6 +224,34 @@ std::string check_nbd(ByteSpan bytes, std::size_t piece) {
   return {};
 }
 
+std::string check_write_behind(ByteSpan bytes, std::size_t piece) {
+  const auto passed = [bytes](std::size_t step, bool of_server) {
+    WriteBehind writes;
+    ByteVector out;
+    const auto note = [&out](const ByteVector& more) { out.insert(out.end(), more.begin(), more.end()); };
+    if (of_server) {  // which owes an answer
+      writes.from_client(ByteVector(4));
+      writes.from_client(nbd_request({.type = nbd_write}));
+      while (writes.requests_wait()) writes.for_server();
+    }
+    try {
+      for (std::size_t at = 0; at < bytes.size(); at += step) {
+        const ByteSpan some = bytes.subspan(at, std::min(step, bytes.size() - at));
+        of_server ? writes.from_server(some) : writes.from_client(some);
+      }
+    } catch (const Error&) {
+      out.emplace_back();
+    }
+    writes.end();
+    for (ByteVector request; !(request = writes.for_server()).empty();) note(request);
+    note(writes.for_client(~std::size_t{0}));
+    return out;
+  };
+  for (const bool of_server : {false, true})
+    if (passed(bytes.size(), of_server) != passed(piece, of_server)) return "other pieces let other bytes pass";
+  return {};
+}
+
 std::string check_bytes(ByteSpan bytes) {
   if (bytes.empty()) return {};
   const unsigned first = std::to_integer<unsigned>(bytes.front());
@@ -219,7 +266,8 @@ std::string check_bytes(ByteSpan bytes) {
       if (std::string wrong = check_image(input); !wrong.empty()) return wrong;
       return check_domain(input);
     default:
-      return check_nbd(input, first / checks + 1);
+      const std::string wrong = check_nbd(input, first / checks + 1);
+      return wrong.empty() ? check_write_behind(input, first / checks + 1) : wrong;
   }
 }
 
@@ -237,13 +285,18 @@ std::vector<ByteVector> examples() {
         ByteVector(9), nbd_request({.flags = 1, .type = 6, .from = 512, .length = 512, .wide = true}),
         nbd_request({.type = 2})})
     disk.insert(disk.end(), piece.begin(), piece.end());
+  ByteVector replies;
+  for (const ByteVector& piece : {nbd_reply(1), nbd_chunk({.type = 0x8001, .cookie = 2}, ByteVector(6)),
+                                  nbd_chunk({.flags = 1, .cookie = std::uint64_t{0xd3c9} << 48, .wide = true})})
+    replies.insert(replies.end(), piece.begin(), piece.end());
   return {chosen(0, calls),
           chosen(checks * 13, calls),
           chosen(1, as_bytes(to_text(description()))),
           chosen(1, as_bytes(to_text(Agreement{.copy = {"vda", "vdb"}, .eject = {"sda"}}))),
           chosen(2, as_bytes(domain_xml())),
           chosen(3, disk),
-          chosen(checks * 13 + 3, disk)};
+          chosen(checks * 13 + 3, disk),
+          chosen(checks * 5 + 3, replies)};
 }
 
 std::string domain_xml() {

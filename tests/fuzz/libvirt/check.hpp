@@ -19,12 +19,15 @@ ByteVector rpc_frame(const FrameFields& fields, const std::vector<std::uint32_t>
 constexpr std::uint16_t nbd_write = 1, nbd_trim = 4, nbd_write_zeros = 6, nbd_block_status = 7;  // types
 struct NbdFields {
   std::uint16_t flags = 0, type = 0;
-  std::uint64_t from = 0;
+  std::uint64_t cookie = 0, from = 0;
   std::uint32_t length = 0;
   bool wide = false;
 };
 ByteVector nbd_request(const NbdFields& fields);
 ByteVector nbd_option(std::uint32_t kind, ByteSpan data = {});
+// What a server answers: a simple reply, or a chunk, whose length is that of `data`.
+ByteVector nbd_reply(std::uint64_t cookie, std::uint32_t error = 0);
+ByteVector nbd_chunk(const NbdFields& fields, ByteSpan data = {});
 
 // A stream of calls, fed in pieces of `piece` bytes: whole frames come out, in order, as with any other pieces; and
 // what is not a part of a migration is refused.
@@ -39,6 +42,8 @@ std::string check_domain(ByteSpan bytes);
 
 // What writes to a disk: the same requests are found with any pieces, each within what was fed.
 std::string check_nbd(ByteSpan bytes, std::size_t piece);
+// The same bytes as a client's and as a server's: what passes is the same with any pieces, and only an Error is thrown.
+std::string check_write_behind(ByteSpan bytes, std::size_t piece);
 
 // The first byte chooses one of the four, and the pieces of a stream. Empty when all holds, else what does not.
 std::string check_bytes(ByteSpan bytes);

@@ -51,6 +51,14 @@ def its_disk_catches_up_first(short):
         return f"{stage.must_be_whole()}"
 
 
+def its_disk_is_never_at_rest(short):
+    """A tenth of the line, but several writes in every round trip: QEMU alone waits for a moment without one for ever."""
+    load = Load(fill=32, zero=0, text=0, dirty=1, working_set=4, disk=6, span=16, check=5)
+    with Stage(link=Wan("delay=20ms,rate=500Mbit/s"), load=load, memory=128, disk=Disk(mib=128)) as stage:
+        times = [stage.move(kind, "--timeout", "90s")["total_time_s"] for kind in ("--encode", "--carry")]
+        return f"{times[0]:.0f} and {times[1]:.0f} s; {stage.must_be_whole()}"
+
+
 def its_writes_wait_when_asked(short):
     """Without that the copy of this disk never catches up."""
     with with_busy_disk(writes=30, span=64) as stage:
@@ -58,4 +66,4 @@ def its_writes_wait_when_asked(short):
         return f"{report['total_time_s']:.0f} s; {stage.must_be_whole()}"
 
 
-CASES = [is_stopped_when_the_rest_fits, its_disk_catches_up_first, its_writes_wait_when_asked]
+CASES = [is_stopped_when_the_rest_fits, its_disk_catches_up_first, its_disk_is_never_at_rest, its_writes_wait_when_asked]

@@ -1,12 +1,13 @@
 """No disk is damaged, whatever storage the hosts have, and whatever the operator asks for."""
 import contextlib
 import hashlib
+import json
 import os
 import signal
 import stat
 from pathlib import Path
 
-from hosts import Disk, Failed, Guest, Load, Wan
+from hosts import Disk, Failed, Guest, Load, Wan, wait_until
 from hosts.process import run
 from stage import Stage
 
@@ -146,6 +147,24 @@ def little_room(short):
         return reason
 
 
+def room_runs_out(short):
+    """Somebody fills host B's file system under the copy. The write that fails there was answered at host A already."""
+    load = Load(fill=32, disk=10, span=32)
+    with Stage(link=Wan("delay=5ms,rate=50Mbit/s"), load=load, memory=128, disk=Disk(mib=64, format="raw")) as stage:
+        a, b = stage.lab.a, stage.lab.b
+        b.run(["mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", IMAGES])
+        migration = stage.agents[a].begin(stage.guest.name, b, "--timeout", "1min")
+        wait_until(lambda: int(b.run(["du", "-sm", IMAGES]).stdout.split()[0]) > 1, 60, "the copy to begin")
+        b.run(["dd", "if=/dev/zero", f"of={IMAGES}/filler", "bs=1M", "count=96"], check=False)
+        report = json.loads(migration.communicate(timeout=90)[0])
+        if report["outcome"] != "rolled_back" or "No space left on device" not in report["reason"]:
+            raise Failed(f"expected a roll-back for want of room, got {report}")
+        if stage.settle() is not a:
+            raise Failed(f"the guest is not where it was: {stage.guest.states()}")
+        stage.must_be_whole()
+        return report["reason"]
+
+
 def local_ones_travel(short):
     """Without a flag: a raw disk of 512 MiB, with little in it, moves there, and back over what the guest left. It stays sparse."""
     load = Load(fill=32, disk=10, span=32)
@@ -193,4 +212,4 @@ class WithMedium(Disk):
                                 "<target dev='sda' bus='sata'/><readonly/></disk>")
 
 
-CASES = [in_the_network, one_device, of_another_guest, little_room, local_ones_travel, a_medium]
+CASES = [in_the_network, one_device, of_another_guest, little_room, room_runs_out, local_ones_travel, a_medium]
