@@ -75,6 +75,11 @@ __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(ByteSpan bytes, std
   for (; left > 0; --left, ++p) crc = _mm_crc32_u8(crc, std::to_integer<std::uint8_t>(*p));
   return crc;
 }
+
+bool avx2_hashes_faster(ByteSpan bytes) {
+  static const bool has_avx2 = __builtin_cpu_supports("avx2");
+  return has_avx2 && bytes.size() > XXH3_MIDSIZE_MAX;
+}
 #endif
 
 }  // namespace
@@ -104,13 +109,19 @@ std::uint32_t crc32c_portable(ByteSpan bytes, std::uint32_t seed) {
 
 std::uint64_t hash64(ByteSpan bytes, std::uint64_t seed) {
 #if defined(__x86_64__)
-  static const bool has_avx2 = __builtin_cpu_supports("avx2");
-  if (has_avx2 && bytes.size() > XXH3_MIDSIZE_MAX) return hash_avx2::hash64(bytes.data(), bytes.size(), seed);
+  if (avx2_hashes_faster(bytes)) return hash_avx2::hash64(bytes.data(), bytes.size(), seed);
 #endif
   return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
 }
 
 Hash128 hash128(ByteSpan bytes) {
+#if defined(__x86_64__)
+  if (avx2_hashes_faster(bytes)) {
+    Hash128 hash;
+    hash_avx2::hash128(bytes.data(), bytes.size(), hash.low, hash.high);
+    return hash;
+  }
+#endif
   const XXH128_hash_t h = XXH3_128bits(bytes.data(), bytes.size());
   return {h.low64, h.high64};
 }

@@ -11,5 +11,11 @@ std::uint64_t hash64(const std::byte* bytes, std::size_t size, std::uint64_t see
   return XXH3_64bits_withSeed(bytes, size, seed);
 }
 
+void hash128(const std::byte* bytes, std::size_t size, std::uint64_t& low, std::uint64_t& high) {
+  const XXH128_hash_t hash = XXH3_128bits(bytes, size);
+  low = hash.low64;
+  high = hash.high64;
+}
+
 }  // namespace dwcp::hash_avx2
 #endif

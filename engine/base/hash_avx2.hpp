@@ -10,6 +10,7 @@
 namespace dwcp::hash_avx2 {
 
 std::uint64_t hash64(const std::byte* bytes, std::size_t size, std::uint64_t seed);
+void hash128(const std::byte* bytes, std::size_t size, std::uint64_t& low, std::uint64_t& high);
 
 }  // namespace dwcp::hash_avx2
 #endif

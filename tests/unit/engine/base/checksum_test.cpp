@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "engine/base/long_hash.hpp"
+
 namespace dwcp {
 namespace {
 
@@ -67,6 +69,16 @@ TEST(Hash, LongInputHasThePublishedValues) {
   const ByteVector bytes = ascending(4096);
   EXPECT_EQ(hash64(bytes), 0xeb4b7c3707879151u);
   EXPECT_EQ(hash64(bytes, 42), 0x0c535f8a1bfd00adu);
+}
+
+// LongHash never asks for them.
+TEST(Hash, Of128BitsIsTheSameWithTheProcessorsVectors) {
+  for (const std::size_t length : {240, 241, 1024, 4096, 9999}) {
+    const ByteVector bytes = ascending(length);
+    LongHash plain;
+    plain.add(bytes);
+    EXPECT_EQ(hash128(bytes), plain.value()) << length;
+  }
 }
 
 TEST(Hash, DependsOnSeedAndContent) {
