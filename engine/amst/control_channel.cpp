@@ -120,6 +120,11 @@ void ControlChannel::wake() {
   if (connection_) connection_->wake.notify_all();
 }
 
+void ControlChannel::tell_news() {
+  if (connection_ && connection_->rests_until && connection_->rests_until == put_off_until(*connection_)) return;
+  wake();
+}
+
 void ControlChannel::send_heartbeat() {
   if (connection_) connection_->heartbeat_due = true;
   wake();
@@ -127,7 +132,7 @@ void ControlChannel::send_heartbeat() {
 
 void ControlChannel::released(Bytes amount) {
   if (connection_) connection_->released_since += amount;
-  wake();
+  tell_news();
 }
 
 void ControlChannel::add_to(Stats& stats) const {
@@ -145,13 +150,10 @@ Task<void> ControlChannel::write(Connection connection) {
   Failure reason;
   try {
     while (connection->open) {
-      if (only_acknowledgements_due(*connection) &&
-          connection->released_since < Bytes(life_.config.receive_window.value / window_shares)) {
-        const TimePoint due = acknowledgement_time(*connection);
-        if (life_.now() < due) {
-          co_await connection->wake.wait_until(due);
-          continue;
-        }
+      connection->rests_until = put_off_until(*connection);
+      if (connection->rests_until) {
+        co_await connection->wake.wait_until(*connection->rests_until);
+        continue;
       }
       ByteVector bytes = compose(*connection);
       if (!bytes.empty()) {
@@ -198,6 +200,14 @@ TimePoint ControlChannel::acknowledgement_time(ControlConnection& connection) co
     return connection.acknowledged_at + acknowledge_every;
   if (!connection.messages_wait_since) connection.messages_wait_since = life_.now();
   return *connection.messages_wait_since + acknowledge_messages_every;
+}
+
+std::optional<TimePoint> ControlChannel::put_off_until(ControlConnection& connection) const {
+  if (!only_acknowledgements_due(connection) ||
+      connection.released_since >= life_.config.receive_window / window_shares)
+    return std::nullopt;
+  const TimePoint due = acknowledgement_time(connection);
+  return life_.now() < due ? std::optional(due) : std::nullopt;
 }
 
 // Order matters: a stream is told to be gone only behind the acknowledgement of all that came over it.

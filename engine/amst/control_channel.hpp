@@ -35,6 +35,7 @@ struct ControlConnection {
   TimePoint acknowledged_at = TimePoint::min();  // when we last wrote an acknowledgement
   std::optional<TimePoint> messages_wait_since;  // for one: those that came, or were taken, and nothing else did
   Bytes released_since{0};                       // of the receive window
+  std::optional<TimePoint> rests_until;          // the writer, with nothing but acknowledgements to write
 };
 
 class ControlChannel {
@@ -59,6 +60,8 @@ class ControlChannel {
 
   // ---- what is to be told
   void wake();
+  // The same after each chunk: not for what goes with an acknowledgement that waits for its time anyway.
+  void tell_news();
   void send_heartbeat();
   void send_abort(Failure reason) { abort_to_tell_ = std::move(reason); }
   // The user has released so much of the receive window.
@@ -88,6 +91,8 @@ class ControlChannel {
   bool acknowledgement_due(const ControlConnection& connection) const;
   bool only_acknowledgements_due(const ControlConnection& connection) const;
   TimePoint acknowledgement_time(ControlConnection& connection) const;
+  // Until when all that is to be written may wait; nothing: it may not.
+  std::optional<TimePoint> put_off_until(ControlConnection& connection) const;
 
   static Task<void> read(std::shared_ptr<ControlChannel> self, Connection connection);
   static Task<void> handle(std::shared_ptr<ControlChannel> self, Connection connection, wire::FrameHeader header,

@@ -39,9 +39,10 @@ void ReceiveLedger::keep_apart(Channel channel) {
   }
 }
 
-const Delivery* ReceiveLedger::waiting() const {
-  const auto queue = std::ranges::find_if(rest_, [](const auto& one) { return !one.empty(); });
-  return queue == rest_.end() ? nullptr : &queue->front();
+const Delivery* ReceiveLedger::waiting(std::optional<Channel> of) const {
+  const Ready& queues = of ? apart_.at(*of) : rest_;
+  const auto queue = std::ranges::find_if(queues, [](const auto& one) { return !one.empty(); });
+  return queue == queues.end() ? nullptr : &queue->front();
 }
 
 std::optional<Delivery> ReceiveLedger::next(Ready& from) {

@@ -24,7 +24,7 @@ class ReceiveLedger {
   // From now on this channel is only for next(channel).
   void keep_apart(Channel channel);
   // What next() would give; null: nothing.
-  const Delivery* waiting() const;
+  const Delivery* waiting(std::optional<Channel> of = {}) const;
   bool some_are_apart() const { return !apart_.empty(); }
   // The freed bytes; 0 when the consumer does not hold this sequence.
   Bytes release(Sequence sequence);

@@ -5,29 +5,33 @@
 namespace dwcp::amst {
 
 Receiving::Receiving(SessionLife& life)
-    : life_(life),
-      budget_(life.config.receive_window),
-      memory_(life.config.receive_window / 2),
-      arrived_(life.platform, life.platform.control()) {}
+    : life_(life), budget_(life.config.receive_window), memory_(life.config.receive_window / 2) {}
 
 Task<Delivery> Receiving::receive(std::optional<Channel> of) {
-  if (of)
-    ledger_.keep_apart(*of);
-  else
-    rest_is_taken_ = true;
+  if (of) ledger_.keep_apart(*of);
+  platform::Event& arrived = arrived_.try_emplace(of, life_.platform, life_.platform.control()).first->second;
   for (;;) {
     if (life_.still_delivers())
       if (auto delivery = of ? ledger_.next(*of) : ledger_.next()) co_return std::move(*delivery);
     life_.throw_if_ended();
-    co_await arrived_.wait();
+    co_await arrived.wait();
   }
+}
+
+void Receiving::wake_users() {
+  for (auto& [channel, arrived] : arrived_) arrived.notify_all();
+}
+
+void Receiving::wake_takers() {
+  for (auto& [channel, arrived] : arrived_)
+    if (ledger_.waiting(channel)) arrived.notify_all();
 }
 
 Bytes Receiving::release(Sequence sequence) {
   const Bytes freed = ledger_.release(sequence);
   if (freed == Bytes(0)) return freed;
   budget_.give_back(freed);
-  arrived_.notify_all();  // a barrier may have opened
+  wake_takers();  // a barrier may have opened
   return freed;
 }
 
@@ -50,7 +54,7 @@ Failure Receiving::arrived(ReceivedChunk chunk) {
   payload_ += size;
   ++chunks_;
   held_max_ = std::max(held_max_, ledger_.held());
-  arrived_.notify_all();
+  wake_takers();
   return {};
 }
 
@@ -61,7 +65,8 @@ void Receiving::take_news(wire::Acknowledge& into) {
 }
 
 Failure Receiving::look() {
-  const Delivery* const unclaimed = rest_is_taken_ || !ledger_.some_are_apart() ? nullptr : ledger_.waiting();
+  const Delivery* const unclaimed =
+      arrived_.contains(std::nullopt) || !ledger_.some_are_apart() ? nullptr : ledger_.waiting();
   if (!unclaimed) {
     unclaimed_since_.reset();
     return {};

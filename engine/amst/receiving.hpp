@@ -16,7 +16,7 @@ class Receiving {
   // How much room in the window that gives back; 0 where there was nothing to release.
   Bytes release(Sequence sequence);
   // It has ended: whoever waits here looks again.
-  void wake_users() { arrived_.notify_all(); }
+  void wake_users();
 
   // ---- for data streams
   // Reads a stream's chunks into memory of the window; used on the stream's lane.
@@ -36,13 +36,14 @@ class Receiving {
   void add_to(Stats& stats) const;
 
  private:
+  void wake_takers();
+
   SessionLife& life_;
   ReceiveLedger ledger_;
   ReceiveBudget budget_;
   ReceiveMemory memory_;
-  platform::Event arrived_;
-  bool rest_is_taken_ = false;                // by receive() without a channel
-  std::optional<TimePoint> unclaimed_since_;  // has something waited for that
+  std::map<std::optional<Channel>, platform::Event> arrived_;  // for each that receive() was asked for
+  std::optional<TimePoint> unclaimed_since_;                   // has something waited for receive() without a channel
   Bytes payload_{0}, held_max_{0};
   std::uint64_t chunks_ = 0, duplicates_ = 0;
 };

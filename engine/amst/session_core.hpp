@@ -59,7 +59,7 @@ class SessionCore final : public SessionLife {
   // ---- for the parts
   void end(Failure reason, Farewell farewell) override;
   void update_state(std::string_view cause) override;
-  void tell_peer() override { control.wake(); }
+  void tell_peer() override { control.tell_news(); }
 
  private:
   Task<void> finish_in_order();
