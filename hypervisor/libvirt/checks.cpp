@@ -91,12 +91,11 @@ bool knows_zstd(virConnectPtr connection) {
   return std::min(daemon, library) >= libvirt_with_zstd;
 }
 
-void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts) {
+void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, unsigned long qemu) {
   const auto stays = [&](const std::string& why) {
     throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' cannot be moved: " + why);
   };
-  if (const auto objection = emulation_objection(facts.virt_type, qemu_version_of(connection, vm)); !objection.empty())
-    stays(objection);
+  if (const auto objection = emulation_objection(facts.virt_type, qemu); !objection.empty()) stays(objection);
   if (!facts.immobile.empty()) stays("it holds " + facts.immobile.front());
   const Domain domain = must_find(connection, vm);
   if (const int count = virDomainSnapshotNum(domain.get(), 0); count > 0)

@@ -12,8 +12,8 @@ void check_versions(virConnectPtr connection);
 // Whether the daemon, and the library here, know zstd for parallel migrations. Of QEMU libvirt does not tell.
 bool knows_zstd(virConnectPtr connection);
 
-// At the source. Throws Error(hypervisor_failed) naming what keeps the guest here.
-void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts);
+// At the source. Throws Error(hypervisor_failed) naming what keeps the guest here. `qemu`: its version.
+void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, unsigned long qemu);
 
 // At the destination, all but the guest's disks (host_disks.hpp). Throws Error(refused) naming what is missing and what
 // would be right. `host_uuid`: this one's.

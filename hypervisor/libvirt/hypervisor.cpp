@@ -175,7 +175,7 @@ Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
     };
     if (options.recover) return Leaving{description, nullptr, qemu()};  // it was checked when it left
     const DomainFacts facts = read_domain(description.xml).value();
-    check_departure(connection, vm, facts);
+    check_departure(connection, vm, facts, description.qemu_version);
     int autostart = 0;
     description.autostart = virDomainGetAutostart(domain.get(), &autostart) == 0 && autostart != 0;
     description.host_uuid = calls_.capabilities(connection).host_uuid;

@@ -1,12 +1,15 @@
 #include "hypervisor/libvirt/migration_call.hpp"
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
 
 namespace dwcp::libvirt {
 namespace {
 
 constexpr unsigned qemu_throttles_to = 99;  // percent
-constexpr int parallel_connections = 4;
+
+// Each is a thread of either QEMU. More of them than processors push one another's pages out of the caches.
+int parallel_connections() { return static_cast<int>(std::clamp(std::thread::hardware_concurrency(), 2U, 4U)); }
 
 struct Parameters {
   virTypedParameterPtr list = nullptr;
@@ -50,7 +53,7 @@ MigrationTerms terms_of(const migration::MoveOptions& options, const std::vector
   if (options.movement == migration::Movement::post_copy) terms.flags |= VIR_MIGRATE_POSTCOPY;
   if (options.movement == migration::Movement::carried) {
     terms.flags |= VIR_MIGRATE_PARALLEL;
-    terms.numbers.emplace_back(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, parallel_connections);
+    terms.numbers.emplace_back(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, parallel_connections());
     if (options.compress) {
       terms.flags |= VIR_MIGRATE_COMPRESSED;
       terms.texts.emplace_back(VIR_MIGRATE_PARAM_COMPRESSION, "zstd");
