@@ -28,6 +28,7 @@ enum class PathMode { automatic, datacenter, hybrid, internet };
 struct LimitsSection {
   unsigned incoming = 8;
   unsigned outgoing = 4;
+  std::optional<unsigned> lanes;
 };
 
 struct SecuritySection {

@@ -28,7 +28,11 @@ DWCP_TABLE(LimitsSection) {
       ObjectTable<LimitsSection>("limits", "How much this host does at once.")
           .optional("incoming", &LimitsSection::incoming, "Migrations to this host; more are refused.", Range{1, 256})
           .optional("outgoing", &LimitsSection::outgoing, "Migrations out of this host; more wait their turn.",
-                    Range{1, 256});
+                    Range{1, 256})
+          .optional("lanes", &LimitsSection::lanes,
+                    "Threads that read, write and encrypt streams; with 0 the agent's main thread does. Left out: 0 on "
+                    "one or two processors without RDMA, else one for each processor, up to 4.",
+                    Range{0, 64});
   return table;
 }
 

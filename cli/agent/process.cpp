@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
+#include <thread>
 
 #include "cli/agent/claim.hpp"
 #include "cli/agent/hypervisor.hpp"
@@ -85,17 +86,30 @@ std::unique_ptr<migration::Hypervisor> hypervisor_of(platform::native::NativePla
   return connect_hypervisor(platform, settings.libvirt);
 }
 
+bool has_rdma_device() {
+  std::error_code none;
+  return std::filesystem::directory_iterator("/sys/class/infiniband", none) != std::filesystem::directory_iterator();
+}
+
+// With two processors the hypervisor has the second one: lanes would take turns with control(), and each chunk would
+// pay for the change of threads. But a queue pair may block its lane for a second while it connects.
+bool has_lane_threads(const Settings& settings) {
+  return settings.lanes ? *settings.lanes > 0 : std::thread::hardware_concurrency() > 2 || has_rdma_device();
+}
+
 // What an agent's process is made of, in order. It is never destroyed: leave() says why.
 struct Life {
   explicit Life(const Settings& settings)
       : log(std::cerr, settings.log, std::getenv("JOURNAL_STREAM") == nullptr),
         platform({.process = settings.node.agent.node.text,
                   .root = settings.state,
+                  .lanes = settings.lanes.value_or(0),
                   .on_record =
                       [this](const platform::Record& record) {
                         log.write(record);
                         if (record.name == "agent.ready") notify_supervisor("READY=1");
-                      }}),
+                      },
+                  .lane_threads = has_lane_threads(settings)}),
         hypervisor(hypervisor_of(platform, settings)),
         node(platform, *hypervisor, with_invitations(settings)),
         server(node, settings.socket, settings.socket_group),

@@ -64,6 +64,7 @@ class Maker {
     out.socket = file_.control.socket;
     out.socket_group = file_.control.group;
     out.log = file_.log;
+    out.lanes = file_.limits.lanes;
     if (problems_.empty()) return out;
     return Failure(Errc::bad_configuration, config::to_failure(std::move(problems_)).detail);
   }

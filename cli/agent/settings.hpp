@@ -19,6 +19,7 @@ struct Settings {
   LogSection log;
   std::optional<CredentialFiles> credential_files;  // none: plain text
   std::vector<std::string> warnings = {};           // of what may be mended while the agent runs
+  std::optional<unsigned> lanes = {};               // none: as suits the processors
   std::filesystem::path authority = {};             // the folder that lets hosts join
 };
 

@@ -344,9 +344,10 @@ void StreamSender::State::tell_encoder() {
   acknowledged.clear();
 }
 
+// Where control() is the lane, its other work counts too: bytes look dearer than they are, rather than free.
 Duration StreamSender::State::lanes_time() const {
   const platform::StageTimes times = platform.processor_times();
-  const auto found = times.find("lanes");
+  const auto found = times.find(platform.lane(0) == platform.control() ? "control" : "lanes");
   return found == times.end() ? Duration(0) : found->second;
 }
 

@@ -90,14 +90,15 @@ struct NativePlatform::State {
         compute(options.compute_threads > 0 ? options.compute_threads : processors()),
         keep_control(control.get_executor()) {
     const unsigned count = options.lanes > 0 ? options.lanes : std::min(processors(), lanes_default_max);
-    for (unsigned i = 0; i < count; ++i) {
+    for (unsigned i = 0; options.lane_threads && i < count; ++i) {
       Context& context = *lanes.emplace_back(std::make_unique<Context>());
       keep_lanes.emplace_back(context.get_executor());
       lane_threads.emplace_back([&context] { context.run(); });
       pthread_setname_np(lane_threads.back().native_handle(), ("dwcp-lane" + std::to_string(i)).substr(0, 15).c_str());
     }
-    rdma.emplace(lanes.front()->get_executor());
+    rdma.emplace(lane(0));
   }
+  Executor lane(unsigned index) { return (lanes.empty() ? control : *lanes.at(index)).get_executor(); }
   // First every thread ends, then every coroutine is destroyed, then what coroutines refer to.
   ~State() {
     for (auto& lane : lanes) lane->stop();
@@ -151,8 +152,8 @@ void NativePlatform::stop() {
 }
 
 Executor NativePlatform::control() { return state_->control.get_executor(); }
-unsigned NativePlatform::lanes() const { return static_cast<unsigned>(state_->lanes.size()); }
-Executor NativePlatform::lane(unsigned index) { return state_->lanes.at(index)->get_executor(); }
+unsigned NativePlatform::lanes() const { return std::max(1U, static_cast<unsigned>(state_->lanes.size())); }
+Executor NativePlatform::lane(unsigned index) { return state_->lane(index); }
 
 WallTime NativePlatform::wall_time() const {
   return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
@@ -188,7 +189,8 @@ Bytes NativePlatform::memory_available() { return state_->memory.available(); }
 
 StageTimes NativePlatform::processor_times() {
   StageTimes times = state_->compute.times();
-  for (auto& thread : state_->lane_threads) times["lanes"] += processor_time_of(thread.native_handle());
+  Duration& of_lanes = times["lanes"];
+  for (auto& thread : state_->lane_threads) of_lanes += processor_time_of(thread.native_handle());
   times["control"] = processor_time_of(state_->control_thread);
   return times;
 }

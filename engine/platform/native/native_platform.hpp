@@ -19,6 +19,7 @@ struct Options {
   unsigned file_threads = 4;               // that block in file operations, >= 1
   std::optional<std::uint64_t> seed = {};  // of random(); without it unpredictable
   RecordSink on_record = {};               // called on control; empty: records are dropped
+  bool lane_threads = true;                // false: there is one lane, and that is control()
 };
 
 class NativePlatform : public Platform {

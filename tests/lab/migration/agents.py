@@ -113,14 +113,18 @@ def make_certificates(lab):
 
 
 class Agents:
-    """Both agents, for a `with`. `programs` are those of hosts, by name, that have another one than today's."""
+    """Both agents, for a `with`. `programs` are those of hosts, by name, that have another one than today's; `lanes` are their
+    `limits.lanes`."""
 
-    def __init__(self, lab, settings="", programs=None):
+    def __init__(self, lab, settings="", programs=None, lanes: dict[str, int] | None = None):
         self.lab = lab
         make_certificates(lab)
         self.of = {name: Agent(lab, host, settings, (programs or {}).get(name, PROGRAM)) for name, host in lab.hosts.items()}
         for agent in self.of.values() if programs else ():
             agent.kind = []  # a released program knows one kind only
+        for name, count in (lanes or {}).items():
+            if self.of[name].program == PROGRAM:
+                self.of[name].settings = f"limits: {{lanes: {count}}}\n{settings}"
 
     def __enter__(self):
         for agent in self.of.values():

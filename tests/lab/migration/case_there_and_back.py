@@ -2,13 +2,17 @@
 import re
 
 from hosts import Disk, Failed, Load, wait_until
-from stage import Stage
+from stage import LANES, Stage
 
 
 def pre_copy(short):
     with Stage() as stage:
         for _ in range(2 if short else 20):
             stage.move()
+        for name, lanes in LANES.items():
+            spent = stage.agents.of[name].status()["processor_time_s"]
+            if (spent["lanes"] > 0) != (lanes > 0):
+                raise Failed(f"host {name} is to have {lanes} lanes, and has spent {spent}")
         return f"{stage.must_be_whole()}"
 
 

@@ -6,6 +6,7 @@ from agents import Agents
 from hosts import Failed, Guest, Lab, Load, Veth, wait_until
 
 SETTLE_LIMIT = 90  # seconds, until both agents' journals agree again
+LANES = {"A": 2, "B": 0}  # as on a large host and on a small one, whatever this machine is
 
 
 class Stage:
@@ -23,7 +24,7 @@ class Stage:
         with contextlib.ExitStack() as stack:
             options = {"congestion": self.congestion} if self.congestion else {}
             self.lab = stack.enter_context(Lab(self.link, libvirt=self.libvirt, **options))
-            self.agents = stack.enter_context(Agents(self.lab, self.settings, self.programs))
+            self.agents = stack.enter_context(Agents(self.lab, self.settings, self.programs, LANES))
             self.guest = Guest(self.lab, memory=self.memory, load=self.load, disk=self.disk, cpu=self.cpu,
                                installed=self.installed, agent=self.agent)
             self.guest.start(self.lab.a)

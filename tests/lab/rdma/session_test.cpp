@@ -143,5 +143,24 @@ TEST_P(AmstRdma, ChangesOverToTcpAndBackUnderLoad) {
   });
 }
 
+// As in the agent of a small host.
+struct AmstRdmaOnControl : AmstRdma {
+  AmstRdmaOnControl() : AmstRdma(false) {}
+};
+INSTANTIATE_TEST_SUITE_P(Tls, AmstRdmaOnControl, ::testing::Values(true));
+
+TEST_P(AmstRdmaOnControl, CarriesEveryChunkOnceThoughAQueuePairFails) {
+  config_.rdma_retry = 1s;
+  run([&]() -> Task<void> {
+    co_await open();
+    co_await send_while([&] { return !all_by(Carrier::rdma); });
+    co_await break_one("left");
+    co_await send_while([&] { return count_by(Carrier::tcp) == 0; });
+    co_await send_while([&] { return !all_by(Carrier::rdma); });
+    co_await send(amount() / 4);
+    co_await finish();
+  });
+}
+
 }  // namespace
 }  // namespace dwcp::amst::test

@@ -28,6 +28,7 @@ constexpr Bytes chunk_size = KiB(256);
 // The parameter: whether the sides authenticate each other by certificates (TLS), or speak plain text.
 class AmstRdma : public ::testing::TestWithParam<bool> {
  protected:
+  explicit AmstRdma(bool lane_threads = true) : lane_threads_(lane_threads) {}
   void TearDown() override;
   void run(std::function<Task<void>()> body);
   // Makes the session; the dialing side reaches the other at `address`.
@@ -65,10 +66,14 @@ class AmstRdma : public ::testing::TestWithParam<bool> {
   Task<void> receive();
   void take(const platform::Record& record);
 
+  const bool lane_threads_;
   platform::native::TemporaryFolder folder_;
   std::map<std::pair<std::string, std::string>, std::size_t> said_;
-  platform::native::BreakablePlatform platform_{
-      {.root = folder_.path(), .lanes = 2, .compute_threads = 1, .on_record = [this](const auto& r) { take(r); }}};
+  platform::native::BreakablePlatform platform_{{.root = folder_.path(),
+                                                 .lanes = 2,
+                                                 .compute_threads = 1,
+                                                 .on_record = [this](const auto& r) { take(r); },
+                                                 .lane_threads = lane_threads_}};
   TimePoint began_{};
   std::uint64_t sent_ = 0;
   std::set<std::uint64_t> arrived_;

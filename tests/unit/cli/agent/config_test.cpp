@@ -68,7 +68,7 @@ peers:
 session: {streams: 3, streams_min: 2, congestion: bbr, rdma: false, rate_limit: 200Mbit/s, courtesy: false, chunk: 1MiB, window: 32MiB, resume_timeout: 2min, connect_timeout: 3s}
 encoding: {memory: 64MiB, delta_cache: 0B, match_window: 1GiB, kept_windows: 2GiB, keep_window: 5min, share_windows: true, compress: false}
 migration: {max_downtime: 50ms, timeout: 10min, on_timeout: pause, throttle_max: 20}
-limits: {incoming: 2, outgoing: 1}
+limits: {incoming: 2, outgoing: 1, lanes: 3}
 security: {plain_text: true, authority: /a}
 libvirt: {uri: "qemu:///session", socket: /x, runtime: /y, disk_folders: [/d], set_clock: true, overcommit: true}
 control: {socket: /z/control.sock, group: root}
@@ -111,6 +111,7 @@ place: {site: paris, rack: r1, has: [gpu], port: 25Gbit/s, uplink: 100Gbit/s}
   EXPECT_EQ(settings->node.policy.throttle_max, 20u);
   EXPECT_EQ(agent.incoming_max, 2u);
   EXPECT_EQ(settings->node.outgoing_max, 1u);
+  EXPECT_EQ(settings->lanes, 3u);
   EXPECT_EQ(settings->authority, "/a");
   EXPECT_EQ(settings->libvirt.uri, "qemu:///session");
   EXPECT_EQ(settings->libvirt.socket, "/x");

@@ -49,6 +49,13 @@ TEST_F(NativeCompute, MeasuresProcessorTimeNotWaiting) {
   });
 }
 
+TEST(NativeLanes, WithoutThreadsAreControl) {
+  NativePlatform platform({.lanes = 3, .lane_threads = false});
+  EXPECT_EQ(platform.lanes(), 1u);
+  EXPECT_TRUE(platform.lane(0) == platform.control());
+  EXPECT_EQ(platform.processor_times().at("lanes"), Duration(0));
+}
+
 TEST_F(NativeCompute, CountsWhatTheLanesAndControlDidBesideTheJobs) {
   run([&]() -> Task<void> {
     const StageTimes before = platform_.processor_times();
