@@ -20,6 +20,9 @@ constexpr Duration line_of_slow_pipes = std::chrono::milliseconds(80);  // where
 constexpr Bytes pipe_line_least = KiB(128);
 constexpr Bytes hypervisors_say = KiB(256);  // to each other, at most, before the guest travels
 
+// Nothing remains before the first round either: while the destination's hypervisor starts, or disks are copied.
+bool has_sent_all(const OutgoingStatus& guest) { return guest.rounds > 0 && guest.remaining == Bytes(0); }
+
 }  // namespace
 
 Task<void> Outgoing::steer() {
@@ -53,7 +56,7 @@ Task<void> Outgoing::until_next_look(const Decision& last) {
   if (last.switchover_limit > Bytes(0) || last.eta > far_from_end)
     co_return co_await platform::sleep_for(agent_->platform, look_every);
   do co_await platform::sleep_for(agent_->platform, glance_every);
-  while (agent_->platform.now() < next && guest_->status().remaining > Bytes(0));
+  while (agent_->platform.now() < next && !has_sent_all(guest_->status()));
 }
 
 // Also at the stream's end, since a switchover may take less time than passes between two looks.
@@ -174,7 +177,11 @@ Task<void> Outgoing::act(const Decision& decision) {
 void Outgoing::look_at_pipes() {
   const TimePoint now = agent_->platform.now();
   const amst::Stats session = session_->stats();
-  if (!pipe_path_) pipe_path_.emplace(now);
+  if (!pipe_path_ || pipes_->written() == Bytes(0)) {
+    // Neither a probe nor the time that hypervisors take to begin tells what pipes carry.
+    pipe_path_.emplace(now);
+    pipes_carried_ = session.payload_acknowledged;
+  }
   if (session.window >= pipe_line_) pipe_path_->was_full();
   if (session.payload_acknowledged > pipes_carried_)
     pipe_path_->acknowledged(session.payload_acknowledged - pipes_carried_, session.queued > Bytes(0));
@@ -293,8 +300,11 @@ void Outgoing::size_pipe_line(const Decision& decision, const Measurement& now) 
   const bool known = pipe_path_ && pipe_path_->carries() > BitRate(0);
   const Bytes at_the_end = bytes_in(decision.way_and_back + line_of_slow_pipes, now.link);
   const Bytes of_slow_path = known ? at_the_end + (now.remaining + disks_behind()) / 2 : pipe_line_usual;
+  // In a datacenter much of a guest has travelled before the pipes have a rate of their own.
+  const mode::Detector* path = agent_->paths.find(entry_.partner);
+  const BitRate rate = !known && path && path_is_fast() ? path->rate() : now.link;
   pipe_line_ = std::max(std::clamp(of_slow_path, pipe_line_least, pipe_line_usual),
-                        bytes_in(decision.way_and_back + line_of_pipes, now.link));
+                        bytes_in(decision.way_and_back + line_of_pipes, rate));
   pipes_->set_bulk_limit(pipe_line_);
 }
 

@@ -30,7 +30,7 @@ class Arrivals {
   Arrivals& operator=(const Arrivals&) = delete;
 
   Task<void> send(Bytes size) {
-    std::vector<Slice> payload(1, Slice::adopt(ByteVector(size.value)));
+    std::vector<Slice> payload(1, zeros_.sub(0, size.value));
     const amst::ChunkOptions options{.channel = pages_channel, .tag = size.value};
     co_await session_.send(options, std::move(payload));
   }
@@ -65,6 +65,7 @@ class Arrivals {
   platform::Platform& platform_;
   amst::Session& session_;
   platform::Event arrived_;
+  const Slice zeros_ = Slice::adopt(ByteVector(chunk_most.value));
   const TimePoint began_ = platform_.now();
   std::vector<Mark> marks_;  // at most one for each chunk
   Bytes sum_{0};

@@ -42,6 +42,14 @@ TEST(Watching, TellsWhatTheGuestSaysAndWhatThePathDoes) {
   EXPECT_FALSE(moves.source->paths.find(node_b)->rate_is_least());
 }
 
+TEST(Watching, IsNoCloserBeforeTheFirstRound) {
+  Moves moves;
+  moves.from.at_first = {};
+  moves.begin();
+  moves.pass(1s);
+  EXPECT_THAT(moves.told.size(), Between(20u, 22u));
+}
+
 TEST(Watching, IsTenTimesAsCloseWhileAGuestWithNothingLeftMayNotStop) {
   Moves moves;
   Leaving& guest = moves.begin();
@@ -214,6 +222,18 @@ TEST(Watching, LetsPipesFillAPathThatHoldsMoreThanTheUsualLine) {
   const double line = number(moves.session().stats().window);
   EXPECT_GT(line, 1.2e6);
   EXPECT_NEAR(line, number(bytes_in(40ms, moves.told.back().link)), 150e3);
+}
+
+TEST(Watching, GivesPipesTheLineOfAKnownPathUntilTheyHaveARate) {
+  Moves moves({.rate = Mbit(2000), .delay = 100us});
+  moves.know_path(Mbit(2000), 200us);
+  moves.begin();
+  moves.pass(1s);  // the hypervisors begin
+  moves.pours(without_end);
+  moves.pass(20ms);
+  EXPECT_NEAR(number(moves.session().stats().window), 5e6, 0.3e6);
+  moves.pass(450ms);
+  EXPECT_NEAR(number(moves.told.back().link), 2e9, 0.4e9);
 }
 
 TEST(Watching, ReadsAStreamAheadByAThirdOfTheDowntimeAndWhatIsLeftOfTheRound) {
