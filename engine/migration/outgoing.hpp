@@ -46,6 +46,8 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   Task<void> begin();
   bool may_choose() const;
   bool path_is_fast() const;
+  // The rate that is known of the path is the line's, and no processor's.
+  bool line_limits() const;
   // What the path carries, where that is little enough for carried streams to be compressed.
   std::optional<BitRate> rate_worth_compressing() const;
   Task<void> choose();

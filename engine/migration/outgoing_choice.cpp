@@ -13,6 +13,10 @@ constexpr std::uint64_t probe_share = 64;  // of the guest's memory, at most, go
 // Of a path, for each core: half of what one compresses of usual memory, since guests and the transport want it, too.
 constexpr BitRate compressed_per_core(1'500'000'000);
 constexpr unsigned compressing_cores_max = 4;  // a hypervisor has no more streams
+// Of a path that encoded memory keeps full, for each core. One guest's pages are planned in turn: further cores are
+// for further guests.
+constexpr BitRate encoded_per_core(600'000'000);
+constexpr std::size_t encoding_cores_max = 2;
 
 bool is_left_open(const Agent::State& agent, const Request& request) {
   return request.movement == Movement::pre_copy && request.encoding == Encoding::by_path && agent.hypervisor.carries();
@@ -32,6 +36,13 @@ bool is_outrun(const Agent::State& agent, const mode::Detector* path) {
   return path && path->rate() > BitRate(0) && path->rate() < most;
 }
 
+// A gigabit line is a datacenter's, and yet fewer bytes are there sooner. Who names a mode is taken at their word.
+bool encoding_keeps_up(const Agent::State& agent, const Request& request, const mode::Detector* path) {
+  if (request.mode || !path || path->insisted()) return false;
+  const std::size_t guests = agent.outgoing.size() + (agent.outgoing.contains(request.vm) ? 0 : 1);
+  return path->rate() < encoded_per_core * std::min(agent.platform.compute().cores() / guests, encoding_cores_max);
+}
+
 // Of a path that was tried for a datacenter's, and is one: its mode follows a dwell time later.
 bool proves_fast(const mode::Detector* path) {
   return path && path->mode() == mode::Mode::hybrid && !path->insisted() && path->rtt() < mode::Detector::near_rtt &&
@@ -45,23 +56,32 @@ bool Outgoing::may_choose() const { return is_left_open(*agent_, request_); }
 bool Outgoing::path_is_fast() const { return is_fast(*agent_, request_, entry_.partner); }
 
 Movement Agent::movement_to(const NodeId& node, const Request& request) const {
-  return is_left_open(*state_, request) && is_fast(*state_, request, node) ? Movement::carried : request.movement;
+  // A lower bound will be probed again, and is the best guess until then.
+  const bool carried = is_left_open(*state_, request) && is_fast(*state_, request, node) &&
+                       !encoding_keeps_up(*state_, request, state_->paths.find(node));
+  return carried ? Movement::carried : request.movement;
+}
+
+bool Outgoing::line_limits() const {
+  const mode::Detector* path = agent_->paths.find(entry_.partner);
+  return path && (!path->rate_is_least() || probe_filled_line_);
 }
 
 // Where processors were what limited, compressing would only take them longer.
 std::optional<BitRate> Outgoing::rate_worth_compressing() const {
   const mode::Detector* path = agent_->paths.find(entry_.partner);
-  if (!path_is_fast() || !is_outrun(*agent_, path) || (path->rate_is_least() && !probe_filled_line_)) return {};
+  if (!path_is_fast() || !is_outrun(*agent_, path) || !line_limits()) return {};
   return path->rate();
 }
 
 Task<void> Outgoing::choose() {
-  if (!may_choose()) co_return;
+  if (!may_choose() && movement_ != Movement::carried) co_return;
   const mode::Detector* path = agent_->paths.find(entry_.partner);
   const bool in_doubt = path_is_fast() && is_outrun(*agent_, path) && path->rate_is_least();
   if (!request_.mode && (in_doubt || !agent_->paths.mode(entry_.partner)))
     probe_filled_line_ = co_await probe_path(*agent_, *session_, memory_ / probe_share);
-  if (path_is_fast()) movement_ = Movement::carried;
+  const bool encoding_pays = line_limits() && encoding_keeps_up(*agent_, request_, agent_->paths.find(entry_.partner));
+  if (path_is_fast() && !encoding_pays) movement_ = Movement::carried;
 }
 
 // A path that carries far less than it did, as after a failure of the better one.

@@ -1,4 +1,4 @@
-"""Over 1 Gbit/s carried streams are compressed: by QEMU where libvirt can ask for that, else by the agents."""
+"""Over 1 Gbit/s memory is encoded. Carried streams are compressed: by QEMU where libvirt can ask for that, else by the agents."""
 from case_libvirtd import library_of
 from hosts import Disk, Failed, Load, Veth
 from stage import Stage
@@ -15,14 +15,24 @@ def there_and_back(stage: Stage, events: set[str], *options: str) -> str:
     """`events`: which of the two that tell who compresses each source has."""
     for _ in range(2):
         source = stage.here()
-        # Without the kind of `run --kind`: the path is probed only where the choice is left open.
-        report = stage.agents[source].ask("migrate", "vm1", "--to", stage.lab.other(source).name, "--json", *options)
-        if (report["outcome"], report["movement"]) != ("completed", "carried") or report["bytes_wire"] > TEXT_MIB << 20:
+        report = stage.move("--carry", *options)
+        if report["movement"] != "carried" or report["bytes_wire"] > TEXT_MIB << 20:
             raise Failed(f"it was not carried and compressed: {report}\n{stage.logs()}")
         seen = {name for name in ("hypervisors_compress", "begins_anew") if f"migration.{name}" in stage.agents[source].log()}
         if seen != events:
             raise Failed(f"the source has {seen}, not {events}:\n{stage.logs()}")
     return f"{report['bytes_wire'] / 1e6:.0f} MB; {stage.must_be_whole()}"
+
+
+def encoded_by_itself(short):
+    """The second time each source knows the path from a migration."""
+    with stage_with("11") as stage:
+        for agent in stage.agents.of.values():
+            agent.kind = []
+        for _ in range(4):
+            if (report := stage.move())["movement"] == "carried":
+                raise Failed(f"it was not encoded: {report}\n{stage.logs(6000)}")
+        return f"{stage.must_be_whole()}"
 
 
 def by_qemu(short):
@@ -49,4 +59,4 @@ def one_qemu_knows_no_zstd(short):
         return there_and_back(stage, {"hypervisors_compress", "begins_anew"}, "--copy-storage")
 
 
-CASES = [by_qemu, by_qemu_beside_a_disk, by_the_agents, one_qemu_knows_no_zstd]
+CASES = [encoded_by_itself, by_qemu, by_qemu_beside_a_disk, by_the_agents, one_qemu_knows_no_zstd]

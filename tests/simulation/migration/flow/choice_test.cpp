@@ -20,14 +20,18 @@ TEST(Choosing, CarriesOnNearPathsThatAreFastOrMayBe) {
     bool can_carry = true;
   };
   for (const Case& one :
-       {Case{"a datacenter", Mbit(1000), 1ms, false, true}, Case{"processors limited it", Mbit(300), 9ms, true, true},
+       {Case{"a datacenter", Mbit(1200), 1ms, false, true},
+        Case{"encoding keeps it full", Mbit(1000), 1ms, false, false},
+        Case{"the same, called a datacenter's", Mbit(1000), 1ms, false, true, datacenter},
+        Case{"the same, configured as one", Mbit(1000), 1ms, false, true, {}, datacenter},
+        Case{"processors limited it", Mbit(300), 9ms, true, true},
         Case{"too little to hope for more", Mbit(299), 1ms, true, false},
         Case{"it was full", Mbit(300), 1ms, false, false}, Case{"not next door", Mbit(300), 10ms, true, false},
         Case{"far", Mbit(1000), 80ms, true, false}, Case{"asked for", Mbit(300), 1ms, true, false, hybrid},
         Case{"asked for a datacenter", Mbit(1), 80ms, false, true, datacenter},
         Case{"configured", Mbit(300), 1ms, true, false, {}, hybrid},
         Case{"configured, and never measured", Mbit(0), 0ms, true, false, {}, hybrid},
-        Case{"the hypervisor cannot", Mbit(1000), 1ms, false, false, {}, {}, false}}) {
+        Case{"the hypervisor cannot", Mbit(2000), 1ms, false, false, {}, {}, false}}) {
     Moves moves(quick_line, {.node = {}, .session = {.streams = 1}, .encoding = {}, .mode = {one.configured, {}}});
     leave_open(moves);
     moves.request.mode = one.asked;
@@ -70,18 +74,36 @@ TEST(Choosing, ProbesAgainBeforeItCompressesForARateThatProcessorsLimited) {
     Moves moves({.rate = Mbit(10'000), .delay = 50us});
     leave_open(moves);
     moves.from.memory = GiB(1);
-    moves.know_path(Mbit(1000), 100us, at_least);
+    moves.know_path(Mbit(2000), 100us, at_least);
     moves.begin();
     EXPECT_EQ(moves.from.out.back().compress, !at_least);
   }
 }
 
-TEST(Choosing, CompressesForALineThatItsProbeFilled) {
-  Moves moves({.rate = Mbit(1000), .delay = 50us});
+TEST(Choosing, EncodesOrCompressesForALineThatItsProbeFilled) {
+  struct Case {
+    BitRate rate;
+    bool open, carried;
+  };
+  for (const Case& one : {Case{Mbit(500), true, false}, Case{Mbit(1000), true, false}, Case{Mbit(1000), false, true},
+                          Case{Mbit(2000), true, true}}) {
+    Moves moves({.rate = one.rate, .delay = 50us});
+    if (one.open) leave_open(moves);
+    moves.from.memory = GiB(1);
+    moves.begin();
+    EXPECT_EQ(moves.from.out.back().movement, one.carried ? Movement::carried : Movement::pre_copy)
+        << to_string(one.rate);
+    EXPECT_EQ(moves.from.out.back().compress, one.carried) << to_string(one.rate);
+  }
+}
+
+TEST(Choosing, CarriesOverAGigabitWhileOtherGuestsHaveTheProcessors) {
+  Moves moves(quick_line);
   leave_open(moves);
-  moves.from.memory = GiB(1);
+  moves.know_path(Mbit(1000), 1ms);
+  moves.source->outgoing[VmId("other")] = [] { return false; };
   moves.begin();
-  EXPECT_TRUE(moves.from.out.back().compress);
+  EXPECT_EQ(moves.from.out.back().movement, Movement::carried);
 }
 
 TEST(Choosing, DoesNotCompressForARateThatAProcessorMayHaveLimited) {
@@ -135,7 +157,7 @@ TEST(APathThatWasTriedForADatacenters, IsNotLeftWhileItsModeLagsBehind) {
 // It was a datacenter's, and carries a megabyte a second now.
 struct WrongChoice : Moves {
   explicit WrongChoice(AgentConfig config = {}) : Moves({.rate = Mbit(8), .delay = 1ms}, std::move(config)) {
-    know_path(Mbit(1000), 2ms);
+    know_path(Mbit(1200), 2ms);
     leave_open(*this);
     from.at_first.remaining = MiB(16);
   }
