@@ -18,7 +18,7 @@ topology:
 vms:
   guest:
     host: a
-    memory: 512MiB
+    memory: 640MiB
     content: {zero: 10%, repetitive: 20%, low_entropy: 30%, random: 40%}
     dirty: {pattern: zipf, rate: 4MB/s, working_set: 32MiB}
 
@@ -41,6 +41,7 @@ faults:
 expect:
   - migrations.completed == 1
   - memory.wrong_pages == 0
+  - migration.total_time_s > 4.4s  # all five come under traffic
   - amst.bytes_resent == 0
   # 300 ms of what a line carries take ten times as long when it falls to a tenth just as the guest stops.
   - migration.downtime_s < 4s
