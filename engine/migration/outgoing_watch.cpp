@@ -300,11 +300,13 @@ void Outgoing::size_pipe_line(const Decision& decision, const Measurement& now) 
   const bool known = pipe_path_ && pipe_path_->carries() > BitRate(0);
   const Bytes at_the_end = bytes_in(decision.way_and_back + line_of_slow_pipes, now.link);
   const Bytes of_slow_path = known ? at_the_end + (now.remaining + disks_behind()) / 2 : pipe_line_usual;
-  // In a datacenter much of a guest has travelled before the pipes have a rate of their own.
-  const mode::Detector* path = agent_->paths.find(entry_.partner);
-  const BitRate rate = !known && path && path_is_fast() ? path->rate() : now.link;
-  pipe_line_ = std::max(std::clamp(of_slow_path, pipe_line_least, pipe_line_usual),
-                        bytes_in(decision.way_and_back + line_of_pipes, rate));
+  const Duration line = decision.way_and_back + line_of_pipes;
+  Bytes of_fast_path = bytes_in(line, now.link);
+  // In a datacenter much of a guest has travelled before the pipes have a rate of their own. That of the path may be
+  // out of date, so it is believed only as far as this session has carried something.
+  if (const mode::Detector* path = agent_->paths.find(entry_.partner); !known && path && path_is_fast())
+    of_fast_path = std::min(bytes_in(line, path->rate()), now.wire_bytes_acked / 2);
+  pipe_line_ = std::max(std::clamp(of_slow_path, pipe_line_least, pipe_line_usual), of_fast_path);
   pipes_->set_bulk_limit(pipe_line_);
 }
 

@@ -17,6 +17,7 @@ constexpr Bytes backlog_tells = KiB(256);
 constexpr Bytes burst_most = MiB(8);  // that a shaped line takes as fast as processors give it
 constexpr Duration look_at_backlog_every = std::chrono::milliseconds(3);
 constexpr BitRate line_filled(10'000'000'000);
+constexpr unsigned above_mean_most = 8;  // the rate of streams that double it with each round trip, at the probe's end
 
 // What was acknowledged of a probe, and when.
 class Arrivals {
@@ -46,7 +47,9 @@ class Arrivals {
     if (to == marks_.end()) return BitRate(0);
     // On a fast path all of that may be acknowledged at once.
     const Mark first = from != to ? *from : to == marks_.begin() ? Mark{began_} : *std::prev(to);
-    return rate_of(to->sum - first.sum, to->time - first.time);
+    // Acknowledgements that come together are a microsecond apart, on any path.
+    const BitRate most = rate_of(sum_, platform_.now() - began_) * above_mean_most;
+    return std::min(most, rate_of(to->sum - first.sum, to->time - first.time));
   }
 
  private:

@@ -145,6 +145,19 @@ TEST(AProbe, FindsALineThatHoldsItBackOnlyAfterABurst) {
   }
 }
 
+TEST(AProbe, IsNotMisledByAcknowledgementsThatComeTogether) {
+  Dialed ends({.rate = Mbit(40'000), .delay = 10us, .queue = MiB(4)});
+  amst::Session& session = *ends.sessions[Ends::a];
+  ends.link->cut();
+  std::optional<bool> filled;
+  const auto job = ends.start(Ends::a, store(probe_path(*ends.source, session, MiB(16)), filled));
+  ends.pass(100ms);
+  ends.link->restore();
+  ends.pass(3s);
+  ASSERT_TRUE(job->over);
+  EXPECT_LT(ends.path().rate(), Mbit(11));
+}
+
 TEST(AProbe, SendsBetweenOneAndSixteenMebibytesOrNothing) {
   for (const auto& [most, sent] :
        {std::pair(KiB(1023), KiB(0)), std::pair(MiB(1), MiB(1)), std::pair(GiB(1), MiB(16))}) {

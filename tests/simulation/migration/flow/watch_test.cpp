@@ -231,8 +231,10 @@ TEST(Watching, GivesPipesTheLineOfAKnownPathUntilTheyHaveARate) {
   moves.pass(1s);  // the hypervisors begin
   moves.pours(without_end);
   moves.pass(20ms);
+  EXPECT_LT(number(moves.session().stats().window), 1.3e6) << "it may have become slow";
+  moves.pass(100ms);
   EXPECT_NEAR(number(moves.session().stats().window), 5e6, 0.3e6);
-  moves.pass(450ms);
+  moves.pass(350ms);
   EXPECT_NEAR(number(moves.told.back().link), 2e9, 0.4e9);
 }
 
