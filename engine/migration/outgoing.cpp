@@ -273,6 +273,8 @@ Task<void> Outgoing::listen() {
     if (const auto* missing = std::get_if<Missing>(&message); missing && sender_) {
       sender_->resend(*missing);
     } else if (const auto* refuse = std::get_if<Refuse>(&message)) {
+      // Where it is this host's hypervisor that gave up, that says why.
+      co_await guest_->allow_switchover(Bytes(0));
       throw Error(Errc::refused, refuse->reason);
     } else if (const auto* prepared = std::get_if<Prepared>(&message); prepared && prepared->epoch == entry_.epoch) {
       if (sender_ && !all_sent_)

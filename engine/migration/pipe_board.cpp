@@ -6,6 +6,7 @@
 #include "engine/hde/codec_chooser.hpp"
 #include "engine/hde/page.hpp"
 #include "engine/hde/sample.hpp"
+#include "engine/migration/compressing.hpp"
 
 namespace dwcp::migration {
 namespace {
@@ -59,7 +60,7 @@ struct PipeBoard::Side {
   }
 };
 
-class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<Line> {
+class PipeBoard::Line final : public Pipe, public Compressing, public std::enable_shared_from_this<Line> {
  public:
   Line(std::shared_ptr<Side> side, PipeId id, PipeTraits traits)
       : side_(std::move(side)),
@@ -77,6 +78,7 @@ class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<L
   Task<void> write(ByteSpan bytes) override { return give(Slice::copy_of(bytes)); }
   Task<void> give(Slice bytes) override;
   Task<void> end() override;
+  bool compresses() const override { return compresses_; }
 
   void take(const PipePiece& piece, amst::Delivery delivery);
   void wake() { changed_.notify_all(); }
@@ -104,6 +106,7 @@ class PipeBoard::Line final : public Pipe, public std::enable_shared_from_this<L
   // Offsets of pieces that are being compressed, or wait for their turn or the session.
   std::set<std::uint64_t> unsent_;
   hde::CodecChooser chooser_;
+  bool compresses_ = false;  // not for a trial only
 
   std::map<std::uint64_t, amst::Delivery> pieces_;  // by offset
   std::uint64_t read_ = 0;                          // where the next piece begins
@@ -238,6 +241,7 @@ Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
     Packed packed{};
   };
   chooser_.observe_link(side_->link > BitRate(0) ? side_->link : side_->session->path().delivery_rate);
+  compresses_ = chooser_.best() != hde::Codec::none;
   auto job = std::make_shared<Job>(Job{std::move(bytes), chooser_.choose()});
   if (job->codec == hde::Codec::none) co_return Packed{};
   std::function<platform::WorkList()> work = [job] {

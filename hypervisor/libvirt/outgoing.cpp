@@ -103,6 +103,7 @@ Task<void> Departure::accept_streams() {
     auto pipe = pipes_->open({.purpose = static_cast<std::uint8_t>(purpose),
                               .urgent = !in_bulk && !order,
                               .compress = in_bulk && !options_.compress});
+    if (auto tells = std::dynamic_pointer_cast<migration::Compressing>(pipe)) stream_pipes_.push_back(std::move(tells));
     co_await announce(*pipe);
     if (order) pipe = first ? order->following(pipe) : order->leading(socket, pipe);
     scope_->spawn(alone(platform_, "stream", carry_stream(std::move(socket), pipe)));

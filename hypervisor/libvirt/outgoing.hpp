@@ -1,6 +1,7 @@
 // A guest on its way out: libvirt's migration, with its sockets in the agent's hands.
 #pragma once
 
+#include "engine/migration/compressing.hpp"
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/calls.hpp"
 #include "hypervisor/libvirt/migration_call.hpp"
@@ -59,10 +60,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   void close_disks();
   void close_sockets();
   void check_ended();
-
-  // Of carried streams QEMU knows best when to stop the guest (MoveOptions::downtime): what the guest has written since
-  // the last round began it counts before it does. But it does not count what the copy of a disk lacks.
-  bool stops_by_itself() const { return options_.movement == migration::Movement::carried && disks_.empty(); }
+  bool stops_by_itself() const;
 
   platform::Platform& platform_;
   Calls& calls_;
@@ -80,12 +78,14 @@ class Departure : public std::enable_shared_from_this<Departure> {
   std::vector<std::weak_ptr<Socket>> streams_, disk_sockets_;     // that QEMU opened
   std::shared_ptr<Socket> stream_;                                // of pre-copy
   std::vector<std::shared_ptr<WriteBehindPipe>> written_behind_;  // the disks opened before the first stream
+  std::vector<std::shared_ptr<const migration::Compressing>> stream_pipes_;
   platform::Event changed_;
 
   migration::OutgoingStatus status_;  // but for when the guest stopped
   Stop stop_;
   Rounds rounds_;
-  bool downtime_set_ = false, has_stats_ = false;
+  std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
+  bool has_stats_ = false;
   bool at_rest_ = false, called_off_ = false;
 
   MigrationCall call_;

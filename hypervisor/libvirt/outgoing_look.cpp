@@ -88,12 +88,21 @@ migration::OutgoingStatus Departure::status() const {
   return status;
 }
 
+// Of carried streams QEMU knows best when to stop the guest (MoveOptions::downtime): what the guest has written since
+// the last round began it counts before it does. But it does not count what the copy of a disk lacks. And it reckons
+// with what its sockets took in the last 100 ms, which may be thirty times the line where pipes compress.
+bool Departure::stops_by_itself() const {
+  return options_.movement == migration::Movement::carried && disks_.empty() &&
+         std::ranges::none_of(stream_pipes_, &migration::Compressing::compresses);
+}
+
 Task<bool> Departure::look() {
   const auto by_itself = std::chrono::duration_cast<std::chrono::milliseconds>(options_.downtime).count();
   const std::int64_t downtime_ms = stops_by_itself()
                                        ? std::clamp<std::int64_t>(by_itself, natural_downtime_ms, longest_downtime_ms)
                                        : natural_downtime_ms;
-  const auto ask = [vm = vm_, disks = disks_, set_ms = downtime_set_ ? 0 : downtime_ms](virConnectPtr connection) {
+  const std::int64_t set_ms = downtime_set_ms_ == downtime_ms ? 0 : downtime_ms;
+  const auto ask = [vm = vm_, disks = disks_, set_ms](virConnectPtr connection) {
     return see(connection, vm, disks, static_cast<unsigned long long>(set_ms));
   };
   const TimePoint begun = platform_.now();
@@ -101,7 +110,7 @@ Task<bool> Departure::look() {
   status_.disk_total = sight.status.disk_total;
   status_.disk_copied = sight.status.disk_copied;
   if (sight.copying) {
-    downtime_set_ = true;
+    downtime_set_ms_ = downtime_ms;
     has_stats_ = true;
     status_.rounds = sight.status.rounds;
     status_.remaining = sight.status.remaining;
@@ -123,6 +132,8 @@ Task<bool> Departure::look() {
 //
 // libvirt's answer is not waited for. It may come late, and the engine looks at the time meanwhile.
 void Departure::allow_switchover(Bytes limit) {
+  for (const auto& disk : written_behind_)
+    if (disk->write_failed()) throw Error(Errc::hypervisor_failed, disk->why_lost());
   // Whoever has it stopped whatever is left need not wait until its disks are copied, and its memory is counted.
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
   const bool ours = !stops_by_itself() || (options_.compress && status_.rounds > compressed_rounds_left_to_qemu);

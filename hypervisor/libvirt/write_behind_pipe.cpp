@@ -68,6 +68,7 @@ Task<void> WriteBehindPipe::hear_replies() {
     changed_.notify_all();
   }
   writes_.end();
+  replies_ended_ = true;
   if (!writes_.settled())
     throw Error(Errc::hypervisor_failed, "the destination closed the disk before it had confirmed all writes");
   server_ended_ = true;

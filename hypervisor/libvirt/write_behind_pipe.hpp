@@ -20,6 +20,8 @@ class WriteBehindPipe final : public migration::Pipe {
   Task<void> settle();
   // Why the destination lacks writes that QEMU takes for done; empty if it does not, or may still get them.
   std::string why_lost() const { return failure_ && !writes_.settled() ? failure_->detail : ""; }
+  // That is a write which the destination answered with an error, and no connection that ended.
+  bool write_failed() const { return failure_ && failure_->code == Errc::hypervisor_failed && !replies_ended_; }
 
   std::uint8_t purpose() const override { return pipe_->purpose(); }
   Task<std::size_t> read_some(MutableByteSpan into) override;
@@ -37,7 +39,7 @@ class WriteBehindPipe final : public migration::Pipe {
   const std::shared_ptr<migration::Pipe> pipe_;
   WriteBehind writes_;
   platform::Event changed_;
-  bool client_ended_ = false, server_ended_ = false;
+  bool client_ended_ = false, server_ended_ = false, replies_ended_ = false;
   std::optional<Failure> failure_;
 };
 

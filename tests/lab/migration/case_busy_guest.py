@@ -22,6 +22,9 @@ def is_stopped_when_the_rest_fits(short):
             # Bytes, since times are a busy machine's.
             if rests[-1] > 1.5 * DOWNTIME_S * LINE + DEVICES:
                 raise Failed(f"{rests[-1] / 1e6:.1f} MB travelled while the guest stood still: {report}")
+            # A QEMU that stops its guest by itself tells of that only when it has sent the rest.
+            if report["downtime_s"] > report["total_time_s"] / 3:
+                raise Failed(f"the guest stood still for much of its move: {report}")
         return f"at most {max(rests) / 1e6:.1f} MB travelled while it stood still; {stage.must_be_whole()}"
 
 
