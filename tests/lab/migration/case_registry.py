@@ -63,7 +63,14 @@ class Scene:
             if len(running) > 1:
                 raise Failed(f"the guest runs on {running}\n{self.logs()}")
             return running[0] if len(states) == len(running) == 1 else None
-        return wait_until(one, SETTLE_LIMIT, f"the guest to run on one host: {self.guest.states()}\n{self.logs()}", step=0.2)
+        return self.wait_for(one, "the guest to run on one host", step=0.2)
+
+    def wait_for(self, happened, what, **how):
+        """A failure tells how things stand at its end."""
+        try:
+            return wait_until(happened, SETTLE_LIMIT, what, **how)
+        except Failed as failure:
+            raise Failed(f"{failure}: {self.guest.states()}\n{self.logs()}") from None
 
     def protect(self):
         guest = self.agents["B"].ask("protect", "web", "--json")  # any agent passes it on
@@ -74,7 +81,7 @@ class Scene:
         """The one host on which the guest has booted since then; it is whole."""
         def boots():
             return [host for at, host, text in self.guest.listener.lines if at > since and "GUEST filled" in text]
-        wait_until(boots, SETTLE_LIMIT, f"the guest to boot elsewhere\n{self.logs()}")
+        self.wait_for(boots, "the guest to boot elsewhere")
         took = time.monotonic() - since
         wait_until(lambda: self.guest.listener.beats[-1].host == boots()[0], 30, "the guest to beat there")
         self.guest.mark()  # its numbers begin anew
