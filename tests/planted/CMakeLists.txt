@@ -3,15 +3,13 @@ if(NOT TARGET dwcp::explore OR NOT TARGET dwcp::sim)
   return()
 endif()
 
-if(NOT DWCP_BUILD_SLOW_TESTS)
-  return()
+if(DWCP_BUILD_SLOW_TESTS)
+  # The same test for all of them.
+  add_library(planted_test OBJECT planted_test.cpp)
+  target_link_libraries(planted_test PRIVATE dwcp_options dwcp::explore GTest::gmock GTest::gtest)
+  target_compile_definitions(planted_test PRIVATE DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
+    DWCP_PROGRAM="$<TARGET_FILE:dwcp_program>")
 endif()
-
-# The same test for all of them.
-add_library(planted_test OBJECT planted_test.cpp)
-target_link_libraries(planted_test PRIVATE dwcp_options dwcp::explore GTest::gmock GTest::gtest)
-target_compile_definitions(planted_test PRIVATE DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-  DWCP_PROGRAM="$<TARGET_FILE:dwcp_program>")
 
 # planted_bug(NAME): test_planted_NAME, with bugs/NAME.cmake in the engine. Of the component that it is in only the sources
 # with the bug are compiled anew. The program has them before the library's, and the linker takes the first of two definitions; since
@@ -32,6 +30,11 @@ function(planted_bug name)
       DEPENDS ${folder}/${file_${n}} ${bug} plant.cmake VERBATIM)
     list(APPEND planted_sources ${planted})
   endforeach()
+  if(NOT DWCP_BUILD_SLOW_TESTS)
+    # Planting costs nothing, and fails with the change that outdates the bug.
+    add_custom_target(planted_${name} ALL DEPENDS ${planted_sources})
+    return()
+  endif()
   add_library(planted_${name} OBJECT ${planted_sources})
   get_target_property(libraries dwcp_${component} LINK_LIBRARIES)
   target_link_libraries(planted_${name} PRIVATE dwcp_options ${libraries})

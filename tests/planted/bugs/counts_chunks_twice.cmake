@@ -3,8 +3,8 @@ set(scenario lost-streams)
 set(kind session_accounts)
 set(component amst)
 set(file_1 sending.cpp)
-set(replaced_1 [==[      resent_ += chunk->again;
+set(replaced_1 [==[    resent_ += chunk.again;
 ]==])
-set(planted_1 [==[      payload_acknowledged_ += chunk->again;
-      resent_ += chunk->again;
+set(planted_1 [==[    payload_acknowledged_ += chunk.again;
+    resent_ += chunk.again;
 ]==])

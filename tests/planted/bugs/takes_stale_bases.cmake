@@ -4,9 +4,9 @@ set(scenario outages)
 set(kind "migrations.completed == 1")
 set(component hde)
 set(file_1 acknowledge.cpp)
-set(replaced_1 [==[    if (is_under_way_in(table_.at(page.page.key), id, page.page)) settle(page);
+set(replaced_1 [==[    if (is_under_way_in(table_.at(page.page.key), id, page.page)) settle(page, *batch);
 ]==])
-set(planted_1 [==[    settle(page);
+set(planted_1 [==[    settle(page, *batch);
 ]==])
 set(file_2 decoder.cpp)
 set(replaced_2 [==[  if (checksum_of(content.hash) != record.checksum) return Outcome::checksum;
