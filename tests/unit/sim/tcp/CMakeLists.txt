@@ -7,4 +7,5 @@ dwcp_test(sim_tcp_models
   SLOW Bulk.EightFlowsFill*)
 dwcp_test(sim_tcp
   SOURCES bulk_test.cpp bulk_world.cpp connection_test.cpp
-  LIBS dwcp::sim_tcp)
+  LIBS dwcp::sim_tcp
+  SLOW Bulk.EightFlowsFill*IntercontinentalLink)
