@@ -38,8 +38,6 @@ constexpr double found_min = 0.01;
 constexpr double link_weight_least = 1.7, link_weight_most = 100;
 // The most is of one core, not of each: guests want them, too. Many have no less than this, for the quick codecs.
 constexpr double link_weight_of_many = 5;
-// A higher level of zstd saves at least this share of all that travels. Each does on usual contents.
-constexpr double gain_least = 0.008;
 // Contents of which a codec leaves more than this.
 constexpr double incompressible = 0.9;
 // A line is full with so much, so that it shows in a copy of a second, too, what limits.
@@ -247,11 +245,6 @@ CodecChooser::Option CodecChooser::best_with(const Planning& planning) const {
     const Busy own = busy(codec_at(i), planning);
     const double cost = std::max(own.cores, planning.seconds) + link_weight * own.link;
     if (cost < best.cost) best = {codec_at(i), cost};
-  }
-  const Busy of_best = busy(best.codec, planning);
-  for (std::size_t i = index_of(Codec::zstd1); i < index_of(best.codec); ++i) {
-    const Busy own = busy(codec_at(i), planning);
-    if (own.cores < of_best.cores && own.link * (1 - gain_least) < of_best.link) return {codec_at(i), best.cost};
   }
   return best;
 }

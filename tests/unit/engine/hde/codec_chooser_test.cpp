@@ -70,15 +70,6 @@ TEST(CodecChooser, NoStrongerCodecGainsOnPagesThatPassIt) {
   EXPECT_LE(best_after(KiB(300)), Codec::zstd9);
 }
 
-// Nineteen twentieths of what travels passes every codec: level 9 would take five times as long for 0.3 % of it.
-TEST(CodecChooser, IdleCoresAreNotSpentOnNextToNothing) {
-  CodecChooser chooser = chooser_at(100_Mbit, Line::full, 2);
-  for (int i = 0; i < 100; ++i)
-    chooser.observe_codec(Codec::zstd9, MiB(1), KiB(824), from_seconds(244 * 1024 / 0.045e9), KiB(780));
-  EXPECT_GE(chooser.best(), Codec::zstd1);
-  EXPECT_LE(chooser.best(), Codec::zstd3);
-}
-
 // A path that carries more than the processors can hand to it: what counts is the processor's time for each page, with
 // what its bytes cost on their way.
 TEST(CodecChooser, BytesThatCostMuchOnTheirWayAreWorthCompressing) {
