@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "engine/node/control_request.hpp"
+#include "engine/node/control/control_request.hpp"
 
 namespace dwcp::cli {
 namespace {

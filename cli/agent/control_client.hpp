@@ -8,7 +8,7 @@
 
 #include "engine/base/error.hpp"
 #include "engine/base/units.hpp"
-#include "engine/node/line_splitter.hpp"
+#include "engine/node/control/line_splitter.hpp"
 
 namespace dwcp::cli {
 

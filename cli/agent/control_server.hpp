@@ -7,7 +7,7 @@
 #include <string>
 
 #include "engine/api/server.hpp"
-#include "engine/node/node.hpp"
+#include "engine/node/assembly/node.hpp"
 
 namespace dwcp::cli {
 

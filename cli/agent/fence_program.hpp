@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/agent/config.hpp"
-#include "engine/node/config.hpp"
+#include "engine/node/assembly/config.hpp"
 
 namespace dwcp::cli {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/units.hpp"
-#include "engine/node/past_moves.hpp"
+#include "engine/node/forecasts/past_moves.hpp"
 
 namespace dwcp::cli {
 namespace {

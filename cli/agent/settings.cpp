@@ -11,7 +11,7 @@
 #include "cli/transfer/host.hpp"
 #include "engine/acp/domain/domain.hpp"
 #include "engine/base/build_info.hpp"
-#include "engine/node/control_request.hpp"
+#include "engine/node/control/control_request.hpp"
 #include "engine/platform/native/tcp_tuning.hpp"
 
 namespace dwcp::cli {

@@ -7,7 +7,7 @@
 
 #include "cli/agent/config.hpp"
 #include "cli/security/credential_files.hpp"
-#include "engine/node/config.hpp"
+#include "engine/node/assembly/config.hpp"
 
 namespace dwcp::cli {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/agent/config.hpp"
-#include "engine/node/watchdog.hpp"
+#include "engine/node/ha/watchdog.hpp"
 
 namespace dwcp::cli {
 

@@ -19,7 +19,7 @@
 #include "cli/transfer/addresses.hpp"
 #include "cli/transfer/host.hpp"
 #include "engine/base/printable.hpp"
-#include "engine/node/registry.hpp"
+#include "engine/node/assembly/registry.hpp"
 #include "reports/text.hpp"
 
 namespace dwcp::cli {

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "engine/node/registry.hpp"
+#include "engine/node/assembly/registry.hpp"
 #include "engine/platform/native/native_platform.hpp"
 #include "engine/security/authority.hpp"
 #include "engine/security/role.hpp"

@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-#include "engine/node/line_splitter.hpp"
+#include "engine/node/control/line_splitter.hpp"
 #include "engine/platform/task.hpp"
 
 namespace dwcp::cli {

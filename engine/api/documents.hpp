@@ -4,7 +4,7 @@
 #include <string>
 
 #include "engine/api/message.hpp"
-#include "engine/node/cluster_state.hpp"
+#include "engine/node/view/cluster_state.hpp"
 
 namespace dwcp::api {
 

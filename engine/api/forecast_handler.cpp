@@ -3,8 +3,8 @@
 
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
-#include "engine/node/control_request.hpp"
-#include "engine/node/forecast.hpp"
+#include "engine/node/control/control_request.hpp"
+#include "engine/node/forecasts/forecast.hpp"
 
 namespace dwcp::api {
 namespace {

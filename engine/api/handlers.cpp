@@ -4,8 +4,8 @@
 
 #include "engine/api/json_text.hpp"
 #include "engine/base/percent.hpp"
-#include "engine/node/control_request.hpp"
-#include "engine/node/rule_book.hpp"
+#include "engine/node/control/control_request.hpp"
+#include "engine/node/plans/rule_book.hpp"
 
 namespace dwcp::api {
 namespace {

@@ -7,8 +7,8 @@
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/migration/peer_paths.hpp"
-#include "engine/node/cluster.hpp"
-#include "engine/node/control_request.hpp"
+#include "engine/node/control/control_request.hpp"
+#include "engine/node/view/cluster.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::api {

@@ -6,8 +6,8 @@
 #include "engine/amst/options.hpp"
 #include "engine/api/channel.hpp"
 #include "engine/api/response_reader.hpp"
-#include "engine/node/node.hpp"
-#include "engine/node/others.hpp"
+#include "engine/node/assembly/node.hpp"
+#include "engine/node/view/others.hpp"
 
 namespace dwcp::api {
 

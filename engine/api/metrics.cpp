@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "engine/node/control_reply.hpp"
+#include "engine/node/control/control_reply.hpp"
 
 namespace dwcp::api {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/node/cluster.hpp"
+#include "engine/node/view/cluster.hpp"
 
 namespace dwcp::api {
 

@@ -4,7 +4,7 @@
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/base/percent.hpp"
-#include "engine/node/plans.hpp"
+#include "engine/node/plans/plans.hpp"
 
 namespace dwcp::api {
 namespace {

@@ -1,7 +1,7 @@
 // What the routes of protected guests do. Its own host knows how a guest is started; that it is not to be, any host can
 // have decided.
 #include "engine/api/handlers.hpp"
-#include "engine/node/registry.hpp"
+#include "engine/node/assembly/registry.hpp"
 
 namespace dwcp::api {
 namespace {

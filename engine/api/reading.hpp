@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "engine/api/response_reader.hpp"
-#include "engine/node/forecast.hpp"
+#include "engine/node/forecasts/forecast.hpp"
 
 namespace dwcp::api {
 

@@ -4,7 +4,7 @@
 #include "engine/acp/domain/domain.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
-#include "engine/node/registry.hpp"
+#include "engine/node/assembly/registry.hpp"
 
 namespace dwcp::api {
 namespace {

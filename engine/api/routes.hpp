@@ -12,7 +12,7 @@
 #include "engine/api/http_peers.hpp"
 #include "engine/api/message.hpp"
 #include "engine/api/metrics.hpp"
-#include "engine/node/plans.hpp"
+#include "engine/node/plans/plans.hpp"
 
 namespace dwcp::api {
 

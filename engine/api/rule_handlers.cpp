@@ -4,8 +4,8 @@
 
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
-#include "engine/node/fleet_view.hpp"
-#include "engine/node/rule_book.hpp"
+#include "engine/node/plans/fleet_view.hpp"
+#include "engine/node/plans/rule_book.hpp"
 
 namespace dwcp::api {
 namespace {

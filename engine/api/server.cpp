@@ -12,7 +12,7 @@
 #include "engine/api/schema.hpp"
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
-#include "engine/node/control_reply.hpp"
+#include "engine/node/control/control_reply.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 

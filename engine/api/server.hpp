@@ -7,7 +7,7 @@
 #include "engine/api/admission.hpp"
 #include "engine/api/channel.hpp"
 #include "engine/api/metrics.hpp"
-#include "engine/node/cluster.hpp"
+#include "engine/node/view/cluster.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::api {

@@ -1,10 +1,15 @@
-# What a host foresees of its migrations: simulated hosts do, too, and have no node.
+# Forecasts without I/O, usable without a node.
 dwcp_component(foresight
-  SOURCES foresight.cpp past_moves.cpp processing.cpp
+  SOURCES forecasts/foresight.cpp forecasts/past_moves.cpp forecasts/processing.cpp
   PUBLIC dwcp::migration dwcp::pba)
 dwcp_component(node
-  SOURCES calendar.cpp cluster.cpp control_reply.cpp control_request.cpp control_session.cpp door.cpp etcd_watch.cpp fence.cpp fleet_view.cpp job_board.cpp lease.cpp line_splitter.cpp merge.cpp neighbours.cpp node.cpp own_part.cpp plan.cpp plan_moves.cpp plans.cpp refusals.cpp registry.cpp registry_arbiter.cpp restart_book.cpp restart_passing.cpp restart_records.cpp restarts.cpp rule_book.cpp status.cpp
-    admission.cpp control_report.cpp forecast.cpp host_book.cpp own_fence.cpp plan_again.cpp plan_book.cpp plan_forecast.cpp plan_heirs.cpp plan_times.cpp plan_waves.cpp restart_room.cpp start_plan.cpp
+  SOURCES
+    assembly/door.cpp assembly/etcd_watch.cpp assembly/job_board.cpp assembly/neighbours.cpp assembly/node.cpp assembly/registry.cpp assembly/registry_arbiter.cpp assembly/status.cpp
+    view/calendar.cpp view/cluster.cpp view/merge.cpp view/own_part.cpp
+    plans/fleet_view.cpp plans/plan.cpp plans/plan_again.cpp plans/plan_book.cpp plans/plan_forecast.cpp plans/plan_heirs.cpp plans/plan_moves.cpp plans/plan_times.cpp plans/plan_waves.cpp plans/plans.cpp plans/rule_book.cpp
+    forecasts/admission.cpp forecasts/forecast.cpp
+    ha/fence.cpp ha/host_book.cpp ha/lease.cpp ha/own_fence.cpp ha/refusals.cpp ha/restart_book.cpp ha/restart_passing.cpp ha/restart_records.cpp ha/restart_room.cpp ha/restarts.cpp ha/start_plan.cpp
+    control/control_reply.cpp control/control_report.cpp control/control_request.cpp control/control_session.cpp control/line_splitter.cpp
   PUBLIC dwcp::acp_domain dwcp::acp_etcd dwcp::acp_realm dwcp::ass dwcp::foresight dwcp::itp dwcp::migration dwcp::pba
   PRIVATE nlohmann_json::nlohmann_json PkgConfig::zstd)
 dwcp_cold(dwcp_node dwcp_foresight)

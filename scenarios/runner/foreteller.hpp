@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "engine/node/foresight.hpp"
+#include "engine/node/forecasts/foresight.hpp"
 #include "hypervisor/model/host.hpp"
 #include "reports/foretold.hpp"
 #include "scenarios/runner/foreign_forecaster.hpp"

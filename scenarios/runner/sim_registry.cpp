@@ -1,7 +1,7 @@
 #include "scenarios/runner/sim_registry.hpp"
 
 #include "engine/acp/domain/domain.hpp"
-#include "engine/node/restarts.hpp"
+#include "engine/node/ha/restarts.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 #include "scenarios/format/parties.hpp"

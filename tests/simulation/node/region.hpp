@@ -4,8 +4,8 @@
 #include <set>
 
 #include "engine/acp/core/alone.hpp"
-#include "engine/node/fence.hpp"
-#include "engine/node/restarts.hpp"
+#include "engine/node/ha/fence.hpp"
+#include "engine/node/ha/restarts.hpp"
 #include "hypervisor/model/host.hpp"
 #include "sim/world.hpp"
 

@@ -28,7 +28,7 @@ const std::vector<std::string_view> not_in_engine = {"ns3/", "libvirt/", "Python
 
 // Within engine/ such headers are included by the sources of the control protocol and of the HTTP API only.
 constexpr std::string_view json = "nlohmann/";
-constexpr std::string_view speaks_json = "engine/node/control_";  // docs/decisions/0005-control-protocol.md
+constexpr std::string_view speaks_json = "engine/node/control/";  // docs/decisions/0005-control-protocol.md
 constexpr std::string_view api = "engine/api";
 constexpr std::string_view etcds = "engine/acp/etcd/messages.cpp";  // its gateway speaks nothing else
 
@@ -152,7 +152,7 @@ class IncludeChecker {
     if (!component || !component->folder.starts_with("engine/") || !source.is_in("engine") ||
         layer_of(source.path) == component || std::ranges::find(foundations, component->folder) != foundations.end())
       return;
-    const std::string readme_path = component->folder + "/README.md";
+    const std::string readme_path = target.substr(0, target.rfind('/')) + "/README.md";
     const auto readme = by_path_.find(readme_path);
     const std::string name = target.substr(target.rfind('/') + 1);
     if (readme != by_path_.end())

@@ -7,7 +7,7 @@
 
 #include "engine/api/reading.hpp"
 #include "engine/api/schema.hpp"
-#include "engine/node/control_request.hpp"
+#include "engine/node/control/control_request.hpp"
 
 namespace dwcp::api {
 namespace {

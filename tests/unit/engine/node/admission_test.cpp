@@ -1,5 +1,5 @@
 // Whether a move keeps to its limits, and what would make it.
-#include "engine/node/admission.hpp"
+#include "engine/node/forecasts/admission.hpp"
 
 #include <gmock/gmock.h>
 

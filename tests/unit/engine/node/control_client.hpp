@@ -3,7 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "engine/node/control_session.hpp"
+#include "engine/node/control/control_session.hpp"
 #include "tests/unit/engine/node/node_host.hpp"
 
 namespace dwcp::node::test {

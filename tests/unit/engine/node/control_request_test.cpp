@@ -1,4 +1,4 @@
-#include "engine/node/control_request.hpp"
+#include "engine/node/control/control_request.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,5 @@
 // What a node says of a migration before it begins.
-#include "engine/node/forecast.hpp"
+#include "engine/node/forecasts/forecast.hpp"
 
 #include <gmock/gmock.h>
 

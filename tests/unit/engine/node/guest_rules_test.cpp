@@ -1,8 +1,8 @@
 // Plans that keep rules, made of what a cluster says.
 #include <gmock/gmock.h>
 
-#include "engine/node/fleet_view.hpp"
-#include "engine/node/plan.hpp"
+#include "engine/node/plans/fleet_view.hpp"
+#include "engine/node/plans/plan.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -1,9 +1,9 @@
 // What the registry keeps of hosts, and of those that could not start a guest.
-#include "engine/node/host_book.hpp"
+#include "engine/node/ha/host_book.hpp"
 
 #include <gmock/gmock.h>
 
-#include "engine/node/restart_book.hpp"
+#include "engine/node/ha/restart_book.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -1,4 +1,4 @@
-#include "engine/node/line_splitter.hpp"
+#include "engine/node/control/line_splitter.hpp"
 
 #include <gtest/gtest.h>
 

@@ -15,7 +15,7 @@
 #include <optional>
 #include <thread>
 
-#include "engine/node/node.hpp"
+#include "engine/node/assembly/node.hpp"
 #include "engine/platform/native/native_platform.hpp"
 #include "hypervisor/model/host.hpp"
 #include "tests/unit/engine/node/free_port.hpp"

@@ -1,10 +1,10 @@
 // What former moves say of the next one.
-#include "engine/node/past_moves.hpp"
+#include "engine/node/forecasts/past_moves.hpp"
 
 #include <gmock/gmock.h>
 
-#include "engine/node/control_report.hpp"
-#include "engine/node/processing.hpp"
+#include "engine/node/control/control_report.hpp"
+#include "engine/node/forecasts/processing.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -1,5 +1,5 @@
 // What the registry keeps of plans that are carried out.
-#include "engine/node/plan_book.hpp"
+#include "engine/node/plans/plan_book.hpp"
 
 #include <gmock/gmock.h>
 

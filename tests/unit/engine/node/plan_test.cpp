@@ -1,5 +1,5 @@
 // Who goes where, by what is known of the cluster; and a host that is emptied.
-#include "engine/node/plans.hpp"
+#include "engine/node/plans/plans.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,5 @@
 // When a plan is over, by what each of its moves takes.
-#include "engine/node/plan_times.hpp"
+#include "engine/node/plans/plan_times.hpp"
 
 #include <gmock/gmock.h>
 

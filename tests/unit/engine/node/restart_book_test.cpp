@@ -1,5 +1,5 @@
 // What the registry keeps of protected guests.
-#include "engine/node/restart_book.hpp"
+#include "engine/node/ha/restart_book.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,0 +1,38 @@
+// The other hosts of the cluster: those that the configuration names, and those that these know of.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "engine/ass/service.hpp"
+#include "engine/node/assembly/config.hpp"
+
+namespace dwcp::node {
+
+class Neighbours {
+ public:
+  // The platform outlives it. Throws Error(bad_configuration).
+  Neighbours(platform::Platform& platform, const NodeConfig& config);
+
+  // Finds others and is found, until cancelled; without discovery, or a port for it, it ends at once and says why in a
+  // record.
+  Task<void> run();
+
+  std::vector<std::string> names() const;  // without this host's
+  // All paths to its agent; empty: nobody knows the host.
+  std::vector<platform::Endpoint> paths(const std::string& name) const;
+  // Whose address that is; empty: nobody's that is known.
+  std::string name_at(const platform::Endpoint& at) const;
+  // What the others say of it, for a host that took part; null: nothing.
+  std::optional<ass::Member> member(const std::string& name) const;
+
+ private:
+  platform::Platform& platform_;
+  const std::string own_;
+  const std::map<std::string, std::vector<platform::Endpoint>> peers_;
+  std::shared_ptr<ass::Service> found_;  // null: no discovery
+};
+
+}  // namespace dwcp::node

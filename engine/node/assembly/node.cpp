@@ -1,0 +1,286 @@
+#include "engine/node/assembly/node.hpp"
+
+#include <algorithm>
+
+#include "engine/migration/peer_paths.hpp"
+#include "engine/node/assembly/registry.hpp"
+#include "engine/node/forecasts/forecast.hpp"
+
+namespace dwcp::node {
+namespace {
+
+using migration::GuestState;
+
+std::string in_quotes(const VmId& vm) { return "VM '" + vm.text + "'"; }
+
+std::string joined(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
+  return text.empty() ? "none" : text;
+}
+
+Task<std::vector<platform::Endpoint>> find(migration::FindPeer configured, std::shared_ptr<const Neighbours> neighbours,
+                                           NodeId peer) {
+  std::vector<platform::Endpoint> paths;
+  if (configured) paths = co_await configured(peer);
+  co_return paths.empty() ? neighbours->paths(peer.text) : std::move(paths);
+}
+
+// The agent asks them whenever an offer comes, and whenever it connects to a node.
+NodeConfig with(NodeConfig config, std::shared_ptr<const Door> door, std::shared_ptr<const Neighbours> neighbours,
+                Registry* registry) {
+  config.agent.closed = [door = std::move(door), registry] {
+    std::string why = door->objection();
+    return why.empty() && registry ? registry->why_no_guests() : why;
+  };
+  if (registry) config.agent.arbiter = &registry->arbiter();
+  if (config.registry && config.registry->witness)
+    config.agent.closed = [node = config.agent.node.text] {
+      return "node '" + node + "' is a witness: it votes, and takes no guests";
+    };
+  if (config.discovery)
+    config.agent.find_peer = [configured = std::move(config.agent.find_peer), neighbours = std::move(neighbours)](
+                                 const NodeId& peer) { return find(configured, neighbours, peer); };
+  return config;
+}
+
+std::unique_ptr<Registry> make_registry(platform::Platform& platform, migration::Hypervisor& hypervisor,
+                                        const NodeConfig& config, std::shared_ptr<const Neighbours> neighbours) {
+  if (!config.registry) return nullptr;
+  return std::make_unique<Registry>(platform, hypervisor, config, std::move(neighbours));
+}
+
+}  // namespace
+
+Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, NodeConfig config)
+    : platform_(platform),
+      hypervisor_(hypervisor),
+      door_(std::make_shared<Door>(platform, config.agent.node.text)),
+      neighbours_(std::make_shared<Neighbours>(platform, config)),
+      registry_(make_registry(platform, hypervisor, config, neighbours_)),
+      config_(with(std::move(config), door_, neighbours_, registry_.get())),
+      forecaster_(std::make_unique<Forecaster>(*this)),
+      agent_(platform, hypervisor, config_.agent),
+      changed_(platform, platform.control()),
+      job_scope_(platform, platform.control()),
+      agent_scope_(platform, platform.control(), [this](std::exception_ptr failure) {
+        agent_failure_ = failure;
+        changed_.notify_all();
+      }) {
+  if (config_.outgoing_max < 1) throw Error(Errc::bad_configuration, "outgoing_max is 0; at least 1 would be right");
+  if (registry_) {
+    registry_->restarts().know(Restarts::here(agent_, config_.agent.closed, config_.place));
+    agent_.on_session([this](std::shared_ptr<amst::Session> session, ByteVector first) {
+      registry_->accept(std::move(session), std::move(first));
+    });
+  }
+  agent_.on_progress([this](const migration::Progress& progress) {
+    const JobPtr job = jobs_->under_way(progress.vm);
+    if (!job || job->state != JobState::running) return;
+    if (job->cancel_asked) agent_.cancel(progress.vm);
+    jobs_->progress(job->id, progress);
+    forecaster_->look_at(*job);
+    foretell(*job, platform_.now());
+  });
+}
+
+Node::~Node() = default;
+
+Task<void> Node::run() {
+  co_await door_->load();
+  agent_scope_.spawn(neighbours_->run());
+  if (registry_) agent_scope_.spawn(run_registry());
+  agent_scope_.spawn(agent_.run());
+  std::exception_ptr ended;
+  try {
+    while (!agent_failure_) co_await changed_.wait();
+    ended = agent_failure_;
+  } catch (...) {
+    ended = std::current_exception();
+  }
+  // Guests that run here are let run on, and those whose hand-over is decided stay so: neither is cut short.
+  co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
+  ending_ = true;
+  job_scope_.cancel();
+  try {
+    co_await job_scope_.join();
+  } catch (...) {
+    // A job keeps its failures on the board; what ended the node is the one that is told.
+  }
+  if (registry_) co_await registry_->restarts().lay_down();
+  agent_scope_.cancel();
+  try {
+    co_await agent_scope_.join();
+  } catch (...) {
+    // As above.
+  }
+  co_await asio::this_coro::reset_cancellation_state(asio::enable_terminal_cancellation());
+  std::rethrow_exception(ended);
+}
+
+// Guests run on without it, and it says itself what is wrong.
+Task<void> Node::run_registry() {
+  try {
+    co_await registry_->run();
+  } catch (const Error& error) {
+    platform_.record("node.no_registry", {{"reason", error.what()}});
+  }
+}
+
+Registry& Node::registry() {
+  if (registry_) return *registry_;
+  throw Error(Errc::refused, "node '" + config_.agent.node.text +
+                                 "' takes no part in a registry: its hosts settle their hand-overs between "
+                                 "themselves; 'registry: {kind: hosts}' in the configuration of each would be right");
+}
+
+Task<JobPtr> Node::start(Order order) {
+  if (ending_) throw Error(Errc::refused, "this agent is about to end");
+  if (!ready()) throw Error(Errc::refused, "this agent is not ready yet: it settles what its former life left behind");
+  if (Failure failure = jobs_->objection(order.vm); failure.code) throw Error(failure);
+  destination_of(order.to);  // throws for what is none
+  // What may turn to post-copy must begin so: QEMU is told beforehand.
+  if (order.on_timeout == migration::OnTimeout::post_copy) order.movement = migration::Movement::post_copy;
+  const migration::GuestInfo guest = co_await hypervisor_.find(order.vm);
+  if (const std::string note = note_on(order.vm); !note.empty() && guest.state != GuestState::running)
+    throw Error(Errc::ownership_conflict, in_quotes(order.vm) + ": " + note);
+  if (guest.state == GuestState::absent)
+    throw Error(Errc::not_found, in_quotes(order.vm) + " is not on node '" + config_.agent.node.text + "'");
+  if (guest.state == GuestState::paused)
+    throw Error(Errc::refused, in_quotes(order.vm) + " is paused; only a running one is migrated");
+  if (!order.uuid.empty() && !guest.uuid.empty() && order.uuid != guest.uuid)
+    throw Error(Errc::not_found, in_quotes(order.vm) + " of node '" + config_.agent.node.text +
+                                     "' is another guest now, with the UUID " + guest.uuid);
+  order.uuid = guest.uuid;
+  forecaster_->saw(order.vm, guest);
+  // The question took time: the board judges once more.
+  const migration::Policy policy = policy_of(order);
+  JobPtr job = jobs_->add(std::move(order), policy, platform_.now()).value();
+  platform_.record("node.job_added", {{"job", job->id.value}, {"vm", job->order.vm.text}, {"to", job->order.to}});
+  job_scope_.spawn(run_job(job->id));
+  co_return job;
+}
+
+// By its name, which its certificate must prove.
+bool Node::is_neighbour(const std::string& name) const {
+  return config_.peers.contains(name) || (!config_.named_peers_only && !neighbours_->paths(name).empty());
+}
+
+std::vector<platform::Endpoint> Node::destination_of(const std::string& to) const {
+  if (is_neighbour(to)) return neighbours_->paths(to);
+  if (to == config_.agent.node.text)
+    throw Error(Errc::bad_value, "'" + to + "' is this very node: its guests are there");
+  if (const auto endpoint = platform::parse_endpoint(to); endpoint && endpoint->port != 0) {
+    if (!config_.named_peers_only) return {*endpoint};
+    throw Error(Errc::bad_value, "'" + to + "' is an address, and node '" + config_.agent.node.text +
+                                     "' moves guests only to peers that its configuration names "
+                                     "(security.named_peers_only); peers: " +
+                                     joined(neighbours_->names()));
+  }
+  throw Error(Errc::bad_value, "'" + to + "' is neither a peer of node '" + config_.agent.node.text +
+                                   "' nor ADDRESS:PORT; peers: " + joined(neighbours_->names()));
+}
+
+migration::Policy Node::policy_of(const Order& order) const {
+  migration::Policy policy = config_.policy;
+  if (order.downtime_max) policy.downtime_max = *order.downtime_max;
+  if (order.timeout) policy.timeout = *order.timeout;
+  if (order.on_timeout) policy.on_timeout = *order.on_timeout;
+  if (order.throttle_max) policy.throttle_max = *order.throttle_max;
+  if (order.within) policy.within = *order.within;
+  if (order.priority) policy.priority = *order.priority;
+  // Whoever says how long it may take wants it to be tried for so long.
+  if (policy.timeout > Duration(0) && policy.when_not_converging == migration::WhenNotConverging::cancel)
+    policy.when_not_converging = migration::WhenNotConverging::go_on;
+  // The node's own default, on a migration that cannot do it.
+  if (policy.on_timeout == migration::OnTimeout::post_copy && order.movement != migration::Movement::post_copy)
+    policy.on_timeout = migration::OnTimeout::cancel;
+  return policy;
+}
+
+// What a job ends with is on the board, whatever it is: the node itself lives on.
+Task<void> Node::run_job(JobId id) {
+  Failure failure;
+  try {
+    co_await move(id);
+  } catch (const Error& error) {
+    failure = Failure(error.code(), error.detail());
+  } catch (const boost::system::system_error& error) {
+    const bool aborted = error.code() == asio::error::operation_aborted;
+    failure = aborted ? Failure(Errc::cancelled, "the agent ended") : Failure(error.code(), error.what());
+  } catch (const std::exception& error) {
+    failure = Failure(Errc::internal, error.what());
+  }
+  const JobPtr job = jobs_->find(id);
+  if (job->state != JobState::ended) {
+    // A decided hand-over whose confirmation nobody waits for any more is not rolled back: the next life settles it.
+    if (is_decided(job->order.vm)) {
+      migration::Report report;
+      report.vm = job->order.vm;
+      report.outcome = migration::Outcome::undecided;
+      report.reason = failure.message();
+      report.total_time = platform_.now() - job->began;
+      jobs_->end(id, std::move(report), platform_.now());
+    } else {
+      jobs_->fail(id, std::move(failure), platform_.now());
+    }
+  }
+  platform_.record("node.job_ended",
+                   {{"job", id.value},
+                    {"vm", job->order.vm.text},
+                    {"completed", job->report && job->report->outcome == migration::Outcome::completed},
+                    {"reason", job->report ? job->report->reason : job->failure.message()}});
+  changed_.notify_all();
+}
+
+Task<void> Node::move(JobId id) {
+  const JobPtr job = jobs_->find(id);
+  while (jobs_->running() >= config_.outgoing_max && !job->cancel_asked) co_await changed_.wait();
+  if (job->cancel_asked) throw Error(Errc::cancelled, "it had not begun");
+  jobs_->begin(id, platform_.now());
+  foretell(*job, job->began);
+  // Named: g++ 12 destroys an aggregate twice that is made within a co_await expression.
+  migration::Request request;
+  request.vm = job->order.vm;
+  request.destination = destination_of(job->order.to);
+  if (is_neighbour(job->order.to)) {
+    const NodeId peer(job->order.to);
+    request.destination_node = peer;
+    request.destination =
+        co_await migration::paths_to(platform_, config_.agent.find_peer, peer, std::move(request.destination));
+  }
+  request.policy = job->policy;
+  request.movement = job->order.movement;
+  request.encoding = job->order.encoding;
+  request.copy_disks = job->order.copy_disks;
+  request.disks = job->order.disks;
+  request.mode = job->order.mode;
+  migration::Report report = co_await agent_.migrate(std::move(request));
+  jobs_->end(id, std::move(report), platform_.now());
+  forecaster_->learn(*job);
+}
+
+void Node::foretell(const Job& job, TimePoint now) {
+  const auto said = job.foretold ? std::optional(job.foretold_after) : std::nullopt;
+  if (!is_time_to_foretell(said, now - job.began)) return;
+  if (const auto forecast = forecaster_->at_begin(job)) jobs_->foretell(job.id, *forecast, now);
+}
+
+bool Node::is_decided(const VmId& vm) const {
+  const std::vector<migration::HandOver> open = agent_.unsettled();
+  return std::ranges::any_of(open, [&](const auto& over) { return over.vm == vm && over.outgoing && over.decided; });
+}
+
+void Node::cancel(const VmId& vm) {
+  const JobPtr job = jobs_->under_way(vm);
+  if (!job) throw Error(Errc::not_found, in_quotes(vm) + " has no migration under way on this node");
+  // The agent takes no cancellation before it has looked at the guest, either: then it is asked again at the next
+  // progress.
+  if (job->state == JobState::running && !agent_.cancel(vm) && is_decided(vm))
+    throw Error(Errc::ownership_conflict,
+                in_quotes(vm) + " is being handed over to '" + job->order.to + "': too late to cancel");
+  jobs_->ask_cancel(job->id);
+  changed_.notify_all();
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,317 @@
+#include "engine/node/assembly/registry.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "engine/acp/council/distances.hpp"
+#include "engine/acp/council/standing.hpp"
+#include "engine/acp/domain/domain.hpp"
+#include "engine/acp/realm/realm.hpp"
+#include "engine/platform/deadline.hpp"
+#include "engine/platform/scope.hpp"
+
+namespace dwcp::node {
+namespace {
+
+constexpr Duration between_looks = std::chrono::seconds(20), between_calls = std::chrono::seconds(5);
+constexpr Duration until_majority = std::chrono::milliseconds(500);  // between questions whether it is there
+constexpr Duration silent_least = std::chrono::seconds(5);           // of a voter that is lost
+constexpr unsigned missed_until_gone = 3;  // looks in a row: a guest that is only being restarted stays ours
+
+constexpr Duration decisions_take = std::chrono::seconds(8);  // at most: a migration waits for ten, and is to hear why
+
+acp::FindHost find_by(std::shared_ptr<const Neighbours> neighbours) {
+  return [neighbours = std::move(neighbours)](const NodeId& host) -> Task<std::vector<platform::Endpoint>> {
+    std::vector<platform::Endpoint> paths = neighbours->paths(host.text);
+    if (paths.empty()) throw Error(Errc::not_found, "nobody knows where host '" + host.text + "' is");
+    co_return paths;
+  };
+}
+
+// What is the same for all registries that this host has a part in.
+acp::ServiceConfig host_of(const NodeConfig& config, std::shared_ptr<const Neighbours> neighbours) {
+  acp::ServiceConfig own;
+  own.cluster = config.agent.cluster;
+  own.self = config.agent.node;
+  own.find = find_by(std::move(neighbours));
+  own.credentials = config.agent.credentials;
+  own.tls = config.agent.tls;
+  own.patience = decisions_take;
+  own.voters = config.registry->voters;
+  own.witness = config.registry->witness;
+  return own;
+}
+
+std::shared_ptr<acp::Realm> make_realm(platform::Platform& platform, const NodeConfig& config,
+                                       std::shared_ptr<const Neighbours> neighbours) {
+  if (config.registry->etcd) return nullptr;
+  acp::RealmConfig own;
+  static_cast<acp::ServiceConfig&>(own) = host_of(config, std::move(neighbours));
+  own.parties = config.registry->parties;
+  own.secret = config.registry->secret;
+  return std::make_shared<acp::Realm>(platform, std::move(own));
+}
+
+std::shared_ptr<acp::Domain> make_domain(platform::Platform& platform, const NodeConfig& config,
+                                         std::shared_ptr<const Neighbours> neighbours,
+                                         const std::shared_ptr<acp::Realm>& all) {
+  if (!all) return nullptr;
+  acp::DomainConfig own;
+  own.group = host_of(config, std::move(neighbours));
+  own.group.folder = "domain";
+  own.groups = config.registry->groups;
+  if (config.registry->parties)
+    for (const acp::Elector& voter : config.registry->parties->voters())
+      if (voter.host == config.agent.node) own.votes_for = voter.domain;
+  return std::make_shared<acp::Domain>(platform, all, std::move(own));
+}
+
+std::shared_ptr<acp::Etcd> make_etcd(platform::Platform& platform, const RegistryConfig& config) {
+  return config.etcd ? std::make_shared<acp::Etcd>(platform, *config.etcd) : nullptr;
+}
+
+}  // namespace
+
+Registry::Registry(platform::Platform& platform, migration::Hypervisor& hypervisor, const NodeConfig& config,
+                   std::shared_ptr<const Neighbours> neighbours)
+    : platform_(platform),
+      hypervisor_(hypervisor),
+      self_(config.agent.node),
+      neighbours_(neighbours),
+      realm_(make_realm(platform, config, neighbours)),
+      etcd_(make_etcd(platform, *config.registry)),
+      domain_(make_domain(platform, config, std::move(neighbours), realm_)),
+      decisions_(domain_ ? std::shared_ptr<acp::Decisions>(domain_) : etcd_),
+      watch_(etcd_ ? std::make_unique<EtcdWatch>(platform, etcd_) : nullptr),
+      arbiter_(
+          platform, decisions_, self_, [this] { return has_majority(); },
+          [this](const std::string& guest) {
+            const auto by_domain = domain_ ? domain_->can_decide(guest) : std::nullopt;
+            return by_domain ? *by_domain : has_majority();
+          }),
+      restarts_(std::make_shared<Restarts>(platform, hypervisor, decisions_, arbiter_, self_)),
+      fence_(config.registry->fence
+                 ? std::make_shared<Fence>(platform, *config.registry->fence, config.registry->lease, decisions_,
+                                           arbiter_, self_, [this](const NodeId& host) { return is_silent(host); })
+                 : nullptr) {
+  if (fence_) restarts_->hold_lease(config.registry->lease, config.registry->watchdog);
+}
+
+// To all others, as they tell one another, and to those that put decisions in order.
+bool Registry::is_silent(const NodeId& host) const {
+  const auto member = neighbours_->member(host.text);
+  if (!member || member->state != ass::State::dead || member->left) return false;
+  const acp::ServiceStatus now = status();
+  return std::ranges::none_of(now.hosts, [&](const acp::HostStatus& one) {
+    return one.host == host && one.part != acp::Part::asks && one.silent_for < silent_least;
+  });
+}
+
+acp::ServiceStatus Registry::status() const { return realm_ ? realm_->status() : watch_->status(); }
+
+std::vector<acp::GroupStatus> Registry::groups() const {
+  return domain_ ? domain_->groups() : std::vector<acp::GroupStatus>();
+}
+
+std::string Registry::why_no_guests(const NodeId& host) const {
+  return acp::why_no_guests(known(), host, platform_.wall_time());
+}
+
+// Where others decide since, nobody renews what was said.
+std::map<std::string, Duration> Registry::round_trips_of(const std::string& host) const {
+  std::map<std::string, Duration> all;
+  if (!realm_ || realm_->hosts()) return all;
+  for (const auto& [to, round_trip] : acp::round_trips_of(known(), NodeId(host))) all[to.text] = round_trip;
+  return all;
+}
+
+bool Registry::has_majority() const {
+  const acp::ServiceStatus now = status();
+  return now.part != acp::Part::none && !now.no_majority_since;
+}
+
+std::shared_ptr<acp::Service> Registry::hosts() const {
+  if (auto hosts = realm_ ? realm_->hosts() : nullptr) return hosts;
+  if (realm_)
+    throw Error(Errc::refused,
+                "hosts of several parties decide in this cluster, and no single host ends or begins that: "
+                "registry.domains of all hosts says who votes");
+  throw Error(Errc::refused, "an etcd decides in this cluster (registry.kind); it has its own tools for that");
+}
+
+void Registry::accept(std::shared_ptr<amst::Session> session, ByteVector first) {
+  if (domain_ && !first.empty() && first.front() == acp::Domain::opening)
+    domain_->accept(std::move(session), std::move(first));
+  else if (realm_)
+    realm_->accept(std::move(session), std::move(first));
+  else
+    session->abort(Failure(Errc::refused, "host '" + self_.text + "' has its decisions from an etcd"));
+}
+
+Task<void> Registry::run() {
+  std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
+    scope.spawn(tell_guests());
+    scope.spawn(come_back());
+    scope.spawn(restarts_->run());
+    if (fence_) scope.spawn(fence_->run());
+    if (watch_) scope.spawn(watch_->run());
+    if (etcd_) co_return co_await etcd_->run();
+    scope.spawn(domain_->run());
+    scope.spawn(find_hosts());
+    scope.spawn(begin_if_marked());
+    co_await realm_->run();
+  };
+  co_await platform::in_scope(platform_, std::move(body));
+}
+
+Task<void> Registry::begin() {
+  const auto decides = hosts();
+  co_await decides->found();
+}
+
+// Of several parties each recovers what is its own.
+Task<void> Registry::recover() {
+  if (realm_ && !realm_->hosts() && domain_->own()) co_return co_await domain_->recover();
+  const auto decides = hosts();
+  co_await decides->recover();
+}
+
+Task<void> Registry::leave() {
+  if (!realm_) hosts();  // throws
+  const acp::ServiceStatus now = status();
+  if (!realm_->hosts() &&
+      std::ranges::any_of(now.hosts, [this](const acp::HostStatus& one) { return one.host == self_; }))
+    throw Error(Errc::refused, "host '" + self_.text +
+                                   "' votes for its party; it may leave when registry.domains of all hosts names "
+                                   "another one in its place");
+  co_await domain_->leave();
+  co_await realm_->leave();
+}
+
+Task<void> Registry::begin_if_marked() {
+  if (!co_await platform_.storage().exists(begin_mark)) co_return;
+  const auto decides = realm_->hosts();  // parties begin by themselves
+  if (decides) try {
+      co_await decides->found();
+    } catch (const Error& error) {
+      if (error.code() != Errc::already_exists) throw;
+    }
+  co_await platform_.storage().remove(begin_mark);
+}
+
+Task<void> Registry::find_hosts() {
+  for (;;) {
+    std::vector<NodeId> hosts;
+    for (std::string& name : neighbours_->names()) hosts.emplace_back(std::move(name));
+    if (const auto decides = realm_->hosts()) decides->join(std::move(hosts));
+    co_await platform::sleep_for(platform_, between_calls);
+  }
+}
+
+// Whoever was taken for dead and asks is not. Its guests may run twice by now, as when they start with their host:
+// until those of others have ended here, this goes on.
+Task<void> Registry::come_back() {
+  bool is_new = true, may_run_twice = false;
+  for (;; co_await platform::sleep_for(platform_, between_calls)) {
+    while (!arbiter_.can_decide()) co_await platform::sleep_for(platform_, until_majority);
+    try {
+      if (is_new) co_await decisions_->refresh();  // what is known is of the agent's former life
+      is_new = false;
+      if (known().is_dead(self_)) {
+        may_run_twice = true;
+        acp::Order back = acp::Revive{self_};
+        co_await arbiter_.order(std::move(back));
+      }
+      if (may_run_twice) co_await restarts_->give_up_taken();
+      may_run_twice = false;
+    } catch (const Error& error) {
+      platform_.record("registry.not_back", {{"failure", error.what()}});
+    }
+  }
+}
+
+// Guests that were started here without anybody's asking are this host's, and those that are gone are nobody's.
+Task<void> Registry::tell_guests() {
+  for (;; co_await platform::sleep_for(platform_, between_looks)) {
+    while (!arbiter_.can_decide()) co_await platform::sleep_for(platform_, until_majority);
+    try {
+      co_await look_at_guests();
+    } catch (const Error& error) {
+      platform_.record("registry.guests_not_told", {{"failure", error.what()}});
+    }
+  }
+}
+
+Task<void> Registry::look_at_guests() {
+  std::set<std::string> here;
+  std::vector<std::string> settled;
+  const std::vector<VmId> off = co_await hypervisor_.list_off(), on = co_await hypervisor_.list();
+  for (const std::vector<VmId>* some : {&off, &on}) {
+    for (const VmId& vm : *some) {
+      const migration::GuestInfo guest = co_await hypervisor_.find(vm);
+      const std::string id = guest.uuid.empty() ? vm.text : guest.uuid;
+      here.insert(id);
+      const acp::Guest* known_as = known().guest(id);
+      if (guest.state != migration::GuestState::running) continue;
+      if (!known_as)
+        co_await claim(vm, id);
+      else if (domain_ && known_as->owner == self_)
+        settled.push_back(id);
+    }
+  }
+  std::map<std::string, unsigned> missed;
+  for (const acp::Guest& guest : known().guests())
+    if (guest.owner == self_ && !guest.intent && !here.contains(guest.id) && !restarts_->is_awaited(guest.id))
+      missed[guest.id] = missed_[guest.id] + 1;
+  missed_ = std::move(missed);
+  std::vector<std::string> gone;
+  for (const auto& [guest, looks] : missed_)
+    if (looks >= missed_until_gone) gone.push_back(guest);
+  for (std::string& guest : gone) {
+    acp::Order forget = acp::Forget{std::move(guest), self_};
+    co_await arbiter_.order(std::move(forget));
+  }
+  for (const std::string& guest : settled) co_await domain_->runs_here(guest);
+}
+
+Task<void> Registry::claim(VmId vm, std::string guest) {
+  try {
+    acp::Order ours = acp::Claim{std::move(guest), self_, Epoch(0)};
+    co_await arbiter_.order(std::move(ours));
+  } catch (const Error& error) {
+    if (error.code() != Errc::ownership_conflict) throw;
+    platform_.record("registry.another_has_it", {{"vm", vm.text}, {"failure", error.what()}});
+  }
+}
+
+// Else who mistypes a name would take the guests of the host that he means for safe. A host that was forgotten may
+// still own some.
+void Registry::must_know(const std::string& host) const {
+  const auto is_it = [&host](const NodeId& one) { return one.text == host; };
+  const std::vector<std::string> names = neighbours_->names();
+  if (is_it(self_) || std::ranges::find(names, host) != names.end()) return;
+  if (std::ranges::any_of(status().hosts, is_it, &acp::HostStatus::host)) return;
+  if (std::ranges::any_of(known().dead(), is_it)) return;
+  const auto has_part = [&](const acp::Guest& guest) {
+    return is_it(guest.owner) || (guest.intent && is_it(guest.intent->to));
+  };
+  if (std::ranges::any_of(known().guests(), has_part)) return;
+  throw Error(Errc::not_found,
+              "this cluster has no host '" + host + "'; 'dwcp cluster status' names those that it has");
+}
+
+Task<void> Registry::bury(std::string host) {
+  must_know(host);
+  if (NodeId(host) == self_)
+    throw Error(Errc::bad_value, "'" + host + "' is this very host, and it answers; ask another one");
+  acp::Order dead = acp::Bury{NodeId(std::move(host))};
+  co_await arbiter_.order(std::move(dead));
+}
+
+Task<void> Registry::revive(std::string host) {
+  must_know(host);
+  acp::Order back = acp::Revive{NodeId(std::move(host))};
+  co_await arbiter_.order(std::move(back));
+}
+
+}  // namespace dwcp::node

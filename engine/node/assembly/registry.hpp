@@ -1,0 +1,89 @@
+// This host's part in the cluster's registry: what is decided about its guests, and who decides.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "engine/acp/service/status.hpp"
+#include "engine/node/assembly/config.hpp"
+#include "engine/node/assembly/etcd_watch.hpp"
+#include "engine/node/assembly/neighbours.hpp"
+#include "engine/node/assembly/registry_arbiter.hpp"
+#include "engine/node/ha/fence.hpp"
+#include "engine/node/ha/restarts.hpp"
+
+namespace dwcp::acp {
+class Domain;
+struct GroupStatus;
+class Realm;
+class Service;
+}  // namespace dwcp::acp
+
+namespace dwcp::node {
+
+class Registry {
+ public:
+  // In the state folder: the next life of the agent begins a registry, and removes the file. Written by who makes a
+  // cluster.
+  static constexpr const char* begin_mark = "registry.begin";
+
+  // References outlive it. Precondition: config.registry.
+  Registry(platform::Platform& platform, migration::Hypervisor& hypervisor, const NodeConfig& config,
+           std::shared_ptr<const Neighbours> neighbours);
+
+  // Takes part, and tells which guests are here, until cancelled.
+  Task<void> run();
+  void accept(std::shared_ptr<amst::Session> session, ByteVector first);
+
+  migration::Arbiter& arbiter() { return arbiter_; }
+  acp::ServiceStatus status() const;
+  const acp::Registry& known() const { return decisions_->known(); }
+  std::vector<acp::GroupStatus> groups() const;  // of domains that decide about their own guests
+  // By what was decided of a host; empty: it may have some.
+  std::string why_no_guests(const NodeId& host) const;
+  std::string why_no_guests() const { return why_no_guests(self_); }
+  // From a host to those that vote, by its word; empty: it has said nothing, or all trust one another.
+  std::map<std::string, Duration> round_trips_of(const std::string& host) const;
+  Restarts& restarts() const { return *restarts_; }
+  const Fence* fence() const { return fence_.get(); }  // null: none is configured
+  // As the port of decisions (engine/acp/core/decisions.hpp); order() throws Error with what a refusal means.
+  Task<void> refresh() { return decisions_->refresh(); }
+  Task<acp::Answer> order(acp::Order order) { return arbiter_.order(std::move(order)); }
+
+  // Orders of an operator. Throw Error as the service and the registry do; Error(refused) where others decide.
+  Task<void> begin();
+  Task<void> recover();
+  Task<void> leave();
+  // `host` is confirmed dead, and nothing runs there; or it is back. Error(not_found): nobody has that name.
+  Task<void> bury(std::string host);
+  Task<void> revive(std::string host);
+
+ private:
+  bool has_majority() const;
+  std::shared_ptr<acp::Service> hosts() const;  // throws Error(refused) where others decide
+  Task<void> begin_if_marked();
+  Task<void> find_hosts();
+  Task<void> come_back();
+  bool is_silent(const NodeId& host) const;
+  void must_know(const std::string& host) const;
+  Task<void> tell_guests();
+  Task<void> look_at_guests();
+  Task<void> claim(VmId vm, std::string guest);
+
+  platform::Platform& platform_;
+  migration::Hypervisor& hypervisor_;
+  const NodeId self_;
+  const std::shared_ptr<const Neighbours> neighbours_;
+  const std::shared_ptr<acp::Realm> realm_;  // one of these two decides, and the other is null
+  const std::shared_ptr<acp::Etcd> etcd_;
+  const std::shared_ptr<acp::Domain> domain_;        // over the realm
+  const std::shared_ptr<acp::Decisions> decisions_;  // the one that does
+  const std::unique_ptr<EtcdWatch> watch_;           // of etcd
+  RegistryArbiter arbiter_;
+  const std::shared_ptr<Restarts> restarts_;
+  const std::shared_ptr<Fence> fence_;
+  std::map<std::string, unsigned> missed_;  // guests that are ours by the registry, and how often they were not here
+};
+
+}  // namespace dwcp::node

@@ -1,0 +1,20 @@
+// What control_reply.hpp wrote of a migration's progress and end, read again: also what other hosts wrote.
+#pragma once
+
+#include "engine/node/forecasts/past_moves.hpp"
+#include "engine/node/view/cluster_state.hpp"
+
+namespace dwcp::node {
+
+// What it showed of its guest's memory. None: it encoded none, or says nothing that can be understood.
+std::optional<PastMove> past_move_in(const ClusterMigration& migration);
+
+// Of one that is under way.
+struct MoveLeft {
+  std::optional<Duration> time = {};  // at its present pace; none: it has none
+  Duration silent_for{0};             // since its destination was reached last
+  Bytes sent{0};                      // on the wire
+};
+MoveLeft left_of(const ClusterMigration& migration);
+
+}  // namespace dwcp::node

@@ -1,0 +1,201 @@
+#include "engine/node/forecasts/forecast.hpp"
+
+#include <algorithm>
+
+#include "engine/node/assembly/registry.hpp"
+#include "engine/node/control/control_report.hpp"
+#include "engine/node/forecasts/admission.hpp"
+#include "engine/node/view/cluster.hpp"
+#include "engine/platform/deadline.hpp"
+
+namespace dwcp::node {
+namespace {
+
+using migration::GuestState;
+using migration::Movement;
+
+std::string quoted_name(const std::string& name) { return "'" + name + "'"; }
+
+// Of so little memory a sample tells more of what is written than QEMU's own does.
+constexpr Bytes sampled_finely = MiB(512);
+
+std::optional<migration::GuestWrites> surer(const std::optional<migration::GuestWrites>& told,
+                                            const std::optional<migration::MemoryHolds>& holds, Bytes memory) {
+  if (!holds || holds->compared == 0) return told;
+  const migration::GuestWrites sampled =
+      migration::writes_by_sample(holds->written * holds->compared, memory / holds->compared, Forecaster::write_look);
+  const auto unseen = [](const migration::GuestWrites& writes) { return writes.most - writes.rate; };
+  return told && unseen(*told) <= unseen(sampled) ? told : sampled;
+}
+
+}  // namespace
+
+void Forecaster::look_at_paths() { knows_.look(node_.agent().paths()); }
+
+void Forecaster::look_at(const Job& job) {
+  look_at_paths();
+  knows_.look(peer_of(job.order.to), job.progress, node_.platform().now());
+}
+
+void Forecaster::saw(const VmId& vm, const migration::GuestInfo& guest) {
+  Seen& seen = seen_[vm];
+  if (seen.guest.info.uuid != guest.uuid) seen = {};
+  seen.guest.info = guest;
+  seen.at = node_.platform().now();
+  if (seen_.size() > guests_max)
+    seen_.erase(std::ranges::min_element(seen_, {}, [](const auto& entry) { return entry.second.at; }));
+}
+
+void Forecaster::learn(const std::vector<ClusterMigration>& migrations) {
+  for (const ClusterMigration& migration : migrations) {
+    if (migration.report.empty() || knows_.past().knows(migration.uuid, migration.id)) continue;
+    if (auto shown = past_move_in(migration)) knows_.past().learn(std::move(*shown));
+  }
+}
+
+void Forecaster::learn(const Job& job) {
+  if (!job.report) return;
+  const TimePoint now = node_.platform().now();
+  Duration beside{0};  // of all others to the same host
+  for (const JobPtr& other : node_.jobs()->all()) {
+    if (other->id == job.id || other->order.to != job.order.to) continue;
+    if (other->state != JobState::running && !other->report) continue;
+    const TimePoint end = other->state == JobState::ended ? other->ended : now;
+    beside += std::max(Duration(0), end - std::max(other->began, job.began));
+  }
+  const double others = to_seconds(beside) / std::max(to_seconds(now - job.began), 1e-3);
+  knows_.learn(as_one(*job.report, others), peer_of(job.order.to), node_.agent().paths(), now);
+}
+
+NodeId Forecaster::peer_of(const std::string& to) const {
+  const auto endpoint = platform::parse_endpoint(to);
+  const std::string name = endpoint ? node_.neighbours().name_at(*endpoint) : "";
+  return NodeId(name.empty() ? to : name);
+}
+
+Task<void> Forecaster::try_path(std::string to) {
+  std::vector<platform::Endpoint> at = node_.destination_of(to);
+  const NodeId peer = peer_of(to);
+  if (platform::parse_endpoint(peer.text))
+    throw Error(Errc::bad_value, "nobody knows which node is at " + to + "; its name would be right");
+  if (!tried_now_.insert(peer).second)
+    throw Error(Errc::refused, "the path to " + quoted_name(to) + " is being tried already; ask again in a moment");
+  const auto leave = std::shared_ptr<void>(nullptr, [this, peer](void*) { tried_now_.erase(peer); });
+  co_await knows_.try_path(node_.platform(), node_.agent(), peer, std::move(at));
+}
+
+Task<void> Forecaster::look_at(VmId vm, Look look) {
+  const migration::GuestInfo info = co_await node_.hypervisor().find(vm);
+  const std::string& host = node_.config().agent.node.text;
+  if (info.state == GuestState::absent)
+    throw Error(Errc::not_found, "VM " + quoted_name(vm.text) + " is not on node " + quoted_name(host));
+  if (info.state == GuestState::paused)
+    throw Error(Errc::refused, "VM " + quoted_name(vm.text) + " is paused; only a running one is migrated");
+  saw(vm, info);
+  const TimePoint now = node_.platform().now();
+  const auto known = seen_.find(vm);
+  if (look == Look::known || (known->second.looked && now - *known->second.looked < write_look_holds)) co_return;
+  std::optional<migration::GuestWrites> writes;
+  std::optional<migration::MemoryHolds> holds;
+  std::function<Task<void>(platform::Scope&)> both = [&](platform::Scope& scope) -> Task<void> {
+    if (knows_.needs_sample(info.uuid) || info.memory <= sampled_finely) scope.spawn(sample(vm, holds));
+    writes = co_await node_.hypervisor().writes(vm, write_look);
+  };
+  co_await platform::in_scope(node_.platform(), std::move(both));
+  // Others may have pushed it out meanwhile.
+  Seen& seen = seen_[vm];
+  seen.guest.info = info;
+  seen.guest.writes = surer(writes, holds, info.memory);
+  seen.guest.holds = holds;
+  seen.at = now;
+  if (writes) seen.looked = now;  // what could not be told may be told the next time
+}
+
+Task<void> Forecaster::sample(VmId vm, std::optional<migration::MemoryHolds>& holds) {
+  // Shared with the job, which may outlive this coroutine when that is cancelled.
+  const auto read = std::make_shared<migration::MemorySample>();
+  const auto found = std::make_shared<std::optional<migration::MemoryHolds>>();
+  *read = co_await node_.hypervisor().sample(vm, write_look);
+  std::function<WorkList()> work = [read, found] {
+    *found = migration::holds_of(*read);
+    return migration::work_for(*read);
+  };
+  co_await node_.platform().compute().run("sample", std::move(work));
+  holds = *found;
+}
+
+Inputs Forecaster::inputs_of(const Order& order, const GuestSeen& seen, unsigned beside) const {
+  migration::Request request;
+  request.vm = order.vm;
+  request.destination_node = peer_of(order.to);
+  request.movement = order.movement;
+  request.encoding = order.encoding;
+  request.mode = order.mode;
+  Way way = way_of(node_.agent(), request);
+  if (way.switchover.decision == Duration(0) && node_.has_registry())
+    way.switchover.decision = node_.registry().status().commit;
+  way.beside = beside;
+  return knows_.inputs_of(way, seen, node_.platform().now());
+}
+
+Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
+  if (Failure failure = node_.jobs()->objection(order.vm); failure.code) throw Error(failure);
+  node_.destination_of(order.to);  // throws for what is none
+  if (order.on_timeout == migration::OnTimeout::post_copy) order.movement = Movement::post_copy;
+  co_await look_at(order.vm, look);
+  const std::vector<migration::HeldDisk> disks = co_await node_.hypervisor().disks(order.vm);
+  look_at_paths();
+  GuestSeen seen = seen_[order.vm].guest;
+  seen.disks = seen_[order.vm].guest.disks = travelling(disks, order.disks);
+
+  const Inputs inputs = inputs_of(order, seen, beside);
+  Foretold said;
+  said.guest = order.vm.text;
+  said.uuid = seen.info.uuid;
+  said.from = node_.config().agent.node.text;
+  said.to = order.to;
+  said.movement = name_of(inputs.movement);
+  said.made_of = inputs.made_of;
+  if (seen.writes) said.writes = seen.writes->rate;
+  said.blank = inputs.guest.blank;
+  if (inputs.guest.shrinks) said.shrinks = inputs.guest.shrinks->first;
+  said.takes = node_.agent().switchover_takes();
+  if (!inputs.path)
+    said.unknown.push_back(
+        "what the path to " + quoted_name(order.to) +
+        " carries: nothing was sent there since this agent began. Any migration there shows it, and so does a trial "
+        "of the path, which sends data there for some seconds");
+  const Ask ask = [&](const Order& other) {
+    const pba::MovingTerms terms = terms_without_time(node_.policy_of(other), node_.config().policy);
+    return beside_others(inputs_of(other, seen, beside).forecast(terms), inputs_of(other, seen, 0).forecast(terms),
+                         beside);
+  };
+  judge(said, order, node_.policy_of(order), ask);
+  co_return said;
+}
+
+std::optional<pba::MigrationForecast> Forecaster::at_begin(const Job& job) const {
+  const auto known = seen_.find(job.order.vm);
+  if (known == seen_.end()) return {};
+  GuestSeen seen = known->second.guest;
+  if (const BitRate rate = job.progress.dirty_rate; !seen.writes && rate > BitRate(0))
+    seen.writes = migration::GuestWrites{rate, rate, rate};
+  seen.disks = std::max(seen.disks, job.progress.disk_total);
+  const std::vector<JobPtr> jobs = node_.jobs()->all();
+  const auto beside = static_cast<unsigned>(std::ranges::count_if(jobs, [&](const JobPtr& other) {
+    return other->state == JobState::running && other->id != job.id && other->order.to == job.order.to;
+  }));
+  const pba::MovingTerms terms = terms_of(job.policy);
+  return beside_others(inputs_of(job.order, seen, beside).forecast(terms),
+                       inputs_of(job.order, seen, 0).forecast(terms), beside);
+}
+
+Task<Foretold> forecast(Cluster& cluster, Order order, Look look, unsigned beside) {
+  co_await cluster.whole();  // from which the forecaster learns
+  const ClusterStatePtr state = co_await cluster.here();
+  const ClusterGuest& guest = find_guest(*state, order.vm.text);
+  order.vm = VmId(guest.name);
+  co_return co_await cluster.node().forecaster().forecast(std::move(order), look, beside);
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,185 @@
+#include "engine/node/forecasts/foresight.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "engine/pba/transfer_rate.hpp"
+
+namespace dwcp::node {
+namespace {
+
+using migration::Movement;
+
+// Nobody measured what it writes: up to so much of its memory in a second.
+constexpr double unseen_writes = 0.01;
+// What it wrote in a second is not what it will write in the minutes to come.
+constexpr double writes_vary = 3;
+// A sample is compressed otherwise than a migration's batches are, and tells little of what is written.
+constexpr double sample_codec_off = 1.15, sampled_again_off = 1.6, unseen_again_off = 3, unseen_again = 0.4;
+
+// Times its mean: what a transfer that was over within its slow start may be taken to have got in the end.
+constexpr std::uint64_t got_most = 4;
+constexpr int going_after = 40;  // round trips
+constexpr Duration worth_telling = std::chrono::milliseconds(50);
+constexpr Duration foretold_within = std::chrono::seconds(10), path_seen_well = std::chrono::milliseconds(1500);
+
+BitRate share_of(BitRate rate, double share) {
+  return BitRate(static_cast<std::uint64_t>(static_cast<double>(rate.value) * share));
+}
+
+pba::MovingBy moving_by(Movement movement) {
+  if (movement == Movement::post_copy) return pba::MovingBy::post_copy;
+  return movement == Movement::carried ? pba::MovingBy::carried : pba::MovingBy::pre_copy;
+}
+
+// How the guest's memory shrinks, and from what that is known.
+std::string take_shrinking(const PastMoves& past, const std::string& name, const GuestSeen& seen,
+                           pba::MovingGuest& guest) {
+  std::string from;
+  if (const auto& holds = seen.holds; holds && !past.has_moved(seen.info.uuid)) {
+    guest.shrinks = pba::Shrinks{holds->shrinks, holds->again.value_or(unseen_again)};
+    guest.shrinks_off = std::exp(std::hypot(std::log(holds->off), std::log(sample_codec_off)));
+    guest.again_off = holds->again ? sampled_again_off : unseen_again_off;
+    guest.blank = holds->blank;
+    from = "as a sample of it does";
+  } else if (const auto known = past.of(name, seen.info.uuid)) {
+    guest.shrinks = known->shrinks;
+    guest.shrinks_off = known->off;
+    guest.blank = known->blank;
+    from = known->says;
+  } else {
+    return "not known: neither it nor one of its kind has moved";
+  }
+  return std::to_string(static_cast<int>(std::lround(100 * guest.shrinks->first))) + " %, " + from;
+}
+
+std::string take_writes(const GuestSeen& seen, pba::MovingGuest& guest) {
+  if (seen.writes) {
+    guest.writes = seen.writes->rate;
+    guest.writes_at_once = seen.writes_at_once;
+    // That the look was off, and the guest changes its ways besides, is rarer than one time in twenty.
+    guest.writes_least = std::min(seen.writes->least, share_of(seen.writes->rate, 1 / writes_vary));
+    guest.writes_most = std::max(seen.writes->most, share_of(seen.writes->rate, writes_vary)) + BitRate(1);
+    return to_string(seen.writes->rate) + ", as it was looked at";
+  }
+  guest.writes_most = rate_of(seen.info.memory, std::chrono::seconds(1));
+  guest.writes_most = share_of(guest.writes_most, unseen_writes) + BitRate(1);
+  return "not measured";
+}
+
+// With others, which may also come to their end.
+void share_path(pba::MovingPath& path, unsigned beside) {
+  const double part = 1.0 / (1 + beside);
+  for (BitRate* rate : {&path.rate.p5, &path.rate.p10, &path.rate.p50}) *rate = share_of(*rate, part);
+  for (BitRate* rate : {&path.processed.least, &path.processed.likely}) *rate = share_of(*rate, part);
+}
+
+bool is_named(const std::vector<std::string>& names, const std::string& name) {
+  return std::ranges::find(names, name) != names.end();
+}
+
+}  // namespace
+
+Bytes travelling(const std::vector<migration::HeldDisk>& disks, const migration::DiskChoice& choice) {
+  Bytes all{0};
+  for (const migration::HeldDisk& disk : disks)
+    if ((disk.is_local || is_named(choice.copy, disk.name)) && !is_named(choice.keep, disk.name)) all += disk.holds;
+  return all;
+}
+
+Way way_of(const migration::Agent& agent, const migration::Request& request) {
+  Way way{request.vm.text, request.destination_node.value()};
+  way.movement = agent.movement_to(way.to, request);
+  way.switchover = agent.switchover_takes();
+  return way;
+}
+
+pba::MovingTerms terms_of(const migration::Policy& policy) {
+  using migration::WhenNotConverging;
+  pba::MovingTerms terms{.downtime_max = policy.downtime_max, .throttle_max = policy.throttle_max};
+  terms.when_stubborn = policy.when_not_converging == WhenNotConverging::stop_guest ? pba::WhenStubborn::stop_guest
+                        : policy.when_not_converging == WhenNotConverging::cancel   ? pba::WhenStubborn::cancel
+                                                                                    : pba::WhenStubborn::go_on;
+  terms.timeout = policy.timeout;
+  terms.when_late = policy.on_timeout == migration::OnTimeout::cancel       ? pba::WhenLate::cancel
+                    : policy.on_timeout == migration::OnTimeout::stop_guest ? pba::WhenLate::stop_guest
+                                                                            : pba::WhenLate::post_copy;
+  return terms;
+}
+
+pba::MovingTerms Inputs::terms(pba::MovingTerms terms) const {
+  terms.by = moving_by(movement);
+  return terms;
+}
+
+std::optional<pba::MigrationForecast> Inputs::forecast(const pba::MovingTerms& wanted) const {
+  return path ? pba::forecast(guest, *path, terms(wanted)) : std::nullopt;
+}
+
+Inputs Foresight::inputs_of(const Way& way, const GuestSeen& seen, TimePoint now) const {
+  Inputs in;
+  const auto from = [&](std::string what, std::string says) {
+    in.made_of.push_back({std::move(what), std::move(says)});
+  };
+  in.movement = way.movement;
+  in.guest.memory = seen.info.memory;
+  in.guest.disks = seen.disks;
+  from("memory", to_string(seen.info.memory));
+  if (seen.disks > Bytes(0)) from("disks", to_string(seen.disks));
+  from("writes", take_writes(seen, in.guest));
+  from("memory shrinks to", take_shrinking(*past_, way.vm, seen, in.guest));
+
+  const auto [hypervisors, decision, setup] = way.switchover;
+  from("switchover", to_string(hypervisors) + " of the hypervisors" +
+                         (decision > Duration(0) ? ", " + to_string(decision) + " until the cluster has decided" : ""));
+  in.path = paths_.meanwhile(way.to, now, {.hypervisors = hypervisors, .decision = decision});
+  if (setup >= worth_telling) from("setup", to_string(setup) + " of the hypervisors, before and after");
+  if (!in.path) return in;
+  in.path->setup = setup;
+  from("path", to_string(in.path->rate.p50) + (in.path->rate_is_least ? " or more, " : ", ") + to_string(in.path->rtt));
+  if (in.movement == Movement::pre_copy) in.path->processed = processing_.expected();
+  share_path(*in.path, way.beside);
+  return in;
+}
+
+void Foresight::look(const NodeId& peer, const migration::Progress& progress, TimePoint now) {
+  paths_.glimpse(peer, progress.link, now, progress.rtt);
+}
+
+void Foresight::learn(const migration::Report& report, const NodeId& peer, const mode::Paths& paths, TimePoint now) {
+  look(paths);
+  // Disks are in what went over the wire, and in nothing else that is reported.
+  const Bytes sent = report.bytes_wire - std::min(report.bytes_wire, report.bytes_resent);
+  const bool pages_follow = report.movement == Movement::post_copy;
+  const Duration took = pages_follow ? report.total_time : report.transfer_time + report.downtime,
+                 rtt = paths.rtt(peer);
+  const BitRate got = pba::rate_under_way(sent, took, rtt), plain = rate_of(sent, took);
+  // A path that was seen full carries that: a transfer gets less, for its beginning and end, or beside others.
+  const mode::Detector* path = paths.find(peer);
+  const bool was_full = path && !path->rate_is_least();
+  if (was_full)
+    paths_.glimpse(peer, std::max(path->rate(), plain), now);
+  else if (got > BitRate(0))
+    paths_.glimpse(peer, std::max(std::min(got, plain * got_most), paths.rate(peer)), now);
+  else if (took > Duration(0))  // so few bytes are a lower bound only
+    paths_.glimpse(peer, plain, now, std::max(rtt, Duration(1)));
+  // One that was over within its slow start left room on the path, and no processor was to blame.
+  if (report.movement == Movement::pre_copy && report.transfer_time > going_after * rtt)
+    processing_.learn(report, paths.rate(peer));
+}
+
+Task<void> Foresight::try_path(platform::Platform& platform, migration::Agent& agent, NodeId peer,
+                               std::vector<platform::Endpoint> at) {
+  co_await agent.try_path(peer, std::move(at), path_trial);
+  look(agent.paths());
+  // What the path carried in the end, when the streams had got going, is what a transfer gets.
+  if (const mode::Detector* path = agent.paths().find(peer); path && !path->rate_is_least())
+    paths_.glimpse(peer, path->rate(), platform.now());
+}
+
+bool is_time_to_foretell(std::optional<Duration> said, Duration since) {
+  const bool is_said = said && (*said == Duration(0) || since > path_seen_well);
+  return !is_said && since <= foretold_within;
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,202 @@
+#include "engine/node/ha/fence.hpp"
+
+#include <algorithm>
+
+#include "engine/base/checksum.hpp"
+#include "engine/node/ha/doubt.hpp"
+#include "engine/platform/deadline.hpp"
+
+namespace dwcp::node {
+namespace {
+
+// A tenth for clocks that run fast or slow, and this for whoever notices late, or stands still for a while.
+constexpr Duration pauses_most = std::chrono::seconds(15);
+constexpr int clocks_part = 10;
+
+std::string fence_key(const NodeId& host) { return std::string(Fence::keys) + host.text; }
+
+}  // namespace
+
+Duration silence_needed(Duration after, Duration lease) {
+  return std::max(after, lease + lease / clocks_part + pauses_most);
+}
+
+Fence::Fence(platform::Platform& platform, FenceConfig config, Duration lease,
+             std::shared_ptr<acp::Decisions> decisions, RegistryArbiter& arbiter, NodeId self, IsSilent is_silent)
+    : platform_(platform),
+      config_(std::move(config)),
+      lease_(lease),
+      silence_needed_(silence_needed(config_.after, lease)),
+      decisions_(std::move(decisions)),
+      arbiter_(arbiter),
+      self_(std::move(self)),
+      is_silent_(std::move(is_silent)) {}
+
+Task<void> Fence::run() {
+  const auto self = shared_from_this();
+  for (;;) {
+    co_await platform::sleep_for(platform_, look_every);
+    const std::vector<NodeId> lost = due();
+    for (const auto& [host, since] : std::map<NodeId, TimePoint>(silent_)) {
+      try {
+        co_await doubt(host);
+      } catch (const Error& error) {
+        platform_.record("registry.not_doubted", {{"host", host.text}, {"reason", error.detail()}});
+      }
+    }
+    for (const NodeId& host : lost) {
+      if (!config_.switch_off && watchdog_of(host) > Duration(0) && !has_stood(host)) continue;  // it takes its time
+      std::string failure;
+      try {
+        co_await switch_off(host);
+      } catch (const Error& error) {
+        failure = error.detail();
+      }
+      if (failure.empty()) continue;
+      trouble_ = "host '" + host.text + "' may not be off: " + failure;
+      again_[host] = platform_.now() + again_after;
+      platform_.record("registry.not_fenced", {{"host", host.text}, {"reason", failure}});
+    }
+  }
+}
+
+// Hosts with guests to start elsewhere, in an order of this host's own: several may be lost, and several look.
+std::vector<NodeId> Fence::due() {
+  if (!arbiter_.can_decide()) {
+    silent_.clear();  // who hears nobody is no witness
+    return {};
+  }
+  book_.read(known());
+  const TimePoint now = platform_.now();
+  std::map<NodeId, TimePoint> silent;
+  for (const auto& [id, record] : book_.guests()) {
+    const acp::Guest* guest = known().guest(id);
+    if (!guest || !guest->restart || !record.wanted) continue;
+    const NodeId& host = guest->owner;
+    if (host == self_ || known().is_dead(host) || silent.contains(host) || !is_silent_(host)) continue;
+    const auto before = silent_.find(host);
+    silent[host] = before == silent_.end() ? now : before->second;
+  }
+  silent_ = std::move(silent);
+  std::vector<NodeId> due;
+  for (const auto& [host, since] : silent_) {
+    const auto again = again_.find(host);
+    if (now - since >= silence_needed_ && (again == again_.end() || now >= again->second)) due.push_back(host);
+  }
+  std::ranges::sort(due, {}, [this](const NodeId& host) { return hash64(as_bytes(self_.text + "/" + host.text)); });
+  return due;
+}
+
+Task<void> Fence::switch_off(NodeId host) {
+  const auto turn = co_await take_turn(host);
+  if (!turn) co_return;
+  platform_.record("registry.fencing", {{"host", host.text}, {"program", config_.program}});
+  std::exception_ptr failure;
+  try {
+    co_await make_sure(host);
+    acp::Order dead = acp::Bury{host};
+    co_await arbiter_.order(std::move(dead));
+    trouble_.clear();
+    platform_.record("registry.fenced", {{"host", host.text}});
+  } catch (const Error&) {
+    failure = std::current_exception();
+  }
+  co_await end_turn(host, *turn);
+  if (failure) std::rethrow_exception(failure);
+}
+
+Task<void> Fence::make_sure(NodeId host) {
+  std::exception_ptr failure;
+  try {
+    if (!config_.switch_off)
+      throw Error(Errc::refused,
+                  "it has no watchdog that counts, and 'registry.fence' of the configuration names no program that "
+                  "switches hosts off; 'dwcp cluster lost " +
+                      host.text + "' says that it is off");
+    // Time for a program that is ended to be gone.
+    co_await platform::with_deadline(platform_, config_.patience * 2, "switching host '" + host.text + "' off",
+                                     config_.switch_off(host.text));
+  } catch (const Error&) {
+    failure = std::current_exception();
+  }
+  if (!failure) co_return;
+  // A power switch that lost its power with the host does not answer.
+  const bool off = co_await is_off_by_itself(host);
+  if (!off) std::rethrow_exception(failure);
+}
+
+Duration Fence::watchdog_of(const NodeId& host) {
+  hosts_.read(known());
+  const HostRecord* record = hosts_.find(host);
+  return record ? record->watchdog : Duration(0);
+}
+
+// Of a silent host with a watchdog. One that takes it back is there, and has as long again to be heard.
+Task<void> Fence::doubt(NodeId host) {
+  const auto since = silent_.find(host);
+  if (watchdog_of(host) == Duration(0) || since == silent_.end()) co_return;
+  const Doubt now = Doubt::about(known(), host);
+  const auto [seen, is_first] = doubts_.try_emplace(host, Turn{now.version, platform_.now()});
+  if (!is_first && seen->second.version != now.version) {
+    seen->second = {now.version, platform_.now()};
+    if (now.state == Doubt::State::none) since->second = platform_.now();
+  }
+  if (now.state != Doubt::State::none || platform_.now() - since->second < doubt_after) co_return;
+  acp::Order open = now.to(host, Doubt::State::open);
+  const acp::Answer answer = co_await arbiter_.order(std::move(open));
+  doubts_[host] = {answer.version, platform_.now()};
+}
+
+// Nothing that hangs on its lease runs there, whatever it has heard, from when a doubt has stood for lease and
+// watchdog.
+bool Fence::has_stood(const NodeId& host) {
+  const Doubt now = Doubt::about(known(), host);
+  const auto seen = doubts_.find(host);
+  return now.state == Doubt::State::closed ||
+         (now.state == Doubt::State::open && seen != doubts_.end() && seen->second.version == now.version &&
+          platform_.now() - seen->second.seen >= silence_needed(Duration(0), lease_ + watchdog_of(host)));
+}
+
+Task<bool> Fence::is_off_by_itself(NodeId host) {
+  co_await decisions_->refresh();
+  if (watchdog_of(host) == Duration(0) || !has_stood(host)) co_return false;
+  const Doubt now = Doubt::about(known(), host);
+  if (now.state == Doubt::State::closed) co_return true;
+  acp::Order close = now.to(host, Doubt::State::closed);
+  co_await arbiter_.order(std::move(close));  // throws when the host was faster
+  co_return true;
+}
+
+Task<std::optional<Version>> Fence::take_turn(NodeId host) {
+  co_await decisions_->refresh();
+  const acp::Setting* now = known().setting(fence_key(host));
+  const Version version = now ? now->version : Version(0);
+  if (now && !now->value.empty()) {
+    // Whoever is at it may have died: then its turn is over when its program must be.
+    Turn& seen = turns_[host];
+    if (seen.version != version) seen = {version, platform_.now()};
+    if (platform_.now() - seen.seen < config_.patience * 3) co_return std::nullopt;
+  }
+  turns_.erase(host);
+  const ByteSpan name = as_bytes(self_.text);
+  acp::Order mine = acp::Set{fence_key(host), ByteVector(name.begin(), name.end()), version};
+  std::optional<Version> turn;
+  try {
+    const acp::Answer answer = co_await arbiter_.order(std::move(mine));
+    turn = answer.version;
+  } catch (const Error& error) {
+    if (error.code() != Errc::ownership_conflict) throw;
+  }
+  co_return turn;
+}
+
+Task<void> Fence::end_turn(NodeId host, Version turn) {
+  acp::Order over = acp::Set{fence_key(host), {}, turn};
+  try {
+    co_await arbiter_.order(std::move(over));
+  } catch (const Error& error) {
+    platform_.record("registry.turn_not_ended", {{"host", host.text}, {"reason", error.detail()}});
+  }
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,226 @@
+#include "engine/node/plans/plan.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "engine/itp/plan.hpp"
+#include "engine/node/plans/fleet_view.hpp"
+#include "engine/node/view/cluster.hpp"
+
+namespace dwcp::node {
+namespace {
+
+using itp::Index;
+
+void add(Plan& plan, const FleetView& view, const itp::FleetPlan& found) {
+  for (const itp::Move& move : found.moves) {
+    const ClusterGuest& guest = *view.guests[move.guest];
+    plan.moves.push_back({.guest = guest.name,
+                          .uuid = guest.uuid,
+                          .from = view.fleet.hosts[move.from].name,
+                          .to = view.fleet.hosts[move.to].name,
+                          .memory = guest.memory,
+                          .vcpus = guest.vcpus,
+                          .why = move.why,
+                          .wave = move.wave,
+                          .elsewhere = move.elsewhere});
+  }
+  for (const itp::Stay& stay : found.stay) {
+    const ClusterGuest& guest = *view.guests[stay.guest];
+    plan.stay.push_back({guest.name, guest.uuid, stay.why, guest.host});
+  }
+}
+
+Plan plan_emptying(const ClusterState& cluster, std::string subject, const std::vector<std::string>& hosts,
+                   const GuestRules& rules) {
+  Plan plan;
+  plan.subject = std::move(subject);
+  const std::set<std::string_view> emptied(hosts.begin(), hosts.end());
+  // One that is dead cannot be told to stay empty, and its guests stay.
+  for (const ClusterHost& host : *cluster.hosts)
+    if (host.presence == Presence::alive && emptied.contains(host.name)) plan.emptied.push_back(host.name);
+  const FleetView view = fleet_view(cluster, rules);
+  for (const ClusterGuest& guest : *cluster.guests) {
+    if (!emptied.contains(guest.host)) continue;
+    std::string why = why_it_stays(guest);
+    if (why.empty() && !view.fleet.guests[*view.row(guest.uuid)].may_move) why = "its host does not answer";
+    if (!why.empty()) plan.stay.push_back({guest.name, guest.uuid, std::move(why), guest.host});
+  }
+  std::vector<Index> rows;
+  for (const std::string& host : hosts) rows.push_back(view.host(host));
+  add(plan, view, itp::empty(view.fleet, rows));
+  return plan;
+}
+
+// "paris/r1" is that rack of that site, "r1" the only one of that name.
+std::vector<std::string> hosts_in_rack(const ClusterState& cluster, const std::string& rack) {
+  std::map<std::string, std::vector<std::string>> found;
+  for (const ClusterHost& host : *cluster.hosts) {
+    if (!host.figures || host.figures->place.rack.empty()) continue;
+    const HostPlace& place = host.figures->place;
+    const std::string whole = place.site + "/" + place.rack;
+    if (rack == place.rack || rack == whole) found[whole].push_back(host.name);
+  }
+  if (found.empty())
+    throw Error(Errc::not_found, "no host says that it stands in a rack '" + rack + "'; 'place: {rack: " + rack +
+                                     "}' in the configuration of those that do would be right");
+  if (found.size() > 1)
+    throw Error(Errc::bad_value, "several sites have a rack '" + rack + "'; '" + found.begin()->first + "' or '" +
+                                     std::next(found.begin())->first + "' would be right");
+  return found.begin()->second;
+}
+
+}  // namespace
+
+std::string_view name_of(PlanKind kind) {
+  switch (kind) {
+    case PlanKind::evacuate:
+      return "evacuate";
+    case PlanKind::place:
+      return "place";
+    case PlanKind::rebalance:
+      break;
+  }
+  return "rebalance";
+}
+
+std::string_view name_of(PlanState state) {
+  switch (state) {
+    case PlanState::planned:
+      return "planned";
+    case PlanState::running:
+      return "running";
+    case PlanState::ended:
+      return "ended";
+    case PlanState::cancelled:
+      break;
+  }
+  return "cancelled";
+}
+
+std::string_view name_of(MoveState state) {
+  switch (state) {
+    case MoveState::planned:
+      return "planned";
+    case MoveState::running:
+      return "running";
+    case MoveState::completed:
+      return "completed";
+    case MoveState::failed:
+      return "failed";
+    case MoveState::cancelled:
+      break;
+  }
+  return "cancelled";
+}
+
+std::string_view name_of(Fits fits) {
+  if (fits == Fits::perhaps) return "perhaps";
+  return fits == Fits::yes ? "yes" : "no";
+}
+
+Plan plan_evacuation(const ClusterState& cluster, const std::string& host, const GuestRules& rules) {
+  Plan plan = plan_emptying(cluster, host, {host}, rules);
+  plan.host = host;
+  return plan;
+}
+
+Plan plan_rack_evacuation(const ClusterState& cluster, const std::string& rack, const GuestRules& rules) {
+  return plan_emptying(cluster, "rack " + rack, hosts_in_rack(cluster, rack), rules);
+}
+
+Plan plan_site_evacuation(const ClusterState& cluster, const std::string& site, const GuestRules& rules) {
+  std::vector<std::string> hosts;
+  for (const ClusterHost& host : *cluster.hosts)
+    if (!site.empty() && host.figures && host.figures->place.site == site) hosts.push_back(host.name);
+  if (hosts.empty())
+    throw Error(Errc::not_found, "no host says that it stands in a site '" + site + "'; 'place: {site: " + site +
+                                     "}' in the configuration of those that do would be right");
+  return plan_emptying(cluster, "site " + site, hosts, rules);
+}
+
+Plan plan_placement(const ClusterState& cluster, const std::string& name, const GuestRules& rules) {
+  const ClusterGuest& guest = find_guest(cluster, name);
+  Plan plan;
+  plan.kind = PlanKind::place;
+  plan.host = guest.host;
+  plan.subject = guest.name;
+  if (std::string why = why_it_stays(guest); !why.empty()) {
+    plan.stay.push_back({guest.name, guest.uuid, std::move(why), guest.host});
+    return plan;
+  }
+  const FleetView view = fleet_view(cluster, rules);
+  if (const auto row = view.row(guest.uuid)) add(plan, view, itp::place(view.fleet, *row));
+  return plan;
+}
+
+Plan plan_rebalancing(const ClusterState& cluster, const GuestRules& rules) {
+  Plan plan;
+  plan.kind = PlanKind::rebalance;
+  plan.subject = "the cluster";
+  const FleetView view = fleet_view(cluster, rules);
+  add(plan, view, itp::rebalance(view.fleet));
+  return plan;
+}
+
+Plan plan_for(const ClusterState& cluster, const PlanWish& wish, const GuestRules& rules) {
+  switch (wish.what) {
+    case PlanWish::What::host:
+      return plan_evacuation(cluster, wish.name, rules);
+    case PlanWish::What::rack:
+      return plan_rack_evacuation(cluster, wish.name, rules);
+    case PlanWish::What::site:
+      return plan_site_evacuation(cluster, wish.name, rules);
+    case PlanWish::What::guest:
+      return plan_placement(cluster, wish.name, rules);
+    case PlanWish::What::cluster:
+      break;
+  }
+  return plan_rebalancing(cluster, rules);
+}
+
+void adopt_moving(Plan& plan, const ClusterState& cluster) {
+  std::vector<PlannedMove> moving;
+  std::erase_if(plan.stay, [&](const StayingGuest& one) {
+    const auto guest = std::ranges::find(*cluster.guests, one.uuid, &ClusterGuest::uuid);
+    if (guest == cluster.guests->end() || guest->migration.empty()) return false;
+    const auto its = std::ranges::find(*cluster.migrations, guest->migration, &ClusterMigration::id);
+    if (its == cluster.migrations->end()) return false;
+    moving.push_back({.guest = one.guest,
+                      .uuid = one.uuid,
+                      .from = one.host,
+                      .to = its->to,
+                      .memory = guest->memory,
+                      .vcpus = guest->vcpus,
+                      .why = "it was on its way there",
+                      .state = MoveState::running,
+                      .migration = its->id});
+    return true;
+  });
+  plan.moves.insert(plan.moves.begin(), moving.begin(), moving.end());
+}
+
+NextHost next_host(const ClusterState& cluster, const GuestRules& rules, const PlannedMove& move,
+                   const std::vector<std::string>& tried) {
+  ClusterState others = cluster;  // where this guest has no place promised
+  std::vector<Plan> plans = *cluster.plans;
+  for (Plan& plan : plans) std::erase_if(plan.moves, [&](const PlannedMove& one) { return one.uuid == move.uuid; });
+  others.plans = share(std::move(plans));
+  FleetView view = fleet_view(others, rules, tried);
+  const std::optional<Index> row = view.row(move.uuid);
+  if (!row) return {"", "no host has it any more"};
+  if (!view.fleet.guests[*row].may_move) return {"", why_it_stays(*view.guests[*row])};
+  if (tried.empty()) {
+    const auto planned = std::ranges::find(view.fleet.hosts, move.to, &itp::FleetHost::name);
+    if (planned != view.fleet.hosts.end() &&
+        itp::takes(view.fleet, *row, static_cast<Index>(planned - view.fleet.hosts.begin())))
+      return {move.to, move.why};
+  }
+  for (itp::FleetGuest& other : view.fleet.guests) other.may_move = false;
+  view.fleet.guests[*row].may_move = true;
+  const itp::FleetPlan found = itp::place(view.fleet, *row);
+  if (found.moves.empty()) return {"", found.stay.front().why};
+  return {view.fleet.hosts[found.moves.front().to].name, found.moves.front().why};
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,87 @@
+// When plans will be over: the host of each guest says what its move takes, and plan_times.hpp what follows.
+#include "engine/node/control/control_report.hpp"
+#include "engine/node/plans/plans.hpp"
+#include "engine/platform/deadline.hpp"
+
+namespace dwcp::node {
+namespace {
+
+constexpr std::size_t asked_at_once = 64;  // hosts about their guests; so many are looked at, of one host the rest not
+constexpr Duration patience_with_forecasts = std::chrono::seconds(6);
+constexpr Duration least_left = std::chrono::seconds(1);
+constexpr int pace_changes_by = 2;  // when one beside it begins or ends
+
+}  // namespace
+
+Turns Plans::turns() const {
+  return {.outgoing_max = node_.config().outgoing_max, .incoming_max = node_.config().agent.incoming_max};
+}
+
+Plans::Within Plans::left(const Plan& plan) const {
+  const std::optional<CalendarTime> by = calendar_time(plan.by);
+  if (!by) return {};
+  return std::max<Duration>(least_left, *by - cluster_.time_of_day());
+}
+
+// Of one that is under way, at the pace that it has now.
+Task<Foretold> Plans::foretell_rest(std::string migration) {
+  const ClusterStatePtr state = co_await cluster_.whole();
+  const auto found = std::ranges::find(*state->migrations, migration, &ClusterMigration::id);
+  Foretold said;
+  if (found == state->migrations->end()) {
+    said.unknown.push_back("its host says nothing of migration " + migration);
+  } else if (found->state == JobState::ended) {
+    said.said.emplace();
+  } else if (const std::optional<Duration> time = left_of(*found).time) {
+    said.said.emplace().total_time = {*time / pace_changes_by, *time, *time * pace_changes_by};
+  } else {
+    said.unknown.push_back(found->guest + " makes no headway at present");
+  }
+  co_return said;
+}
+
+Task<Foretold> Plans::foretell_move(PlannedMove move, Look look, unsigned beside) {
+  if (move.state == MoveState::running) co_return co_await foretell_rest(move.migration);
+  Order order;
+  order.vm = VmId(move.uuid);
+  order.to = move.to;
+  Foretold said;
+  try {
+    co_return co_await cluster_.forecast(move.from, std::move(order), look, beside);
+  } catch (const Error& error) {
+    said.unknown.push_back(error.detail());
+  }
+  co_return said;
+}
+
+Task<void> Plans::foretell(std::shared_ptr<Plan> plan) {
+  Foretold silent;
+  silent.unknown.push_back("its host did not say it within " + to_string(patience_with_forecasts));
+  const auto said = std::make_shared<std::vector<Foretold>>(plan->moves.size(), silent);
+  const auto beside = std::make_shared<const std::vector<unsigned>>(moves_beside(*plan, turns()));
+  const auto next = std::make_shared<std::size_t>(0);
+  // A guest that goes alone is not kept waiting, nor is a plan that runs.
+  const std::size_t measured = plan->kind == PlanKind::place || !plan->earlier.empty() ? 0 : asked_at_once;
+  const auto ask = [](Plans& self, auto its, auto all, auto others, auto turn, std::size_t looks) -> Task<void> {
+    while (*turn < its->moves.size()) {
+      const std::size_t i = (*turn)++;
+      const Look look = i < looks ? Look::measure : Look::known;
+      Foretold one = co_await self.foretell_move(its->moves[i], look, (*others)[i]);
+      (*all)[i] = std::move(one);
+    }
+  };
+  std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
+    for (std::size_t i = 0; i < std::min(asked_at_once, plan->moves.size()); ++i)
+      scope.spawn(ask(*this, plan, said, beside, next, measured));
+    co_return;
+  };
+  try {
+    co_await platform::with_deadline(node_.platform(), patience_with_forecasts, "what its moves take",
+                                     platform::in_scope(node_.platform(), std::move(body)));
+  } catch (const Error& error) {
+    if (error.code() != make_error_code(Errc::timed_out)) throw;
+  }
+  tell_times(*plan, *said, turns(), left(*plan));
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,144 @@
+// Plans outlive their agents: the registry has what was wanted and who is at it (plan_book.hpp). When that agent dies
+// another one writes itself there, plans anew from where guests are, follows those that are on their way, and moves the
+// rest. Before each move an agent looks whether the plan is still its own, and asks the host that it plans to empty: a
+// guest that has left there is not moved again.
+#include <algorithm>
+
+#include "engine/node/assembly/registry.hpp"
+#include "engine/node/plans/plans.hpp"
+
+namespace dwcp::node {
+namespace {
+
+constexpr Duration look_at_kept_every = std::chrono::seconds(2);
+
+// The id under which the registry has it.
+const std::string& kept_id(const Plan& plan) { return plan.instead_of.empty() ? plan.id : plan.instead_of; }
+
+// Each heir has its time to begin.
+std::pair<std::string, std::string> at_work(const KeptPlan& plan) { return {plan.id, plan.host}; }
+
+}  // namespace
+
+// One guest's way is its host's own matter, and goes on without a plan.
+bool Plans::can_keep(const Plan& plan) const {
+  return plan.kind != PlanKind::place && node_.has_registry() && node_.registry().status().part != acp::Part::none;
+}
+
+Task<void> Plans::keep(PlanPtr plan) {
+  Registry& registry = node_.registry();
+  co_await registry.refresh();
+  book_.read(registry.known());
+  // Whoever sees the record looks for a plan like that.
+  change(plan->id, [](Plan& its) { its.outlives = true; });
+  const KeptPlan kept{plan->id, plan->host, wishes_.at(plan->id), plan->by, plan->asked_by, plan->asked_at};
+  acp::Order write = book_.keep(kept).value();
+  co_await registry.order(std::move(write));
+}
+
+std::vector<KeptPlan> Plans::kept() {
+  if (!node_.has_registry()) return {};
+  book_.read(node_.registry().known());
+  return book_.plans();
+}
+
+bool Plans::is_ours(const Plan& plan) {
+  if (!plan.outlives) return true;
+  // Who is cut off begins nothing, and plans anew when it is back, unless another one has by then.
+  if (!node_.registry().arbiter().can_decide()) return false;
+  book_.read(node_.registry().known());
+  const KeptPlan* const kept = book_.find(kept_id(plan));
+  return kept && kept->host == cluster_.name();
+}
+
+void Plans::leave_to_heir(const std::string& id) {
+  change(id, [](Plan& its) {
+    its.state = PlanState::ended;
+    its.outlives = false;
+    for (PlannedMove& move : its.moves)
+      if (move.state == MoveState::planned) {
+        move.state = MoveState::cancelled;
+        move.reason = "the plan is made anew, by whichever agent goes on with it";
+      }
+  });
+  changed_.notify_all();
+}
+
+Task<void> Plans::watch_kept() {
+  for (;;) {
+    co_await changed_.wait_until(node_.platform().now() + look_at_kept_every);
+    const std::vector<KeptPlan> plans = kept();
+    std::erase_if(silent_, [&](const auto& entry) {
+      return std::ranges::none_of(plans, [&](const KeptPlan& plan) { return at_work(plan) == entry.first; });
+    });
+    if (plans.empty() || !node_.ready() || !node_.registry().arbiter().can_decide()) continue;
+    const ClusterStatePtr state = co_await cluster_.whole();
+    for (const KeptPlan& plan : plans) {
+      try {
+        co_await look_after(plan, state);
+      } catch (const Error& error) {
+        node_.platform().record("plans.not_looked_after", {{"plan", plan.id}, {"reason", error.what()}});
+      }
+    }
+  }
+}
+
+Task<void> Plans::look_after(KeptPlan plan, ClusterStatePtr state) {
+  const auto own = std::ranges::find_if(
+      plans_, [&](const auto& entry) { return entry.second->outlives && kept_id(*entry.second) == plan.id; });
+  if (plan.host == cluster_.name() && own != plans_.end()) {
+    if (own->second->state != PlanState::running) co_await drop(plan.id);
+  } else if (plan.host == cluster_.name() || is_orphan(plan, *state)) {
+    co_await go_on(std::move(plan));
+  }
+}
+
+bool Plans::is_orphan(const KeptPlan& plan, const ClusterState& state) {
+  // Nobody else can move that host's guests, unless it is gone for good: then the plan is over.
+  const bool is_its_own = plan.wish.what == PlanWish::What::host && plan.wish.name == plan.host;
+  if (is_its_own && !node_.registry().known().is_dead(NodeId(plan.host))) return false;
+  const auto host = std::ranges::find(*state.hosts, plan.host, &ClusterHost::name);
+  const bool answers = host != state.hosts->end() && host->presence == Presence::alive;
+  const bool is_at_work = answers && std::ranges::any_of(*state.plans, [&](const Plan& its) {
+                            return its.host == plan.host && its.state == PlanState::running && kept_id(its) == plan.id;
+                          });
+  const TimePoint now = node_.platform().now();
+  if (is_at_work) silent_.erase(at_work(plan));
+  return !is_at_work && now - silent_.try_emplace(at_work(plan), now).first->second >= heirs_wait;
+}
+
+Task<void> Plans::go_on(KeptPlan plan) {
+  const std::string before = plan.host;
+  if (before != cluster_.name()) {
+    plan.host = cluster_.name();
+    acp::Order write = book_.keep(plan).value();
+    co_await node_.registry().order(std::move(write));  // refused when another one was sooner
+  }
+  const std::shared_ptr<Plan> made = co_await plan_now(plan.wish, true);
+  made->asked_by = plan.asked_by;
+  made->asked_at = plan.asked_at;
+  made->by = plan.by;
+  made->instead_of = plan.id;
+  made->outlives = true;
+  co_await foretell(made);
+  co_await close_hosts(made->emptied, made->asked_by);
+  made->state = PlanState::running;
+  made->began_at = to_text(cluster_.time_of_day());
+  const PlanPtr added = add(std::move(*made));
+  wishes_[added->id] = plan.wish;
+  busy_.insert(added->id);
+  node_.platform().record("plans.goes_on", {{"plan", plan.id}, {"of", before}, {"as", added->id}});
+  begun_.push_back(added->id);
+  changed_.notify_all();
+}
+
+Task<void> Plans::drop(std::string kept) {
+  Registry& registry = node_.registry();
+  book_.read(registry.known());
+  std::optional<acp::Set> empty = book_.drop(kept);
+  if (!empty) co_return;
+  acp::Order write = std::move(*empty);
+  co_await registry.order(std::move(write));
+}
+
+}  // namespace dwcp::node

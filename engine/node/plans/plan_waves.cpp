@@ -1,0 +1,124 @@
+// How a plan is carried out: wave by wave, in a wave as many guests at once as hosts give and take, and for as long as
+// they take no longer than forecast. Then no other begins before the rest is planned again.
+#include <algorithm>
+
+#include "engine/node/plans/plans.hpp"
+#include "engine/platform/scope.hpp"
+
+namespace dwcp::node {
+namespace {
+
+constexpr Duration look_at_plan_every = std::chrono::seconds(1), look_elsewhere_every = std::chrono::seconds(5);
+
+}  // namespace
+
+Task<void> Plans::carry_out(std::string id) {
+  const auto run = std::make_shared<Run>(Run{.id = id, .began = node_.platform().now()});
+  std::function<Task<void>(platform::Scope&)> body = [this, run](platform::Scope& scope) { return lead(run, scope); };
+  co_await platform::in_scope(node_.platform(), std::move(body));
+  ask_anew(*find(id));
+  change(id, [&](Plan& its) {
+    if (its.state == PlanState::running) its.state = PlanState::ended;
+    its.took = node_.platform().now() - run->began;
+  });
+  busy_.erase(id);
+  changed_.notify_all();
+}
+
+Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
+  for (unsigned before = 0;;) {
+    if (std::string reason = co_await why_again(run); !reason.empty()) co_await plan_again(run, std::move(reason));
+    const PlanPtr plan = find(run->id);
+    const unsigned wave = wave_at_work(*plan, run->going);
+    if (wave == 0 || plan->state != PlanState::running) co_return;
+    if (wave != std::exchange(before, wave)) ask_anew(*plan);  // it counts on the room that the last has left behind
+    begin_moves(run, wave, scope);
+    co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
+  }
+}
+
+// Empty: it goes on as it is. Else those are being called off that are sooner elsewhere.
+Task<std::string> Plans::why_again(RunPtr run) {
+  PlanPtr plan = find(run->id);
+  // One guest's way has its own time limit, and nothing waits for it.
+  if (plan->kind == PlanKind::place || plan->earlier.size() >= planned_again_max) co_return "";
+  const TimePoint now = node_.platform().now();
+  std::string reason = who_is_late(*plan, now - run->began);
+  // What had made it late may show only later in what is measured.
+  if (reason.empty() && (plan->earlier.empty() || now - run->looked < look_elsewhere_every)) co_return "";
+  run->looked = now;
+  const GuestRules rules = co_await rules_.rules();
+  const ClusterStatePtr state = co_await cluster_.whole();
+  plan = find(run->id);
+  if (plan->state != PlanState::running) co_return "";
+  for (const auto& [guest, index] : run->going) {
+    const PlannedMove& move = plan->moves[index];
+    if (!is_sooner_elsewhere(*state, rules, move)) continue;
+    run->turned.insert(guest);
+    if (reason.empty()) reason = move.guest + " is sooner elsewhere than at " + move.to;
+  }
+  if (!run->turned.empty()) changed_.notify_all();
+  co_return reason;
+}
+
+void Plans::begin_moves(const RunPtr& run, unsigned wave, platform::Scope& scope) {
+  const auto go = [](Plans& self, RunPtr its, std::string guest) -> Task<void> {
+    co_await self.move(its, guest);
+    its->going.erase(guest);
+    its->turned.erase(guest);
+    self.changed_.notify_all();
+  };
+  const PlanPtr plan = find(run->id);
+  std::set<std::size_t> going;
+  for (const auto& [guest, index] : run->going) going.insert(index);
+  for (std::size_t i = 0; i < plan->moves.size(); ++i) {
+    const PlannedMove& move = plan->moves[i];
+    if (move.wave != wave || is_over(move) || run->going.contains(move.uuid)) continue;
+    if (!has_turn(*plan, move, going, turns())) continue;  // no place on its host's board yet
+    going.insert(i);
+    run->going[move.uuid] = i;
+    scope.spawn(go(*this, run, move.uuid));
+  }
+}
+
+void Plans::ask_anew(const Plan& plan) {
+  for (const PlannedMove& move : plan.moves)
+    for (const std::string& host : {move.from, move.to})
+      if (!move.migration.empty() && host != cluster_.name()) cluster_.has_moved(host);
+}
+
+Task<void> Plans::plan_again(RunPtr run, std::string reason) {
+  EarlierPlan earlier = as_earlier(*find(run->id), std::move(reason), node_.platform().now() - run->began);
+  while (!run->turned.empty()) co_await changed_.wait();  // then they are among those that have not begun
+  const GuestRules rules = co_await rules_.rules();
+  ask_anew(*find(run->id));
+  const ClusterStatePtr state = co_await cluster_.whole();
+  const auto rest = std::make_shared<Plan>();
+  const auto failure = std::make_shared<Failure>();
+  std::function<WorkList()> job = [rest, failure, state, rules, wish = wishes_.at(run->id), plan = find(run->id),
+                                   going = run->going] {
+    try {
+      *rest = plan_rest(*state, wish, rules, *plan, going);
+    } catch (const Error& error) {  // no host says any more that it stands in that rack
+      *failure = Failure(error.code(), error.detail());
+    }
+    return WorkList();
+  };
+  co_await node_.platform().compute().run("plan", std::move(job));
+  rest->earlier.push_back(earlier);
+  if (!failure->code) co_await foretell(rest);
+  if (find(run->id)->state != PlanState::running) co_return;
+  earlier.until = node_.platform().now() - run->began;
+  node_.platform().record("plans.planned_again", {{"plan", run->id}, {"reason", earlier.reason}});
+  change(run->id, [&](Plan& its) {
+    if (!failure->code) return go_on_with(its, run->going, std::move(*rest), std::move(earlier));
+    its.earlier.push_back(earlier);
+    for (PlannedMove& move : its.moves)
+      if (!is_over(move)) move.over.reset();
+    its.over.reset();
+    its.keeps.reset();
+    its.forecast = "it goes on as it was, and when it is over is not known: " + failure->detail;
+  });
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,189 @@
+#include "engine/node/plans/plans.hpp"
+
+#include <algorithm>
+
+#include "engine/platform/scope.hpp"
+
+namespace dwcp::node {
+namespace {
+
+bool is_over(const Plan& plan) { return plan.state == PlanState::ended || plan.state == PlanState::cancelled; }
+
+}  // namespace
+
+Plans::Plans(Cluster& cluster)
+    : cluster_(cluster),
+      node_(cluster.node()),
+      rules_(node_),
+      jobs_(node_.jobs()),
+      changed_(node_.platform(), node_.platform().control()),
+      watch_(jobs_->watch([this](const Job& job) {
+        if (job.state == JobState::ended) changed_.notify_all();
+      })) {}
+
+Plans::~Plans() { jobs_->stop_watching(watch_); }
+
+Task<void> Plans::run() {
+  const auto body = [this](platform::Scope& scope) -> Task<void> {
+    if (node_.has_registry()) scope.spawn(watch_kept());
+    for (;;) {
+      for (; !begun_.empty(); begun_.pop_front()) scope.spawn(carry_out(begun_.front()));
+      co_await changed_.wait();
+    }
+  };
+  co_await platform::in_scope(node_.platform(), body);
+}
+
+// `goes_on`: with what an agent that died had begun.
+Task<std::shared_ptr<Plan>> Plans::plan_now(PlanWish wish, bool goes_on) {
+  const GuestRules rules = co_await rules_.rules();
+  const ClusterStatePtr state = co_await cluster_.whole();
+  // Large clusters take a second, in which guests on their way are not to wait.
+  const auto plan = std::make_shared<Plan>();
+  std::function<WorkList()> job = [plan, wish = std::move(wish), state, rules, goes_on] {
+    *plan = plan_for(*state, wish, rules);
+    if (goes_on) adopt_moving(*plan, *state);
+    return WorkList();
+  };
+  co_await node_.platform().compute().run("plan", std::move(job));
+  co_return plan;
+}
+
+Task<PlanPtr> Plans::make(PlanWish wish, std::string asked_by, Within within) {
+  const std::shared_ptr<Plan> plan = co_await plan_now(wish, false);
+  plan->asked_by = std::move(asked_by);
+  plan->asked_at = to_text(cluster_.time_of_day());
+  if (within) plan->by = to_text(cluster_.time_of_day() + std::chrono::ceil<std::chrono::milliseconds>(*within));
+  co_await foretell(plan);
+  const PlanPtr added = add(std::move(*plan));
+  wishes_[added->id] = std::move(wish);
+  co_return added;
+}
+
+Task<PlanPtr> Plans::evacuate(std::string asked_by, Within within) {
+  return make({PlanWish::What::host, cluster_.name()}, std::move(asked_by), within);
+}
+
+Task<PlanPtr> Plans::evacuate_rack(std::string rack, std::string asked_by, Within within) {
+  return make({PlanWish::What::rack, std::move(rack)}, std::move(asked_by), within);
+}
+
+Task<PlanPtr> Plans::evacuate_site(std::string site, std::string asked_by, Within within) {
+  return make({PlanWish::What::site, std::move(site)}, std::move(asked_by), within);
+}
+
+Task<PlanPtr> Plans::rebalance(std::string asked_by, Within within) {
+  return make({PlanWish::What::cluster}, std::move(asked_by), within);
+}
+
+Task<PlanPtr> Plans::place(std::string guest, std::string asked_by, Within within) {
+  return make({PlanWish::What::guest, std::move(guest)}, std::move(asked_by), within);
+}
+
+PlanPtr Plans::add(Plan plan) {
+  plan.host = cluster_.name();
+  plan.id = plan.host + "." + cluster_.life() + ".p" + std::to_string(++last_);
+  const PlanPtr added = std::make_shared<const Plan>(std::move(plan));
+  plans_.emplace(last_, added);
+  if (plans_.size() > kept_max) {
+    const auto oldest =
+        std::ranges::find_if(plans_, [this](const auto& entry) { return !busy_.contains(entry.second->id); });
+    if (oldest != plans_.end()) {
+      wishes_.erase(oldest->second->id);
+      plans_.erase(oldest);
+    }
+  }
+  show();
+  return added;
+}
+
+PlanPtr Plans::find(const std::string& id) const {
+  const auto found = std::ranges::find_if(plans_, [&](const auto& entry) { return entry.second->id == id; });
+  if (found == plans_.end())
+    throw Error(Errc::not_found, "there is no plan '" + id + "': it never was, or was forgotten for newer ones");
+  return found->second;
+}
+
+PlanPtr Plans::change(const std::string& id, const std::function<void(Plan&)>& how) {
+  const auto found = std::ranges::find_if(plans_, [&](const auto& entry) { return entry.second->id == id; });
+  Plan changed = *found->second;  // one that runs is not forgotten
+  how(changed);
+  found->second = std::make_shared<const Plan>(std::move(changed));
+  show();
+  return found->second;
+}
+
+void Plans::show() const {
+  std::vector<Plan> list;
+  for (auto entry = plans_.rbegin(); entry != plans_.rend(); ++entry) list.push_back(*entry->second);
+  cluster_.show(share(std::move(list)));
+}
+
+Task<PlanPtr> Plans::begin(std::string id) {
+  const PlanPtr plan = find(id);
+  if (plan->state != PlanState::planned)
+    throw Error(Errc::ownership_conflict,
+                "plan '" + id + "' is not to be begun: it is " + std::string(name_of(plan->state)));
+  busy_.insert(id);
+  change(id, [this](Plan& its) {
+    its.state = PlanState::running;
+    its.began_at = to_text(cluster_.time_of_day());
+  });
+  std::exception_ptr failure;
+  try {
+    if (can_keep(*plan)) co_await keep(plan);
+    co_await close_hosts(plan->emptied, plan->asked_by);
+  } catch (...) {
+    failure = std::current_exception();
+  }
+  if (failure) {
+    change(id, [](Plan& its) {
+      its.state = PlanState::planned;
+      its.began_at.clear();  // what the registry may have of it is taken back by watch_kept()
+    });
+    busy_.erase(id);
+    changed_.notify_all();
+    std::rethrow_exception(failure);
+  }
+  begun_.push_back(id);
+  changed_.notify_all();
+  co_return find(id);
+}
+
+// All of them, or none.
+Task<void> Plans::close_hosts(std::vector<std::string> hosts, std::string asked_by) {
+  std::vector<std::string> closed;
+  std::exception_ptr failure;
+  try {
+    for (const std::string& host : hosts) {
+      co_await cluster_.take_guests(host, false, asked_by);
+      closed.push_back(host);
+    }
+  } catch (const Error&) {
+    failure = std::current_exception();
+  }
+  if (!failure) co_return;
+  for (const std::string& host : closed) {
+    try {
+      co_await cluster_.take_guests(host, true, asked_by);
+    } catch (const Error& error) {
+      node_.platform().record("plans.host_stays_closed", {{"host", host}, {"reason", error.what()}});
+    }
+  }
+  std::rethrow_exception(failure);
+}
+
+PlanPtr Plans::cancel(const std::string& id) {
+  const PlanPtr plan = find(id);
+  if (is_over(*plan))
+    throw Error(Errc::ownership_conflict, "plan '" + id + "' is over: it is " + std::string(name_of(plan->state)));
+  const PlanPtr cancelled = change(id, [](Plan& its) {
+    its.state = PlanState::cancelled;
+    for (PlannedMove& move : its.moves)
+      if (move.state == MoveState::planned) move.state = MoveState::cancelled;
+  });
+  changed_.notify_all();  // those under way are called off by whoever waits for them
+  return cancelled;
+}
+
+}  // namespace dwcp::node

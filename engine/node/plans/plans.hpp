@@ -1,0 +1,133 @@
+// The plans of this host: what people were shown, and what became of it. A guest that its host of choice does not take
+// goes to the next best one. plans.cpp keeps them, plan_forecast.cpp says how long they take, plan_waves.cpp and
+// plan_moves.cpp carry them out, plan_heirs.cpp goes on with those of agents that died.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/node/plans/plan.hpp"
+#include "engine/node/plans/plan_again.hpp"
+#include "engine/node/plans/plan_book.hpp"
+#include "engine/node/plans/plan_times.hpp"
+#include "engine/node/plans/rule_book.hpp"
+#include "engine/node/view/cluster.hpp"
+
+namespace dwcp::node {
+
+class Plans {
+ public:
+  static constexpr std::size_t kept_max = 64;          // the oldest that are not busy are forgotten
+  static constexpr std::size_t hosts_tried_max = 3;    // for one guest
+  static constexpr std::size_t planned_again_max = 8;  // after that a plan takes as long as it does
+  // Who carries a plan out and says nothing of it for so long has died.
+  static constexpr Duration heirs_wait = std::chrono::seconds(15);
+
+  // The cluster outlives it.
+  explicit Plans(Cluster& cluster);
+  ~Plans();
+  Plans(const Plans&) = delete;
+  Plans& operator=(const Plans&) = delete;
+
+  // Runs what is begun, until cancelled: then migrations go on without a plan.
+  Task<void> run();
+
+  // Each plan says when it will be over, as far as that is known, which takes some seconds; and whether that is
+  // `within` a time, counted from now, for which its migrations then get what they need of lines that several share.
+  using Within = std::optional<Duration>;
+  // This host's guests, all of them.
+  Task<PlanPtr> evacuate(std::string asked_by, Within within = {});
+  // As the functions of plan.hpp; guests of other hosts go, too.
+  Task<PlanPtr> evacuate_rack(std::string rack, std::string asked_by, Within within = {});
+  Task<PlanPtr> evacuate_site(std::string site, std::string asked_by, Within within = {});
+  Task<PlanPtr> rebalance(std::string asked_by, Within within = {});
+  // Of a guest that is here. Throws Error as find_guest().
+  Task<PlanPtr> place(std::string guest, std::string asked_by, Within within = {});
+  // Returns when it has begun; hosts that are to be emptied then take no guests until they are released. Throws Error:
+  // not_found, ownership_conflict when it is not to be begun any more, and as Cluster::take_guests(). Where hosts
+  // decide together it is written to their registry, and needs a majority: another agent goes on when this one dies.
+  Task<PlanPtr> begin(std::string id);
+  // What moves is asked to roll back, what has arrived stays there. Throws Error as above.
+  PlanPtr cancel(const std::string& id);
+  // Those of all hosts that are being carried out, by the registry; none without one.
+  std::vector<KeptPlan> kept();
+
+ private:
+  Task<PlanPtr> make(PlanWish wish, std::string asked_by, Within within);
+  Task<std::shared_ptr<Plan>> plan_now(PlanWish wish, bool goes_on);
+  PlanPtr add(Plan plan);
+  PlanPtr find(const std::string& id) const;
+  void show() const;
+  PlanPtr change(const std::string& id, const std::function<void(Plan&)>& how);
+  Task<void> close_hosts(std::vector<std::string> hosts, std::string asked_by);
+
+  // ---- plan_forecast.cpp
+  Turns turns() const;
+  Task<void> foretell(std::shared_ptr<Plan> plan);
+  Task<Foretold> foretell_rest(std::string migration);
+  Task<Foretold> foretell_move(PlannedMove move, Look look, unsigned beside);
+  // Until the plan's deadline; none: it has none. Those that are late have a little left.
+  Within left(const Plan& plan) const;
+
+  // A plan that is being carried out. Guests are their UUIDs.
+  struct Run {
+    std::string id;
+    TimePoint began;
+    TimePoint looked{};  // at whether guests are sooner elsewhere
+    Going going = {};
+    std::set<std::string> turned = {};  // of those: who is called off, to go elsewhere
+  };
+  using RunPtr = std::shared_ptr<Run>;
+
+  // ---- plan_waves.cpp
+  Task<void> carry_out(std::string id);
+  Task<void> lead(RunPtr run, platform::Scope& scope);
+  void begin_moves(const RunPtr& run, unsigned wave, platform::Scope& scope);
+  void ask_anew(const Plan& plan);  // the hosts between which it has moved guests
+  Task<std::string> why_again(RunPtr run);
+  Task<void> plan_again(RunPtr run, std::string reason);
+
+  // ---- plan_moves.cpp
+  PlannedMove move_of(const Run& run, const std::string& guest) const;
+  void change_move(const Run& run, const std::string& guest, const std::function<void(PlannedMove&)>& how);
+  Task<void> move(RunPtr run, std::string guest);
+  // Whether the guest arrived; if not, whether another host may be tried.
+  enum class Arrival { there, elsewhere_maybe, stays };
+  Task<Arrival> try_move(RunPtr run, std::string guest);
+  void end_move(const Run& run, const std::string& guest, MoveState state, std::string reason);
+  Task<Arrival> follow(RunPtr run, std::string guest);
+  Task<ClusterMigration> until_ended(RunPtr run, std::string guest);
+
+  // ---- plan_heirs.cpp
+  bool can_keep(const Plan& plan) const;
+  Task<void> keep(PlanPtr plan);
+  // Whether no other agent went on with it.
+  bool is_ours(const Plan& plan);
+  void leave_to_heir(const std::string& id);
+  Task<void> watch_kept();
+  Task<void> look_after(KeptPlan plan, ClusterStatePtr state);
+  bool is_orphan(const KeptPlan& plan, const ClusterState& state);
+  Task<void> go_on(KeptPlan plan);
+  Task<void> drop(std::string kept);
+
+  Cluster& cluster_;
+  Node& node_;
+  RuleBook rules_;
+  const std::shared_ptr<JobBoard> jobs_;
+  platform::Event changed_;
+  JobBoard::Watch watch_;
+  std::map<std::uint64_t, PlanPtr> plans_;  // by number
+  std::map<std::string, PlanWish> wishes_;  // of those, by id
+  PlanBook book_;
+  // Since when the agent that the registry names was not seen to carry out that plan.
+  std::map<std::pair<std::string, std::string>, TimePoint> silent_;
+  std::uint64_t last_ = 0;
+  std::deque<std::string> begun_;  // and not yet taken up by run()
+  std::set<std::string> busy_;     // those, and what run() carries out
+};
+
+}  // namespace dwcp::node

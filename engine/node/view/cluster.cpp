@@ -1,0 +1,167 @@
+#include "engine/node/view/cluster.hpp"
+
+#include <algorithm>
+
+#include "engine/node/assembly/registry.hpp"
+#include "engine/node/forecasts/forecast.hpp"
+
+namespace dwcp::node {
+
+Cluster::Cluster(Node& node, Calendar calendar, std::shared_ptr<Others> others)
+    : node_(node),
+      calendar_(calendar),
+      others_(std::move(others)),
+      own_(node, std::move(calendar)),
+      jobs_(node.jobs()),
+      answered_(node.platform(), node.platform().control()),
+      watch_(jobs_->watch([this](const Job& job) {
+        // What its destination has to tell is news.
+        if (job.state != JobState::ended) return;
+        if (parts_.contains(job.order.to)) has_moved(job.order.to);
+      })),
+      asking_(node.platform(), node.platform().control()) {}
+
+Cluster::~Cluster() { jobs_->stop_watching(watch_); }
+
+Task<void> Cluster::run() {
+  std::exception_ptr ended;
+  try {
+    co_await own_.run();
+  } catch (...) {
+    ended = std::current_exception();
+  }
+  co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
+  asking_.cancel();
+  try {
+    co_await asking_.join();
+  } catch (...) {
+    // What ended this is what is told.
+  }
+  std::rethrow_exception(ended);
+}
+
+Task<void> Cluster::ask(std::string host) {
+  const TimePoint asked = node_.platform().now();
+  ClusterStatePtr said;
+  Failure failure;
+  try {
+    said = co_await others_->part_of(host, parts_[host].part.said);
+  } catch (const Error& error) {
+    failure = Failure(error.code(), error.detail());
+  } catch (const boost::system::system_error& error) {
+    if (error.code() == asio::error::operation_aborted) throw;
+    failure = Failure(error.code(), error.what());
+  }
+  Other& other = parts_[host];
+  const Presence before = other.part.presence;
+  other.asking = false;
+  other.tried = asked;
+  if (said) {
+    other.part = {host, Presence::alive, "", asked, node_.platform().now(), std::move(said)};
+  } else {
+    const auto member = node_.neighbours().member(host);
+    const bool dead = member && member->state == ass::State::dead;
+    other.part.presence = dead ? Presence::dead : other.part.said ? Presence::suspect : Presence::unknown;
+    other.part.text = failure.message();
+  }
+  if (other.part.presence != before)
+    node_.platform().record(
+        "cluster.host_seen",
+        {{"host", host}, {"answers", other.part.presence == Presence::alive}, {"reason", other.part.text}});
+  has_answers_ = true;
+  answered_.notify_all();
+}
+
+void Cluster::has_moved(const std::string& host) {
+  parts_[host].moved = node_.platform().now();
+  enough_until_ = TimePoint{};
+}
+
+bool Cluster::ask_as_needed() {
+  if (!others_) return true;
+  const TimePoint now = node_.platform().now();
+  if (enough_until_ > now) return true;
+  const std::vector<std::string> names = others_->names();
+  const std::size_t known = parts_.size();
+  std::erase_if(parts_, [&](const auto& entry) {
+    return !entry.second.asking && std::ranges::find(names, entry.first) == names.end();
+  });
+  has_answers_ = has_answers_ || parts_.size() != known;
+  bool is_enough = true;
+  for (const std::string& name : names) {
+    Other& other = parts_[name];
+    other.part.host = name;
+    const auto answers = [&other] { return other.part.presence == Presence::alive; };
+    const auto moved = [&] { return answers() && other.part.asked < other.moved; };
+    const bool due = !other.tried || now - *other.tried >= (answers() ? ask_every : ask_again) || moved();
+    if (due && !other.asking) {
+      other.asking = true;
+      asking_.spawn(ask(name));  // which may have its answer at once
+    }
+    if (!other.tried || moved() || (answers() && now - other.part.heard > old_max)) is_enough = false;
+  }
+  if (is_enough) enough_until_ = now + look_every;
+  return is_enough;
+}
+
+Task<ClusterStatePtr> Cluster::whole() {
+  while (!ask_as_needed()) co_await answered_.wait();
+  const ClusterStatePtr own = co_await own_.look();
+  if (own != merged_own_ || has_answers_) merge(own);
+  co_return whole_;
+}
+
+void Cluster::merge(const ClusterStatePtr& own) {
+  const TimePoint now = node_.platform().now();
+  std::vector<HostPart> parts;
+  parts.push_back({name(), Presence::alive, "", own_.looked(), now, own});
+  for (const auto& [host, other] : parts_) parts.push_back(other.part);
+  for (HostPart& part : parts) {
+    if (!node_.has_registry()) break;
+    part.round_trips = node_.registry().round_trips_of(part.host);
+    part.caught = node_.registry().why_no_guests(NodeId(part.host));
+  }
+  whole_ = std::make_shared<const ClusterState>(merger_.merge(parts));
+  node_.forecaster().learn(*whole_->migrations);
+  merged_own_ = own;
+  has_answers_ = false;
+}
+
+Task<ClusterMigration> Cluster::migrate(Order order) {
+  const ClusterStatePtr state = co_await whole();
+  const ClusterGuest guest = find_guest(*state, order.vm.text);
+  order.vm = VmId(guest.uuid);
+  co_return co_await migrate_from(guest.host, std::move(order));
+}
+
+Task<ClusterMigration> Cluster::migrate_from(std::string host, Order order) {
+  if (host == name()) co_return co_await own_.migrate(std::move(order));
+  if (!others_) throw Error(Errc::not_found, "this agent knows no host '" + host + "'");
+  const ClusterMigration migration = co_await others_->migrate(host, std::move(order));
+  has_moved(host);
+  co_return migration;
+}
+
+Task<Foretold> Cluster::forecast(std::string host, Order order, Look look, unsigned beside) {
+  if (host == name()) co_return co_await node::forecast(*this, std::move(order), look, beside);
+  if (!others_) throw Error(Errc::not_found, "this agent knows no host '" + host + "'");
+  co_return co_await others_->forecast(std::move(host), std::move(order), beside);
+}
+
+Task<ClusterMigration> Cluster::cancel(std::string id, std::string asked_by) {
+  const std::string host = host_in(id);
+  if (!others_ || !parts_.contains(host)) co_return co_await own_.cancel(std::move(id));
+  const ClusterMigration migration = co_await others_->cancel(host, std::move(id), std::move(asked_by));
+  has_moved(host);
+  co_return migration;
+}
+
+Task<void> Cluster::take_guests(std::string host, bool yes, std::string asked_by) {
+  if (host == name() && yes) co_return co_await node_.door().open();
+  if (host == name()) co_return co_await node_.door().close();
+  if (!others_) throw Error(Errc::not_found, "this agent knows no host '" + host + "'");
+  co_await others_->take_guests(host, yes, std::move(asked_by));
+  has_moved(host);
+}
+
+}  // namespace dwcp::node
