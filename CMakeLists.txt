@@ -16,7 +16,7 @@ foreach(folder IN ITEMS
     engine/amst engine/hde engine/qemu_stream engine/mode engine/pba engine/itp engine/acp/service engine/acp/council engine/acp/realm engine/acp/domain engine/migration engine/transfer engine/node engine/api
     engine/acp/etcd
     hypervisor/model hypervisor/libvirt
-    config sim/tcp sim/rdma sim/flow sim reports scenarios cli/allocator cli)
+    config agent sim/tcp sim/rdma sim/flow sim reports scenarios cli/allocator cli)
   if(folder STREQUAL sim AND NOT TARGET dwcp_ns3)
     continue()
   endif()

@@ -8,7 +8,7 @@ set(own_commands agent audit cancel cluster evacuate migrate page pki protect re
 set(host_sources host/workbench.cpp ${PROJECT_SOURCE_DIR}/cli/main.cpp ${PROJECT_SOURCE_DIR}/cli/commands/table.cpp
   ${PROJECT_SOURCE_DIR}/cli/security/transfer_options.cpp)
 file(GLOB transfer_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cli/transfer/*.cpp)
-list(FILTER transfer_sources EXCLUDE REGEX "/(addresses|host)\\.cpp$")  # in dwcp::cli_agent
+list(FILTER transfer_sources EXCLUDE REGEX "/host\\.cpp$")  # in dwcp::cli_agent
 foreach(command IN LISTS own_commands)
   list(APPEND host_sources ${PROJECT_SOURCE_DIR}/cli/commands/${command}.cpp)
 endforeach()

@@ -40,6 +40,7 @@ std::vector<const Unmet*> Result::broken_requests() const {
 }
 
 std::string metric_of_unmet(std::string_view what) {
+  if (what == "refused") return "requests.refused";
   const bool of_evacuations = what == "left_behind" || what == "late";
   return (of_evacuations ? "evacuation." : "migrations.") + std::string(what);
 }

@@ -121,6 +121,23 @@ std::vector<std::string> Disk::list(const std::string& folder) const {
 }
 
 // Back to the last sync, then every write since then meets its fate.
+Disk::Backup Disk::backup() const {
+  Backup copy;
+  for (const auto& [name, file] : files_) copy[name] = file->content;
+  return copy;
+}
+
+void Disk::restore(const Backup& backup) {
+  files_.clear();
+  used_ = Bytes(0);
+  for (const auto& [name, content] : backup) {
+    const auto file = create(name);
+    file->content = content;
+    file->durable_entry = true;
+    used_ += Bytes(content.size());
+  }
+}
+
 void Disk::crash() {
   free_at_ = virtual_now();
   for (auto it = files_.begin(); it != files_.end();) {

@@ -65,6 +65,10 @@ class Disk {
 
   // Faults.
   void crash();  // of the machine
+  // A backup of all files, and its restoration in place of the current ones. No process may run during restore().
+  using Backup = std::map<std::string, ByteVector>;
+  Backup backup() const;
+  void restore(const Backup& backup);
   void set_options(const DiskOptions& options) { options_ = options; }
   const DiskOptions& options() const { return options_; }
   // The next `count` operations of this kind fail with Error(storage_failed).

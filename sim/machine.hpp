@@ -33,6 +33,8 @@ struct HostOptions {
   // Each byte that its processes compute with, or write to streams, stands for so many: that work takes as long, and
   // links carry as much. So one page can stand for many that are like it. Needs Fidelity::flow; 1..weight_max.
   unsigned weight = 1;
+  // False: connections that are opened without naming a congestion control carry no guest data, and are not weighted.
+  bool weigh_control_traffic = true;
   static constexpr unsigned weight_max = 4096;
 };
 

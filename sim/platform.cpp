@@ -43,7 +43,9 @@ platform::Timer Process::timer(Executor on) {
 
 Task<platform::Stream> Process::connect(platform::Endpoint to, platform::StreamOptions options, Executor lane) {
   const auto address = to_ns3(to);
-  const TcpOptions tcp = machine_.tcp_options(options);
+  TcpOptions tcp = machine_.tcp_options(options);
+  if (!machine_.options().weigh_control_traffic && options.congestion == platform::CongestionControl::platform_default)
+    tcp.weight = 1;
   if (!machine_.routes().reaches(address.GetIpv4()))
     throw boost::system::system_error(asio::error::network_unreachable, "connect to " + to_string(to));
   if (machine_.flow()) {

@@ -1,4 +1,4 @@
-# A library of its own, so that its parts are tested without a process. Addresses, this host's name and exit statuses are shared with
+# A library of its own, so that its parts are tested without a process. This host's name and exit statuses are shared with
 # the other commands.
 if(TARGET dwcp::libvirt)
   set(hypervisor hypervisor_libvirt.cpp)
@@ -7,9 +7,9 @@ else()
   set(hypervisor hypervisor_none.cpp)
 endif()
 dwcp_component(cli_agent
-  SOURCES api_client.cpp claim.cpp cluster_view.cpp config.cpp config_table.cpp control_client.cpp control_server.cpp elsewhere.cpp follow.cpp http_answer.cpp http_local.cpp ${hypervisor} log.cpp
-    peers.cpp plan_follow.cpp plan_scenario.cpp plan_view.cpp process.cpp settings.cpp view.cpp ../exit_codes.cpp ../cluster/admission.cpp ../cluster/host_files.cpp ../cluster/registry_orders.cpp ../cluster/rule_orders.cpp ../cluster/invitations.cpp ../cluster/join_connection.cpp ../security/written_files.cpp ../security/voter_secret.cpp ../security/credential_files.cpp ../security/credential_watch.cpp ../transfer/addresses.cpp ../transfer/host.cpp process_figures.cpp fence_program.cpp foreign_json.cpp watchdog_device.cpp clock.cpp forecast_view.cpp
-  PUBLIC dwcp::api dwcp::node dwcp::native dwcp::config dwcp::engine_keys dwcp::reports
+  SOURCES api_client.cpp claim.cpp cluster_view.cpp control_client.cpp control_server.cpp elsewhere.cpp follow.cpp http_answer.cpp http_local.cpp ${hypervisor} log.cpp
+    plan_follow.cpp plan_scenario.cpp plan_view.cpp process.cpp view.cpp ../exit_codes.cpp ../cluster/registry_orders.cpp ../cluster/rule_orders.cpp ../transfer/host.cpp process_figures.cpp foreign_json.cpp clock.cpp forecast_view.cpp
+  PUBLIC dwcp::agent dwcp::reports
   PRIVATE dwcp::build_info PkgConfig::libssl PkgConfig::libcrypto ${libvirt} nlohmann_json::nlohmann_json)
 # Tests bring another hypervisor; the linker leaves this one out only when it is an object of its own.
 set_source_files_properties(${hypervisor} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

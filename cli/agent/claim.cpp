@@ -11,8 +11,9 @@
 #include <cerrno>
 #include <cstring>
 
-#include "cli/agent/descriptor.hpp"
-#include "cli/security/written_files.hpp"
+#include "agent/native/descriptor.hpp"
+#include "agent/native/written_files.hpp"
+#include "cli/agent_names.hpp"
 #include "engine/base/error.hpp"
 
 namespace dwcp::cli {

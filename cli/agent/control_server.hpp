@@ -6,12 +6,13 @@
 #include <memory>
 #include <string>
 
+#include "agent/services.hpp"
 #include "engine/api/server.hpp"
 #include "engine/node/assembly/node.hpp"
 
 namespace dwcp::cli {
 
-class ControlServer {
+class ControlServer final : public agent::LocalClients {
  public:
   static constexpr std::size_t clients_max = 64;  // of the control protocol at once; more are told so and closed
 
@@ -19,16 +20,16 @@ class ControlServer {
   // and bad_configuration for an unknown group. The node outlives the server; the platform is a native one.
   ControlServer(node::Node& node, std::filesystem::path path, const std::string& group);
   // Removes the socket.
-  ~ControlServer();
+  ~ControlServer() override;
   ControlServer(const ControlServer&) = delete;
   ControlServer& operator=(const ControlServer&) = delete;
 
   // Before serve(): who answers HTTP. Nobody: it is no request here.
-  void give_http_to(std::shared_ptr<api::Server> server);
+  void give_http_to(std::shared_ptr<api::Server> server) override;
   // Until cancelled.
-  Task<void> serve();
+  Task<void> serve() override;
   // Returns when every client has been told what there is to tell, or after `limit`.
-  Task<void> flush(Duration limit);
+  Task<void> flush(Duration limit) override;
 
  private:
   struct State;

@@ -5,12 +5,6 @@
 
 namespace dwcp::cli {
 
-std::string request_text(const std::string& method, const std::string& target, const std::string& body) {
-  return method + " " + target +
-         " HTTP/1.1\r\nHost: dwcp\r\nConnection: close\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
-         body;
-}
-
 OrderedJson object_in(const std::string& response, const std::string& whose) {
   namespace http = boost::beast::http;
   if (response.empty()) throw Error(Errc::session_closed, "the agent went away");

@@ -2,10 +2,11 @@
 #pragma once
 
 #include "cli/agent/control_client.hpp"
+#include "engine/api/message.hpp"
 
 namespace dwcp::cli {
 
-std::string request_text(const std::string& method, const std::string& target, const std::string& body);
+using api::request_text;
 
 // The object in a whole response. Throws Error: what the agent refused with, in its words; protocol_error for what is
 // no answer; session_closed for an empty one. `whose`: for the error.

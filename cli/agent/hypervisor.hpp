@@ -3,7 +3,8 @@
 
 #include <memory>
 
-#include "cli/agent/config.hpp"
+#include "agent/config.hpp"
+#include "cli/agent_names.hpp"
 #include "engine/migration/hypervisor.hpp"
 #include "engine/platform/native/native_platform.hpp"
 

@@ -5,7 +5,8 @@
 #include <iosfwd>
 #include <string>
 
-#include "cli/agent/config.hpp"
+#include "agent/config.hpp"
+#include "cli/agent_names.hpp"
 #include "engine/platform/record.hpp"
 
 namespace dwcp::cli {

@@ -8,10 +8,11 @@
 #include <iostream>
 #include <set>
 
+#include "agent/native/written_files.hpp"
 #include "cli/agent/clock.hpp"
 #include "cli/agent/plan_scenario.hpp"
 #include "cli/agent/plan_view.hpp"
-#include "cli/security/written_files.hpp"
+#include "cli/agent_names.hpp"
 #include "engine/base/printable.hpp"
 
 namespace dwcp::cli {

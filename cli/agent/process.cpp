@@ -11,20 +11,18 @@
 #include <iostream>
 #include <thread>
 
+#include "agent/agent.hpp"
+#include "agent/no_guests.hpp"
 #include "cli/agent/claim.hpp"
 #include "cli/agent/hypervisor.hpp"
 #include "cli/agent/log.hpp"
-#include "cli/agent/no_guests.hpp"
 #include "cli/agent/process_figures.hpp"
-#include "cli/cluster/admission.hpp"
-#include "cli/security/credential_watch.hpp"
+#include "cli/agent_names.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/native/native_platform.hpp"
 
 namespace dwcp::cli {
 namespace {
-
-constexpr Duration last_words = std::chrono::milliseconds(500);  // for clients that follow what was rolled back
 
 // Not by returning from main(): a thread of libvirt's may still wait for an answer of a daemon that hangs, and an
 // orderly end would wait for that thread. Everything that must last is in the journal already, and was synced when it
@@ -71,15 +69,6 @@ void stop_on_signals(asio::signal_set& signals, platform::native::NativePlatform
   });
 }
 
-// Who has one of them may speak TLS here, to join.
-node::NodeConfig with_invitations(const Settings& settings) {
-  node::NodeConfig config = settings.node;
-  config.agent.tls.invited = [invitations = Invitations(settings.state)](std::string_view id) {
-    return invitations.find(id, today());
-  };
-  return config;
-}
-
 std::unique_ptr<migration::Hypervisor> hypervisor_of(platform::native::NativePlatform& platform,
                                                      const Settings& settings) {
   if (settings.node.registry && settings.node.registry->witness) return std::make_unique<NoGuests>();
@@ -111,22 +100,20 @@ struct Life {
                       },
                   .lane_threads = has_lane_threads(settings)}),
         hypervisor(hypervisor_of(platform, settings)),
-        node(platform, *hypervisor, with_invitations(settings)),
-        server(node, settings.socket, settings.socket_group),
-        signals(platform.control(), SIGINT, SIGTERM, SIGHUP) {}
+        agent(platform, *hypervisor, settings),
+        server(agent.node(), settings.socket, settings.socket_group),
+        signals(platform.control(), SIGINT, SIGTERM, SIGHUP) {
+    agent.api().tell_of_process(look_at_process);
+  }
 
   Log log;
   platform::native::NativePlatform platform;
   std::unique_ptr<migration::Hypervisor> hypervisor;
-  node::Node node;
+  Agent agent;
   ControlServer server;
   asio::signal_set signals;
   bool stopped = false;
 };
-
-node::CalendarTime time_of_day() {
-  return std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
-}
 
 void live(const Settings& settings) {
   for (const std::string& warning : settings.warnings) std::cerr << "dwcp: " << warning << std::endl;
@@ -138,9 +125,7 @@ void live(const Settings& settings) {
   auto& life = *new Life(settings);
   stop_on_signals(life.signals, life.platform, life.stopped);
   try {
-    life.platform.run(
-        serve_node(life.node, life.server, settings.credential_files,
-                   admission(settings.authority, Invitations(settings.state), settings.node.agent.cluster)));
+    life.platform.run(life.agent.run(&life.server));
   } catch (const boost::system::system_error& error) {
     ::unlink(settings.socket.c_str());
     if (life.stopped && error.code() == asio::error::operation_aborted) return;
@@ -149,34 +134,6 @@ void live(const Settings& settings) {
 }
 
 }  // namespace
-
-Task<void> serve_node(node::Node& node, ControlServer& server, std::optional<CredentialFiles> credentials,
-                      api::Admit admit) {
-  const auto api = std::make_shared<api::Server>(node, time_of_day);
-  api->admit_by(std::move(admit));
-  api->tell_of_process(look_at_process);
-  server.give_http_to(api);
-  platform::Scope clients(node.platform(), node.platform().control());
-  clients.spawn(api->run());
-  api::Server::serve_network(api, clients);
-  clients.spawn(server.serve());
-  if (credentials) clients.spawn(watch_credentials(node.platform(), *credentials, node.config().agent.credentials));
-  std::exception_ptr ended;
-  try {
-    co_await node.run();
-  } catch (...) {
-    ended = std::current_exception();
-  }
-  co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
-  co_await server.flush(last_words);
-  clients.cancel();
-  try {
-    co_await clients.join();
-  } catch (...) {
-    // What ended the node is what is told.
-  }
-  std::rethrow_exception(ended);
-}
 
 void run_agent(const Settings& settings) {
   try {

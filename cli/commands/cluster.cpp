@@ -5,21 +5,20 @@
 #include <iostream>
 #include <memory>
 
+#include "agent/credentials/voter_secret.hpp"
+#include "agent/membership/enrollment.hpp"
+#include "agent/membership/host_files.hpp"
+#include "agent/membership/invitations.hpp"
+#include "agent/native/addresses.hpp"
+#include "agent/native/written_files.hpp"
+#include "agent/settings.hpp"
 #include "cli/agent/api_client.hpp"
-#include "cli/agent/http_answer.hpp"
-#include "cli/agent/settings.hpp"
-#include "cli/cluster/host_files.hpp"
-#include "cli/cluster/invitations.hpp"
-#include "cli/cluster/join_connection.hpp"
+#include "cli/agent_names.hpp"
 #include "cli/cluster/registry_orders.hpp"
 #include "cli/cluster/rule_orders.hpp"
 #include "cli/command.hpp"
-#include "cli/security/voter_secret.hpp"
-#include "cli/security/written_files.hpp"
-#include "cli/transfer/addresses.hpp"
 #include "cli/transfer/host.hpp"
 #include "engine/base/printable.hpp"
-#include "engine/node/assembly/registry.hpp"
 #include "reports/text.hpp"
 
 namespace dwcp::cli {
@@ -58,19 +57,8 @@ ExitCode init(const ClusterCommand& o) {
   const HostFolder folder{o.folder};
   const std::string node = o.node.empty() ? host_name() : o.node;
   const std::string listen = o.listen.empty() ? usual_listen_address() : with_port(o.listen);
-  check_new(folder);
-  check_free({folder.authority() / "ca.key"}, "this host has an authority already; move it away to begin anew");
-  const security::Issued own = security::Authority::create(o.cluster, validity_of(authority_days), system_entropy());
-  const auto authority = security::Authority::load(own).value();
-  const security::Issued issued = authority.issue(security::PeerName(o.cluster, NodeId(node)), validity_of(host_days),
-                                                  system_entropy(), security::Role::unsaid);
-  make_folder(folder.authority());
-  write_file(folder.authority() / "ca.key", own.key, true);
-  write_file(folder.authority() / "ca.pem", own.certificate, false);
-  write_file(folder.authority() / "cluster", o.cluster + "\n", false);
-  write_membership(folder, {issued.certificate, issued.key, own.certificate, listen, {}, o.state});
+  init_cluster(o.cluster, {node, listen, folder, o.state});
   const std::string join = join_line(listen, Invitations(o.state).add(today()));
-  write_file(std::filesystem::path(o.state) / node::Registry::begin_mark, "", false);
   if (o.json) {
     print({{"cluster", o.cluster},
            {"node", node},
@@ -121,25 +109,20 @@ ExitCode join(const ClusterCommand& o) {
   const security::Invitation invitation = security::parse_token(o.token).value();
   const platform::Endpoint at = first_that_answers(resolve(with_port(o.at)).value());
   const std::string node = o.node.empty() ? host_name() : o.node;
-  const security::SigningRequest asked = security::make_signing_request(node, system_entropy());
-  const std::string body = OrderedJson{{"node", node}, {"request", asked.request}}.dump();
-  const JoinAnswer answer = ask_to_join(at, invitation, request_text("POST", "/v1/join", body));
-  const OrderedJson said = object_in(answer.text, to_string(at));
-  const std::string listen = o.listen.empty()
-                                 ? to_string(platform::Endpoint{asio::ip::make_address(answer.local_address), 4700})
-                                 : with_port(o.listen);
-  Membership membership{said.at("certificate"), asked.key, said.at("authorities"), listen, {}, o.state};
-  membership.peers[said.at("host")] = {to_string(at)};
-  write_membership(folder, membership);
+  const NewHost host{node, o.listen.empty() ? "" : with_port(o.listen), folder, o.state};
+  platform::native::NativePlatform platform({.compute_threads = 1, .file_threads = 1, .lane_threads = false});
+  Joined joined;
+  const auto ask = [&]() -> Task<void> { joined = co_await join_cluster(platform, host, at, invitation); };
+  run_on(platform, ask());
   if (o.json) {
-    print({{"cluster", said.at("cluster")},
+    print({{"cluster", joined.cluster},
            {"node", node},
-           {"listen", listen},
+           {"listen", joined.listen},
            {"configuration", folder.configuration().string()}});
     return ExitCode::passed;
   }
-  std::cout << printable(node) << " belongs to cluster '" << printable(said.at("cluster").get<std::string>())
-            << "'. Start its agent:\n  " << start_line(folder) << "\n";
+  std::cout << printable(node) << " belongs to cluster '" << printable(joined.cluster) << "'. Start its agent:\n  "
+            << start_line(folder) << "\n";
   return ExitCode::passed;
 }
 

@@ -5,11 +5,12 @@
 #include <iostream>
 #include <memory>
 
+#include "agent/credentials/credential_loader.hpp"
+#include "agent/native/addresses.hpp"
 #include "cli/agent/control_client.hpp"
+#include "cli/agent_names.hpp"
 #include "cli/command.hpp"
 #include "cli/page/server.hpp"
-#include "cli/security/credential_loader.hpp"
-#include "cli/transfer/addresses.hpp"
 #include "cli/transfer/host.hpp"
 
 namespace dwcp::cli {

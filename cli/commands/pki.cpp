@@ -5,9 +5,10 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "agent/credentials/credential_files.hpp"
+#include "agent/native/written_files.hpp"
+#include "cli/agent_names.hpp"
 #include "cli/command.hpp"
-#include "cli/security/credential_files.hpp"
-#include "cli/security/written_files.hpp"
 #include "engine/security/authority.hpp"
 
 namespace dwcp::cli {

@@ -3,10 +3,35 @@
 
 #include "cli/agent/plan_follow.hpp"
 #include "cli/command.hpp"
+#include "cli/commands/migration_options.hpp"
 
 namespace dwcp::cli {
 
-inline void add_plan_options(CLI::App& app, PlanOrder& order) {
+struct PlanCommand : PlanOrder {
+  MigrationOptions migration;
+  std::vector<std::string> to, first;
+  std::optional<unsigned> at_once, at_once_per_host;
+};
+
+inline ExitCode run_plan_command(PlanCommand o) {
+  check_migration_options(o.migration);
+  if (OrderedJson options = migration_options_of(o.migration); !options.empty())
+    o.wanted["migration"] = std::move(options);
+  if (!o.to.empty()) o.wanted["to"] = o.to;
+  if (!o.first.empty()) o.wanted["first"] = o.first;
+  if (o.at_once) o.wanted["at_once"] = *o.at_once;
+  if (o.at_once_per_host) o.wanted["at_once_per_host"] = *o.at_once_per_host;
+  return carry_out(o);
+}
+
+inline void add_plan_options(CLI::App& app, PlanCommand& order) {
+  app.add_option("--to", order.to, "an allowed destination host; repeatable; all by default")->allow_extra_args(false);
+  app.add_option("--first", order.first, "a guest that gets capacity and starts before the others; repeatable")
+      ->allow_extra_args(false);
+  app.add_option("--at-once", order.at_once, "maximum number of concurrent migrations")->check(CLI::Range(1, 10000));
+  app.add_option("--at-once-per-host", order.at_once_per_host, "the same for each source host")
+      ->check(CLI::Range(1, 10000));
+  add_migration_options(app, order.migration);
   const auto dry_run =
       app.add_flag("--dry-run", order.dry_run, "say who would go where, who stays, and when it is over; move nobody");
   const auto keep = app.add_option("--keep", order.keep,

@@ -6,10 +6,10 @@
 namespace dwcp::cli {
 
 Run setup_rebalance(CLI::App& app) {
-  auto order = std::make_shared<PlanOrder>();
+  auto order = std::make_shared<PlanCommand>();
   order->wanted = {{"rebalance", true}};
   add_plan_options(app, *order);
-  return [order] { return carry_out(*order); };
+  return [order] { return run_plan_command(*order); };
 }
 
 }  // namespace dwcp::cli

@@ -3,9 +3,10 @@
 #include <iostream>
 #include <memory>
 
+#include "agent/native/addresses.hpp"
+#include "cli/agent_names.hpp"
 #include "cli/command.hpp"
 #include "cli/security/transfer_options.hpp"
-#include "cli/transfer/addresses.hpp"
 #include "cli/transfer/display.hpp"
 #include "cli/transfer/host.hpp"
 #include "cli/transfer/report.hpp"

@@ -4,7 +4,8 @@
 #include <iostream>
 #include <memory>
 
-#include "cli/agent/config.hpp"
+#include "agent/config.hpp"
+#include "cli/agent_names.hpp"
 #include "cli/command.hpp"
 #include "scenarios/format/reference.hpp"
 

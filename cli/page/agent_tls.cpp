@@ -6,8 +6,9 @@
 #include <boost/asio/write.hpp>
 #include <optional>
 
+#include "agent/credentials/credential_files.hpp"
+#include "cli/agent_names.hpp"
 #include "cli/page/server.hpp"
-#include "cli/security/credential_files.hpp"
 #include "engine/security/tls_channel.hpp"
 
 namespace dwcp::cli {

@@ -2,7 +2,8 @@
 
 #include <iostream>
 
-#include "cli/security/credential_loader.hpp"
+#include "agent/credentials/credential_loader.hpp"
+#include "cli/agent_names.hpp"
 #include "cli/transfer/host.hpp"
 
 namespace dwcp::cli {

@@ -1,4 +1,5 @@
 #include "cli/transfer/host.hpp"
+#include "agent/system.hpp"
 
 #include <unistd.h>
 
@@ -26,11 +27,7 @@ void run_on(platform::native::NativePlatform& platform, Task<void> main) {
   }
 }
 
-std::string host_name() {
-  std::array<char, 256> name{};
-  if (gethostname(name.data(), name.size() - 1) != 0 || name[0] == '\0') return "unknown";
-  return name.data();
-}
+std::string host_name() { return agent::native_system().host_name(); }
 
 Result<amst::CongestionControl> parse_congestion(const std::string& text) {
   if (text == "auto") return amst::CongestionControl::by_path;

@@ -2,7 +2,9 @@
 
 #include <thread>
 
+#include "agent/agent.hpp"
 #include "cli/agent/process.hpp"
+#include "cli/agent/process_figures.hpp"
 #include "engine/platform/links/platform.hpp"
 #include "engine/platform/native/native_platform.hpp"
 
@@ -45,14 +47,15 @@ struct TryHost::Life {
                   .root = host.layout_.settings.state,
                   .file_threads = file_threads,
                   .on_record =
-                      [&host](const platform::Record& record) {
+                      [this, &host](const platform::Record& record) {
                         host.log_.write(record);
-                        if (record.name == "agent.ready") host.events_.ready();
+                        serving = serving || record.name == "agent.ready";
+                        announce_when_ready(host);
                       }}),
         hypervisor(host.guests_.attach(linked.emplace(platform, host.network_, host.layout_.name))),
-        node(*linked, *hypervisor, host.layout_.settings.node),
-        server(node, host.layout_.settings.socket, ""),
-        thread([this, files = host.layout_.settings.credential_files] { run(files); }) {}
+        agent(*linked, *hypervisor, host.layout_.settings),
+        server(agent.node(), host.layout_.settings.socket, ""),
+        thread([this] { run(); }) {}
   ~Life() {
     platform.stop();
     thread.join();
@@ -60,28 +63,38 @@ struct TryHost::Life {
   Life(const Life&) = delete;
   Life& operator=(const Life&) = delete;
 
-  void run(const std::optional<CredentialFiles>& files) {
+  // At its first start a host knows only the one that it joined through; gossip provides the others.
+  void announce_when_ready(TryHost& host) {
+    if (!serving || announced || agent.node().neighbours().names().size() < host.layout_.peers_awaited) return;
+    announced = true;
+    host.layout_.peers_awaited = 0;
+    events.ready();
+  }
+
+  void run() {
+    agent.api().tell_of_process(look_at_process);
     try {
-      platform.run(until_killed(files));
+      platform.run(until_killed());
     } catch (const boost::system::system_error&) {
       // It was killed.
     }
   }
   // Never ends by itself. Leaving it leaves all that the agent does where it is.
-  Task<void> until_killed(std::optional<CredentialFiles> files) {
+  Task<void> until_killed() {
     platform::Event never(platform, platform.control());
     platform::Scope scope(platform, platform.control(),
                           [this](std::exception_ptr failure) { events.failed(failure_of_exception(failure)); });
-    scope.spawn(serve_node(node, server, std::move(files)));
+    scope.spawn(agent.run(&server));
     for (;;) co_await never.wait();
   }
 
   const Events& events;
+  bool serving = false, announced = false;
   // Before the platform below it, whose end destroys coroutines that refer to this one.
   std::optional<platform::links::LinkedPlatform> linked;
   platform::native::NativePlatform platform;
   std::unique_ptr<migration::Hypervisor> hypervisor;
-  node::Node node;
+  Agent agent;
   ControlServer server;
   std::thread thread;
 };

@@ -1,79 +1,43 @@
 #include "cli/try/layout.hpp"
 
 #include <boost/asio/ip/udp.hpp>
-#include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "engine/node/assembly/registry.hpp"
-#include "engine/platform/native/native_platform.hpp"
-#include "engine/security/authority.hpp"
-#include "engine/security/role.hpp"
+#include "agent/membership/enrollment.hpp"
+#include "agent/native/written_files.hpp"
 
 namespace dwcp::cli {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr auto certificates_last = std::chrono::days(365);
-constexpr std::ptrdiff_t hosts_each_rack = 2;
+constexpr std::size_t hosts_each_rack = 2;
 
-// Nobody else may look into the folder that they are in, but an agent takes no key that everybody may read.
-void write_private(const fs::path& file, const std::string& text) {
-  std::ofstream out(file, std::ios::binary);
-  std::error_code error;
-  fs::permissions(file, fs::perms::owner_read | fs::perms::owner_write, error);
-  out << text;
-  out.close();
-  if (!out || error) throw Error(Errc::storage_failed, file.string() + " cannot be written");
+CredentialFiles issue_admin(const fs::path& ca_directory, const fs::path& into) {
+  const security::Issued ca{read_text(ca_directory / "ca.pem").value(), read_text(ca_directory / "ca.key").value()};
+  const auto issued =
+      security::Authority::load(ca).value().issue(security::PeerName(TryLayout::cluster, NodeId("admin")),
+                                                  validity_of(host_days), system_entropy(), security::Role::admin);
+  make_folder(into);
+  CredentialFiles files = files_in(into);
+  write_file(files.certificate, issued.certificate, true);
+  write_file(files.key, issued.key, true);
+  write_file(files.authorities, ca.certificate, true);
+  return files;
 }
 
-class Issuer {
- public:
-  Issuer() : own_(security::Authority::create(TryLayout::cluster, validity_, entropy)) {}
+NewHost enrollment_of(const TryHostLayout& host) {
+  return {host.name, to_string(host.endpoint), {host.folder}, host.folder / "state", {"localhost"}};
+}
 
-  CredentialFiles issue(const std::string& name, security::Role role, const fs::path& into) const {
-    // For curl and other clients of the API, which ask for the address that they were given.
-    std::vector<std::string> addresses;
-    if (role == security::Role::host) addresses = {"127.0.0.1", "localhost"};
-    const auto issued =
-        authority_.issue(security::PeerName(TryLayout::cluster, NodeId(name)), validity_, entropy, role, addresses);
-    fs::create_directories(into);
-    CredentialFiles files = files_in(into);
-    write_private(files.certificate, issued.certificate);
-    write_private(files.key, issued.key);
-    write_private(files.authorities, own_.certificate);
-    return files;
-  }
-
- private:
-  static void entropy(MutableByteSpan into) { platform::native::fill_with_entropy(into); }
-
-  const security::Validity validity_{today() - std::chrono::hours(1), today() + certificates_last};
-  const security::Issued own_;
-  const security::Authority authority_ = security::Authority::load(own_).value();
-};
-
-// JSON's strings are YAML's.
-std::string quoted(const std::string& text) { return nlohmann::json(text).dump(); }
-
-std::string configuration(const TryHostLayout& host, const std::vector<TryHostLayout>& all,
-                          const CredentialFiles& files) {
-  std::string text =
-      "# " + host.name + " of a cluster that 'dwcp try' made; docs/reference/agent.md tells of each key\n";
-  text += "node: " + host.name + "\ncluster: " + TryLayout::cluster + "\n";
-  text += "listen: [" + quoted(to_string(host.endpoint)) + "]\npeers:\n";
-  for (const TryHostLayout& peer : all)
-    if (peer.name != host.name) text += "  " + peer.name + ": [" + quoted(to_string(peer.endpoint)) + "]\n";
-  text += "security:\n  certificate: " + quoted(files.certificate) + "\n  key: " + quoted(files.key) +
-          "\n  authorities: " + quoted(files.authorities) + "\n";
-  text +=
-      "encoding: {memory: 64MiB, delta_cache: 128MiB, match_window: 32MiB, kept_windows: 32MiB}  # all hosts share "
-      "one\n";
-  text += "registry:\n  kind: hosts\n";
-  const auto number = &host - all.data();
-  text += "place: {rack: r" + std::to_string(number / hosts_each_rack + 1) + "}\n";
-  text += "control:\n  socket: " + quoted(host.folder / "control.sock") + "\n";
-  return text + "state: " + quoted(host.folder / "state") + "\n";
+// Added to the configuration that init or join wrote.
+std::string additional_keys(const TryHostLayout& host, std::size_t number) {
+  return "node: " + host.name + "\ncluster: " + TryLayout::cluster +
+         "\n# Small caches, because all hosts share one machine.\n"
+         "encoding: {memory: 64MiB, delta_cache: 128MiB, match_window: 32MiB, kept_windows: 32MiB}\n"
+         "place: {rack: r" +
+         std::to_string(number / hosts_each_rack + 1) +
+         "}\ncontrol:\n  socket: " + nlohmann::json((host.folder / "control.sock").string()).dump() + "\n";
 }
 
 }  // namespace
@@ -105,19 +69,23 @@ std::vector<std::string> try_host_names(unsigned hosts) {
 
 TryLayout lay_out(const fs::path& folder, const std::vector<HeldPort>& ports) {
   TryLayout made;
-  const Issuer issuer;
-  made.admin = issuer.issue("admin", security::Role::admin, folder / "admin");
   for (const std::string& name : try_host_names(static_cast<unsigned>(ports.size())))
-    made.hosts.push_back(
-        {.name = name, .folder = folder / name, .endpoint = ports[made.hosts.size()].endpoint(), .settings = {}});
-  for (TryHostLayout& host : made.hosts) {
-    const CredentialFiles files = issuer.issue(host.name, security::Role::host, host.folder / "pki");
+    made.hosts.push_back({.name = name,
+                          .folder = folder / name,
+                          .endpoint = ports[made.hosts.size()].endpoint(),
+                          .settings = {},
+                          .peers_awaited = ports.size() - 1});
+  const NewHost first = enrollment_of(made.hosts.front());
+  init_cluster(TryLayout::cluster, first);
+  made.admin = issue_admin(first.folder.authority(), folder / "admin");
+  for (std::size_t i = 0; i < made.hosts.size(); ++i) {
+    TryHostLayout& host = made.hosts[i];
+    if (i > 0) join_offline(TryLayout::cluster, enrollment_of(host), native_system(), first, native_system());
     const fs::path file = host.folder / "agent.yaml";
-    write_private(file, configuration(host, made.hosts, files));
+    write_file(file, read_text(file).value() + additional_keys(host, i), true);
     host.settings = load_settings(file, {}).value();
     fs::create_directories(host.settings.state);
   }
-  write_private(made.hosts.front().settings.state / node::Registry::begin_mark, "");
   return made;
 }
 

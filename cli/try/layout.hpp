@@ -6,7 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/agent/settings.hpp"
+#include "agent/settings.hpp"
+#include "cli/agent_names.hpp"
 
 namespace dwcp::cli {
 
@@ -29,6 +30,7 @@ struct TryHostLayout {
   std::filesystem::path folder;  // agent.yaml, agent.log, control.sock, pki, state
   platform::Endpoint endpoint;
   Settings settings;
+  std::size_t peers_awaited = 0;  // before the first start counts as complete
 };
 
 struct TryLayout {

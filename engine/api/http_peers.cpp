@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/amst/tls_transport.hpp"
+#include "engine/api/json_text.hpp"
 #include "engine/api/reading.hpp"
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
@@ -54,6 +55,19 @@ void keep_own(node::ClusterState& part, const std::string& host) {
   keep(part.plans, [&](const node::Plan& one) { return one.host == host && node::host_in(one.id) == host; });
 }
 
+std::string options_query(const node::Order& order) {
+  Json options = Json::parse(node::order_text(order));
+  options.erase("guest");
+  std::string query;
+  for (const auto& [key, value] : options.items()) {
+    std::string text;
+    for (const Json& item : value)  // a scalar iterates over itself
+      text += (text.empty() ? "" : ",") + percent_encoded(item.is_string() ? item.get<std::string>() : item.dump());
+    query += "&" + key + "=" + text;
+  }
+  return query;
+}
+
 Headers asked_by_header(const std::string& name) { return {{std::string(asked_by_name), percent_encoded(name)}}; }
 
 Task<std::shared_ptr<amst::Transport>> dial(platform::Platform& platform, platform::Endpoint to, Executor lane,
@@ -72,18 +86,20 @@ std::vector<std::string> HttpPeers::names() const { return node_.neighbours().na
 
 Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
   const node::NodeConfig& config = node_.config();
-  if (!config.agent.credentials)
+  const bool plain = !config.agent.credentials;
+  if (plain && config.plain_api_port == 0)
     throw Error(Errc::refused, "hosts ask one another by TLS only, and this one has no certificate (plain_text)");
   // Named: g++ 12 copies what is made within a co_await expression bit by bit.
   std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
   const NodeId peer(host);
   at = co_await migration::paths_to(platform_, config.agent.find_peer, peer, std::move(at));
   Failure failure;
-  for (const platform::Endpoint& to : at) {
+  for (platform::Endpoint& to : at) {
+    if (plain) to.port = config.plain_api_port;
     try {
       const Executor lane = platform_.lane(next_lane_++ % platform_.lanes());
       auto transport = co_await platform::on(lane, dial(platform_, to, lane, self_));
-      if (const std::string& name = transport->agreement()->peer.node.text; name != host)
+      if (const std::string& name = plain ? host : transport->agreement()->peer.node.text; name != host)
         throw Error(Errc::untrusted, "node '" + name + "' is at " + to_string(to) + ", where '" + host + "' should be");
       Connection connection;
       connection.channel = channel_over(std::move(transport));
@@ -188,8 +204,8 @@ Task<node::ClusterMigration> HttpPeers::migrate(std::string host, node::Order or
 }
 
 Task<node::Foretold> HttpPeers::forecast(std::string host, node::Order order, unsigned beside) {
-  Question question{"GET", "/v1/guests/" + percent_encoded(order.vm.text) +
-                               "/forecast?here&to=" + percent_encoded(order.to) + "&beside=" + std::to_string(beside)};
+  Question question{"GET", "/v1/guests/" + percent_encoded(order.vm.text) + "/forecast?here" + options_query(order) +
+                               "&beside=" + std::to_string(beside)};
   const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
   co_return read_forecast(answer.body);
 }

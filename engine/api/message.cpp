@@ -35,4 +35,10 @@ std::string head_of(const Response& response, bool keep_alive) {
   return head;
 }
 
+std::string request_text(const std::string& method, const std::string& target, const std::string& body) {
+  return method + " " + target +
+         " HTTP/1.1\r\nHost: dwcp\r\nConnection: close\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
+         body;
+}
+
 }  // namespace dwcp::api

@@ -36,4 +36,7 @@ struct Response {
 // What comes before the body.
 std::string head_of(const Response& response, bool keep_alive);
 
+// A complete request, after which the connection closes.
+std::string request_text(const std::string& method, const std::string& target, const std::string& body);
+
 }  // namespace dwcp::api

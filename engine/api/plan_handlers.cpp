@@ -3,77 +3,12 @@
 
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
+#include "engine/api/plan_request.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/node/plans/plans.hpp"
 
 namespace dwcp::api {
 namespace {
-
-using MakePlan = Task<node::PlanPtr> (*)(node::Plans& plans, std::string what, std::string asked_by,
-                                         node::Plans::Within within);
-
-struct Wish {
-  std::string_view key;
-  MakePlan make;
-};
-
-Task<node::PlanPtr> empty_host(node::Plans& plans, std::string, std::string asked_by, node::Plans::Within within) {
-  return plans.evacuate(std::move(asked_by), within);
-}
-Task<node::PlanPtr> place_guest(node::Plans& plans, std::string guest, std::string asked_by,
-                                node::Plans::Within within) {
-  return plans.place(std::move(guest), std::move(asked_by), within);
-}
-Task<node::PlanPtr> empty_rack(node::Plans& plans, std::string rack, std::string asked_by, node::Plans::Within within) {
-  return plans.evacuate_rack(std::move(rack), std::move(asked_by), within);
-}
-Task<node::PlanPtr> empty_site(node::Plans& plans, std::string site, std::string asked_by, node::Plans::Within within) {
-  return plans.evacuate_site(std::move(site), std::move(asked_by), within);
-}
-Task<node::PlanPtr> even_out(node::Plans& plans, std::string, std::string asked_by, node::Plans::Within within) {
-  return plans.rebalance(std::move(asked_by), within);
-}
-
-constexpr Wish wishes[] = {{"evacuate", empty_host},
-                           {"place", place_guest},
-                           {"evacuate_rack", empty_rack},
-                           {"evacuate_site", empty_site},
-                           {"rebalance", even_out}};
-
-struct Wanted {
-  const Wish* wish;
-  std::string what;  // a host, a guest, a rack, a site
-  node::Plans::Within within = {};
-};
-
-constexpr double within_max_s = 7 * 24 * 3600.0;
-
-// Taken out of `json`.
-node::Plans::Within within_in(Json& json) {
-  if (!json.is_object() || !json.contains("within_s")) return {};
-  const Json value = json["within_s"];
-  json.erase("within_s");
-  const double seconds = value.is_number() ? value.get<double>() : 0;
-  if (!(seconds > 0 && seconds <= within_max_s))
-    throw Error(Errc::bad_value, "'within_s' is " + to_text(value) + "; seconds up to 604800 would be right");
-  return from_seconds(seconds);
-}
-
-Wanted wanted_in(const std::string& body) {
-  Json json = Json::parse(body, nullptr, false);
-  const node::Plans::Within within = within_in(json);
-  constexpr const char* right =
-      "{\"evacuate\": HOST}, {\"evacuate_rack\": RACK}, {\"evacuate_site\": SITE}, {\"place\": GUEST} or "
-      "{\"rebalance\": true} would be right";
-  if (!json.is_object() || json.size() != 1)
-    throw Error(Errc::bad_value, std::string("this asks for no plan; ") + right);
-  const std::string key = json.begin().key();
-  const Json& value = *json.begin();
-  const auto wish = std::ranges::find(wishes, key, &Wish::key);
-  const bool is_right = wish != std::end(wishes) && (key == "rebalance" ? value == true : value.is_string());
-  if (!is_right) throw Error(Errc::bad_value, "'" + key + "' is no plan that can be made; " + right);
-  return {wish, value.is_string() ? value.get<std::string>() : "", within};
-}
 
 Response plan_response(const node::Plan& plan, unsigned status) {
   Response response = text_response(text_of(plan), status);
@@ -146,15 +81,15 @@ Task<Response> get_plan(Service& service, const Call& call) { return of_heir(ser
 Task<Response> delete_plan(Service& service, const Call& call) { return of_heir(service, call, call_off); }
 
 Task<Response> post_plan(Service& service, const Call& call) {
-  const Wanted wanted = wanted_in(call.request.body);
+  const PlanRequest wanted = parse_plan_request(call.request.body);
   std::string host = service.cluster.name();  // others' guests are moved from here, too
-  if (wanted.wish->key == "evacuate") host = wanted.what;
-  if (wanted.wish->key == "place") {
+  if (wanted.wish.what == node::PlanWish::What::host) host = wanted.wish.name;
+  if (wanted.wish.what == node::PlanWish::What::guest) {
     const node::ClusterStatePtr state = co_await service.cluster.whole();
-    host = node::find_guest(*state, wanted.what).host;
+    host = node::find_guest(*state, wanted.wish.name).host;
   }
   if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
-  const node::PlanPtr plan = co_await wanted.wish->make(service.plans, wanted.what, call.caller.name, wanted.within);
+  const node::PlanPtr plan = co_await service.plans.make(wanted.wish, call.caller.name, wanted.within);
   co_return plan_response(*plan, 201);
 }
 

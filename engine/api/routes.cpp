@@ -63,7 +63,7 @@ const std::vector<Route>& routes() {
       {"POST", "/v1/hosts/{name}/release", Role::mover, "Lets a host that was emptied take guests again", "", "Host",
        "", 200, release_host, here},
       {"POST", "/v1/hosts/{name}/close", Role::mover, "Has a host take no guests until it is released", "", "Host", "",
-       200, close_host},
+       200, close_host, here},
       {"GET", "/v1/rules", Role::viewer, "Where guests must be, and must not", "", "Rule", "rules", 200, get_rules},
       {"POST", "/v1/rules", Role::admin, "Makes a rule, which plans keep from now on", "RuleOrder", "Rule", "", 201,
        post_rule},

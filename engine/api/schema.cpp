@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/api/request_schemas.hpp"
 #include "engine/base/error.hpp"
 
 namespace dwcp::api {
@@ -192,19 +193,6 @@ Schema staying_guest() {
            {"host", Kind::text, "Where it stays."}}};
 }
 
-Schema plan_order() {
-  return {"PlanOrder",
-          "What is to be planned: one of these, and within what time.",
-          {{"evacuate", Kind::text, "A host whose guests are to go."},
-           {"place", Kind::text, "A guest that is to go, by its name or UUID."},
-           {"evacuate_rack", Kind::text, "A rack whose hosts are emptied: RACK, or SITE/RACK."},
-           {"evacuate_site", Kind::text, "A site whose hosts are emptied."},
-           {"rebalance", Kind::flag,
-            "True: rules that are broken are kept again, and full hosts give guests to emptier ones."},
-           {"within_s", Kind::number, "All are to have arrived so soon, counted from now."}},
-          true};
-}
-
 Schema rule() {
   return {"Rule",
           "What must hold of where guests are (docs/placement.md).",
@@ -310,43 +298,6 @@ Schema membership() {
            {"authorities", Kind::text, "PEM: whose certificates are trusted."}}};
 }
 
-Schema order() {
-  return {"MigrationOrder",
-          "A guest that is to move. Durations are seconds from 0 to 604800.",
-          {{"guest", Kind::text, "Its name or UUID.", "", false, true},
-           {"to", Kind::text, "A host of the cluster, or ADDRESS:PORT; the one with most room when it is left out."},
-           {"post_copy", Kind::flag, "It runs at the destination first, and fetches its memory."},
-           {"carry", Kind::flag, "By the hypervisors' own streams."},
-           {"encode", Kind::flag, "Its memory is made smaller on fast paths, too."},
-           {"copy_storage", Kind::flag, "Disks that the hosts do not share travel with it."},
-           {"downtime_max_s", Kind::number, "How long it may stand still."},
-           {"timeout_s", Kind::number, "How long it may take; 0: as long as it takes."},
-           {"on_timeout", Kind::text, "What is done then.", "cancel|pause|post-copy"},
-           {"throttle_max_percent", Kind::whole, "How much it may be slowed down, at most 99."},
-           {"within_s", Kind::number, "It is to be over so soon, and gets what it needs for that of shared lines."},
-           {"priority", Kind::whole, "Of its share of such lines, from 0 to 9."},
-           {"copy_disks", Kind::texts, "Disks that travel, by their names."},
-           {"keep_disks", Kind::texts, "Disks that stay."},
-           {"overwrite", Kind::flag, "What lies in a travelling disk's place at the destination is replaced."},
-           {"eject", Kind::flag, "Media that the destination lacks are taken out."},
-           {"sync_writes", Kind::flag,
-            "Writes to disks that travel wait for the destination, so that their copy catches up."},
-           {"mode", Kind::text, "What the path is taken for.", "auto|datacenter|hybrid|internet"}},
-          true};
-}
-
-// In a query: flags need no value, and a list has commas.
-Schema forecast_options() {
-  Schema schema = order();
-  schema.name = "ForecastOptions";
-  schema.says = "How the guest would be moved, as in an order to do so.";
-  std::erase_if(schema.keys, [](const Key& key) { return key.name == "guest"; });
-  schema.keys.push_back(
-      {"try_path", Kind::flag, "Sends for some seconds, to see what the path carries; for operators."});
-  schema.keys.push_back({"beside", Kind::whole, "Other moves that share the path meanwhile."});
-  return schema;
-}
-
 Schema range() {
   return {"Range",
           "Nine of ten truths lie within.",
@@ -410,16 +361,37 @@ Schema problem() {
 }  // namespace
 
 const std::vector<Schema>& schemas() {
-  static const std::vector<Schema> all = {cluster(),       state(),         you(),
-                                          host(),          guest(),         path(),
-                                          migration(),     order(),         plan(),
-                                          planned_move(),  earlier_plan(),  earlier_move(),
-                                          staying_guest(), plan_order(),    registry(),
-                                          registry_host(), waiting_guest(), join_request(),
-                                          membership(),    forecast(),      forecast_options(),
-                                          range(),         remedy(),        source(),
-                                          problem(),       rule(),          rule_order(),
-                                          kept_plan(),     registry_group()};
+  static const std::vector<Schema> all = {cluster(),
+                                          state(),
+                                          you(),
+                                          host(),
+                                          guest(),
+                                          path(),
+                                          migration(),
+                                          order(),
+                                          plan(),
+                                          planned_move(),
+                                          earlier_plan(),
+                                          earlier_move(),
+                                          staying_guest(),
+                                          plan_order(),
+                                          requested_move(),
+                                          migration_options(),
+                                          registry(),
+                                          registry_host(),
+                                          waiting_guest(),
+                                          join_request(),
+                                          membership(),
+                                          forecast(),
+                                          forecast_options(),
+                                          range(),
+                                          remedy(),
+                                          source(),
+                                          problem(),
+                                          rule(),
+                                          rule_order(),
+                                          kept_plan(),
+                                          registry_group()};
   return all;
 }
 

@@ -58,6 +58,16 @@ struct Counted {
   std::size_t& count;
 };
 
+Task<void> accept_plain(std::shared_ptr<Server> server, platform::Platform& platform,
+                        std::unique_ptr<platform::Listener> listener, platform::Scope& clients) {
+  for (;;) {
+    platform::Stream stream = co_await listener->accept(platform.control());
+    const std::string from = stream.remote().address.to_string();
+    Caller caller{.name = from, .from = from, .role = security::Role::host};
+    clients.spawn(server->serve(channel_over(amst::over_tcp(std::move(stream))), std::move(caller)));
+  }
+}
+
 // Of a request that came in part.
 std::string_view slow_request = "the request took longer than 10 s to come";
 
@@ -216,6 +226,27 @@ void Server::serve_network(const std::shared_ptr<Server>& server, platform::Scop
     Caller caller = caller_at(*from);
     clients.spawn(server->serve(channel_over(std::move(from)), std::move(caller)));
   });
+  node::Node& node = server->state_->cluster.node();
+  const node::NodeConfig& config = node.config();
+  if (config.agent.credentials || config.plain_api_port == 0) return;
+  for (const platform::Endpoint& at : config.agent.listen)
+    clients.spawn(accept_plain(server, node.platform(), node.platform().listen({at.address, config.plain_api_port}, {}),
+                               clients));
+}
+
+Task<Response> Server::call(std::string method, std::string target, std::string body, Caller caller) {
+  const auto state = state_;
+  std::optional<Request> request;
+  try {
+    RequestReader reader;
+    reader.feed(request_text(method, target, ""));
+    request = reader.next();
+  } catch (const BadRequest& bad) {
+    co_return problem(bad.status, bad.detail);
+  }
+  if (!request) co_return problem(400, "'" + target + "' is not a request target");
+  request->body = std::move(body);
+  co_return co_await state->answer(*request, caller);
 }
 
 void Server::tell_of_process(LookAtProcess look) { state_->service.process = std::move(look); }

@@ -6,6 +6,7 @@
 
 #include "engine/api/admission.hpp"
 #include "engine/api/channel.hpp"
+#include "engine/api/message.hpp"
 #include "engine/api/metrics.hpp"
 #include "engine/node/view/cluster.hpp"
 #include "engine/platform/scope.hpp"
@@ -36,6 +37,8 @@ class Server {
   Task<void> run();
   // Serves one connection to its end. Never throws for what a client does. `begun`: what was read of it already.
   Task<void> serve(std::shared_ptr<ByteChannel> channel, Caller caller, std::string begun = {});
+  // Handles one request from this process. Errors are responses, as for any client. Does not stream events.
+  Task<Response> call(std::string method, std::string target, std::string body, Caller caller);
 
  private:
   struct State;

@@ -42,6 +42,7 @@ struct FleetGuest {
   bool may_move = true;
   std::optional<Index> moving_to = {};   // it is under way, and counts at both; its memory is not free there any more
   std::optional<std::string> site = {};  // where it should be; none: where its host is
+  unsigned priority = 0;                 // a higher one gets capacity and starts first
 };
 
 struct Rule {

@@ -31,16 +31,18 @@ std::size_t left_at_home(const Fleet& fleet, const std::vector<Index>& leaving, 
 // Who could not be placed chooses first the next time; of the others those with rules, then the largest.
 std::vector<Hop> ways_out(const Fleet& fleet, const Occupancy& begin, const std::vector<Index>& leaving) {
   const std::vector<bool> is_leaving = marked(fleet, leaving);
-  std::vector<std::tuple<unsigned, bool, std::uint64_t, Index>> order;  // all of it inverted: the least goes first
+  std::vector<std::tuple<unsigned, unsigned, bool, std::uint64_t, Index>>
+      order;  // all of it inverted: the least goes first
   for (const Index guest : leaving)
-    order.emplace_back(~0U, begin.rules_of(guest).empty(), ~fleet.guests[guest].memory.value, guest);
+    order.emplace_back(~fleet.guests[guest].priority, ~0U, begin.rules_of(guest).empty(),
+                       ~fleet.guests[guest].memory.value, guest);
   std::vector<Hop> best;
   std::size_t fewest = leaving.size() + 1;
   for (std::size_t attempt = 0; attempt < attempts_max && fewest > 0; ++attempt) {
     std::ranges::sort(order);
     Placing placing(fleet, begin, is_leaving);
     std::size_t left = 0;
-    for (auto& [missed, has_no_rules, size, guest] : order) {
+    for (auto& [priority, missed, has_no_rules, size, guest] : order) {
       if (!placing.is_home(guest) || placing.place(guest, attempt == 0 ? 0 : depth_max)) continue;
       --missed;
       ++left;
@@ -49,8 +51,11 @@ std::vector<Hop> ways_out(const Fleet& fleet, const Occupancy& begin, const std:
     fewest = left;
     best = placing.hops();
   }
+  // The exhaustive search ignores priorities, so with any it counts only if it places all guests.
+  const bool ranked = std::ranges::any_of(leaving, [&](Index guest) { return fleet.guests[guest].priority > 0; });
   if (fewest > 0)
-    if (auto found = try_every_way(fleet, is_leaving); found && left_at_home(fleet, leaving, *found) < fewest)
+    if (auto found = try_every_way(fleet, is_leaving);
+        found && left_at_home(fleet, leaving, *found) < (ranked ? 1 : fewest))
       best = std::move(*found);
   return best;
 }
@@ -78,7 +83,8 @@ FleetPlan in_waves(const Fleet& fleet, const std::vector<Hop>& found, const Plac
   }
   // The largest first: none is left over at the end that goes alone, and leaves most of its host's line unused.
   std::ranges::sort(plan.moves, {}, [&](const Move& move) {
-    return std::tuple(move.wave, ~fleet.guests[move.guest].memory.value, move.guest);
+    return std::tuple(move.wave, ~fleet.guests[move.guest].priority, ~fleet.guests[move.guest].memory.value,
+                      move.guest);
   });
   return plan;
 }

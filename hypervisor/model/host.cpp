@@ -29,6 +29,28 @@ void GuestHost::destroy(const VmId& vm) {
   if (state_->find_listed(vm)) state_->end(state_->name_of(vm));
 }
 
+void GuestHost::migrate_directly(const VmId& vm, GuestHost& destination) {
+  const State::Resident* source = state_->find_listed(vm);
+  if (!is_running(vm) || source->outgoing || source->giving || (source->late && source->late->missing() > 0))
+    throw Error(Errc::refused, "guest '" + vm.text + "' is not running, or is migrating");
+  State& there = *destination.state_;
+  there.check_room(vm);
+  std::vector<std::shared_ptr<DiskImage>> images;
+  for (const GuestDisk& disk : source->guest->disks()) {
+    if (!there.is_shared(vm, disk))
+      throw Error(Errc::refused, "disk '" + disk.config().name + "' of guest '" + vm.text + "' is not shared");
+    images.push_back(disk.image());
+  }
+  source->guest->pause(state_->now());
+  source->guest->sync(state_->now());
+  state_->tell(vm);
+  there.defined.erase(there.name_of(vm));
+  State::Resident& arrived = there.add(vm, std::move(images));
+  arrived.guest->load(source->guest->versions());
+  there.run(arrived);
+  state_->discard(state_->name_of(vm));
+}
+
 void GuestHost::agent_died() {
   state_->end_migrations();
   for (auto& [name, resident] : state_->residents) {

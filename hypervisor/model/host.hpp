@@ -22,6 +22,8 @@ struct HostOptions {
   // takes the processor a second for 2 to 4 GiB, in which a guest of a live world stands still.
   bool compare = true;
   Duration setup_time{0};  // until the first page of a guest leaves
+  // If set, the host reports this capacity, and sizes guests as libvirt does: without firmware and video memory.
+  std::optional<Bytes> reported_memory = {};
 };
 
 // How the hypervisor answers its agent. What it is told to do is done at once all the same, or never.
@@ -68,6 +70,9 @@ class GuestHost {
   void boot(const VmId& vm);
   // Somebody ends a guest, whatever it is doing. Absence is no error.
   void destroy(const VmId& vm);
+  // `virsh migrate`: moves a running guest at once, without the agents. Throws Error(refused) if it is not running, is
+  // migrating, or has a disk that the destination does not share; and as boot().
+  void migrate_directly(const VmId& vm, GuestHost& destination);
 
   // The port for an agent that begins its life; `platform` is the agent's, and outlives it. What an earlier agent had
   // under way ends, as with agent_died().

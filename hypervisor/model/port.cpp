@@ -34,6 +34,13 @@ Task<migration::HostResources> GuestHost::Port::resources() {
   const HostOptions& options = state_->options;
   all.memory = options.memory;
   all.memory_free = options.memory - std::min(options.memory, state_->memory_used());
+  if (options.reported_memory) {
+    Bytes used{0};
+    for (const auto& [vm, resident] : state_->residents) used += resident.guest->blueprint().config().memory;
+    for (const auto& [vm, arrival] : state_->incoming) used += state_->blueprint(arrival->listed)->config().memory;
+    all.memory = options.reported_memory;
+    all.memory_free = *all.memory - std::min(*all.memory, used);
+  }
   all.processors = options.processors;
   unsigned wanted = 0;
   for (const auto& [vm, resident] : state_->residents)
@@ -44,7 +51,9 @@ Task<migration::HostResources> GuestHost::Port::resources() {
 
 Task<GuestInfo> GuestHost::Port::find(VmId vm) {
   co_await trouble_.before();
-  const GuestInfo info = look_up(vm);
+  GuestInfo info = look_up(vm);
+  if (state_->options.reported_memory && info.state != GuestState::absent)
+    info.memory = state_->resident(vm).guest->blueprint().config().memory;
   co_await trouble_.after();
   co_return info;
 }

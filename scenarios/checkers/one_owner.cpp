@@ -22,6 +22,7 @@ void OneOwner::on_guest(const GuestChange& change) {
   else
     hosts[change.host] = change.state;
   if (change.state != GuestState::running || left_out_.contains(change.vm)) return;
+  vms_.insert(change.vm);
   const auto running = runners(change.vm);
   if (running.size() < 2) return;
   doubled_.insert(change.vm);

@@ -25,6 +25,10 @@ class OneOwner final : public Checker {
     left_out_.insert(vm);
   }
 
+  // Its owner shut the VM down: it need not run until it is started again.
+  void shut_down(const std::string& vm) { vms_.erase(vm); }
+  bool must_run(const std::string& vm) const { return vms_.contains(vm); }
+
   // Hosts that run the VM now.
   std::set<std::string> runners(const std::string& vm) const;
   // Each VM runs on exactly one host and is on no other.

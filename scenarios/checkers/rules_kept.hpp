@@ -18,6 +18,11 @@ class RulesKept final : public Checker {
 
   std::string_view name() const override { return "rules_kept"; }
   void on_guest(const GuestChange& change) override;
+  // The rule was removed from the cluster.
+  void forget(const std::string& text) {
+    for (itp::Rule& rule : fleet_.rules)
+      if (rule.text == text) rule.guests.clear();
+  }
 
  private:
   itp::Fleet fleet_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "engine/base/wildcard.hpp"
 
@@ -80,28 +81,18 @@ std::vector<std::string> expand_vms(Scenario& scenario) {
 }
 
 void expand_evacuations(Scenario& scenario) {
-  std::vector<Event> all;
-  for (const Event& event : scenario.events) {
-    const auto* evacuate = event.as<EvacuateEvent>();
-    if (!evacuate) {
-      all.push_back(event);
-      continue;
-    }
-    EvacuateEvent one = *evacuate;
-    one.to.clear();
-    for (const std::string& name : evacuate->to)
-      for (const std::string& host : hosts_matching(scenario.topology, name)) one.to.push_back(host);
+  const bool has_release =
+      std::ranges::any_of(scenario.events, [](const Event& event) { return event.as<ReleaseEvent>(); });
+  for (Event& event : scenario.events) {
+    auto* const one = std::get_if<EvacuateEvent>(&event.what);
+    if (!one) continue;
+    for (const std::string& name : std::exchange(one->to, {}))
+      for (const std::string& host : hosts_matching(scenario.topology, name)) one->to.push_back(host);
+    one->emptied = hosts_matching(scenario.topology, one->host);
     for (const auto& [name, host] : scenario.topology.hosts)
-      if ((!one.site.empty() && host.site == one.site) || is_in_rack(host, one.rack)) one.emptied.push_back(name);
-    const auto named = hosts_matching(scenario.topology, one.host);
-    one.emptied.insert(one.emptied.end(), named.begin(), named.end());
-    if (named.empty()) all.push_back({event.at, one});  // of a site or a rack, all together
-    for (const std::string& host : named) {
-      one.host = host;
-      all.push_back({event.at, one});
-    }
+      if ((!one->site.empty() && host.site == one->site) || is_in_rack(host, one->rack)) one->emptied.push_back(name);
+    one->stay_closed = one->stay_closed.value_or(has_release);
   }
-  scenario.events = std::move(all);
 }
 
 }  // namespace dwcp::scenarios

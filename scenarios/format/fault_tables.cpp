@@ -261,12 +261,19 @@ DWCP_TABLE(RandomFaults) {
           .optional("count_min", &RandomFaults::count_min, "At least so many.", Range{0, 1000})
           .optional("count_max", &RandomFaults::count_max, "At most so many.", Range{0, 1000})
           .optional("kinds", &RandomFaults::kinds,
-                    "Of which kinds (`cut`, `flap`, `kill`, `crash`, `memory`, `power`, `hypervisor`); the first four "
-                    "when left out.")
+                    "The kinds to draw from; `cut`, `flap`, `kill` and `crash` by default.")
           .optional("outage_max", &RandomFaults::outage_max,
                     "A link is back, an agent or a machine restarted, memory free again within this time.");
   return table;
 }
+
+DWCP_TABLE(RebootFault);
+DWCP_TABLE(RestoreFault);
+DWCP_TABLE(AddressFault);
+DWCP_TABLE(ExpireFault);
+DWCP_TABLE(FenceFault);
+DWCP_TABLE(QemuCrashFault);
+DWCP_TABLE(VirshFault);
 
 DWCP_TABLE(Fault) {
   static const auto table =
@@ -289,10 +296,17 @@ DWCP_TABLE(Fault) {
               Case<PowerFault>{
                   "power",
                   "A machine's power fails: its agent, what was not synced, and the memory of its guests are gone. "
-                  "Those that ran there are started anew when it is back."},
+                  "Those that ran there restart when it is back; protected ones are left to the agents."},
               Case<HypervisorFault>{"hypervisor", "A hypervisor answers late, or not at all."},
               Case<DestroyFault>{"destroy", "Somebody ends a guest."},
-              Case<LoseFault>{"lose", "Hosts are lost for good, and that is confirmed."});
+              Case<LoseFault>{"lose", "Hosts are lost for good, and that is confirmed."},
+              Case<RebootFault>{"reboot", "An orderly reboot."},
+              Case<RestoreFault>{"restore_state", "A state directory is restored from a backup."},
+              Case<AddressFault>{"readdress", "An agent's address changes."},
+              Case<ExpireFault>{"expire", "A host's certificate expires."},
+              Case<FenceFault>{"fence_down", "A fence device fails."},
+              Case<QemuCrashFault>{"qemu_crash", "A guest's QEMU crashes."},
+              Case<VirshFault>{"virsh", "An operator uses `virsh` without telling the agents."});
   return table;
 }
 

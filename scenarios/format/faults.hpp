@@ -107,7 +107,51 @@ struct ByzantineFault {
   std::vector<Word> about;  // all when empty
   std::optional<Duration> lasting;
 };
-enum class RandomKind { cut, flap, kill, crash, memory, power, hypervisor };
+struct RebootFault {
+  std::string host;
+  Duration shutdown = std::chrono::seconds(10), restart_after = std::chrono::seconds(30);
+};
+struct RestoreFault {
+  std::string host;
+  Duration age{0}, restart_after = std::chrono::seconds(1);
+};
+struct AddressFault {
+  std::string host;
+  Duration restart_after = std::chrono::seconds(1);
+};
+struct ExpireFault {
+  std::string host;
+  std::optional<Duration> lasting;
+};
+struct FenceFault {
+  std::string host;
+  std::optional<Duration> lasting;
+};
+struct QemuCrashFault {
+  std::string vm;
+};
+enum class VirshCommand { start, shutdown, migrate };
+struct VirshFault {
+  VirshCommand command = VirshCommand::start;
+  std::string vm, host;
+  std::optional<Duration> lasting;  // of a shutdown
+};
+enum class RandomKind {
+  cut,
+  flap,
+  kill,
+  crash,
+  memory,
+  power,
+  hypervisor,
+  reboot,
+  restore_state,
+  readdress,
+  expire,
+  qemu_crash,
+  virsh,
+  fence_down
+};
 struct RandomFaults {
   Duration from{0}, until{0};
   unsigned count_min = 1, count_max = 4;
@@ -118,7 +162,8 @@ struct Fault {
   std::optional<Duration> at;
   std::variant<CutFault, FlapFault, LinkChange, PartitionFault, KillFault, CrashFault, StorageFault, RdmaFault,
                ClockFault, MemoryFault, ByzantineFault, RareFault, RandomFaults, PowerFault, HypervisorFault,
-               DestroyFault, LoseFault>
+               DestroyFault, LoseFault, RebootFault, RestoreFault, AddressFault, ExpireFault, FenceFault,
+               QemuCrashFault, VirshFault>
       what;
 
   template <class Kind>
@@ -141,8 +186,13 @@ struct Choices<scenarios::Word> {
 };
 template <>
 struct Choices<scenarios::RandomKind> {
-  static constexpr std::array<std::string_view, 7> names{"cut",    "flap",  "kill",      "crash",
-                                                         "memory", "power", "hypervisor"};
+  static constexpr std::array<std::string_view, 14> names{
+      "cut",    "flap",          "kill",      "crash",  "memory",     "power", "hypervisor",
+      "reboot", "restore_state", "readdress", "expire", "qemu_crash", "virsh", "fence_down"};
+};
+template <>
+struct Choices<scenarios::VirshCommand> {
+  static constexpr std::array<std::string_view, 3> names{"start", "shutdown", "migrate"};
 };
 template <>
 struct Choices<scenarios::Answers> {

@@ -9,6 +9,7 @@
 #include "scenarios/format/guest_files.hpp"
 #include "scenarios/format/known_names.hpp"
 #include "scenarios/format/names.hpp"
+#include "scenarios/format/operations.hpp"
 #include "scenarios/format/table.hpp"
 #include "scenarios/format/world_hash.hpp"
 
@@ -82,7 +83,8 @@ Result<Scenario> read_valid(const Document& document, const std::filesystem::pat
     problems.push_back(
         {document.position("/vms"), "two VMs are named '" + name + "'; one comes of a pattern of hosts"});
   name_links(scenario.topology);
-  for (const auto& more : {unknown_names(scenario, document), impossibilities(scenario, document)})
+  for (const auto& more : {unknown_names(scenario, document), impossibilities(scenario, document),
+                           problems_of_operations(scenario, document)})
     problems.insert(problems.end(), more.begin(), more.end());
   if (!problems.empty()) return to_failure(std::move(problems));
   expand_evacuations(scenario);

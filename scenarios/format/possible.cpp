@@ -68,8 +68,6 @@ class Check {
 
   void cluster() {
     if (!scenario_.cluster) return;
-    if (scenario_.world == WorldKind::live)
-      problem("/cluster", "cluster needs world: sim; between real agents 'dwcp cluster' makes one");
     if (scenario_.cluster->voters % 2 == 0)
       problem("/cluster/voters", std::to_string(scenario_.cluster->voters) + " voters bear no more losses than " +
                                      std::to_string(scenario_.cluster->voters - 1) + "; 1, 3, 5 or 7 would be right");
@@ -156,13 +154,16 @@ class Check {
     for (std::size_t i = 0; i < scenario_.events.size(); ++i) {
       const Event& event = scenario_.events[i];
       const std::string at = "/events/" + std::to_string(i);
-      const auto* migrate = event.as<MigrateEvent>();
-      const auto* evacuate = event.as<EvacuateEvent>();
+      MigrationKeys keys;
+      std::visit(
+          [&]<class Kind>(const Kind& what) {
+            if constexpr (std::derived_from<Kind, MigrationKeys>) keys = what;
+          },
+          event.what);
       const auto* churn = event.as<ChurnEvent>();
-      const bool post_copy = (migrate && migrate->post_copy) || (churn && churn->post_copy.value > 0);
-      const bool disks =
-          (migrate && migrate->copy_disks) || (evacuate && evacuate->copy_disks) || (churn && churn->copy_disks);
-      const bool carry = (migrate && migrate->carry.value_or(false)) || (churn && churn->carry.value > 0);
+      const bool post_copy = keys.post_copy || (churn && churn->post_copy.value > 0);
+      const bool disks = keys.copy_disks || !keys.only_disks.empty() || (churn && churn->copy_disks);
+      const bool carry = keys.carry.value_or(false) || (churn && churn->carry.value > 0);
       if (post_copy) problem(at, whole_only("post-copy"));
       if (carry) problem(at, whole_only("a carried stream"));
       if (disks) problem(at, whole_only("a disk that travels"));
@@ -253,6 +254,7 @@ class Check {
 
   // What is not there has been said (known_names.hpp).
   void look_at(const std::string& at, const Event&, const MigrateEvent& event) {
+    moved_freely_ = moved_freely_ || event.to.empty();
     const auto vm = scenario_.vms.find(event.vm);
     const auto host = scenario_.topology.hosts.find(event.to);
     if (vm == scenario_.vms.end() || host == scenario_.topology.hosts.end()) return;
@@ -336,14 +338,17 @@ class Check {
 
   // The key of what happens stands beside `at`.
   static std::string below(const std::string& at, const Json& item) {
+    const std::set<std::string> common{"at", "name", "after", "delay", "via"};
     for (const auto& [key, value] : item.items())
-      if (key != "at" && !key.starts_with(own_key_prefix)) return at + "/" + escape_step(key);
+      if (!common.contains(key) && !key.starts_with(own_key_prefix)) return at + "/" + escape_step(key);
     return at;
   }
 
   static std::string time_beside(const std::string& what) { return what.substr(0, what.rfind('/')) + "/at"; }
 
   void events() {
+    moved_freely_ = std::ranges::any_of(scenario_.vms, [](const auto& vm) { return vm.second.protect; }) ||
+                    std::ranges::any_of(scenario_.faults, [](const Fault& fault) { return fault.as<VirshFault>(); });
     for (std::size_t i = 0; i < scenario_.events.size(); ++i) {
       const std::string at = "/events/" + std::to_string(i);
       const Event& event = scenario_.events[i];

@@ -25,7 +25,6 @@ using namespace config;
 
 enum class WorldKind { sim, live };
 enum class Fidelity { packet, flow };
-enum class Mode { automatic, datacenter, internet, hybrid };
 enum class Security { tls, plain_text };
 
 // What every agent is configured with.
@@ -42,6 +41,9 @@ struct ClusterOfHosts {
   std::map<std::string, std::vector<std::string>> domains = {};  // hosts that vote, by who runs them
   std::vector<std::string> rules = {};                           // for guests, in words (engine/itp/rule_words.hpp)
   std::map<std::string, std::vector<std::string>> groups = {};   // hosts that decide about their own guests, by domain
+  Duration recovery_bound = std::chrono::minutes(5);
+  Duration power_on_after = std::chrono::minutes(1);  // of a host that was fenced, or reset by its watchdog
+  std::optional<Duration> certificate_lifetime = {};
 };
 
 // Others' data between two hosts: TCP that takes its part of the links, and no more than `rate`.
@@ -83,6 +85,7 @@ struct Scenario {
   std::string starts = "00:00";  // the time of day at which the run begins
   unsigned one_page_in = 1;      // is made, and stands for the others
   std::optional<ClusterOfHosts> cluster = {};
+  AgentKeys agent = {};
 };
 
 }  // namespace dwcp::scenarios
@@ -104,6 +107,10 @@ struct Choices<scenarios::Mode> {
 template <>
 struct Choices<scenarios::DirtyPattern> {
   static constexpr std::array<std::string_view, 6> names{"none", "constant", "bursty", "sinusoidal", "zipf", "trace"};
+};
+template <>
+struct Choices<scenarios::StorageScope> {
+  static constexpr std::array<std::string_view, 3> names{"everywhere", "site", "rack"};
 };
 template <>
 struct Choices<scenarios::Security> {

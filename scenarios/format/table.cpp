@@ -71,7 +71,13 @@ DWCP_TABLE(ClusterOfHosts) {
               "breaks one that held in the beginning fails the run, however it came to that.")
           .optional("groups", &ClusterOfHosts::groups,
                     "Hosts that decide among themselves about their own guests, by one of the `domains`: `{north: [a, "
-                    "e, f]}` ([how](../byzantine.md#datacenters-that-decide-about-their-own-guests)).");
+                    "e, f]}` ([how](../byzantine.md#datacenters-that-decide-about-their-own-guests)).")
+          .optional("recovery_bound", &ClusterOfHosts::recovery_bound,
+                    "The run fails if a protected VM stays down for longer although a quorum and capacity exist.")
+          .optional("power_on_after", &ClusterOfHosts::power_on_after,
+                    "A host that was fenced, or reset by its watchdog, is up again after this time.")
+          .optional("certificate_lifetime", &ClusterOfHosts::certificate_lifetime,
+                    "Of the hosts' certificates; by default they outlast the run.");
   return table;
 }
 
@@ -115,8 +121,10 @@ DWCP_TABLE(Scenario) {
               "([how much](../fidelity.md)).",
               Range{1, 4096})
           .optional("cluster", &Scenario::cluster,
-                    "Of `sim`: the hosts form a cluster that decides who has a guest ([how](../registry.md)); `{}` is "
-                    "enough. Without it the two hosts of a migration settle it between themselves.");
+                    "The hosts form a cluster that decides who has a guest ([how](../registry.md)); `{}` is "
+                    "enough. Without it the two hosts of a migration settle it between themselves.")
+          .optional("agent", &Scenario::agent,
+                    "Keys of [the agent's file](agent.md) for all hosts; they override `engine`.");
   return table;
 }
 

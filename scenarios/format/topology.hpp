@@ -8,6 +8,7 @@
 
 #include "config/fraction.hpp"
 #include "engine/base/units.hpp"
+#include "scenarios/format/agent_keys.hpp"
 #include "scenarios/format/rate_trace.hpp"
 
 namespace dwcp::scenarios {
@@ -23,6 +24,7 @@ struct Host {
   std::string rack = {};                                // of its site
   std::vector<std::string> has = {};                    // what rules may ask for: "gpu"
   std::optional<Duration> setup = {}, switchover = {};  // of its hypervisor
+  AgentKeys agent = {};
 };
 
 struct Link {
@@ -49,6 +51,8 @@ struct Fabric {
   Host host;                                      // each of them
 };
 
+enum class StorageScope { everywhere, site, rack };
+
 struct Topology {
   Bytes mtu{9000};
   std::optional<Fabric> fabric;  // its parts are in `hosts`, `switches` and `links` too, once the scenario is read
@@ -57,6 +61,7 @@ struct Topology {
   std::vector<std::string> switches;
   std::vector<Link> links;
   Duration reroute = std::chrono::seconds(1);  // after a cut, or its end, until switches take the best way that is left
+  StorageScope shared_storage = StorageScope::everywhere;
 };
 
 }  // namespace dwcp::scenarios

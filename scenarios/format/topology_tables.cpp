@@ -28,7 +28,9 @@ DWCP_TABLE(Host) {
                     "What its hypervisor takes until the first page of a guest leaves; libvirt starts a QEMU "
                     "meanwhile. Left out: nothing.")
           .optional("switchover", &Host::switchover,
-                    "What it takes to load a guest that has arrived, which stands still meanwhile. Left out: 5 ms.");
+                    "What it takes to load a guest that has arrived, which stands still meanwhile. Left out: 5 ms.")
+          .optional("agent", &Host::agent,
+                    "Keys of [the agent's file](agent.md) for this host; they override the scenario's `agent`.");
   return table;
 }
 
@@ -89,10 +91,12 @@ DWCP_TABLE(Topology) {
           .optional("hosts", &Topology::hosts, "The hosts by name; at least one, or a fabric.")
           .optional("fabric", &Topology::fabric, "Racks of equal hosts, which need not be named one by one.")
           .optional("switches", &Topology::switches,
-                    "Names of machines that pass on what is not for them; hosts do not. In `sim` only.")
+                    "Names of machines that pass on what is not for them; hosts do not. Not with `--netns`.")
           .optional("links", &Topology::links, "What joins them.")
           .optional("reroute", &Topology::reroute,
-                    "So long after a link is cut, or back, switches take the best way that there is then.");
+                    "So long after a link is cut, or back, switches take the best way that there is then.")
+          .optional("shared_storage", &Topology::shared_storage,
+                    "The hosts that can use a `shared` disk: all, or those of the site or rack where its VM starts.");
   return table;
 }
 

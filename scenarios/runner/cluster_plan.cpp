@@ -34,13 +34,8 @@ void add_wires(const Topology& topology, itp::Fleet& fleet) {
 
 }  // namespace
 
-itp::Index ClusterFleet::row(const std::string& host) const {
-  const auto found = std::ranges::lower_bound(fleet.hosts, host, {}, &itp::FleetHost::name);
-  return static_cast<itp::Index>(found - fleet.hosts.begin());
-}
-
-ClusterFleet::ClusterFleet(const Scenario& scenario, const std::function<std::string(const std::string&)>& host_of,
-                           const std::map<std::string, std::string>& moving) {
+itp::Fleet fleet_of(const Scenario& scenario) {
+  itp::Fleet fleet;
   for (const auto& [name, host] : scenario.topology.hosts)
     fleet.hosts.push_back({.name = name,
                            .site = host.site,
@@ -50,23 +45,11 @@ ClusterFleet::ClusterFleet(const Scenario& scenario, const std::function<std::st
                            .free = host.memory,
                            .processors = host.cores});
   add_wires(scenario.topology, fleet);
-  const auto take = [this](itp::Index host, Bytes memory) {
-    Bytes& free = *fleet.hosts[host].free;
-    free -= std::min(free, memory);
-  };
   for (const auto& [name, vm] : scenario.vms) {
-    const std::string here = host_of(name);
-    if (here.empty()) continue;
-    itp::FleetGuest guest{.name = name, .host = row(here), .memory = vm.memory, .vcpus = vm.vcpus};
-    take(guest.host, vm.memory);
-    if (const auto way = moving.find(name); way != moving.end()) {
-      guest.may_move = false;
-      if (way->second != here) guest.moving_to = row(way->second);
-      if (guest.moving_to) take(*guest.moving_to, vm.memory);
-    }
-    fleet.guests.push_back(std::move(guest));
+    const auto host = std::ranges::lower_bound(fleet.hosts, vm.host, {}, &itp::FleetHost::name);
+    fleet.guests.push_back({.name = name, .host = static_cast<itp::Index>(host - fleet.hosts.begin())});
   }
-  if (!scenario.cluster) return;
+  if (!scenario.cluster) return fleet;
   for (const std::string& text : scenario.cluster->rules) {
     itp::RuleWords words = itp::parse_rule(text);
     for (itp::Index guest = 0; guest < fleet.guests.size(); ++guest)
@@ -74,6 +57,7 @@ ClusterFleet::ClusterFleet(const Scenario& scenario, const std::function<std::st
         words.rule.guests.push_back(guest);
     fleet.rules.push_back(std::move(words.rule));
   }
+  return fleet;
 }
 
 }  // namespace dwcp::scenarios

@@ -1,22 +1,12 @@
-// Where VMs go in scenarios whose hosts are a cluster: as agents plan it (engine/itp), by the scenario's rules.
+// A scenario's hosts, link rates, guests and rules at the start of a run, in the terms of engine/itp.
 #pragma once
 
-#include <functional>
-
-#include "engine/itp/plan.hpp"
+#include "engine/itp/fleet.hpp"
 #include "scenarios/format/scenario.hpp"
 
 namespace dwcp::scenarios {
 
-// What plans are made from. `host_of`: where a VM runs, empty for nowhere: it has no part. `moving`: VMs that are under
-// way, and to where.
-struct ClusterFleet {
-  ClusterFleet(const Scenario& scenario, const std::function<std::string(const std::string&)>& host_of,
-               const std::map<std::string, std::string>& moving);
-
-  itp::Index row(const std::string& host) const;  // Precondition: the scenario has it
-
-  itp::Fleet fleet;
-};
+// Hosts and guests are sorted by name.
+itp::Fleet fleet_of(const Scenario& scenario);
 
 }  // namespace dwcp::scenarios

@@ -19,7 +19,7 @@ std::set<std::string> names_of(const std::map<std::string, Vm>& vms) {
 // Without a cluster there are none.
 itp::Fleet rules_of(const Scenario& scenario) {
   if (!scenario.cluster) return {};
-  return ClusterFleet(scenario, [&](const std::string& vm) { return scenario.vms.at(vm).host; }, {}).fleet;
+  return fleet_of(scenario);
 }
 
 std::string text_of(const platform::Record& record, std::string_view key) {
@@ -46,10 +46,12 @@ void Experiment::guest_changed(GuestChange change) {
   still_.on_guest(change);
   restart_times_.on_guest(change);
   rules_.on_guest(change);
+  protected_runs_.on_guest(change);
   if (!lies(change.host)) memory_.on_guest(change);
   if (!lies(change.host)) disks_.on_guest(change);
   for (Attempt& attempt : attempts_) {
     if (attempt.event->vm != change.vm || attempt.resumed) continue;
+    if (attempt.report && attempt.report->outcome == migration::Outcome::rolled_back && !attempt.stopped) continue;
     if (change.state == migration::GuestState::paused && change.host == attempt.from) attempt.stopped = change.time;
     if (change.state == migration::GuestState::running && attempt.stopped) {
       if (change.host == attempt.event->to) attempt.resumed = change.time;
@@ -226,6 +228,9 @@ reports::Result Experiment::result(Duration now) const {
   restart_times_.add_metrics(result);
   if (finished_ && !cut_short_) result.unmet = requests_.unmet(result);
   result.metrics["memory.wrong_pages"] = static_cast<double>(memory_.wrong_pages());
+  result.metrics["vms.running"] = static_cast<double>(
+      std::ranges::count_if(scenario_.vms, [this](const auto& vm) { return !host_of(vm.first).empty(); }));
+  if (scenario_.cluster) result.metrics["hosts.fenced"] = static_cast<double>(fenced_);
   result.metrics["vms.lost"] = static_cast<double>(owner_.lost());
   result.metrics["vms.doubled"] = static_cast<double>(owner_.doubled());
   result.metrics["amst.window_peak_bytes"] = static_cast<double>(queues_.peak().value);

@@ -13,6 +13,7 @@
 #include "scenarios/checkers/memory_equal.hpp"
 #include "scenarios/checkers/nothing_leaks.hpp"
 #include "scenarios/checkers/one_owner.hpp"
+#include "scenarios/checkers/protected_runs.hpp"
 #include "scenarios/checkers/rules_kept.hpp"
 #include "scenarios/checkers/same_registry.hpp"
 #include "scenarios/checkers/session_accounts.hpp"
@@ -60,6 +61,8 @@ class Experiment {
     if (!lies(host)) registry_.on_registry(now, host, known);
   }
   std::size_t begin_attempt(const MigrateEvent& event, std::string from, Duration now);
+  // The migration has left its agent's queue.
+  void dequeued(std::size_t attempt, Duration now) { attempts_[attempt].asked = now; }
   void progress(std::size_t attempt, Duration now, const migration::Progress& progress);
   // `foretold`: what its source said of it at its begin.
   void report(std::size_t attempt, Duration now, migration::Report report,
@@ -72,6 +75,7 @@ class Experiment {
     ++faults_;
     requests_.fault(now);
   }
+  void host_fenced() { ++fenced_; }
   void agent_restarted() { ++restarts_; }
   void found(std::string checker, Duration now, std::string detail);
   void abort(const std::string& reason) { abort_reason_ = abort_reason_.empty() ? reason : abort_reason_; }
@@ -90,6 +94,13 @@ class Experiment {
   bool aborted() const { return !abort_reason_.empty(); }
   double migrated() const;  // 0..1
   std::string phase() const;
+  // As the agents have confirmed it.
+  std::set<std::string>& protected_vms() { return protected_; }
+  std::set<std::string>& lost_hosts() { return lost_hosts_; }
+  bool has_liars() const { return !liars_.empty(); }
+  OneOwner& owners() { return owner_; }
+  ProtectedRuns& protected_runs() { return protected_runs_; }
+  RulesKept& rules() { return rules_; }
   NothingLeaks& leaks() { return leaks_; }
   StandsStill& stands_still() { return still_; }
   std::uint64_t wrong_pages(const std::string& vm) const { return memory_.wrong_pages(vm); }
@@ -118,7 +129,7 @@ class Experiment {
   bool lies(const std::string& host) const { return liars_.contains(host); }
 
   std::vector<const Checker*> checkers() const {
-    return {&owner_, &memory_, &disks_, &still_, &queues_, &leaks_, &accounts_, &rules_, &registry_};
+    return {&owner_, &memory_, &disks_, &still_, &queues_, &leaks_, &accounts_, &rules_, &registry_, &protected_runs_};
   }
 
   const Scenario& scenario_;
@@ -132,13 +143,15 @@ class Experiment {
   SessionAccounts accounts_;
   RulesKept rules_;
   SameRegistry registry_;
+  ProtectedRuns protected_runs_{scenario_.cluster.value_or(ClusterOfHosts()).recovery_bound};
+  std::set<std::string> protected_, lost_hosts_;
   std::vector<Attempt> attempts_;
   std::size_t open_ = 0;  // attempts that are not over
   std::vector<reports::Violation> found_;
   std::set<std::string> liars_;
   std::vector<reports::Unjudged> unjudged_;
   std::string abort_reason_;
-  std::size_t faults_ = 0, restarts_ = 0;
+  std::size_t faults_ = 0, restarts_ = 0, fenced_ = 0;
   Requests requests_;
   Throughput throughput_;
   RestartTimes restart_times_;

@@ -5,6 +5,7 @@
 
 #include "engine/base/random.hpp"
 #include "engine/base/wildcard.hpp"
+#include "scenarios/format/operations.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -53,6 +54,8 @@ class Draw {
         drawn.push_back(shortage(at, outage));
       else if (kind == RandomKind::hypervisor)
         drawn.push_back(bad_answers(at, outage));
+      else if (kind != RandomKind::cut && kind != RandomKind::flap)
+        drawn.push_back(operation(kind, at, outage));
       else if (!scenario_.topology.links.empty())
         drawn.push_back(outage_of_links(kind, at, outage));
     }
@@ -76,6 +79,23 @@ class Draw {
     if (kind == RandomKind::power) return {at, PowerFault{end}};
     if (kind == RandomKind::crash) return {at, CrashFault{end}};
     return {at, KillFault{end}};
+  }
+
+  // A kind that does not apply to the drawn host becomes a restart of its agent.
+  Fault operation(RandomKind kind, Duration at, Duration outage) {
+    const std::string host = any_host();
+    const std::string vm =
+        std::next(scenario_.vms.begin(), static_cast<std::ptrdiff_t>(random_.below(scenario_.vms.size())))->first;
+    if (kind == RandomKind::reboot) return {at, RebootFault{host, random_.between(outage_min, outage), outage}};
+    if (kind == RandomKind::restore_state) return {at, RestoreFault{host, random_.between(Duration(0), at), outage}};
+    if (kind == RandomKind::readdress && is_discovered(scenario_, host)) return {at, AddressFault{host, outage}};
+    if (kind == RandomKind::expire && scenario_.engine.security == Security::tls)
+      return {at, ExpireFault{host, outage}};
+    if (kind == RandomKind::fence_down) return {at, FenceFault{host, outage}};
+    if (kind == RandomKind::qemu_crash) return {at, QemuCrashFault{vm}};
+    if (kind != RandomKind::virsh) return {at, KillFault{{host, outage}}};
+    if (random_.chance(0.5)) return {at, VirshFault{VirshCommand::migrate, vm, host, {}}};
+    return {at, VirshFault{VirshCommand::shutdown, vm, "", outage}};
   }
 
   Fault bad_answers(Duration at, Duration lasting) {
@@ -224,6 +244,35 @@ class Planner {
       act(at + fault.confirmed_after, ConfirmLoss{name});
     }
   }
+  void plan(Duration at, const RebootFault& fault) {
+    constexpr Duration stop_timeout = std::chrono::seconds(10);
+    const Duration stop = at + fault.shutdown;
+    act(at, HostStep{fault.host, HostStep::Kind::shut_down_guests});
+    act(stop, HostStep{fault.host, HostStep::Kind::stop_agent});
+    act(stop + std::min(stop_timeout, fault.restart_after / 2), LosePower{fault.host});
+    act(stop + fault.restart_after, StartProcess{fault.host});
+  }
+  void plan(Duration at, const RestoreFault& fault) {
+    act(at - fault.age, HostStep{fault.host, HostStep::Kind::back_up_state});
+    restart(at, {fault.host, fault.restart_after}, HostStep{fault.host, HostStep::Kind::restore_state, at - fault.age});
+  }
+  void plan(Duration at, const AddressFault& fault) {
+    restart(at, {fault.host, fault.restart_after}, HostStep{fault.host, HostStep::Kind::change_address});
+  }
+  void plan(Duration at, const ExpireFault& fault) {
+    constexpr Duration reload_time = std::chrono::seconds(12);  // an agent loads only a certificate that is still valid
+    act(at - std::min(at, reload_time), InstallCertificate{fault.host, at});
+    if (fault.lasting) act(at + *fault.lasting, InstallCertificate{fault.host, {}});
+  }
+  void plan(Duration at, const FenceFault& fault) {
+    act(at, HostStep{fault.host, HostStep::Kind::fail_fence});
+    if (fault.lasting) act(at + *fault.lasting, HostStep{fault.host, HostStep::Kind::repair_fence});
+  }
+  void plan(Duration at, const QemuCrashFault& fault) { act(at, fault); }
+  void plan(Duration at, const VirshFault& fault) {
+    act(at, fault);
+    if (fault.lasting) act(at + *fault.lasting, VirshFault{VirshCommand::start, fault.vm, "", {}});
+  }
   void plan(Duration, const RareFault&) {}     // all the time: it has no action
   void plan(Duration, const RandomFaults&) {}  // others have been drawn in its place
 
@@ -274,6 +323,19 @@ std::string describe(const FaultAction& fault, const Topology& topology) {
     std::string operator()(const DestroyGuest& a) const { return "destroy guest " + a.vm; }
     std::string operator()(const LoseHost& a) const { return "lose " + a.host + " for good"; }
     std::string operator()(const ConfirmLoss& a) const { return "confirm that " + a.host + " is lost"; }
+    std::string operator()(const HostStep& a) const {
+      constexpr std::array steps{"shut down the guests",   "stop the agent",     "back up the state",
+                                 "restore the state",      "change the address", "fail the fence device",
+                                 "repair the fence device"};
+      return steps.at(static_cast<std::size_t>(a.kind)) + (" of " + a.host);
+    }
+    std::string operator()(const InstallCertificate& a) const {
+      return (a.expires ? "install an expiring certificate on " : "install a certificate on ") + a.host;
+    }
+    std::string operator()(const QemuCrashFault& a) const { return "crash the QEMU of " + a.vm; }
+    std::string operator()(const VirshFault& a) const {
+      return "virsh " + std::string(word_of(a.command)) + " " + a.vm + (a.host.empty() ? "" : " " + a.host);
+    }
     std::string operator()(const SetClock& a) const { return "set the clock of " + a.host; }
     std::string operator()(const SetMemory& a) const {
       return a.left ? "leave " + to_string(*a.left) + " of memory to the agent of " + a.host

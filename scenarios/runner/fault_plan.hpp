@@ -87,10 +87,31 @@ struct ConfirmLoss {
   std::string host;
 };
 
+// A step of a fault that needs only a host.
+struct HostStep {
+  enum class Kind {
+    shut_down_guests,
+    stop_agent,
+    back_up_state,
+    restore_state,
+    change_address,
+    fail_fence,
+    repair_fence
+  };
+  std::string host;
+  Kind kind;
+  Duration backup{0};  // the time of the backup to restore
+};
+struct InstallCertificate {
+  std::string host;
+  std::optional<Duration> expires;  // from the beginning of the run; none: after the usual lifetime
+};
+
 struct FaultAction {
   Duration at{0};
   std::variant<CutLink, RestoreLink, ChangeLink, EndProcess, StartProcess, ChangeStorage, SetClock, SetMemory,
-               SetHonesty, SwitchRdma, LosePower, SetAnswers, RestartHypervisor, DestroyGuest, LoseHost, ConfirmLoss>
+               SetHonesty, SwitchRdma, LosePower, SetAnswers, RestartHypervisor, DestroyGuest, LoseHost, ConfirmLoss,
+               HostStep, InstallCertificate, QemuCrashFault, VirshFault>
       action;
 };
 

@@ -68,9 +68,24 @@ model::HostOptions guest_host_options(const Scenario& scenario, const std::strin
   model::HostOptions options{.memory = its.memory + blocks_beside_ram * guests,
                              .seed = Random(seed, "host." + host)(),
                              .shared = std::move(shared)};
+  options.processors = its.cores;
+  options.reported_memory = its.memory;
   if (its.setup) options.setup_time = *its.setup;
   if (its.switchover) options.load_time = *its.switchover;
   return options;
+}
+
+GuestIds::GuestIds(const model::Catalogue& catalogue) {
+  for (const auto& [listed, blueprint] : catalogue) {
+    uuid[listed.text] = model::uuid_of(listed, *blueprint);
+    vm[uuid[listed.text]] = listed.text;
+  }
+}
+
+std::string storage_domain(const Topology& topology, const std::string& host) {
+  const Host& its = topology.hosts.at(host);
+  if (topology.shared_storage == StorageScope::rack) return its.site + "/" + its.rack;
+  return topology.shared_storage == StorageScope::site ? its.site : "";
 }
 
 VmId name_of(const Scenario& scenario, const std::string& vm) {

@@ -19,4 +19,14 @@ VmId name_of(const Scenario& scenario, const std::string& vm);
 std::vector<std::uint64_t> wrong_pages(const VmId& vm, const model::GuestHost& source,
                                        const model::GuestHost& destination);
 
+// Agents know guests by UUID, and scenarios by their key in `vms`.
+struct GuestIds {
+  explicit GuestIds(const model::Catalogue& catalogue);
+  std::map<std::string, std::string> uuid;  // by key
+  std::map<std::string, std::string> vm;    // by UUID
+};
+
+// Hosts with the same result see the same shared disks.
+std::string storage_domain(const Topology& topology, const std::string& host);
+
 }  // namespace dwcp::scenarios

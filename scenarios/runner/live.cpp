@@ -10,9 +10,9 @@
 #include <algorithm>
 #include <map>
 
-#include "reports/foretold_json.hpp"
+#include "scenarios/format/operations.hpp"
 #include "scenarios/format/paths.hpp"
-#include "scenarios/format/table.hpp"
+#include "scenarios/operator/player.hpp"
 #include "scenarios/runner/engine_config.hpp"
 #include "scenarios/runner/event_log.hpp"
 #include "scenarios/runner/experiment.hpp"
@@ -20,14 +20,7 @@
 #include "scenarios/runner/live_host.hpp"
 #include "scenarios/runner/live_network.hpp"
 #include "scenarios/runner/live_report.hpp"
-#include "scenarios/runner/player.hpp"
 #include "scenarios/runner/result_folder.hpp"
-
-namespace dwcp::config {
-
-DWCP_TABLE(scenarios::MigrateEvent);
-
-}  // namespace dwcp::config
 
 namespace dwcp::scenarios {
 namespace {
@@ -39,10 +32,11 @@ constexpr Duration entering_limit = std::chrono::seconds(30);
 struct HostProcess {
   int pid = -1;
   LineChannel channel;
-  bool entered = false, alive = false, ready = false;
+  bool entered = false, alive = false, ready = false, enabled = false;
+  std::map<std::uint64_t, OnReply> calls = {};
 };
 
-class Conductor : private Player::World {
+class Conductor : private HostControl {
  public:
   Conductor(const Job& job, const OnProgress& on_progress)
       : job_(job),
@@ -67,12 +61,15 @@ class Conductor : private Player::World {
   Conductor& operator=(const Conductor&) = delete;
 
   reports::Result run() {
+    if (job_.network_namespaces && !scenario_.topology.switches.empty())
+      throw Error(Errc::bad_scenario,
+                  "topology.switches: --netns connects hosts directly; remove the switches, or run on loopback");
+    provisioning_.check();
     fork_hosts();
     wait_until_entered();
-    network_ =
-        job_.network_namespaces ? namespace_network(scenario_.topology, pids()) : loopback_network(scenario_.topology);
+    if (job_.network_namespaces) connect_namespaces(scenario_.topology, pids());
     for (const auto& [name, vm] : scenario_.vms) hosts_.at(vm.host).channel.send({{"do", "boot"}, {"vm", name}});
-    for (auto& [name, host] : hosts_) start(name, host);
+    for (const std::string& name : initial_members(scenario_)) start(hosts_.at(name));
     player_.begin();
     for (const FaultAction& fault : plan_faults(scenario_, job_.seed)) {
       ++faults_to_come_;
@@ -84,8 +81,7 @@ class Conductor : private Player::World {
     while (!over()) {
       do_what_is_due();
       hear();
-      player_.notice_ends();
-      player_.begin_waiting();
+      player_.poll();
       if (now() > scenario_.duration) experiment_.abort("the run was not over after " + to_string(scenario_.duration));
       show_progress();
     }
@@ -114,10 +110,10 @@ class Conductor : private Player::World {
     }
   }
 
-  [[noreturn]] void become(const std::string& name, LineChannel channel) const {
+  [[noreturn]] void become(const std::string& name, LineChannel channel) {
     const int descriptor = dup(channel.descriptor());
     try {
-      serve_live_host(job_, name, std::move(channel), began_ns_);
+      serve_live_host(job_, provisioning_, name, std::move(channel), began_ns_);
       _exit(0);
     } catch (const std::exception& error) {
       LineChannel(descriptor).send({{"is", "failed"}, {"why", error.what()}});
@@ -140,46 +136,58 @@ class Conductor : private Player::World {
     return found;
   }
 
-  void start(const std::string& name, HostProcess& host) {
-    Json listen = Json::array();
-    for (const auto& endpoint : network_.listen[name]) listen.push_back(platform::to_string(endpoint));
-    host.channel.send({{"do", "start"}, {"listen", std::move(listen)}});
-    host.alive = true;
+  Provisioning::World provisioning_world() const {
+    const auto address = [this](const std::string& host, std::size_t link) {
+      return scenario_.topology.links[link].between.front() == host ? network_.ends[link].first
+                                                                    : network_.ends[link].second;
+    };
+    const auto hardware = [](const std::string&) {
+      return MemorySystem::Hardware{[] { return agent::native_system().time_of_day(); }};
+    };
+    return {address, hardware, job_.network_namespaces, network_.plain_api_port};
+  }
+
+  static void start(HostProcess& host, Json order = Json::object()) {
+    order["do"] = "start";
+    if (!host.alive) host.channel.send(order);
+    host.alive = host.enabled = true;
+  }
+
+  static void stop(HostProcess& host) {
+    if (host.alive) host.channel.send({{"do", "kill"}});
+    host.alive = host.ready = false;
   }
 
   // ---- what is to happen
   Duration now() const override { return Duration(monotonic_ns() - began_ns_); }
   void at(Duration time, std::function<void()> then) override { due_.emplace(time, std::move(then)); }
   bool is_ready(const std::string& host) const override { return hosts_.at(host).ready; }
-  void cancel(const std::string& vm) override {
-    for (auto& [name, host] : hosts_) host.channel.send({{"do", "cancel"}, {"vm", vm}});
-  }
   void record(std::string_view name, platform::Fields fields) override {
     log_.add({TimePoint(now()), "world", name, std::move(fields)});
   }
 
-  void migrate(std::size_t attempt, const std::string& from, const MigrateEvent& event) override {
-    Json what;
-    table_of<MigrateEvent>().write(event, what);
-    hosts_.at(from).channel.send({{"do", "migrate"},
-                                  {"attempt", attempt},
-                                  {"event", std::move(what)},
-                                  {"destination", ends_of(from, event.to)}});
+  bool in_contact(const std::string& a, const std::string& b) const override {
+    return is_ready(a) && is_ready(b) && (a == b || !paths_between(scenario_.topology, a, b).empty());
   }
-  void try_path(const TryPathEvent& event) override {
-    hosts_.at(event.from)
-        .channel.send({{"do", "try_path"}, {"to", event.to}, {"destination", ends_of(event.from, event.to)}});
+  void call(const std::string& host, Call call, OnReply then) override {
+    hosts_.at(host).calls[++last_call_] = std::move(then);
+    hosts_.at(host).channel.send({{"do", "call"},
+                                  {"number", last_call_},
+                                  {"method", call.method},
+                                  {"target", call.target},
+                                  {"body", call.body},
+                                  {"kind", call.kind}});
   }
-
-  // Of all paths between them, at `to`.
-  Json ends_of(const std::string& from, const std::string& to) const {
-    Json ends = Json::array();
-    for (const Path& path : paths_between(scenario_.topology, from, to)) {
-      const auto& [first, second] = network_.ends[path.last()];
-      const bool is_first = scenario_.topology.links[path.last()].between.front() == to;
-      ends.push_back(platform::to_string(is_first ? first : second));
-    }
-    return ends;
+  void enable_agent(const std::string& host, JoinTicket ticket) override {
+    start(hosts_.at(host), {{"sponsor", ticket.sponsor}, {"token", ticket.token}});
+  }
+  void disable_agent(const std::string& host) override {
+    hosts_.at(host).enabled = false;
+    stop(hosts_.at(host));
+  }
+  void answer(HostProcess& host, std::uint64_t number, Reply reply) {
+    if (auto call = host.calls.extract(number))
+      at(now(), [then = std::move(call.mapped()), reply = std::move(reply)] { then(reply); });
   }
 
   void do_what_is_due() {
@@ -192,16 +200,10 @@ class Conductor : private Player::World {
   void inject(const FaultAction& fault) {
     record("scenario.fault", {{"what", describe(fault, scenario_.topology)}});
     experiment_.fault_injected(now());
-    if (const auto* end = std::get_if<EndProcess>(&fault.action)) {
-      HostProcess& host = hosts_.at(end->host);
-      if (host.alive) host.channel.send({{"do", "kill"}});
-      host.alive = host.ready = false;
-      for (std::size_t i = 0; i < experiment_.attempts().size(); ++i)
-        if (experiment_.attempts()[i].under_way && experiment_.attempts()[i].from == end->host)
-          experiment_.give_up(i, "the agent of " + end->host + " ended");
-    }
-    if (const auto* begin = std::get_if<StartProcess>(&fault.action); begin && !hosts_.at(begin->host).alive) {
-      start(begin->host, hosts_.at(begin->host));
+    if (const auto* end = std::get_if<EndProcess>(&fault.action)) stop(hosts_.at(end->host));
+    if (const auto* begin = std::get_if<StartProcess>(&fault.action);
+        begin && hosts_.at(begin->host).enabled && !hosts_.at(begin->host).alive) {
+      start(hosts_.at(begin->host));
       experiment_.agent_restarted();
     }
   }
@@ -255,11 +257,13 @@ class Conductor : private Player::World {
       changes_.push_back({Duration(message.at("time_ns").get<std::int64_t>()), name, vm,
                           static_cast<migration::GuestState>(message.at("state").get<int>())});
     }
-    if (what == "progress") experiment_.progress(message.at("attempt"), now(), progress_from(message.at("progress")));
-    if (what == "report")
-      experiment_.report(message.at("attempt"), now(), report_from(message.at("report")),
-                         reports::foretold_in(message.value("foretold", Json())));
-    if (what == "gave_up") experiment_.give_up(message.at("attempt"), message.at("why"));
+    if (what == "migration") tracker_.update(name, now(), update_from(message.at("update")));
+    if (what == "reply") answer(host, message.at("number"), {message.at("status"), message.at("body")});
+    if (what == "stopped") {
+      host.ready = false;
+      tracker_.agent_stopped(name);
+      while (!host.calls.empty()) answer(host, host.calls.begin()->first, {});
+    }
     if (what == "failed") {
       failure_ = message.at("why");
       experiment_.found("agent", now(), "the agent of " + name + " ended: " + failure_);
@@ -267,9 +271,9 @@ class Conductor : private Player::World {
     }
   }
 
-  bool over() const {
-    return experiment_.aborted() ||
-           (faults_to_come_ == 0 && !player_.is_busy() && changes_.empty() && experiment_.settled());
+  bool over() {
+    return experiment_.aborted() || (faults_to_come_ == 0 && !player_.is_busy() && changes_.empty() &&
+                                     experiment_.settled() && player_.finish());
   }
 
   void show_progress() const {
@@ -286,10 +290,11 @@ class Conductor : private Player::World {
     const Duration end = now();
     for (auto& [name, host] : hosts_) {
       host.channel.send({{"do", "quit"}});
+      while (host.channel.receive()) continue;  // a host blocks while its channel is full
       waitpid(host.pid, nullptr, 0);
       host.pid = -1;
     }
-    player_.conclude(end);
+    player_.conclude();
     experiment_.finish(end);
     reports::Result result = experiment_.result(end);
     if (!network_.shaped) {
@@ -312,11 +317,16 @@ class Conductor : private Player::World {
   ProgressSeries progress_{timeline_};
   Experiment experiment_;
   std::map<std::string, HostProcess> hosts_;
-  LiveNetwork network_;
+  MigrationTracker tracker_{experiment_};
+  const GuestIds ids_{make_catalogue(scenario_, job_.seed)};
+  const LiveNetwork network_ =
+      job_.network_namespaces ? namespace_network(scenario_.topology) : loopback_network(scenario_.topology);
+  Provisioning provisioning_{scenario_, job_.seed, provisioning_world()};  // each host's process inherits a copy
+  std::uint64_t last_call_ = 0;
   std::vector<GuestChange> changes_;
   std::multimap<Duration, std::function<void()>> due_;  // by time, those of the same instant as they were asked for
   std::size_t faults_to_come_ = 0;
-  Player player_{scenario_, job_.seed, experiment_, *this};
+  Player player_{{scenario_, ids_, *this, experiment_, tracker_}, job_.seed};
   std::string failure_;
 };
 
@@ -337,9 +347,6 @@ void check_live(const Scenario& scenario) {
     if (!vm.disks.empty())
       throw Error(Errc::bad_scenario, scenario.file.string() + ": vms." + name +
                                           ".disks: guests of a live world have none; they need 'world: sim'");
-  if (!scenario.topology.switches.empty())
-    throw Error(Errc::bad_scenario,
-                scenario.file.string() + ": topology.switches: a live world has none; they need 'world: sim'");
   for (const auto& [name, host] : scenario.topology.hosts) {
     const std::string at = scenario.file.string() + ": topology.hosts." + name;
     if (host.rdma)

@@ -11,39 +11,23 @@
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/native/native_platform.hpp"
 #include "engine/platform/scope.hpp"
-#include "reports/foretold_json.hpp"
-#include "scenarios/format/table.hpp"
-#include "scenarios/runner/credentials.hpp"
-#include "scenarios/runner/engine_config.hpp"
+#include "scenarios/hosts/host_agent.hpp"
 #include "scenarios/runner/event_log.hpp"
-#include "scenarios/runner/foreteller.hpp"
-#include "scenarios/runner/guests.hpp"
 #include "scenarios/runner/live_report.hpp"
-
-namespace dwcp::config {
-
-DWCP_TABLE(scenarios::MigrateEvent);
-
-}  // namespace dwcp::config
 
 namespace dwcp::scenarios {
 namespace {
 
-std::vector<platform::Endpoint> endpoints_from(const Json& list) {
-  std::vector<platform::Endpoint> endpoints;
-  for (const Json& text : list) endpoints.push_back(platform::parse_endpoint(text.get<std::string>()).value());
-  return endpoints;
-}
-
 class LiveHost {
  public:
-  LiveHost(const Job& job, const std::string& name, LineChannel conductor, std::int64_t began_ns)
+  LiveHost(const Job& job, Provisioning& provisioning, const std::string& name, LineChannel conductor,
+           std::int64_t began_ns)
       : job_(job),
+        provisioning_(provisioning),
         name_(name),
         conductor_(std::move(conductor)),
         began_ns_(began_ns),
-        guests_(make_catalogue(job.scenario, job.seed), guest_host_options(job.scenario, name, job.seed),
-                [this] { return now(); }) {}
+        guests_(catalogue_, guest_host_options(job.scenario, name, job.seed), [this] { return now(); }) {}
 
   void serve() {
     guests_.observe([this](const VmId& vm, migration::GuestState state) {
@@ -59,7 +43,7 @@ class LiveHost {
     while (auto order = next_order()) {
       if (order->at("do") == "quit") return;
       if (order->at("do") == "boot") guests_.boot(VmId(order->at("vm").get<std::string>()));
-      if (order->at("do") == "start" && live(endpoints_from(order->at("listen"))) == End::quit) return;
+      if (order->at("do") == "start" && live(*order) == End::quit) return;
     }
   }
 
@@ -77,7 +61,9 @@ class LiveHost {
   }
 
   // One life of the agent. Leaving destroys its coroutines where they stand, as a kill does.
-  End live(std::vector<platform::Endpoint> listen) {
+  End live(const Json& start) {
+    std::optional<JoinTicket> ticket;
+    if (start.contains("token")) ticket = {start.at("sponsor"), start.at("token")};
     End end = End::quit;
     {
       const auto root = job_.folder / "storage" / name_;
@@ -86,25 +72,20 @@ class LiveHost {
                                                  .root = root,
                                                  .seed = job_.seed,
                                                  .on_record = [this](const platform::Record& r) { tell(r); }});
-      const auto hypervisor = guests_.attach(platform);
-      auto config = agent_config(job_.scenario, name_, std::move(listen));
-      config.credentials = credentials_for(job_.scenario, job_.seed, name_);
-      migration::Agent agent(platform, *hypervisor, std::move(config));
-      Foreteller foreteller(platform, agent, guests_, common_);
-      foreteller_ = &foreteller;
-      agent.on_progress([this](const migration::Progress& p) {
-        foreteller_->goes_on(p);
-        conductor_.send({{"is", "progress"}, {"attempt", attempt_of_[p.vm.text]}, {"progress", to_json(p)}});
-      });
-      platform.run(run_agent(platform, agent, end));
+      const auto on_migration = [this](const MigrationUpdate& update) {
+        conductor_.send({{"is", "migration"}, {"update", to_json(update)}});
+      };
+      HostAgent agent(platform, {name_, provisioning_, guests_, ids_, common_, on_migration});
+      platform.run(run_agent(platform, agent, std::move(ticket), end));
     }
     guests_.agent_died();
+    conductor_.send({{"is", "stopped"}});
     return end;
   }
 
-  Task<void> run_agent(platform::Platform& platform, migration::Agent& agent, End& end) {
+  Task<void> run_agent(platform::Platform& platform, HostAgent& agent, std::optional<JoinTicket> ticket, End& end) {
     platform::Scope scope(platform, platform.control(), [this](std::exception_ptr failure) { failed(failure); });
-    scope.spawn(agent.run());
+    scope.spawn(agent.run(std::move(ticket)));
     boost::asio::posix::basic_stream_descriptor<Executor> waiting(platform.control(), dup(conductor_.descriptor()));
     for (;;) {
       for (Json& order : conductor_.take()) orders_.push_back(std::move(order));
@@ -112,15 +93,8 @@ class LiveHost {
         const Json order = std::move(orders_.front());
         orders_.pop_front();
         const std::string what = order.at("do");
-        if (what == "migrate") {
-          attempt_of_[name_of(job_.scenario, order.at("event").at("vm").get<std::string>()).text] =
-              order.at("attempt").get<std::size_t>();
-          scope.spawn(migrate(agent, order));
-        } else if (what == "try_path") {
-          scope.spawn(foreteller_->try_path(NodeId(order.at("to").get<std::string>()),
-                                            endpoints_from(order.at("destination"))));
-        } else if (what == "cancel") {
-          agent.cancel(name_of(job_.scenario, order.at("vm").get<std::string>()));
+        if (what == "call") {
+          scope.spawn(answer(agent, order));
         } else if (what == "kill" || what == "quit") {
           end = what == "kill" ? End::killed : End::quit;
           co_return;
@@ -131,24 +105,10 @@ class LiveHost {
     }
   }
 
-  Task<void> migrate(migration::Agent& agent, Json order) {
-    const auto attempt = order.at("attempt").get<std::size_t>();
-    const MigrateEvent event = table_of<MigrateEvent>().read(order.at("event"));
-    migration::Request request =
-        request_for(event, name_of(job_.scenario, event.vm), endpoints_from(order.at("destination")));
-    foreteller_->begins(event.vm, request);
-    std::string why;
-    try {
-      const migration::Report report = co_await agent.migrate(std::move(request));
-      const auto foretold = foreteller_->ended(report);
-      Json message{{"is", "report"}, {"attempt", attempt}, {"report", to_json(report)}};
-      if (foretold) message["foretold"] = reports::foretold_json<Json>(*foretold);
-      conductor_.send(std::move(message));
-    } catch (const Error& error) {
-      why = Failure(error.code(), error.detail()).message();
-    }
-    if (!why.empty()) foreteller_->forget(name_of(job_.scenario, event.vm));
-    if (!why.empty()) conductor_.send({{"is", "gave_up"}, {"attempt", attempt}, {"why", why}});
+  Task<void> answer(HostAgent& agent, Json order) {
+    const Call call{order.at("method"), order.at("target"), order.at("body"), order.at("kind")};
+    const Reply reply = co_await agent.execute(call);
+    conductor_.send({{"is", "reply"}, {"number", order.at("number")}, {"status", reply.status}, {"body", reply.body}});
   }
 
   void failed(const std::exception_ptr& failure) {
@@ -165,14 +125,15 @@ class LiveHost {
   }
 
   const Job& job_;
+  Provisioning& provisioning_;
   std::string name_;
   LineChannel conductor_;
   std::int64_t began_ns_;
+  const model::Catalogue catalogue_ = make_catalogue(job_.scenario, job_.seed);
+  const GuestIds ids_{catalogue_};
   model::GuestHost guests_;
   CommonKnowledge common_;
-  Foreteller* foreteller_ = nullptr;               // of this life
-  std::deque<Json> orders_;                        // taken and not yet followed
-  std::map<std::string, std::size_t> attempt_of_;  // by VM
+  std::deque<Json> orders_;  // taken and not yet followed
 };
 
 }  // namespace
@@ -183,10 +144,11 @@ std::int64_t monotonic_ns() {
   return std::int64_t{t.tv_sec} * 1'000'000'000 + t.tv_nsec;
 }
 
-void serve_live_host(const Job& job, const std::string& host, LineChannel conductor, std::int64_t began_ns) {
+void serve_live_host(const Job& job, Provisioning& provisioning, const std::string& host, LineChannel conductor,
+                     std::int64_t began_ns) {
   if (job.network_namespaces && unshare(CLONE_NEWNET) != 0)
     throw Error(Errc::bad_configuration, "no network namespace could be made; --netns needs root");
-  LiveHost(job, host, std::move(conductor), began_ns).serve();
+  LiveHost(job, provisioning, host, std::move(conductor), began_ns).serve();
 }
 
 }  // namespace dwcp::scenarios

@@ -30,13 +30,6 @@ std::uint16_t free_port(const address_v4& address) {
   return ntohs(at.sin_port);
 }
 
-void add_end(LiveNetwork& network, const Link& link, const platform::Endpoint& first,
-             const platform::Endpoint& second) {
-  network.listen[link.between.front()].push_back(first);
-  network.listen[link.between.back()].push_back(second);
-  network.ends.emplace_back(first, second);
-}
-
 // Runs a program to its end; what it says on standard error, and whether it succeeded.
 std::pair<bool, std::string> run_program(const std::vector<std::string>& command) {
   int ends[2];
@@ -102,20 +95,28 @@ LiveNetwork loopback_network(const Topology& topology) {
     // Each end of each link has an address of its own, as in the simulation.
     const auto base = static_cast<std::uint32_t>(0x7f010000u + 4 * i);
     const address_v4 first(base + 1), second(base + 2);
-    add_end(network, topology.links[i], {first, free_port(first)}, {second, free_port(second)});
+    network.ends.push_back({{first, free_port(first)}, {second, free_port(second)}});
+  }
+  network.plain_api_port = free_port(address_v4::loopback());
+  return network;
+}
+
+LiveNetwork namespace_network(const Topology& topology) {
+  LiveNetwork network{.ends = {}, .plain_api_port = agent_port - 1, .shaped = true};
+  for (std::size_t i = 0; i < topology.links.size(); ++i) {
+    const auto base = static_cast<std::uint32_t>(0x0a640000u + 4 * i);  // 10.100.0.0/16
+    network.ends.push_back({{address_v4(base + 1), agent_port}, {address_v4(base + 2), agent_port}});
   }
   return network;
 }
 
-LiveNetwork namespace_network(const Topology& topology, const std::map<std::string, int>& processes) {
-  LiveNetwork network;
-  network.shaped = true;
+void connect_namespaces(const Topology& topology, const std::map<std::string, int>& processes) {
+  const LiveNetwork network = namespace_network(topology);
   for (std::size_t i = 0; i < topology.links.size(); ++i) {
     const Link& link = topology.links[i];
     const int first = processes.at(link.between.front()), second = processes.at(link.between.back());
     const std::string device = "dwcp" + std::to_string(i);
-    const auto base = static_cast<std::uint32_t>(0x0a640000u + 4 * i);  // 10.100.0.0/16
-    const address_v4 addresses[] = {address_v4(base + 1), address_v4(base + 2)};
+    const boost::asio::ip::address addresses[] = {network.ends[i].first.address, network.ends[i].second.address};
     must_run({"ip", "link", "add", device, "netns", std::to_string(first), "mtu", std::to_string(topology.mtu.value),
               "type", "veth", "peer", "name", device, "netns", std::to_string(second), "mtu",
               std::to_string(topology.mtu.value)});
@@ -124,9 +125,7 @@ LiveNetwork namespace_network(const Topology& topology, const std::map<std::stri
       must_run(inside(pid, {"ip", "link", "set", device, "up"}));
       shape(pid, device, link);
     }
-    add_end(network, link, {addresses[0], agent_port}, {addresses[1], agent_port});
   }
-  return network;
 }
 
 }  // namespace dwcp::scenarios

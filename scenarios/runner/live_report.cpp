@@ -1,4 +1,5 @@
 #include "scenarios/runner/live_report.hpp"
+#include "reports/foretold_json.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -118,6 +119,31 @@ migration::Progress progress_from(const Json& json) {
   p.throttle_percent = json.at("throttle").get<unsigned>();
   for (const Json& stream : json.at("streams")) p.streams.push_back(stream_from(stream));
   return p;
+}
+
+Json to_json(const MigrationUpdate& update) {
+  Json json{{"step", update.step},
+            {"vm", update.vm},
+            {"to", update.to},
+            {"downtime_max_ns", update.downtime_max.count()},
+            {"switchover_timeout_ns", update.switchover_timeout.count()},
+            {"progress", to_json(update.progress)},
+            {"failure", update.failure}};
+  if (update.report) json["report"] = to_json(*update.report);
+  if (update.forecast) json["forecast"] = reports::foretold_json<Json>(*update.forecast);
+  return json;
+}
+
+MigrationUpdate update_from(const Json& json) {
+  return {json.at("step"),
+          json.at("vm"),
+          json.at("to"),
+          Duration(json.at("downtime_max_ns").get<std::int64_t>()),
+          Duration(json.at("switchover_timeout_ns").get<std::int64_t>()),
+          progress_from(json.at("progress")),
+          json.contains("report") ? std::optional(report_from(json["report"])) : std::nullopt,
+          reports::foretold_in(json.value("forecast", Json())),
+          json.at("failure")};
 }
 
 }  // namespace dwcp::scenarios

@@ -3,6 +3,7 @@
 
 #include "config/document.hpp"
 #include "engine/migration/agent.hpp"
+#include "scenarios/hosts/messages.hpp"
 
 namespace dwcp::scenarios {
 
@@ -12,5 +13,7 @@ Json to_json(const migration::Report& report);
 migration::Report report_from(const Json& json);
 Json to_json(const migration::Progress& progress);
 migration::Progress progress_from(const Json& json);
+Json to_json(const MigrationUpdate& update);
+MigrationUpdate update_from(const Json& json);
 
 }  // namespace dwcp::scenarios

@@ -51,8 +51,8 @@ Unmet about(std::string what, const MigrationResult& m, std::string text) {
 }
 
 // Cancellations are asked for, too.
-void add_cancels(const Scenario& scenario, const MovesOf& moves, Duration end, std::vector<Unmet>& found) {
-  for (const Event& event : scenario.events) {
+void add_cancels(const std::vector<Event>& events, const MovesOf& moves, Duration end, std::vector<Unmet>& found) {
+  for (const Event& event : events) {
     const auto* cancel = event.as<CancelEvent>();
     if (!cancel || event.at > end) continue;
     const std::string& vm = cancel->vm;
@@ -67,21 +67,21 @@ void add_cancels(const Scenario& scenario, const MovesOf& moves, Duration end, s
   }
 }
 
-bool was_cancelled(const Scenario& scenario, const MigrationResult& m) {
-  return std::ranges::any_of(scenario.events, [&](const Event& event) {
+bool was_cancelled(const std::vector<Event>& events, const MigrationResult& m) {
+  return std::ranges::any_of(events, [&](const Event& event) {
     const auto* cancel = event.as<CancelEvent>();
     return cancel && cancel->vm == m.vm && m.started <= event.at && event.at <= end_of(m);
   });
 }
 
 // Of the migrations that were to be over by then; nothing: there were none.
-std::optional<std::size_t> late_ones(const Scenario& scenario, const reports::Result& result) {
+std::optional<std::size_t> late_ones(const std::vector<Event>& events, const reports::Result& result) {
   std::optional<std::size_t> late;
-  for (const Event& event : scenario.events) {
+  for (const Event& event : events) {
     const auto* move = event.as<MigrateEvent>();
     if (!move || move->policy.within == Duration(0)) continue;
     const auto its = std::ranges::find_if(result.migrations, [&](const MigrationResult& m) {
-      return m.vm == move->vm && m.to == move->to && m.started >= event.at;
+      return m.vm == move->vm && (move->to.empty() || m.to == move->to) && m.started >= event.at;
     });
     const bool in_time =
         its != result.migrations.end() && its->outcome == "completed" && end_of(*its) <= event.at + move->policy.within;
@@ -100,7 +100,8 @@ void Requests::cannot_leave(const std::string& vm, const std::string& why) {
 void Requests::add_metrics(reports::Result& result) const {
   const auto never = std::ranges::count(result.migrations, "not_begun", &MigrationResult::outcome);
   result.metrics["migrations.not_begun"] = static_cast<double>(never);
-  if (const auto late = late_ones(scenario_, result)) result.metrics["migrations.late"] = static_cast<double>(*late);
+  result.metrics["requests.refused"] = static_cast<double>(std::ranges::count(missed_, "refused", &Unmet::what));
+  if (const auto late = late_ones(events_, result)) result.metrics["migrations.late"] = static_cast<double>(*late);
   const bool evacuated = std::ranges::any_of(
       scenario_.events, [](const Event& event) { return event.as<EvacuateEvent>() || event.as<PlanEvent>(); });
   if (!evacuated) return;
@@ -137,7 +138,7 @@ std::vector<Unmet> Requests::unmet(const reports::Result& result) const {
            guest.vm + " left " + guest.host + " at " + to_string(*left) + ", " + to_string(*left - *guest.by) + " late",
            guest.asked});
   }
-  add_cancels(scenario_, moves, result.virtual_time, found);
+  add_cancels(events_, moves, result.virtual_time, found);
   const bool always_faulty =
       std::ranges::any_of(scenario_.faults, [](const Fault& f) { return f.as<RareFault>() != nullptr; });
   for (const MigrationResult& m : result.migrations) {
@@ -150,7 +151,7 @@ std::vector<Unmet> Requests::unmet(const reports::Result& result) const {
     // Of one whose agent ended nobody knows when it did.
     const Duration ended = m.total_time > Duration::zero() ? end_of(m) : result.virtual_time;
     const bool faulty = always_faulty || (first_fault_ && *first_fault_ <= ended);
-    if (m.outcome == "rolled_back" && !faulty && !was_cancelled(scenario_, m))
+    if (m.outcome == "rolled_back" && !faulty && !was_cancelled(events_, m))
       found.push_back(
           about("rolled_back", m, m.vm + " runs on at " + m.from + " instead of " + m.to + ", without a fault"));
   }
@@ -163,6 +164,7 @@ void mark_expected(const Scenario& scenario, std::vector<Unmet>& unmet) {
     return std::ranges::any_of(scenario.expect, [&](const Expectation& expectation) {
       const Threshold& t = expectation.threshold;
       if (t.metric == reports::metric_of_unmet(what)) return true;
+      if (what == "refused") return false;
       const bool exactly = t.comparison == Comparison::equal || t.comparison == Comparison::less ||
                            t.comparison == Comparison::less_or_equal;
       const bool evacuation = what == "left_behind" || what == "late";

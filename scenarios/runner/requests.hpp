@@ -22,7 +22,7 @@ class Requests {
   };
 
   // The scenario outlives it.
-  explicit Requests(const Scenario& scenario) : scenario_(scenario) {}
+  explicit Requests(const Scenario& scenario) : scenario_(scenario), events_(scenario.events) {}
 
   void to_leave(Leaving guest) { leaving_.push_back(std::move(guest)); }
   // One that was to leave stays after all.
@@ -31,6 +31,9 @@ class Requests {
   void came_to_nothing(std::string vm, Duration now, std::string why) {
     missed_.push_back({"not_begun", std::move(vm), std::move(why), now});
   }
+  void refused(Duration now, std::string why) { missed_.push_back({"refused", "", std::move(why), now}); }
+  // The event at this index has started: `after` can make that later than its `at`.
+  void started(std::size_t event, Duration now) { events_[event].at = now; }
   void fault(Duration now) {
     if (!first_fault_) first_fault_ = now;
   }
@@ -42,6 +45,7 @@ class Requests {
 
  private:
   const Scenario& scenario_;
+  std::vector<Event> events_;
   std::vector<Leaving> leaving_;
   std::vector<reports::Unmet> missed_;
   std::optional<Duration> first_fault_;

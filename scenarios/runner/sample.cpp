@@ -55,6 +55,9 @@ Scenario sample_of(const Scenario& scenario) {
   const unsigned enough = std::max(streams_least, links_of_a_host(sample.topology));
   // Of the few packets that a sample loses nobody can tell what suits the path: far ones take BBR, as they do at first.
   if (session.congestion == amst::CongestionControl::by_path) session.congestion = amst::CongestionControl::bbr;
+  // Only connections that name their congestion control are weighted; CUBIC is the default of simulated hosts.
+  if (session.congestion == amst::CongestionControl::platform_default)
+    session.congestion = amst::CongestionControl::cubic;
   session.streams = std::min(session.streams, enough);
   session.streams_min = std::min(session.streams_min, session.streams);
   if (session.rate_limit.value > 0) session.rate_limit = part_of(session.rate_limit, one_in);

@@ -51,17 +51,57 @@ void SimFaults::apply(const StartProcess& a) {
   experiment_.agent_restarted();
 }
 
-void SimFaults::apply(const LosePower& a) { guests_.lose_power(a.host, world_.now().time_since_epoch()); }
+void SimFaults::apply(const LosePower& a) {
+  fencing_.machine_stopped(a.host);
+  guests_.lose_power(a.host, world_.now().time_since_epoch());
+}
 void SimFaults::apply(const SetAnswers& a) { hosts_.at(a.host)->guests().set_answers({a.late, a.never}); }
 void SimFaults::apply(const RestartHypervisor& a) { hosts_.at(a.host)->guests().restart_daemon(); }
 void SimFaults::apply(const DestroyGuest& a) { guests_.destroy(a.vm, world_.now().time_since_epoch()); }
-void SimFaults::apply(const LoseHost& a) { guests_.lose_for_good(a.host, world_.now().time_since_epoch()); }
+void SimFaults::apply(const LoseHost& a) {
+  fencing_.machine_stopped(a.host);
+  guests_.lose_for_good(a.host, world_.now().time_since_epoch());
+}
 
-// Any agent may be told, and some may end before they have passed it on.
-void SimFaults::apply(const ConfirmLoss& a) {
-  experiment_.loss_confirmed(a.host, world_.now().time_since_epoch());
-  for (const auto& [name, host] : hosts_)
-    if (name != a.host && host->ready()) host->confirm_loss(a.host);
+void SimFaults::apply(const ConfirmLoss& a) { administration_.confirm_loss(a.host); }
+void SimFaults::apply(const QemuCrashFault& a) { guests_.crash_qemu(a.vm, world_.now().time_since_epoch()); }
+
+void SimFaults::apply(const HostStep& a) {
+  using Kind = HostStep::Kind;
+  SimHost& host = *hosts_.at(a.host);
+  const Duration now = world_.now().time_since_epoch();
+  switch (a.kind) {
+    case Kind::shut_down_guests:
+      return guests_.shut_down_host(a.host, now);
+    case Kind::stop_agent:
+      return host.terminate();
+    case Kind::back_up_state:
+      backups_[{a.host, now}] = host.program().disk().backup();
+      return;
+    case Kind::restore_state:
+      host.kill();
+      return host.program().disk().restore(backups_.at({a.host, a.backup}));
+    case Kind::change_address:
+      host.kill();
+      return provisioning_.change_address(a.host);
+    case Kind::fail_fence:
+    case Kind::repair_fence:
+      return fencing_.set_device_failed(a.host, a.kind == Kind::fail_fence);
+  }
+}
+
+void SimFaults::apply(const InstallCertificate& a) {
+  std::optional<security::WallTime> until;
+  if (a.expires) until = sim::first_day + std::chrono::ceil<std::chrono::seconds>(*a.expires);
+  provisioning_.install_certificate(a.host, until);
+}
+
+void SimFaults::apply(const VirshFault& a) {
+  try {
+    guests_.virsh(a, world_.now().time_since_epoch());
+  } catch (const Error& error) {
+    world_.record("scenario.virsh_failed", {{"vm", a.vm}, {"reason", error.detail()}});
+  }
 }
 
 void SimFaults::apply(const SwitchRdma& a) {

@@ -5,7 +5,8 @@
 #include <map>
 #include <string>
 
-#include "scenarios/runner/sim_guests.hpp"
+#include "scenarios/operator/administration.hpp"
+#include "scenarios/runner/sim_fencing.hpp"
 
 namespace dwcp::scenarios {
 
@@ -13,13 +14,17 @@ class SimFaults {
  public:
   // All outlive this.
   SimFaults(const Scenario& scenario, sim::World& world, const SimGuests::Hosts& hosts, SimLinkFaults& links,
-            SimGuests& guests, Experiment& experiment)
+            SimGuests& guests, Experiment& experiment, SimFencing& fencing, Provisioning& provisioning,
+            Administration& administration)
       : scenario_(scenario),
         world_(world),
         hosts_(hosts),
         link_faults_(links),
         guests_(guests),
-        experiment_(experiment) {}
+        experiment_(experiment),
+        fencing_(fencing),
+        provisioning_(provisioning),
+        administration_(administration) {}
 
   void inject(const FaultAction& fault);
   // Some host's was full, or tore what was written: its agent may end by itself.
@@ -42,6 +47,10 @@ class SimFaults {
   void apply(const SetMemory& a);
   void apply(const SetHonesty& a);
   void apply(const ChangeStorage& a);
+  void apply(const HostStep& a);
+  void apply(const InstallCertificate& a);
+  void apply(const QemuCrashFault& a);
+  void apply(const VirshFault& a);
   void reroute_later(std::size_t link);
 
   const Scenario& scenario_;
@@ -50,6 +59,10 @@ class SimFaults {
   SimLinkFaults& link_faults_;
   SimGuests& guests_;
   Experiment& experiment_;
+  SimFencing& fencing_;
+  Provisioning& provisioning_;
+  Administration& administration_;
+  std::map<std::pair<std::string, Duration>, sim::Disk::Backup> backups_;  // by host and time
   std::map<std::string, int> adapter_failures_;
   struct Shortage {
     int count = 0;

@@ -27,23 +27,68 @@ std::vector<DisksWhole::Disk> disks_of(const model::GuestHost& host, const std::
   return disks;
 }
 
-void SimGuests::lose_power(const std::string& host, Duration now) {
-  for (const VmId& vm : hosts_.at(host)->guests().guests()) {
+void SimGuests::note_stopped(const VmId& vm, const std::string& host, Duration now) {
+  if (!experiment_.protected_vms().contains(vm.text))
     off_[vm.text] = host;
-    for (const auto& [name, one] : hosts_)
-      if (const model::GuestReport report = one->guests().report(vm); report.missing_pages > 0 || report.owed)
-        experiment_.leave_out(vm.text, now, "by post-copy on two hosts, of which " + host + " lost its power");
-  }
+  else if (experiment_.host_of(vm.text) == host)
+    experiment_.host_lost(vm.text, host);
+  for (const auto& [name, one] : hosts_)
+    if (const model::GuestReport report = one->guests().report(vm); report.missing_pages > 0 || report.owed)
+      experiment_.leave_out(vm.text, now, "by post-copy on two hosts, of which " + host + " lost its power");
+}
+
+void SimGuests::lose_power(const std::string& host, Duration now) {
+  for (const VmId& vm : hosts_.at(host)->guests().guests()) note_stopped(vm, host, now);
+  stopping_.erase(host);
   hosts_.at(host)->lose_power();
 }
 
+void SimGuests::shut_down_host(const std::string& host, Duration now) {
+  for (const VmId& vm : hosts_.at(host)->guests().guests()) note_stopped(vm, host, now);
+  stopping_.insert(host);
+  hosts_.at(host)->stop_guests();
+}
+
 void SimGuests::lose_for_good(const std::string& host, Duration now) {
+  lost_.insert(host);
   for (const VmId& vm : hosts_.at(host)->guests().guests())
-    if (!scenario_.vms.at(vm.text).protect)
+    if (!experiment_.protected_vms().contains(vm.text))
       experiment_.leave_out(vm.text, now, "on " + host + ", which was lost for good");
-    else if (experiment_.host_of(vm.text) == host)
-      experiment_.host_lost(vm.text, host);
   lose_power(host, now);
+}
+
+void SimGuests::crash_qemu(const std::string& vm, Duration now) {
+  const std::string host = experiment_.host_of(vm);
+  if (host.empty()) return;
+  note_stopped(VmId(vm), host, now);
+  hosts_.at(host)->guests().destroy(VmId(vm));
+}
+
+void SimGuests::virsh(const VirshFault& command, Duration now) {
+  const VmId vm(command.vm);
+  const auto hypervisor = [this](const std::string& host) -> model::GuestHost& {
+    if (host.empty()) throw Error(Errc::refused, "the guest is not in a state for this command");
+    SimHost& found = *hosts_.at(host);
+    if (!found.machine().powered() || stopping_.contains(host))
+      throw Error(Errc::unreachable, "host '" + host + "' is down");
+    return found.guests();
+  };
+  const std::string source = experiment_.host_of(command.vm);
+  if (command.command == VirshCommand::migrate) {
+    model::GuestHost& guests = hypervisor(source);
+    if (!reach(source, command.host)) throw Error(Errc::unreachable, "host '" + command.host + "' is unreachable");
+    guests.migrate_directly(vm, hypervisor(command.host));
+  } else if (command.command == VirshCommand::shutdown) {
+    model::GuestHost& guests = hypervisor(source);
+    if (guests.report(vm).missing_pages > 0) experiment_.leave_out(command.vm, now, "shut down during post-copy");
+    experiment_.owners().shut_down(command.vm);
+    shut_down_[command.vm] = source;
+    guests.destroy(vm);
+  } else if (!command.host.empty()) {
+    hypervisor(command.host).boot(vm);
+  } else {
+    hypervisor(has(command.vm) || experiment_.owners().must_run(command.vm) ? "" : shut_down_[command.vm]).boot(vm);
+  }
 }
 
 void SimGuests::destroy(const std::string& vm, Duration now) {
@@ -58,7 +103,7 @@ void SimGuests::look(Duration now) {
   std::erase_if(off_, [&](const auto& one) {
     const auto& [vm, host] = one;
     if (!experiment_.host_of(vm).empty() || !experiment_.is_judged(vm)) return true;
-    if (has(vm) || !hosts_.at(host)->ready()) return false;
+    if (has(vm) || !hosts_.at(host)->ready() || stopping_.contains(host)) return false;
     try {
       hosts_.at(host)->guests().boot(VmId(vm));
     } catch (const Error& error) {

@@ -24,12 +24,19 @@ class SimGuests {
   // The host never comes back.
   void lose_for_good(const std::string& host, Duration now);
   void destroy(const std::string& vm, Duration now);
+  // The first step of an orderly reboot.
+  void shut_down_host(const std::string& host, Duration now);
+  void crash_qemu(const std::string& vm, Duration now);
+  // Throws Error if the hypervisor refuses the command.
+  void virsh(const VirshFault& command, Duration now);
+  bool is_lost(const std::string& host) const { return lost_.contains(host); }
   // Now and then.
   void look(Duration now);
   // Nothing moves any more.
   void at_end(Duration now);
 
  private:
+  void note_stopped(const VmId& vm, const std::string& host, Duration now);
   bool has(const std::string& vm) const;
   bool reach(const std::string& a, const std::string& b) const;
   bool could_run(const std::string& vm) const;
@@ -39,7 +46,9 @@ class SimGuests {
   const Hosts& hosts_;
   const SimLinkFaults& links_;
   Experiment& experiment_;
-  std::map<std::string, std::string> off_;  // VMs that were on a machine whose power failed, by host
+  std::map<std::string, std::string> off_;        // VMs that were on a machine whose power failed, by host
+  std::map<std::string, std::string> shut_down_;  // the hosts of VMs that virsh stopped
+  std::set<std::string> lost_, stopping_;         // hosts
 };
 
 }  // namespace dwcp::scenarios

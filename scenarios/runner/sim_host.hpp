@@ -3,18 +3,17 @@
 
 #include <memory>
 
-#include "hypervisor/model/host.hpp"
-#include "scenarios/runner/cluster_part.hpp"
-#include "scenarios/runner/experiment.hpp"
-#include "scenarios/runner/foreteller.hpp"
+#include "scenarios/hosts/host_agent.hpp"
+#include "scenarios/operator/stage.hpp"
 #include "sim/world.hpp"
 
 namespace dwcp::scenarios {
 
 class SimHost {
  public:
-  // The agent listens on all links of the machine, once the world runs. All references outlive the host.
-  SimHost(sim::World& world, sim::Machine& machine, const std::string& name, Experiment& experiment);
+  // All references outlive the host.
+  SimHost(sim::World& world, sim::Machine& machine, const std::string& name, Experiment& experiment,
+          MigrationTracker& tracker);
   SimHost(const SimHost&) = delete;
   SimHost& operator=(const SimHost&) = delete;
 
@@ -24,55 +23,52 @@ class SimHost {
   sim::Program& program() { return *program_; }
 
   void place(model::Catalogue catalogue, model::HostOptions options);
-  void know(CommonKnowledge common) { common_ = std::move(common); }
   // What guests do from now on is told to nobody. May be called before they are placed.
   void stop_watching() {
     if (guests_) guests_->observe({});
   }
-  // After all links are there.
-  void start(migration::AgentConfig config);
-  // Before start(): the host takes part in what the cluster decides.
-  void join(TakePart take_part) { take_part_ = std::move(take_part); }
+  // After all links are there. The references outlive the agent.
+  void install(Provisioning& provisioning, const GuestIds& ids, const CommonKnowledge& knowledge);
+  // As `systemctl enable --now` and `disable --now`.
+  void enable(std::optional<JoinTicket> ticket = {});
+  void disable();
+  bool enabled() const { return enabled_; }
   // The agent can take requests.
-  bool ready() const { return agent_ != nullptr && ready_; }
+  bool ready() const { return ready_; }
   void heard(const platform::Record& record);  // of this host's process
-
-  // Asks the agent. Precondition: ready().
-  void migrate(std::size_t attempt, migration::Request request);
-  // Unless the agent is not there.
-  void try_path(const std::string& to, std::vector<platform::Endpoint> at);
-  bool cancel(const VmId& vm) { return agent_ && agent_->cancel(vm); }
-  // What the agent knows of the cluster's decisions; null: it has no part in them, or is not there.
-  const acp::Registry* registry() const { return registry_ ? &registry_->known() : nullptr; }
-  // Tells the cluster that another host is lost for good. Precondition: ready().
-  void confirm_loss(const std::string& host);
+  // As HostControl::call().
+  void call(Call call, OnReply then);
+  // For checkers; null unless ready().
+  node::Node* node() const { return ready_ ? agent_->node() : nullptr; }
 
   // Faults.
+  void terminate();
   void kill();
   void crash();
+  // As the host's shutdown does it. Unprotected guests start again with the machine.
+  void stop_guests();
   void lose_power();
   // Guests that ran when the power failed are started anew.
   void revive();
   bool alive() const { return program_->alive(); }
 
  private:
-  Task<void> live(platform::Platform& platform);
-  Task<void> migrate_in(platform::Platform& platform, std::size_t attempt, migration::Request request);
+  Task<void> live(platform::Platform& platform, HostAgent::Context context);
+  void answer(std::uint64_t number, Reply reply);
   void ended();
 
   sim::World& world_;
   sim::Machine& machine_;
   std::string name_;
   Experiment& experiment_;
-  migration::AgentConfig config_;
-  TakePart take_part_;  // empty without a cluster
+  MigrationTracker& tracker_;
   std::unique_ptr<model::GuestHost> guests_;
   sim::Program* program_ = nullptr;
-  migration::Agent* agent_ = nullptr;  // of the present life
-  ClusterPart* registry_ = nullptr;    // likewise; null without a cluster
-  Foreteller* foreteller_ = nullptr;   // likewise
-  CommonKnowledge common_;
-  bool ready_ = false;
+  std::unique_ptr<HostAgent> agent_;  // destroyed after its coroutines
+  std::optional<JoinTicket> ticket_;
+  std::map<std::uint64_t, OnReply> calls_;
+  std::uint64_t last_call_ = 0;
+  bool enabled_ = false, ready_ = false;
   std::vector<VmId> ran_;  // when the power failed
 };
 

@@ -1,21 +1,23 @@
-#include "scenarios/runner/simulation.hpp"
+#include "scenarios/runner/simulated.hpp"
 
 #include <ns3/version.h>
 
 #include <map>
 
+#include "engine/node/assembly/registry.hpp"
 #include "engine/security/authority.hpp"
+#include "scenarios/format/operations.hpp"
 #include "scenarios/format/paths.hpp"
+#include "scenarios/operator/player.hpp"
 #include "scenarios/runner/allocator.hpp"
-#include "scenarios/runner/credentials.hpp"
 #include "scenarios/runner/engine_config.hpp"
 #include "scenarios/runner/event_log.hpp"
 #include "scenarios/runner/fault_plan.hpp"
 #include "scenarios/runner/guests.hpp"
 #include "scenarios/runner/link_totals.hpp"
-#include "scenarios/runner/player.hpp"
 #include "scenarios/runner/resident.hpp"
 #include "scenarios/runner/sample.hpp"
+#include "scenarios/runner/sim_availability.hpp"
 #include "scenarios/runner/sim_faults.hpp"
 #include "scenarios/runner/sim_links.hpp"
 #include "scenarios/runner/sim_series.hpp"
@@ -29,16 +31,17 @@ namespace {
 constexpr Duration watch_after_faults = std::chrono::seconds(2);
 // What hangs on the word of a host that lies may never end: it is given so long to.
 constexpr Duration watch_after_lies = std::chrono::seconds(30);
+// Failover reacts within seconds, and must not start a second copy then.
+constexpr Duration watch_protected = std::chrono::seconds(15);
 constexpr double progress_interval_s = 0.1;  // of wall time
 
-class Simulation : private Player::World {
+class Simulation : private HostControl {
  public:
-  Simulation(const Job& job, const OnProgress& on_progress, const JoinCluster& join_cluster)
+  Simulation(const Job& job, const OnProgress& on_progress)
       : scenario_(job.scenario),
         sample_(sample_of(job.scenario)),
         job_(job),
         on_progress_(on_progress),
-        join_cluster_(join_cluster),
         log_(job.folder / "events.jsonl"),
         world_({.seed = job.seed,
                 .mtu = job.scenario.topology.mtu,
@@ -75,10 +78,11 @@ class Simulation : private Player::World {
   void build() {
     world_.set_record_sink([this](const platform::Record& record) { heard(record); });
     for (const auto& [name, host] : scenario_.topology.hosts) {
-      sim::HostOptions options{.cores = host.cores, .rdma = host.rdma, .weight = scenario_.one_page_in};
+      sim::HostOptions options{
+          .cores = host.cores, .rdma = host.rdma, .weight = scenario_.one_page_in, .weigh_control_traffic = false};
       if (host.sync) options.disk.sync = *host.sync;
       sim::Machine& machine = world_.add_host(name, options);
-      hosts_.emplace(name, std::make_unique<SimHost>(world_, machine, name, experiment_));
+      hosts_.emplace(name, std::make_unique<SimHost>(world_, machine, name, experiment_, tracker_));
     }
     std::map<std::string, sim::Machine*> switches;
     for (const std::string& name : scenario_.topology.switches) switches.emplace(name, &world_.add_router(name));
@@ -94,31 +98,30 @@ class Simulation : private Player::World {
     }
     series_.watch(links_, experiment_);
     link_totals_.watch(links_);
-    const auto catalogue = make_catalogue(sample_, job_.seed);
-    const auto shared = std::make_shared<model::Storage>();
-    CommonKnowledge common;
-    if (!job_.forecaster.empty()) common.forecaster = std::make_shared<ForeignForecaster>(job_.forecaster);
-    for (const auto& [name, host] : hosts_) {
-      host->place(catalogue, guest_host_options(sample_, name, job_.seed, shared));
-      host->know(common);
-    }
-    for (const auto& [name, vm] : scenario_.vms) hosts_.at(vm.host)->guests().boot(VmId(name));
-    for (const auto& [name, host] : hosts_) {
-      auto config = agent_config(sample_, name, {{boost::asio::ip::address_v4::any(), agent_port}});
-      wait_longer(config.session, scenario_.one_page_in);
-      config.credentials = credentials_for(scenario_, job_.seed, name);
-      if (scenario_.cluster) host->join(join_cluster_(scenario_, config, seat_of(name)));
-      host->start(std::move(config));
-    }
+    start_hosts();
     const auto host = [&](const std::string& name) -> sim::Machine& { return hosts_.at(name)->machine(); };
     start_traffic(world_, sample_, links_, host);
   }
 
-  ClusterSeat seat_of(const std::string& name) const {
-    ClusterSeat seat{.host = name, .others = {}, .begins = name == hosts_.begin()->first};
-    for (const auto& [other, host] : hosts_)
-      if (other != name) seat.others[NodeId(other)] = paths(name, other);
-    return seat;
+  void start_hosts() {
+    if (!job_.forecaster.empty()) knowledge_.forecaster = std::make_shared<ForeignForecaster>(job_.forecaster);
+    const auto address = [this](const std::string& host, std::size_t link) {
+      return world_.endpoint(hosts_.at(host)->machine(), *links_[link], agent_port);
+    };
+    const auto hardware = [this](const std::string& host) { return fencing_.hardware(host); };
+    provisioning_.emplace(sample_, job_.seed, Provisioning::World{address, hardware, true, agent_port - 1});
+    provisioning_->check();
+    std::map<std::string, std::shared_ptr<model::Storage>> storage;
+    for (const auto& [name, host] : hosts_) {
+      auto& shared = storage[storage_domain(scenario_.topology, name)];
+      if (!shared) shared = std::make_shared<model::Storage>();
+      host->place(catalogue_, guest_host_options(sample_, name, job_.seed, shared));
+      host->install(*provisioning_, ids_, knowledge_);
+    }
+    for (const auto& [name, vm] : scenario_.vms) hosts_.at(vm.host)->guests().boot(VmId(name));
+    for (const std::string& name : initial_members(scenario_)) hosts_.at(name)->enable();
+    faults_.emplace(scenario_, world_, hosts_, link_faults_, guests_, experiment_, fencing_, *provisioning_,
+                    player_.administration());
   }
 
   // ---- what is to happen
@@ -130,7 +133,7 @@ class Simulation : private Player::World {
       ++faults_to_come_;
       world_.at(TimePoint(fault.at), [this, fault] {
         --faults_to_come_;
-        faults_.inject(fault);
+        faults_->inject(fault);
       });
     }
     for (std::size_t i = 0; i < links_.size(); ++i)
@@ -157,25 +160,13 @@ class Simulation : private Player::World {
   Duration now() const override { return world_.now().time_since_epoch(); }
   void at(Duration time, std::function<void()> then) override { world_.at(TimePoint(time), std::move(then)); }
   bool is_ready(const std::string& host) const override { return hosts_.at(host)->ready(); }
-  void cancel(const std::string& vm) override {
-    for (const auto& [name, host] : hosts_) host->cancel(name_of(scenario_, vm));
-  }
-  void try_path(const TryPathEvent& event) override {
-    hosts_.at(event.from)->try_path(event.to, paths(event.from, event.to));
-  }
+  bool in_contact(const std::string& a, const std::string& b) const override { return availability_.in_contact(a, b); }
   void record(std::string_view name, platform::Fields fields) override { world_.record(name, std::move(fields)); }
-  void migrate(std::size_t attempt, const std::string& from, const MigrateEvent& event) override {
-    migration::Request request = request_for(event, name_of(scenario_, event.vm), paths(from, event.to));
-    if (scenario_.one_page_in > 1) request.encoding = migration::Encoding::engine;  // what is carried needs all pages
-    hosts_.at(from)->migrate(attempt, std::move(request));
+  void call(const std::string& host, Call call, OnReply then) override {
+    hosts_.at(host)->call(std::move(call), std::move(then));
   }
-
-  std::vector<platform::Endpoint> paths(const std::string& from, const std::string& to) const {
-    std::vector<platform::Endpoint> endpoints;
-    for (const Path& path : paths_between(scenario_.topology, from, to))
-      endpoints.push_back(world_.endpoint(hosts_.at(to)->machine(), *links_[path.last()], agent_port));
-    return endpoints;
-  }
+  void enable_agent(const std::string& host, JoinTicket ticket) override { hosts_.at(host)->enable(std::move(ticket)); }
+  void disable_agent(const std::string& host) override { hosts_.at(host)->disable(); }
 
   // ---- watching
   void heard(const platform::Record& record) {
@@ -185,19 +176,21 @@ class Simulation : private Player::World {
     const std::string host = record.process.substr(0, record.process.find('/'));
     hosts_.at(host)->heard(record);
     // Not from within the agent's own coroutine: requests go in with the next turn of the world.
-    if (player_.is_waiting() && hosts_.at(host)->ready()) world_.at(world_.now(), [this] { player_.begin_waiting(); });
+    const bool news = record.name == "agent.ready" || record.name == "node.job_ended";
+    if (news && player_.is_waiting()) world_.at(world_.now(), [this] { player_.poll(); });
   }
 
   void tick() {
     check_agents();
     for (const auto& [name, host] : hosts_)
-      if (const acp::Registry* const known = host->registry())
-        experiment_.on_registry(name, world_.now().time_since_epoch(), *known);
+      if (node::Node* const node = host->node(); node && node->has_registry())
+        experiment_.on_registry(name, world_.now().time_since_epoch(), node->registry().agreed());
     resident_.look(world_.now().time_since_epoch());
     series_.look(world_.now().time_since_epoch());
     guests_.look(world_.now().time_since_epoch());
     link_totals_.look(world_.now().time_since_epoch());
-    player_.notice_ends();
+    availability_.check(now());
+    player_.poll();
     experiment_.check_aborts(world_.now().time_since_epoch(), [this](reports::Result& result) { complete(result); });
     if (const double now = wall_now(); now - progress_at_ >= progress_interval_s) {
       progress_at_ = now;
@@ -210,7 +203,7 @@ class Simulation : private Player::World {
   void check_agents() {
     for (const auto& [name, host] : hosts_) {
       const auto failure = host->program().failure();
-      if (!failure || faults_.storage_is_faulty() || !failed_.insert(name).second) continue;
+      if (!failure || faults_->storage_is_faulty() || !failed_.insert(name).second) continue;
       std::string what = "for no known reason";
       try {
         std::rethrow_exception(failure);
@@ -239,10 +232,13 @@ class Simulation : private Player::World {
       settled_at_.reset();
       return false;
     }
-    if (scenario_.faults.empty()) return true;
+    if (scenario_.faults.empty()) return player_.finish();
     if (!settled_at_) settled_at_ = world_.now();
     const bool all = !player_.is_waiting() && experiment_.nothing_open();
-    return world_.now() >= *settled_at_ + (all ? watch_after_faults : watch_after_lies);
+    Duration watch = all ? watch_after_faults : watch_after_lies;
+    if (!experiment_.protected_vms().empty())
+      watch = availability_.fencing_pending() ? scenario_.cluster->recovery_bound : watch_protected;
+    return world_.now() >= *settled_at_ + watch && player_.finish();
   }
 
   // ---- the end
@@ -258,7 +254,7 @@ class Simulation : private Player::World {
 
   reports::Result conclude() {
     const Duration now = this->now();
-    player_.conclude(now);
+    player_.conclude();
     experiment_.close();
     guests_.at_end(now);
     end_agents();
@@ -277,6 +273,7 @@ class Simulation : private Player::World {
   // What guests do when their agent goes is no part of the run.
   void end_agents() {
     for (const auto& [name, host] : hosts_) host->stop_watching();
+    for (const auto& [name, host] : hosts_) host->kill();
     for (const auto& program : world_.programs()) program->kill();
   }
 
@@ -284,19 +281,25 @@ class Simulation : private Player::World {
   const Scenario sample_;  // what is built of it
   const Job& job_;
   const OnProgress& on_progress_;
-  const JoinCluster& join_cluster_;
   const double began_ = wall_now();
   EventLog log_;
   SimSeries series_{job_};
   LinkTotals link_totals_;
   sim::World world_;
   Experiment experiment_;
+  MigrationTracker tracker_{experiment_};
+  const model::Catalogue catalogue_ = make_catalogue(sample_, job_.seed);
+  const GuestIds ids_{catalogue_};
+  CommonKnowledge knowledge_;
+  std::optional<Provisioning> provisioning_;
   std::map<std::string, std::unique_ptr<SimHost>> hosts_;
   std::vector<sim::Link*> links_;
   SimLinkFaults link_faults_{scenario_.topology, links_};
   SimGuests guests_{scenario_, hosts_, link_faults_, experiment_};
-  SimFaults faults_{scenario_, world_, hosts_, link_faults_, guests_, experiment_};
-  Player player_{scenario_, job_.seed, experiment_, *this};
+  SimFencing fencing_{scenario_, world_, hosts_, guests_, experiment_};
+  SimAvailability availability_{scenario_, hosts_, link_faults_, fencing_, experiment_};
+  Player player_{{scenario_, ids_, *this, experiment_, tracker_}, job_.seed};
+  std::optional<SimFaults> faults_;
   std::set<std::string> failed_;
   std::size_t faults_to_come_ = 0;
   std::optional<TimePoint> settled_at_;
@@ -306,10 +309,12 @@ class Simulation : private Player::World {
 
 }  // namespace
 
-reports::Result run_simulation(const Job& job, const OnProgress& on_progress, const JoinCluster& join_cluster) {
+bool has_simulator() { return true; }
+
+reports::Result run_simulated(const Job& job, const OnProgress& on_progress) {
   security::ignore_machine_settings();
   keep_freed_memory();
-  return Simulation(job, on_progress, join_cluster).run();
+  return Simulation(job, on_progress).run();
 }
 
 }  // namespace dwcp::scenarios

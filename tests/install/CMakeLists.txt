@@ -13,11 +13,6 @@ if(TARGET dwcp_program AND TARGET dwcp_ns3)
   set_tests_properties(install.program PROPERTIES TIMEOUT 120)
 endif()
 
-if(TARGET dwcp::sim)
-  add_test(NAME install.first COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/first.sh ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
-  set_tests_properties(install.first PROPERTIES TIMEOUT 300)
-endif()
-
 add_test(NAME install.ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ci.sh ${PROJECT_SOURCE_DIR})
 set_tests_properties(install.ci PROPERTIES TIMEOUT 120)
 

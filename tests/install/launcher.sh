@@ -142,16 +142,13 @@ cp "$project/dwcp" "$work/root/dwcp"
 cp -r "$work/launch" "$work/root/cmake/launch"
 echo '#define BOOST_VERSION 108300' >"$work/root/build/deps/usr/include/boost/version.hpp"
 fake cmake 'touch build/release/build.ninja'
-fake ninja 'folder=$2/cli; [[ ${*: -1} != dwcp_first_program ]] || folder+=/first
+fake ninja 'folder=$2/cli
   mkdir -p "$folder"; printf "#!/bin/bash\necho %s does \$1\n" "${*: -1}" >"$folder/dwcp"; chmod +x "$folder/dwcp"'
 expect "the first run succeeds" in_launcher '"$root/dwcp" run a.yaml'
-expect "with a program that has little else" says 'dwcp_first_program does run'
+expect "with the program" says 'dwcp_program does run'
 expect "the next one succeeds" in_launcher '"$root/dwcp" run a.yaml'
 expect "and builds nothing" not called ninja
 expect "another command succeeds" in_launcher '"$root/dwcp" status'
-expect "with the whole program" says 'dwcp_program does status'
-expect "a run succeeds" in_launcher '"$root/dwcp" run a.yaml'
-expect "with the whole program, once that is there" says 'dwcp_program does run'
 expect "and builds nothing" not called ninja
 
 [[ $failures -eq 0 ]] || { echo "$failures expectations failed"; exit 1; }

@@ -16,7 +16,7 @@ from rewriting import Mutant, Rewriting
 ROOT = Path(__file__).resolve().parents[2]
 RELEASE = ROOT / "build/release"
 HOME = ROOT / "build/mutants"
-FOLDERS = ("engine/migration", "engine/amst", "cli")
+FOLDERS = ("engine/migration", "engine/amst", "agent", "cli")
 NUMBERS_A_FILE = 1000
 MARKS = 500 * NUMBERS_A_FILE
 PLANTED = "PLANTED"  # in the text of a bug that somebody wrote: true where it is alive

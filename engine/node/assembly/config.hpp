@@ -57,6 +57,8 @@ struct NodeConfig {
   std::optional<RegistryConfig> registry = {};  // none: hosts settle their hand-overs between themselves
   HostPlace place = {};
   HostWires wires = {};
+  // For test networks without certificates: agents serve and query the API at this port, unauthenticated. 0: off.
+  std::uint16_t plain_api_port = 0;
 };
 
 }  // namespace dwcp::node

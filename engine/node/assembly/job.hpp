@@ -29,6 +29,9 @@ struct Order {
   std::string uuid = {};                // which guest of this name is meant; empty: whichever has it
   std::optional<Duration> within = {};  // Policy::within
   std::optional<unsigned> priority = {};
+  std::optional<unsigned> rounds_max = {};
+  std::optional<migration::WhenNotConverging> not_converging = {};
+  std::optional<Duration> switchover_timeout = {};
 };
 
 enum class JobState { waiting, running, ended };

@@ -3,6 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/node/assembly/state_file.hpp"
+#include "engine/platform/deadline.hpp"
+#include "engine/platform/scope.hpp"
+
 namespace dwcp::node {
 namespace {
 
@@ -21,17 +25,67 @@ std::shared_ptr<ass::Service> make_service(platform::Platform& platform, const N
 }  // namespace
 
 Neighbours::Neighbours(platform::Platform& platform, const NodeConfig& config)
-    : platform_(platform), own_(config.agent.node.text), peers_(config.peers), found_(make_service(platform, config)) {
+    : platform_(platform),
+      own_(config.agent.node.text),
+      peers_(config.peers),
+      found_(make_service(platform, config)),
+      addresses_changed_(platform, platform.control()) {
   if (!found_) return;
+  found_->on_change([this](const std::string& host, const std::string& section) {
+    if (section.empty() && host != own_) learn_address(host);
+  });
   std::vector<platform::Endpoint> some;
   for (const auto& [name, paths] : peers_) some.insert(some.end(), paths.begin(), paths.end());
   found_->join(std::move(some));
 }
 
+Task<void> Neighbours::load() {
+  if (!found_) co_return;
+  try {
+    const auto bytes = co_await read_state_file(platform_, AddressTable::file, AddressTable::version);
+    if (bytes) addresses_ = stored_ = AddressTable::parse(*bytes).value();
+  } catch (const Error& error) {
+    platform_.record("node.addresses_not_loaded", {{"reason", error.detail()}});  // gossip provides them again
+  }
+  for (const std::string& name : addresses_.names()) found_->join(addresses_.find(name, {}));
+}
+
+std::vector<platform::Endpoint> Neighbours::configured(const std::string& name) const {
+  const auto peer = peers_.find(name);
+  return peer == peers_.end() ? std::vector<platform::Endpoint>() : peer->second;
+}
+
+void Neighbours::learn_address(const std::string& name) {
+  if (const auto found = member(name); found && !found->left)
+    addresses_.announce(name, found->endpoints, configured(name));
+  else
+    addresses_.forget(name);
+  addresses_changed_.notify_all();
+}
+
+Task<void> Neighbours::store_addresses() {
+  constexpr Duration retry_interval = std::chrono::minutes(1);
+  for (;;) {
+    while (addresses_ == stored_) co_await addresses_changed_.wait();
+    const AddressTable table = addresses_;
+    try {
+      co_await write_state_file(platform_, AddressTable::file, AddressTable::version, table.serialize());
+      stored_ = table;
+    } catch (const Error& error) {
+      platform_.record("node.addresses_not_stored", {{"reason", error.detail()}});
+    }
+    if (stored_ != table) co_await platform::sleep_for(platform_, retry_interval);
+  }
+}
+
 Task<void> Neighbours::run() {
   if (!found_) co_return;
   try {
-    co_await found_->run();
+    std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
+      scope.spawn(store_addresses());
+      co_await found_->run();
+    };
+    co_await platform::in_scope(platform_, std::move(body));
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;
     platform_.record("node.no_discovery", {{"reason", error.what()}});
@@ -44,14 +98,13 @@ std::vector<std::string> Neighbours::names() const {
   if (found_)
     for (const ass::Member& member : found_->members())
       if (!member.left) names.insert(member.name);
+  for (std::string& name : addresses_.names()) names.insert(std::move(name));
   names.erase(own_);
   return {names.begin(), names.end()};
 }
 
 std::vector<platform::Endpoint> Neighbours::paths(const std::string& name) const {
-  if (const auto peer = peers_.find(name); peer != peers_.end()) return peer->second;
-  const auto member = this->member(name);
-  return member && name != own_ ? member->endpoints : std::vector<platform::Endpoint>();
+  return addresses_.find(name, configured(name));
 }
 
 std::string Neighbours::name_at(const platform::Endpoint& at) const {

@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "engine/ass/service.hpp"
+#include "engine/node/assembly/address_table.hpp"
 #include "engine/node/assembly/config.hpp"
+#include "engine/platform/event.hpp"
 
 namespace dwcp::node {
 
@@ -19,6 +21,8 @@ class Neighbours {
   // Finds others and is found, until cancelled; without discovery, or a port for it, it ends at once and says why in a
   // record.
   Task<void> run();
+  // Before run(): reads the stored addresses.
+  Task<void> load();
 
   std::vector<std::string> names() const;  // without this host's
   // All paths to its agent; empty: nobody knows the host.
@@ -29,10 +33,16 @@ class Neighbours {
   std::optional<ass::Member> member(const std::string& name) const;
 
  private:
+  std::vector<platform::Endpoint> configured(const std::string& name) const;
+  void learn_address(const std::string& name);
+  Task<void> store_addresses();
+
   platform::Platform& platform_;
   const std::string own_;
   const std::map<std::string, std::vector<platform::Endpoint>> peers_;
   std::shared_ptr<ass::Service> found_;  // null: no discovery
+  AddressTable addresses_, stored_;
+  platform::Event addresses_changed_;
 };
 
 }  // namespace dwcp::node

@@ -88,6 +88,7 @@ Node::~Node() = default;
 
 Task<void> Node::run() {
   co_await door_->load();
+  co_await neighbours_->load();
   agent_scope_.spawn(neighbours_->run());
   if (registry_) agent_scope_.spawn(run_registry());
   agent_scope_.spawn(agent_.run());
@@ -192,6 +193,9 @@ migration::Policy Node::policy_of(const Order& order) const {
   // Whoever says how long it may take wants it to be tried for so long.
   if (policy.timeout > Duration(0) && policy.when_not_converging == migration::WhenNotConverging::cancel)
     policy.when_not_converging = migration::WhenNotConverging::go_on;
+  if (order.rounds_max) policy.rounds_max = *order.rounds_max;
+  if (order.not_converging) policy.when_not_converging = *order.not_converging;
+  if (order.switchover_timeout) policy.switchover_timeout = *order.switchover_timeout;
   // The node's own default, on a migration that cannot do it.
   if (policy.on_timeout == migration::OnTimeout::post_copy && order.movement != migration::Movement::post_copy)
     policy.on_timeout = migration::OnTimeout::cancel;

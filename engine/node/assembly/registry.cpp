@@ -109,6 +109,8 @@ bool Registry::is_silent(const NodeId& host) const {
 
 acp::ServiceStatus Registry::status() const { return realm_ ? realm_->status() : watch_->status(); }
 
+const acp::Registry& Registry::agreed() const { return realm_ ? realm_->known() : known(); }
+
 std::vector<acp::GroupStatus> Registry::groups() const {
   return domain_ ? domain_->groups() : std::vector<acp::GroupStatus>();
 }

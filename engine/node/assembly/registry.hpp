@@ -39,6 +39,8 @@ class Registry {
   migration::Arbiter& arbiter() { return arbiter_; }
   acp::ServiceStatus status() const;
   const acp::Registry& known() const { return decisions_->known(); }
+  // The part of that which all hosts agree on, without the decisions of this host's group.
+  const acp::Registry& agreed() const;
   std::vector<acp::GroupStatus> groups() const;  // of domains that decide about their own guests
   // By what was decided of a host; empty: it may have some.
   std::string why_no_guests(const NodeId& host) const;

@@ -17,6 +17,9 @@ constexpr std::size_t names_max = 256;  // in one list
 
 constexpr std::array<std::string_view, 3> on_timeout_names = {"cancel", "pause", "post-copy"};  // as OnTimeout has them
 
+constexpr std::array<std::string_view, 3> not_converging_names = {"stop-guest", "cancel", "go-on"};
+constexpr unsigned rounds_limit = 1000;
+
 std::string shown(const Json& value) {
   std::string text = value.dump(-1, ' ', true, Json::error_handler_t::replace);
   if (text.size() > value_shown_max) text.replace(value_shown_max, std::string::npos, "...");
@@ -103,6 +106,14 @@ std::optional<migration::OnTimeout> on_timeout(Fields& fields) {
   object_to("on_timeout", *value, "cancel, pause or post-copy");
 }
 
+std::optional<migration::WhenNotConverging> not_converging(Fields& fields) {
+  const Json* value = fields.find("not_converging");
+  if (!value) return {};
+  for (std::size_t i = 0; i < not_converging_names.size(); ++i)
+    if (*value == not_converging_names[i]) return static_cast<migration::WhenNotConverging>(i);
+  object_to("not_converging", *value, "stop-guest, cancel or go-on");
+}
+
 std::optional<mode::Mode> path_mode(Fields& fields) {
   const Json* value = fields.find("mode");
   if (!value || *value == "auto") return {};
@@ -128,6 +139,10 @@ void read_options(Fields& fields, Order& order) {
                  .eject = fields.flag("eject"),
                  .sync_writes = fields.flag("sync_writes")};
   order.mode = path_mode(fields);
+  order.rounds_max = fields.whole("rounds_max", rounds_limit);
+  if (order.rounds_max && *order.rounds_max < 2) object_to("rounds_max", *order.rounds_max, "at least 2");
+  order.not_converging = not_converging(fields);
+  order.switchover_timeout = fields.seconds("switchover_timeout_s");
 }
 
 MigrateRequest migrate_request(Fields& fields) {
@@ -228,6 +243,10 @@ std::string order_text(const Order& order) {
   say("overwrite", order.disks.overwrite);
   say("eject", order.disks.eject);
   say("sync_writes", order.disks.sync_writes);
+  if (order.rounds_max) json["rounds_max"] = *order.rounds_max;
+  if (order.not_converging)
+    json["not_converging"] = not_converging_names.at(static_cast<std::size_t>(*order.not_converging));
+  if (order.switchover_timeout) json["switchover_timeout_s"] = to_seconds(*order.switchover_timeout);
   if (order.mode) json["mode"] = mode::name_of(*order.mode);
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }

@@ -191,7 +191,10 @@ std::optional<pba::MigrationForecast> Forecaster::at_begin(const Job& job) const
 }
 
 Task<Foretold> forecast(Cluster& cluster, Order order, Look look, unsigned beside) {
-  co_await cluster.whole();  // from which the forecaster learns
+  // The forecaster learns from other hosts' migrations. A plan asks all of its sources at once, so in a large cluster
+  // polling all hosts here would cost a connection for each pair.
+  constexpr std::size_t polled_hosts_max = 64;
+  if (cluster.node().neighbours().names().size() <= polled_hosts_max) co_await cluster.whole();
   const ClusterStatePtr state = co_await cluster.here();
   const ClusterGuest& guest = find_guest(*state, order.vm.text);
   order.vm = VmId(guest.name);

@@ -5,6 +5,8 @@
 
 #include "engine/itp/plan.hpp"
 #include "engine/node/plans/fleet_view.hpp"
+#include "engine/node/plans/plan_book.hpp"
+#include "engine/node/plans/plan_options.hpp"
 #include "engine/node/view/cluster.hpp"
 
 namespace dwcp::node {
@@ -31,15 +33,26 @@ void add(Plan& plan, const FleetView& view, const itp::FleetPlan& found) {
   }
 }
 
+FleetView ranked_view(const ClusterState& cluster, const GuestRules& rules, const PlanOptions& options) {
+  FleetView view = fleet_view(with_destinations(cluster, options.to), rules);
+  for (std::size_t row = 0; row < view.guests.size(); ++row) {
+    const auto rank = std::ranges::find_if(options.first, [guest = view.guests[row]](const std::string& name) {
+      return name == guest->name || name == guest->uuid;
+    });
+    view.fleet.guests[row].priority = static_cast<unsigned>(options.first.end() - rank);
+  }
+  return view;
+}
+
 Plan plan_emptying(const ClusterState& cluster, std::string subject, const std::vector<std::string>& hosts,
-                   const GuestRules& rules) {
+                   const GuestRules& rules, const PlanOptions& options) {
   Plan plan;
   plan.subject = std::move(subject);
   const std::set<std::string_view> emptied(hosts.begin(), hosts.end());
   // One that is dead cannot be told to stay empty, and its guests stay.
   for (const ClusterHost& host : *cluster.hosts)
     if (host.presence == Presence::alive && emptied.contains(host.name)) plan.emptied.push_back(host.name);
-  const FleetView view = fleet_view(cluster, rules);
+  const FleetView view = ranked_view(cluster, rules, options);
   for (const ClusterGuest& guest : *cluster.guests) {
     if (!emptied.contains(guest.host)) continue;
     std::string why = why_it_stays(guest);
@@ -47,7 +60,8 @@ Plan plan_emptying(const ClusterState& cluster, std::string subject, const std::
     if (!why.empty()) plan.stay.push_back({guest.name, guest.uuid, std::move(why), guest.host});
   }
   std::vector<Index> rows;
-  for (const std::string& host : hosts) rows.push_back(view.host(host));
+  for (const std::string& host : hosts)
+    if (const Index row = view.host(host); row < view.fleet.hosts.size()) rows.push_back(row);
   add(plan, view, itp::empty(view.fleet, rows));
   return plan;
 }
@@ -68,6 +82,16 @@ std::vector<std::string> hosts_in_rack(const ClusterState& cluster, const std::s
     throw Error(Errc::bad_value, "several sites have a rack '" + rack + "'; '" + found.begin()->first + "' or '" +
                                      std::next(found.begin())->first + "' would be right");
   return found.begin()->second;
+}
+
+std::vector<std::string> hosts_in_site(const ClusterState& cluster, const std::string& site) {
+  std::vector<std::string> hosts;
+  for (const ClusterHost& host : *cluster.hosts)
+    if (!site.empty() && host.figures && host.figures->place.site == site) hosts.push_back(host.name);
+  if (hosts.empty())
+    throw Error(Errc::not_found, "no host says that it stands in a site '" + site + "'; 'place: {site: " + site +
+                                     "}' in the configuration of those that do would be right");
+  return hosts;
 }
 
 }  // namespace
@@ -120,23 +144,17 @@ std::string_view name_of(Fits fits) {
 }
 
 Plan plan_evacuation(const ClusterState& cluster, const std::string& host, const GuestRules& rules) {
-  Plan plan = plan_emptying(cluster, host, {host}, rules);
+  Plan plan = plan_emptying(cluster, host, {host}, rules, {});
   plan.host = host;
   return plan;
 }
 
 Plan plan_rack_evacuation(const ClusterState& cluster, const std::string& rack, const GuestRules& rules) {
-  return plan_emptying(cluster, "rack " + rack, hosts_in_rack(cluster, rack), rules);
+  return plan_for(cluster, {PlanWish::What::rack, rack}, rules);
 }
 
 Plan plan_site_evacuation(const ClusterState& cluster, const std::string& site, const GuestRules& rules) {
-  std::vector<std::string> hosts;
-  for (const ClusterHost& host : *cluster.hosts)
-    if (!site.empty() && host.figures && host.figures->place.site == site) hosts.push_back(host.name);
-  if (hosts.empty())
-    throw Error(Errc::not_found, "no host says that it stands in a site '" + site + "'; 'place: {site: " + site +
-                                     "}' in the configuration of those that do would be right");
-  return plan_emptying(cluster, "site " + site, hosts, rules);
+  return plan_for(cluster, {PlanWish::What::site, site}, rules);
 }
 
 Plan plan_placement(const ClusterState& cluster, const std::string& name, const GuestRules& rules) {
@@ -155,28 +173,37 @@ Plan plan_placement(const ClusterState& cluster, const std::string& name, const 
 }
 
 Plan plan_rebalancing(const ClusterState& cluster, const GuestRules& rules) {
-  Plan plan;
-  plan.kind = PlanKind::rebalance;
-  plan.subject = "the cluster";
-  const FleetView view = fleet_view(cluster, rules);
-  add(plan, view, itp::rebalance(view.fleet));
-  return plan;
+  return plan_for(cluster, {PlanWish::What::cluster}, rules);
 }
 
 Plan plan_for(const ClusterState& cluster, const PlanWish& wish, const GuestRules& rules) {
+  const auto evacuation = [&](const std::vector<std::string>& hosts) {
+    Plan plan = plan_emptying(cluster, subject_of(wish), hosts, rules, wish.options);
+    if (wish.what == PlanWish::What::host) plan.host = wish.name;
+    return plan;
+  };
   switch (wish.what) {
     case PlanWish::What::host:
-      return plan_evacuation(cluster, wish.name, rules);
+      return evacuation({wish.name});
+    case PlanWish::What::hosts:
+      return evacuation(wish.options.hosts);
     case PlanWish::What::rack:
-      return plan_rack_evacuation(cluster, wish.name, rules);
+      return evacuation(hosts_in_rack(cluster, wish.name));
     case PlanWish::What::site:
-      return plan_site_evacuation(cluster, wish.name, rules);
+      return evacuation(hosts_in_site(cluster, wish.name));
     case PlanWish::What::guest:
-      return plan_placement(cluster, wish.name, rules);
+      return plan_placement(with_destinations(cluster, wish.options.to), wish.name, rules);
+    case PlanWish::What::moves:
+      return plan_given_moves(cluster, wish);
     case PlanWish::What::cluster:
       break;
   }
-  return plan_rebalancing(cluster, rules);
+  Plan plan;
+  plan.kind = PlanKind::rebalance;
+  plan.subject = subject_of(wish);
+  const FleetView view = ranked_view(cluster, rules, wish.options);
+  add(plan, view, itp::rebalance(view.fleet));
+  return plan;
 }
 
 void adopt_moving(Plan& plan, const ClusterState& cluster) {

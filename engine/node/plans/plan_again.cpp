@@ -178,4 +178,21 @@ void go_on_with(Plan& plan, Going& going, Plan rest, EarlierPlan earlier) {
   plan.earlier.push_back(std::move(earlier));
 }
 
+LateArrivals late_arrivals(const ClusterState& cluster, const Plan& plan) {
+  LateArrivals late;
+  std::set<std::string_view> hosts, covered;
+  for (const ClusterHost& host : *cluster.hosts) {
+    if (host.presence != Presence::alive || !host.figures || host.figures->takes_guests) continue;
+    if (std::ranges::find(plan.emptied, host.name) == plan.emptied.end()) continue;
+    hosts.insert(host.name);
+    late.pending = late.pending || host.figures->incoming > 0;
+  }
+  for (const PlannedMove& move : plan.moves) covered.insert(move.uuid);
+  for (const StayingGuest& guest : plan.stay) covered.insert(guest.uuid);
+  for (const ClusterGuest& guest : *cluster.guests)
+    if (guest.state == Running::running && hosts.contains(guest.host) && !covered.contains(guest.uuid))
+      late.guest = guest.name;
+  return late;
+}
+
 }  // namespace dwcp::node

@@ -32,4 +32,11 @@ Plan plan_rest(const ClusterState& cluster, const PlanWish& wish, const GuestRul
 // `plan` goes on with `rest`, whose times count from `earlier.until`. What has begun stays as it is by now.
 void go_on_with(Plan& plan, Going& going, Plan rest, EarlierPlan earlier);
 
+// Guests on the evacuated hosts that the plan does not cover.
+struct LateArrivals {
+  bool pending = false;  // one is still migrating there
+  std::string guest;     // one that runs there; empty: none
+};
+LateArrivals late_arrivals(const ClusterState& cluster, const Plan& plan);
+
 }  // namespace dwcp::node

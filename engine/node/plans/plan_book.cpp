@@ -5,11 +5,30 @@
 namespace dwcp::node {
 namespace {
 
-constexpr std::uint8_t plan_layout = 1;
+constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2;
 
 std::string key_of_plan(unsigned number) { return "plans/" + std::to_string(number); }
 
 Failure bad_plan(const std::string& why) { return {Errc::protocol_error, "what the registry keeps of a plan " + why}; }
+
+void put_options(FieldWriter& writer, const PlanOptions& options) {
+  for (const auto* names : {&options.hosts, &options.to, &options.first}) {
+    writer.put(static_cast<std::uint32_t>(names->size()));
+    for (const std::string& name : *names) writer.put_text(name);
+  }
+  writer.put(std::uint32_t{options.at_once}).put(std::uint32_t{options.at_once_per_host}).put_text(options.migration);
+}
+
+PlanOptions get_options(FieldReader& reader) {
+  PlanOptions options;
+  for (auto* names : {&options.hosts, &options.to, &options.first})
+    for (auto count = reader.get<std::uint32_t>(); count > 0 && reader.ok(); --count)
+      names->emplace_back(reader.get_text());
+  options.at_once = reader.get<std::uint32_t>();
+  options.at_once_per_host = reader.get<std::uint32_t>();
+  options.migration = reader.get_text();
+  return options;
+}
 
 }  // namespace
 
@@ -21,6 +40,10 @@ std::string subject_of(const PlanWish& wish) {
       return "site " + wish.name;
     case PlanWish::What::cluster:
       return "the cluster";
+    case PlanWish::What::hosts:
+      return std::to_string(wish.options.hosts.size()) + " hosts";
+    case PlanWish::What::moves:
+      return "the requested moves";
     case PlanWish::What::host:
     case PlanWish::What::guest:
       break;
@@ -30,9 +53,11 @@ std::string subject_of(const PlanWish& wish) {
 
 Result<ByteVector> write(const KeptPlan& plan) {
   FieldWriter writer;
-  writer.put(plan_layout).put(static_cast<std::uint8_t>(plan.wish.what));
+  const bool has_options = plan.wish.options != PlanOptions();
+  writer.put(has_options ? plan_layout_with_options : plan_layout).put(static_cast<std::uint8_t>(plan.wish.what));
   for (const std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
     writer.put_text(*text);
+  if (has_options) put_options(writer, plan.wish.options);
   if (writer.size() > acp::value_size_max)
     return Failure(Errc::bad_value, "plan '" + plan.id + "' has names of " + std::to_string(writer.size()) +
                                         " bytes, and the registry keeps " + std::to_string(acp::value_size_max));
@@ -41,13 +66,15 @@ Result<ByteVector> write(const KeptPlan& plan) {
 
 Result<KeptPlan> parse_plan(ByteSpan bytes) {
   FieldReader reader(bytes);
-  if (reader.get<std::uint8_t>() != plan_layout) return bad_plan("is of a newer version");
+  const auto layout = reader.get<std::uint8_t>();
+  if (layout != plan_layout && layout != plan_layout_with_options) return bad_plan("is of a newer version");
   KeptPlan plan;
   const auto what = reader.get<std::uint8_t>();
   for (std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
     *text = reader.get_text();
+  if (layout == plan_layout_with_options) plan.wish.options = get_options(reader);
   if (!reader.ok() || !reader.at_end() || plan.id.empty() || plan.host.empty() ||
-      what > static_cast<std::uint8_t>(PlanWish::What::cluster))
+      what > static_cast<std::uint8_t>(layout == plan_layout ? PlanWish::What::cluster : PlanWish::What::hosts))
     return bad_plan("cannot be read");
   plan.wish.what = static_cast<PlanWish::What>(what);
   return plan;

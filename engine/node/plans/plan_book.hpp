@@ -3,6 +3,8 @@
 // "plans/NUMBER"; one that is over leaves its place empty. Pure.
 //
 //   value  layout u8, what u8, then texts: name, id, host, by, asked_by, asked_at
+//   Layout 2, for plans with options, adds the lists hosts, to and first (u32 count, texts), at_once u32,
+//   at_once_per_host u32 and the text migration. An agent that knows only layout 1 does not resume such a plan.
 #pragma once
 
 #include <optional>

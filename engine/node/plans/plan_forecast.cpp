@@ -1,5 +1,6 @@
 // When plans will be over: the host of each guest says what its move takes, and plan_times.hpp what follows.
 #include "engine/node/control/control_report.hpp"
+#include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -13,8 +14,10 @@ constexpr int pace_changes_by = 2;  // when one beside it begins or ends
 
 }  // namespace
 
-Turns Plans::turns() const {
-  return {.outgoing_max = node_.config().outgoing_max, .incoming_max = node_.config().agent.incoming_max};
+Turns Plans::turns(const PlanOptions& options) const {
+  return {.outgoing_max = options.at_once_per_host > 0 ? options.at_once_per_host : node_.config().outgoing_max,
+          .incoming_max = node_.config().agent.incoming_max,
+          .total_max = options.at_once};
 }
 
 Plans::Within Plans::left(const Plan& plan) const {
@@ -40,11 +43,9 @@ Task<Foretold> Plans::foretell_rest(std::string migration) {
   co_return said;
 }
 
-Task<Foretold> Plans::foretell_move(PlannedMove move, Look look, unsigned beside) {
+Task<Foretold> Plans::foretell_move(PlannedMove move, const PlanOptions& options, Look look, unsigned beside) {
   if (move.state == MoveState::running) co_return co_await foretell_rest(move.migration);
-  Order order;
-  order.vm = VmId(move.uuid);
-  order.to = move.to;
+  Order order = order_for(move, options);
   Foretold said;
   try {
     co_return co_await cluster_.forecast(move.from, std::move(order), look, beside);
@@ -54,19 +55,20 @@ Task<Foretold> Plans::foretell_move(PlannedMove move, Look look, unsigned beside
   co_return said;
 }
 
-Task<void> Plans::foretell(std::shared_ptr<Plan> plan) {
+Task<void> Plans::foretell(std::shared_ptr<Plan> plan, PlanOptions options) {
   Foretold silent;
   silent.unknown.push_back("its host did not say it within " + to_string(patience_with_forecasts));
   const auto said = std::make_shared<std::vector<Foretold>>(plan->moves.size(), silent);
-  const auto beside = std::make_shared<const std::vector<unsigned>>(moves_beside(*plan, turns()));
+  const auto beside = std::make_shared<const std::vector<unsigned>>(moves_beside(*plan, turns(options)));
   const auto next = std::make_shared<std::size_t>(0);
   // A guest that goes alone is not kept waiting, nor is a plan that runs.
   const std::size_t measured = plan->kind == PlanKind::place || !plan->earlier.empty() ? 0 : asked_at_once;
-  const auto ask = [](Plans& self, auto its, auto all, auto others, auto turn, std::size_t looks) -> Task<void> {
+  const auto ask = [&options](Plans& self, auto its, auto all, auto others, auto turn,
+                              std::size_t looks) -> Task<void> {
     while (*turn < its->moves.size()) {
       const std::size_t i = (*turn)++;
       const Look look = i < looks ? Look::measure : Look::known;
-      Foretold one = co_await self.foretell_move(its->moves[i], look, (*others)[i]);
+      Foretold one = co_await self.foretell_move(its->moves[i], options, look, (*others)[i]);
       (*all)[i] = std::move(one);
     }
   };
@@ -81,7 +83,7 @@ Task<void> Plans::foretell(std::shared_ptr<Plan> plan) {
   } catch (const Error& error) {
     if (error.code() != make_error_code(Errc::timed_out)) throw;
   }
-  tell_times(*plan, *said, turns(), left(*plan));
+  tell_times(*plan, *said, turns(options), left(*plan));
 }
 
 }  // namespace dwcp::node

@@ -22,18 +22,32 @@ std::pair<std::string, std::string> at_work(const KeptPlan& plan) { return {plan
 
 // One guest's way is its host's own matter, and goes on without a plan.
 bool Plans::can_keep(const Plan& plan) const {
+  // Explicit moves cannot be planned again, and long lists of names may not fit into the registry.
+  const PlanWish& wish = wishes_.at(plan.id);
+  if (wish.what == PlanWish::What::moves) return false;
+  if (wish.options != PlanOptions() &&
+      !write(KeptPlan{plan.id, plan.host, wish, plan.by, plan.asked_by, plan.asked_at}))
+    return false;
   return plan.kind != PlanKind::place && node_.has_registry() && node_.registry().status().part != acp::Part::none;
 }
 
 Task<void> Plans::keep(PlanPtr plan) {
   Registry& registry = node_.registry();
-  co_await registry.refresh();
-  book_.read(registry.known());
   // Whoever sees the record looks for a plan like that.
   change(plan->id, [](Plan& its) { its.outlives = true; });
   const KeptPlan kept{plan->id, plan->host, wishes_.at(plan->id), plan->by, plan->asked_by, plan->asked_at};
-  acp::Order write = book_.keep(kept).value();
-  co_await registry.order(std::move(write));
+  // Plans that start together compete for the same free slot; one wins each round.
+  for (unsigned round = 1;; ++round) {
+    co_await registry.refresh();
+    book_.read(registry.known());
+    acp::Order write = book_.keep(kept).value();
+    try {
+      co_await registry.order(std::move(write));
+      co_return;
+    } catch (const Error& error) {
+      if (error.code() != Errc::ownership_conflict || round > PlanBook::plans_max) throw;
+    }
+  }
 }
 
 std::vector<KeptPlan> Plans::kept() {
@@ -120,7 +134,7 @@ Task<void> Plans::go_on(KeptPlan plan) {
   made->by = plan.by;
   made->instead_of = plan.id;
   made->outlives = true;
-  co_await foretell(made);
+  co_await foretell(made, plan.wish.options);
   co_await close_hosts(made->emptied, made->asked_by);
   made->state = PlanState::running;
   made->began_at = to_text(cluster_.time_of_day());

@@ -2,13 +2,20 @@
 #include <algorithm>
 
 #include "engine/node/control/control_reply.hpp"
+#include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
+#include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
 namespace {
 
 constexpr Duration until_next_look = std::chrono::milliseconds(500);
 constexpr Duration silence_max = std::chrono::minutes(2);  // of a host about a migration that it began
+
+constexpr Duration queued_max = std::chrono::hours(24), slot_retry_max = std::chrono::minutes(1);
+
+// The refusal has no code of its own on the wire; all released agents send this text.
+bool is_busy_refusal(const std::string& reason) { return reason.find(" migrations at once") != std::string::npos; }
 
 }  // namespace
 
@@ -23,8 +30,9 @@ void Plans::change_move(const Run& run, const std::string& guest, const std::fun
 Task<void> Plans::move(RunPtr run, std::string guest) {
   std::vector<std::string> tried;
   if (const PlannedMove known = move_of(*run, guest); known.state == MoveState::running) {  // by an agent that died
-    if (co_await follow(run, guest) != Arrival::elsewhere_maybe) co_return;
-    tried.push_back(known.to);
+    const Arrival arrival = co_await follow(run, guest);
+    if (arrival == Arrival::there || arrival == Arrival::stays) co_return;
+    if (arrival == Arrival::elsewhere_maybe) tried.push_back(known.to);
   }
   do {
     const GuestRules rules = co_await rules_.rules();  // and what else the registry has by now
@@ -32,9 +40,11 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
     if (find(run->id)->state != PlanState::running) co_return;
     if (!is_ours(*find(run->id))) co_return leave_to_heir(run->id);
     const PlannedMove move = move_of(*run, guest);
-    const NextHost next = next_host(*state, rules, move, tried);
+    const PlanWish& wish = wishes_.at(run->id);
+    const auto allowed = wish.what == PlanWish::What::moves ? std::vector{move.to} : wish.options.to;
+    const NextHost next = next_host(with_destinations(*state, allowed), rules, move, tried);
     if (next.to.empty()) {
-      if (tried.empty()) end_move(*run, guest, MoveState::failed, next.why);
+      if (!is_over(move)) end_move(*run, guest, MoveState::failed, next.why);
       co_return;
     }
     if (next.to != move.to)
@@ -43,19 +53,36 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
         its.why = next.why + "; " + move.to +
                   (tried.empty() ? " has no place for it any more" : " did not take it: " + move.reason);
       });
-    if (co_await try_move(run, guest) != Arrival::elsewhere_maybe) co_return;
-    tried.push_back(next.to);
+    const Arrival arrival = co_await try_move(run, guest);
+    if (arrival == Arrival::destination_busy)
+      co_await wait_for_slot(run, next.to);
+    else if (arrival == Arrival::elsewhere_maybe)
+      tried.push_back(next.to);
+    else
+      co_return;
   } while (tried.size() < hosts_tried_max && find(run->id)->state == PlanState::running);
+}
+
+// Hosts do not publish their limit: a slot is free when the host has fewer incoming migrations than when it refused.
+Task<void> Plans::wait_for_slot(RunPtr run, std::string host) {
+  const TimePoint until = node_.platform().now() + slot_retry_max;
+  if (host != cluster_.name()) cluster_.has_moved(host);
+  for (std::size_t limit = 1; node_.platform().now() < until && find(run->id)->state == PlanState::running;) {
+    const ClusterStatePtr state = co_await cluster_.whole();
+    const auto found = std::ranges::find(*state->hosts, host, &ClusterHost::name);
+    co_await platform::sleep_for(node_.platform(), until_next_look);
+    if (found == state->hosts->end() || found->presence != Presence::alive || !found->figures) co_return;
+    if (found->figures->incoming < limit) co_return;
+    limit = found->figures->incoming;
+  }
 }
 
 Task<Plans::Arrival> Plans::try_move(RunPtr run, std::string guest) {
   const PlanPtr plan = find(run->id);
   const PlannedMove move = move_of(*run, guest);
-  Order order;
-  order.vm = VmId(guest);
-  order.to = move.to;
+  Order order = order_for(move, wishes_.at(run->id).options);
   order.asked_by = plan->asked_by;
-  order.within = left(*plan);
+  if (const Within deadline = left(*plan)) order.within = deadline;
   Failure failure;
   std::string migration;
   try {
@@ -93,6 +120,13 @@ Task<Plans::Arrival> Plans::follow(RunPtr run, std::string guest) {
   if (ended.outcome == "cancelled" && run->turned.contains(guest) && find(run->id)->state == PlanState::running) {
     change_move(*run, guest, [](PlannedMove& its) { its.state = MoveState::planned; });
     co_return Arrival::stays;
+  }
+  if (is_busy_refusal(ended.reason) && find(run->id)->state == PlanState::running &&
+      node_.platform().now() - run->began < queued_max) {
+    run->turned.erase(guest);
+    change_move(*run, guest, [](PlannedMove& its) { its.state = MoveState::planned; });
+    changed_.notify_all();
+    co_return Arrival::destination_busy;
   }
   run->turned.erase(guest);  // nobody waits while another host is tried
   changed_.notify_all();

@@ -126,6 +126,7 @@ std::string sentence_of(const Plan& plan, const std::vector<Foretold>& said, std
 }  // namespace
 
 bool has_turn(const Plan& plan, const PlannedMove& move, const std::set<std::size_t>& going, Turns turns) {
+  if (turns.total_max > 0 && going.size() >= turns.total_max) return false;
   const auto count = [&](auto member) {
     return std::ranges::count_if(going, [&](std::size_t i) { return plan.moves[i].*member == move.*member; });
   };

@@ -12,6 +12,7 @@ namespace dwcp::node {
 // How many guests one host gives away at once, and takes; more wait for their turn.
 struct Turns {
   unsigned outgoing_max = 4, incoming_max = 8;
+  unsigned total_max = 0;  // of the whole plan; 0: no limit
 };
 // `going`: moves that are under way, by their number in the plan.
 bool has_turn(const Plan& plan, const PlannedMove& move, const std::set<std::size_t>& going, Turns turns);

@@ -2,6 +2,7 @@
 // they take no longer than forecast. Then no other begins before the rest is planned again.
 #include <algorithm>
 
+#include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -30,11 +31,31 @@ Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
     if (std::string reason = co_await why_again(run); !reason.empty()) co_await plan_again(run, std::move(reason));
     const PlanPtr plan = find(run->id);
     const unsigned wave = wave_at_work(*plan, run->going);
-    if (wave == 0 || plan->state != PlanState::running) co_return;
+    if (plan->state != PlanState::running) co_return;
+    if (wave == 0) {
+      const bool more = co_await include_late_arrivals(run);
+      if (!more) co_return;
+      continue;
+    }
     if (wave != std::exchange(before, wave)) ask_anew(*plan);  // it counts on the room that the last has left behind
     begin_moves(run, wave, scope);
     co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
   }
+}
+
+// A migration that started before a host was closed still arrives there. Returns false if the hosts are drained.
+Task<bool> Plans::include_late_arrivals(RunPtr run) {
+  const PlanPtr plan = find(run->id);
+  if (plan->emptied.empty() || plan->earlier.size() > planned_again_max) co_return false;
+  for (const std::string& host : plan->emptied)
+    if (host != cluster_.name()) cluster_.has_moved(host);
+  const ClusterStatePtr state = co_await cluster_.whole();
+  const LateArrivals late = late_arrivals(*state, *plan);
+  if (late.pending)
+    co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
+  else if (!late.guest.empty())
+    co_await plan_again(run, late.guest + " arrived during the evacuation");
+  co_return late.pending || !late.guest.empty();
 }
 
 // Empty: it goes on as it is. Else those are being called off that are sooner elsewhere.
@@ -42,6 +63,8 @@ Task<std::string> Plans::why_again(RunPtr run) {
   PlanPtr plan = find(run->id);
   // One guest's way has its own time limit, and nothing waits for it.
   if (plan->kind == PlanKind::place || plan->earlier.size() >= planned_again_max) co_return "";
+  const PlanWish& wish = wishes_.at(run->id);
+  if (wish.what == PlanWish::What::moves) co_return "";
   const TimePoint now = node_.platform().now();
   std::string reason = who_is_late(*plan, now - run->began);
   // What had made it late may show only later in what is measured.
@@ -53,7 +76,7 @@ Task<std::string> Plans::why_again(RunPtr run) {
   if (plan->state != PlanState::running) co_return "";
   for (const auto& [guest, index] : run->going) {
     const PlannedMove& move = plan->moves[index];
-    if (!is_sooner_elsewhere(*state, rules, move)) continue;
+    if (!is_sooner_elsewhere(with_destinations(*state, wish.options.to), rules, move)) continue;
     run->turned.insert(guest);
     if (reason.empty()) reason = move.guest + " is sooner elsewhere than at " + move.to;
   }
@@ -74,7 +97,8 @@ void Plans::begin_moves(const RunPtr& run, unsigned wave, platform::Scope& scope
   for (std::size_t i = 0; i < plan->moves.size(); ++i) {
     const PlannedMove& move = plan->moves[i];
     if (move.wave != wave || is_over(move) || run->going.contains(move.uuid)) continue;
-    if (!has_turn(*plan, move, going, turns())) continue;  // no place on its host's board yet
+    if (!has_turn(*plan, move, going, turns(wishes_.at(run->id).options)))
+      continue;  // no place on its host's board yet
     going.insert(i);
     run->going[move.uuid] = i;
     scope.spawn(go(*this, run, move.uuid));
@@ -106,7 +130,7 @@ Task<void> Plans::plan_again(RunPtr run, std::string reason) {
   };
   co_await node_.platform().compute().run("plan", std::move(job));
   rest->earlier.push_back(earlier);
-  if (!failure->code) co_await foretell(rest);
+  if (!failure->code) co_await foretell(rest, wishes_.at(run->id).options);
   if (find(run->id)->state != PlanState::running) co_return;
   earlier.until = node_.platform().now() - run->began;
   node_.platform().record("plans.planned_again", {{"plan", run->id}, {"reason", earlier.reason}});

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/node/plans/plan_options.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::node {
@@ -41,6 +42,7 @@ Task<std::shared_ptr<Plan>> Plans::plan_now(PlanWish wish, bool goes_on) {
   // Large clusters take a second, in which guests on their way are not to wait.
   const auto plan = std::make_shared<Plan>();
   std::function<WorkList()> job = [plan, wish = std::move(wish), state, rules, goes_on] {
+    if (!goes_on) check_names(*state, wish.options);
     *plan = plan_for(*state, wish, rules);
     if (goes_on) adopt_moving(*plan, *state);
     return WorkList();
@@ -54,7 +56,7 @@ Task<PlanPtr> Plans::make(PlanWish wish, std::string asked_by, Within within) {
   plan->asked_by = std::move(asked_by);
   plan->asked_at = to_text(cluster_.time_of_day());
   if (within) plan->by = to_text(cluster_.time_of_day() + std::chrono::ceil<std::chrono::milliseconds>(*within));
-  co_await foretell(plan);
+  co_await foretell(plan, wish.options);
   const PlanPtr added = add(std::move(*plan));
   wishes_[added->id] = std::move(wish);
   co_return added;

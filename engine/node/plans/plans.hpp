@@ -47,6 +47,8 @@ class Plans {
   Task<PlanPtr> rebalance(std::string asked_by, Within within = {});
   // Of a guest that is here. Throws Error as find_guest().
   Task<PlanPtr> place(std::string guest, std::string asked_by, Within within = {});
+  // Any of the above, with options. Throws Error as check_names().
+  Task<PlanPtr> make(PlanWish wish, std::string asked_by, Within within);
   // Returns when it has begun; hosts that are to be emptied then take no guests until they are released. Throws Error:
   // not_found, ownership_conflict when it is not to be begun any more, and as Cluster::take_guests(). Where hosts
   // decide together it is written to their registry, and needs a majority: another agent goes on when this one dies.
@@ -57,7 +59,6 @@ class Plans {
   std::vector<KeptPlan> kept();
 
  private:
-  Task<PlanPtr> make(PlanWish wish, std::string asked_by, Within within);
   Task<std::shared_ptr<Plan>> plan_now(PlanWish wish, bool goes_on);
   PlanPtr add(Plan plan);
   PlanPtr find(const std::string& id) const;
@@ -66,10 +67,10 @@ class Plans {
   Task<void> close_hosts(std::vector<std::string> hosts, std::string asked_by);
 
   // ---- plan_forecast.cpp
-  Turns turns() const;
-  Task<void> foretell(std::shared_ptr<Plan> plan);
+  Turns turns(const PlanOptions& options) const;
+  Task<void> foretell(std::shared_ptr<Plan> plan, PlanOptions options);
   Task<Foretold> foretell_rest(std::string migration);
-  Task<Foretold> foretell_move(PlannedMove move, Look look, unsigned beside);
+  Task<Foretold> foretell_move(PlannedMove move, const PlanOptions& options, Look look, unsigned beside);
   // Until the plan's deadline; none: it has none. Those that are late have a little left.
   Within left(const Plan& plan) const;
 
@@ -88,6 +89,7 @@ class Plans {
   Task<void> lead(RunPtr run, platform::Scope& scope);
   void begin_moves(const RunPtr& run, unsigned wave, platform::Scope& scope);
   void ask_anew(const Plan& plan);  // the hosts between which it has moved guests
+  Task<bool> include_late_arrivals(RunPtr run);
   Task<std::string> why_again(RunPtr run);
   Task<void> plan_again(RunPtr run, std::string reason);
 
@@ -96,7 +98,8 @@ class Plans {
   void change_move(const Run& run, const std::string& guest, const std::function<void(PlannedMove&)>& how);
   Task<void> move(RunPtr run, std::string guest);
   // Whether the guest arrived; if not, whether another host may be tried.
-  enum class Arrival { there, elsewhere_maybe, stays };
+  enum class Arrival { there, elsewhere_maybe, stays, destination_busy };
+  Task<void> wait_for_slot(RunPtr run, std::string host);
   Task<Arrival> try_move(RunPtr run, std::string guest);
   void end_move(const Run& run, const std::string& guest, MoveState state, std::string reason);
   Task<Arrival> follow(RunPtr run, std::string guest);

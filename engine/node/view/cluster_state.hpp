@@ -82,12 +82,29 @@ struct ClusterMigration {
   friend bool operator==(const ClusterMigration&, const ClusterMigration&) = default;
 };
 
+// Guests are given by name or UUID.
+struct PlanOptions {
+  struct Move {
+    std::string guest, to;
+    unsigned wave = 1;
+    friend bool operator==(const Move&, const Move&) = default;
+  };
+  std::vector<std::string> hosts = {};         // to evacuate, for What::hosts
+  std::vector<Move> moves = {};                // for What::moves
+  std::vector<std::string> to = {};            // allowed destinations; empty: all
+  std::vector<std::string> first = {};         // guests that get capacity and start before the others, in this order
+  unsigned at_once = 0, at_once_per_host = 0;  // concurrent migrations; 0: the agents' limits
+  std::string migration = {};  // options of every migration, as order_text() formats them; empty: the defaults
+  friend bool operator==(const PlanOptions&, const PlanOptions&) = default;
+};
+
 // What is to be planned: that a host, a rack or a site is emptied, that a guest finds a place, or that the load of all
 // hosts is evened out.
 struct PlanWish {
-  enum class What : std::uint8_t { host, rack, site, guest, cluster };
+  enum class What : std::uint8_t { host, rack, site, guest, cluster, hosts, moves };
   What what = What::host;
   std::string name = {};  // of the first four; a rack is "rack", or "site/rack"
+  PlanOptions options = {};
   friend bool operator==(const PlanWish&, const PlanWish&) = default;
 };
 

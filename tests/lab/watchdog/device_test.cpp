@@ -4,7 +4,8 @@
 #include <fstream>
 #include <thread>
 
-#include "cli/agent/watchdog_device.hpp"
+#include "agent/native/watchdog_device.hpp"
+#include "cli/agent_names.hpp"
 
 namespace dwcp::cli {
 namespace {

@@ -25,8 +25,8 @@ const std::array<std::string, 4> notes_to_self = {
     "X"};
 
 // Folders that explain themselves with a README.md: those of the product. tests/ mirrors them and has one at its top.
-const std::array<std::string_view, 7> explained = {"engine",  "hypervisor", "sim", "scenarios",
-                                                   "reports", "bindings",   "cli"};
+const std::array<std::string_view, 8> explained = {"engine",  "hypervisor", "sim", "scenarios",
+                                                   "reports", "bindings",   "cli", "agent"};
 
 bool has_word(const std::string& line, const std::string& word) {
   for (std::size_t at = line.find(word); at != std::string::npos; at = line.find(word, at + 1)) {

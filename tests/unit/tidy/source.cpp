@@ -9,8 +9,8 @@
 namespace dwcp::tidy {
 namespace {
 
-constexpr std::array top_folders = {".ci",    "bench",      "bindings", "cli",       "cmake", "config", "docs",
-                                    "engine", "hypervisor", "reports",  "scenarios", "sim",   "tests"};
+constexpr std::array top_folders = {".ci",  "agent",  "bench",      "bindings", "cli",       "cmake", "config",
+                                    "docs", "engine", "hypervisor", "reports",  "scenarios", "sim",   "tests"};
 constexpr std::array endings = {".cpp", ".hpp", ".def", ".cmake", ".sh", ".py", ".md", "CMakeLists.txt"};
 
 // Blanks comments and literals, line by line. Raw string literals end where a line without their terminator would go

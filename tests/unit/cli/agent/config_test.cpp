@@ -1,13 +1,14 @@
-#include "cli/agent/config.hpp"
+#include "agent/config.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 
-#include "cli/agent/settings.hpp"
-#include "cli/security/credential_watch.hpp"
-#include "cli/security/voter_secret.hpp"
-#include "cli/security/written_files.hpp"
+#include "agent/credentials/credential_watch.hpp"
+#include "agent/credentials/voter_secret.hpp"
+#include "agent/native/written_files.hpp"
+#include "agent/settings.hpp"
+#include "cli/agent_names.hpp"
 #include "engine/platform/native/native_platform.hpp"
 #include "engine/security/authority.hpp"
 #include "tests/unit/cli/transfer/process.hpp"

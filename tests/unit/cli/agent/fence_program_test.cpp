@@ -1,11 +1,12 @@
 // The program that switches lost hosts off: what it reads, and what its end means.
-#include "cli/agent/fence_program.hpp"
+#include "agent/native/fence_program.hpp"
 
 #include <gmock/gmock.h>
 
 #include <csignal>
 #include <fstream>
 
+#include "cli/agent_names.hpp"
 #include "tests/unit/cli/agent/thrown.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
 

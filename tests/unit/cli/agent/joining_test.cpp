@@ -4,11 +4,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
+#include "agent/membership/admission.hpp"
+#include "agent/membership/host_files.hpp"
+#include "agent/membership/join_connection.hpp"
+#include "agent/native/written_files.hpp"
 #include "cli/agent/http_answer.hpp"
-#include "cli/cluster/admission.hpp"
-#include "cli/cluster/host_files.hpp"
-#include "cli/cluster/join_connection.hpp"
-#include "cli/security/written_files.hpp"
+#include "cli/agent_names.hpp"
 #include "tests/unit/cli/agent/two_agents.hpp"
 
 namespace dwcp::cli {
@@ -16,6 +17,16 @@ namespace {
 
 using testing::HasSubstr;
 using testing::ThrowsMessage;
+
+std::string send_with_token(const platform::Endpoint& at, const security::Invitation& invitation,
+                            const std::string& text) {
+  platform::native::NativePlatform platform({.lane_threads = false});
+  const JoinRequest request = [&](const auto&) { return text; };
+  std::string response;
+  const auto ask = [&]() -> Task<void> { response = co_await ask_to_join(platform, at, invitation, request); };
+  platform.run(ask());
+  return response;
+}
 
 class Joining : public TwoAgents {
  protected:
@@ -31,10 +42,6 @@ class Joining : public TwoAgents {
     a_.config.agent.credentials = std::make_shared<security::CredentialStore>(
         security::Credentials::load({issued.certificate, issued.key, own.certificate}, today()).value());
     a_.config.agent.tls.invited = [this](std::string_view id) { return invitations_.find(id, today()); };
-    a_.life = [this](node::Node& node) -> Task<void> {
-      ControlServer server(node, socket(), "");
-      co_await serve_node(node, server, {}, admission(authority(), invitations_, "prod"));
-    };
     a_.config.peers.clear();
     a_.start();
   }
@@ -44,7 +51,7 @@ class Joining : public TwoAgents {
   OrderedJson ask(const security::Invitation& invitation, const std::string& method, const std::string& target,
                   const OrderedJson& body = {}) {
     const platform::Endpoint at{asio::ip::address_v4::loopback(), port_a_};
-    return object_in(ask_to_join(at, invitation, request_text(method, target, body.is_null() ? "" : body.dump())).text,
+    return object_in(send_with_token(at, invitation, request_text(method, target, body.is_null() ? "" : body.dump())),
                      "host-a");
   }
 
@@ -111,7 +118,7 @@ TEST_F(Joining, DoesNotWaitForEverForWhoSaysNothing) {
   asio::io_context context;
   const asio::ip::tcp::acceptor silent(context, {asio::ip::address_v4::loopback(), 0});
   const platform::Endpoint at{asio::ip::address_v4::loopback(), silent.local_endpoint().port()};
-  EXPECT_THAT([&] { ask_to_join(at, invitations_.add(today()), "GET /livez HTTP/1.1\r\n\r\n"); },
+  EXPECT_THAT([&] { send_with_token(at, invitations_.add(today()), "GET /livez HTTP/1.1\r\n\r\n"); },
               ThrowsMessage<Error>(HasSubstr("nothing comes back for 10 s")));
 }
 

@@ -1,11 +1,12 @@
 // Peers that are configured by name.
-#include "cli/agent/peers.hpp"
+#include "agent/native/peers.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 
-#include "cli/agent/settings.hpp"
+#include "agent/settings.hpp"
+#include "cli/agent_names.hpp"
 #include "engine/platform/native/native_platform.hpp"
 #include "tests/unit/cli/agent/stand_ins.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"

@@ -4,7 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "cli/agent/config.hpp"
+#include "agent/config.hpp"
+#include "cli/agent_names.hpp"
 
 namespace dwcp::cli {
 namespace {

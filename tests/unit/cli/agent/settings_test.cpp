@@ -1,10 +1,11 @@
 // Settings at their limits, and keys that only mean something together.
-#include "cli/agent/settings.hpp"
+#include "agent/settings.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 
+#include "cli/agent_names.hpp"
 #include "engine/base/build_info.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
 

@@ -24,7 +24,7 @@ class SocketUsers : public TwoAgents {
     std::filesystem::permissions(folder_.path(), std::filesystem::perms(0755));
     a_.life = [this](node::Node& node) -> Task<void> {
       ControlServer server(node, socket(), group_name);
-      co_await serve_node(node, server);
+      co_await serve_node(node, server, folder_.path());
     };
     start();
   }

@@ -1,11 +1,12 @@
 // What a watchdog's driver is told, and what is made of its answers. A real one is tried in the lab.
-#include "cli/agent/watchdog_device.hpp"
+#include "agent/native/watchdog_device.hpp"
 
 #include <gmock/gmock.h>
 #include <linux/watchdog.h>
 
 #include <fstream>
 
+#include "cli/agent_names.hpp"
 #include "tests/unit/cli/agent/stand_ins.hpp"
 #include "tests/unit/cli/agent/thrown.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"

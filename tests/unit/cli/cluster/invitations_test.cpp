@@ -1,9 +1,10 @@
 // Invitations: how long they last, how many there may be, and what one is good for.
-#include "cli/cluster/invitations.hpp"
+#include "agent/membership/invitations.hpp"
 
-#include "cli/cluster/admission.hpp"
-#include "cli/cluster/host_files.hpp"
-#include "cli/security/written_files.hpp"
+#include "agent/membership/admission.hpp"
+#include "agent/membership/host_files.hpp"
+#include "agent/native/written_files.hpp"
+#include "cli/agent_names.hpp"
 #include "tests/unit/cli/own_files.hpp"
 
 namespace dwcp::cli {

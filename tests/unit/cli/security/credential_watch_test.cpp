@@ -1,7 +1,8 @@
 // What a running agent says of its certificate, and when.
-#include "cli/security/credential_watch.hpp"
+#include "agent/credentials/credential_watch.hpp"
 
-#include "cli/security/written_files.hpp"
+#include "agent/native/written_files.hpp"
+#include "cli/agent_names.hpp"
 #include "tests/unit/cli/own_files.hpp"
 #include "tests/unit/cli/stepped_platform.hpp"
 

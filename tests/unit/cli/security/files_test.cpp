@@ -1,9 +1,10 @@
 // Files of keys and certificates: how they are written, which are taken, and what is said of the others.
 #include <sys/stat.h>
 
-#include "cli/security/credential_loader.hpp"
-#include "cli/security/voter_secret.hpp"
-#include "cli/security/written_files.hpp"
+#include "agent/credentials/credential_loader.hpp"
+#include "agent/credentials/voter_secret.hpp"
+#include "agent/native/written_files.hpp"
+#include "cli/agent_names.hpp"
 #include "tests/unit/cli/own_files.hpp"
 
 namespace dwcp::cli {

@@ -1,4 +1,5 @@
-#include "cli/transfer/addresses.hpp"
+#include "agent/native/addresses.hpp"
+#include "cli/agent_names.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "cli/agent/config.hpp"
+#include "agent/config.hpp"
+#include "cli/agent_names.hpp"
 #include "scenarios/format/load.hpp"
 
 namespace dwcp::scenarios {

@@ -1,0 +1,68 @@
+#include "agent/credentials/credential_loader.hpp"
+
+#include <chrono>
+#include <fstream>
+#include <sstream>
+
+namespace dwcp::agent {
+namespace {
+
+constexpr std::uintmax_t text_max = 1 << 20;  // bytes
+
+Failure naming(const std::filesystem::path& file, const Failure& failure) {
+  return {failure.code, file.string() + ": " + failure.detail};
+}
+
+}  // namespace
+
+CredentialFiles files_in(const std::filesystem::path& folder) {
+  return {folder / "node.pem", folder / "node.key", folder / "ca.pem"};
+}
+
+Result<std::string> read_text(const std::filesystem::path& file) {
+  std::error_code error;
+  const auto size = std::filesystem::file_size(file, error);
+  if (error) return Failure(Errc::not_found, file.string() + ": " + error.message());
+  if (size > text_max)
+    return Failure(Errc::bad_value, file.string() + " has " + to_string(Bytes(size)) + "; no certificate is so long");
+  std::ostringstream text;
+  text << std::ifstream(file, std::ios::binary).rdbuf();
+  if (text.view().size() != size) return Failure(Errc::storage_failed, file.string() + " cannot be read");
+  return std::move(text).str();
+}
+
+std::string words_without_role(const security::PeerName& name, const std::string& role) {
+  return "the certificate " + security::to_uri(name) +
+         " does not say what it is for, and is as good as a host's everywhere; 'dwcp pki issue --role " + role + " " +
+         name.node.text + " --replace' makes one for this alone";
+}
+
+Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles& files, security::WallTime now,
+                                                          const System& system) {
+  auto credentials = load(files, now, security::Credentials::load, system);
+  if (!credentials) return credentials;
+  const security::Role role = security::role_of(**credentials);
+  if (role == security::Role::unsaid || role == security::Role::host) return credentials;
+  return Failure(Errc::bad_configuration, files.certificate.string() + ": the certificate " +
+                                              security::to_uri((*credentials)->name(), role) +
+                                              " is no host's; dwcp pki issue --role host makes one that is");
+}
+
+Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles& files, security::WallTime now,
+                                                          CredentialLoader loader, const System& system) {
+  auto certificate = system.read(files.certificate), key = system.read(files.key),
+       authorities = system.read(files.authorities);
+  for (const auto* text : {&certificate, &key, &authorities})
+    if (!*text)
+      return Failure(text->error().code,
+                     text->error().detail + "; dwcp pki makes certificates, and plain text must be asked for");
+  if (const auto status = system.status(files.key); status && status->world_accessible)
+    return Failure(Errc::bad_configuration, files.key.string() + " is open to everybody; chmod 600 would be right");
+  auto credentials = loader({*certificate, *key, *authorities}, now);
+  if (!credentials) return naming(files.certificate, credentials.error());
+  return credentials;
+}
+
+security::WallTime today() { return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()); }
+
+}  // namespace dwcp::agent

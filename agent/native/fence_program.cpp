@@ -1,0 +1,182 @@
+#include "agent/native/fence_program.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/asio/thread_pool.hpp>
+#include <chrono>
+#include <csignal>
+#include <cstring>
+
+#include "agent/native/descriptor.hpp"
+#include "engine/base/printable.hpp"
+#include "engine/platform/crossing.hpp"
+
+extern char** environ;
+
+namespace dwcp::agent {
+namespace {
+
+constexpr std::size_t input_max = 32 * 1024;  // a pipe holds it, whether the program reads or not
+constexpr std::size_t words_kept = 512;       // of what it says of a failure
+constexpr int look_every_ms = 100;
+
+using Parameters = std::map<std::string, config::AnyValue>;
+
+std::string objection_to(const std::string& place, const Parameters& parameters) {
+  for (const auto& [key, value] : parameters) {
+    if (key.empty() || key.find_first_of(" \t\r\n=#") != std::string::npos)
+      return place + ": '" + printable(key) + "' is no parameter's name: those have no blanks and no '='";
+    if (value.text.find_first_of("\r\n") != std::string::npos || value.text == "null")
+      return place + "." + key + ": a value on one line would be right";
+  }
+  return {};
+}
+
+struct Pipe {
+  static std::array<int, 2> make() {
+    std::array<int, 2> ends{-1, -1};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0)
+      throw Error(Errc::out_of_budget, std::string("no pipe for a program: ") + std::strerror(errno));
+    return ends;
+  }
+  explicit Pipe(std::array<int, 2> ends = make()) : out(ends[0]), in(ends[1]) {}
+  Descriptor out, in;
+};
+
+// In a process group of its own, so that what it starts can be ended with it; and with signals as programs expect them.
+pid_t start(const std::string& program, const std::vector<std::string>& arguments, Pipe& input, Pipe& output) {
+  std::vector<std::string> words{program};
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  std::vector<char*> argv;
+  for (std::string& word : words) argv.push_back(word.data());
+  argv.push_back(nullptr);
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, input.out.get(), STDIN_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, output.in.get(), STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, output.in.get(), STDERR_FILENO);
+  posix_spawnattr_t attributes;
+  posix_spawnattr_init(&attributes);
+  sigset_t all, none;
+  sigfillset(&all);
+  sigemptyset(&none);
+  posix_spawnattr_setsigdefault(&attributes, &all);
+  posix_spawnattr_setsigmask(&attributes, &none);
+  posix_spawnattr_setpgroup(&attributes, 0);
+  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
+  pid_t pid = -1;
+  const int error = ::posix_spawn(&pid, program.c_str(), &actions, &attributes, argv.data(), environ);
+  posix_spawnattr_destroy(&attributes);
+  posix_spawn_file_actions_destroy(&actions);
+  if (error != 0) throw Error(Errc::not_found, "'" + program + "' cannot be run: " + std::strerror(error));
+  return pid;
+}
+
+// Takes what there is to read within a moment; the last of it is kept.
+void listen_to(Descriptor& from, std::string& words) {
+  pollfd wait{from.get(), POLLIN, 0};
+  if (::poll(&wait, 1, look_every_ms) <= 0) return;
+  std::array<char, 64 * 1024> buffer;  // all that a pipe holds: after the end it is read only once
+  const ssize_t count = ::read(from.get(), buffer.data(), buffer.size());
+  if (count <= 0) return from.close();  // nothing more comes, and poll() waits for the time alone
+  words.append(buffer.data(), static_cast<std::size_t>(count));
+  if (words.size() > words_kept) words.erase(0, words.size() - words_kept);
+}
+
+// Blocks. Throws Error unless the program says that the host is off.
+void run_program(const FenceSection& wanted, const std::string& host) {
+  Pipe input, output;
+  const pid_t pid = start(wanted.program, wanted.arguments, input, output);
+  input.out.close();
+  output.in.close();
+  const std::string lines = fence_input(wanted, host);
+  [[maybe_unused]] const auto written = ::write(input.in.get(), lines.data(), lines.size());  // it need not read them
+  input.in.close();
+  const auto until = std::chrono::steady_clock::now() + wanted.timeout;
+  std::string words;
+  int status = 0;
+  bool late = false;
+  for (pid_t ended = 0; ended != pid; ended = ::waitpid(pid, &status, late ? 0 : WNOHANG)) {
+    if (ended < 0 && errno != EINTR)
+      throw Error(Errc::internal, std::string("a program is lost: ") + std::strerror(errno));
+    if (late) continue;
+    listen_to(output.out, words);
+    late = std::chrono::steady_clock::now() >= until;
+    if (late) ::kill(-pid, SIGKILL);
+  }
+  if (output.out.get() >= 0) listen_to(output.out, words);
+  const std::string program = "'" + wanted.program + "' ";
+  if (late) throw Error(Errc::timed_out, program + "was not done after " + to_string(wanted.timeout));
+  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return;
+  while (!words.empty() && std::isspace(static_cast<unsigned char>(words.back()))) words.pop_back();
+  const std::string end = WIFEXITED(status) ? "ended with status " + std::to_string(WEXITSTATUS(status))
+                                            : "was ended by signal " + std::to_string(WTERMSIG(status));
+  throw Error(Errc::refused, program + end + (words.empty() ? "" : ": " + printable(words)));
+}
+
+// A program that has ended before it was told anything is no reason to end.
+Task<void> run_there(FenceSection wanted, std::string host) {
+  sigset_t pipe;
+  sigemptyset(&pipe);
+  sigaddset(&pipe, SIGPIPE);
+  ::pthread_sigmask(SIG_BLOCK, &pipe, nullptr);
+  run_program(wanted, host);
+  co_return;
+}
+
+// A thread of its own for as long as it takes.
+Task<void> switch_off(FenceSection wanted, std::string host) {
+  asio::thread_pool one(1);
+  const Executor there = one.get_executor();
+  co_await platform::on(there, run_there(std::move(wanted), std::move(host)));
+}
+
+}  // namespace
+
+std::string fence_objection(const FenceSection& wanted) {
+  if (wanted.program.empty()) return {};
+  if (!wanted.program.starts_with('/'))
+    return ".program: '" + wanted.program + "' is no absolute path; '/usr/sbin/fence_ipmilan' would be one";
+  if (::access(wanted.program.c_str(), X_OK) != 0)
+    return ".program: '" + wanted.program + "' cannot be run here: " + std::strerror(errno) +
+           "; Debian's package fence-agents has such programs";
+  if (const std::string why = objection_to(".parameters", wanted.parameters); !why.empty()) return why;
+  for (const auto& [host, parameters] : wanted.hosts) {
+    if (const std::string why = objection_to(".hosts." + host, parameters); !why.empty()) return why;
+    if (fence_input(wanted, host).size() > input_max)
+      return ".hosts." + host + ": more than " + to_string(Bytes(input_max)) + " of parameters";
+  }
+  if (fence_input(wanted, "").size() > input_max)
+    return ".parameters: more than " + to_string(Bytes(input_max)) + " of them";
+  if (wanted.timeout < std::chrono::seconds(1)) return ".timeout: at least 1s would be right";
+  return {};
+}
+
+std::string fence_input(const FenceSection& wanted, const std::string& host) {
+  Parameters all{{"action", {"off"}}, {"nodename", {host}}, {"plug", {host}}};
+  const auto add = [&all](const Parameters& more) {
+    for (const auto& [key, value] : more) all[key] = value;
+  };
+  add(wanted.parameters);
+  if (const auto own = wanted.hosts.find(host); own != wanted.hosts.end()) add(own->second);
+  all["action"] = {"off"};  // whatever else is wanted: a host that starts again is not off
+  std::string lines;
+  for (const auto& [key, value] : all) lines += key + "=" + value.text + "\n";
+  return lines;
+}
+
+node::FenceConfig fence_by(const FenceSection& wanted) {
+  if (wanted.program.empty()) return {.program = "their own watchdogs", .after = wanted.after};
+  return {.program = wanted.program,
+          .after = wanted.after,
+          .patience = wanted.timeout,
+          .switch_off = [wanted](std::string host) { return switch_off(wanted, std::move(host)); }};
+}
+
+}  // namespace dwcp::agent

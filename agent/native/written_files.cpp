@@ -1,0 +1,48 @@
+#include "agent/native/written_files.hpp"
+
+#include <sys/stat.h>
+
+#include <fstream>
+
+#include "agent/credentials/credential_files.hpp"
+#include "engine/platform/native/native_platform.hpp"
+
+namespace dwcp::agent {
+
+namespace fs = std::filesystem;
+
+security::Entropy system_entropy() {
+  return [](MutableByteSpan into) { platform::native::fill_with_entropy(into); };
+}
+
+void write_file(const fs::path& file, const std::string& text, bool secret) {
+  std::error_code error;
+  const fs::path fresh = file.string() + ".new";
+  const mode_t before = ::umask(secret ? 077 : 022);
+  {
+    fs::remove(fresh, error);
+    std::ofstream out(fresh, std::ios::binary);
+    out << text;
+    out.close();
+    ::umask(before);
+    if (!out) throw Error(Errc::storage_failed, fresh.string() + " cannot be written");
+  }
+  fs::rename(fresh, file, error);
+  if (error) throw Error(Errc::storage_failed, file.string() + ": " + error.message());
+}
+
+void make_folder(const fs::path& folder) {
+  std::error_code error;
+  if (!folder.empty()) fs::create_directories(folder, error);
+  if (error) throw Error(Errc::storage_failed, folder.string() + ": " + error.message());
+}
+
+void check_free(std::initializer_list<fs::path> files, const std::string& remedy) {
+  std::error_code error;
+  for (const fs::path& file : files)
+    if (fs::exists(file, error)) throw Error(Errc::already_exists, file.string() + "; " + remedy);
+}
+
+security::Validity validity_of(unsigned days) { return native_system().certificate_validity(days); }
+
+}  // namespace dwcp::agent

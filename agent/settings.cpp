@@ -1,0 +1,377 @@
+#include "agent/settings.hpp"
+
+#include <chrono>
+#include <set>
+
+#include "agent/credentials/voter_secret.hpp"
+#include "agent/native/peers.hpp"
+#include "engine/acp/domain/domain.hpp"
+#include "engine/base/build_info.hpp"
+#include "engine/node/control/control_request.hpp"
+
+namespace dwcp::agent {
+namespace {
+
+using config::Problem;
+
+constexpr Duration lease_least = std::chrono::seconds(15);
+
+class Maker {
+ public:
+  Maker(const LoadedFile& loaded, System& system) : file_(loaded.file), document_(loaded.document), system_(system) {}
+
+  Result<Settings> make() {
+    Settings out;
+    migration::AgentConfig& agent = out.node.agent;
+    agent.node = NodeId(file_.node.empty() ? system_.host_name() : file_.node);
+    agent.cluster = file_.cluster.empty() ? "default" : file_.cluster;
+    secure(out);
+    check_name("/node", "node", agent.node.text);
+    check_name("/cluster", "cluster", agent.cluster);
+    agent.listen = endpoints("/listen", "listen", file_.listen);
+    agent.session = file_.session;
+    agent.encoding = file_.encoding;
+    check_sizes();
+    agent.incoming_max = file_.limits.incoming;
+    out.node.outgoing_max = file_.limits.outgoing;
+    out.node.policy = file_.migration;
+    out.node.version = build_description();
+    for (const auto& [name, addresses] : file_.peers) {
+      const std::string at = "/peers/" + config::escape_step(name);
+      check_name(at, "peers." + name, name);
+      out.node.peers[name] = endpoints(at, "peers." + name, addresses, true);
+    }
+    agent.find_peer = system_.peer_resolver(file_.peers);
+    out.node.discovery = file_.discovery;
+    agent.mode = wanted_modes();
+    agent.links = file_.links;
+    for (const auto& [name, link] : file_.links)
+      if (const std::string wrong = migration::objection_to(link); !wrong.empty())
+        problem("/links/" + config::escape_step(name), "links." + name + ": " + wrong);
+    take_part(out.node);
+    stand(out.node);
+    restrict_peers(out.node);
+    out.warnings = std::move(warnings_);
+    out.libvirt = file_.libvirt;
+    out.libvirt.state = (std::filesystem::path(file_.state) / "disks").string();
+    out.state = file_.state;
+    out.authority = file_.security.authority;
+    out.socket = file_.control.socket;
+    out.socket_group = file_.control.group;
+    out.log = file_.log;
+    out.lanes = file_.limits.lanes;
+    if (problems_.empty()) return out;
+    return Failure(Errc::bad_configuration, config::to_failure(std::move(problems_)).detail);
+  }
+
+ private:
+  void problem(const std::string& pointer, const std::string& text) {
+    problems_.push_back({document_.position(pointer), text});
+  }
+
+  void check_name(const std::string& pointer, const std::string& key, const std::string& name) {
+    if (name.empty() || name.size() > node::name_size_max)
+      problem(pointer, key + ": a name of 1 to " + std::to_string(node::name_size_max) +
+                           " bytes would be right, got '" + name + "'");
+  }
+
+  // A name service that hangs is waited for once: open hand-overs wait for the agent.
+  Result<std::vector<platform::Endpoint>> look_up(const std::string& text) {
+    constexpr auto patience = std::chrono::seconds(2);
+    if (name_service_hangs_ && !platform::parse_endpoint(text))
+      return Failure(Errc::not_found, text + ": the name service does not answer");
+    const auto begun = std::chrono::steady_clock::now();
+    auto found = system_.resolve(text);
+    if (!found && std::chrono::steady_clock::now() - begun > patience) name_service_hangs_ = true;
+    return found;
+  }
+
+  // `later`: a name that is not found now is looked up again, and no reason not to start.
+  std::vector<platform::Endpoint> endpoints(const std::string& pointer, const std::string& key,
+                                            const std::vector<std::string>& texts, bool later = false) {
+    std::vector<platform::Endpoint> all;
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+      const auto found = look_up(texts[i]);
+      if (!found && later && found.error().code == Errc::not_found)
+        warnings_.push_back(to_string(document_.position(pointer + "/" + std::to_string(i))) + ": " + key + ": " +
+                            found.error().detail + "; it is looked up again when a connection to it begins");
+      else if (!found)
+        problem(pointer + "/" + std::to_string(i), key + ": " + found.error().detail);
+      else
+        all.insert(all.end(), found->begin(), found->end());
+    }
+    if (texts.empty()) problem(pointer, key + ": at least one ADDRESS:PORT would be right, got an empty list");
+    if (all.size() > amst::Limits::endpoints_max)
+      problem(pointer, key + ": " + std::to_string(all.size()) + " addresses; at most " +
+                           std::to_string(amst::Limits::endpoints_max) + " would be right");
+    return all;
+  }
+
+  std::string text_in(const std::string& key, const std::string& file) {
+    if (file.empty()) return {};
+    auto text = system_.read(file);
+    if (!text) problem("/registry/etcd/" + key, "registry.etcd." + key + ": " + text.error().detail);
+    return text ? std::move(*text) : std::string();
+  }
+
+  acp::EtcdConfig etcd_of(const EtcdSection& wanted, const std::string& cluster) {
+    if (wanted.endpoints.empty())
+      problem("/registry/etcd", "registry.etcd.endpoints: empty; [\"https://HOST:2379\"] would be right");
+    acp::EtcdConfig etcd;
+    etcd.endpoints = wanted.endpoints;
+    etcd.cluster = cluster;
+    etcd.authorities = text_in("authorities", wanted.authorities);
+    etcd.certificate = text_in("certificate", wanted.certificate);
+    etcd.key = text_in("key", wanted.key);
+    etcd.user = wanted.user;
+    etcd.password = text_in("password_file", wanted.password_file);
+    while (etcd.password.ends_with('\n') || etcd.password.ends_with('\r')) etcd.password.pop_back();
+    etcd.find = address_finder();
+    return etcd;
+  }
+
+  // Who votes where hosts belong to several parties: trust says so, and nothing else.
+  std::optional<acp::Electorate> parties_of(const RegistrySection& wanted) {
+    const auto wrong = [this](const std::string& why) { problem("/registry/domains", "registry.domains: " + why); };
+    if (wanted.kind != RegistryKind::hosts) wrong("no host votes; 'kind: hosts' would be right");
+    if (!wanted.fence.program.empty())
+      wrong(
+          "no single host's fence confirms for all parties that a host is dead; 'dwcp cluster lost' does, on hosts of "
+          "several of them; leave registry.fence out");
+    if (file_.security.plain_text) wrong("with plain_text nobody proves who he is; certificates would be right");
+    acp::Domains domains;
+    for (const auto& [domain, hosts] : wanted.domains) {
+      auto& keys = domains[domain];
+      for (const auto& [host, text] : hosts) {
+        const auto key = acp::key_from(text);
+        if (!key)
+          problem("/registry/domains/" + config::escape_step(domain) + "/" + config::escape_step(host),
+                  "registry.domains: the key of '" + host + "' is '" + text +
+                      "'; 64 hexadecimal digits would be right, as 'dwcp cluster key' tells them on that host");
+        keys[host] = key.value_or(acp::VoterKey{});
+      }
+    }
+    if (!problems_.empty()) return {};
+    auto electorate = acp::Electorate::of(domains);
+    if (!electorate) {
+      wrong(electorate.error().detail);
+      return {};
+    }
+    return std::move(*electorate);
+  }
+
+  // Hosts that decide about their own guests. They are of a domain, as all others have to know whose word it is.
+  void form_groups(const RegistrySection& wanted) {
+    const auto wrong = [this](const std::string& step, const std::string& why) {
+      problem("/registry/groups" + step, "registry.groups: " + why);
+    };
+    if (wanted.groups.empty()) return;
+    if (wanted.kind != RegistryKind::hosts || wanted.domains.size() < 2)
+      return wrong("",
+                   "hosts decide apart from others where several parties do; name these in registry.domains, or "
+                   "leave it out");
+    for (const auto& [domain, hosts] : wanted.groups)
+      if (!wanted.domains.contains(domain))
+        wrong("/" + config::escape_step(domain), "registry.domains names no domain '" + domain + "'");
+    if (const auto fine = acp::check(wanted.groups); !fine) wrong("", fine.error().detail);
+  }
+
+  void take_part(node::NodeConfig& node) {
+    const RegistrySection& wanted = file_.registry;
+    if (wanted.voters % 2 == 0)
+      problem("/registry/voters", "registry.voters: " + std::to_string(wanted.voters) +
+                                      " bear the loss of no more hosts than " + std::to_string(wanted.voters - 1) +
+                                      "; 1, 3, 5 or 7 would be right");
+    if (wanted.witness && wanted.kind != RegistryKind::hosts)
+      problem("/registry/witness", "registry.witness: no host votes; 'kind: hosts' would be right");
+    if (!wanted.etcd.endpoints.empty() && wanted.kind != RegistryKind::etcd)
+      problem("/registry/etcd", "registry.etcd: nobody asks it; 'kind: etcd' would be right");
+    const bool has_fence = !wanted.fence.program.empty() || !wanted.fence.watchdog.empty();
+    if (has_fence && wanted.kind == RegistryKind::none)
+      problem("/registry/fence",
+              "registry.fence: nothing is decided, and no host confirmed dead; 'kind: hosts' would "
+              "be right");
+    form_groups(wanted);
+    if (wanted.kind == RegistryKind::none) return;
+    node.registry.emplace();
+    node.registry->voters = wanted.voters;
+    node.registry->witness = wanted.witness;
+    if (wanted.kind == RegistryKind::etcd) node.registry->etcd = etcd_of(wanted.etcd, node.agent.cluster);
+    if (wanted.domains.size() > 1) node.registry->parties = parties_of(wanted);
+    node.registry->groups = wanted.groups;
+    // Also without domains: this host may still have to vote for the end of a log that had some.
+    auto secret = read_voter_secret(file_.state, system_);
+    if (!secret) problem("/registry/domains", "registry.domains: " + secret.error().detail);
+    node.registry->secret = secret ? *secret : std::nullopt;
+    if (!has_fence) return;
+    if (auto fence = system_.fence(wanted.fence))
+      node.registry->fence = std::move(*fence);
+    else
+      problem("/registry/fence", "registry.fence" + fence.error().detail);
+    if (wanted.lease < lease_least)
+      problem("/registry/lease", "registry.lease: " + to_string(wanted.lease) + "; at least " + to_string(lease_least) +
+                                     " would be right: elections take seconds");
+    node.registry->lease = wanted.lease;
+    if (wanted.fence.watchdog.empty()) return;
+    if (auto device = system_.watchdog(wanted.fence))
+      node.registry->watchdog = {std::move(*device), wanted.fence.watchdog_timeout};
+    else
+      problem("/registry/fence", "registry.fence" + device.error().detail);
+  }
+
+  // Rules name these in one word.
+  void stand(node::NodeConfig& node) {
+    const auto check = [this](const std::string& key, const std::string& word) {
+      if (word.find_first_of(" \t\r\n*/") != std::string::npos || word.size() > node::name_size_max)
+        problem("/place/" + key, "place." + key + ": '" + word + "'; one word without '*' and '/' would be right");
+    };
+    check("site", file_.place.site);
+    check("rack", file_.place.rack);
+    for (const std::string& word : file_.place.has) check("has", word);
+    node.place = {file_.place.site, file_.place.rack, file_.place.has};
+    for (const auto& [key, rate] : {std::pair("port", file_.place.port), std::pair("uplink", file_.place.uplink)})
+      if (rate == BitRate(0))
+        problem(
+            std::string("/place/") + key,
+            std::string("place.") + key + ": a line that carries nothing; its rate, such as 10Gbit/s, would be right");
+    node.wires = {file_.place.port, file_.place.uplink};
+  }
+
+  static std::optional<mode::Mode> insisted(PathMode wanted) {
+    switch (wanted) {
+      case PathMode::datacenter:
+        return mode::Mode::datacenter;
+      case PathMode::hybrid:
+        return mode::Mode::hybrid;
+      case PathMode::internet:
+        return mode::Mode::internet;
+      case PathMode::automatic:
+        break;
+    }
+    return {};
+  }
+
+  mode::Wanted wanted_modes() {
+    mode::Wanted wanted{.usual = insisted(file_.mode), .by_peer = {}};
+    for (const auto& [name, mode] : file_.peer_modes) {
+      if (!file_.peers.contains(name))
+        problem("/peer_modes/" + config::escape_step(name),
+                "peer_modes." + name + ": there is no peer '" + name + "'; a name of peers would be right");
+      wanted.by_peer[NodeId(name)] = insisted(mode);
+    }
+    return wanted;
+  }
+
+  void check_sizes() {
+    if (const Failure wrong = amst::check(file_.session); wrong.code) problem("/session", "session: " + wrong.detail);
+    if (file_.session.chunk_max < migration::chunk_least)
+      problem("/session/chunk", "session.chunk: " + to_string(file_.session.chunk_max) +
+                                    "; a migration needs at least " + to_string(migration::chunk_least));
+    check_kept("delta_cache", file_.encoding.delta_cache, migration::delta_cache_max);
+    check_kept("match_window", file_.encoding.match_window, migration::match_window_max);
+  }
+
+  void check_kept(const std::string& key, Bytes size, Bytes most) {
+    if (size > most)
+      problem("/encoding/" + key, "encoding." + key + ": " + to_string(size) + "; other nodes keep at most " +
+                                      to_string(most) + " for a migration");
+  }
+
+  void secure(Settings& out) {
+    const SecuritySection& wanted = file_.security;
+    if (wanted.plain_text) {
+      if (!wanted.key_agreement.empty())
+        problem("/security/key_agreement", "security.key_agreement: there is none with plain_text");
+      return;
+    }
+    migration::AgentConfig& agent = out.node.agent;
+    const CredentialFiles files{wanted.certificate, wanted.key, wanted.authorities};
+    auto credentials = load(files, system_.wall_time(), system_);
+    if (!credentials) return problem("/security", "security: " + credentials.error().detail);
+    const security::PeerName& name = (*credentials)->name();
+    if (file_.node.empty()) agent.node = name.node;
+    if (file_.cluster.empty()) agent.cluster = name.cluster;
+    agent.credentials = std::make_shared<security::CredentialStore>(std::move(*credentials));
+    agent.tls.group_required = wanted.key_agreement;
+    out.credential_files = files;
+    const amst::Self self(amst::Identity(agent.node, agent.cluster), agent.credentials);
+    if (const Failure wrong = amst::check(self); wrong.code) problem("/security", "security: " + wrong.detail);
+  }
+
+  // Who may send guests here, and where they may go.
+  void restrict_peers(node::NodeConfig& node) {
+    const SecuritySection& wanted = file_.security;
+    const bool named_only = wanted.named_peers_only;
+    if (wanted.plain_text && (named_only || wanted.offers_from))
+      problem("/security", std::string("security.") + (named_only ? "named_peers_only" : "offers_from") +
+                               ": with plain_text nobody proves a name; certificates would be right");
+    node.named_peers_only = named_only;
+    std::set<NodeId> from;
+    for (const auto& [name, addresses] : file_.peers)
+      if (!wanted.offers_from) from.insert(NodeId(name));
+    for (const std::string& name : wanted.offers_from.value_or(std::vector<std::string>())) {
+      check_name("/security/offers_from", "security.offers_from", name);
+      if (named_only && !file_.peers.contains(name))
+        problem("/security/offers_from", "security.offers_from: '" + name +
+                                             "' is none of peers, and named_peers_only takes guests from those only; "
+                                             "name it there, or leave it out here");
+      from.insert(NodeId(name));
+    }
+    if (named_only || wanted.offers_from) node.agent.offers_from = std::move(from);
+  }
+
+  const AgentFile& file_;
+  const config::Document& document_;
+  System& system_;
+  std::vector<Problem> problems_;
+  std::vector<std::string> warnings_;
+  bool name_service_hangs_ = false;
+};
+
+std::string joined(const std::vector<platform::Endpoint>& endpoints) {
+  std::string text;
+  for (const platform::Endpoint& endpoint : endpoints) text += (text.empty() ? "" : ", ") + to_string(endpoint);
+  return text;
+}
+
+}  // namespace
+
+Result<Settings> make_settings(const LoadedFile& loaded, System& system) { return Maker(loaded, system).make(); }
+
+Result<Settings> load_settings(const std::filesystem::path& path, const Environment& environment) {
+  const auto loaded = load_agent_file(path, environment);
+  if (!loaded) return loaded.error();
+  return make_settings(*loaded);
+}
+
+std::string describe(const Settings& s) {
+  std::string text = "node     " + s.node.agent.node.text + ", cluster " + s.node.agent.cluster + "\n";
+  text += "listen   " + joined(s.node.agent.listen) + "\n";
+  for (const auto& [name, endpoints] : s.node.peers)
+    text += "peer     " + name + (endpoints.empty() ? ", not found now" : " at " + joined(endpoints)) + "\n";
+  if (const auto& store = s.node.agent.credentials)
+    text += "proves   " + security::to_uri(store->current()->name()) + " by " +
+            s.credential_files->certificate.string() + "\n";
+  else
+    text += "proves   nothing: plain text\n";
+  if (const auto& from = s.node.agent.offers_from) {
+    std::string names;
+    for (const NodeId& node : *from) names += (names.empty() ? "" : ", ") + node.text;
+    text += "guests   from " + (names.empty() ? "nobody" : names + " only") +
+            (s.node.named_peers_only ? "; to peers only" : "") + "\n";
+  }
+  if (const auto& registry = s.node.registry; registry && registry->fence) {
+    text += "fence    without a majority for " + to_string(registry->lease) +
+            " protected guests end here, and nothing else\n";
+    if (registry->fence->switch_off)
+      text += "fence    " + registry->fence->program + " switches hosts off that are lost for " +
+              to_string(registry->fence->after) + "\n";
+    if (const auto& watchdog = registry->watchdog)
+      text += "fence    the watchdog starts this host anew " + to_string(watchdog->counts) +
+              " later if they cannot be ended, or if this agent is killed and not back by then\n";
+  }
+  text += "state    " + s.state.string() + "\ncontrol  " + s.socket.string() + "\n";
+  return text;
+}
+
+}  // namespace dwcp::agent

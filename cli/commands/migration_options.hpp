@@ -1,0 +1,85 @@
+// The migration options that migrate, evacuate and rebalance share.
+#pragma once
+
+#include "cli/agent/api_client.hpp"
+#include "cli/command.hpp"
+
+namespace dwcp::cli {
+
+struct MigrationOptions {
+  std::string max_downtime, timeout, on_timeout, mode, not_converging, switchover_timeout;
+  std::vector<std::string> copy_disks, keep_disks;
+  bool post_copy = false, carry = false, encode = false, copy_storage = false, overwrite = false, eject = false;
+  bool sync_writes = false;
+  std::optional<unsigned> throttle_max, priority, rounds_max;
+};
+
+inline void check_migration_options(const MigrationOptions& o) {
+  if (o.on_timeout == "post-copy" && !o.post_copy && o.timeout.empty())
+    throw Error(Errc::bad_value, "--on-timeout post-copy needs --timeout: how long the ordinary way is tried before");
+}
+
+// As the API takes them.
+inline OrderedJson migration_options_of(const MigrationOptions& o) {
+  OrderedJson request = OrderedJson::object();
+  // A guest that may go by post-copy is set up for it before it moves.
+  if (o.post_copy || o.on_timeout == "post-copy") request["post_copy"] = true;
+  if (o.carry) request["carry"] = true;
+  if (o.encode) request["encode"] = true;
+  if (o.copy_storage) request["copy_storage"] = true;
+  if (!o.copy_disks.empty()) request["copy_disks"] = o.copy_disks;
+  if (!o.keep_disks.empty()) request["keep_disks"] = o.keep_disks;
+  if (o.overwrite) request["overwrite"] = true;
+  if (o.eject) request["eject"] = true;
+  if (o.sync_writes) request["sync_writes"] = true;
+  if (!o.max_downtime.empty()) request["downtime_max_s"] = to_seconds(parse_duration(o.max_downtime).value());
+  if (!o.timeout.empty()) request["timeout_s"] = to_seconds(parse_duration(o.timeout).value());
+  if (!o.on_timeout.empty()) request["on_timeout"] = o.on_timeout;
+  if (!o.mode.empty()) request["mode"] = o.mode;
+  if (o.priority) request["priority"] = *o.priority;
+  if (o.throttle_max) request["throttle_max_percent"] = *o.throttle_max;
+  if (o.rounds_max) request["rounds_max"] = *o.rounds_max;
+  if (!o.not_converging.empty()) request["not_converging"] = o.not_converging;
+  if (!o.switchover_timeout.empty())
+    request["switchover_timeout_s"] = to_seconds(parse_duration(o.switchover_timeout).value());
+  return request;
+}
+
+inline void add_migration_options(CLI::App& app, MigrationOptions& options) {
+  const auto post_copy =
+      app.add_flag("--post-copy", options.post_copy, "run it there first, and let it fetch its memory");
+  const auto carry = app.add_flag("--carry", options.carry,
+                                  "carry the hypervisors' own streams, whatever the path; usually on fast ones only");
+  app.add_flag("--encode", options.encode, "encode its memory, whatever the path; usually on slow ones only")
+      ->excludes(carry)
+      ->excludes(post_copy);
+  carry->excludes(post_copy);
+  app.add_flag("--copy-storage", options.copy_storage, "disks that the hosts do not share travel with it");
+  app.add_option("--copy-disk", options.copy_disks, "a disk that travels, such as vda; may be given several times")
+      ->allow_extra_args(false);
+  app.add_option("--keep-disk", options.keep_disks, "a disk that stays: the destination has it under the same path")
+      ->allow_extra_args(false);
+  app.add_flag("--overwrite", options.overwrite, "write over files that lie at the destination in its disks' places");
+  app.add_flag("--eject", options.eject, "take out media that the destination lacks");
+  app.add_flag("--sync-writes", options.sync_writes,
+               "writes to disks that travel wait for the destination, so that their copy catches up");
+  app.add_option("--max-downtime", options.max_downtime, "such as 300ms; the configuration's when left out");
+  app.add_option("--timeout,--max-time", options.timeout,
+                 "how long it may take, such as 10min; the configuration's when left out");
+  app.add_option("--on-timeout", options.on_timeout, "cancel, post-copy, or pause: stop it, and move it so")
+      ->check(CLI::IsMember({"cancel", "post-copy", "pause"}));
+  app.add_option("--throttle-max", options.throttle_max, "percent of processor time that it may lose")
+      ->check(CLI::Range(0, 99));
+  app.add_option("--priority", options.priority, "of its share of such lines, from 0 to 9")->check(CLI::Range(0, 9));
+  app.add_option("--mode", options.mode, "take the path for this, whatever is measured: datacenter, hybrid, internet")
+      ->check(CLI::IsMember({"auto", "datacenter", "hybrid", "internet"}));
+  app.add_option("--max-rounds", options.rounds_max, "pre-copy rounds before --not-converging applies")
+      ->check(CLI::Range(2, 1000));
+  app.add_option("--not-converging", options.not_converging,
+                 "if pre-copy does not converge: cancel, go-on, or stop-guest and exceed the downtime limit")
+      ->check(CLI::IsMember({"cancel", "go-on", "stop-guest"}));
+  app.add_option("--switchover-timeout", options.switchover_timeout,
+                 "resume the guest at the source if the destination is not ready by then; default 30s");
+}
+
+}  // namespace dwcp::cli

@@ -1,0 +1,70 @@
+#include "engine/node/plans/plan_options.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "engine/node/control/control_request.hpp"
+#include "engine/node/plans/fleet_view.hpp"
+#include "engine/node/plans/plan_book.hpp"
+#include "engine/node/view/merge.hpp"
+
+namespace dwcp::node {
+
+void check_names(const ClusterState& cluster, const PlanOptions& options) {
+  const auto check_host = [&](const std::string& host) {
+    if (std::ranges::find(*cluster.hosts, host, &ClusterHost::name) == cluster.hosts->end())
+      throw Error(Errc::not_found, "the cluster has no host '" + host + "'; 'dwcp cluster status' lists its hosts");
+  };
+  std::ranges::for_each(options.hosts, check_host);
+  std::ranges::for_each(options.to, check_host);
+  std::ranges::for_each(options.moves, check_host, &PlanOptions::Move::to);
+  for (const std::string& guest : options.first) find_guest(cluster, guest);
+}
+
+ClusterState with_destinations(ClusterState cluster, const std::vector<std::string>& allowed) {
+  if (allowed.empty()) return cluster;
+  const std::set<std::string_view> names(allowed.begin(), allowed.end());
+  std::vector<ClusterHost> hosts = *cluster.hosts;
+  for (ClusterHost& host : hosts)
+    if (host.figures && !names.contains(host.name)) host.figures->takes_guests = false;
+  cluster.hosts = share(std::move(hosts));
+  return cluster;
+}
+
+Plan plan_given_moves(const ClusterState& cluster, const PlanWish& wish) {
+  Plan plan;
+  plan.kind = PlanKind::rebalance;
+  plan.subject = subject_of(wish);
+  std::vector<PlanOptions::Move> moves = wish.options.moves;
+  std::ranges::stable_sort(moves, {}, &PlanOptions::Move::wave);
+  std::map<std::string, std::string> location;  // by UUID, after the moves so far
+  for (const PlanOptions::Move& move : moves) {
+    const ClusterGuest& guest = find_guest(cluster, move.guest);
+    std::string& from = location.try_emplace(guest.uuid, guest.host).first->second;
+    if (from == move.to) continue;
+    if (std::string reason = why_it_stays(guest); !reason.empty()) {
+      plan.stay.push_back({guest.name, guest.uuid, std::move(reason), guest.host});
+      continue;
+    }
+    plan.moves.push_back({.guest = guest.name,
+                          .uuid = guest.uuid,
+                          .from = from,
+                          .to = move.to,
+                          .memory = guest.memory,
+                          .vcpus = guest.vcpus,
+                          .why = "as requested",
+                          .wave = move.wave});
+    from = move.to;
+  }
+  return plan;
+}
+
+Order order_for(const PlannedMove& move, const PlanOptions& options) {
+  Order order = options.migration.empty() ? Order() : parse_order(options.migration).value();
+  order.vm = VmId(move.uuid);
+  order.to = move.to;
+  return order;
+}
+
+}  // namespace dwcp::node

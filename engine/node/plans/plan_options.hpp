@@ -1,0 +1,20 @@
+// Applies a request's PlanOptions. Pure.
+#pragma once
+
+#include "engine/node/view/cluster_state.hpp"
+
+namespace dwcp::node {
+
+// Throws Error(not_found) for a host or guest in `options` that the cluster does not have.
+void check_names(const ClusterState& cluster, const PlanOptions& options);
+
+// The same cluster, in which only the `allowed` hosts accept guests. An empty list allows all.
+ClusterState with_destinations(ClusterState cluster, const std::vector<std::string>& allowed);
+
+// The plan for PlanWish::What::moves. Capacity and rules are checked when each move starts.
+Plan plan_given_moves(const ClusterState& cluster, const PlanWish& wish);
+
+// The request that carries out `move`.
+Order order_for(const PlannedMove& move, const PlanOptions& options);
+
+}  // namespace dwcp::node

@@ -1,0 +1,59 @@
+// Sets up a scenario's hosts as an operator would: `init` on the first, `join` on the others, then the scenario's keys.
+#pragma once
+
+#include "agent/membership/enrollment.hpp"
+#include "agent/settings.hpp"
+#include "scenarios/format/scenario.hpp"
+#include "scenarios/hosts/memory_system.hpp"
+#include "scenarios/hosts/reachability.hpp"
+
+namespace dwcp::scenarios {
+
+class Provisioning {
+ public:
+  struct World {
+    // The address of the host's agent on one of its links.
+    std::function<platform::Endpoint(const std::string& host, std::size_t link)> address;
+    std::function<MemorySystem::Hardware(const std::string& host)> hardware;
+    bool own_network_stacks = true;  // false: the hosts share loopback, so none may listen on all addresses
+    std::uint16_t plain_api_port = 0;
+  };
+  // The scenario outlives this object.
+  Provisioning(const Scenario& scenario, std::uint64_t seed, World world);
+
+  const Scenario& scenario() const { return scenario_; }
+  MemorySystem& system(const std::string& host) { return *hosts_.at(host).system; }
+  // From the host's files as they are now. Errors: bad_configuration.
+  Result<agent::Settings> settings(const std::string& host);
+  // Throws Error(bad_scenario) if the agent of an initial member would not start.
+  void check();
+  // The number of other hosts in the cluster at the start.
+  std::size_t initial_peers() const { return members_.size() - 1; }
+
+  agent::NewHost enrollment(const std::string& host) const;
+  // Where `host` reaches the agent of `peer`.
+  std::vector<platform::Endpoint> addresses(const std::string& host, const std::string& peer) const;
+  // Takes effect when the agent restarts.
+  void change_address(const std::string& host) { hosts_.at(host).port_offset += 2; }
+  // As `dwcp pki issue` does. Without `until` the certificate has the usual lifetime.
+  void install_certificate(const std::string& host, std::optional<security::WallTime> until);
+
+ private:
+  struct HostSetup {
+    std::unique_ptr<MemorySystem> system;
+    Json place, keys;  // `keys`: the scenario's and the host's `agent`
+    bool discovered = false;
+    unsigned port_offset = 0;
+  };
+  std::vector<std::string> listen(const std::string& host) const;
+  Json peers(const std::string& host, const Json& written) const;
+
+  const Scenario& scenario_;
+  World world_;
+  Reachability reachability_;
+  std::set<std::string> members_, sources_;
+  Json common_keys_;
+  std::map<std::string, HostSetup> hosts_;
+};
+
+}  // namespace dwcp::scenarios

@@ -1,0 +1,36 @@
+// Plays the events that administer a cluster: protection, rules and membership.
+#pragma once
+
+#include "scenarios/operator/client.hpp"
+
+namespace dwcp::scenarios {
+
+class Administration {
+ public:
+  Administration(const Stage& stage, Client& client) : stage_(stage), client_(client) {}
+
+  // Requests the rules and the protection that the scenario has from its start.
+  void set_up(const Done& done);
+  // As a `lost` event, repeated until the agents have noticed the loss.
+  void confirm_loss(const std::string& host);
+
+  void play(const CloseEvent& event, const std::string& via, const Done& done);
+  void play(const ReleaseEvent& event, const std::string& via, const Done& done);
+  void play(const LostEvent& event, const std::string& via, const Done& done);
+  void play(const BackEvent& event, const std::string& via, const Done& done);
+  void play(const JoinEvent& event, const std::string& via, const Done& done);
+  void play(const LeaveEvent& event, const std::string& via, const Done& done);
+  void play(const RecoverEvent& event, const std::string& via, const Done& done);
+  void play(const ProtectEvent& event, const std::string& via, const Done& done);
+  void play(const UnprotectEvent& event, const std::string& via, const Done& done);
+  void play(const RulesEvent& event, const std::string& via, const Done& done);
+
+ private:
+  void protect(const std::string& vm, const std::string& via, Client::Retry retry, const Done& done);
+  void add_rules_from(std::size_t index, const Done& done);
+
+  Stage stage_;
+  Client& client_;
+};
+
+}  // namespace dwcp::scenarios

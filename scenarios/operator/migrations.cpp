@@ -1,0 +1,125 @@
+#include "scenarios/operator/migrations.hpp"
+
+#include <algorithm>
+
+#include "engine/base/percent.hpp"
+#include "scenarios/format/paths.hpp"
+#include "scenarios/operator/request_bodies.hpp"
+
+namespace dwcp::scenarios {
+
+void MigrationEvents::play(const MigrateEvent& event, const std::string& via, const Done& done) {
+  const auto request = unanswered_.insert(unanswered_.end(), event);
+  const auto finished = std::make_shared<bool>(false);
+  const auto source_is_ready = [this, request] {
+    const std::string source = stage_.experiment.host_of(request->vm);
+    return !source.empty() && stage_.world.is_ready(source);
+  };
+  client_.when(source_is_ready, [this, request, via, finished] {
+    const std::string source = stage_.experiment.host_of(request->vm);
+    Json body = migration_options(stage_.scenario, *request);
+    body["guest"] = stage_.ids.uuid.at(request->vm);
+    if (!request->to.empty()) body["to"] = request->to;
+    const Call call{"POST", via.empty() ? "/v1/migrations?here" : "/v1/migrations", body.dump()};
+    client_.send(client_.host_of(via, request->vm), call, Client::Retry::never,
+                 [this, request, finished, source, asked = stage_.world.now()](const Reply& reply) {
+                   if (!reply.ok())
+                     not_accepted(*request, source, asked,
+                                  source == request->to ? "the VM is there already" : reply.reason());
+                   unanswered_.erase(request);
+                   *finished = true;
+                 });
+  });
+  // A VM that is no longer judged, or that its owner shut down, may never move.
+  client_.when(
+      [this, finished, vm = event.vm] {
+        return !stage_.experiment.owners().must_run(vm) || (*finished && !stage_.tracker.moving().contains(vm));
+      },
+      done);
+}
+
+void MigrationEvents::not_accepted(const MigrateEvent& request, const std::string& from, Duration asked,
+                                   const std::string& reason) {
+  stage_.experiment.give_up(stage_.experiment.begin_attempt(refused_.emplace_back(request), from, asked), reason);
+}
+
+void MigrationEvents::play(const RecallEvent& event, const std::string& via, const Done& done) {
+  play(MigrateEvent{event, event.vm, stage_.scenario.vms.at(event.vm).host}, via, done);
+}
+
+// Requests::unmet() reports a cancellation that found no migration, or came too late.
+void MigrationEvents::play(const CancelEvent& event, const std::string& via, const Done& done) {
+  const auto& attempts = stage_.experiment.attempts();
+  const auto open =
+      std::ranges::find_if(attempts, [&](const Attempt& one) { return !one.over && one.event->vm == event.vm; });
+  if (open == attempts.end()) return done();
+  const Client::Target target = Client::host(via.empty() ? open->from : via);
+  client_.send(Client::host(open->from), {"GET", "/v1/migrations?here"}, Client::Retry::never,
+               [this, target, done, vm = event.vm](const Reply& reply) {
+                 for (const Json& migration : reply.body.value("migrations", Json::array())) {
+                   if (migration["uuid"] != stage_.ids.uuid.at(vm) || migration["state"] == "ended") continue;
+                   const Call call{"DELETE", "/v1/migrations/" + percent_encoded(migration["id"].get<std::string>())};
+                   return client_.send(target, call, Client::Retry::never, [done](const Reply&) { done(); });
+                 }
+                 done();
+               });
+}
+
+void MigrationEvents::play(const TryPathEvent& event, const std::string&, const Done& done) {
+  if (stage_.world.is_ready(event.from))
+    return stage_.world.call(event.from, {"", event.to, "", Call::Kind::try_path}, [done](const Reply&) { done(); });
+  stage_.world.record("path.not_tried",
+                      {{"peer", event.to}, {"reason", "the agent of " + event.from + " is not running"}});
+  done();
+}
+
+void MigrationEvents::churn(const ChurnEvent& event, const std::string& via, const Done& done, bool has_moved) {
+  if (const auto move = draw(event)) {
+    has_moved = true;
+    ++churning_[&event];
+    play(*move, via, [this, &event] { --churning_[&event]; });
+  }
+  if (const Duration next = stage_.world.now() + event.every; next < event.until)
+    return stage_.world.at(next, [this, &event, via, done, has_moved] { churn(event, via, done, has_moved); });
+  if (!has_moved)
+    stage_.experiment.requests().came_to_nothing("", stage_.world.now(),
+                                                 "churn moved no VM: none had another host to go to");
+  client_.when([this, &event] { return churning_[&event] == 0; }, done);
+}
+
+// A random VM that is not migrating, and a random host with enough memory for it.
+std::optional<MigrateEvent> MigrationEvents::draw(const ChurnEvent& event) {
+  const Scenario& scenario = stage_.scenario;
+  std::map<std::string, std::string> moving = stage_.tracker.moving();
+  for (const MigrateEvent& request : unanswered_) moving[request.vm] = request.to;
+  std::vector<std::string> vms;
+  std::map<std::string, Bytes> used;
+  for (const auto& [name, vm] : scenario.vms) {
+    const std::string host = stage_.experiment.host_of(name);
+    used[host] += vm.memory;
+    if (moving.contains(name) && moving[name] != host) used[moving[name]] += vm.memory;
+    const bool selected = event.vms.empty() || std::ranges::find(event.vms, name) != event.vms.end();
+    if (selected && !moving.contains(name) && !host.empty()) vms.push_back(name);
+  }
+  if (vms.empty()) return std::nullopt;
+  MigrateEvent move;
+  move.vm = vms[random_.below(vms.size())];
+  std::vector<std::string> hosts = reached_from(scenario.topology, stage_.experiment.host_of(move.vm));
+  std::erase_if(hosts, [&](const std::string& host) {
+    return used[host] + scenario.vms.at(move.vm).memory > scenario.topology.hosts.at(host).memory;
+  });
+  if (hosts.empty()) return std::nullopt;
+  move.to = hosts[random_.below(hosts.size())];
+  move.policy = event.policy;
+  move.copy_disks = event.copy_disks;
+  if (event.post_copy.value > 0) move.post_copy = random_.chance(event.post_copy.value);
+  if (!move.post_copy && event.carry.value > 0 && random_.chance(event.carry.value)) move.carry = true;
+  return move;
+}
+
+void MigrationEvents::conclude() {
+  for (const MigrateEvent& request : unanswered_)
+    stage_.experiment.never_began(request, stage_.world.now(), never_ready);
+}
+
+}  // namespace dwcp::scenarios

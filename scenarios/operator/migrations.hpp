@@ -1,0 +1,36 @@
+// Plays the events that start or cancel single migrations. Each calls `done` when its migrations have ended.
+#pragma once
+
+#include "engine/base/random.hpp"
+#include "scenarios/operator/client.hpp"
+
+namespace dwcp::scenarios {
+
+class MigrationEvents {
+ public:
+  MigrationEvents(const Stage& stage, Client& client, std::uint64_t seed)
+      : stage_(stage), client_(client), random_(seed, "scenario.churn") {}
+
+  void play(const MigrateEvent& event, const std::string& via, const Done& done);
+  void play(const RecallEvent& event, const std::string& via, const Done& done);
+  void play(const CancelEvent& event, const std::string& via, const Done& done);
+  void play(const ChurnEvent& event, const std::string& via, const Done& done) { churn(event, via, done, false); }
+  void play(const TryPathEvent& event, const std::string& via, const Done& done);
+
+  // Records the migrations that no agent accepted before the end of the run.
+  void conclude();
+
+ private:
+  void churn(const ChurnEvent& event, const std::string& via, const Done& done, bool has_moved);
+  std::optional<MigrateEvent> draw(const ChurnEvent& event);
+  void not_accepted(const MigrateEvent& request, const std::string& from, Duration asked, const std::string& reason);
+
+  Stage stage_;
+  Client& client_;
+  Random random_;
+  std::list<MigrateEvent> unanswered_;
+  std::deque<MigrateEvent> refused_;                   // attempts refer to them
+  std::map<const ChurnEvent*, std::size_t> churning_;  // unfinished migrations
+};
+
+}  // namespace dwcp::scenarios

@@ -1,0 +1,188 @@
+#include "scenarios/operator/plans.hpp"
+
+#include <algorithm>
+
+#include "engine/base/percent.hpp"
+#include "scenarios/operator/request_bodies.hpp"
+
+namespace dwcp::scenarios {
+namespace {
+
+constexpr Duration plan_poll = std::chrono::milliseconds(250);
+constexpr Duration takeover_timeout = std::chrono::seconds(45);  // for another agent to resume a plan
+constexpr unsigned submissions_max = 16;
+
+// An agent that loses the quorum ends its plan, and cancels the moves that have not started.
+bool was_handed_off(const Json& plan) {
+  return std::ranges::any_of(plan["moves"],
+                             [](const Json& move) { return move["state"] == "cancelled" && move["took_s"].is_null(); });
+}
+
+}  // namespace
+
+void PlanEvents::play(const EvacuateEvent& event, const std::string& via, const Done& done) {
+  // An agent can plan only for hosts that are on the same networks as itself.
+  std::map<std::set<std::size_t>, std::vector<std::string>> groups;
+  for (const std::string& host : event.emptied) groups[reachability_.networks(host)].push_back(host);
+  ++evacuations_;
+  const Done group_done = after_all(groups.size(), [this, &event, done] {
+    --evacuations_;
+    if (*event.stay_closed) return done();
+    client_.when([this] { return evacuations_ == 0; },
+                 [this, &event, done] {
+                   const Done released = after_all(event.emptied.size(), done);
+                   for (const std::string& host : event.emptied) {
+                     const bool awaited = stage_.world.is_ready(host);
+                     client_.require(Client::host(host), {"POST", "/v1/hosts/" + percent_encoded(host) + "/release"},
+                                     Client::Retry::transient, awaited ? released : Done([] {}));
+                     if (!awaited) released();
+                   }
+                 });
+  });
+  for (const auto& [networks, hosts] : groups) evacuate(event, hosts, via, group_done);
+}
+
+void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::string>& hosts, const std::string& via,
+                          const Done& done) {
+  const auto first_ready = [this, candidates = via.empty() ? hosts : std::vector{via}] {
+    const auto ready =
+        std::ranges::find_if(candidates, [this](const std::string& host) { return stage_.world.is_ready(host); });
+    return ready == candidates.end() ? std::string() : *ready;
+  };
+  const auto run = std::make_shared<Run>(Run{Json::object(), first_ready, event.by, done});
+  const auto moving = stage_.tracker.moving();
+  for (const auto& [vm, ignored] : stage_.scenario.vms)
+    if (const std::string host = stage_.experiment.host_of(vm);
+        std::ranges::binary_search(hosts, host) && !moving.contains(vm))
+      expect_to_leave(*run, vm, host);
+
+  Json& request = run->request;
+  if (hosts.size() == 1)
+    request["evacuate"] = hosts.front();
+  else
+    request["evacuate_hosts"] = hosts;
+  request[event.host.empty() ? "at_once" : "at_once_per_host"] = event.at_once;
+  request["migration"] = migration_options(stage_.scenario, event);
+  if (Json first = by_priority(run->leaving); !first.empty()) request["first"] = std::move(first);
+  if (!event.to.empty() || hosts != event.emptied) {
+    request["to"].push_back(hosts.front());  // keeps the list valid if no destination is left
+    for (const auto& [host, ignored] : stage_.scenario.topology.hosts) {
+      const bool allowed = event.to.empty() || std::ranges::find(event.to, host) != event.to.end();
+      if (allowed && !std::ranges::binary_search(event.emptied, host) && reachability_.connected(hosts.front(), host))
+        request["to"].push_back(host);
+    }
+  }
+  submit(run);
+}
+
+void PlanEvents::play(const RebalanceEvent& event, const std::string& via, const Done& done) {
+  Json request{
+      {"rebalance", true}, {"at_once", event.at_once}, {"migration", migration_options(stage_.scenario, event)}};
+  submit(std::make_shared<Run>(Run{std::move(request), client_.any_host(via), {}, done}));
+}
+
+void PlanEvents::play(const PlanEvent& event, const std::string& via, const Done& done) {
+  const auto run = std::make_shared<Run>(Run{Json::object(), {}, event.by, done});
+  std::set<std::string> involved;
+  for (const PlanEvent::Move& move : event.moves) {
+    const std::string host = stage_.experiment.host_of(move.vm);
+    if (host.empty()) continue;
+    if (host != move.to) expect_to_leave(*run, move.vm, host);
+    involved.insert({host, move.to});
+    run->request["moves"].push_back({{"guest", stage_.ids.uuid.at(move.vm)}, {"to", move.to}, {"wave", move.wave}});
+  }
+  if (involved.empty()) return done();
+  const auto reached = [&](const std::string& host) {
+    return std::ranges::count_if(involved,
+                                 [&](const std::string& other) { return reachability_.connected(host, other); });
+  };
+  run->target = Client::host(via.empty() ? *std::ranges::max_element(involved, {}, reached) : via);
+  run->request["at_once_per_host"] = event.at_once;
+  run->request["migration"] = migration_options(stage_.scenario, event);
+  submit(run);
+}
+
+void PlanEvents::expect_to_leave(Run& run, const std::string& vm, const std::string& host) {
+  if (run.leaving.insert(vm).second) stage_.experiment.requests().to_leave({vm, host, stage_.world.now(), run.by, ""});
+}
+
+// The UUIDs of the VMs that have a priority, for `first`.
+Json PlanEvents::by_priority(const std::set<std::string>& vms) const {
+  std::multimap<std::pair<unsigned, Bytes>, std::string, std::greater<>> ranked;
+  for (const std::string& name : vms)
+    if (const Vm& vm = stage_.scenario.vms.at(name); vm.priority > 0)
+      ranked.emplace(std::pair(vm.priority, vm.memory), name);
+  Json uuids = Json::array();
+  for (const auto& [rank, name] : ranked) uuids.push_back(stage_.ids.uuid.at(name));
+  return uuids;
+}
+
+void PlanEvents::submit(const RunPtr& run) {
+  const auto give_up = [this, run](const std::string& reason) {
+    if (run->leaving.empty()) stage_.experiment.requests().refused(stage_.world.now(), "the plan failed: " + reason);
+    for (const std::string& vm : run->leaving) left_behind(vm, reason);
+    run->done();
+  };
+  if (++run->submissions > submissions_max)
+    return give_up("it was interrupted " + std::to_string(submissions_max) + " times");
+  Json request = run->request;
+  if (run->by && *run->by > stage_.world.now())
+    request["within_s"] = to_seconds(std::min<Duration>(*run->by - stage_.world.now(), std::chrono::weeks(1)));
+  client_.send(run->target, {"POST", "/v1/plans", request.dump()}, Client::Retry::transient,
+               [this, run, give_up](const Reply& planned) {
+                 if (!planned.ok()) return give_up(planned.reason());
+                 run->id = planned.body["id"];
+                 run->host = planned.body["host"];
+                 const Call call{"POST", "/v1/plans/" + percent_encoded(run->id) + "/run"};
+                 client_.send(Client::host(run->host), call, Client::Retry::never,
+                              [this, run, give_up](const Reply& started) {
+                                if (!started.ok() && !started.is_transient() && started.status != 404)
+                                  return give_up(started.reason());
+                                run->last_seen = stage_.world.now();
+                                follow(run);
+                              });
+               });
+}
+
+void PlanEvents::follow(const RunPtr& run) {
+  stage_.world.at(stage_.world.now() + plan_poll, [this, run] {
+    // Only in a cluster can another agent have the plan.
+    const bool missing = stage_.world.now() - run->last_seen > 4 * plan_poll || !stage_.world.is_ready(run->host);
+    const bool search = missing && stage_.scenario.cluster;
+    client_.send(search ? client_.any_host() : Client::host(run->host),
+                 {"GET", search ? "/v1/plans" : "/v1/plans?here"}, Client::Retry::never,
+                 [this, run](const Reply& reply) { on_plans(run, reply); });
+  });
+}
+
+void PlanEvents::on_plans(const RunPtr& run, const Reply& reply) {
+  for (const Json& plan : reply.body.value("plans", Json::array())) {
+    if (plan["id"] != run->id && plan["instead_of"] != run->id) continue;
+    if (plan["state"] == "planned" || was_handed_off(plan) || !stage_.world.is_ready(plan["host"])) continue;
+    run->host = plan["host"];
+    run->last_seen = stage_.world.now();
+    if (plan["state"] == "running") return follow(run);
+    const auto moving = stage_.tracker.moving();
+    for (const Json& guest : plan["stay"]) {
+      const std::string& vm = stage_.ids.vm.at(guest["uuid"]);
+      if (moving.contains(vm) || guest["host"] != stage_.experiment.host_of(vm)) continue;
+      expect_to_leave(*run, vm, guest["host"]);
+      left_behind(vm, guest["reason"]);
+    }
+    for (const Json& move : plan["moves"])
+      if (move["state"] == "failed") left_behind(stage_.ids.vm.at(move["uuid"]), move["reason"]);
+    return run->done();
+  }
+  if (stage_.scenario.cluster && stage_.world.now() - run->last_seen < takeover_timeout)
+    follow(run);
+  else
+    submit(run);  // the plan ended with its agent: the operator repeats the command
+}
+
+void PlanEvents::left_behind(const std::string& vm, const std::string& reason) {
+  stage_.world.record("scenario.left_behind",
+                      {{"vm", vm}, {"host", stage_.experiment.host_of(vm)}, {"reason", reason}});
+  stage_.experiment.requests().cannot_leave(vm, reason);
+}
+
+}  // namespace dwcp::scenarios

@@ -1,0 +1,44 @@
+#include "scenarios/operator/request_bodies.hpp"
+
+#include "engine/node/control/control_request.hpp"
+
+namespace dwcp::scenarios {
+
+Json migration_options(const Scenario& scenario, const MigrationKeys& keys) {
+  using migration::Movement;
+  node::Order order;
+  if (keys.post_copy) order.movement = Movement::post_copy;
+  if (keys.carry == true) order.movement = Movement::carried;
+  // Pass-through needs all pages.
+  if (keys.carry == false || scenario.one_page_in > 1) order.encoding = migration::Encoding::engine;
+  order.copy_disks = keys.copy_disks;
+  order.disks = {.copy = keys.only_disks,
+                 .keep = keys.keep_disks,
+                 .overwrite = keys.overwrite,
+                 .eject = keys.eject,
+                 .sync_writes = keys.sync_writes};
+  order.mode = mode::mode_named(word_of(keys.mode));
+
+  const EventPolicy& policy = keys.policy;
+  const auto if_given = [&](const char* key, auto value) {
+    return policy.given.contains(key) ? std::optional(value) : std::nullopt;
+  };
+  order.downtime_max = if_given("downtime", policy.downtime_max);
+  order.throttle_max = if_given("throttle_max", policy.throttle_max);
+  order.rounds_max = if_given("rounds_max", policy.rounds_max);
+  order.switchover_timeout = if_given("switchover_timeout", policy.switchover_timeout);
+  order.timeout = if_given("timeout", policy.timeout);
+  order.on_timeout = if_given("on_timeout", policy.on_timeout);
+  order.within = if_given("within", policy.within);
+  order.priority = if_given("priority", policy.priority);
+  // The scenario format defines these two differently from the agent's defaults.
+  order.not_converging = policy.when_not_converging;
+  if (order.on_timeout == migration::OnTimeout::post_copy && !keys.post_copy)
+    order.on_timeout = migration::OnTimeout::cancel;
+
+  Json options = Json::parse(node::order_text(order));
+  options.erase("guest");
+  return options;
+}
+
+}  // namespace dwcp::scenarios

@@ -1,0 +1,49 @@
+#include "scenarios/operator/status_check.hpp"
+
+namespace dwcp::scenarios {
+
+void StatusCheck::play(const StatusEvent& event, const std::string& via, const Done& done) {
+  if (stage_.experiment.has_liars()) return done();  // status repeats what Byzantine hosts claim
+  std::vector<std::string> hosts;
+  for (const auto& [name, ignored] : stage_.scenario.topology.hosts)
+    if (hosts.size() < agents_max && (via.empty() || via == name) && stage_.world.is_ready(name)) hosts.push_back(name);
+  const Done one_done = after_all(hosts.size(), done);
+  for (const std::string& host : hosts) ask(host, stage_.world.now() + event.within, one_done);
+}
+
+void StatusCheck::ask(const std::string& host, Duration deadline, const Done& done) {
+  if (!stage_.world.in_contact(host, host)) return done();
+  stage_.world.call(host, {"GET", "/v1/state"}, [this, host, deadline, done](const Reply& reply) {
+    const std::string difference = reply.ok() ? status_difference(reported(reply.body), actual(host)) : reply.reason();
+    const Duration now = stage_.world.now();
+    if (!difference.empty() && now < deadline)
+      return stage_.world.at(now + std::chrono::seconds(1),
+                             [this, host, deadline, done] { ask(host, deadline, done); });
+    if (!difference.empty()) stage_.experiment.found("status_agrees", now, "the status on " + host + ": " + difference);
+    done();
+  });
+}
+
+ClusterStatus StatusCheck::reported(const Json& state) const {
+  ClusterStatus status;
+  for (const Json& host : state["hosts"]) status.alive[host["name"]] = host["state"] == "alive";
+  for (const Json& guest : state["guests"])
+    if (guest["state"] == "running")
+      status.guests[stage_.ids.vm.at(guest["uuid"])] = {guest["host"], guest["protected"]};
+  return status;
+}
+
+ClusterStatus StatusCheck::actual(const std::string& observer) const {
+  ClusterStatus status;
+  for (const auto& [host, ignored] : stage_.scenario.topology.hosts)
+    if (const bool up = stage_.world.is_ready(host); !up || stage_.world.in_contact(observer, host))
+      status.alive[host] = up;
+  for (const auto& [vm, ignored] : stage_.scenario.vms) {
+    const std::string host = stage_.experiment.host_of(vm);
+    if (stage_.experiment.is_judged(vm) && (host.empty() || status.alive.contains(host)))
+      status.guests[vm] = {host, stage_.experiment.protected_vms().contains(vm)};
+  }
+  return status;
+}
+
+}  // namespace dwcp::scenarios
