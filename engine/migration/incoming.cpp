@@ -1,4 +1,5 @@
 // The destination's side of one migration, and its answers to a source that settles a former one.
+#include "engine/base/assert.hpp"
 #include "engine/base/epochs.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/migration/standstill.hpp"
@@ -311,6 +312,7 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
 }
 
 Task<void> Agent::State::clear_away(Entry entry) {
+  DWCP_ASSERT(entry.role == Role::destination && !is_settled(entry), entry.vm, entry.epoch, entry.role, entry.step);
   co_await discard(entry);
   entry.step = Step::aborted;
   co_await ledger->record(entry);
@@ -337,6 +339,8 @@ Task<void> Agent::State::take_rest(std::shared_ptr<Arrival> arrival, Offer offer
 }
 
 Task<Failure> Agent::State::let_run(Entry entry) {
+  DWCP_ASSERT(entry.role == Role::destination && entry.step == Step::owned, entry.vm, entry.epoch, entry.role,
+              entry.step);
   Failure failure;
   try {
     co_await resume(entry);

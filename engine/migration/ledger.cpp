@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/assert.hpp"
+
 namespace dwcp::migration {
 namespace {
 
@@ -93,6 +95,14 @@ CommitAnswer answer_commit(const std::optional<Entry>& known, GuestState guest) 
 
 namespace {
 
+bool step_fits_role(const Entry& entry) {
+  const Step step = entry.step;
+  if (step == Step::intent || step == Step::aborted) return true;
+  const bool of_destination = step == Step::prepared || step == Step::asked || step == Step::owned ||
+                              step == Step::serving || step == Step::refused;
+  return of_destination == (entry.role == Role::destination);
+}
+
 // Of two decisions the first that was written counts: the source's, and the destination's never to run the guest. What
 // the cluster was asked is not for the source to decide any more.
 bool contradicts(Step before, const Entry& next) {
@@ -129,12 +139,14 @@ Task<void> Ledger::record(Entry entry) {
 }
 
 Task<void> Ledger::withdraw(Entry entry) {
+  DWCP_ASSERT(entry.role == Role::source, entry.vm, entry.epoch, entry.role, entry.step);
   const auto guard = co_await writing_.lock();
   entry.step = Step::aborted;
   co_await write(std::move(entry));
 }
 
 Task<void> Ledger::write(Entry entry) {
+  DWCP_ASSERT(step_fits_role(entry), entry.vm, entry.epoch, entry.role, entry.step);
   const ByteVector bytes = encode(entry);
   const bool begins = entry.step == Step::intent;
   co_await journal_.append(bytes, begins ? room_for_the_rest() + room_after(entry, bytes) : Bytes(0));
@@ -178,6 +190,8 @@ void Ledger::apply(const Entry& entry) {
 }
 
 std::vector<ByteVector> Ledger::snapshot() const {
+  // Replaying the compacted journal must put every entry back under its key.
+  for (const auto& [key, entry] : entries_) DWCP_ASSERT(key == Key(entry), key.vm, key.epoch, entry.vm, entry.epoch);
   std::vector<ByteVector> records;
   for (const auto& [key, entry] : entries_) records.push_back(encode(entry));
   return records;

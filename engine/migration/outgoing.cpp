@@ -1,5 +1,6 @@
 // The source's side of one migration.
 #include "engine/migration/outgoing.hpp"
+#include "engine/base/assert.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::migration {
@@ -291,6 +292,7 @@ Task<void> Outgoing::listen() {
 // From the durable `committed` on the guest belongs to the destination, unless that says that it cannot run it. A
 // journal that cannot be written decides nothing: the destination has not been told, and never will be.
 Task<void> Outgoing::decide() {
+  DWCP_ASSERT(entry_.step == Step::intent, request_.vm, entry_.epoch, entry_.step);
   heed_user();  // who called it off a moment ago, and was told that it is
   decided_ = true;
   if (entry_.by_cluster) co_return co_await ask_cluster();
@@ -303,6 +305,7 @@ Task<void> Outgoing::decide() {
 }
 
 Task<void> Outgoing::hand_over() {
+  DWCP_ASSERT(entry_.step == Step::committed, request_.vm, entry_.epoch, entry_.step);
   platform::Platform& platform = agent_->platform;
   Settlement settlement = Settlement::destination_runs;
   bool answered = false;
@@ -377,6 +380,8 @@ Task<void> Outgoing::fetch_rest() {
 
 // The guest runs first; the destination is told afterwards, for as long as it takes, by a task of the agent.
 Task<void> Outgoing::roll_back(Failure why) {
+  // After `asking` or `committed` the destination may run the guest: resuming it here would run it twice.
+  DWCP_ASSERT(entry_.step == Step::intent || entry_.step == Step::aborted, request_.vm, entry_.epoch, entry_.step);
   guest_.reset();
   report_.outcome = Outcome::rolled_back;
   report_.reason = why.message();

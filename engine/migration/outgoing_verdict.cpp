@@ -2,6 +2,7 @@
 // who has it.
 #include <algorithm>
 
+#include "engine/base/assert.hpp"
 #include "engine/base/epochs.hpp"
 #include "engine/migration/outgoing.hpp"
 #include "engine/platform/deadline.hpp"
@@ -51,6 +52,7 @@ Task<void> Outgoing::give_away() {
 // From the durable `asking` on the guest runs nowhere before the cluster has said where: whatever fails, neither host
 // goes by what it believes.
 Task<void> Outgoing::ask_cluster() {
+  DWCP_ASSERT(agent_->config.arbiter != nullptr, request_.vm, entry_.epoch, entry_.step);
   platform::Platform& platform = agent_->platform;
   Entry asking = entry_;
   asking.step = Step::asking;

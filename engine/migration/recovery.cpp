@@ -1,4 +1,5 @@
 // After a restart, and after a session that broke at the wrong moment: every hand-over is brought to its one end.
+#include "engine/base/assert.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/migration/peer_paths.hpp"
 #include "engine/platform/deadline.hpp"
@@ -143,6 +144,7 @@ Task<Settlement> Agent::State::settle(Entry entry) {
 }
 
 Task<Outcome> Agent::State::conclude(Entry entry, Settlement settlement) {
+  DWCP_ASSERT(entry.role == Role::source && !is_settled(entry), entry.vm, entry.epoch, entry.role, entry.step);
   Outcome outcome = Outcome::rolled_back;
   switch (settlement) {
     case Settlement::destination_runs:
@@ -228,6 +230,7 @@ Task<void> Agent::State::settle_and_conclude(Entry entry) {
 // Nobody is there to hear that the destination runs the guest: it is at its best here, where it can run at once. But
 // for one whose pages had begun to follow it.
 Task<Entry> Agent::State::hear_verdict(Entry entry) {
+  DWCP_ASSERT(entry.role == Role::source && entry.step == Step::asking, entry.vm, entry.epoch, entry.role, entry.step);
   std::optional<Verdict> verdict = Verdict::handed_over;
   if (config.arbiter) {
     bool pages_follow = false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/acp/raft/state.hpp"
+#include "engine/base/assert.hpp"
 
 namespace dwcp::acp::raft {
 namespace {
@@ -59,6 +60,7 @@ void Core::State::send(Message message) {
   const MessageKind kind = message.kind;
   const bool rests_on_log = kind == MessageKind::append_answer || kind == MessageKind::vote_answer ||
                             kind == MessageKind::would_vote_answer || kind == MessageKind::vote;
+  DWCP_ASSERT(!is_from_leader(kind) || is_leader(), kind, role, term);
   // A leader's entries may travel while its own disk writes them, but not before its vote for itself is durable: it
   // could win the same term again, and send others.
   const bool rests_on_term = (is_from_leader(kind) || kind == MessageKind::stand) && disk.term() != term;
@@ -124,6 +126,7 @@ void Core::State::receive(Message message) {
 }
 
 void Core::State::decide(Index index) {
+  DWCP_ASSERT(index > commit && index <= log.last(), index, commit, log.last());
   if (is_leader())
     for (Index decided = commit + Index(1); decided <= index; ++decided) {
       const std::uint64_t bytes = log.at(decided).data.size();
@@ -271,6 +274,8 @@ bool Core::has_output() const {
 Output Core::take() {
   State& s = *state_;
   Output output;
+  DWCP_ASSERT(s.applied <= s.given && s.given <= s.commit, s.applied, s.given, s.commit);
+  DWCP_ASSERT(s.commit <= s.log.last(), s.commit, s.log.last());
   s.ask_for_reads();
   s.send_due();
   s.give_to_disk(output);

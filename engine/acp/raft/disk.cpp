@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "engine/base/assert.hpp"
+
 namespace dwcp::acp::raft {
 
 std::uint64_t Disk::give(Given write) {
@@ -11,6 +13,7 @@ std::uint64_t Disk::give(Given write) {
 }
 
 void Disk::hold(std::vector<Message> messages) {
+  DWCP_ASSERT(!writes_.empty(), first_number_, messages.size());
   std::vector<Message>& held = writes_.back().held;
   held.insert(held.end(), std::make_move_iterator(messages.begin()), std::make_move_iterator(messages.end()));
 }

@@ -1,5 +1,6 @@
 // Who leads: terms, votes, and the silence after which a member stands for election.
 #include "engine/acp/raft/state.hpp"
+#include "engine/base/assert.hpp"
 
 namespace dwcp::acp::raft {
 
@@ -19,6 +20,7 @@ void Core::State::begin_term(Term next_term, MemberId next_leader) {
 }
 
 void Core::State::follow(Term next_term, MemberId next_leader) {
+  DWCP_ASSERT(next_term >= term, next_term, term);
   begin_term(next_term, next_leader);
   role = Role::follower;
 }
@@ -104,6 +106,8 @@ void Core::State::on_vote_asked(const Message& message) {
   }
   send(std::move(answer));
   if (!yes || !is_meant) return;
+  // One vote per term (Raft paper, 5.2).
+  DWCP_ASSERT(vote == MemberId() || vote == message.from, vote, message.from, term);
   since_election = 0;
   vote = message.from;
 }

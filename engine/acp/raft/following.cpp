@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/acp/raft/state.hpp"
+#include "engine/base/assert.hpp"
 
 namespace dwcp::acp::raft {
 
@@ -20,6 +21,8 @@ void Core::State::on_append(Message message) {
   if (first_new && *first_new <= commit) return;  // no leader replaces what is decided
   // The log may go on after these entries, with others that this leader has not compared.
   const Index last_compared = message.index + Index(message.entries.size());
+  // A leader never overwrites its own log (Raft paper, figure 3).
+  DWCP_ASSERT(role == Role::follower, role, term);
   log.merge(std::move(message.entries));
   if (const Index known = std::min(message.commit, last_compared); known > commit) decide(known);
   answer.index = last_compared;
@@ -44,6 +47,7 @@ void Core::State::on_snapshot(const Message& message) {
     answer.index = commit;
     return send(std::move(answer));
   }
+  DWCP_ASSERT(role == Role::follower && snapshot.last.index > given, role, snapshot.last.index, given);
   log.restart(snapshot.last);
   commit = given = snapshot.last.index;
   newest_snapshot = snapshot;

@@ -2,10 +2,12 @@
 #include <algorithm>
 
 #include "engine/acp/raft/state.hpp"
+#include "engine/base/assert.hpp"
 
 namespace dwcp::acp::raft {
 
 void Core::State::lead() {
+  DWCP_ASSERT(role == Role::candidate && vote == config.self, role, vote, config.self, term);
   begin_term(term, config.self);
   role = Role::leader;
   for (Peer& peer : peers) {
@@ -23,6 +25,7 @@ void Core::State::lead() {
 }
 
 void Core::State::append(EntryKind kind, Slice data) {
+  DWCP_ASSERT(is_leader(), role, term);
   undecided_bytes += data.size();
   log.append({.term = term, .index = {}, .kind = kind, .data = std::move(data)});
 }
@@ -135,6 +138,7 @@ bool Core::State::commit_by_majority() {
   // An entry of an earlier term may be on a majority of disks and still be replaced; with one of this term it is
   // decided (paper, 5.4.2).
   if (reached <= commit || log.term(reached) != term) return false;
+  DWCP_ASSERT(is_leader(), role, term, reached);
   decide(reached);
   due_for_all(Due::news);
   return true;

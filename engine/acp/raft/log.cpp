@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/assert.hpp"
+
 namespace dwcp::acp::raft {
 
 void Log::load(Mark base, std::vector<Entry> entries) {
@@ -20,6 +22,7 @@ std::optional<Term> Log::term(Index index) const {
 std::vector<Entry> Log::copy(Index from, Index to, std::uint64_t bytes) const {
   std::vector<Entry> entries;
   if (from > to) return entries;
+  DWCP_ASSERT(from >= first() && to <= last(), from, to, first(), last());
   std::uint64_t sum = 0;
   Index end = from;
   for (; end <= to; ++end) {
@@ -60,6 +63,7 @@ void Log::merge(std::vector<Entry> entries) {
 }
 
 void Log::cut(Index from) {
+  DWCP_ASSERT(from > base_.index, from, base_.index);
   while (last() >= from) {
     bytes_ -= entries_.back().data.size();
     entries_.pop_back();
@@ -69,6 +73,7 @@ void Log::cut(Index from) {
 
 void Log::compact(Index upto) {
   if (upto <= base_.index) return;
+  DWCP_ASSERT(upto <= last(), upto, last());
   const Mark base{upto, at(upto).term};
   for (; first() <= upto; ++base_.index) {
     bytes_ -= entries_.front().data.size();

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/assert.hpp"
+
 namespace dwcp::acp::simplex {
 namespace {
 
@@ -14,6 +16,9 @@ std::uint64_t bytes_of(const Block& block) {
 }  // namespace
 
 void Chain::append(Link link) {
+  // Finalised blocks form one chain.
+  DWCP_ASSERT(link.block.parent_height == height_ && link.block.parent == digest_, link.block.height,
+              link.block.parent_height, height_);
   height_ = link.block.height;
   digest_ = link.digest;
   links_.push_back(std::move(link));

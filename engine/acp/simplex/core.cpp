@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/acp/simplex/state.hpp"
+#include "engine/base/assert.hpp"
 
 namespace dwcp::acp::simplex {
 namespace {
@@ -105,6 +106,9 @@ void Core::State::receive(Message message) {
 // Precondition: the vote contradicts none that this voter has signed before.
 void Core::State::sign(const Subject& subject) {
   const Vote vote{config.self, subject, keys->sign(statement(config.log, subject))};
+  if (const Turn* const here = subject.kind == VoteKind::checkpoint ? nullptr : find(subject.height))
+    for (const auto& earlier : here->own)
+      DWCP_ASSERT(!earlier || !contradict(*earlier, vote), subject.height, subject.kind, earlier->subject.kind);
   if (subject.kind != VoteKind::checkpoint) turn(subject.height).own[static_cast<std::size_t>(subject.kind)] = vote;
   unwritten.votes.push_back(vote);
   held.votes.push_back(vote);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/acp/simplex/state.hpp"
+#include "engine/base/assert.hpp"
 
 namespace dwcp::acp::simplex {
 
@@ -22,6 +23,8 @@ bool Core::State::learn(const Vote& vote) {
 
 // Precondition: it holds. This voter's own ones are counted when they are durable.
 void Core::State::count(const Vote& vote) {
+  DWCP_ASSERT(vote.subject.kind != VoteKind::checkpoint && vote.subject.height > chain.height(), vote.subject.kind,
+              vote.subject.height, chain.height());
   Turn& here = turn(vote.subject.height);
   if (const auto against = here.take(vote)) caught(*against, vote);
   if (here.certificate(vote.subject.kind)) return;

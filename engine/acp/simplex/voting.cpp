@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/acp/simplex/state.hpp"
+#include "engine/base/assert.hpp"
 
 namespace dwcp::acp::simplex {
 namespace {
@@ -19,12 +20,14 @@ void Core::State::go_on() {
     if (!here || (!here->certificate(VoteKind::notarise) && !here->certificate(VoteKind::skip))) break;
     enter(height + Height(1));
   }
+  DWCP_ASSERT(height > chain.height(), height, chain.height());
   vote_to_finalise();
   vote();
 }
 
 // Everybody hears why, so that all honest voters are there one delay later.
 void Core::State::enter(Height next) {
+  DWCP_ASSERT(next > height, next, height);
   if (const Turn* const left = find(height))
     for (const VoteKind kind : {VoteKind::notarise, VoteKind::skip})
       if (const auto& certificate = left->certificate(kind)) news.certificates.push_back(*certificate);
@@ -112,6 +115,8 @@ void Core::State::propose() {
     return true;
   });
   if (block.commands.empty() && !may_be_empty) return;
+  DWCP_ASSERT(leader_of(height) == config.self && follows(block), height, config.self, block.parent_height,
+              chain.height());
   unwritten.blocks.push_back(block);
   held.blocks.push_back(block);
   append(held, std::move(proof));
