@@ -24,6 +24,26 @@
 namespace dwcp::migration {
 
 enum class Role : std::uint8_t { source = 1, destination = 2 };
+
+// The hand-over's state machine. Steps in brackets are settled; `asking` and `asked` occur only if a cluster decides.
+//
+// Source:
+//   intent ----> asking ----> committed --+--> [done]        the source gave up its copy
+//     |            |                      +--> [taken_back]  the destination refused the guest, or is dead
+//     v            | cluster aborts
+//   aborted <------+
+//     +--> [rejected]                                        the destination confirmed the abort, or is dead
+//
+// Destination:
+//   intent ----> prepared ----> asked --Commit--> [owned] --guest resumed--> [serving]
+//     |            |              |                  |
+//     +------------+--------------+                  | the guest is gone, or belongs to another host
+//     | Abort, or a failed copy   |                  v
+//     v                           +-------------> [refused]
+//   [aborted]                    Commit, but no complete guest
+//
+// The source has three shortcuts: intent -> rejected if it never reached the destination; asking -> done if the cluster
+// no longer has a decision to give; committed -> aborted if recovery finds the guest running here (Ledger::withdraw).
 enum class Step : std::uint8_t {
   intent = 1,
   prepared = 2,    // destination
