@@ -1,4 +1,4 @@
-"""A folder's page: its README.md as it is, then what its public headers declare. Public are the headers that README.md names."""
+"""A folder's page: its README.md as it is, then what its public headers declare. cmake/public_headers.txt lists them."""
 
 from __future__ import annotations
 
@@ -10,19 +10,22 @@ from cpp_header import Declaration, Header
 from markdown_text import slug
 
 NAMED = re.compile(r"`(\w+)\.(hpp|\*)`")
-# From such words to the end of their paragraph headers are named that others do not include.
-PRIVATE = re.compile(r"\b(Private|Inside|Never)\b.*?(?=\n\s*\n|\Z)", re.DOTALL)
+FORWARDED = re.compile(r'^#include "(.+)"', re.MULTILINE)
 NAMES_MAX = 4  # in a heading
 
 
-def public_headers(folder: Path, readme: str) -> list[str]:
-    """File names, in the order in which they are named."""
-    names: list[str] = []
-    for match in NAMED.finditer(PRIVATE.sub("", readme)):
-        name = match[1] + ".hpp"
-        if name not in names and (folder / name).is_file():
-            names.append(name)
-    return names
+def public_headers(root: Path, folder: str) -> list[str]:
+    """File names of the directory's public headers."""
+    lines = (root / "cmake/public_headers.txt").read_text(encoding="utf-8").splitlines()
+    return [line.rpartition("/")[2] for line in lines if line.rpartition("/")[0] == folder]
+
+
+def header_text(root: Path, path: str) -> str:
+    """The header's source, or that of its target if it is a forwarding header."""
+    text = (root / path).read_text(encoding="utf-8")
+    targets = FORWARDED.findall(text)
+    forwards = len(targets) == 1 and all(line.startswith(("#", "//")) for line in text.splitlines() if line)
+    return header_text(root, targets[0]) if forwards else text
 
 
 def linked_readme(readme: str, headers: list[str]) -> str:
@@ -89,11 +92,11 @@ def header_lines(path: str, header: Header) -> list[str]:
 def folder_page(root: Path, folder: str) -> str:
     """Throws NotUnderstood, with the header's name, where a header has a form that cannot be shown."""
     readme = (root / folder / "README.md").read_text(encoding="utf-8")
-    names = public_headers(root / folder, readme)
+    names = public_headers(root, folder)
     lines = [linked_readme(readme, names).rstrip()]
     for name in names:
         try:
-            header = cpp_header.parse((root / folder / name).read_text(encoding="utf-8"))
+            header = cpp_header.parse(header_text(root, f"{folder}/{name}"))
         except cpp_header.NotUnderstood as error:
             raise cpp_header.NotUnderstood(f"{folder}/{name}: {error}") from error
         lines += header_lines(f"{folder}/{name}", header)

@@ -51,7 +51,7 @@ def collect(root: Path, program: Path) -> Pages:
             pages.files[name] = path
         elif path.name == "README.md" and folder:
             pages.texts[name] = cpp_pages.folder_page(root, folder)
-            for header in cpp_pages.public_headers(path.parent, path.read_text(encoding="utf-8")):
+            for header in cpp_pages.public_headers(root, folder):
                 pages.headers[f"{folder}/{header}"] = f"{name}#{slug(header)}"
         elif path.suffix == ".md":
             pages.texts[name] = path.read_text(encoding="utf-8")

@@ -130,9 +130,9 @@ class Project(unittest.TestCase):
             folder = readme.parent
             if folder.relative_to(ROOT).parts[0] == "build":
                 continue
-            for name in cpp_pages.public_headers(folder, readme.read_text(encoding="utf-8")):
+            for name in cpp_pages.public_headers(ROOT, folder.relative_to(ROOT).as_posix()):
                 count += 1
-                text = (folder / name).read_text(encoding="utf-8")
+                text = cpp_pages.header_text(ROOT, f"{folder.relative_to(ROOT)}/{name}")
                 with self.subTest(f"{folder.relative_to(ROOT)}/{name}"):
                     self.check(text)
         self.assertGreater(count, 100)
@@ -164,10 +164,14 @@ class Project(unittest.TestCase):
         self.assertIn("### `x`\n\n\n```cpp\nint x;\n```\n\n### `y`\n\nIn `a::b`.\n\n\n```cpp\nint y;", text)
         self.assertIn("### `z`\n\nIn the global namespace.", text)
 
-    def test_what_is_named_as_private_is_not_public(self) -> None:
-        readme = "Public: `a.hpp`. Private: `b.hpp` and\n`c.hpp`.\n\n- `d.*`\n\nNever here: `e.hpp`\n"
-        folder = ROOT / "engine/transfer"
-        self.assertEqual(cpp_pages.public_headers(folder, readme.replace("`a.", "`sender.").replace("`b.", "`wire.")), ["sender.hpp"])
+    def test_only_listed_headers_are_public(self) -> None:
+        page = cpp_pages.folder_page(ROOT, "engine/base")
+        self.assertIn("`assert.hpp`", page)
+        self.assertNotIn("## assert.hpp", page)
+
+    def test_a_forwarding_header_shows_its_target(self) -> None:
+        target = (ROOT / "engine/qemu_stream/reader.hpp").read_text(encoding="utf-8")
+        self.assertEqual(cpp_pages.header_text(ROOT, "hypervisor/qemu_stream/reader.hpp"), target)
 
 
 class Python(unittest.TestCase):

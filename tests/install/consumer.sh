@@ -16,6 +16,12 @@ if find "$work/prefix" -name '*.a' | grep -E 'libdwcp_(sim|scenario)'; then
   echo "a library that links ns-3 (GPLv2) was installed" >&2
   exit 1
 fi
+while read -r header; do
+  [[ $header == '#'* ]] || cmp "$project/$header" "$work/prefix/include/dwcp/$header" || {
+    echo "cmake/public_headers.txt lists $header, which does not exist or is not installed" >&2
+    exit 1
+  }
+done <"$work/prefix/include/dwcp/public_headers.txt"
 
 mkdir "$work/consumer"
 cp "$sources/consumer.cmake" "$work/consumer/CMakeLists.txt"
