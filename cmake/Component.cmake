@@ -13,14 +13,19 @@ function(dwcp_component name)
   set_property(GLOBAL APPEND PROPERTY DWCP_COMPONENTS dwcp_${name})
 endfunction()
 
-# dwcp_test_compilation(TARGET): compiling takes longer than running for all tests but those of tests/simulation and tests/property, which
-# are optimised a little more. The headers that all of them include are parsed once for each of the two kinds.
+# Test programs are linked with mold where it works. Released programs and sanitizer builds keep the default linker.
+if(NOT DWCP_SANITIZE)
+  find_program(DWCP_MOLD mold)
+endif()
+if(DWCP_MOLD)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold DWCP_MOLD_WORKS)
+endif()
+
+# dwcp_test_compilation(TARGET): test code is compiled with -Og and one shared precompiled header
+# (docs/decisions/0007-unity-builds.md).
 function(dwcp_test_compilation target)
-  set(kind Og)
-  if(CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/(simulation|property)(/|$)")
-    set(kind O1)
-  endif()
-  set(common test_headers_${kind})
+  set(common test_headers_Og)
   set(targets ${target})
   if(NOT TARGET ${common})
     file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/tests/nothing.cpp CONTENT "")
@@ -29,10 +34,13 @@ function(dwcp_test_compilation target)
     list(APPEND targets ${common})
   endif()
   foreach(one IN LISTS targets)
-    target_compile_options(${one} PRIVATE $<$<CONFIG:Release>:-${kind}> -fpch-preprocess)
+    target_compile_options(${one} PRIVATE $<$<CONFIG:Release>:-Og> -fpch-preprocess)
     target_link_libraries(${one} PRIVATE dwcp_options dwcp::platform GTest::gmock GTest::gtest GTest::gtest_main)
   endforeach()
   target_precompile_headers(${target} REUSE_FROM ${common})
+  if(DWCP_MOLD_WORKS)
+    target_link_options(${target} PRIVATE -fuse-ld=mold)
+  endif()
 endfunction()
 
 # dwcp_test(NAME SOURCES... [LIBS libs...] [LABELS labels...] [SLOW cases...] [TIMEOUT s] [C_MALLOC]): a GoogleTest program; every case is

@@ -5,5 +5,3 @@ dwcp_test(amst_sessions
   SOURCES acceptor_test.cpp bounds_test.cpp control_test.cpp dialer_test.cpp life_test.cpp played_peer.cpp rdma_test.cpp receiving_test.cpp
           scripted_host.cpp transport_test.cpp
   LIBS dwcp::amst dwcp::sim)
-# The tests' own code runs for milliseconds: optimising it would only take time.
-target_compile_options(test_amst_sessions PRIVATE -Og)
