@@ -21,7 +21,7 @@ docs_packages=(python3 mkdocs mkdocs-material)
 # Reports and the site are tried in a browser where the system has these; elsewhere those tests are skipped.
 browser_packages=(chromium chromium-driver python3-selenium)
 mutant_packages=(bubblewrap)
-lint_packages=(shellcheck)
+lint_packages=(git clang-format-14 clang-tidy-19 shellcheck flake8 mypy)
 
 has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
 

@@ -72,6 +72,10 @@ run_tests() {
   local preset=release excluded=slow arguments=()
   [[ ${1-} != --lab ]] || run_lab "${@:2}"
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
+  if [[ ${1-} == --nightly ]]; then
+    source "$root/cmake/launch/nightly.sh"
+    run_nightly "${@:2}"
+  fi
   for argument in "$@"; do
     case $argument in
       --help | -h) usage | sed -n '/^\.\/dwcp test/,/^\.\/dwcp fuzz/p' | sed '$d' && return 0 ;;
@@ -94,7 +98,7 @@ run_tests() {
   else
     ensure_packages program test
   fi
-  install_offered "${browser_packages[@]}" "${lint_packages[@]}"
+  install_offered "${browser_packages[@]}" shellcheck mold
   private_program etcd-server etcd
   [[ $python == OFF ]] || private_program prometheus promtool
   local options=(DWCP_BUILD_TESTS=ON DWCP_BUILD_PYTHON="$python")

@@ -15,6 +15,8 @@ endif()
 
 add_test(NAME install.ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ci.sh ${PROJECT_SOURCE_DIR})
 set_tests_properties(install.ci PROPERTIES TIMEOUT 120)
+add_test(NAME install.nightly COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/nightly.sh ${PROJECT_SOURCE_DIR})
+set_tests_properties(install.nightly PROPERTIES TIMEOUT 60)
 
 find_program(DWCP_SHELLCHECK shellcheck)
 if(DWCP_SHELLCHECK)

@@ -59,8 +59,12 @@ for part in "${parts[@]}"; do
   expect "it fails where this fails: $part" not ci "$part"
   expect "and does not say that tests passed" not grep -q 'tests passed' "$work/said"
 done
+expect "a lint finding fails it" not ci "lint "
 expect "a gate that fails" not ci "gate --baseline"
 expect "says why" says "gate: all is well"
+: >"$work/calls"
+expect "--nightly passes" "$work/.ci/run" --nightly fuzz
+expect "and runs nothing else" test "$(<"$work/calls")" = "test --nightly fuzz"
 
 [[ $failures -eq 0 ]] || { echo "$failures expectations failed"; exit 1; }
 echo "CI behaves"

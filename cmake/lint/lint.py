@@ -1,0 +1,143 @@
+"""Lint every C++, shell and Python file that cmake/lint/exempt.txt does not list."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import re
+import subprocess
+import sys
+import sysconfig
+import tempfile
+from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+EXEMPT = ROOT / "cmake/lint/exempt.txt"
+BASE_COMMIT = "cc020838"
+SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".sh": "shell", ".bash": "shell", ".py": "python", ".pyi": "python"}
+
+
+def git(*arguments: str) -> list[str]:
+    """Return the NUL-separated fields that git prints."""
+    return subprocess.check_output(["git", *arguments], text=True).split("\0")[:-1]
+
+
+def project_files() -> list[Path]:
+    """List all files that are not ignored. An empty repository makes this work in a source archive too."""
+    with tempfile.TemporaryDirectory() as empty:
+        git("init", "--quiet", "--bare", empty)
+        names = git(f"--git-dir={empty}", "--work-tree=.", "ls-files", "-z", "--others", "--exclude-standard")
+    return [path for path in map(Path, names) if path.is_file()]
+
+
+def language(path: Path) -> str | None:
+    if path.suffix in SUFFIXES:
+        return SUFFIXES[path.suffix]
+    with path.open("rb") as file:
+        shebang = re.match(rb"#!.*\b(python3?|bash|sh)\b", file.readline(200))
+    if not shebang:
+        return None
+    return "python" if shebang[1].startswith(b"python") else "shell"
+
+
+def record_moves(base: str) -> None:
+    """Exempt the new paths of exempt files that have moved since `base`, and drop paths that no longer exist."""
+    lines = EXEMPT.read_text().splitlines()
+    comments = [line for line in lines if line.startswith("#")]
+    exempt = set(lines) - set(comments)
+    fields = git("diff", "-z", "--name-status", "--find-copies=40%", "-l0", "--diff-filter=RC", base, "--")
+    for old, new in zip(fields[1::3], fields[2::3]):
+        # Git reports a move that leaves a forwarding header as a copy. A real copy is a new file.
+        moved = not Path(old).exists() or 2 * Path(old).stat().st_size < Path(new).stat().st_size
+        if moved and old in exempt and new not in exempt:
+            print(f"{old} -> {new}")
+            exempt.add(new)
+    EXEMPT.write_text("\n".join(comments + sorted(name for name in exempt if Path(name).is_file())) + "\n")
+
+
+def check(tool: list[str], *arguments: str | Path) -> str:
+    """Run a tool and return its findings, or an empty string if it passes. A missing tool is a finding."""
+    try:
+        result = subprocess.run([*tool, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    except FileNotFoundError:
+        return f"{tool[0]} is not installed\n"
+    return f"{tool[0]} failed:\n{result.stdout}" if result.returncode else ""
+
+
+def compiler_flags(files: list[Path]) -> list[str]:
+    """Return flags that parse any source without a configured build. Paths that CMake defines get a placeholder."""
+    scripts = [path for path in files if path.name == "CMakeLists.txt" or path.suffix == ".cmake"]
+    macros = {name for path in scripts for name in re.findall(r'\b(DWCP_\w+)="', path.read_text())}
+    return ["-std=c++20", "-w", f"-I{ROOT}", f"-isystem{ROOT}/build/deps/usr/include",
+            f"-isystem{sysconfig.get_path('include')}", "-DBOOST_ASIO_SEPARATE_COMPILATION",
+            "-DBOOST_ASIO_NO_DEPRECATED", *(f'-D{name}="{name}"' for name in sorted(macros))]
+
+
+def clang_tidy(files: list[Path], flags: list[str]) -> str:
+    """Check the files as one translation unit, because third-party headers take nearly all of the time."""
+    paths = [str(ROOT / path) for path in files]
+    with tempfile.NamedTemporaryFile("w", suffix=".cpp") as unit:
+        unit.writelines(f'#include "{path}"  // NOLINT\n' for path in paths)
+        unit.flush()
+        findings = check(["clang-tidy-19", "--quiet", "--config-file=.clang-tidy"],
+                         f"--header-filter=^({'|'.join(map(re.escape, paths))})$", unit.name, "--", *flags)
+    # Sources of different programs in one directory may define the same name.
+    if len(files) > 1 and re.search(r"error: (redefinition|conflicting types|.* is ambiguous)", findings):
+        return "".join(clang_tidy([path], flags) for path in files)
+    return findings
+
+
+def mypy(files: list[Path]) -> str:
+    """Check one file at a time, because scripts in different directories share module names."""
+    tool = ["mypy", "--config-file=cmake/lint/python.cfg"]
+    sources = [path for path in files if path.parts[0] != "tests" and not re.search("^test_|_test$", path.stem)]
+    return "".join(check(tool, path) for path in sources)
+
+
+def lint(files: list[Path], flags: list[str]) -> str:
+    cpp, shell, python = ([path for path in files if language(path) == name] for name in ("c++", "shell", "python"))
+    directories: dict[Path, list[Path]] = defaultdict(list)
+    for path in cpp:
+        directories[path.parent].append(path)
+    tools = [(["clang-format-14", "--style=file:.clang-format", "--dry-run", "-Werror"], cpp),
+             (["shellcheck", "--external-sources", "--exclude=SC1091"], shell),
+             (["flake8", "--config=cmake/lint/python.cfg"], python)]
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        jobs = [pool.submit(check, tool, *paths) for tool, paths in tools if paths]
+        jobs.append(pool.submit(mypy, python))
+        jobs += [pool.submit(clang_tidy, paths, flags) for paths in directories.values()]
+        return "".join(job.result() for job in jobs)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./dwcp lint", description=__doc__)
+    parser.add_argument("files", nargs="*", type=Path, metavar="FILE", help="lint only these files, even if exempt")
+    parser.add_argument("--record-moves", nargs="?", const=BASE_COMMIT, metavar="COMMIT",
+                        help="update exempt.txt for staged or committed moves since COMMIT (default: %(const)s)")
+    options = parser.parse_args()
+    for path in options.files:
+        if not path.is_file() or not language(path):
+            parser.error(f"{path}: expected a C++, shell or Python file")
+    named = [path.resolve() for path in options.files]
+    os.chdir(ROOT)
+    if options.record_moves:
+        record_moves(options.record_moves)
+        return 0
+    everything = project_files()
+    exempt = set(EXEMPT.read_text().splitlines())
+    files = [path.relative_to(ROOT) if path.is_relative_to(ROOT) else path for path in named]
+    files = files or [path for path in everything if str(path) not in exempt and language(path)]
+    if findings := lint(files, compiler_flags(everything)):
+        print(f"{findings}lint: failed (if you moved an exempt file, run ./dwcp lint --record-moves)", file=sys.stderr)
+        return 1
+    print(f"lint: {len(files)} files passed")
+    return 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except subprocess.CalledProcessError as error:
+        sys.exit(f"lint: {' '.join(error.cmd)} failed")

@@ -1,0 +1,30 @@
+#!/bin/bash
+# Tests ./dwcp test --nightly against a fake launcher whose tsan part fails. $1 is the project directory.
+set -euo pipefail
+project=$1
+root=$(mktemp -d)
+trap 'rm -rf "$root"' EXIT
+cd "$root"
+cat >dwcp <<'FAKE'
+#!/bin/bash
+echo "$*" >>calls
+[[ $2 != --tsan ]]
+FAKE
+chmod +x dwcp
+say() { echo "$*"; }
+fail() { say "$@"; exit 1; }
+source "$project/cmake/launch/test.sh"
+ln -s "$project/cmake" cmake
+
+# expect STATUS CALLS OUTPUT [PART...]
+expect() {
+  local status=0
+  : >calls
+  (run_tests --nightly "${@:4}") >output || status=$?
+  [[ $status -eq $1 && $(paste -sd, calls) == "$2" && $(<output) == *"$3"* ]] ||
+    fail "--nightly ${*:4}: status $status; $(cat calls output)"
+}
+
+expect 1 "test --asan,test --tsan,test --slow,fuzz --time 10min,test --lab" "tsan FAILED"
+expect 0 "test --lab,test --asan" "lab passed" lab asan
+expect 1 "" "unknown nightly part 'msan'" asan msan

@@ -1,0 +1,6 @@
+include(Python)
+if(DWCP_SANITIZE OR NOT DWCP_PYTHON)
+  return()
+endif()
+add_test(NAME lint.planted COMMAND ${DWCP_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_lint.py)
+set_tests_properties(lint.planted PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
