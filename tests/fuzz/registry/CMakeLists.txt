@@ -5,5 +5,5 @@ dwcp_fuzz(registry
   SOURCES fuzz_registry.cpp check.cpp
   COMPONENTS base
   PARTS engine/acp/core/answered engine/acp/core/cells engine/acp/core/commands engine/acp/core/registry engine/acp/core/rules
-        engine/acp/core/verdicts engine/acp/core/words
+        engine/acp/core/groups engine/acp/core/verdicts engine/acp/core/words
   LIBS PkgConfig::xxhash)
