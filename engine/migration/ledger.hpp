@@ -43,7 +43,7 @@ enum class Role : std::uint8_t { source = 1, destination = 2 };
 //   [aborted]                    Commit, but no complete guest
 //
 // The source has three shortcuts: intent -> rejected if it never reached the destination; asking -> done if the cluster
-// no longer has a decision to give; committed -> aborted if recovery finds the guest running here (Ledger::withdraw).
+// assigns the guest to neither host; committed -> aborted if recovery finds the guest running here (Ledger::withdraw).
 enum class Step : std::uint8_t {
   intent = 1,
   prepared = 2,    // destination
