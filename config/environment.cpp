@@ -63,7 +63,8 @@ Result<void> apply_environment(Document& document, const Shape& root, const std:
       continue;
     }
     // Other programs may have variables of that prefix; one of a section of ours is a slip.
-    if (std::ranges::none_of(sections, [&](const auto& section) { return name.starts_with(section); })) continue;
+    if (std::ranges::none_of(sections, [&key = name](const auto& section) { return key.starts_with(section); }))
+      continue;
     std::vector<std::string> names;
     for (const auto& [variable, path] : variables) names.push_back(variable);
     const std::string guess = nearest(name, names);
