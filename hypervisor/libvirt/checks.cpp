@@ -61,7 +61,7 @@ void check_is_new(virConnectPtr connection, const VmId& vm, const std::string& u
     const std::string where = "is defined here already" + std::string(off ? ", and shut off" : "");
     if (uuid == known.data())
       exists("guest '" + vm.text + "' " + where + "; its definition goes by virsh undefine " + vm.text +
-             " --keep-nvram on this host, and its disks stay");
+             " --keep-nvram --keep-tpm on this host, and its disks stay");
     exists("another guest called '" + vm.text + "' " + where + "; give one of the two another name (virsh domrename)");
   }
   const Domain twin(virDomainLookupByUUIDString(connection, uuid.c_str()));

@@ -8,9 +8,6 @@ namespace {
 using migration::GuestInfo;
 using migration::GuestState;
 
-constexpr unsigned undefine_flags = VIR_DOMAIN_UNDEFINE_MANAGED_SAVE | VIR_DOMAIN_UNDEFINE_SNAPSHOTS_METADATA |
-                                    VIR_DOMAIN_UNDEFINE_CHECKPOINTS_METADATA | VIR_DOMAIN_UNDEFINE_KEEP_NVRAM;
-
 struct State {
   int now = VIR_DOMAIN_NOSTATE, reason = 0;
 };

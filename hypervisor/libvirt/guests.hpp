@@ -9,6 +9,11 @@
 
 namespace dwcp::libvirt {
 
+// For every undefine: UEFI variables and TPM state may be on shared storage, and in use on another host.
+inline constexpr unsigned undefine_flags = VIR_DOMAIN_UNDEFINE_MANAGED_SAVE | VIR_DOMAIN_UNDEFINE_SNAPSHOTS_METADATA |
+                                           VIR_DOMAIN_UNDEFINE_CHECKPOINTS_METADATA | VIR_DOMAIN_UNDEFINE_KEEP_NVRAM |
+                                           VIR_DOMAIN_UNDEFINE_KEEP_TPM;
+
 migration::GuestState state_of(virDomainPtr domain);
 // All that run or are paused.
 std::vector<VmId> active_guests(virConnectPtr connection);

@@ -1,5 +1,6 @@
 #include "hypervisor/libvirt/pool_volumes.hpp"
 
+#include <filesystem>
 #include <pugixml.hpp>
 
 namespace dwcp::libvirt {

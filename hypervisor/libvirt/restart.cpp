@@ -9,6 +9,7 @@
 #include "hypervisor/libvirt/checks.hpp"
 #include "hypervisor/libvirt/device_names.hpp"
 #include "hypervisor/libvirt/disk_users.hpp"
+#include "hypervisor/libvirt/firmware_state.hpp"
 #include "hypervisor/libvirt/guests.hpp"
 #include "hypervisor/libvirt/objections.hpp"
 #include "hypervisor/libvirt/pool_volumes.hpp"
@@ -17,9 +18,6 @@ namespace dwcp::libvirt {
 namespace {
 
 using migration::GuestState;
-
-constexpr unsigned undefine_only = VIR_DOMAIN_UNDEFINE_MANAGED_SAVE | VIR_DOMAIN_UNDEFINE_SNAPSHOTS_METADATA |
-                                   VIR_DOMAIN_UNDEFINE_CHECKPOINTS_METADATA | VIR_DOMAIN_UNDEFINE_KEEP_NVRAM;
 
 bool is_medium(const Disk& disk) { return disk.removable && disk.use == DiskUse::read_only; }
 
@@ -76,6 +74,8 @@ std::string definition_of(virConnectPtr connection, const VmId& vm) {
     if (disk.file && disk.format == "qcow2" && !is_medium(disk))
       for (const std::filesystem::path& file : files_beneath(disk.path)) disk.beneath.push_back(file.string());
   if (const std::string tie = tie_of(vm.text, facts, network_of_disk); !tie.empty()) refuse(tie);
+  const bool transient = virDomainIsPersistent(domain.get()) == 0;
+  if (const std::string error = firmware_state_error(xml, transient, locate_state); !error.empty()) refuse(error);
   int autostart = 0;
   if (virDomainGetAutostart(domain.get(), &autostart) == 0 && autostart != 0)
     refuse("guest '" + vm.text +
@@ -98,6 +98,7 @@ std::string start_objection(virConnectPtr connection, const VmId& vm, const std:
       if (!is_medium(disk) && there == std::filesystem::file_type::not_found)
         refuse(name_of(disk) + " of guest '" + vm.text + "' is missing here");
     }
+    if (const std::string error = firmware_state_error(definition, false, locate_state); !error.empty()) refuse(error);
     check_surroundings(connection, vm, facts, memory);
   } catch (const Error& error) {
     if (virConnectIsAlive(connection) != 1) throw;
@@ -121,7 +122,7 @@ void start_anew(virConnectPtr connection, const VmId& vm, const std::string& def
   if (virConnectIsAlive(connection) != 1)
     throw Error(Errc::unreachable, "the libvirt daemon went away while it started guest '" + vm.text + "'");
   if (state_of(domain.get()) != GuestState::absent) return;  // an order before this one did it
-  if (!before) virDomainUndefineFlags(domain.get(), undefine_only);
+  if (!before) virDomainUndefineFlags(domain.get(), undefine_flags);
   if (locked)
     throw Error(Errc::ownership_conflict,
                 "a disk of guest '" + vm.text +
