@@ -21,9 +21,10 @@ constexpr std::size_t reply_size = 16, chunk_header = 20, wide_chunk_header = 32
 // Of requests, and of the chunks of replies as far as these have them.
 constexpr std::size_t flags_at = 4, type_at = 6, cookie_at = 8, from_at = 16, length_at = 24;
 
-constexpr std::uint16_t write = 1, flush = 3, trim = 4, write_zeros = 6;  // types of requests
-constexpr std::uint16_t at_once = 1 << 0, with_payload = 1 << 5;          // their flags; the second of wide ones only
-constexpr std::uint16_t last_chunk = 1 << 0;                              // a flag
+constexpr std::uint16_t write = 1, flush = 3, trim = 4, cache = 5, write_zeros = 6,
+                        block_status = 7;                         // types of requests
+constexpr std::uint16_t at_once = 1 << 0, with_payload = 1 << 5;  // their flags; the second of wide ones only
+constexpr std::uint16_t last_chunk = 1 << 0;                      // a flag
 
 inline std::uint32_t magic_of(ByteSpan message) { return load_be<std::uint32_t>(message.data()); }
 

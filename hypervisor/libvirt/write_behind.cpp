@@ -117,7 +117,9 @@ void WriteBehind::take_request() {
   const nbd::Request request(request_);
   const bool changes = request.type == nbd::write || request.type == nbd::write_zeros || request.type == nbd::trim;
   const bool possible = request.from + request.length >= request.from;
-  if (!(changes || request.type == nbd::flush) || !possible || is_own(request.cookie)) return end();
+  // Replies to these carry their own length, which a simple reply to a read does not.
+  const bool barrier = request.type == nbd::flush || request.type == nbd::block_status || request.type == nbd::cache;
+  if (!(changes || barrier) || !possible || is_own(request.cookie)) return end();
 
   Waiting waiting{.bytes = std::exchange(request_, {}),
                   .place = changes ? Place{request.from, request.from + request.length} : Place{},

@@ -108,6 +108,29 @@ TEST_F(WriteBehindTest, AReadWaitsForAllWritesAndItsDataAreNotLookedAt) {
   EXPECT_EQ(writes_.for_client(all).size(), 32u);
 }
 
+// The mirror of QEMU 10.1 asks for the block status before its first write.
+TEST_F(WriteBehindTest, BlockStatusWaitsForAllWritesAndEarlyAnswersContinue) {
+  for (const bool wide : {false, true}) {
+    const std::uint64_t before = answered_and_sent(write_of(1, 0, 512));
+    const ByteVector request =
+        nbd_request({.type = nbd::block_status, .cookie = 2, .from = 4096, .length = 512, .wide = wide});
+    writes_.from_client(request);
+    EXPECT_TRUE(writes_.for_server().empty());
+    writes_.from_server(nbd_reply(before));
+    EXPECT_EQ(writes_.for_server(), request);
+
+    const ByteVector extents = nbd_chunk(
+        {.flags = nbd::last_chunk, .type = wide ? std::uint16_t{6} : std::uint16_t{5}, .cookie = 2, .wide = wide},
+        ByteVector(wide ? 24 : 12));
+    writes_.from_server(ByteSpan(extents).first(10));
+    const std::uint64_t after = answered_and_sent(write_of(3, 0, 512));
+    writes_.from_server(ByteSpan(extents).subspan(10));
+    writes_.from_server(nbd_reply(after));
+    EXPECT_EQ(writes_.for_client(all), extents);
+    EXPECT_TRUE(writes_.settled());
+  }
+}
+
 TEST_F(WriteBehindTest, AFailureOfAnAnsweredWriteIsThrownAndLeavesItUnsettled) {
   const std::uint64_t cookie = answered_and_sent(write_of(1, 1024, 512));
   const ByteVector no_room{std::byte{0}, std::byte{0}, std::byte{0}, std::byte{28}, std::byte{0}, std::byte{0}};
