@@ -95,6 +95,14 @@ bool is_in_files(const pugi::xml_node& domain) {
 void read_memory(const pugi::xml_node& domain, DomainFacts& facts) {
   facts.memory_in_files = is_in_files(domain);
   facts.memory_plugged = !domain.child("devices").child("memory").empty();
+  for (const auto& device : domain.child("devices").children("memory")) {
+    if (!has_value(device.attribute("model"), "virtio-mem")) continue;
+    const auto amount = [&](const char* name) {  // libvirt writes KiB; the cap keeps the sum from overflowing
+      return KiB(std::min(device.child("target").child(name).text().as_ullong(), 1ULL << 40));
+    };
+    facts.memory_unplugged +=
+        amount("size") - std::min(amount("size"), std::max(amount("requested"), amount("current")));
+  }
   const auto huge = domain.child("memoryBacking").child("hugepages");
   if (!huge) return;
   facts.huge_pages = true;

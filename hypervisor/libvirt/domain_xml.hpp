@@ -28,6 +28,7 @@ struct DomainFacts {
   Bytes huge_page{0};            // 0: the host's default
   bool memory_in_files = false;  // which may have held something before
   bool memory_plugged = false;   // some of it is in devices, at addresses of their own
+  Bytes memory_unplugged{0};     // of virtio-mem devices: part of <memory>, but not backed by the host
 };
 Result<DomainFacts> read_domain(const std::string& xml);
 

@@ -63,9 +63,14 @@ HostMemory read_host_memory(const fs::path& proc, const fs::path& sys) {
   return memory;
 }
 
-Bytes free_for_guests(const HostMemory& host) { return host.available - std::min(host.available, memory_reserve); }
+Bytes free_for_guests(const HostMemory& host) {
+  Bytes free = host.available - std::min(host.available, memory_reserve);
+  for (const auto& [page_size, bytes] : host.free_huge) free += bytes;
+  return free;
+}
 
 std::string memory_objection(const std::string& vm, Bytes memory, const DomainFacts& facts, const HostMemory& host) {
+  memory -= std::min(memory, facts.memory_unplugged);
   if (facts.huge_pages) {
     const Bytes size = facts.huge_page.value > 0 ? facts.huge_page : host.huge_page;
     const auto found = host.free_huge.find(size);

@@ -20,7 +20,7 @@ struct HostMemory {
 // `proc` and `sys`: where those file systems are.
 HostMemory read_host_memory(const std::filesystem::path& proc = "/proc", const std::filesystem::path& sys = "/sys");
 
-// What guests without huge pages may take of it.
+// Includes free huge pages, which MemAvailable leaves out. memory_objection() checks the kind that a guest needs.
 Bytes free_for_guests(const HostMemory& host);
 
 std::string memory_objection(const std::string& vm, Bytes memory, const DomainFacts& facts, const HostMemory& host);

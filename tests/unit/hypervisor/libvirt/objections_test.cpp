@@ -48,5 +48,22 @@ TEST(Displays, ListenWhereTheHostHasAnAddress) {
   EXPECT_THAT(addresses_of_this_host(), Contains("127.0.0.1"));
 }
 
+TEST(HostMemory, FreeHugePagesAreCapacity) {
+  EXPECT_EQ(free_for_guests({.available = MiB(10), .free_huge = {{MiB(2), GiB(8)}, {GiB(1), GiB(2)}}}), GiB(10));
+}
+
+TEST(HostMemory, UnpluggedVirtioMemIsNotNeeded) {
+  const auto objection = [](const std::string& model, const std::string& plugged) {
+    const auto facts =
+        read_domain("<domain><devices><memory model='" + model + "'><target><size unit='KiB'>67108864</size>" +
+                    plugged + "</target></memory></devices></domain>");
+    return memory_objection("a", GiB(65), facts.value(), {.available = GiB(2)});
+  };
+  EXPECT_EQ(objection("virtio-mem", "<requested>0</requested>"), "");
+  EXPECT_THAT(objection("virtio-mem", "<requested>2097152</requested><current>0</current>"), HasSubstr("needs 3 GiB"));
+  EXPECT_THAT(objection("virtio-mem", "<requested>0</requested><current>2097152</current>"), HasSubstr("needs 3 GiB"));
+  EXPECT_THAT(objection("dimm", ""), HasSubstr("needs 65 GiB"));
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt
