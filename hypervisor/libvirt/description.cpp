@@ -85,20 +85,48 @@ bool is_mark(const std::string& name) {
   return name.empty() || (name.starts_with(mark_prefix) && is_token(name.substr(mark_prefix.size())));
 }
 
+// Older destinations ignore <encryption>, and would create a plain image. They refuse a format that they do not know.
+constexpr std::string_view encrypted_suffix = "+encrypted";
+
+Json disk_to_json(const Disk& disk, bool with_particulars) {
+  Json json{{"target", disk.target},
+            {"path", disk.path},
+            {"format", disk.format + std::string(is_encrypted(disk) ? encrypted_suffix : "")},
+            {"file", disk.file},
+            {"travels", disk.travels},
+            {"capacity_bytes", disk.capacity.value},
+            {"allocation_bytes", disk.allocation.value}};
+  if (with_particulars) json.update(particulars(disk));
+  return json;
+}
+
+Disk disk_from_json(const Json& json) {
+  Disk disk{.target = json.at("target").get<std::string>(),
+            .path = json.at("path").get<std::string>(),
+            .format = json.at("format").get<std::string>(),
+            .file = json.at("file").get<bool>(),
+            .travels = json.at("travels").get<bool>(),
+            .capacity = Bytes(whole_number(json.at("capacity_bytes"))),
+            .allocation = Bytes(whole_number(json.at("allocation_bytes")))};
+  if (disk.format.ends_with(encrypted_suffix)) disk.format.resize(disk.format.size() - encrypted_suffix.size());
+  return disk;
+}
+
+// From the XML, which sources of every version send. check_landing() reports XML that cannot be read.
+void add_encryption(Description& description) {
+  const auto facts = read_domain(description.xml);
+  if (!facts) return;
+  for (Disk& disk : description.disks)
+    for (const auto* defined : {&facts->disks, &facts->volumes})
+      if (const auto same = std::ranges::find(*defined, disk.target, &Disk::target); same != defined->end())
+        disk.encryption = same->encryption;
+}
+
 }  // namespace
 
 std::string to_text(const Description& d) {
   Json disks = Json::array();
-  for (const Disk& disk : d.disks)
-    disks.push_back({{"target", disk.target},
-                     {"path", disk.path},
-                     {"format", disk.format},
-                     {"file", disk.file},
-                     {"travels", disk.travels},
-                     {"capacity_bytes", disk.capacity.value},
-                     {"allocation_bytes", disk.allocation.value}});
-  if (d.destination_decides)
-    for (std::size_t i = 0; i < d.disks.size(); ++i) disks[i].update(particulars(d.disks[i]));
+  for (const Disk& disk : d.disks) disks.push_back(disk_to_json(disk, d.destination_decides));
   Json json{{"format", description_format},
             {"token", d.token},
             {"qemu_version", d.qemu_version},
@@ -127,14 +155,8 @@ Result<Description> parse_description(const std::string& text) {
     d.autostart = json.value("autostart", false);  // older agents do not say it
     if (!is_token(d.token)) return bad("has the token '" + d.token + "'; 16 hexadecimal digits would be right");
     if (json.at("disks").size() > disks_max) return bad("names more than " + std::to_string(disks_max) + " disks");
-    for (const Json& one : json.at("disks"))
-      d.disks.push_back({.target = one.at("target").get<std::string>(),
-                         .path = one.at("path").get<std::string>(),
-                         .format = one.at("format").get<std::string>(),
-                         .file = one.at("file").get<bool>(),
-                         .travels = one.at("travels").get<bool>(),
-                         .capacity = Bytes(whole_number(one.at("capacity_bytes"))),
-                         .allocation = Bytes(whole_number(one.at("allocation_bytes")))});
+    for (const Json& one : json.at("disks")) d.disks.push_back(disk_from_json(one));
+    add_encryption(d);
     const auto decides = json.find("destination_decides");
     if (decides == json.end()) return d;
     d.destination_decides = true;

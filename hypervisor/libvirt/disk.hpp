@@ -24,6 +24,13 @@ struct FileStamp {
   friend bool operator==(const FileStamp&, const FileStamp&) = default;
 };
 
+// A disk's <encryption> element.
+struct DiskEncryption {
+  std::string format = {};                          // "luks"; empty: not encrypted
+  std::string secret_uuid = {}, secret_usage = {};  // either names the libvirt secret
+  bool in_backing_chain = false;                    // a backing image is encrypted
+};
+
 struct Disk {
   std::string target = {};  // "vda"
   std::string path = {};    // of a file or block device on the host
@@ -42,7 +49,9 @@ struct Disk {
   std::vector<std::string> beneath = {};  // backing files
   unsigned snapshots = 0;                 // within the image
   std::string pool = {}, volume = {};     // of libvirt's storage, where the domain names them instead of a path
+  DiskEncryption encryption = {};
 };
+inline bool is_encrypted(const Disk& disk) { return !disk.encryption.format.empty(); }
 inline std::string name_of(const Disk& disk) { return "disk " + disk.target + " (" + disk.path + ")"; }
 
 // Storage that QEMU reaches by itself, without a path on the host: it never travels.

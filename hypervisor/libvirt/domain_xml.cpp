@@ -27,6 +27,18 @@ std::vector<std::string> read_backing(pugi::xml_node node) {
   return files;
 }
 
+// libvirt accepts <encryption> inside and beside <source>.
+DiskEncryption read_encryption(pugi::xml_node disk) {
+  const auto inner = disk.child("source").child("encryption");
+  const auto element = inner ? inner : disk.child("encryption");
+  DiskEncryption encryption{.format = element.attribute("format").value(),
+                            .secret_uuid = element.child("secret").attribute("uuid").value(),
+                            .secret_usage = element.child("secret").attribute("usage").value()};
+  while ((disk = disk.child("backingStore")))
+    if (disk.child("source").child("encryption")) encryption.in_backing_chain = true;
+  return encryption;
+}
+
 std::string kind_of(const pugi::xml_node& disk, const pugi::xml_node& source) {
   if (has_value(disk.attribute("type"), "network"))
     return std::string(source.attribute("protocol").as_string("unknown")) + " storage in the network";
@@ -47,6 +59,7 @@ void read_disks(const pugi::xml_node& devices, DomainFacts& facts) {
     disk.pool = source.attribute("pool").value();
     disk.volume = source.attribute("volume").value();
     disk.beneath = read_backing(node);
+    disk.encryption = read_encryption(node);
     if (!disk.path.empty())
       facts.disks.push_back(std::move(disk));
     else if (!disk.pool.empty() && !disk.volume.empty())

@@ -10,6 +10,7 @@
 #include <cerrno>
 
 #include "hypervisor/libvirt/device_names.hpp"
+#include "hypervisor/libvirt/encrypted_image.hpp"
 #include "hypervisor/libvirt/host_files.hpp"
 #include "hypervisor/libvirt/image_file.hpp"
 #include "hypervisor/libvirt/media.hpp"
@@ -235,6 +236,7 @@ Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Des
              disk.target + ")");
     if (verdict.fate != Fate::travels) continue;
     check_place(disk, offered, users, known);
+    check_encryption(connection, disk);
     agreed.copy.push_back(disk.target);
     coming.push_back(disk);
   }
@@ -250,7 +252,10 @@ Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Des
   keep(std::move(record));
   claim(vm, std::move(claims));
   for (const Disk& disk : coming) {
-    if (disk.file) make_image(disk);
+    if (disk.file && is_encrypted(disk))
+      make_encrypted_image(connection, disk);
+    else if (disk.file)
+      make_image(disk);
     if (!disk.pool.empty()) refresh_pool(connection, disk.pool);
   }
   return agreed;

@@ -112,7 +112,8 @@ std::filesystem::path Landing::raw_file_of(const std::string& served_as) {
   const std::string alias = served_as.starts_with(served_prefix) ? served_as.substr(served_prefix.size()) : served_as;
   const std::string target = disk_with_alias(approval_.xml, alias);
   for (const Disk& disk : disks_expected_)
-    if (disk.target == target) return disk.file && disk.format == "raw" ? disk.path : "";
+    if (disk.target == target)  // a hole in an encrypted image does not read as zeros
+      return disk.file && disk.format == "raw" && !is_encrypted(disk) ? disk.path : "";
   platform_.record("libvirt.disk_not_sparse",
                    {{"vm", vm_.text}, {"disk", served_as}, {"reason", "it is none of those that are to arrive"}});
   return {};

@@ -226,5 +226,32 @@ TEST_F(Host, RefusesOldSourcesThatWouldDoHarm) {
   EXPECT_EQ(refusal(offered, false), "");
 }
 
+TEST_F(Host, NeverReplacesAnEncryptedImageByAPlainOne) {
+  write(image(), "LUKS");
+  const std::string luks =
+      "<encryption format='luks'><secret type='passphrase' uuid='" + other_uuid + "'/></encryption>";
+  const std::vector<std::pair<std::string, std::string>> refusals{
+      {"/>" + luks, "secret '" + other_uuid},
+      {">" + luks + "</source>", "secret '" + other_uuid},
+      {"/><encryption format='qcow'/>", "encryption format 'qcow'"},
+      {"/><backingStore><source file='/base'>" + luks + "</source></backingStore>", "encrypted backing image"}};
+  for (const auto& [end_of_source, reason] : refusals) {
+    Description offered = offer();
+    offered.token = "0123456789abcdef";
+    offered.overwrite = true;
+    offered.xml.replace(offered.xml.find("/><target"), 2, end_of_source);
+    EXPECT_THAT(refusal(parse_description(to_text(offered)).value()), HasSubstr(reason));
+    EXPECT_EQ(read(image()), "LUKS");
+  }
+}
+
+TEST_F(Host, OffersAnEncryptedDiskInAFormatThatOlderAgentsRefuse) {
+  Description offered = offer();
+  offered.token = "0123456789abcdef";
+  offered.disks[0].encryption.format = "luks";
+  EXPECT_THAT(to_text(offered), HasSubstr(R"("format":"raw+encrypted")"));
+  EXPECT_EQ(parse_description(to_text(offered))->disks[0].format, "raw");
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt
