@@ -6,14 +6,15 @@
 #include <pugixml.hpp>
 #include <string_view>
 
+#include "hypervisor/libvirt/next_definition.hpp"
 #include "hypervisor/libvirt/rpc_frames.hpp"
+#include "hypervisor/libvirt/xml_resources.hpp"
 
 namespace dwcp::libvirt {
 namespace {
 
 constexpr std::size_t frame_header = 28;
 constexpr std::uint32_t procedure_open = 1, procedure_prepare = 303, procedure_finish = 306;
-constexpr std::string_view persistent_begin = "<persistent", persistent_end = "</persistent>";
 
 // VIR_MIGRATE_: LIVE, PERSIST_DEST, UNDEFINE_SOURCE, PAUSED, NON_SHARED_DISK, COMPRESSED, POSTCOPY, PARALLEL,
 // NON_SHARED_SYNCHRONOUS_WRITES, POSTCOPY_RESUME.
@@ -52,13 +53,6 @@ class XdrReader {
   bool failed_ = false;
 };
 
-// Reads what libvirt would read in the same text: one with a document type may define further texts of its own.
-bool load(pugi::xml_document& document, std::string_view text) {
-  while (text.ends_with('\0')) text.remove_suffix(1);
-  return document.load_buffer(text.data(), text.size(), pugi::parse_default | pugi::parse_doctype) &&
-         std::ranges::none_of(document.children(), [](const auto& node) { return node.type() == pugi::node_doctype; });
-}
-
 struct Parameter {
   std::string name, text;  // the text of one that is a text
 };
@@ -84,12 +78,6 @@ Failure refused(const std::string& what) {
   return Failure(Errc::refused, "the source's libvirt asks for something else than was offered: " + what);
 }
 
-std::string first_beyond(const std::set<std::string>& named, const std::set<std::string>& allowed) {
-  for (const std::string& one : named)
-    if (!allowed.contains(one)) return one;
-  return {};
-}
-
 std::optional<Failure> objection(const Approval& approval, const Parameter& parameter) {
   const auto same = [&](const std::string& right) -> std::optional<Failure> {
     if (parameter.text == right) return std::nullopt;
@@ -106,7 +94,7 @@ std::optional<Failure> objection(const Approval& approval, const Parameter& para
   }
   if (name == "destination_xml" || name == "persistent_xml") {
     pugi::xml_document given;
-    if (!load(given, parameter.text)) return refused("a guest whose description cannot be read");
+    if (!load_untrusted(given, parameter.text)) return refused("a guest whose description cannot be read");
     if (given.child("domain").child_value("name") != approval.vm)
       return refused("a guest named '" + std::string(given.child("domain").child_value("name")) + "'");
     const std::string more = first_beyond(named_resources(parameter.text), named_resources(approval.xml));
@@ -117,51 +105,26 @@ std::optional<Failure> objection(const Approval& approval, const Parameter& para
   return refused("parameter '" + name + "'");
 }
 
-void collect(const pugi::xml_node& node, bool all, std::set<std::string>& named);
-
 // libvirt carries what one daemon tells the other through its client as XML; whitespace between elements means nothing.
 Result<void> drop_foreign_definition(const Approval& approval, MutableByteSpan cookie, std::string& dropped) {
   const std::string text(as_text(cookie));
   if (text.empty()) return {};
-  pugi::xml_document document;
-  if (!load(document, text)) return refused("a cookie that cannot be read");
-  std::set<std::string> named;
-  for (const auto& definition : document.document_element().children("persistent")) collect(definition, false, named);
-  dropped = first_beyond(named, named_resources(approval.xml));
+  auto restricted = restrict_definition(text, approval.xml, approval.pending_xml);
+  if (!restricted) return refused("a cookie that cannot be read");
+  dropped = restricted->dropped;
   if (dropped.empty()) return {};
-  const auto begin = text.find(persistent_begin), end = text.rfind(persistent_end);
-  if (begin == std::string::npos || end == std::string::npos || end < begin)
-    return refused("a definition with '" + dropped + "'");
-  std::fill(cookie.begin() + static_cast<std::ptrdiff_t>(begin),
-            cookie.begin() + static_cast<std::ptrdiff_t>(end + persistent_end.size()), std::byte{' '});
+  const std::size_t size = text.find_last_not_of('\0') + 1;
+  if (restricted->text.size() > size) return refused("a definition with " + dropped);
+  restricted->text.resize(size, ' ');
+  std::ranges::copy(as_bytes(restricted->text), cookie.begin());
   return {};
-}
-
-void collect(const pugi::xml_node& node, bool all, std::set<std::string>& named) {
-  const std::string_view name = node.name();
-  all = all || name == "hostdev" || name.starts_with("qemu:");
-  const bool source = name == "source";
-  for (const auto& attribute : node.attributes()) {
-    const std::string_view value = attribute.value(), key = attribute.name();
-    const bool counts = all || (source && key != "index" && key != "portid") || value.starts_with('/');
-    if (counts && !value.empty() && !key.starts_with("xmlns")) named.emplace(value);
-  }
-  for (const auto& child : node.children()) {
-    const std::string_view value = child.value();
-    if (child.type() == pugi::node_element)
-      collect(child, all, named);
-    else if (value.starts_with('/'))
-      named.emplace(value);
-  }
 }
 
 }  // namespace
 
 std::set<std::string> named_resources(const std::string& domain_xml) {
   pugi::xml_document document;
-  std::set<std::string> named;
-  if (load(document, domain_xml)) collect(document.child("domain"), false, named);
-  return named;
+  return load_untrusted(document, domain_xml) ? resources_in(document.child("domain")) : std::set<std::string>();
 }
 
 Result<void> hold_to(const Approval& approval, ByteVector& call, std::string& dropped) {

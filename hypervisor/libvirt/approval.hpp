@@ -17,6 +17,7 @@ struct Approval {
   std::string connection;             // the URI under which the daemon is opened
   std::string stream_uri, disks_uri;  // where QEMU listens
   std::vector<std::string> disks;     // targets that may be written to
+  std::string pending_xml = {};       // changes for the next start that this host has checked
 };
 
 // What of a host a domain's XML names: files, devices, networks, sockets, and arguments for QEMU. Empty when it cannot
@@ -24,8 +25,7 @@ struct Approval {
 std::set<std::string> named_resources(const std::string& domain_xml);
 
 // Of a call that is a part of a migration. Errors: refused, naming what differs from the approval. A definition for
-// later starts may name more than the guest has now, as after a change that waits for a restart: it is blanked out of
-// the call, and libvirt defines the guest as it runs; `dropped` says what it named.
+// later starts is cut down to what was approved (next_definition.hpp); `dropped` says what was removed.
 Result<void> hold_to(const Approval& approval, ByteVector& call, std::string& dropped);
 
 }  // namespace dwcp::libvirt

@@ -70,6 +70,27 @@ void check_is_new(virConnectPtr connection, const VmId& vm, const std::string& u
            "'; give one of the two another");
 }
 
+void check_networks(virConnectPtr connection, const DomainFacts& facts, const std::string& context) {
+  for (const std::string& bridge : facts.bridges)
+    if (!std::filesystem::exists("/sys/class/net/" + bridge)) refuse("there is no bridge '" + bridge + "'" + context);
+  for (const std::string& name : facts.networks) {
+    const virNetworkPtr network = virNetworkLookupByName(connection, name.c_str());
+    const bool active = network && virNetworkIsActive(network) == 1;
+    if (network) virNetworkFree(network);
+    if (!active) refuse("there is no active network '" + name + "'" + context);
+  }
+}
+
+void check_pending(virConnectPtr connection, const VmId& vm, const std::string& pending_xml) {
+  if (pending_xml.empty()) return;
+  const DomainFacts pending = read_domain(pending_xml).value();
+  const std::string undo = "undo that change (virsh edit " + vm.text + ")";
+  if (!pending.immobile.empty())
+    refuse("at its next start, guest '" + vm.text + "' takes " + pending.immobile.front() +
+           ", whose address means another device here; " + undo);
+  check_networks(connection, pending, ", which the guest needs at its next start; create it, or " + undo);
+}
+
 }  // namespace
 
 void check_versions(virConnectPtr connection) {
@@ -117,6 +138,7 @@ void check_landing(virConnectPtr connection, const std::string& host_uuid, const
            "in libvirtd.conf on one of them (uuidgen makes one), and restart its libvirtd");
   check_is_new(connection, vm, facts->uuid);
   check_surroundings(connection, vm, *facts, memory);
+  check_pending(connection, vm, offered.pending_xml);
 }
 
 void check_surroundings(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, Bytes memory) {
@@ -125,14 +147,7 @@ void check_surroundings(virConnectPtr connection, const VmId& vm, const DomainFa
   if (const auto objection = display_objection(facts.displays, addresses_of_this_host()); !objection.empty())
     refuse(objection);
   check_machine(connection, facts);
-  for (const std::string& bridge : facts.bridges)
-    if (!std::filesystem::exists("/sys/class/net/" + bridge)) refuse("there is no bridge '" + bridge + "'");
-  for (const std::string& name : facts.networks) {
-    const virNetworkPtr network = virNetworkLookupByName(connection, name.c_str());
-    const bool active = network && virNetworkIsActive(network) == 1;
-    if (network) virNetworkFree(network);
-    if (!active) refuse("there is no active network '" + name + "'");
-  }
+  check_networks(connection, facts, "");
 }
 
 }  // namespace dwcp::libvirt

@@ -122,6 +122,17 @@ void add_encryption(Description& description) {
         disk.encryption = same->encryption;
 }
 
+void read_pending(const Json& json, Description& description) {
+  description.pending_xml = json.at("xml").get<std::string>();
+  if (json.at("disks").size() > disks_max)
+    throw Error(Errc::protocol_error, "more than " + std::to_string(disks_max) + " disks are pending");
+  for (const Json& one : json.at("disks")) {
+    Disk& disk = description.pending_disks.emplace_back(disk_from_json(one));
+    read_particulars(one, disk);
+    if (!is_mark(disk.mark)) throw Error(Errc::protocol_error, "'" + disk.mark + "' is not a valid mark");
+  }
+}
+
 }  // namespace
 
 std::string to_text(const Description& d) {
@@ -136,6 +147,10 @@ std::string to_text(const Description& d) {
   if (d.destination_decides)
     json["destination_decides"] = {
         {"copy_storage", d.copy_storage}, {"overwrite", d.overwrite}, {"eject", d.eject}, {"host_uuid", d.host_uuid}};
+  if (!d.pending_xml.empty()) {
+    json["pending"] = {{"xml", d.pending_xml}, {"disks", Json::array()}};
+    for (const Disk& disk : d.pending_disks) json["pending"]["disks"].push_back(disk_to_json(disk, true));
+  }
   return json.dump();
 }
 
@@ -157,6 +172,7 @@ Result<Description> parse_description(const std::string& text) {
     if (json.at("disks").size() > disks_max) return bad("names more than " + std::to_string(disks_max) + " disks");
     for (const Json& one : json.at("disks")) d.disks.push_back(disk_from_json(one));
     add_encryption(d);
+    if (json.contains("pending")) read_pending(json.at("pending"), d);
     const auto decides = json.find("destination_decides");
     if (decides == json.end()) return d;
     d.destination_decides = true;

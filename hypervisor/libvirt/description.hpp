@@ -23,6 +23,9 @@ struct Description {
   bool destination_decides = false;
   bool copy_storage = false, overwrite = false, eject = false;  // as the user said
   std::string host_uuid = {};                                   // of the source
+  // Changes for the next start (next_definition.hpp), and their disks. Older agents neither send nor read them.
+  std::string pending_xml = {};
+  std::vector<Disk> pending_disks = {};
 };
 
 std::string to_text(const Description&);

@@ -4,9 +4,9 @@
 
 #include <array>
 #include <pugixml.hpp>
-#include <sstream>
 
 #include "hypervisor/libvirt/objections.hpp"
+#include "hypervisor/libvirt/xml_resources.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -17,12 +17,6 @@ constexpr const char* staging_pool_name = "dwcp-new-image";
 constexpr const char* staged_volume_name = "image";
 // qemu-img's PBKDF benchmark fails at random where the kernel accounts CPU time in coarse ticks.
 constexpr int create_attempts_max = 5;
-
-std::string serialized(const pugi::xml_document& document) {
-  std::ostringstream text;
-  document.save(text, "", pugi::format_raw | pugi::format_no_declaration);
-  return text.str();
-}
 
 std::string find_secret_uuid(virConnectPtr connection, const Disk& disk) {
   const std::string &uuid = disk.encryption.secret_uuid, &usage = disk.encryption.secret_usage;

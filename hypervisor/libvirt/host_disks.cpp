@@ -14,6 +14,7 @@
 #include "hypervisor/libvirt/host_files.hpp"
 #include "hypervisor/libvirt/image_file.hpp"
 #include "hypervisor/libvirt/media.hpp"
+#include "hypervisor/libvirt/next_definition.hpp"
 #include "hypervisor/libvirt/objections.hpp"
 #include "hypervisor/libvirt/pool_volumes.hpp"
 
@@ -28,13 +29,7 @@ fs::path real_path(const std::string& path) {
   return failed ? fs::path(path) : real;
 }
 
-// At the source: how large it is, and what tells it from others.
-void examine(virDomainPtr domain, Disk& disk) {
-  virDomainBlockInfo info{};
-  if (virDomainGetBlockInfo(domain, disk.target.c_str(), &info, 0) < 0)
-    throw_last(Errc::hypervisor_failed, name_of(disk));
-  disk.capacity = Bytes(info.capacity);
-  disk.allocation = Bytes(info.allocation);
+void identify(Disk& disk) {
   if (disk.file) {
     disk.stamp = stamp_of(disk.path);
     disk.network = network_file_system(disk.path);
@@ -44,6 +39,30 @@ void examine(virDomainPtr domain, Disk& disk) {
     disk.names = std::move(facts.names);
     disk.network = std::move(facts.network);
   }
+}
+
+// At the source: how large it is, and what tells it from others.
+void examine(virDomainPtr domain, Disk& disk) {
+  virDomainBlockInfo info{};
+  if (virDomainGetBlockInfo(domain, disk.target.c_str(), &info, 0) < 0)
+    throw_last(Errc::hypervisor_failed, name_of(disk));
+  disk.capacity = Bytes(info.capacity);
+  disk.allocation = Bytes(info.allocation);
+  identify(disk);
+}
+
+// A pending volume need not exist yet. Without a path it is not offered, and the destination does not confirm it.
+std::vector<Disk> identify_pending(virConnectPtr connection, const std::string& pending_xml) {
+  if (pending_xml.empty()) return {};
+  DomainFacts facts = read_domain(pending_xml).value();
+  for (Disk& volume : facts.volumes) {
+    volume.path = volume_path(connection, volume.pool, volume.volume);
+    std::error_code ignored;
+    volume.file = !fs::is_block_file(volume.path, ignored);
+    if (!volume.path.empty()) facts.disks.push_back(volume);
+  }
+  for (Disk& disk : facts.disks) identify(disk);
+  return facts.disks;
 }
 
 // A guest's own leftover: as it was when the guest went, or half-written for it, by an agent on this very kernel.
@@ -123,8 +142,16 @@ std::unique_ptr<SharedMarks> HostDisks::describe(virDomainPtr domain, DomainFact
   find_volumes(virDomainGetConnect(domain), facts);
   for (Disk& disk : facts.disks) examine(domain, disk);
   apply_choice(facts, options);
-  auto marks = std::make_unique<SharedMarks>(facts.disks, random, options_.state / "marks");
-  description.disks = std::move(facts.disks);
+  const std::string inactive =
+      text_of(virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_INACTIVE | VIR_DOMAIN_XML_MIGRATABLE));
+  if (inactive.empty()) throw_last(Errc::hypervisor_failed, "the guest's definition for its next start");
+  description.pending_xml = pending_changes(description.xml, inactive);
+  std::vector<Disk> all = identify_pending(virDomainGetConnect(domain), description.pending_xml);
+  all.insert(all.begin(), facts.disks.begin(), facts.disks.end());
+  auto marks = std::make_unique<SharedMarks>(all, random, options_.state / "marks");
+  const auto first_pending = all.begin() + std::ssize(facts.disks);
+  description.disks.assign(all.begin(), first_pending);
+  description.pending_disks.assign(first_pending, all.end());
   description.destination_decides = true;
   description.copy_storage = options.copy_disks;
   description.overwrite = options.disks.overwrite;
@@ -211,6 +238,42 @@ void HostDisks::check_room(const std::vector<Disk>& coming) const {
   if (objection.empty()) return;
   refuse(objection +
          (options_.overcommit ? "" : "; libvirt.overcommit of that agent takes no account of what disks may grow to"));
+}
+
+bool HostDisks::has_pending_disk(virConnectPtr connection, const Description& offered,
+                                 const std::string& target) const {
+  const auto disk = std::ranges::find(offered.pending_disks, target, &Disk::target);
+  if (disk == offered.pending_disks.end()) return false;
+  if (!disk->volume.empty() && !volume_objection(connection, *disk).empty()) return false;
+  if (!disk->volume.empty() && !disk->path.starts_with('/')) return true;  // of a network pool, such as RBD
+  if (!disk->removable && std::ranges::count(offered.disks, disk->path, &Disk::path) > 0)
+    return true;  // take_in() checks it
+  const Sight sight = look(*disk);
+  if (sight.sharing == Sharing::one) return true;
+  return sight.exists && disk->use == DiskUse::read_only &&
+         (disk->removable || !user_of(disk->path, disk_users(connection)));
+}
+
+std::string HostDisks::approve_pending(virConnectPtr connection, const Description& offered) const {
+  if (offered.pending_xml.empty()) return {};
+  const DomainFacts running = read_domain(offered.xml).value(), pending = read_domain(offered.pending_xml).value();
+  std::vector<std::string> unconfirmed;
+  const auto leave_out = [&](const std::string& target, const std::string& source, bool removable) {
+    const bool replaces = std::ranges::count(offered.disks, target, &Disk::target) > 0 ||
+                          std::ranges::count(running.remote_disks, target, &RemoteDisk::target) > 0;
+    if (replaces && !removable)
+      refuse(
+          "at the guest's next start, disk " + target + " changes to " + source +
+          ", which this host does not share with the source; restart the guest first, or undo the change (virsh edit)");
+    unconfirmed.push_back(target);
+  };
+  for (const auto* disks : {&pending.disks, &pending.volumes})
+    for (const Disk& disk : *disks)
+      if (!has_pending_disk(connection, offered, disk.target))
+        leave_out(disk.target, disk.path.empty() ? "volume " + disk.volume : disk.path, disk.removable);
+  for (const RemoteDisk& disk : pending.remote_disks)
+    if (disk.kind.ends_with(" storage")) leave_out(disk.target, disk.kind, false);  // a device of the source host
+  return without_disks(offered.pending_xml, unconfirmed);
 }
 
 Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Description& offered, bool copies_all) {

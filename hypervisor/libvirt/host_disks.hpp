@@ -34,6 +34,9 @@ class HostDisks {
 
   // ---- at the destination
 
+  // The guest's pending changes, less the added disks and media that are not the same storage on this host. Throws
+  // Error(refused) if such a disk is to replace one of the running guest.
+  std::string approve_pending(virConnectPtr connection, const Description& offered) const;
   // Decides which of the guest's disks travel, and makes their files. `copies_all`: MoveOptions::copy_disks of a source
   // that does not do as agreed. Throws Error(refused) naming the disk, what is wrong, and what would help.
   Agreement take_in(virConnectPtr connection, const VmId& vm, const Description& offered, bool copies_all);
@@ -57,6 +60,7 @@ class HostDisks {
 
  private:
   Sight look(const Disk& disk) const;
+  bool has_pending_disk(virConnectPtr connection, const Description& offered, const std::string& target) const;
   void check_place(const Disk& disk, const Description& offered, const std::vector<DiskUser>& users,
                    const std::optional<DiskRecord>& known) const;
   void check_room(const std::vector<Disk>& coming) const;

@@ -162,12 +162,10 @@ Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
   const std::string secret = token(platform_), mark = token(platform_);
   const auto ask = [vm, options, secret, mark, this](virConnectPtr connection) {
     const Domain domain = must_find(connection, vm);
-    char* raw = virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_MIGRATABLE);
-    if (!raw) throw_last(Errc::hypervisor_failed, "guest '" + vm.text + "'");
     Description description;
     description.token = secret;
-    description.xml = raw;
-    std::free(raw);
+    description.xml = text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_MIGRATABLE));
+    if (description.xml.empty()) throw_last(Errc::hypervisor_failed, "guest '" + vm.text + "'");
     description.qemu_version = qemu_version_of(connection, vm);
     const auto qemu = [&] {
       const auto process = process_of(vm);
@@ -247,20 +245,22 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   const auto check = [vm, description, offer, this](virConnectPtr connection) {
     const Capabilities host = calls_.capabilities(connection);
     Agreement agreed;
+    Approval checked;
     if (!offer.options.recover) {
       const bool zstd = knows_zstd(connection);
       check_landing(connection, host.host_uuid, vm, description, offer.guest.memory);
+      checked.pending_xml = disks_.approve_pending(connection, description);
       agreed = disks_.take_in(connection, vm, description, offer.options.copy_disks);
       agreed.zstd = zstd;
       host_start_.expect(vm, read_domain(description.xml).value().uuid, description.autostart);
     }
-    return std::pair(user_of_qemu(host, description.xml).value_or(QemuProcess{0, geteuid(), getegid()}), agreed);
+    const QemuProcess user = user_of_qemu(host, description.xml).value_or(QemuProcess{0, geteuid(), getegid()});
+    return std::tuple(user, agreed, checked);
   };
   if (offer.options.recover) co_await wait_until_broken(vm);
-  const auto [qemu, agreed] = co_await calls_.run(check);
+  auto [qemu, agreed, approval] = co_await calls_.run(check);
   refused_.erase(vm);
   const Paths paths(config_.runtime, description.token);
-  Approval approval;
   approval.vm = vm.text;
   approval.xml = description.xml;
   approval.connection = plain_uri(calls_.uri());

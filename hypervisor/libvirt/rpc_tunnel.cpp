@@ -60,10 +60,11 @@ RpcVerdict RpcTunnel::judge(ByteVector& call) {
   std::string dropped;
   if (const auto held = hold_to(approval_, call, dropped); held.has_error()) throw Error(held.error());
   if (!dropped.empty())
-    platform_.record("libvirt.definition_dropped",
-                     {{"vm", approval_.vm},
-                      {"reason", "its definition for the next start names '" + dropped +
-                                     "', which it does not have now; it is defined as it runs"}});
+    platform_.record(
+        "libvirt.definition_dropped",
+        {{"vm", approval_.vm},
+         {"reason", "removed from its definition for the next start, because this host cannot confirm it: " + dropped +
+                        "; check the guest with virsh edit " + approval_.vm}});
   return verdict;
 }
 

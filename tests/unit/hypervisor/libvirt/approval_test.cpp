@@ -4,6 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+
+#include "hypervisor/libvirt/next_definition.hpp"
 #include "tests/fuzz/libvirt/check.hpp"
 
 namespace dwcp::libvirt {
@@ -134,30 +137,68 @@ TEST_F(Held, TheDaemonIsOpenedAsItsAgentDoes) {
   EXPECT_TRUE(open(""));
 }
 
-TEST_F(Held, ADefinitionForLaterThatNamesMoreIsBlankedOut) {
-  const std::string foreign = with(domain_xml(), "/dev/vg/data", "/dev/sda");
-  Texts texts = right;
-  texts.emplace_back("destination_name", "web-1");
-  Call call{
-      .procedure = finish_call_3,
-      .texts = texts,
-      .cookie = "<qemu-migration><name>web-1</name><persistent>" + foreign + "</persistent></qemu-migration>" + '\0'};
-  ByteVector frame = frame_of(call);
-  const std::size_t size = frame.size();
-  ASSERT_FALSE(hold_to(approval, frame, dropped).has_error());
-  EXPECT_EQ(dropped, "/dev/sda");
-  EXPECT_EQ(frame.size(), size);
-  EXPECT_THAT(std::string(as_text(frame)), Not(HasSubstr("/dev/sda")));
-  EXPECT_THAT(std::string(as_text(frame)), HasSubstr("<name>web-1</name>  "));
-  ByteVector again = frame;
-  ASSERT_FALSE(hold_to(approval, again, dropped).has_error());
-  EXPECT_EQ(again, frame);
+class NextDefinition : public Held {
+ protected:
+  static std::string captured(const std::string& name) {
+    std::ifstream file(DWCP_SOURCE_DIR "/tests/unit/hypervisor/libvirt/captured/" + name);
+    std::string text;
+    std::getline(file, text, '\0');
+    return text;
+  }
+  // The call as the destination's daemon receives it.
+  std::string relayed(const std::string& text, const std::string& approved_pending = "") {
+    Approval approved = approval;
+    approved.xml = running;
+    approved.pending_xml = approved_pending;
+    ByteVector frame =
+        frame_of({.procedure = finish_call_3, .texts = {{"destination_name", "web-1"}}, .cookie = text + '\0'});
+    EXPECT_FALSE(hold_to(approved, frame, dropped).has_error());
+    std::string dropped_again;
+    EXPECT_FALSE(hold_to(approved, frame, dropped_again).has_error());
+    EXPECT_EQ(dropped_again, "");
+    return std::string(as_text(frame));
+  }
 
-  call.cookie = "<qemu-migration><persistent>" + domain_xml() + "</persistent></qemu-migration>";
-  frame = frame_of(call);
-  again = frame;
-  ASSERT_FALSE(hold_to(approval, again, dropped).has_error());
-  EXPECT_EQ(again, frame) << "what the guest has already may stay";
+  const std::string running = captured("running.xml"), cookie = captured("cookie.xml");
+  const std::string pending = pending_changes(running, captured("inactive.xml"));
+};
+
+TEST_F(NextDefinition, OnlyFurtherResourcesArePending) {
+  EXPECT_THAT(named_resources(pending), ::testing::ElementsAre("/var/lib/libvirt/images/data.raw", "br0"));
+  EXPECT_EQ(pending_changes(running, running), "");
+}
+
+TEST_F(NextDefinition, ABackingFileThatBecomesTheDiskIsPending) {
+  const std::string overlay = with(running, "<backingStore/>", "<backingStore><source file='/base'/></backingStore>");
+  EXPECT_THAT(pending_changes(overlay, with(running, "/var/lib/libvirt/images/root.raw", "/base")), HasSubstr("/base"));
+}
+
+TEST_F(NextDefinition, ApprovedChangesPassUnchanged) {
+  EXPECT_THAT(relayed(cookie, pending), HasSubstr(cookie));
+  EXPECT_EQ(dropped, "");
+}
+
+TEST_F(NextDefinition, AnUnconfirmedDiskIsRemovedAndOtherChangesStay) {
+  for (const std::string& approved : {without_disks(pending, {"vdb"}), std::string()}) {
+    const std::string call = relayed(cookie, approved);
+    EXPECT_EQ(dropped, "disk vdb (/var/lib/libvirt/images/data.raw)");
+    EXPECT_THAT(call, Not(HasSubstr("data.raw")));
+    for (const char* kept : {">262144</memory>", "br0", "root.raw"}) EXPECT_THAT(call, HasSubstr(kept));
+  }
+}
+
+TEST_F(NextDefinition, AnUnconfirmedMediumLeavesAnEmptyDrive) {
+  const std::string drive = "<disk device='cdrom'><source file='/cd.iso'/><target dev='hda'/></disk>";
+  EXPECT_THAT(relayed(with(cookie, "</devices>", drive + "</devices>"), pending),
+              ::testing::AllOf(HasSubstr("hda"), Not(HasSubstr("/cd.iso"))));
+}
+
+TEST_F(NextDefinition, AnyOtherUnconfirmedResourceRemovesTheDefinition) {
+  for (const std::string& changed :
+       {with(cookie, "root.raw", "other"), with(cookie, "</os>", "<nvram>/other</nvram></os>")}) {
+    EXPECT_THAT(relayed(changed, pending), Not(HasSubstr("<domain")));
+    EXPECT_THAT(dropped, HasSubstr("/other', and with it all pending changes"));
+  }
 }
 
 TEST_F(Held, WhatCannotBeReadIsRefused) {

@@ -253,5 +253,25 @@ TEST_F(Host, OffersAnEncryptedDiskInAFormatThatOlderAgentsRefuse) {
   EXPECT_EQ(parse_description(to_text(offered))->disks[0].format, "raw");
 }
 
+TEST_F(Host, ApprovesAPendingDiskOnlyIfItIsTheSameStorage) {
+  const Disk next = disk(image("next.raw"));
+  const auto approved = [&](const std::string& target) {
+    Description offered = offer();
+    offered.token = "0123456789abcdef";
+    offered.pending_xml = "<domain><devices><disk><source file='" + next.path + "'/><target dev='" + target +
+                          "'/></disk></devices></domain>";
+    offered.pending_disks.emplace_back(next).target = target;
+    return disks_->approve_pending(connection_.get(), parse_description(to_text(offered)).value()).find(next.path) !=
+           std::string::npos;
+  };
+  EXPECT_FALSE(approved("vdb"));
+  write(next.path, "another guest's");
+  EXPECT_FALSE(approved("vdb"));
+  EXPECT_THROW(approved("vda"), Error) << "it replaces a disk of the running guest";
+  write(image(next.mark), "");
+  EXPECT_TRUE(approved("vdb"));
+  EXPECT_TRUE(approved("vda"));
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt
