@@ -1,5 +1,7 @@
 #include "engine/acp/etcd/client.hpp"
 
+#include <algorithm>
+
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::acp::etcd {
@@ -8,12 +10,29 @@ namespace {
 constexpr std::size_t waiting_connections_max = 4;  // to one endpoint
 constexpr std::size_t read_size = 64 * 1024;
 // gRPC's codes (google.rpc.Code), as the gateway passes them on.
-enum : int { invalid_argument = 3, permission_denied = 7, resource_exhausted = 8, unauthenticated = 16 };
+enum : int { invalid_argument = 3, permission_denied = 7, out_of_range = 11, unauthenticated = 16 };
+constexpr unsigned http_too_many_requests = 429;  // also what the gateway makes of NOSPACE
+constexpr int attempts_max = 4;                   // of one request at one endpoint
+constexpr Duration first_back_off = std::chrono::milliseconds(100);
 constexpr std::string_view authenticate_path = "/v3/auth/authenticate";
+
+// Failures that can be one member's alone, such as its expired certificate.
+bool is_member_refusal(const ErrorCode& code) {
+  return code == Errc::untrusted || code == Errc::version_mismatch || code == Errc::out_of_budget;
+}
 
 // Not answered, or by one that cannot decide: another endpoint may know more.
 bool goes_elsewhere(const ErrorCode& code) {
-  return code == Errc::unreachable || code == Errc::timed_out || code == Errc::protocol_error;
+  return code == Errc::unreachable || code == Errc::timed_out || code == Errc::protocol_error ||
+         is_member_refusal(code);
+}
+
+// Several errors share a code; etcd's own client tells them apart by their texts, too (rpctypes/error.go).
+bool says(const Refusal& why, std::string_view text) { return why.message.find(text) != std::string::npos; }
+
+// Tokens expire, a change to any user or role outdates them, and authentication can be enabled at any time.
+bool needs_new_token(const Refusal& why) {
+  return why.code == unauthenticated || says(why, "revision of auth store is old") || says(why, "user name is empty");
 }
 
 }  // namespace
@@ -55,8 +74,10 @@ Task<Client::ConnectionPtr> Client::connect(std::size_t endpoint) {
       platform::Stream stream = co_await platform_.connect(place, options, platform_.control());
       if (!address.tls) co_return in_plain_text(std::move(stream));
       co_return co_await tls_->secure(platform_, std::move(stream), address);
+    } catch (const Error& error) {
+      failure = Failure(error.code() == Errc::untrusted ? Errc::untrusted : Errc::unreachable, error.detail());
     } catch (const boost::system::system_error& error) {
-      if (error.code() == asio::error::operation_aborted || error.code() == Errc::untrusted) throw;
+      if (error.code() == asio::error::operation_aborted) throw;
       failure = Failure(Errc::unreachable, to_string(place) + ": " + error.code().message());
     }
   }
@@ -67,7 +88,7 @@ std::string Client::request(std::size_t endpoint, const std::string& path, const
   const Address& address = endpoints_[endpoint];
   std::string text = "POST " + path + " HTTP/1.1\r\nHost: " + to_string(address).substr(address.tls ? 8 : 7) +
                      "\r\nContent-Type: application/json\r\nContent-Length: " + std::to_string(body.size()) + "\r\n";
-  if (!token_.empty() && path != authenticate_path) text += "Authorization: " + token_ + "\r\n";
+  if (token_ && !token_->empty() && path != authenticate_path) text += "Authorization: " + *token_ + "\r\n";
   return text + "\r\n" + body;
 }
 
@@ -109,18 +130,32 @@ Error Client::refusal(std::size_t endpoint, const Reply& reply) const {
   const std::string where = "etcd at " + to_string(endpoints_[endpoint]);
   const std::string prefix = "/dwcp/" + config_.cluster + "/";
   const Refusal why = parse_refusal(reply.body);
-  if (why.code == resource_exhausted)
-    return {Errc::storage_full,
-            where + " has no room: " + why.message + "; compact and defragment it, then etcdctl alarm disarm"};
+  if (says(why, "database space exceeded"))
+    return {Errc::storage_full, where + " has no room (NOSPACE): " + why.message +
+                                    "; compact and defragment it, then etcdctl alarm disarm"};
+  if (reply.status == http_too_many_requests)
+    return {Errc::out_of_budget,
+            where + " is rate limiting requests: " + why.message + "; reduce its load, or give it faster disks"};
+  if (why.code == out_of_range) return {Errc::not_found, where + " does not have the revision: " + why.message};
+  if (says(why, "CommonName of client"))
+    return {Errc::untrusted, where +
+                                 " has authentication enabled, and its gateway then rejects client certificates with a "
+                                 "common name; issue one without a CN"};
   if (why.code == permission_denied)
     return {Errc::refused, where + " does not let user '" + config_.user + "' write below " + prefix +
                                "; etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix};
-  if (why.code == unauthenticated || (why.code == invalid_argument && config_.user.empty()))
+  if (needs_new_token(why) && config_.user.empty())
     return {Errc::untrusted,
             where + " wants to know who asks: " + why.message + "; give a user of it, and the password"};
-  if (why.code == invalid_argument)
+  if (needs_new_token(why))
+    return {Errc::untrusted, where + " rejects new tokens of user '" + config_.user + "': " + why.message +
+                                 "; check its --auth-token option and its clock"};
+  if (says(why, "authentication failed"))
     return {Errc::untrusted,
             where + " refuses user '" + config_.user + "': " + why.message + "; etcdctl user passwd " + config_.user};
+  if (why.code == invalid_argument)
+    return {Errc::refused, where + " rejects the request: " + why.message +
+                               "; --max-txn-ops and --max-request-bytes must not be below their defaults"};
   if (reply.status == 404)
     return {Errc::version_mismatch, where +
                                         " does not know what is asked; dwcp needs etcd 3.4 or later, with "
@@ -131,6 +166,11 @@ Error Client::refusal(std::size_t endpoint, const Reply& reply) const {
 Task<std::string> Client::token(std::size_t endpoint) {
   const std::string path(authenticate_path);
   const Reply reply = co_await exchange(endpoint, path, user_request(config_.user, config_.password));
+  if (reply.status != 200 && says(parse_refusal(reply.body), "authentication is not enabled")) {
+    platform_.record("acp.etcd_auth_disabled", {{"reason", "etcd has authentication disabled, so user '" +
+                                                               config_.user + "' is not used; etcdctl auth enable"}});
+    co_return std::string();
+  }
   if (reply.status != 200) throw refusal(endpoint, reply);
   auto token = parse_token(reply.body);
   if (!token) throw Error(token.error());
@@ -138,36 +178,47 @@ Task<std::string> Client::token(std::size_t endpoint) {
 }
 
 Task<std::string> Client::ask_at(std::size_t endpoint, std::string path, std::string body) {
-  for (bool is_new = false;;) {
-    if (!config_.user.empty() && token_.empty()) {
-      token_ = co_await token(endpoint);
-      is_new = true;
-    }
+  for (int attempt = 1;; ++attempt) {
+    if (!config_.user.empty() && !token_) token_ = co_await token(endpoint);
     Reply reply = co_await exchange(endpoint, path, body);
     if (reply.status == 200) co_return std::move(reply.body);
-    // Tokens end after some minutes, and with etcd's process.
-    if (is_new || token_.empty() || parse_refusal(reply.body).code != unauthenticated) throw refusal(endpoint, reply);
-    token_.clear();
+    const Error error = refusal(endpoint, reply);
+    const bool renew = !config_.user.empty() && needs_new_token(parse_refusal(reply.body));
+    if (attempt == attempts_max || !(renew || error.code() == Errc::out_of_budget)) throw error;
+    if (renew)
+      token_.reset();
+    else
+      co_await platform::sleep_for(platform_, first_back_off * (1 << (attempt - 1)));
   }
 }
 
 Task<std::string> Client::ask(std::string path, std::string body) {
   std::string tried;
+  std::vector<ErrorCode> codes;
+  const std::size_t first = preferred_;  // concurrent requests change it
   for (std::size_t i = 0; i < endpoints_.size(); ++i) {
-    const std::size_t endpoint = preferred_;
+    const std::size_t endpoint = (first + i) % endpoints_.size();
     const std::string name = to_string(endpoints_[endpoint]);
     try {
       co_return co_await platform::with_deadline(platform_, config_.patience, "an answer of " + name,
                                                  ask_at(endpoint, path, body));
     } catch (const Error& error) {
       if (!goes_elsewhere(error.code())) throw;
+      codes.push_back(error.code());
       tried += (tried.empty() ? "" : "; ") + error.detail();
     } catch (const boost::system::system_error& error) {
       if (error.code() == asio::error::operation_aborted) throw;
+      codes.push_back(error.code());
       tried += (tried.empty() ? "" : "; ") + name + ": " + error.code().message();
     }
-    preferred_ = (endpoint + 1) % endpoints_.size();
+    if (preferred_ == endpoint) preferred_ = (endpoint + 1) % endpoints_.size();
   }
+  const auto all_are = [&](Errc code) {
+    return std::ranges::all_of(codes, [&](const auto& one) { return one == code; });
+  };
+  for (const Errc code : {Errc::untrusted, Errc::version_mismatch})
+    if (all_are(code)) throw Error(code, tried);
+  if (all_are(Errc::out_of_budget)) throw Error(Errc::unreachable, tried);  // callers retry this code
   throw Error(Errc::unreachable,
               "no endpoint of etcd decides (" + tried + "); a majority of its members has to run, and be reached");
 }

@@ -19,7 +19,7 @@ class Client {
 
   // Every request may reach etcd twice. Throws Error(unreachable) when no endpoint has answered: it is not known
   // whether the request had an effect. Throws Error(untrusted), Error(refused), Error(storage_full),
-  // Error(version_mismatch).
+  // Error(version_mismatch), and Error(not_found) for a revision that etcd does not have.
   Task<std::string> ask(std::string path, std::string body);
   // Hands over line after line, until nothing comes for `silence`, or the connection ends. Throws as ask().
   Task<void> listen(std::string path, std::string body, Duration silence, std::function<void(std::string_view)> line);
@@ -44,7 +44,7 @@ class Client {
   std::optional<TlsContext> tls_;
   std::size_t preferred_ = 0;                                    // the last one that answered
   std::map<std::size_t, std::vector<ConnectionPtr>> waiting_{};  // connections that can be used again, by endpoint
-  std::string token_;                                            // of the user; empty: not known yet
+  std::optional<std::string> token_;  // none: not known yet; empty: authentication is disabled
 };
 
 }  // namespace dwcp::acp::etcd

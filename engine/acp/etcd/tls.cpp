@@ -77,7 +77,8 @@ Task<std::shared_ptr<Connection>> TlsContext::secure(platform::Platform& platfor
     throw Error(Errc::untrusted, "the certificate of etcd at " + to_string(address) +
                                      " does not hold: " + X509_verify_cert_error_string(why) +
                                      "; give the authority that made it, and the name in it");
-  throw Error(Errc::untrusted,
+  // A proxy in front of a dead member accepts the connection and closes it.
+  throw Error(error.category() == asio::error::get_ssl_category() ? Errc::untrusted : Errc::unreachable,
               "TLS with etcd at " + to_string(address) + " failed: " + error.message() +
                   "; it may want a certificate of an authority that it trusts, or speak plain text (http://)");
 }

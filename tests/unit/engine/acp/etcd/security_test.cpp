@@ -75,6 +75,47 @@ TEST_F(EtcdSecurity, CertificatesAreShownAndLookedAt) {
   });
 }
 
+TEST_F(EtcdSecurity, AFailedHandshakeLeadsToTheNextEndpoint) {
+  const auto& at = folder_.path();
+  make_certificates(at);
+  const Servers good(1, {"--cert-file", at / "server.crt", "--key-file", at / "server.key"}, "https://");
+  const Servers bad(1, {"--cert-file", at / "other.crt", "--key-file", at / "other.key"}, "https://");
+  run([&]() -> Task<void> {
+    EtcdConfig config;
+    config.endpoints = bad.urls();
+    config.authorities = text_of(at / "ca.crt");
+    const std::string alone = co_await refusal(config);
+    EXPECT_THAT(alone, HasSubstr("not trusted"));
+    config.endpoints.push_back(good.url(0));
+    const std::string together = co_await refusal(config);
+    EXPECT_EQ(together, "");
+  });
+}
+
+TEST_F(EtcdSecurity, TheTokenFollowsChangesToAuthentication) {
+  const std::string key = folder_.path() / "jwt.key";
+  ASSERT_EQ(std::system(("openssl ecparam -name prime256v1 -genkey -noout -out " + key).c_str()), 0);
+  const Servers servers(1, {"--auth-token", "jwt,sign-method=ES256,priv-key=" + key, "--bcrypt-cost", "4"});
+  const std::vector<std::pair<std::string, std::string>> steps{
+      {"/v3/auth/user/add", R"({"name":"root","password":"secret"})"},
+      {"/v3/auth/role/add", R"({"name":"root"})"},
+      {"/v3/auth/user/grant", R"({"user":"root","role":"root"})"},
+      {"/v3/auth/enable", "{}"},
+      {"/v3/auth/role/add", R"({"name":"unrelated"})"},
+      {"/v3/auth/disable", "{}"}};
+  const EtcdConfig config{.endpoints = servers.urls(), .user = "root", .password = "secret"};
+  run([&]() -> Task<void> {
+    Etcd decisions(platform_, config);
+    co_await until_there(platform_, decisions);
+    for (const auto& [path, body] : steps) {
+      etcd::Client administrator(platform_, config);
+      co_await administrator.ask(path, body);
+      const ErrorCode error = co_await platform::native::error_of(decisions.refresh());
+      EXPECT_FALSE(error) << "after " << path << ": " << error.message();
+    }
+  });
+}
+
 TEST_F(EtcdSecurity, UsersAreNamedAndMayWriteWhereTheyAreLetTo) {
   const Servers servers(1);
   run([&]() -> Task<void> {

@@ -1,6 +1,7 @@
 // Members that die, an etcd without a majority, and what it has forgotten.
 #include <gmock/gmock.h>
 
+#include "engine/platform/scope.hpp"
 #include "tests/unit/engine/acp/etcd/servers.hpp"
 
 namespace dwcp::acp::test {
@@ -110,6 +111,44 @@ TEST_F(EtcdTrouble, EntriesOfAnotherProgramAreNamed) {
       why = error.detail();
     }
     EXPECT_THAT(why, HasSubstr("/dwcp/default/guests/web"));
+  });
+}
+
+// A real etcd answers so only when 5000 entries wait to be applied.
+Task<void> rate_limit_everything(platform::Platform& platform, platform::Listener& listener, int& requests) {
+  const std::string body = R"({"message":"etcdserver: too many requests","code":8})";
+  const std::string reply =
+      "HTTP/1.1 429 Too Many Requests\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
+  platform::Stream stream = co_await listener.accept(platform.control());
+  const auto connection = etcd::in_plain_text(std::move(stream));
+  for (ByteVector buffer(4096);;) {
+    const std::size_t count = co_await connection->read_some(buffer);
+    if (count == 0) co_return;
+    ++requests;
+    co_await connection->write(reply);
+  }
+}
+
+TEST_F(EtcdTrouble, ARateLimitIsRetriedAndNotTakenForAFullDatabase) {
+  run([&]() -> Task<void> {
+    const auto listener = platform_.listen(loopback(), {});
+    int requests = 0;
+    platform::Scope scope(platform_, platform_.control());
+    scope.spawn(rate_limit_everything(platform_, *listener, requests));
+    EtcdConfig config;
+    config.endpoints.push_back("http://" + to_string(listener->local()));
+    config.patience = patience;
+    Failure failure;
+    try {
+      Etcd decisions(platform_, config);
+      co_await decisions.refresh();
+    } catch (const Error& error) {
+      failure = Failure(error.code(), error.detail());
+    }
+    co_await scope.join();
+    EXPECT_EQ(failure.code, Errc::unreachable);
+    EXPECT_THAT(failure.detail, HasSubstr("is rate limiting requests"));
+    EXPECT_EQ(requests, 4);
   });
 }
 
