@@ -113,6 +113,7 @@ Task<Client::Reply> Client::exchange(std::size_t endpoint, std::string path, std
         if (count == 0) throw Error(Errc::unreachable, "the connection ended before the answer did");
         reader.feed({reinterpret_cast<const char*>(buffer.data()), count});
       }
+      if (!reader.keeps_alive()) ++disconnects_;
       if (reader.keeps_alive() && waiting_[endpoint].size() < waiting_connections_max)
         waiting_[endpoint].push_back(std::move(connection));
       Reply reply;
@@ -120,6 +121,7 @@ Task<Client::Reply> Client::exchange(std::size_t endpoint, std::string path, std
       reply.body = reader.take_body();
       co_return reply;
     } catch (const boost::system::system_error& error) {
+      ++disconnects_;
       // One that waited may have been closed meanwhile.
       if (!is_old || error.code() == asio::error::operation_aborted) throw;
     }

@@ -23,6 +23,8 @@ class Client {
   Task<std::string> ask(std::string path, std::string body);
   // Hands over line after line, until nothing comes for `silence`, or the connection ends. Throws as ask().
   Task<void> listen(std::string path, std::string body, Duration silence, std::function<void(std::string_view)> line);
+  // Counts the connections that ask() has lost. After each, etcd may be one that was restored from a snapshot.
+  std::uint64_t disconnects() const { return disconnects_; }
 
  private:
   using ConnectionPtr = std::shared_ptr<Connection>;
@@ -42,6 +44,7 @@ class Client {
   const EtcdConfig config_;
   std::vector<Address> endpoints_;
   std::optional<TlsContext> tls_;
+  std::uint64_t disconnects_ = 0;
   std::size_t preferred_ = 0;                                    // the last one that answered
   std::map<std::size_t, std::vector<ConnectionPtr>> waiting_{};  // connections that can be used again, by endpoint
   std::optional<std::string> token_;  // none: not known yet; empty: authentication is disabled

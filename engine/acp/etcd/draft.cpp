@@ -36,7 +36,8 @@ std::vector<Entry> Draft::basis() const {
   std::vector<Entry> basis;
   for (const auto& [key, value] : before_) {
     const auto change = changes_.find(key);
-    basis.push_back({key, value, change != changes_.end() && change->second.exists ? change->second.at : 0});
+    const bool exists = change != changes_.end() && change->second.value;
+    basis.push_back(exists ? Entry{key, change->second.value, change->second.at} : Entry{key, {}, 0});
   }
   return basis;
 }

@@ -11,14 +11,14 @@ namespace dwcp::acp::etcd {
 
 // What is known of each entry's last change.
 struct Change {
-  StoreRevision at = 0;  // it was so then
-  bool exists = false;
+  StoreRevision at = 0;                  // it was so then
+  std::optional<ByteVector> value = {};  // as etcd stores it; none: the key does not exist
 };
 using Changes = std::map<std::string, Change, std::less<>>;
 
 class Draft {
  public:
-  static constexpr std::size_t entries_max = 100;  // etcd takes 128 in a transaction (--max-txn-ops)
+  static constexpr std::size_t entries_max = 64;  // two comparisons each; etcd takes 128 (--max-txn-ops)
 
   Draft(const Registry& known, const Changes& changes) : known_(known), changes_(changes) {}
 

@@ -119,11 +119,14 @@ std::string behind(std::string_view prefix) {
 
 }  // namespace
 
-std::string range_request(std::string_view prefix, StoreRevision seen) {
-  return Json{{"key", to_base64(prefix)},
-              {"range_end", to_base64(behind(prefix))},
-              {"min_mod_revision", std::to_string(seen + 1)}}
-      .dump();
+std::string range_request(std::string_view prefix, StoreRevision seen, const PageStart& start) {
+  Json request{{"key", to_base64(start.after_key.empty() ? std::string(prefix) : start.after_key + '\0')},
+               {"range_end", to_base64(behind(prefix))},
+               {"limit", std::to_string(page_entries_max)},
+               {"revision", std::to_string(start.revision)}};
+  // With a filter, etcd loads the whole range before it applies the limit.
+  if (seen > 0) request["min_mod_revision"] = std::to_string(seen + 1);
+  return request.dump();
 }
 
 std::string watch_request(std::string_view prefix, StoreRevision from) {
@@ -138,6 +141,9 @@ std::string transaction_request(const std::vector<Entry>& basis, const std::vect
     const std::string key = to_base64(entry.key);
     compare.push_back(
         {{"key", key}, {"target", "MOD"}, {"result", "EQUAL"}, {"mod_revision", std::to_string(entry.written)}});
+    // After a restore, etcd gives out the same revisions for other values.
+    if (entry.value)
+      compare.push_back({{"key", key}, {"target", "VALUE"}, {"result", "EQUAL"}, {"value", to_base64(*entry.value)}});
     failure.push_back({{"request_range", {{"key", key}}}});
   }
   for (const Entry& entry : changes) {
@@ -156,7 +162,7 @@ std::string user_request(std::string_view name, std::string_view password) {
 
 Result<Entries> parse_entries(std::string_view text) {
   return read(text, [](const Json& json) {
-    return Entries{number(part(json, "header"), "revision"), entries_in(json)};
+    return Entries{number(part(json, "header"), "revision"), entries_in(json), truth(json, "more")};
   });
 }
 

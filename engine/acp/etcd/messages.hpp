@@ -20,8 +20,14 @@ struct Entry {
   StoreRevision written = 0;        // or removed; of a basis 0: it is not there
 };
 
-// All below `prefix` that was written after `seen`.
-std::string range_request(std::string_view prefix, StoreRevision seen);
+// At most some 6 MB of JSON, well below AnswerReader::waiting_max.
+inline constexpr std::size_t page_entries_max = 1000;
+struct PageStart {
+  std::string after_key = {};  // empty: the first page
+  StoreRevision revision = 0;  // of the first page, so that all pages show one state
+};
+// One page of all below `prefix` that was written after `seen`.
+std::string range_request(std::string_view prefix, StoreRevision seen, const PageStart& start = {});
 // From that revision on.
 std::string watch_request(std::string_view prefix, StoreRevision from);
 // If `basis` is as it was written then, `changes` are made; else all of it is read.
@@ -31,6 +37,7 @@ std::string user_request(std::string_view name, std::string_view password);
 struct Entries {
   StoreRevision revision = 0;  // of the store
   std::vector<Entry> entries;
+  bool more = false;  // another page follows
 };
 struct Transaction {
   StoreRevision revision = 0;
