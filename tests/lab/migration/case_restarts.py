@@ -6,7 +6,7 @@ import time
 
 from case_disks import Shared, storage_of_both
 from case_registry import SETTLE_LIMIT, Scene, confirm_lost
-from hosts import Failed, Load, wait_until
+from hosts import Failed, Load, apt, wait_until
 from hosts.process import run
 
 LOAD = Load(fill=64, dirty=5, working_set=8, disk=5, span=16)
@@ -31,6 +31,7 @@ LOCKS = 'auto_disk_leases = 1\nrequire_lease_for_disks = 1\nfile_lockspace_dir =
 @contextlib.contextmanager
 def served_file():
     """A file that all hosts have from one server, by a network file system."""
+    apt.install(["qemu-system-common", "fuse3"])
     with storage_of_both() as storage:
         folder, pid = storage / "served", storage / "pid"
         folder.mkdir()
