@@ -253,6 +253,19 @@ Task<void> Etcd::Inside::follow() {
   });
 }
 
+Task<std::string> Etcd::alarms() {
+  const std::string path = "/v3/maintenance/alarm", request = R"({"action":"GET"})";
+  const std::string answer = co_await inside_->client.ask(path, request);
+  const auto names = parse_alarms(answer);
+  if (!names) throw Error(names.error());
+  std::string text;
+  for (const std::string& name : *names)
+    text += (text.empty() ? "" : "; ") + ("etcd has raised alarm " + printable(name)) + " and accepts no writes; " +
+            (name == "NOSPACE" ? "compact and defragment it" : "replace the member that etcdctl alarm list names") +
+            ", then etcdctl alarm disarm";
+  co_return text;
+}
+
 Task<void> Etcd::run() {
   for (;;) {
     std::string why = "the connection ended";

@@ -44,6 +44,10 @@ class Etcd final : public Decisions {
   Task<void> refresh() override;
   const Registry& known() const override;
 
+  // etcd's active alarms with their remedies; empty: none. Under NOSPACE, refresh() succeeds and decide() fails.
+  // Each call adds an entry to etcd's log. Throws as refresh().
+  Task<std::string> alarms();
+
  private:
   struct Inside;
   std::unique_ptr<Inside> inside_;

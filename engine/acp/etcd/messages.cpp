@@ -208,6 +208,14 @@ Result<std::string> parse_token(std::string_view text) {
   });
 }
 
+Result<std::set<std::string>> parse_alarms(std::string_view text) {
+  return read(text, [](const Json& json) {
+    std::set<std::string> names;
+    for (const Json& member : list(json, "alarms")) names.insert(words(member, "alarm"));
+    return names;
+  });
+}
+
 Refusal parse_refusal(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
   if (!json.is_object()) return {0, std::string(text.substr(0, 200))};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -60,6 +61,7 @@ Result<Entries> parse_entries(std::string_view text);
 Result<Transaction> parse_transaction(std::string_view text, const std::vector<Entry>& basis);
 Result<News> parse_news(std::string_view line);
 Result<std::string> parse_token(std::string_view text);
+Result<std::set<std::string>> parse_alarms(std::string_view text);
 Refusal parse_refusal(std::string_view text);  // of whatever it is
 
 }  // namespace dwcp::acp::etcd

@@ -152,5 +152,23 @@ TEST_F(EtcdTrouble, ARateLimitIsRetriedAndNotTakenForAFullDatabase) {
   });
 }
 
+TEST_F(EtcdTrouble, AFullDatabaseRaisesAnAlarmAndCanStillBeRead) {
+  const Servers servers(1, {"--quota-backend-bytes", "1"});
+  run([&]() -> Task<void> {
+    EtcdConfig config;
+    config.endpoints = servers.urls();
+    Etcd decisions(platform_, config);
+    co_await until_there(platform_, decisions);
+    const std::string before = co_await decisions.alarms();
+    EXPECT_EQ(before, "");
+    const Command command = claim("web");
+    const ErrorCode error = co_await platform::native::error_of(decisions.decide(command));
+    EXPECT_EQ(error, Errc::storage_full);
+    const std::string after = co_await decisions.alarms();
+    EXPECT_THAT(after, HasSubstr("alarm NOSPACE"));
+    co_await decisions.refresh();
+  });
+}
+
 }  // namespace
 }  // namespace dwcp::acp::test
