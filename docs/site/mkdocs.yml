@@ -6,16 +6,16 @@ use_directory_urls: false  # pages open from a folder, without a server
 nav:
   - Home:
       - Home: README.md
-      - All documents: docs/README.md
+      - Manual: docs/README.md
   - Tutorial:
-      - A scenario of one's own: docs/tutorial.md
-      - An evacuation over two lines: docs/tutorial-evacuation.md
+      - Your first scenario: docs/tutorial.md
+      - Evacuate a site: docs/tutorial-evacuation.md
       - Notebooks:
           - docs/notebooks/README.md
           - docs/notebooks/first-simulation.md
           - docs/notebooks/*.md
   - How-to:
-      - Which page for which task: docs/how-to.md
+      - Recipes: docs/how-to.md
       - Install: docs/install.md
       - Scenarios:
           - Find seeds that fail: docs/explore.md
@@ -23,11 +23,12 @@ nav:
           - Compare and gate results: docs/gate.md
           - Python, notebooks, clusters: docs/python.md
       - Real hosts:
-          - Run agents: docs/agent.md
-          - A cluster: docs/cluster.md
-          - The page of a cluster: docs/page.md
-          - Two libvirt hosts: docs/real-hosts.md
-          - Certificates: docs/security.md
+          - Live migration: docs/agent.md
+          - Cluster and high availability: docs/cluster.md
+          - Runbooks: docs/runbooks.md
+          - Web UI: docs/page.md
+          - Prepare hosts: docs/real-hosts.md
+          - Security: docs/security.md
           - RDMA: docs/rdma.md
           - Monitoring: docs/monitoring.md
       - Work on dwcp:
@@ -35,17 +36,17 @@ nav:
           - The lab: docs/lab.md
           - Fuzzing: docs/fuzzing.md
   - Explanation:
-      - How it fits together: docs/model.md
+      - Overview: docs/model.md
       - Architecture: docs/architecture.md
-      - One migration: docs/migration.md
+      - Migration protocol: docs/migration.md
       - Forecasts: docs/forecasts.md
-      - Placement: docs/placement.md
-      - The registry: docs/registry.md
-      - Soft state: docs/soft-state.md
+      - Placement and affinity: docs/placement.md
+      - Registry and etcd: docs/registry.md
+      - Gossip: docs/soft-state.md
       - Consensus: docs/consensus.md
-      - Consensus among liars: docs/byzantine.md
+      - Byzantine fault tolerance: docs/byzantine.md
       - Determinism: docs/determinism.md
-      - Streams as fluid: docs/fidelity.md
+      - Packet and flow simulation: docs/fidelity.md
       - Simulated RDMA: docs/rdma-simulation.md
   - Reference:
       - Glossary: docs/glossary.md
