@@ -1,8 +1,8 @@
-"""README's table (bench/tables): time and downtime by link and way of moving the guest."""
+"""The generated table (bench/tables): time and downtime by link and way of moving the guest."""
 from figures import span
 from published import NoFigures
 
-FILE = "README.md"
+FILE = "bench/peers/migration/README.md"
 PEERS = ["--peers", "precopy,zstd,dwcp"]
 QUICK = ["--only", "veth,clean,cubic-0.1", *PEERS, "--stop", "60"]
 FULL = [*PEERS, "--stop", "60", "--times", "3"]

@@ -1,5 +1,5 @@
 """What README's first command shows (bench/tables): the program's own words, and no table."""
-FILE = "README.md"
+FILE = "bench/sim/first-migration/README.md"
 QUICK = []
 FULL = []
 

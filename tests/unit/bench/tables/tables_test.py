@@ -14,12 +14,13 @@ DOCUMENT = "Before, | kept |.\n\n<!-- table: {name} -->\n| old |\n<!-- end -->\n
 # Stands in for ./dwcp: notes how it was called, prints canned JSON, and fails as a test asks.
 DWCP = """#!/bin/sh
 cd "$(dirname "$0")" && echo "$@" >> calls
-grep -q "| old |" README.md && echo "$2" >> before
+grep -q "| old |" bench/peers/migration/README.md && echo "$2" >> before
 name=$(echo "$2" | tr / _)
 cat "canned/$name.json"
 exit $(cat "canned/$name.status" 2>/dev/null || echo 0)
 """
-FILES = {"peers/migration": "README.md", "sim/first-migration": "README.md", "peers/transfer": "bench/peers/transfer/README.md",
+FILES = {"peers/migration": "bench/peers/migration/README.md", "sim/first-migration": "bench/sim/first-migration/README.md",
+         "peers/transfer": "bench/peers/transfer/README.md",
          "peers/transport": "bench/peers/transport/README.md", "peers/encoding": "bench/peers/encoding/README.md",
          "sim/fidelity": "docs/fidelity.md"}
 
@@ -37,7 +38,7 @@ class Tables(unittest.TestCase):
             (self.root / "bench" / name).mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / "bench" / name / "published.py", self.root / "bench" / name)
             (self.root / file).parent.mkdir(parents=True, exist_ok=True)
-            with open(self.root / file, "a") as document:  # README has two
+            with open(self.root / file, "a") as document:
                 document.write(DOCUMENT.format(name=name))
         (self.root / "dwcp").write_text(DWCP)
         (self.root / "dwcp").chmod(0o755)
@@ -139,7 +140,7 @@ After.
     def test_kept_results_make_the_same_tables_without_a_run(self):
         self.publish("--quick")
         written, calls = self.document("peers/migration"), len(self.calls())
-        (self.root / "README.md").write_text("".join(DOCUMENT.format(name=name) for name, file in FILES.items() if file == "README.md"))
+        (self.root / FILES["peers/migration"]).write_text(DOCUMENT.format(name="peers/migration"))
         kept = next((self.root / "results/bench/tables").iterdir())
         self.publish("--from", str(kept))
         self.assertEqual(self.document("peers/migration"), written)
@@ -193,9 +194,9 @@ After.
     def test_a_document_without_its_marks_is_told_before_anything_runs(self):
         for text, why in (("nothing", "0 times"), (DOCUMENT.format(name="peers/migration") * 2, "2 times"),
                           ("<!-- table: peers/migration -->\n<!-- table: other -->\n<!-- end -->", "no '<!-- end -->'")):
-            (self.root / "README.md").write_text(text)
+            (self.root / FILES["peers/migration"]).write_text(text)
             self.assertIn(why, self.publish("--quick", status=1).stderr)
-            self.assertEqual((self.root / "README.md").read_text(), text)
+            self.assertEqual((self.root / FILES["peers/migration"]).read_text(), text)
         self.assertFalse((self.root / "calls").exists())
 
     def test_wrong_names_are_told(self):
