@@ -1,18 +1,18 @@
 # cmake --install: the program (component `program`), and the engine as static libraries with headers and a package for
 # find_package(dwcp) (component `development`).
 #
-# Exported are the folders that a user's program may link: engine/, hypervisor/ and reports/. sim/ links ns-3, which is
+# Exported are the folders that a user's program may link. sim/ links ns-3, which is
 # GPLv2, and so do the scenarios above it: they are part of the program only, and no exported library pulls them in.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
-set(exported_folders engine hypervisor reports)
+set(exported_folders agent config engine hypervisor reports)
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dwcp)
 
 # dwcp_install_scenarios(COMPONENT [EXCLUDE_FROM_ALL]): the suites with all that their files name (traces of rates and of guests),
 # where the program looks for them when it is not in a checkout. Left out is what scenarios/ has besides: sources and texts.
 function(dwcp_install_scenarios component)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/dwcp COMPONENT ${component} ${ARGN}
-    REGEX "/scenarios/(checkers|explore|format|runner)$" EXCLUDE
+    REGEX "/scenarios/(checkers|explore|format|hosts|operator|runner)$" EXCLUDE
     REGEX "\\.(md|txt|py|[ch]pp)$" EXCLUDE)
 endfunction()
 

@@ -1,4 +1,4 @@
-// What one line of a scenario stands for many: a fabric of racks, a VM on each of many hosts, an evacuation of many.
+// What one line of a scenario stands for many: a fabric of racks, a VM on each of many hosts.
 #pragma once
 
 #include "scenarios/format/scenario.hpp"

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "config/fraction.hpp"
+#include "engine/base/units.hpp"
 
 namespace dwcp::scenarios {
 namespace {

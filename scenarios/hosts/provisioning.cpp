@@ -34,10 +34,12 @@ std::vector<std::string> as_texts(const std::vector<platform::Endpoint>& endpoin
   return texts;
 }
 
-// The agents' limit must not undercut the `at_once` of an event.
+// The agents' limit must not undercut the `at_once` of an event, or hold back `migrate` events.
 unsigned outgoing_limit(const Scenario& scenario) {
   constexpr unsigned limit_max = 256;
-  unsigned limit = agent::LimitsSection().outgoing;
+  const auto single_migrations = std::ranges::count_if(
+      scenario.events, [](const Event& event) { return event.as<MigrateEvent>() || event.as<RecallEvent>(); });
+  unsigned limit = std::max(agent::LimitsSection().outgoing, static_cast<unsigned>(single_migrations));
   for (const Event& event : scenario.events)
     std::visit(
         [&](const auto& what) {

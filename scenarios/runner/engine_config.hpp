@@ -1,4 +1,4 @@
-// What a scenario's `engine` and events mean to agents.
+// The port and cluster name of a scenario's agents, and the capacity of its links.
 #pragma once
 
 #include "engine/migration/agent.hpp"

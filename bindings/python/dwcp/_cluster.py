@@ -18,6 +18,7 @@ from ._forecast import Forecast, question
 from ._heard import Heard, seconds_of
 from ._line import Line
 from ._moving import Migration
+from ._plan_request import evacuation, plan_options
 from ._printable import escape, printable
 from ._world import BLOCKING, LOOP, Place, World, run
 from .errors import ClusterError, Conflict, NotFound
@@ -172,6 +173,7 @@ class Cluster:
         eject: bool | None = None, downtime_max_s: float | None = None, timeout_s: float | None = None,
         on_timeout: str | None = None, throttle_max_percent: int | None = None,
         within_s: float | None = None, priority: int | None = None, sync_writes: bool | None = None,
+        rounds_max: int | None = None, not_converging: str | None = None, switchover_timeout_s: float | None = None,
     ) -> Migration:
         """Begins to move a running guest, and returns at once: `cluster.migrate("web-1", to="host-b").wait()`.
 
@@ -193,6 +195,9 @@ class Cluster:
         :param throttle_max_percent: of its processor time that a guest may lose which writes faster than the path carries.
         :param within_s: it is to be over so soon, and gets what it needs for that of lines that migrations share.
         :param priority: of its share of such lines, from 0 to 9.
+        :param rounds_max: the number of pre-copy rounds before `not_converging` applies.
+        :param not_converging: "stop-guest", "cancel" or "go-on".
+        :param switchover_timeout_s: a paused guest resumes at the source if the destination is not ready by then.
 
         What is left out is as the source's agent is configured. Raises NotFound, Conflict where it moves already or its name is
         ambiguous, NotAllowed for a viewer.
@@ -256,34 +261,36 @@ class Cluster:
             raise
 
     def evacuate(
-        self, host: str | None = None, *, rack: str | None = None, site: str | None = None, dry_run: bool = False,
-        within_s: float | None = None,
+        self, host: str | Iterable[str] | None = None, *, rack: str | None = None, site: str | None = None, dry_run: bool = False,
+        within_s: float | None = None, **options: Any,
     ) -> Plan:
         """Empties a host, or all of a rack or a site. They take no guests from then on, until `release`.
 
-        :param host: by its name.
+        :param host: a name, or a list of names.
         :param rack: in place of a host: "RACK", or "SITE/RACK" where several sites have one of that name.
         :param site: likewise.
         :param dry_run: only plans: look at `moves` and `stay`, then `run()`. Else it has begun when this returns.
         :param within_s: all are to have arrived so soon, and get what they need for that of lines that migrations share; the plan's
             `keeps` and `forecast` say whether they will.
+        :param options: `to` (allowed destinations), `first` (guests that move first), `at_once`, `at_once_per_host`, and the
+            options of :meth:`migrate`, which apply to every migration.
         """
-        return run(self._plan(BLOCKING, _emptied(host, rack, site), dry_run, within_s))
+        return run(self._plan(BLOCKING, evacuation(host, rack, site) | plan_options(options), dry_run, within_s))
 
     async def evacuate_async(
-        self, host: str | None = None, *, rack: str | None = None, site: str | None = None, dry_run: bool = False,
-        within_s: float | None = None,
+        self, host: str | Iterable[str] | None = None, *, rack: str | None = None, site: str | None = None, dry_run: bool = False,
+        within_s: float | None = None, **options: Any,
     ) -> Plan:
         """:meth:`evacuate` for asyncio."""
-        return await self._plan(LOOP, _emptied(host, rack, site), dry_run, within_s)
+        return await self._plan(LOOP, evacuation(host, rack, site) | plan_options(options), dry_run, within_s)
 
-    def rebalance(self, *, dry_run: bool = False, within_s: float | None = None) -> Plan:
-        """Keeps rules again that are broken, and has full hosts give guests to emptier ones."""
-        return run(self._plan(BLOCKING, {"rebalance": True}, dry_run, within_s))
+    def rebalance(self, *, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
+        """Keeps rules again that are broken, and has full hosts give guests to emptier ones. Options: as :meth:`evacuate`."""
+        return run(self._plan(BLOCKING, {"rebalance": True, **plan_options(options)}, dry_run, within_s))
 
-    async def rebalance_async(self, *, dry_run: bool = False, within_s: float | None = None) -> Plan:
+    async def rebalance_async(self, *, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
         """:meth:`rebalance` for asyncio."""
-        return await self._plan(LOOP, {"rebalance": True}, dry_run, within_s)
+        return await self._plan(LOOP, {"rebalance": True, **plan_options(options)}, dry_run, within_s)
 
     @property
     def rules(self) -> pandas.DataFrame:
@@ -361,14 +368,6 @@ class Cluster:
         ]  # fmt: skip
         more = f"<p><small>and {len(hosts) - len(rows)} more</small></p>" if len(hosts) > len(rows) else ""
         return head + _html.table(("host", "", "guests", "memory free", ""), rows) + more
-
-
-def _emptied(host: str | None, rack: str | None, site: str | None) -> dict[str, str]:
-    named = {"evacuate": host, "evacuate_rack": rack, "evacuate_site": site}
-    wanted = {key: value for key, value in named.items() if value is not None}
-    if len(wanted) != 1:
-        raise TypeError("evacuate() takes one of a host, rack=... and site=...")
-    return wanted
 
 
 def _path(kind: str, name: str) -> str:

@@ -41,8 +41,9 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
     if (!is_ours(*find(run->id))) co_return leave_to_heir(run->id);
     const PlannedMove move = move_of(*run, guest);
     const PlanWish& wish = wishes_.at(run->id);
-    const auto allowed = wish.what == PlanWish::What::moves ? std::vector{move.to} : wish.options.to;
-    const NextHost next = next_host(with_destinations(*state, allowed), rules, move, tried);
+    const ClusterState allowed = wish.what == PlanWish::What::moves ? for_given_move(*state, run->id, move)
+                                                                    : with_destinations(*state, wish.options.to);
+    const NextHost next = next_host(allowed, rules, move, tried);
     if (next.to.empty()) {
       if (!is_over(move)) end_move(*run, guest, MoveState::failed, next.why);
       co_return;

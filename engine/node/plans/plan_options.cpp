@@ -32,6 +32,14 @@ ClusterState with_destinations(ClusterState cluster, const std::vector<std::stri
   return cluster;
 }
 
+ClusterState for_given_move(ClusterState cluster, const std::string& plan_id, const PlannedMove& move) {
+  std::vector<Plan> plans = *cluster.plans;
+  for (Plan& plan : plans)
+    if (plan.id == plan_id) std::erase_if(plan.moves, [&](const PlannedMove& other) { return other.wave > move.wave; });
+  cluster.plans = share(std::move(plans));
+  return with_destinations(std::move(cluster), {move.to});
+}
+
 Plan plan_given_moves(const ClusterState& cluster, const PlanWish& wish) {
   Plan plan;
   plan.kind = PlanKind::rebalance;

@@ -10,6 +10,8 @@ void check_names(const ClusterState& cluster, const PlanOptions& options);
 
 // The same cluster, in which only the `allowed` hosts accept guests. An empty list allows all.
 ClusterState with_destinations(ClusterState cluster, const std::vector<std::string>& allowed);
+// For a move of an explicit plan: only its destination is allowed, and later waves reserve nothing.
+ClusterState for_given_move(ClusterState cluster, const std::string& plan_id, const PlannedMove& move);
 
 // The plan for PlanWish::What::moves. Capacity and rules are checked when each move starts.
 Plan plan_given_moves(const ClusterState& cluster, const PlanWish& wish);

@@ -55,7 +55,7 @@ TEST(IncludeRule, EngineNeverIncludesTheSimulatorLibvirtOrPython) {
 
 TEST(IncludeRule, OnlyTheControlProtocolSpeaksJson) {
   EXPECT_THAT(includes_of("engine/node/assembly/node.cpp", "#include <nlohmann/json.hpp>"),
-              ElementsAre(HasSubstr("JSON is spoken by engine/node/control/control_*.cpp and engine/api alone")));
+              ElementsAre(HasSubstr("JSON is spoken by engine/node/control/*.cpp and engine/api alone")));
   EXPECT_THAT(includes_of("engine/node/control/control_reply.hpp", "#include <nlohmann/json.hpp>"), testing::SizeIs(1));
   EXPECT_THAT(includes_of("engine/node/control/control_reply.cpp", "#include <nlohmann/json.hpp>"), IsEmpty());
   EXPECT_THAT(includes_of("cli/x.cpp", "#include <nlohmann/json.hpp>"), IsEmpty());

@@ -5,6 +5,7 @@
 #include "agent/config.hpp"
 #include "cli/agent_names.hpp"
 #include "scenarios/format/load.hpp"
+#include "scenarios/hosts/provisioning.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -27,9 +28,19 @@ vms: {v: {host: a}}
   return read_scenario(document.value(), "test.yaml").value();
 }
 
+migration::AgentConfig agent_config(const Scenario& scenario) {
+  const auto address = [](const std::string&, std::size_t) { return *platform::parse_endpoint("10.0.0.1:4700"); };
+  const auto hardware = [](const std::string&) {
+    return MemorySystem::Hardware{[] { return node::CalendarTime(std::chrono::years(50)); }};
+  };
+  Provisioning hosts(scenario, 1, {address, hardware});
+  hosts.check();
+  return hosts.settings("a").value().node.agent;
+}
+
 // What is tried in a simulation is what runs between hosts.
 TEST(EngineConfig, OfASimulationThatSaysNothingIsThatOfAnAgentWhichSaysNothing) {
-  const migration::AgentConfig simulated = agent_config(with_engine(""), "a", {});
+  const migration::AgentConfig simulated = agent_config(with_engine(""));
   const cli::AgentFile agent = table_of<cli::AgentFile>().usual();
   EXPECT_TRUE(simulated.session == agent.session);
   EXPECT_TRUE(simulated.encoding == agent.encoding);
@@ -38,7 +49,7 @@ TEST(EngineConfig, OfASimulationThatSaysNothingIsThatOfAnAgentWhichSaysNothing) 
 }
 
 TEST(EngineConfig, TheModeSaysWhatTheFileDoesNot) {
-  const auto session = [](const std::string& yaml) { return agent_config(with_engine(yaml), "a", {}).session; };
+  const auto session = [](const std::string& yaml) { return agent_config(with_engine(yaml)).session; };
   EXPECT_EQ(session("mode: datacenter\n").streams, 4u);
   EXPECT_EQ(session("mode: datacenter\n").congestion, platform::CongestionControl::cubic);
   EXPECT_EQ(session("mode: internet\n").streams, 8u);
@@ -55,7 +66,7 @@ TEST(EngineConfig, WhatTheEngineRefusesIsABadScenario) {
   Scenario s = with_link(BitRate(1'000'000'000), 50ms);
   s.engine.session.send_window = KiB(1);
   try {
-    agent_config(s, "a", {});
+    agent_config(s);
     FAIL() << "was accepted";
   } catch (const Error& error) {
     EXPECT_EQ(error.code(), make_error_code(Errc::bad_scenario));
