@@ -22,6 +22,8 @@ class Agent {
 
   node::Node& node() { return node_; }
   api::Server& api() { return services_.api(); }
+  // Changed files are also loaded every few seconds.
+  void reload_certificates() { services_.reload_certificates(); }
 
  private:
   node::Node node_;

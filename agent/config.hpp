@@ -39,6 +39,7 @@ struct SecuritySection {
   bool named_peers_only = false;
   std::optional<std::vector<std::string>> offers_from;
   std::string authority = "/etc/dwcp/authority";
+  bool renew = true;
 };
 
 enum class RegistryKind { none, hosts, etcd };
@@ -56,6 +57,7 @@ struct FenceSection {
   Duration after = std::chrono::minutes(2), timeout = std::chrono::minutes(1);
   std::string watchdog = {};
   Duration watchdog_timeout = std::chrono::minutes(1);
+  std::optional<bool> test = {};
 };
 
 struct RegistrySection {

@@ -56,7 +56,10 @@ DWCP_TABLE(SecuritySection) {
                     "host of the cluster when left out, or those of `peers` with `named_peers_only`.")
           .optional("authority", &SecuritySection::authority,
                     "Folder of the cluster's authority (`ca.pem`, `ca.key`). Where it is, hosts join by `dwcp cluster "
-                    "join`; it need not be anywhere.");
+                    "join`; it need not be anywhere.")
+          .optional("renew", &SecuritySection::renew,
+                    "Renew the certificate when a third of its lifetime is left, and follow `dwcp pki rotate`. Set it "
+                    "to `false` if another tool manages the files.");
   return table;
 }
 
@@ -97,7 +100,10 @@ DWCP_TABLE(FenceSection) {
               "guests cannot be ended. With it lost hosts are confirmed dead without a program, too. None when "
               "left out.")
           .optional("watchdog_timeout", &FenceSection::watchdog_timeout,
-                    "What the watchdog counts to, if its driver can: 10s to 1h.");
+                    "What the watchdog counts to, if its driver can: 10s to 1h.")
+          .optional("test", &FenceSection::test,
+                    "Test the program with `action=status`, in `dwcp agent --check` and every ten minutes. It must "
+                    "honour `action`. The default is `true` for the agents of the package fence-agents.");
   return table;
 }
 

@@ -1,7 +1,7 @@
 #include "agent/services.hpp"
 
-#include "agent/credentials/credential_watch.hpp"
 #include "agent/membership/admission.hpp"
+#include "agent/membership/identity.hpp"
 
 namespace dwcp::agent {
 namespace {
@@ -13,15 +13,21 @@ constexpr Duration flush_timeout = std::chrono::milliseconds(500);
 Services::Services(node::Node& node, const Settings& settings, System& system)
     : node_(node),
       system_(system),
-      credential_files_(settings.credential_files),
+      state_(settings.state),
       api_(std::make_shared<api::Server>(node, [&system] { return system.time_of_day(); })) {
-  if (!settings.authority.empty())
-    api_->admit_by(
-        admission(settings.authority, Invitations(settings.state, system), node.config().agent.cluster, system));
+  if (settings.credential_files) api_->manage_certificates_by(certificates_.emplace(node, *api_, settings, system));
+  if (settings.authority.empty()) return;
+  const api::Admit admit = admission(settings.authority, Invitations(settings.state, system), node.config().agent.cluster, system);
+  api_->admit_by(certificates_ ? certificates_->guard(admit) : admit);
 }
 
 Task<void> Services::run(LocalClients* local) {
   platform::Platform& platform = node_.platform();
+  if (node_.has_registry()) {
+    const auto machine = system_.read("/etc/machine-id");
+    const std::string id = machine ? *machine : "";
+    co_await check_identity(platform, node_.config(), state_, id);
+  }
   platform::Scope services(platform, platform.control());
   services.spawn(api_->run());
   api::Server::serve_network(api_, services);
@@ -29,8 +35,7 @@ Task<void> Services::run(LocalClients* local) {
     local->give_http_to(api_);
     services.spawn(local->serve());
   }
-  if (credential_files_)
-    services.spawn(watch_credentials(platform, *credential_files_, node_.config().agent.credentials, system_));
+  if (certificates_) certificates_->start(services);
   std::exception_ptr cause;
   try {
     co_await node_.run();

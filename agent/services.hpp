@@ -1,6 +1,7 @@
-// The services around a node: the HTTP API, admission of new hosts, and certificate reload.
+// The services around a node: the HTTP API, admission of new hosts, and certificate renewal.
 #pragma once
 
+#include "agent/credentials/certificate_manager.hpp"
 #include "agent/settings.hpp"
 #include "engine/api/server.hpp"
 
@@ -26,12 +27,16 @@ class Services {
   // migrations are rolled back first, and local clients receive their results.
   Task<void> run(LocalClients* local);
   api::Server& api() { return *api_; }
+  void reload_certificates() {
+    if (certificates_) certificates_->reload();
+  }
 
  private:
   node::Node& node_;
   System& system_;
-  std::optional<CredentialFiles> credential_files_;
+  std::filesystem::path state_;
   std::shared_ptr<api::Server> api_;
+  std::optional<CertificateManager> certificates_;
 };
 
 }  // namespace dwcp::agent

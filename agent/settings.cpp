@@ -56,6 +56,9 @@ class Maker {
     out.libvirt.state = (std::filesystem::path(file_.state) / "disks").string();
     out.state = file_.state;
     out.authority = file_.security.authority;
+    out.renew_certificate = file_.security.renew;
+    for (const auto& [host, parameters] : file_.registry.fence.hosts) out.fence_targets.push_back(host);
+    if (out.fence_targets.empty()) out.fence_targets = {agent.node.text};
     out.socket = file_.control.socket;
     out.socket_group = file_.control.group;
     out.log = file_.log;

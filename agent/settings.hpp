@@ -21,6 +21,8 @@ struct Settings {
   std::vector<std::string> warnings = {};           // of what may be mended while the agent runs
   std::optional<unsigned> lanes = {};               // none: as suits the processors
   std::filesystem::path authority = {};             // the folder that lets hosts join
+  bool renew_certificate = true;
+  std::vector<std::string> fence_targets = {};  // the hosts that the configuration names
 };
 
 // Errors: bad_configuration with the place of what cannot work: an address that is none, a session that cannot be.

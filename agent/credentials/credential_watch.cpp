@@ -8,7 +8,7 @@ namespace {
 
 constexpr Duration watch_every = std::chrono::seconds(10);
 constexpr Duration warn_every = std::chrono::hours(24);
-constexpr auto warn_before = std::chrono::days(7);
+constexpr double warning_share = 0.2;  // of the lifetime, left
 
 FileTimes times_of(const CredentialFiles& files, const System& system) {
   FileTimes found;
@@ -44,19 +44,21 @@ bool renew(platform::Platform& platform, const CredentialFiles& files, security:
 }
 
 Task<void> watch_credentials(platform::Platform& platform, CredentialFiles files,
-                             std::shared_ptr<security::CredentialStore> store, const System& system) {
-  FileTimes seen = times_of(files, system);
+                             std::shared_ptr<security::CredentialStore> store, const System& system,
+                             std::shared_ptr<FileTimes> seen) {
+  *seen = times_of(files, system);
   std::optional<TimePoint> warned;
   if (const auto now = store->current(); security::role_of(*now) == security::Role::unsaid)
     platform.record("security.no_role", {{"advice", words_without_role(now->name(), "host")}});
   for (;;) {
     const auto left = store->current()->valid_until() - platform.wall_time();
-    if (left < warn_before && (!warned || platform.now() - *warned > warn_every)) {
+    if (store->current()->lifetime_left(platform.wall_time()) < warning_share &&
+        (!warned || platform.now() - *warned > warn_every)) {
       warned = platform.now();
       platform.record("security.expires", {{"hours_left", std::chrono::floor<std::chrono::hours>(left).count()}});
     }
     co_await platform::sleep_for(platform, watch_every);
-    renew(platform, files, *store, seen, system);
+    renew(platform, files, *store, *seen, system);
   }
 }
 

@@ -21,6 +21,11 @@ std::vector<std::string> certificate_addresses(const NewHost& host) {
   } else if (!host.listen.empty()) {
     addresses.push_back(host.listen.substr(0, host.listen.rfind(':')));
   }
+  constexpr const char* dns_characters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
+  const std::string& name = host.node;
+  if (name.size() <= 253 && std::isalnum(static_cast<unsigned char>(name[0])) &&
+      name.find_first_not_of(dns_characters) == std::string::npos && std::ranges::count(addresses, name) == 0)
+    addresses.push_back(name);
   return addresses;
 }
 
@@ -28,6 +33,7 @@ void store_membership(const NewHost& host, const api::Admitted& admitted, const 
                       const std::string& sponsor, const std::string& sponsor_address, System& system) {
   Membership membership{admitted.certificate, key, admitted.authorities, host.listen, {}, host.state};
   membership.peers[sponsor] = {sponsor_address};
+  system.remove(host.state / node::Members::left_mark);
   write_membership(host.folder, membership, system);
 }
 

@@ -13,6 +13,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "agent/credentials/credential_files.hpp"
 #include "agent/native/descriptor.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/platform/crossing.hpp"
@@ -89,13 +90,13 @@ void listen_to(Descriptor& from, std::string& words) {
   if (words.size() > words_kept) words.erase(0, words.size() - words_kept);
 }
 
-// Blocks. Throws Error unless the program says that the host is off.
-void run_program(const FenceSection& wanted, const std::string& host) {
+// Blocks. Throws Error unless the program succeeds.
+void run_program(const FenceSection& wanted, const std::string& host, const std::string& action) {
   Pipe input, output;
   const pid_t pid = start(wanted.program, wanted.arguments, input, output);
   input.out.close();
   output.in.close();
-  const std::string lines = fence_input(wanted, host);
+  const std::string lines = fence_input(wanted, host, action);
   [[maybe_unused]] const auto written = ::write(input.in.get(), lines.data(), lines.size());  // it need not read them
   input.in.close();
   const auto until = std::chrono::steady_clock::now() + wanted.timeout;
@@ -114,6 +115,7 @@ void run_program(const FenceSection& wanted, const std::string& host) {
   const std::string program = "'" + wanted.program + "' ";
   if (late) throw Error(Errc::timed_out, program + "was not done after " + to_string(wanted.timeout));
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return;
+  if (action == "status" && WIFEXITED(status) && WEXITSTATUS(status) == 2) return;  // the host is off
   while (!words.empty() && std::isspace(static_cast<unsigned char>(words.back()))) words.pop_back();
   const std::string end = WIFEXITED(status) ? "ended with status " + std::to_string(WEXITSTATUS(status))
                                             : "was ended by signal " + std::to_string(WTERMSIG(status));
@@ -121,20 +123,20 @@ void run_program(const FenceSection& wanted, const std::string& host) {
 }
 
 // A program that has ended before it was told anything is no reason to end.
-Task<void> run_there(FenceSection wanted, std::string host) {
+Task<void> run_there(FenceSection wanted, std::string host, std::string action) {
   sigset_t pipe;
   sigemptyset(&pipe);
   sigaddset(&pipe, SIGPIPE);
   ::pthread_sigmask(SIG_BLOCK, &pipe, nullptr);
-  run_program(wanted, host);
+  run_program(wanted, host, action);
   co_return;
 }
 
 // A thread of its own for as long as it takes.
-Task<void> switch_off(FenceSection wanted, std::string host) {
+Task<void> run_action(FenceSection wanted, std::string host, std::string action) {
   asio::thread_pool one(1);
   const Executor there = one.get_executor();
-  co_await platform::on(there, run_there(std::move(wanted), std::move(host)));
+  co_await platform::on(there, run_there(std::move(wanted), std::move(host), std::move(action)));
 }
 
 }  // namespace
@@ -158,25 +160,31 @@ std::string fence_objection(const FenceSection& wanted) {
   return {};
 }
 
-std::string fence_input(const FenceSection& wanted, const std::string& host) {
+std::string fence_input(const FenceSection& wanted, const std::string& host, const std::string& action) {
   Parameters all{{"action", {"off"}}, {"nodename", {host}}, {"plug", {host}}};
   const auto add = [&all](const Parameters& more) {
     for (const auto& [key, value] : more) all[key] = value;
   };
   add(wanted.parameters);
   if (const auto own = wanted.hosts.find(host); own != wanted.hosts.end()) add(own->second);
-  all["action"] = {"off"};  // whatever else is wanted: a host that starts again is not off
+  all["action"] = {action};  // whatever else is wanted: a host that starts again is not off
   std::string lines;
   for (const auto& [key, value] : all) lines += key + "=" + value.text + "\n";
   return lines;
 }
 
+bool is_standard_fence_agent(const FenceSection& wanted) {
+  const auto text = read_text(wanted.program);
+  return wanted.arguments.empty() && text && text->find("from fencing import") != std::string::npos;
+}
+
 node::FenceConfig fence_by(const FenceSection& wanted) {
   if (wanted.program.empty()) return {.program = "their own watchdogs", .after = wanted.after};
-  return {.program = wanted.program,
-          .after = wanted.after,
-          .patience = wanted.timeout,
-          .switch_off = [wanted](std::string host) { return switch_off(wanted, std::move(host)); }};
+  node::FenceConfig config{wanted.program, wanted.after, wanted.timeout};
+  config.switch_off = [wanted](std::string host) { return run_action(wanted, std::move(host), "off"); };
+  if (wanted.test.value_or(false))
+    config.test = [wanted](std::string host) { return run_action(wanted, std::move(host), "status"); };
+  return config;
 }
 
 }  // namespace dwcp::agent

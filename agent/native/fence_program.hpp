@@ -11,7 +11,11 @@ namespace dwcp::agent {
 std::string fence_objection(const FenceSection& wanted);
 
 // The lines that the program reads. Later ones count where a key comes twice.
-std::string fence_input(const FenceSection& wanted, const std::string& host);
+std::string fence_input(const FenceSection& wanted, const std::string& host, const std::string& action = "off");
+
+// Whether the program is known to take its action from standard input. Any other might power a host off when it is
+// only asked for the status.
+bool is_standard_fence_agent(const FenceSection& wanted);
 
 node::FenceConfig fence_by(const FenceSection& wanted);
 

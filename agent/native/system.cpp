@@ -74,7 +74,9 @@ class NativeSystem final : public System {
   Result<node::FenceConfig> fence(const FenceSection& wanted) override {
     if (std::string why = fence_objection(wanted); !why.empty())
       return Failure(Errc::bad_configuration, std::move(why));
-    return fence_by(wanted);
+    FenceSection resolved = wanted;
+    if (!resolved.test) resolved.test = is_standard_fence_agent(wanted);
+    return fence_by(resolved);
   }
   Result<std::shared_ptr<node::Watchdog>> watchdog(const FenceSection& wanted) override {
     if (std::string why = watchdog_objection(wanted); !why.empty())

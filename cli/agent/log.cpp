@@ -93,8 +93,11 @@ std::string utc_text(WallTime time) {
 
 bool is_detail(std::string_view record_name) { return std::ranges::find(details, record_name) != details.end(); }
 
-void Log::write(const platform::Record& record) {
+void Log::write(platform::Record record) {
   if (!section_.detail && is_detail(record.name)) return;
+  const auto suppressed = section_.detail ? 0 : limit_.admit(record);
+  if (!suppressed) return;
+  if (*suppressed > 0) record.fields.push_back({"suppressed", *suppressed});
   const WallTime now = std::chrono::system_clock::now();
   if (section_.format == LogFormat::json)
     out_ << json_line(record, now) << std::endl;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "agent/config.hpp"
+#include "cli/agent/log_limit.hpp"
 #include "cli/agent_names.hpp"
 #include "engine/platform/record.hpp"
 
@@ -26,12 +27,13 @@ class Log {
  public:
   // `stamped`: whether lines of text begin with the time. A journal that keeps the time itself wants none.
   Log(std::ostream& out, LogSection section, bool stamped) : out_(out), section_(section), stamped_(stamped) {}
-  void write(const platform::Record& record);
+  void write(platform::Record record);
 
  private:
   std::ostream& out_;
   const LogSection section_;
   const bool stamped_;
+  LogLimit limit_;
 };
 
 }  // namespace dwcp::cli

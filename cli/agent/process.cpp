@@ -17,6 +17,7 @@
 #include "cli/agent/hypervisor.hpp"
 #include "cli/agent/log.hpp"
 #include "cli/agent/process_figures.hpp"
+#include "cli/agent/reload.hpp"
 #include "cli/agent_names.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/native/native_platform.hpp"
@@ -88,7 +89,7 @@ bool has_lane_threads(const Settings& settings) {
 
 // What an agent's process is made of, in order. It is never destroyed: leave() says why.
 struct Life {
-  explicit Life(const Settings& settings)
+  Life(const Settings& settings, const std::filesystem::path& config)
       : log(std::cerr, settings.log, std::getenv("JOURNAL_STREAM") == nullptr),
         platform({.process = settings.node.agent.node.text,
                   .root = settings.state,
@@ -102,7 +103,8 @@ struct Life {
         hypervisor(hypervisor_of(platform, settings)),
         agent(platform, *hypervisor, settings),
         server(agent.node(), settings.socket, settings.socket_group),
-        signals(platform.control(), SIGINT, SIGTERM, SIGHUP) {
+        signals(platform.control(), SIGINT, SIGTERM),
+        reload(platform, agent, config) {
     agent.api().tell_of_process(look_at_process);
   }
 
@@ -112,32 +114,35 @@ struct Life {
   Agent agent;
   ControlServer server;
   asio::signal_set signals;
+  Reload reload;
   bool stopped = false;
 };
 
-void live(const Settings& settings) {
+void live(const Settings& settings, const std::filesystem::path& config) {
   for (const std::string& warning : settings.warnings) std::cerr << "dwcp: " << warning << std::endl;
+  std::signal(SIGHUP, SIG_IGN);  // until Reload handles it
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);  // a full quota comes as an error
   // Both before the hypervisor is bothered.
   new FolderLock(settings.state);
   claim_socket_path(settings.socket);
-  auto& life = *new Life(settings);
+  auto& life = *new Life(settings, config);
   stop_on_signals(life.signals, life.platform, life.stopped);
   try {
     life.platform.run(life.agent.run(&life.server));
   } catch (const boost::system::system_error& error) {
     ::unlink(settings.socket.c_str());
     if (life.stopped && error.code() == asio::error::operation_aborted) return;
+    if (life.reload.is_due()) life.reload.restart();
     throw;
   }
 }
 
 }  // namespace
 
-void run_agent(const Settings& settings) {
+void run_agent(const Settings& settings, const std::filesystem::path& config) {
   try {
-    live(settings);
+    live(settings, config);
   } catch (const Error& error) {
     leave_with(Failure(error.code(), error.detail()));
   } catch (const boost::system::system_error& error) {

@@ -8,8 +8,9 @@
 
 namespace dwcp::cli {
 
-// Serves until SIGTERM, SIGINT or SIGHUP (status 0), or until it fails. What runs then is rolled back first, unless it
+// Serves until SIGTERM or SIGINT (status 0), or until it fails. What runs then is rolled back first, unless it
 // is decided; a second signal leaves at once, and the journal decides at the next start. Never returns.
-[[noreturn]] void run_agent(const Settings& settings);
+// SIGHUP reloads `config`.
+[[noreturn]] void run_agent(const Settings& settings, const std::filesystem::path& config = {});
 
 }  // namespace dwcp::cli

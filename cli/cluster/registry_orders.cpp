@@ -80,7 +80,8 @@ std::string registry_line(const OrderedJson& registry) {
     for (const OrderedJson& group : registry.value("groups", OrderedJson::array()))
       if (group.value("here", false) && group.value("no_majority_s", OrderedJson()).is_null())
         moves = "and move inside " + text_of(group, "domain") + " alone";
-    return "no majority for " + duration_text(registry.at("no_majority_s")) + ": guests run on, " + moves +
+    return "no majority for " + duration_text(registry.at("no_majority_s")) +
+           (text_of(registry, "fence").empty() ? ": guests run on, " : ": only unprotected guests run on, ") + moves +
            ", until enough of those that vote are back";
   }
   const std::size_t voters = voters_of(registry);
@@ -108,7 +109,8 @@ std::string waiting_lines(const OrderedJson& registry, const reports::Style& sty
 
 ExitCode show_registry(const RegistryOrder& order) {
   const OrderedJson registry = ApiClient(order.socket).ask("GET", "/v1/registry");
-  const ExitCode code = has_majority(registry) ? ExitCode::passed : ExitCode::failed;
+  const ExitCode code =
+      has_majority(registry) && text_of(registry, "trouble").empty() ? ExitCode::passed : ExitCode::failed;
   if (order.json) {
     print(registry);
     return code;
@@ -158,7 +160,10 @@ ExitCode recover_registry(const RegistryOrder& order) {
         "that was just moved may then run twice. Look where each guest runs, and make sure that the lost hosts "
         "are off; then --yes");
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/registry/recover");
-  return answer(order, registry, "This host decides again; others take part as they come.");
+  std::string text = "This host decides again; others take part as they come.";
+  for (const OrderedJson& line : part_of(registry, "discarded"))
+    text += "\n  discarded: " + printable(line.get<std::string>());
+  return answer(order, registry, text);
 }
 
 ExitCode leave_cluster(const RegistryOrder& order) {
@@ -174,7 +179,7 @@ ExitCode leave_cluster(const RegistryOrder& order) {
   return answer(order, registry,
                 printable(self) +
                     " has no part in the cluster's decisions any more. Now end its agent:\n  systemctl "
-                    "disable --now dwcp-agent\nThe other hosts forget it three days later.");
+                    "disable --now dwcp-agent");
 }
 
 ExitCode lose_host(const RegistryOrder& order) {
@@ -185,6 +190,16 @@ ExitCode lose_host(const RegistryOrder& order) {
                        "start elsewhere, and one that still ran there would run twice. Switch it off; then --yes");
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/lost");
   return answer(order, registry, name + " is taken for dead; nobody waits for its word any more");
+}
+
+ExitCode remove_host(const RegistryOrder& order) {
+  const std::string name = printable(order.host);
+  if (!order.yes)
+    return ask_for_yes(
+        "is '" + name +
+        "' powered off for good? Its protected guests fail over, and its certificates are revoked. Confirm with --yes");
+  const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/remove");
+  return answer(order, registry, name + " is removed. It can only return by 'dwcp cluster join'.");
 }
 
 ExitCode return_host(const RegistryOrder& order) {

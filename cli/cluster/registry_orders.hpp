@@ -21,6 +21,7 @@ ExitCode begin_registry(const RegistryOrder& order);
 ExitCode recover_registry(const RegistryOrder& order);
 ExitCode leave_cluster(const RegistryOrder& order);
 ExitCode lose_host(const RegistryOrder& order);
+ExitCode remove_host(const RegistryOrder& order);
 ExitCode return_host(const RegistryOrder& order);
 
 // In one line: who decides, and how fast.

@@ -2,6 +2,7 @@
 #include <iostream>
 #include <memory>
 
+#include "cli/agent/fence_check.hpp"
 #include "cli/agent/process.hpp"
 #include "cli/command.hpp"
 
@@ -18,7 +19,7 @@ struct AgentCommand {
 Run setup_agent(CLI::App& app) {
   auto options = std::make_shared<AgentCommand>();
   app.add_option("--config", options->config, "configuration file (docs/reference/agent.md)")->required();
-  app.add_flag("--check", options->check, "read the configuration, say what it means, and end");
+  app.add_flag("--check", options->check, "validate and summarise the configuration, test the fence devices, and exit");
   app.add_flag("--log-json", options->log_json, "log one JSON object on a line, as log.format: json");
   app.add_flag("--witness", options->witness,
                "vote in the cluster's registry and take no guests, as registry.witness: needs no hypervisor");
@@ -32,10 +33,11 @@ Run setup_agent(CLI::App& app) {
       if (!settings.node.registry) settings.node.registry.emplace();
       settings.node.registry->witness = true;
     }
-    if (!options->check) run_agent(settings);
+    if (!options->check) run_agent(settings, options->config);
+    if (settings.node.registry && settings.node.registry->fence) reenter_in_sandbox(options->config);
     for (const std::string& warning : settings.warnings) std::cerr << "dwcp: " << warning << std::endl;
     std::cout << describe(settings);
-    return ExitCode::passed;
+    return check_fence(settings);
   };
 }
 

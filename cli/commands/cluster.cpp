@@ -14,6 +14,8 @@
 #include "agent/settings.hpp"
 #include "cli/agent/api_client.hpp"
 #include "cli/agent_names.hpp"
+#include "cli/cluster/backup.hpp"
+#include "cli/cluster/health_view.hpp"
 #include "cli/cluster/registry_orders.hpp"
 #include "cli/cluster/rule_orders.hpp"
 #include "cli/command.hpp"
@@ -30,7 +32,7 @@ struct ClusterCommand {
   std::string cluster = "default", node, listen, folder = "/etc/dwcp", state = "/var/lib/dwcp";
   std::string at, token, configuration = "/etc/dwcp/agent.yaml", socket = default_control_socket;
   bool json = false, yes = false;
-  std::vector<std::string> words = {};
+  std::vector<std::string> words = {}, addresses = {};
 };
 
 void print(const OrderedJson& object) {
@@ -57,7 +59,7 @@ ExitCode init(const ClusterCommand& o) {
   const HostFolder folder{o.folder};
   const std::string node = o.node.empty() ? host_name() : o.node;
   const std::string listen = o.listen.empty() ? usual_listen_address() : with_port(o.listen);
-  init_cluster(o.cluster, {node, listen, folder, o.state});
+  init_cluster(o.cluster, {node, listen, folder, o.state, o.addresses});
   const std::string join = join_line(listen, Invitations(o.state).add(today()));
   if (o.json) {
     print({{"cluster", o.cluster},
@@ -109,7 +111,7 @@ ExitCode join(const ClusterCommand& o) {
   const security::Invitation invitation = security::parse_token(o.token).value();
   const platform::Endpoint at = first_that_answers(resolve(with_port(o.at)).value());
   const std::string node = o.node.empty() ? host_name() : o.node;
-  const NewHost host{node, o.listen.empty() ? "" : with_port(o.listen), folder, o.state};
+  const NewHost host{node, o.listen.empty() ? "" : with_port(o.listen), folder, o.state, o.addresses};
   platform::native::NativePlatform platform({.compute_threads = 1, .file_threads = 1, .lane_threads = false});
   Joined joined;
   const auto ask = [&]() -> Task<void> { joined = co_await join_cluster(platform, host, at, invitation); };
@@ -153,17 +155,33 @@ ExitCode to_registry(const ClusterCommand& o) {
   return order({.socket = o.socket, .host = o.at, .json = o.json, .yes = o.yes});
 }
 
+template <ExitCode (*command)(const BackupCommand&)>
+ExitCode with_backup(const ClusterCommand& o) {
+  return command({o.socket, o.at, o.json, o.yes});
+}
+
+// Warnings are left to `dwcp doctor`, and unreachable hosts to the table.
+OrderedJson errors_in(const OrderedJson& health) {
+  OrderedJson errors = OrderedJson::array();
+  if (!health.contains("findings")) return errors;
+  for (const OrderedJson& finding : health.at("findings"))
+    if (finding.value("severity", "") == "error" && finding.value("check", "") != "hosts") errors.push_back(finding);
+  return errors;
+}
+
 ExitCode to_rules(const ClusterCommand& o) { return rules({.socket = o.socket, .words = o.words, .json = o.json}); }
 
 ExitCode show(const ClusterCommand& o) {
   ApiClient client(o.socket);
   const OrderedJson cluster = client.ask("GET", "/v1/cluster");
+  const OrderedJson health = ask_health(client), errors = errors_in(health);
   OrderedJson all = cluster;
   all["hosts"] = client.ask("GET", "/v1/hosts").at("hosts");
   const std::string decides = who_decides(client, all);
   const bool all_alive = std::ranges::all_of(
       all["hosts"], [](const OrderedJson& host) { return host.value("state", std::string()) == "alive"; });
-  const ExitCode code = all_alive ? ExitCode::passed : ExitCode::failed;
+  if (health.contains("findings")) all["problems"] = errors;
+  const ExitCode code = all_alive && errors.empty() ? ExitCode::passed : ExitCode::failed;
   if (o.json) {
     print(all);
     return code;
@@ -185,8 +203,9 @@ ExitCode show(const ClusterCommand& o) {
               << "  " << reports::pad_left(guests.is_null() ? "-" : guests.dump(), 6) << "  "
               << reports::pad_left(cell(host, "memory_free_bytes"), 11) << (text.empty() ? "" : "  " + text) << "\n";
   }
-  if (!decides.empty()) std::cout << "\n  " << decides << "\n" << waiting_lines(all["registry"], style);
-  std::cout << std::endl;
+  if (!decides.empty())
+    std::cout << "\n  " << decides << "\n" << (errors.empty() ? waiting_lines(all["registry"], style) : "");
+  std::cout << render_findings(errors, style) << std::endl;
   return code;
 }
 
@@ -216,10 +235,13 @@ Run setup_cluster(CLI::App& app) {
   for (CLI::App* sub : {first, third}) {
     sub->add_option("--node", options->node, "what this host is called; its host name when left out");
     sub->add_option("--listen", options->listen, "ADDRESS:PORT where other hosts reach this one");
+    sub->add_option("--address", options->addresses, "another DNS name or IP address for the certificate; repeatable")
+        ->allow_extra_args(false);
     sub->add_option("--folder", options->folder, "for configuration and certificates")->capture_default_str();
     sub->add_option("--state", options->state, "folder of the agent's journal")->capture_default_str();
   }
-  CLI::App* status = subcommand("status", "tell which hosts there are; exit status 1 when one does not answer", show);
+  CLI::App* status =
+      subcommand("status", "show the hosts and current errors; exit status 1 if the cluster is unhealthy", show);
   CLI::App* registry = subcommand("registry", "tell who decides where guests are; exit status 1 without a majority",
                                   to_registry<show_registry>);
   CLI::App* begin = subcommand("begin", "make a registry, for a cluster that has none: once, on one host",
@@ -237,9 +259,15 @@ Run setup_cluster(CLI::App& app) {
       "RULE", options->words,
       "apart GUEST..., spread GUEST... over racks|sites [at most N], together GUEST..., near GUEST... (in one "
       "rack), keep GUEST... in PLACE; or: remove NUMBER. In a GUEST, * stands for any part of a name");
-  for (CLI::App* sub : {lost, back}) sub->add_option("HOST", options->at, "by its name")->required();
-  for (CLI::App* sub : {lost, recover}) sub->add_flag("--yes", options->yes, "it was made sure of");
-  for (CLI::App* sub : {status, registry, begin, lost, back, leave, recover, rule})
+  CLI::App* remove = subcommand("remove", "remove a dead host, and revoke its certificates", to_registry<remove_host>);
+  CLI::App* save = subcommand("backup", "save rules, protected guests and revocations", with_backup<back_up>);
+  CLI::App* load =
+      subcommand("restore", "add what the cluster lacks of a backup; starts no guest", with_backup<restore>);
+  for (CLI::App* sub : {save, load}) sub->add_option("FILE", options->at, "the backup, in JSON")->required();
+  load->add_flag("--yes", options->yes, "apply the changes; without it they are only shown");
+  for (CLI::App* sub : {lost, back, remove}) sub->add_option("HOST", options->at, "by its name")->required();
+  for (CLI::App* sub : {lost, recover, remove}) sub->add_flag("--yes", options->yes, "it was made sure of");
+  for (CLI::App* sub : {status, registry, begin, lost, back, leave, recover, rule, remove, save, load})
     sub->add_option("--socket", options->socket, "of this host's agent")->capture_default_str();
   return [options, chosen] { return (*chosen)(*options); };
 }

@@ -7,7 +7,9 @@
 
 #include "agent/credentials/credential_files.hpp"
 #include "agent/native/written_files.hpp"
+#include "cli/agent/control_client.hpp"
 #include "cli/agent_names.hpp"
+#include "cli/cluster/pki_requests.hpp"
 #include "cli/command.hpp"
 #include "engine/security/authority.hpp"
 
@@ -25,6 +27,7 @@ struct PkiCommand {
   std::vector<std::string> nodes, addresses;
   unsigned days = 0;
   bool json = false, replace = false;
+  PkiRequest request = {default_control_socket};
 };
 
 std::string date(security::WallTime time) {
@@ -153,6 +156,13 @@ ExitCode show_all(const PkiCommand& o) {
   return expired ? ExitCode::failed : ExitCode::passed;
 }
 
+template <ExitCode (*send)(const PkiRequest&)>
+ExitCode to_agent(const PkiCommand& o) {
+  PkiRequest request = o.request;
+  request.json = o.json;
+  return send(request);
+}
+
 }  // namespace
 
 Run setup_pki(CLI::App& app) {
@@ -187,6 +197,19 @@ Run setup_pki(CLI::App& app) {
   }
   CLI::App* last = subcommand("show", "tell what certificates say; exit status 1 when one has expired", show_all);
   last->add_option("FILE", options->file, "a certificate, or a folder of them")->required();
+  PkiRequest& request = options->request;
+  CLI::App* revoke =
+      subcommand("revoke", "revoke certificates on all hosts and close their connections, or list the revoked ones",
+                 to_agent<revoke_certificates>);
+  CLI::Option* subject = revoke->add_option(
+      "NAME", request.subject, "a user or host: all of its certificates so far; or the path of one certificate");
+  revoke->add_option("--serial", request.serial, "one certificate, by its hexadecimal serial number")
+      ->excludes(subject);
+  CLI::App* rotate =
+      subcommand("rotate", "create a new CA on this host, and reissue all host certificates", to_agent<rotate_ca>);
+  rotate->add_flag("--finish", request.finish, "stop trusting the previous CA");
+  for (CLI::App* sub : {revoke, rotate})
+    sub->add_option("--socket", request.socket, "control socket of this host's agent")->capture_default_str();
   return [options, chosen] { return (*chosen)(*options); };
 }
 

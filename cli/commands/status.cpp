@@ -97,8 +97,11 @@ OrderedJson ask_for_state(const StatusCommand& o, ApiClient& client) {
 
 ExitCode show_cluster(const StatusCommand& o) {
   ApiClient client(o.socket);
-  show_state(o, ask_for_state(o, client));
-  repeat(o, client, [&] { show_state(o, ask_for_state(o, client)); });
+  OrderedJson state = ask_for_state(o, client);
+  show_state(o, state);
+  repeat(o, client, [&] { show_state(o, state = ask_for_state(o, client)); });
+  for (const OrderedJson& guest : state["guests"])
+    if (!guest.value("duplicates", OrderedJson()).empty()) return ExitCode::failed;
   return ExitCode::passed;
 }
 

@@ -100,6 +100,7 @@ run_tests() {
   fi
   install_offered "${browser_packages[@]}" shellcheck mold
   private_program etcd-server etcd
+  private_program prometheus prometheus
   [[ $python == OFF ]] || private_program prometheus promtool
   local options=(DWCP_BUILD_TESTS=ON DWCP_BUILD_PYTHON="$python")
   [[ $excluded == *slow* ]] || options+=(DWCP_BUILD_SLOW_TESTS=ON)

@@ -13,8 +13,9 @@ constexpr std::size_t dribble_below = 2 * record_max;  // at once
 // cut off never passes for one that ended.
 class TlsTransport final : public Transport {
  public:
-  TlsTransport(platform::Stream stream, security::TlsChannel channel)
-      : stream_(std::move(stream)), channel_(std::move(channel)) {}
+  TlsTransport(platform::Stream stream, security::TlsChannel channel,
+               std::shared_ptr<const security::CredentialStore> store)
+      : stream_(std::move(stream)), channel_(std::move(channel)), store_(std::move(store)) {}
 
   Task<void> shake_hands();
 
@@ -35,16 +36,27 @@ class TlsTransport final : public Transport {
   Keying exported(const char* label) const override { return channel_.exported(label); }
 
  private:
+  void check_trust();
   Task<void> send_records();
   Task<void> receive_records();
 
   platform::Stream stream_;
   security::TlsChannel channel_;
+  std::shared_ptr<const security::CredentialStore> store_;
+  std::uint64_t verified_generation_ = 0;
   // Little comes at once: on a slow path each segment would wake us, for nothing until its record is whole. Where much
   // comes at once, telling the kernel would cost more than it saves.
   bool dribbles_ = false;
   std::size_t expected_ = 0;
 };
+
+// No byte passes after the peer's certificate is revoked or its CA is removed.
+void TlsTransport::check_trust() {
+  const std::uint64_t generation = store_->generation();
+  if (generation == verified_generation_) return;
+  channel_.verify_peer(*store_);
+  verified_generation_ = generation;
+}
 
 Task<void> TlsTransport::send_records() {
   for (;;) {
@@ -75,7 +87,7 @@ Task<void> TlsTransport::shake_hands() {
     // Also of a failure: the peer is told why.
     co_await send_records();
     if (failed) throw Error(*failed);
-    if (complete) co_return;
+    if (complete) co_return check_trust();
     bool ended = false;
     try {
       co_await receive_records();
@@ -90,6 +102,7 @@ Task<void> TlsTransport::shake_hands() {
 
 Task<std::size_t> TlsTransport::read_some(platform::ReadBuffers into) {
   for (;;) {
+    check_trust();
     if (const std::size_t count = channel_.read(into)) co_return count;
     co_await receive_records();
   }
@@ -98,6 +111,7 @@ Task<std::size_t> TlsTransport::read_some(platform::ReadBuffers into) {
 // Returns when the records have been accepted, so that what was written before shutdown_send() comes before the end.
 Task<std::size_t> TlsTransport::write_some(platform::WriteBuffers from) {
   for (;;) {
+    check_trust();
     const std::size_t count = channel_.write(from);
     co_await send_records();
     if (count > 0) co_return count;
@@ -110,7 +124,7 @@ Task<std::shared_ptr<Transport>> secure(platform::Platform& platform, platform::
                                         std::shared_ptr<const Self> self) {
   if (!self->credentials) co_return over_tcp(std::move(stream));
   security::TlsChannel channel(self->credentials->current(), side, platform.wall_time(), self->tls);
-  const auto transport = std::make_shared<TlsTransport>(std::move(stream), std::move(channel));
+  const auto transport = std::make_shared<TlsTransport>(std::move(stream), std::move(channel), self->credentials);
   co_await transport->shake_hands();
   if (const auto& peer = transport->agreement()->peer; peer.cluster != self->identity.cluster)
     throw Error(Errc::untrusted,

@@ -28,7 +28,8 @@ struct Caller {
   std::string from;  // where that is, for the log
   // As the certificate says it; none: on this host, where who may open the socket may do everything.
   std::optional<security::Role> role = {};
-  std::string invitation = {};  // a host's that has no certificate yet: it may join, and nothing else
+  std::string invitation = {};   // a host's that has no certificate yet: it may join, and nothing else
+  std::string certificate = {};  // PEM; empty on this host
 };
 
 }  // namespace dwcp::api

@@ -108,7 +108,8 @@ std::string text_of(const node::ClusterGuest& guest) {
                   {"note", guest.note},
                   {"migration", or_null(guest.migration)},
                   {"protected", guest.restarts},
-                  {"tie", guest.tie}});
+                  {"tie", guest.tie},
+                  {"duplicates", guest.duplicates}});
 }
 
 std::string text_of(const node::ClusterPath& path) {

@@ -5,6 +5,7 @@
 #include "engine/api/json_text.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/node/control/control_request.hpp"
+#include "engine/node/health/cluster_health.hpp"
 #include "engine/node/plans/rule_book.hpp"
 
 namespace dwcp::api {
@@ -131,6 +132,7 @@ Task<Response> get_migration(Service& service, const Call& call) {
 }
 
 Task<std::string> best_place(Service& service, std::string guest) {
+  co_await service.cluster.recheck();
   const node::ClusterStatePtr state = co_await service.cluster.whole();
   node::RuleBook book(service.cluster.node());
   const node::GuestRules rules = co_await book.rules();
@@ -180,8 +182,11 @@ Task<Response> get_metrics(Service& service, const Call&) {
   const node::ClusterStatePtr whole = co_await service.cluster.whole(), here = co_await service.cluster.here();
   std::optional<ProcessFigures> process;
   if (service.process) process = service.process();
-  co_return text_response(service.metrics.text(*here, *whole, process ? &*process : nullptr), 200,
-                          "text/plain; version=0.0.4; charset=utf-8");
+  node::Findings findings = co_await local_findings(service);
+  std::ranges::move(node::check_cluster(service.cluster.node(), *whole), std::back_inserter(findings));
+  co_return text_response(
+      service.metrics.text(*here, *whole, process ? &*process : nullptr) + service.metrics.health_text(findings), 200,
+      "text/plain; version=0.0.4; charset=utf-8");
 }
 
 Task<Response> get_livez(Service&, const Call&) { co_return text_response("alive\n", 200, "text/plain"); }

@@ -17,6 +17,11 @@ Response list_response(SharedText text);
 Task<node::ClusterStatePtr> state_for(Service& service, const Call& call);
 Documents& documents_for(Service& service, const Call& call);
 
+// The problems that this host finds in itself.
+Task<node::Findings> local_findings(Service& service);
+// Revokes all certificates that were issued for `name` so far.
+Task<void> revoke_name(Service& service, std::string name);
+
 // The host that a plan would choose for a guest.
 Task<std::string> best_place(Service& service, std::string guest);
 
@@ -54,6 +59,15 @@ Task<Response> lose_host(Service& service, const Call& call);
 Task<Response> return_host(Service& service, const Call& call);
 Task<Response> protect_guest(Service& service, const Call& call);
 Task<Response> unprotect_guest(Service& service, const Call& call);
+Task<Response> get_health(Service& service, const Call& call);
+Task<Response> remove_host(Service& service, const Call& call);
+Task<Response> get_pki(Service& service, const Call& call);
+Task<Response> post_revocation(Service& service, const Call& call);
+Task<Response> post_renewal(Service& service, const Call& call);
+Task<Response> start_rotation(Service& service, const Call& call);
+Task<Response> finish_rotation(Service& service, const Call& call);
+Task<Response> get_backup(Service& service, const Call& call);
+Task<Response> post_restore(Service& service, const Call& call);
 Task<Response> post_join(Service& service, const Call& call);
 Task<Response> get_events(Service& service, const Call& call);
 Task<Response> get_openapi(Service& service, const Call& call);

@@ -93,7 +93,7 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
   std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
   const NodeId peer(host);
   at = co_await migration::paths_to(platform_, config.agent.find_peer, peer, std::move(at));
-  Failure failure;
+  Failure failure(Errc::unreachable, "no address of host '" + host + "' is known");
   for (platform::Endpoint& to : at) {
     if (plain) to.port = config.plain_api_port;
     try {
@@ -175,6 +175,12 @@ Task<Answer> HttpPeers::ask(std::string host, Question question, Duration limit)
                                                    ask_now(host, std::move(question)));
   if (answer.status >= 400) throw Error(failure_in(answer, host));
   co_return answer;
+}
+
+Task<std::string> HttpPeers::request(std::string host, std::string method, std::string target, std::string body) {
+  Question question{std::move(method), std::move(target), std::move(body)};
+  Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
+  co_return std::move(answer.body);
 }
 
 Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::string asked_by) {

@@ -26,6 +26,8 @@ class HttpPeers final : public node::Others {
   Task<node::Foretold> forecast(std::string host, node::Order order, unsigned beside) override;
   Task<void> take_guests(std::string host, bool yes, std::string asked_by) override;
   Task<node::ClusterMigration> cancel(std::string host, std::string id, std::string asked_by) override;
+  // Returns the body of the response. Throws Error if the host is unreachable or refuses.
+  Task<std::string> request(std::string host, std::string method, std::string target, std::string body = {});
   // Any other request, as "?here"; the answer is the host's own, whatever its status.
   Task<Answer> pass_on(std::string host, const Request& request, std::string asked_by);
 

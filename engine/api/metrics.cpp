@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_reply.hpp"
 
 namespace dwcp::api {
@@ -175,6 +176,32 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
     page.gauge("process_resident_memory_bytes", "Memory that it holds.", static_cast<double>(process->resident.value));
     page.counter("process_cpu_seconds_total", "Processor time that it took.", to_seconds(process->processor_time));
   }
+  return page.take();
+}
+
+std::string Metrics::health_text(const node::Findings& findings) const {
+  using node::Finding;
+  Page page;
+  page.begin("dwcp_health_findings", "gauge",
+             "Problems that dwcp doctor reports for this host, or for the whole cluster.");
+  for (std::size_t check = 0; check < Finding::check_names.size(); ++check) {
+    if (static_cast<Finding::Check>(check) == Finding::Check::redundancy) continue;  // too costly for every scrape
+    for (const auto severity : {Finding::Severity::warning, Finding::Severity::error}) {
+      const auto matches = [&](const Finding& one) {
+        return one.check == static_cast<Finding::Check>(check) && one.severity == severity;
+      };
+      page.add(static_cast<double>(std::ranges::count_if(findings, matches)),
+               "check=" + label(Finding::check_names[check]) +
+                   ",severity=" + label(severity == Finding::Severity::error ? "error" : "warning"));
+    }
+  }
+  page.begin("dwcp_registry_quorum", "gauge", "Whether this host reaches a quorum.");
+  if (node_.has_registry()) page.add(node_.registry().arbiter().can_decide());
+  page.gauge("dwcp_watchdog_armed", "Whether the watchdog would reset this host.",
+             node_.has_registry() && node_.registry().restarts().watchdog_armed());
+  if (const auto& credentials = node_.config().agent.credentials)
+    page.gauge("dwcp_certificate_lifetime_left_ratio", "The share of the certificate's lifetime that is left.",
+               credentials->current()->lifetime_left(node_.platform().wall_time()));
   return page.take();
 }
 

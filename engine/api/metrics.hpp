@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/node/health/finding.hpp"
 #include "engine/node/view/cluster.hpp"
 
 namespace dwcp::api {
@@ -45,6 +46,7 @@ class Metrics {
   // `here`: this host's part; `whole`: what is known of all.
   std::string text(const node::ClusterState& here, const node::ClusterState& whole,
                    const ProcessFigures* process) const;
+  std::string health_text(const node::Findings& findings) const;
 
  private:
   void add(const node::Job& ended);

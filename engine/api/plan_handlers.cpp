@@ -89,6 +89,7 @@ Task<Response> post_plan(Service& service, const Call& call) {
     host = node::find_guest(*state, wanted.wish.name).host;
   }
   if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
+  co_await service.cluster.recheck();
   const node::PlanPtr plan = co_await service.plans.make(wanted.wish, call.caller.name, wanted.within);
   co_return plan_response(*plan, 201);
 }

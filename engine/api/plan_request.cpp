@@ -107,12 +107,7 @@ void read_plan_subject(const std::string& field, const Json& value, node::PlanWi
 }  // namespace
 
 PlanRequest parse_plan_request(const std::string& body) {
-  const auto limit_depth = [](int depth, Json::parse_event_t, Json&) {
-    constexpr int depth_max = 8;  // copying JSON recurses
-    if (depth > depth_max) throw Error(Errc::bad_value, "the request is nested more than 8 levels deep");
-    return true;
-  };
-  const Json json = Json::parse(body, limit_depth, false);
+  const Json json = parse_shallow(body);
   PlanRequest request;
   unsigned subjects = 0;
   if (json.is_object()) {

@@ -86,7 +86,8 @@ node::ClusterGuest guest_in(const Json& json) {
           .note = text_in(json, "note"),
           .migration = text_in(json, "migration"),
           .restarts = value_in<bool>(json, "protected").value_or(false),
-          .tie = text_in(json, "tie")};
+          .tie = text_in(json, "tie"),
+          .duplicates = texts_in(json, "duplicates")};
 }
 
 node::ClusterPath path_in(const Json& json) {

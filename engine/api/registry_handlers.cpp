@@ -5,6 +5,7 @@
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/node/assembly/registry.hpp"
+#include "engine/platform/deadline.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -13,7 +14,7 @@ node::Registry& registry_of(Service& service) { return service.cluster.node().re
 
 Json text_or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
 
-Response registry_response(Service& service, unsigned status = 200) {
+Response registry_response(Service& service, unsigned status = 200, const std::vector<std::string>& discarded = {}) {
   const node::Registry& registry = registry_of(service);
   const acp::ServiceStatus now = registry.status();
   Json hosts = Json::array();
@@ -76,13 +77,58 @@ Response registry_response(Service& service, unsigned status = 200) {
                {"lost", std::move(lost)},
                {"hosts", std::move(hosts)},
                {"plans", std::move(plans)},
-               {"waiting", std::move(waiting)}}),
+               {"waiting", std::move(waiting)},
+               {"discarded", discarded}}),
       status);
+}
+
+// By a request of its own: the cached view may predate the host's return.
+Task<void> require_unreachable(Service& service, std::string host) {
+  try {
+    if (host != service.cluster.name())
+      co_await platform::with_deadline(service.cluster.node().platform(), HttpPeers::patience, "a response",
+                                       service.peers.request(host, "GET", "/livez"));
+  } catch (const Error&) {
+    co_return;
+  }
+  throw Error(Errc::ownership_conflict, "host '" + host + "' answers, so it is not lost; stop it first");
+}
+
+Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
+  const acp::ServiceStatus own = registry_of(service).status();
+  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  std::vector<std::string> lines;
+  for (const node::ClusterHost& host : *state->hosts) {
+    if (host.name == service.cluster.name()) continue;
+    const auto member = std::ranges::find(own.hosts, NodeId(host.name), &acp::HostStatus::host);
+    const bool known = member != own.hosts.end();
+    std::uint64_t theirs = known ? member->durable : 0;
+    try {
+      if (host.presence != node::Presence::alive) throw Error(Errc::unreachable, host.text);
+      const std::string body = co_await service.peers.request(host.name, "GET", "/v1/registry");
+      theirs = Json::parse(body).value("decided", theirs);
+    } catch (const Error&) {
+      if (!known || member->part != acp::Part::asks)
+        lines.push_back("the vote of " + host.name + ", and any decision after number " + std::to_string(own.decided) +
+                        " that only it has");
+    }
+    if (theirs > own.decided)
+      lines.push_back("up to " + std::to_string(theirs - own.decided) + " decisions that " + host.name +
+                      " has and this host lacks");
+  }
+  for (const node::ClusterGuest& guest : *state->guests) {
+    const acp::Guest* entry = registry_of(service).known().guest(guest.uuid);
+    if (guest.restarts && !(entry && entry->restart)) lines.push_back("the protection of " + guest.name);
+  }
+  co_return lines;
 }
 
 }  // namespace
 
-Task<Response> get_registry(Service& service, const Call&) { co_return registry_response(service); }
+Task<Response> get_registry(Service& service, const Call&) {
+  co_await registry_of(service).check_alarms();
+  co_return registry_response(service);
+}
 
 Task<Response> begin_registry(Service& service, const Call&) {
   co_await registry_of(service).begin();
@@ -95,17 +141,23 @@ Task<Response> leave_registry(Service& service, const Call&) {
 }
 
 Task<Response> recover_registry(Service& service, const Call&) {
+  const std::vector<std::string> discarded = co_await discarded_by_recovery(service);
   co_await registry_of(service).recover();
-  co_return registry_response(service);
+  co_return registry_response(service, 200, discarded);
 }
 
 Task<Response> lose_host(Service& service, const Call& call) {
   const std::string& host = call.names.at("name");
-  const node::ClusterStatePtr state = co_await service.cluster.whole();
-  for (const node::ClusterHost& known : *state->hosts)
-    if (known.name == host && known.presence == node::Presence::alive)
-      throw Error(Errc::ownership_conflict, "host '" + host + "' answers, so it is not lost; stop it first");
+  co_await require_unreachable(service, host);
   co_await registry_of(service).bury(host);
+  co_return registry_response(service);
+}
+
+Task<Response> remove_host(Service& service, const Call& call) {
+  const std::string& host = call.names.at("name");
+  co_await require_unreachable(service, host);
+  co_await registry_of(service).remove(host);
+  if (service.cluster.node().config().agent.credentials) co_await revoke_name(service, host);
   co_return registry_response(service);
 }
 

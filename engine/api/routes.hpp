@@ -7,11 +7,13 @@
 #include <vector>
 
 #include "engine/api/admission.hpp"
+#include "engine/api/certificate_service.hpp"
 #include "engine/api/channel.hpp"
 #include "engine/api/documents.hpp"
 #include "engine/api/http_peers.hpp"
 #include "engine/api/message.hpp"
 #include "engine/api/metrics.hpp"
+#include "engine/node/health/host_health.hpp"
 #include "engine/node/plans/plans.hpp"
 
 namespace dwcp::api {
@@ -26,6 +28,8 @@ struct Service {
   Admit admit = {};            // none: nobody joins here
   Documents whole = {}, here = {};
   StateTag tag = {};  // of what is here
+  CertificateService* certificates = nullptr;
+  node::HostHealth health{cluster.node()};
 };
 
 struct Call {

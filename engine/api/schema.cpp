@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/api/operation_schemas.hpp"
 #include "engine/api/request_schemas.hpp"
 #include "engine/base/error.hpp"
 
@@ -81,7 +82,8 @@ Schema guest() {
            {"note", Kind::text, "What is waited for, when it is not plainly this host's."},
            {"migration", Kind::text, "Id of the one that is under way.", "", null},
            {"protected", Kind::flag, "It starts elsewhere when its host is lost for good."},
-           {"tie", Kind::text, "Why it could not at present, though it is protected; empty: it could."}}};
+           {"tie", Kind::text, "Why it could not at present, though it is protected; empty: it could."},
+           {"duplicates", Kind::texts, "Split brain: hosts with a second copy, running or paused by dwcp."}}};
 }
 
 Schema path() {
@@ -232,7 +234,8 @@ Schema registry() {
            {"lost", Kind::texts, "Hosts that are confirmed dead."},
            {"hosts", Kind::objects, "All that take part.", "RegistryHost"},
            {"plans", Kind::objects, "That are being carried out.", "KeptPlan"},
-           {"waiting", Kind::objects, "Protected guests that run nowhere.", "WaitingGuest"}}};
+           {"waiting", Kind::objects, "Protected guests that run nowhere.", "WaitingGuest"},
+           {"discarded", Kind::texts, "In the response to a recovery: what it has discarded."}}};
 }
 
 Schema registry_group() {
@@ -361,37 +364,37 @@ Schema problem() {
 }  // namespace
 
 const std::vector<Schema>& schemas() {
-  static const std::vector<Schema> all = {cluster(),
-                                          state(),
-                                          you(),
-                                          host(),
-                                          guest(),
-                                          path(),
-                                          migration(),
-                                          order(),
-                                          plan(),
-                                          planned_move(),
-                                          earlier_plan(),
-                                          earlier_move(),
-                                          staying_guest(),
-                                          plan_order(),
-                                          requested_move(),
-                                          migration_options(),
-                                          registry(),
-                                          registry_host(),
-                                          waiting_guest(),
-                                          join_request(),
-                                          membership(),
-                                          forecast(),
-                                          forecast_options(),
-                                          range(),
-                                          remedy(),
-                                          source(),
-                                          problem(),
-                                          rule(),
-                                          rule_order(),
-                                          kept_plan(),
-                                          registry_group()};
+  static const std::vector<Schema> all = with_operation_schemas({cluster(),
+                                                                 state(),
+                                                                 you(),
+                                                                 host(),
+                                                                 guest(),
+                                                                 path(),
+                                                                 migration(),
+                                                                 order(),
+                                                                 plan(),
+                                                                 planned_move(),
+                                                                 earlier_plan(),
+                                                                 earlier_move(),
+                                                                 staying_guest(),
+                                                                 plan_order(),
+                                                                 requested_move(),
+                                                                 migration_options(),
+                                                                 registry(),
+                                                                 registry_host(),
+                                                                 waiting_guest(),
+                                                                 join_request(),
+                                                                 membership(),
+                                                                 forecast(),
+                                                                 forecast_options(),
+                                                                 range(),
+                                                                 remedy(),
+                                                                 source(),
+                                                                 problem(),
+                                                                 rule(),
+                                                                 rule_order(),
+                                                                 kept_plan(),
+                                                                 registry_group()});
   return all;
 }
 

@@ -12,6 +12,7 @@
 #include "engine/api/schema.hpp"
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
+#include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_reply.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
@@ -83,7 +84,10 @@ struct Server::State {
         feed(service),
         audit(node.platform()),
         jobs(node.jobs()),
-        watch(jobs->watch([this](const node::Job& job) { note(job); })) {}
+        watch(jobs->watch([this](const node::Job& job) { note(job); })) {
+    if (node.has_registry() && (node.config().agent.credentials || node.config().plain_api_port != 0))
+      node.registry().ask_through(peers);
+  }
   ~State() { jobs->stop_watching(watch); }
 
   platform::Platform& platform() { return cluster.node().platform(); }
@@ -187,7 +191,9 @@ Task<Response> Server::State::answer(const Request& request, const Caller& throu
     response = problem(failure);
   }
   const bool looks = request.method == "GET" || request.method == "HEAD";
-  if (!looks || response.status == 403) note(caller, request.method + " " + request.target, request.body, response);
+  const bool has_secrets = request.target.starts_with("/v1/restore");  // guest definitions
+  if (!looks || response.status == 403)
+    note(caller, request.method + " " + request.target, has_secrets ? "" : request.body, response);
   co_return response;
 }
 
@@ -253,11 +259,20 @@ void Server::tell_of_process(LookAtProcess look) { state_->service.process = std
 
 void Server::admit_by(Admit admit) { state_->service.admit = std::move(admit); }
 
+void Server::manage_certificates_by(CertificateService& certificates) { state_->service.certificates = &certificates; }
+
+Task<std::string> Server::ask_peer(std::string host, std::string method, std::string target, std::string body) {
+  return state_->peers->request(std::move(host), std::move(method), std::move(target), std::move(body));
+}
+
+node::Cluster& Server::cluster() { return state_->cluster; }
+
 Task<void> Server::run() {
   const auto state = state_;
   std::function<Task<void>(platform::Scope&)> body = [state](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->feed.run());
     scope.spawn(state->audit.run());
+    scope.spawn(state->service.health.run());
     scope.spawn(state->plans.run());
     co_await state->cluster.run();
   };

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/api/admission.hpp"
+#include "engine/api/certificate_service.hpp"
 #include "engine/api/channel.hpp"
 #include "engine/api/message.hpp"
 #include "engine/api/metrics.hpp"
@@ -31,6 +32,11 @@ class Server {
   void tell_of_process(LookAtProcess look);
   // Who lets hosts join. Nobody: they are told so.
   void admit_by(Admit admit);
+  // It outlives the server's tasks.
+  void manage_certificates_by(CertificateService& certificates);
+  // As HttpPeers::request().
+  Task<std::string> ask_peer(std::string host, std::string method, std::string target, std::string body);
+  node::Cluster& cluster();
   // Before node.run(): clients that come over the network are served as well, each as a task of `clients`.
   static void serve_network(const std::shared_ptr<Server>& server, platform::Scope& clients);
   // Keeps what clients are told true, until cancelled.

@@ -53,7 +53,8 @@ Caller caller_at(const amst::Transport& transport) {
   return {.name = agreement.peer.node.text,
           .from = to_string(transport.remote()),
           .role = agreement.peer_role,
-          .invitation = agreement.invitation};
+          .invitation = agreement.invitation,
+          .certificate = agreement.peer_certificate};
 }
 
 }  // namespace dwcp::api

@@ -62,17 +62,43 @@ void Guard::begin(std::uint32_t life) {
   }
   key_.emplace(entropy_);
   claim.key = key_->public_key();
-  voucher_ = store_->current();
-  card_ = Slice::adopt(security::vouch(*voucher_, write(claim)));
+  generation_ = store_->generation();
+  card_ = Slice::adopt(security::vouch(*store_->current(), write(claim)));
+  refused_.clear();
   holders_.clear();  // what was agreed with the old keys
 }
 
+// Cards arrive many times a second while one is refused, and each verification takes a millisecond.
 Result<Guard::Admitted> Guard::admit(ByteSpan card) {
+  constexpr std::size_t refused_max = 256;
+  if (is_plain()) return verify(card);
+  if (std::chrono::abs(clock_() - refused_since_) >= std::chrono::seconds(10) || refused_.size() >= refused_max) {
+    refused_.clear();
+    refused_since_ = clock_();
+  }
+  if (const auto known = refused_.find(as_text(card)); known != refused_.end()) return known->second;
+  if (const auto known = admitted_.find(hash64(card)); known != admitted_.end() && !is_outdated()) {
+    const auto holder = holders_.find(known->second);
+    if (holder != holders_.end() && std::ranges::equal(card, holder->second.card.bytes()))
+      return Admitted{holder->first, holder->second.life};
+  }
+  auto admitted = verify(card);
+  if (admitted_.size() >= holders_max) admitted_.clear();
+  if (!admitted)
+    refused_.emplace(as_text(card), admitted.error());
+  else if (admitted->host != self_)
+    admitted_[hash64(card)] = admitted->host;
+  return admitted;
+}
+
+Result<Guard::Admitted> Guard::verify(ByteSpan card) {
   ByteSpan statement = card;
   std::string proved;
   if (!is_plain()) {
     const auto vouched = security::check_voucher(*store_->current(), card, clock_());
     if (!vouched) return vouched.error();
+    if (store_->is_revoked(vouched->certificate))
+      return not_believed("the certificate of '" + vouched->by.node.text + "' is revoked");
     statement = vouched->statement;
     proved = vouched->by.node.text;
   }

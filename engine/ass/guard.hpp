@@ -6,6 +6,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <unordered_map>
 
 #include "engine/ass/record.hpp"
@@ -37,8 +38,8 @@ class Guard {
 
   // A new life, with new keys. Throws Error(bad_configuration) when the certificates are too long to be passed on.
   void begin(std::uint32_t life);
-  // The host has another certificate than the one that vouches for this life: a new life is due.
-  bool is_outdated() const { return store_ && store_->current() != voucher_; }
+  // The credentials or the revocations have changed: a new life is due.
+  bool is_outdated() const { return store_ && store_->generation() != generation_; }
 
   struct Admitted {
     HostKey host{};
@@ -88,6 +89,7 @@ class Guard {
     std::uint64_t sent = 0;
     Replays received;
   };
+  Result<Admitted> verify(ByteSpan card);
   Opened open_sealed(ByteSpan datagram);
   ByteVector greeting(bool asks, const Slice& card) const;
 
@@ -98,9 +100,12 @@ class Guard {
   const Clock clock_;
   std::uint32_t life_ = 0;
   std::optional<security::AgentKey> key_;
-  std::shared_ptr<const security::Credentials> voucher_;
+  std::uint64_t generation_ = 0;  // of the store, when this life began
   Slice card_;
-  std::unordered_map<HostKey, Holder> holders_;  // never iterated
+  std::unordered_map<HostKey, Holder> holders_;          // never iterated
+  std::map<std::string, Failure, std::less<>> refused_;  // by card
+  std::map<std::uint64_t, HostKey> admitted_;            // by the hash of the card
+  platform::WallTime refused_since_{};
 };
 
 }  // namespace dwcp::ass

@@ -366,6 +366,12 @@ Task<Message> Agent::State::on_commit(Commit commit, NodeId from) {
   else
     guest = co_await hypervisor.find(commit.vm);
   const CommitAnswer answer = answer_commit(known, guest.state);
+  if (answer == CommitAnswer::unknown && guest.state == GuestState::running && config.arbiter) {
+    // The journal may come from a backup. The cluster still knows the verdict.
+    const Move move{guest.uuid.empty() ? commit.vm.text : guest.uuid, commit.vm, commit.epoch, from, config.node};
+    const auto verdict = co_await config.arbiter->settled(move, false);
+    if (verdict == Verdict::handed_over) co_return Running{commit.epoch};
+  }
   if (answer == CommitAnswer::unknown)
     co_return refusal(Failure(Errc::ownership_conflict, "a VM '" + commit.vm.text + "' is on node '" +
                                                             config.node.text + "', whose journal does not tell that '" +

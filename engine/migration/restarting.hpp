@@ -8,6 +8,32 @@
 
 namespace dwcp::migration {
 
+// Why a guest is off on a host.
+enum class StopCause {
+  unknown,
+  host_boot,  // it is defined, and has not run since the host booted
+  shut_down,  // by its owner: a shutdown, `virsh destroy` or a save
+  crashed,
+  fenced,    // by dwcp
+  departed,  // migrated or undefined without dwcp
+};
+
+struct SurveyedGuest {
+  VmId vm;
+  std::string uuid;  // empty if the hypervisor has none
+  GuestState state = GuestState::absent;
+  StopCause cause = StopCause::unknown;  // if absent
+  bool defined = true;
+  bool quarantined = false;       // paused by quarantine(), and not resumed since
+  bool awaits_hand_over = false;  // paused by an agent's migration, and neither resumed nor discarded since
+};
+
+// Independent of the agent's memory: it is the same after a restart of the agent.
+struct HostSurvey {
+  std::vector<SurveyedGuest> guests;
+  bool shutting_down = false;
+};
+
 class Restarting {
  public:
   virtual ~Restarting() = default;
@@ -26,6 +52,10 @@ class Restarting {
   }
   // Ends a guest at once, whatever it does, as a loss of power would. It stays defined, and off. Absence is no error.
   virtual Task<void> cut_off(VmId vm) = 0;
+  // Called every second. None: the hypervisor does not know why guests stop, so none is restarted after a crash.
+  virtual Task<std::optional<HostSurvey>> survey() { co_return std::nullopt; }
+  // Pauses a stale copy of a guest that runs on another host. Hypervisor::resume() does not resume it.
+  virtual Task<void> quarantine(VmId vm) { return cut_off(std::move(vm)); }
 };
 
 // Throws Error(refused) for a hypervisor that cannot.

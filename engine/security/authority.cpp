@@ -14,6 +14,7 @@
 namespace dwcp::security {
 namespace {
 
+constexpr const char* authority_prefix = "dwcp authority of ";
 constexpr int version_3 = 2;
 constexpr std::size_t serial_size = 16;
 
@@ -158,7 +159,7 @@ Authority::Authority(Authority&&) noexcept = default;
 
 Issued Authority::create(const std::string& cluster, Validity validity, const Entropy& entropy) {
   const Key key = make_key(entropy);
-  const Certificate certificate = begin(key.get(), "dwcp authority of " + cluster, validity, entropy);
+  const Certificate certificate = begin(key.get(), authority_prefix + cluster, validity, entropy);
   X509* c = certificate.get();
   add_extension(c, c, NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
   add_extension(c, c, NID_key_usage, "critical,keyCertSign,cRLSign");
@@ -232,6 +233,37 @@ Result<std::string> Authority::certify(const std::string& request_pem, const Pee
   return to_pem(data_->vouch(holder, name, validity, entropy, role, addresses).get());
 }
 
+Result<std::string> Authority::renew(const std::string& certificate_pem, Validity validity, const Entropy& entropy,
+                                     Role role, const std::vector<std::string>& addresses) const {
+  const auto chain = read_certificates(certificate_pem);
+  if (chain.empty()) return Failure(Errc::bad_value, "no certificate in PEM");
+  const auto name = name_in(chain.front().get());
+  if (!name) return name.error();
+  return to_pem(data_->vouch(X509_get0_pubkey(chain.front().get()), *name, validity, entropy, role, addresses).get());
+}
+
+bool is_issued_by(const std::string& certificate_pem, const std::string& authorities_pem) {
+  const auto chain = read_certificates(certificate_pem);
+  const bool issued = !chain.empty() && std::ranges::any_of(read_certificates(authorities_pem), [&](const auto& ca) {
+    return X509_verify(chain.front().get(), X509_get0_pubkey(ca.get())) == 1;
+  });
+  take_errors();
+  return issued;
+}
+
+CertificateId id_of(const X509* certificate) {
+  CertificateId id;
+  if (const auto name = name_in(certificate)) id.name = name->node.text;
+  const ASN1_INTEGER* serial = X509_get0_serialNumber(certificate);
+  const auto size = static_cast<std::size_t>(ASN1_STRING_length(serial));
+  id.serial = hex(std::as_bytes(std::span(ASN1_STRING_get0_data(serial), size)), "");
+  id.issued = time_of(X509_get0_notBefore(certificate));
+  const bool ours =
+      size == serial_size && to_string(X509_get_issuer_name(certificate)).find(authority_prefix) != std::string::npos;
+  if (ours) id.issued += backdating;
+  return id;
+}
+
 Result<CertificateFacts> describe(const std::string& certificate_pem) {
   const auto certificates = read_certificates(certificate_pem);
   if (certificates.empty()) return Failure(Errc::bad_value, "no certificate in PEM");
@@ -239,10 +271,7 @@ Result<CertificateFacts> describe(const std::string& certificate_pem) {
   CertificateFacts facts;
   facts.subject = subject_of(c);
   facts.issuer = to_string(X509_get_issuer_name(c));
-  const ASN1_INTEGER* serial = X509_get0_serialNumber(c);
-  facts.serial =
-      hex(std::as_bytes(std::span(ASN1_STRING_get0_data(serial), static_cast<std::size_t>(ASN1_STRING_length(serial)))),
-          "");
+  facts.serial = id_of(c).serial;
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   unsigned length = 0;
   must(X509_digest(c, EVP_sha256(), digest.data(), &length) == 1, "a fingerprint");

@@ -52,12 +52,18 @@ class Authority {
   // The same for a key that its host has proved to have, by a signing request. Errors: bad_value.
   Result<std::string> certify(const std::string& request_pem, const PeerName& name, Validity validity,
                               const Entropy& entropy, Role role, const std::vector<std::string>& addresses = {}) const;
+  // A new certificate for the name and key of an existing one, which the caller has authenticated. Errors: bad_value.
+  Result<std::string> renew(const std::string& certificate_pem, Validity validity, const Entropy& entropy, Role role,
+                            const std::vector<std::string>& addresses) const;
 
  private:
   struct Data;
   explicit Authority(std::unique_ptr<Data> data);
   std::unique_ptr<Data> data_;
 };
+
+// Whether one of the CAs has signed the certificate directly.
+bool is_issued_by(const std::string& certificate_pem, const std::string& authorities_pem);
 
 // What a certificate says, for a person.
 struct CertificateFacts {

@@ -106,6 +106,13 @@ Credentials::~Credentials() = default;
 const PeerName& Credentials::name() const { return data_->name; }
 WallTime Credentials::valid_until() const { return data_->valid_until; }
 
+const CertificateId& Credentials::id() const { return data_->id; }
+
+double Credentials::lifetime_left(WallTime now) const {
+  const auto lifetime = std::max(valid_until() - std::min(id().issued, now), std::chrono::seconds(1));
+  return static_cast<double>((valid_until() - now).count()) / static_cast<double>(lifetime.count());
+}
+
 Result<std::shared_ptr<const Credentials>> Credentials::load(const Pem& pem, WallTime now) {
   const std::vector<Certificate> chain = read_certificates(pem.certificate);
   if (chain.empty()) return wrong("the certificate is none in PEM");
@@ -120,6 +127,7 @@ Result<std::shared_ptr<const Credentials>> Credentials::load(const Pem& pem, Wal
   data->name = std::move(*name);
   data->role = role_in(uri_in(chain.front().get()).value());
   data->valid_until = time_of(X509_get0_notAfter(chain.front().get()));
+  data->id = id_of(chain.front().get());
   data->context = make_context();
   SSL_CTX* context = data->context.get();
   X509_STORE* store = SSL_CTX_get_cert_store(context);
@@ -152,6 +160,24 @@ std::shared_ptr<const Credentials> CredentialStore::current() const {
 void CredentialStore::replace(std::shared_ptr<const Credentials> next) {
   const std::lock_guard guard(lock_);
   current_ = std::move(next);
+  ++generation_;
+}
+
+Revocations CredentialStore::revocations() const {
+  const std::lock_guard guard(lock_);
+  return revocations_;
+}
+
+bool CredentialStore::is_revoked(const CertificateId& certificate) const {
+  const std::lock_guard guard(lock_);
+  return revocations_.covers(certificate);
+}
+
+void CredentialStore::revoke(const Revocations& more) {
+  const std::lock_guard guard(lock_);
+  const Revocations before = revocations_;
+  revocations_.merge(more);
+  if (revocations_ != before) ++generation_;
 }
 
 }  // namespace dwcp::security

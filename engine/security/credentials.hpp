@@ -1,6 +1,7 @@
 // What a node proves itself with, and whom it trusts.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -8,6 +9,7 @@
 
 #include "engine/platform/platform.hpp"
 #include "engine/security/peer_name.hpp"
+#include "engine/security/revocation.hpp"
 
 namespace dwcp::security {
 
@@ -32,6 +34,9 @@ class Credentials {
 
   const PeerName& name() const;
   WallTime valid_until() const;
+  const CertificateId& id() const;
+  // The share of the certificate's lifetime that is left; negative once it has expired.
+  double lifetime_left(WallTime now) const;
 
   struct Data;  // internal: credentials_data.hpp
   const Data& data() const { return *data_; }
@@ -49,9 +54,18 @@ class CredentialStore {
   std::shared_ptr<const Credentials> current() const;
   void replace(std::shared_ptr<const Credentials> next);
 
+  Revocations revocations() const;
+  bool is_revoked(const CertificateId& certificate) const;
+  // Adds to the revocations; none is ever withdrawn.
+  void revoke(const Revocations& more);
+  // Changes with the credentials or the revocations. Open connections then verify their peer again.
+  std::uint64_t generation() const { return generation_.load(); }
+
  private:
   mutable std::mutex lock_;
   std::shared_ptr<const Credentials> current_;
+  Revocations revocations_;
+  std::atomic<std::uint64_t> generation_{1};
 };
 
 }  // namespace dwcp::security

@@ -29,6 +29,7 @@ bool speaks_http(const SSL* ssl);  // was agreed
 struct Credentials::Data {
   SslContext context;  // of either side
   PeerName name;
+  CertificateId id;
   WallTime valid_until{};
   Role role = Role::unsaid;
   mutable Roles peers = guests_carriers;  // whose certificates will do; set before anybody else has the credentials
@@ -36,7 +37,8 @@ struct Credentials::Data {
 
 // The one dwcp:// name of a certificate (subjectAltName, RFC 5280, section 4.2.1.6). Errors: untrusted.
 Result<PeerName> name_in(const X509* certificate);
-// The same as it is written.
+CertificateId id_of(const X509* certificate);
+// The dwcp:// name as it is written.
 Result<std::string> uri_in(const X509* certificate);
 
 }  // namespace dwcp::security

@@ -176,6 +176,25 @@ void TlsChannel::State::agree() {
   agreement.peer = std::move(*name);
   agreement.peer_role = role_in(uri_in(peer.get()).value());
   agreement.peer_valid_until = time_of(X509_get0_notAfter(peer.get()));
+  if (agreement.http) agreement.peer_certificate = to_pem(peer.get());
+}
+
+void TlsChannel::verify_peer(const CredentialStore& store) const {
+  const SSL* ssl = state_->ssl.get();
+  X509* peer = SSL_get0_peer_certificate(ssl);
+  if (!peer) return;  // it has an invitation
+  if (store.is_revoked(id_of(peer)))
+    throw Error(Errc::untrusted, "the certificate of " + subject_of(peer) + " is revoked");
+  const auto current = store.current();
+  if (current == state_->credentials) return;
+  const std::unique_ptr<X509_STORE_CTX, Freer<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
+  X509_STORE* authorities = SSL_CTX_get_cert_store(current->data().context.get());
+  must(check && X509_STORE_CTX_init(check.get(), authorities, peer, SSL_get_peer_cert_chain(ssl)) == 1,
+       "checking a certificate");
+  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
+  if (X509_verify_cert(check.get()) == 1) return;
+  take_errors();
+  throw Error(Errc::untrusted, "the CA that issued the certificate of " + subject_of(peer) + " is no longer trusted");
 }
 
 const TlsAgreement& TlsChannel::agreement() const { return state_->agreement; }

@@ -39,6 +39,7 @@ struct TlsAgreement {
   Role peer_role = Role::unsaid;
   std::string invitation = {};  // the peer came with it, and `peer` has our cluster and no name
   bool http = false;
+  std::string peer_certificate = {};  // PEM; with `http` only
 };
 
 class TlsChannel {
@@ -55,6 +56,9 @@ class TlsChannel {
   // told in to_send().
   bool handshake();
   const TlsAgreement& agreement() const;  // after the handshake
+  // After the handshake. Throws Error(untrusted) if the peer's certificate is revoked, or its CA is no longer trusted.
+  // Expiry does not end a connection: the quorum would end with it.
+  void verify_peer(const CredentialStore& store) const;
   // Keying material of this connection alone, the same on both sides (section 7.5). `label` is ours.
   std::array<std::byte, 32> exported(const char* label) const;
 

@@ -132,7 +132,7 @@ Result<Vouched> check_voucher(const Credentials& ours, ByteSpan voucher, WallTim
     return not_vouched("the certificate of " + uri + ": " + why);
   if (!is_signed_by(certificate, signed_text(statement), signature))
     return not_vouched("a statement that " + uri + " did not sign");
-  return Vouched{std::move(*name), statement};
+  return Vouched{std::move(*name), statement, id_of(certificate)};
 }
 
 }  // namespace dwcp::security

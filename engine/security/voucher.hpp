@@ -16,6 +16,7 @@ ByteVector vouch(const Credentials& credentials, ByteSpan statement);
 struct Vouched {
   PeerName by;
   ByteSpan statement;  // within the voucher
+  CertificateId certificate = {};
 };
 // Errors: untrusted: it is none, no authority of `ours` vouches for the certificate `now`, it is of another cluster or
 // no host's, or the signature is wrong.

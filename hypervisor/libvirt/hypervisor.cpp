@@ -9,9 +9,9 @@
 #include <set>
 
 #include "engine/base/hex.hpp"
-#include "engine/migration/restarting.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/checks.hpp"
+#include "hypervisor/libvirt/failover.hpp"
 #include "hypervisor/libvirt/guest_clock.hpp"
 #include "hypervisor/libvirt/guest_looks.hpp"
 #include "hypervisor/libvirt/guests.hpp"
@@ -22,7 +22,6 @@
 #include "hypervisor/libvirt/outgoing.hpp"
 #include "hypervisor/libvirt/processors.hpp"
 #include "hypervisor/libvirt/qemu_process.hpp"
-#include "hypervisor/libvirt/restart.hpp"
 #include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
@@ -50,10 +49,11 @@ std::string token(platform::Platform& platform) {
   return to_hex(random);
 }
 
-class LibvirtHypervisor final : public migration::Hypervisor, public migration::Restarting {
+class LibvirtHypervisor final : public migration::Hypervisor, public Failover {
  public:
   LibvirtHypervisor(platform::native::NativePlatform& platform, Config config)
-      : platform_(platform),
+      : Failover(platform, config.runtime),
+        platform_(platform),
         config_(std::move(config)),
         daemon_(daemon_socket(config_)),
         disks_({config_.disk_folders, state(), config_.overcommit}),
@@ -95,16 +95,9 @@ class LibvirtHypervisor final : public migration::Hypervisor, public migration::
     return look_at_memory(platform_, calls_, std::move(vm), apart);
   }
   Duration setup_typical() const override { return setup_of_qemu; }
-  Task<std::string> definition(VmId vm) override { return definition_of(calls_, vm); }
-  Task<void> start(VmId vm, std::string definition) override { return start_anew(calls_, vm, definition); }
-  Task<std::optional<std::string>> objection(VmId vm, std::string definition) override {
-    return start_objection(calls_, vm, definition);
-  }
-  Task<void> cut_off(VmId vm) override {
-    return calls_.insist(platform_, [vm](virConnectPtr connection) { cut_off_guest(connection, vm); });
-  }
 
  private:
+  Calls& calls() override { return calls_; }
   std::filesystem::path state() const { return config_.state.empty() ? config_.runtime / "disks" : config_.state; }
   Task<void> resume_landed(VmId vm, std::shared_ptr<Landing> landing);
   Task<void> give_up(VmId vm, std::shared_ptr<Landing> landing);
@@ -233,6 +226,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
       std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths, described.mapped().qemu);
   departure->start(scope_, pipes);
   departures_[vm] = departure;
+  history().set_migrating(vm, true);
   const bool whole =
       !options.recover && all_written_are_copied(read_domain(described.mapped().description.xml).value(), agreed);
   co_return std::make_unique<Outgoing>(std::move(departure), scope_, whole);
@@ -274,6 +268,7 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   landing->start(scope_, pipes);
   // One that runs here already is never let run, or discarded, for what becomes of its last pages.
   if (!offer.options.recover) landings_[vm] = landing;
+  history().set_migrating(vm, !offer.options.recover);
   const bool whole = !offer.options.recover && all_written_are_copied(read_domain(description.xml).value(), agreed);
   co_return std::make_unique<Incoming>(std::move(landing), to_text(agreed), whole);
 }
@@ -296,6 +291,7 @@ Task<void> LibvirtHypervisor::resume(VmId vm) {
     if (error.code() != Errc::not_found) throw;
     failure = std::current_exception();
   }
+  history().set_migrating(vm, false);
   const auto settle_here = [vm, ran = !failure, came = landing != nullptr, this](virConnectPtr connection) {
     if (ran) return disks_.stays(connection, vm);
     disks_.cannot_run(connection, vm);
@@ -315,6 +311,7 @@ Task<void> LibvirtHypervisor::go_on(VmId vm) {
     co_return co_await resume_landed(vm, landing->second);
   if (const auto departure = departures_.find(vm); departure != departures_.end())
     co_return co_await resume_left(vm, departure->second);
+  if (history().is_quarantined(vm)) co_return;
   // After a restart of the agent, by the word of its journal. One that is defined and off has run: a guest that came is
   // let run once its journal says that it belongs here, and this is only called then. It has ended since.
   const auto begin = [vm](virConnectPtr connection) { return let_run(connection, vm); };
@@ -369,6 +366,7 @@ Task<void> LibvirtHypervisor::discard(VmId vm) {
   const auto is_gone = [vm, never_came, this](virConnectPtr connection) {
     if (never_came) return disks_.never_came(connection, vm);
     host_start_.forget(vm);
+    history().forget(vm);
     disks_.is_gone(connection, vm);
   };
   co_await calls_.run(is_gone);
@@ -377,7 +375,10 @@ Task<void> LibvirtHypervisor::discard(VmId vm) {
 // Before its libvirt can take the silence of the other for a failure, and let it run. It does not start with this host
 // any more: by then it may run elsewhere.
 Task<void> LibvirtHypervisor::switch_off(VmId vm) {
-  const auto end = [vm](virConnectPtr connection) { end_guest(connection, vm); };
+  const auto end = [vm, this](virConnectPtr connection) {
+    mark_active(connection, vm, GuestHistory::Mark::fenced);
+    end_guest(connection, vm);
+  };
   co_await calls_.insist(platform_, end);
   if (const auto found = departures_.find(vm); found != departures_.end()) {
     const auto departure = found->second;
@@ -432,13 +433,11 @@ Task<void> LibvirtHypervisor::wait_until_broken(VmId vm) {
 }
 
 void LibvirtHypervisor::on_failure(std::exception_ptr thrown) {
-  std::string why;
   try {
     std::rethrow_exception(thrown);
   } catch (const std::exception& error) {
-    why = error.what();
+    platform_.record("libvirt.task_failed", {{"reason", error.what()}});
   }
-  platform_.record("libvirt.task_failed", {{"reason", why}});
 }
 
 }  // namespace

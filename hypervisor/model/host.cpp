@@ -26,7 +26,17 @@ void GuestHost::boot(const VmId& vm) {
 }
 
 void GuestHost::destroy(const VmId& vm) {
-  if (state_->find_listed(vm)) state_->end(state_->name_of(vm));
+  if (state_->find_listed(vm)) state_->end(state_->name_of(vm), migration::StopCause::shut_down);
+}
+
+void GuestHost::crash(const VmId& vm) {
+  if (state_->find_listed(vm)) state_->end(state_->name_of(vm), migration::StopCause::crashed);
+}
+
+void GuestHost::begin_shutdown() {
+  state_->shutting_down = true;
+  state_->drop_arrivals();
+  for (const VmId& vm : guests()) destroy(vm);
 }
 
 void GuestHost::migrate_directly(const VmId& vm, GuestHost& destination) {
@@ -49,6 +59,7 @@ void GuestHost::migrate_directly(const VmId& vm, GuestHost& destination) {
   arrived.guest->load(source->guest->versions());
   there.run(arrived);
   state_->discard(state_->name_of(vm));
+  state_->departed.insert(vm);
 }
 
 void GuestHost::agent_died() {
@@ -78,6 +89,9 @@ void GuestHost::power_off() {
     const VmId name = state_->residents.begin()->first;
     state_->end(name);
   }
+  for (auto& [name, off] : state_->defined) off.cause = migration::StopCause::host_boot;
+  state_->departed.clear();
+  state_->shutting_down = false;
 }
 
 void GuestHost::observe(Observer observer) { state_->observer = std::move(observer); }

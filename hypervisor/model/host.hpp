@@ -70,6 +70,10 @@ class GuestHost {
   void boot(const VmId& vm);
   // Somebody ends a guest, whatever it is doing. Absence is no error.
   void destroy(const VmId& vm);
+  // Its QEMU dies. Absence is no error.
+  void crash(const VmId& vm);
+  // The host shuts its guests down, and reports that it is shutting down until power_off().
+  void begin_shutdown();
   // `virsh migrate`: moves a running guest at once, without the agents. Throws Error(refused) if it is not running, is
   // migrating, or has a disk that the destination does not share; and as boot().
   void migrate_directly(const VmId& vm, GuestHost& destination);

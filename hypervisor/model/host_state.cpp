@@ -66,6 +66,7 @@ void GuestHost::State::check_room(const VmId& listed) const {
 
 GuestHost::State::Resident& GuestHost::State::add(const VmId& listed, std::vector<std::shared_ptr<DiskImage>> images) {
   Resident& added = residents[name_of(listed)];
+  departed.erase(listed);
   added.listed = listed;
   added.guest = std::make_shared<Guest>(blueprint(listed), options.seed + ++guests_made, std::move(images));
   return added;
@@ -82,7 +83,7 @@ void GuestHost::State::tell(const VmId& listed) {
 }
 
 void GuestHost::State::run(Resident& resident) {
-  if (resident.guest->running()) return;
+  if (resident.guest->running() || resident.quarantined) return;
   if (resident.outgoing || resident.giving) {
     resident.outgoing.reset();
     resident.giving.reset();
@@ -130,13 +131,13 @@ void GuestHost::State::end_migrations() {
   }
 }
 
-void GuestHost::State::end(const VmId& name) {
+void GuestHost::State::end(const VmId& name, migration::StopCause cause) {
   const auto found = residents.find(name);
   if (found == residents.end()) return;
   const VmId listed = found->second.listed;
   found->second.guest->pause(now());
   const bool leaves = found->second.outgoing || found->second.giving;
-  Off off{listed, found->second.came && found->second.runs > 0 && !leaves, {}};
+  Off off{listed, found->second.came && found->second.runs > 0 && !leaves, {}, cause};
   for (const GuestDisk& disk : found->second.guest->disks()) off.images.push_back(disk.image());
   defined[name] = std::move(off);
   residents.erase(found);

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "engine/migration/restarting.hpp"
 #include "hypervisor/model/host.hpp"
 #include "hypervisor/model/incoming.hpp"
 #include "hypervisor/model/late_memory.hpp"
@@ -28,6 +29,7 @@ struct GuestHost::State {
     const void* taker = nullptr;               // who takes what is missing; null: nobody
     bool stalled = false;                      // it ran, and needs pages that nobody brings
     bool came = false;                         // from another host
+    bool quarantined = false;
     std::uint64_t runs = 0;
     std::vector<Frame> wrong_pages;  // ascending
   };
@@ -47,6 +49,7 @@ struct GuestHost::State {
     VmId listed;
     bool was_let_run = false;  // since it came from another host, and it was not about to leave
     std::vector<std::shared_ptr<DiskImage>> images;
+    migration::StopCause cause = migration::StopCause::unknown;
   };
 
   Catalogue catalogue;
@@ -58,7 +61,9 @@ struct GuestHost::State {
   std::map<VmId, Resident> residents;
   std::map<VmId, std::shared_ptr<Arrival>> incoming;
   std::map<VmId, Off> defined;  // and off
-  Storage storage;              // that no other host sees
+  std::set<VmId> departed;      // by migrate_directly() since the boot; names in the catalogue
+  bool shutting_down = false;
+  Storage storage;  // that no other host sees
   std::uint64_t guests_made = 0;
   Answers answers;
   unsigned daemon_lives = 0;
@@ -90,7 +95,7 @@ struct GuestHost::State {
   // What is under way ends: outgoing streams that are not at their end, and what comes in.
   void end_migrations();
   // Nothing of it is left but its definition and its disks.
-  void end(const VmId& name);
+  void end(const VmId& name, migration::StopCause cause = migration::StopCause::fenced);
 
   // ---- disks
   // Where the guest's disk lies as this host sees it; null: nowhere.

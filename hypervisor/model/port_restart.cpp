@@ -6,6 +6,8 @@ namespace dwcp::model {
 
 Task<std::string> GuestHost::Port::definition(VmId vm) {
   co_await trouble_.before();
+  if (const auto off = state_->defined.find(vm); off != state_->defined.end() && !state_->residents.contains(vm))
+    co_return state_->uuid(off->second.listed);
   const State::Resident& resident = state_->resident(vm);
   for (const GuestDisk& disk : resident.guest->disks())
     if (!state_->is_shared(resident.listed, disk))
@@ -62,6 +64,38 @@ Task<std::optional<std::string>> GuestHost::Port::objection(VmId vm, std::string
 Task<void> GuestHost::Port::cut_off(VmId vm) {
   co_await trouble_.before();
   state_->end(vm);
+  co_await trouble_.after();
+}
+
+Task<std::optional<migration::HostSurvey>> GuestHost::Port::survey() {
+  using migration::GuestState;
+  co_await trouble_.before();
+  migration::HostSurvey survey{{}, state_->shutting_down};
+  for (const auto& [vm, resident] : state_->residents)
+    survey.guests.push_back({vm,
+                             state_->uuid(resident.listed),
+                             state_->state_of(vm),
+                             {},
+                             true,
+                             resident.quarantined,
+                             !resident.guest->running() && !resident.quarantined && !resident.stalled});
+  for (const auto& [vm, off] : state_->defined)
+    if (!state_->residents.contains(vm))
+      survey.guests.push_back({vm, state_->uuid(off.listed), GuestState::absent, off.cause});
+  for (const VmId& listed : state_->departed)
+    survey.guests.push_back(
+        {state_->name_of(listed), state_->uuid(listed), GuestState::absent, migration::StopCause::departed, false});
+  co_await trouble_.after();
+  co_return survey;
+}
+
+Task<void> GuestHost::Port::quarantine(VmId vm) {
+  co_await trouble_.before();
+  State::Resident& resident = state_->resident(vm);
+  if (resident.outgoing) state_->cancel_outgoing(vm, resident.outgoing);
+  resident.quarantined = true;
+  resident.guest->pause(state_->now());
+  state_->tell(resident.listed);
   co_await trouble_.after();
 }
 

@@ -183,3 +183,47 @@ tests:
             exp_annotations:
               summary: The certificate of host-a ends in 3d 0h 0m 0s
               description: dwcp pki issue makes a new one; written over the old one it is taken without a restart.
+
+  - name: a short-lived certificate that is renewed in time
+    interval: 1m
+    input_series:
+      - {series: 'dwcp_certificate_expiry_timestamp_seconds{instance="host-a"}', values: "3600x3"}
+      - {series: 'dwcp_certificate_lifetime_left_ratio{instance="host-a"}', values: "0.4x3"}
+    alert_rule_test:
+      - {alertname: DwcpCertificateExpires, eval_time: 0m, exp_alerts: []}
+
+  - name: errors raise alerts, and warnings do not
+    interval: 1m
+    input_series:
+      - {series: 'dwcp_health_findings{instance="host-b", check="fence", severity="warning"}', values: "1x10"}
+      - {series: 'dwcp_health_findings{instance="host-a", check="split_brain", severity="error"}', values: "1x10"}
+      - {series: 'dwcp_health_findings{instance="host-a", check="quorum", severity="error"}', values: "1x10"}
+      - {series: 'dwcp_health_findings{instance="host-a", check="protection", severity="error"}', values: "1x10"}
+      - {series: 'dwcp_health_findings{instance="host-a", check="watchdog", severity="error"}', values: "1x10"}
+      - {series: 'dwcp_health_findings{instance="host-a", check="registry", severity="error"}', values: "1x10"}
+    alert_rule_test:
+      - alertname: DwcpSplitBrain
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: host-a}
+            exp_annotations: {summary: "A guest has a second copy, as seen from host-a", description: Run dwcp doctor there.}
+      - alertname: DwcpNoQuorum
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: host-a}
+            exp_annotations: {summary: "No quorum, as seen from host-a", description: Run dwcp doctor there.}
+      - alertname: DwcpProtectedGuestAtRisk
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: host-a}
+            exp_annotations: {summary: "A protected guest is down or cannot fail over, as seen from host-a", description: Run dwcp doctor there.}
+      - alertname: DwcpFencingBroken
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: host-a}
+            exp_annotations: {summary: "Fencing does not work, as seen from host-a", description: Run dwcp doctor there.}
+      - alertname: DwcpStateNotWritable
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: host-a}
+            exp_annotations: {summary: "The state directory is full or damaged, as seen from host-a", description: Run dwcp doctor there.}

@@ -83,8 +83,49 @@ groups:
           summary: The path from {{ $labels.instance }} to {{ $labels.peer }} loses {{ $value | humanizePercentage }}
 
       - alert: DwcpCertificateExpires
-        expr: dwcp_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        expr: |
+          (dwcp_certificate_expiry_timestamp_seconds - time() and dwcp_certificate_lifetime_left_ratio < 0.2)
+            or (dwcp_certificate_expiry_timestamp_seconds - time() < 7 * 86400 unless dwcp_certificate_lifetime_left_ratio)
         labels: {severity: warning}
         annotations:
           summary: The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}
           description: dwcp pki issue makes a new one; written over the old one it is taken without a restart.
+
+      - alert: DwcpSplitBrain
+        expr: max by (instance) (dwcp_health_findings{check=~"split_brain", severity="error"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: A guest has a second copy, as seen from {{ $labels.instance }}
+          description: Run dwcp doctor there.
+
+      - alert: DwcpNoQuorum
+        expr: max by (instance) (dwcp_health_findings{check=~"quorum", severity="error"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No quorum, as seen from {{ $labels.instance }}
+          description: Run dwcp doctor there.
+
+      - alert: DwcpProtectedGuestAtRisk
+        expr: max by (instance) (dwcp_health_findings{check=~"protection", severity="error"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A protected guest is down or cannot fail over, as seen from {{ $labels.instance }}
+          description: Run dwcp doctor there.
+
+      - alert: DwcpFencingBroken
+        expr: max by (instance) (dwcp_health_findings{check=~"fence|watchdog", severity="error"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Fencing does not work, as seen from {{ $labels.instance }}
+          description: Run dwcp doctor there.
+
+      - alert: DwcpStateNotWritable
+        expr: max by (instance) (dwcp_health_findings{check=~"disk|registry", severity="error"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The state directory is full or damaged, as seen from {{ $labels.instance }}
+          description: Run dwcp doctor there.

@@ -26,7 +26,20 @@ void OneOwner::on_guest(const GuestChange& change) {
   const auto running = runners(change.vm);
   if (running.size() < 2) return;
   doubled_.insert(change.vm);
-  violated(change.time, "VM '" + change.vm + "' runs on several hosts: " + joined(running));
+  if (in_contact_since_.contains(change.vm))
+    in_contact_since_[change.vm].reset();
+  else
+    violated(change.time, "VM '" + change.vm + "' runs on several hosts: " + joined(running));
+}
+
+void OneOwner::on_double(const std::string& vm, Duration now, bool in_contact) {
+  constexpr Duration limit = std::chrono::seconds(10);
+  if (!in_contact_since_.contains(vm)) return;
+  std::optional<Duration>& since = in_contact_since_[vm];
+  since = in_contact ? std::optional(since.value_or(now)) : std::nullopt;
+  if (!since || now - *since < limit) return;
+  violated(now, "VM '" + vm + "' still runs on " + joined(runners(vm)) + ", 10 s after they had contact");
+  since = Duration::max();
 }
 
 std::set<std::string> OneOwner::runners(const std::string& vm) const {
@@ -41,6 +54,7 @@ bool OneOwner::settled() const {
   return std::all_of(vms_.begin(), vms_.end(), [this](const std::string& vm) {
     const auto hosts = states_.find(vm);
     if (hosts == states_.end()) return false;
+    if (in_contact_since_.contains(vm)) return runners(vm).size() == 1;
     std::vector<GuestState> there;
     for (const auto& [host, state] : hosts->second)
       if (counts(vm, host)) there.push_back(state);
@@ -57,6 +71,8 @@ void OneOwner::at_end(Duration time) {
     if (running.empty()) {
       lost_.insert(vm);
       violated(time, "VM '" + vm + "' runs nowhere" + (paused.empty() ? "" : "; it is paused on " + joined(paused)));
+    } else if (in_contact_since_.contains(vm)) {
+      if (running.size() > 1) violated(time, "VM '" + vm + "' runs on several hosts: " + joined(running));
     } else if (!paused.empty()) {
       violated(time,
                "VM '" + vm + "' runs on " + joined(running) + ", and a copy was left paused on " + joined(paused));

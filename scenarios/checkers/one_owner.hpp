@@ -29,6 +29,11 @@ class OneOwner final : public Checker {
   void shut_down(const std::string& vm) { vms_.erase(vm); }
   bool must_run(const std::string& vm) const { return vms_.contains(vm); }
 
+  // A person has caused a second copy. It may stay paused, and must be paused soon after its hosts have contact.
+  void expect_double(const std::string& vm) { in_contact_since_[vm]; }
+  // Called periodically while the VM runs on several hosts.
+  void on_double(const std::string& vm, Duration now, bool in_contact);
+
   // Hosts that run the VM now.
   std::set<std::string> runners(const std::string& vm) const;
   // Each VM runs on exactly one host and is on no other.
@@ -46,6 +51,7 @@ class OneOwner final : public Checker {
   std::map<std::string, std::map<std::string, migration::GuestState>>
       states_;  // by VM and host; absent ones are not there
   std::set<std::string> lost_, doubled_;
+  std::map<std::string, std::optional<Duration>> in_contact_since_;  // of expected doubles
 };
 
 }  // namespace dwcp::scenarios

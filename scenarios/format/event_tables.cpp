@@ -61,6 +61,12 @@ DWCP_HOST_EVENT(BackEvent)
 DWCP_HOST_EVENT(JoinEvent)
 DWCP_HOST_EVENT(LeaveEvent)
 DWCP_HOST_EVENT(RecoverEvent)
+DWCP_HOST_EVENT(RemoveEvent)
+DWCP_HOST_EVENT(RevokeEvent)
+DWCP_HOST_EVENT(RotateCaEvent)
+DWCP_HOST_EVENT(BackupEvent)
+DWCP_HOST_EVENT(RestoreEvent)
+DWCP_HOST_EVENT(DoctorEvent)
 
 #define DWCP_GUEST_EVENT(type)                                                                 \
   DWCP_TABLE(type) {                                                                           \
@@ -204,24 +210,32 @@ DWCP_TABLE(Event) {
           .optional("delay", &Event::delay, "Additional time to wait after that.")
           .optional("via", &Event::via, "The host whose agent receives the request; a suitable one by default.",
                     StandsFor{a_host})
-          .one_of(&Event::what, Case<MigrateEvent>{"migrate", "Moves a VM."},
-                  Case<CancelEvent>{"cancel", "Rolls a migration back."},
-                  Case<EvacuateEvent>{"evacuate", "Empties a host."}, Case<ChurnEvent>{"churn", "Moves VMs about."},
-                  Case<RecallEvent>{"recall", "Moves a VM back."},
-                  Case<RebalanceEvent>{"rebalance", "Evens out what hosts have to carry."},
-                  Case<PlanEvent>{"plan", "Moves VMs as was planned before."},
-                  Case<TryPathEvent>{"try_path", "Finds out what a path carries."},
-                  Case<CloseEvent>{"close", "The host accepts no guests until it is released."},
-                  Case<ReleaseEvent>{"release", "`dwcp release`: the host accepts guests again."},
-                  Case<LostEvent>{"lost", "`dwcp cluster lost`: confirms that the host is off."},
-                  Case<BackEvent>{"back", "`dwcp cluster back`: withdraws that."},
-                  Case<JoinEvent>{"join", "`dwcp cluster join`. The host's agent does not run before."},
-                  Case<LeaveEvent>{"leave", "`dwcp cluster leave` on the host, whose agent then stops."},
-                  Case<RecoverEvent>{"recover", "`dwcp cluster recover` on the host, after the loss of the quorum."},
-                  Case<ProtectEvent>{"protect", "`dwcp protect`: enables failover for the VM."},
-                  Case<UnprotectEvent>{"unprotect", "Disables failover for the VM."},
-                  Case<RulesEvent>{"rules", "Adds or removes a placement rule."},
-                  Case<StatusEvent>{"status", "Checks the agents' status."});
+          .one_of(
+              &Event::what, Case<MigrateEvent>{"migrate", "Moves a VM."},
+              Case<CancelEvent>{"cancel", "Rolls a migration back."},
+              Case<EvacuateEvent>{"evacuate", "Empties a host."}, Case<ChurnEvent>{"churn", "Moves VMs about."},
+              Case<RecallEvent>{"recall", "Moves a VM back."},
+              Case<RebalanceEvent>{"rebalance", "Evens out what hosts have to carry."},
+              Case<PlanEvent>{"plan", "Moves VMs as was planned before."},
+              Case<TryPathEvent>{"try_path", "Finds out what a path carries."},
+              Case<CloseEvent>{"close", "The host accepts no guests until it is released."},
+              Case<ReleaseEvent>{"release", "`dwcp release`: the host accepts guests again."},
+              Case<LostEvent>{"lost", "`dwcp cluster lost`: confirms that the host is off."},
+              Case<BackEvent>{"back", "`dwcp cluster back`: withdraws that."},
+              Case<JoinEvent>{"join", "`dwcp cluster join`. The host's agent does not run before."},
+              Case<LeaveEvent>{"leave", "`dwcp cluster leave` on the host, whose agent then stops."},
+              Case<RecoverEvent>{"recover", "`dwcp cluster recover` on the host, after the loss of the quorum."},
+              Case<ProtectEvent>{"protect", "`dwcp protect`: enables failover for the VM."},
+              Case<UnprotectEvent>{"unprotect", "Disables failover for the VM."},
+              Case<RulesEvent>{"rules", "Adds or removes a placement rule."},
+              Case<StatusEvent>{"status", "Checks the agents' status."},
+              Case<RemoveEvent>{"remove", "`dwcp cluster remove`: removes a dead host."},
+              Case<RevokeEvent>{"revoke", "`dwcp pki revoke`: revokes the host's certificates."},
+              Case<RotateCaEvent>{
+                  "rotate_ca", "`dwcp pki rotate` on the host, then `--finish`. Later `join` events need it as `via`."},
+              Case<BackupEvent>{"backup", "`dwcp cluster backup` on the host."},
+              Case<RestoreEvent>{"restore", "`dwcp cluster restore` of the last backup, on the host."},
+              Case<DoctorEvent>{"doctor", "`dwcp doctor` on the host. Each finding is logged as `scenario.finding`."});
   return table;
 }
 

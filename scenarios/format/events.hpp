@@ -91,6 +91,12 @@ struct BackEvent : HostEvent {};
 struct JoinEvent : HostEvent {};
 struct LeaveEvent : HostEvent {};
 struct RecoverEvent : HostEvent {};
+struct RemoveEvent : HostEvent {};
+struct RevokeEvent : HostEvent {};
+struct RotateCaEvent : HostEvent {};
+struct BackupEvent : HostEvent {};
+struct RestoreEvent : HostEvent {};
+struct DoctorEvent : HostEvent {};
 struct GuestEvent {
   std::string vm;
 };
@@ -108,7 +114,8 @@ struct Event {
   Duration at{0};
   std::variant<MigrateEvent, CancelEvent, EvacuateEvent, ChurnEvent, RecallEvent, RebalanceEvent, PlanEvent,
                TryPathEvent, CloseEvent, ReleaseEvent, LostEvent, BackEvent, JoinEvent, LeaveEvent, RecoverEvent,
-               ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent>
+               ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
+               BackupEvent, RestoreEvent, DoctorEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

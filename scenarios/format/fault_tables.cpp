@@ -261,7 +261,8 @@ DWCP_TABLE(RandomFaults) {
           .optional("count_min", &RandomFaults::count_min, "At least so many.", Range{0, 1000})
           .optional("count_max", &RandomFaults::count_max, "At most so many.", Range{0, 1000})
           .optional("kinds", &RandomFaults::kinds,
-                    "The kinds to draw from; `cut`, `flap`, `kill` and `crash` by default.")
+                    "The kinds to draw from; `cut`, `flap`, `kill` and `crash` by default. `restore_state` hits one "
+                    "host per run.")
           .optional("outage_max", &RandomFaults::outage_max,
                     "A link is back, an agent or a machine restarted, memory free again within this time.");
   return table;

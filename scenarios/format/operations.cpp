@@ -12,7 +12,8 @@ using ReportProblem = std::function<void(const std::string& pointer, const std::
 bool needs_cluster(const Event& event) {
   return event.as<LostEvent>() || event.as<BackEvent>() || event.as<JoinEvent>() || event.as<LeaveEvent>() ||
          event.as<RecoverEvent>() || event.as<ProtectEvent>() || event.as<UnprotectEvent>() || event.as<RulesEvent>() ||
-         event.as<StatusEvent>();
+         event.as<StatusEvent>() || event.as<RemoveEvent>() || event.as<RevokeEvent>() || event.as<RotateCaEvent>() ||
+         event.as<BackupEvent>() || event.as<RestoreEvent>();
 }
 
 void check_events(const Scenario& scenario, const Document& document, const ReportProblem& report) {
@@ -68,6 +69,7 @@ std::set<std::string> initial_members(const Scenario& scenario) {
   for (const auto& [name, host] : scenario.topology.hosts) members.insert(name);
   for (const Event& event : scenario.events) {
     if (const auto* leave = event.as<LeaveEvent>()) left.insert(leave->host);
+    if (const auto* remove = event.as<RemoveEvent>()) left.insert(remove->host);
     if (const auto* join = event.as<JoinEvent>(); join && !left.contains(join->host)) members.erase(join->host);
   }
   return members;

@@ -17,7 +17,8 @@ MemorySystem::MemorySystem(std::string name, std::uint64_t seed, Hardware hardwa
     : name_(std::move(name)),
       seed_(seed),
       hardware_(std::move(hardware)),
-      certificate_lifetime_(certificate_lifetime) {}
+      certificate_lifetime_(certificate_lifetime),
+      created_(std::chrono::floor<std::chrono::seconds>(hardware_.clock())) {}
 
 Result<std::string> MemorySystem::read(const Path& file) const {
   const std::lock_guard lock(mutex_);
@@ -41,6 +42,7 @@ std::vector<MemorySystem::Path> MemorySystem::list(const Path& directory) const 
 
 void MemorySystem::write(const Path& file, const std::string& text, bool secret) {
   const std::lock_guard lock(mutex_);
+  if (file == read_only_) throw Error(Errc::storage_failed, file.string() + " is read-only");
   last_write_ += std::chrono::seconds(1);  // readers only compare for equality
   files_[file] = {text, {last_write_, !secret}};
 }
@@ -53,7 +55,8 @@ bool MemorySystem::remove(const Path& file) {
 security::Validity MemorySystem::certificate_validity(unsigned days) const {
   using namespace std::chrono;
   if (certificate_lifetime_ && days != agent::authority_days)
-    return {wall_time(), wall_time() + ceil<seconds>(*certificate_lifetime_)};
+    return {wall_time() - security::backdating, wall_time() + ceil<seconds>(*certificate_lifetime_)};
+  if (wall_time() > created_) return {wall_time() - security::backdating, sys_days(year(2099) / 1 / 1)};
   return {sys_days(year(2025) / 12 / 1), sys_days(year(2099) / 1 / 1)};
 }
 
@@ -71,6 +74,7 @@ Result<node::FenceConfig> MemorySystem::fence(const agent::FenceSection& wanted)
   if (!hardware_.fence) return Failure(Errc::bad_configuration, ": fence devices need 'world: sim'");
   node::FenceConfig config = agent::fence_by(wanted);
   if (config.switch_off) config.switch_off = hardware_.fence;  // a scenario never runs the program
+  config.test = config.switch_off && wanted.test.value_or(true) ? hardware_.test_fence : nullptr;
   return config;
 }
 

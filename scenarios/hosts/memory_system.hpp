@@ -14,6 +14,7 @@ class MemorySystem final : public agent::System {
     node::Calendar clock;
     std::function<Task<void>(std::string host)> fence = {};
     std::shared_ptr<node::Watchdog> watchdog = {};
+    std::function<Task<void>(std::string host)> test_fence = {};
   };
   // Without `certificate_lifetime`, certificates outlast every run.
   MemorySystem(std::string name, std::uint64_t seed, Hardware hardware, std::optional<Duration> certificate_lifetime);
@@ -24,6 +25,7 @@ class MemorySystem final : public agent::System {
   void write(const Path& file, const std::string& text, bool secret) override;
   void make_private_directory(const Path&) override {}
   bool remove(const Path& file) override;
+  void set_read_only(Path file) { read_only_ = std::move(file); }
 
   node::CalendarTime time_of_day() const override { return hardware_.clock(); }
   security::Validity certificate_validity(unsigned days) const override;
@@ -45,6 +47,8 @@ class MemorySystem final : public agent::System {
   std::uint64_t seed_, entropy_streams_ = 0;
   Hardware hardware_;
   std::optional<Duration> certificate_lifetime_;
+  security::WallTime created_;
+  Path read_only_;
   mutable std::mutex mutex_;
   std::map<Path, File> files_;
   std::filesystem::file_time_type last_write_;

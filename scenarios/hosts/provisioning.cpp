@@ -181,17 +181,33 @@ void Provisioning::check() {
   }
 }
 
+void Provisioning::wipe(const std::string& host) {
+  const agent::HostFolder folder = enrollment(host).folder;
+  for (const auto& file : {folder.configuration(), folder.credentials().certificate, folder.credentials().key,
+                           folder.authority() / "ca.key"})
+    system(host).remove(file);
+}
+
 void Provisioning::install_certificate(const std::string& host, std::optional<security::WallTime> until) {
   const agent::HostFolder folder = enrollment(host).folder;
-  MemorySystem& issuer = system(*members_.begin());
+  const auto trusted = system(host).read(folder.credentials().authorities);
+  const auto holder = std::ranges::find_if(hosts_, [&](const auto& other) {
+    const auto pem = other.second.system->read(folder.authority() / "ca.pem");
+    return trusted && pem && other.second.system->status(folder.authority() / "ca.key") &&
+           security::is_issued_by(*pem, *trusted);
+  });
+  if (holder == hosts_.end()) return;  // the host has not joined, or the CA is lost
+  MemorySystem& issuer = *holder->second.system;
   const security::Issued ca{issuer.read(folder.authority() / "ca.pem").value(),
                             issuer.read(folder.authority() / "ca.key").value()};
   security::Validity validity = issuer.certificate_validity(agent::host_days);
   validity.until = until.value_or(validity.until);
   const auto issued = security::Authority::load(ca).value().issue(security::PeerName(scenario_cluster, NodeId(host)),
                                                                   validity, issuer.entropy(), security::Role::host);
+  system(host).set_read_only({});
   system(host).write(folder.credentials().key, issued.key, true);
   system(host).write(folder.credentials().certificate, issued.certificate, false);
+  if (until) system(host).set_read_only(folder.credentials().certificate);
 }
 
 }  // namespace dwcp::scenarios

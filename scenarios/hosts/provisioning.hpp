@@ -33,9 +33,12 @@ class Provisioning {
   agent::NewHost enrollment(const std::string& host) const;
   // Where `host` reaches the agent of `peer`.
   std::vector<platform::Endpoint> addresses(const std::string& host, const std::string& peer) const;
+  // Deletes the configuration and the keys, as a reinstallation does.
+  void wipe(const std::string& host);
   // Takes effect when the agent restarts.
   void change_address(const std::string& host) { hosts_.at(host).port_offset += 2; }
-  // As `dwcp pki issue` does. Without `until` the certificate has the usual lifetime.
+  // As `dwcp pki issue` does. Without `until` the certificate has the usual lifetime. With it, the
+  // agent cannot replace the file.
   void install_certificate(const std::string& host, std::optional<security::WallTime> until);
 
  private:

@@ -67,6 +67,8 @@ void Administration::play(const LostEvent& event, const std::string& via, const 
   client_.require(client_.any_host(via, event.host), host_call(event.host, "lost"), Retry::transient, done,
                   [this, &event](const Reply&) {
                     stage_.experiment.loss_confirmed(event.host, stage_.world.now());
+                    for (const auto& [vm, ignored] : stage_.scenario.vms)
+                      if (stage_.experiment.host_of(vm) == event.host) stage_.experiment.expect_double(vm);
                     stage_.experiment.lost_hosts().insert(event.host);
                   });
 }
@@ -99,7 +101,53 @@ void Administration::play(const LeaveEvent& event, const std::string&, const Don
 }
 
 void Administration::play(const RecoverEvent& event, const std::string&, const Done& done) {
+  stage_.experiment.same_registry().allow_rewrite();
   client_.require(Client::host(event.host), {"POST", "/v1/registry/recover"}, Retry::transient, done);
+}
+
+void Administration::play(const RemoveEvent& event, const std::string& via, const Done& done) {
+  client_.require(client_.any_host(via, event.host), host_call(event.host, "remove"), Retry::transient, done,
+                  [this, &event](const Reply&) {
+                    stage_.experiment.loss_confirmed(event.host, stage_.world.now());
+                    stage_.experiment.lost_hosts().insert(event.host);
+                    stage_.world.disable_agent(event.host);
+                  });
+}
+
+void Administration::play(const RevokeEvent& event, const std::string& via, const Done& done) {
+  const Call call{"POST", "/v1/pki/revocations", Json{{"name", event.host}}.dump()};
+  client_.require(client_.any_host(via, event.host), call, Retry::transient, done);
+}
+
+void Administration::play(const RotateCaEvent& event, const std::string&, const Done& done) {
+  client_.require(Client::host(event.host), {"POST", "/v1/pki/rotation"}, Retry::transient, [this, &event, done] {
+    client_.require(Client::host(event.host), {"POST", "/v1/pki/rotation/finish"}, Retry::any, done);
+  });
+}
+
+void Administration::play(const BackupEvent& event, const std::string&, const Done& done) {
+  client_.require(Client::host(event.host), {"GET", "/v1/backup"}, Retry::transient, done,
+                  [this](const Reply& reply) { backup_ = reply.body; });
+}
+
+void Administration::play(const RestoreEvent& event, const std::string&, const Done& done) {
+  client_.require(
+      Client::host(event.host), {"POST", "/v1/restore", backup_.dump()}, Retry::transient, done, [this](const Reply&) {
+        for (const Json& guest : backup_["protected"])
+          if (const std::string& vm = stage_.ids.vm.at(guest["uuid"]); !stage_.experiment.host_of(vm).empty())
+            stage_.experiment.protected_vms().insert(vm);
+      });
+}
+
+void Administration::play(const DoctorEvent& event, const std::string&, const Done& done) {
+  client_.require(Client::host(event.host), {"GET", "/v1/health"}, Retry::transient, done, [this](const Reply& reply) {
+    for (const Json& finding : reply.body["findings"]) {
+      platform::Fields fields;
+      for (const char* key : {"check", "severity", "host", "message"})
+        fields.push_back({key, finding[key].get<std::string>()});
+      stage_.world.record("scenario.finding", std::move(fields));
+    }
+  });
 }
 
 void Administration::play(const ProtectEvent& event, const std::string& via, const Done& done) {

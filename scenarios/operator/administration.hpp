@@ -24,6 +24,12 @@ class Administration {
   void play(const ProtectEvent& event, const std::string& via, const Done& done);
   void play(const UnprotectEvent& event, const std::string& via, const Done& done);
   void play(const RulesEvent& event, const std::string& via, const Done& done);
+  void play(const RemoveEvent& event, const std::string& via, const Done& done);
+  void play(const RevokeEvent& event, const std::string& via, const Done& done);
+  void play(const RotateCaEvent& event, const std::string& via, const Done& done);
+  void play(const BackupEvent& event, const std::string& via, const Done& done);
+  void play(const RestoreEvent& event, const std::string& via, const Done& done);
+  void play(const DoctorEvent& event, const std::string& via, const Done& done);
 
  private:
   void protect(const std::string& vm, const std::string& via, Client::Retry retry, const Done& done);
@@ -31,6 +37,7 @@ class Administration {
 
   Stage stage_;
   Client& client_;
+  Json backup_;
 };
 
 }  // namespace dwcp::scenarios

@@ -97,9 +97,18 @@ class Experiment {
   // As the agents have confirmed it.
   std::set<std::string>& protected_vms() { return protected_; }
   std::set<std::string>& lost_hosts() { return lost_hosts_; }
+  // Started or moved by virsh, which the registry has not recorded yet.
+  std::set<std::string>& unregistered_vms() { return unregistered_; }
+  // A person has caused a second copy. dwcp must pause it, and cannot keep the disks intact.
+  void expect_double(const std::string& vm) {
+    owner_.expect_double(vm);
+    memory_.leave_out(vm);
+    disks_.leave_out(vm);
+  }
   bool has_liars() const { return !liars_.empty(); }
   OneOwner& owners() { return owner_; }
   ProtectedRuns& protected_runs() { return protected_runs_; }
+  SameRegistry& same_registry() { return registry_; }
   RulesKept& rules() { return rules_; }
   NothingLeaks& leaks() { return leaks_; }
   StandsStill& stands_still() { return still_; }
@@ -144,7 +153,7 @@ class Experiment {
   RulesKept rules_;
   SameRegistry registry_;
   ProtectedRuns protected_runs_{scenario_.cluster.value_or(ClusterOfHosts()).recovery_bound};
-  std::set<std::string> protected_, lost_hosts_;
+  std::set<std::string> protected_, lost_hosts_, unregistered_;
   std::vector<Attempt> attempts_;
   std::size_t open_ = 0;  // attempts that are not over
   std::vector<reports::Violation> found_;

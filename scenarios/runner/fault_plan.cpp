@@ -87,7 +87,9 @@ class Draw {
     const std::string vm =
         std::next(scenario_.vms.begin(), static_cast<std::ptrdiff_t>(random_.below(scenario_.vms.size())))->first;
     if (kind == RandomKind::reboot) return {at, RebootFault{host, random_.between(outage_min, outage), outage}};
-    if (kind == RandomKind::restore_state) return {at, RestoreFault{host, random_.between(Duration(0), at), outage}};
+    if (kind == RandomKind::restore_state && restored_.empty()) restored_ = host;
+    if (kind == RandomKind::restore_state)
+      return {at, RestoreFault{restored_, random_.between(Duration(0), at), outage}};
     if (kind == RandomKind::readdress && is_discovered(scenario_, host)) return {at, AddressFault{host, outage}};
     if (kind == RandomKind::expire && scenario_.engine.security == Security::tls)
       return {at, ExpireFault{host, outage}};
@@ -123,6 +125,7 @@ class Draw {
 
   const Scenario& scenario_;
   Random random_;
+  std::string restored_;  // one host per run: a majority that loses its log needs an operator's `recover`
 };
 
 class Planner {

@@ -18,6 +18,10 @@ bool SimAvailability::is_healthy(const std::string& host) const {
 bool SimAvailability::in_contact(const std::string& a, const std::string& b) const {
   if (!is_healthy(a) || !is_healthy(b)) return false;
   if (a == b) return true;
+  const auto &ours = hosts_.at(a)->node()->config().agent.credentials,
+             &theirs = hosts_.at(b)->node()->config().agent.credentials;
+  if (ours && theirs && (ours->is_revoked(theirs->current()->id()) || theirs->is_revoked(ours->current()->id())))
+    return false;
   const std::vector<Path> paths = paths_between(scenario_.topology, a, b);
   return !paths.empty() &&
          std::ranges::all_of(paths.front().links, [this](std::size_t link) { return links_.carries(link); });
@@ -47,12 +51,44 @@ bool SimAvailability::has_capacity(const std::string& host, const std::string& v
 
 bool SimAvailability::can_fence(const std::string& by, const std::string& host) const {
   const auto& registry = hosts_.at(by)->node()->config().registry;
-  return registry && registry->fence && (registry->watchdog || fencing_.device_works(host));
+  if (!registry || !registry->fence) return false;
+  if (registry->fence->switch_off && fencing_.device_works(host)) return true;
+  node::HostBook records;
+  records.read(hosts_.at(by)->node()->registry().known());
+  const node::HostRecord* record = records.find(NodeId(host));
+  return record && record->watchdog > Duration(0);
+}
+
+bool SimAvailability::is_registered(const std::string& vm, const std::string& host) const {
+  if (!is_healthy(host)) return false;
+  const acp::Registry& known = hosts_.at(host)->node()->registry().known();
+  node::RestartBook book;
+  book.read(known);
+  return std::ranges::any_of(book.guests() | std::views::values, [&](const node::RestartRecord& record) {
+    const acp::Guest* guest = known.guest(record.guest);
+    return record.vm == name_of(scenario_, vm) && record.wanted && guest && guest->owner.text == host &&
+           guest->epoch == record.epoch;
+  });
+}
+
+// Protection covers a guest that virsh has started or moved only from when an agent could record that.
+void SimAvailability::check_manual_changes(Duration now) {
+  std::erase_if(experiment_.unregistered_vms(), [this](const std::string& vm) {
+    if (!experiment_.protected_vms().contains(vm)) return true;
+    const std::string host = experiment_.host_of(vm);
+    if (host.empty()) experiment_.owners().shut_down(vm);
+    return !host.empty() && is_registered(vm, host);
+  });
+  for (const auto& [vm, ignored] : scenario_.vms)
+    if (const auto hosts = experiment_.owners().runners(vm); hosts.size() > 1)
+      experiment_.owners().on_double(
+          vm, now, scenario_.cluster && in_contact(*hosts.begin(), *hosts.rbegin()) && has_quorum(*hosts.begin()));
 }
 
 void SimAvailability::check(Duration now) {
   if (now < next_check_) return;
   next_check_ = now + std::chrono::seconds(1);
+  check_manual_changes(now);
   const auto any_healthy = [this](const auto& condition) {
     return std::ranges::any_of(hosts_ | std::views::keys,
                                [&](const std::string& host) { return is_healthy(host) && condition(host); });

@@ -23,6 +23,8 @@ class SimAvailability {
   bool is_healthy(const std::string& host) const;
   bool has_quorum(const std::string& host) const;
   bool has_capacity(const std::string& host, const std::string& vm) const;
+  bool is_registered(const std::string& vm, const std::string& host) const;
+  void check_manual_changes(Duration now);
   bool can_fence(const std::string& by, const std::string& host) const;
 
   const Scenario& scenario_;

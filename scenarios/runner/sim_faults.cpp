@@ -79,6 +79,7 @@ void SimFaults::apply(const HostStep& a) {
       backups_[{a.host, now}] = host.program().disk().backup();
       return;
     case Kind::restore_state:
+      experiment_.same_registry().allow_rewrite();
       host.kill();
       return host.program().disk().restore(backups_.at({a.host, a.backup}));
     case Kind::change_address:

@@ -36,7 +36,12 @@ MemorySystem::Hardware SimFencing::hardware(const std::string& host) {
     return std::chrono::floor<std::chrono::milliseconds>(sim::first_day + world_.now().time_since_epoch() + offset);
   };
   return {clock, [this, host](std::string target) { return fence(host, std::move(target)); },
-          std::make_shared<Watchdog>(*this, host)};
+          std::make_shared<Watchdog>(*this, host), [this](std::string target) { return test(std::move(target)); }};
+}
+
+Task<void> SimFencing::test(std::string host) const {
+  if (!device_works(host)) throw Error(Errc::unreachable, "the device does not respond");
+  co_return;
 }
 
 // The devices are on a management network that link faults do not affect.

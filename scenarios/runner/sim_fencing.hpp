@@ -22,6 +22,7 @@ class SimFencing {
  private:
   class Watchdog;
   Task<void> fence(std::string by, std::string host);
+  Task<void> test(std::string host) const;
   void power_cycle(const std::string& host, const char* device);
 
   const Scenario& scenario_;

@@ -61,7 +61,7 @@ void SimGuests::crash_qemu(const std::string& vm, Duration now) {
   const std::string host = experiment_.host_of(vm);
   if (host.empty()) return;
   note_stopped(VmId(vm), host, now);
-  hosts_.at(host)->guests().destroy(VmId(vm));
+  hosts_.at(host)->guests().crash(VmId(vm));
 }
 
 void SimGuests::virsh(const VirshFault& command, Duration now) {
@@ -85,10 +85,12 @@ void SimGuests::virsh(const VirshFault& command, Duration now) {
     shut_down_[command.vm] = source;
     guests.destroy(vm);
   } else if (!command.host.empty()) {
+    if (has(command.vm)) experiment_.expect_double(command.vm);
     hypervisor(command.host).boot(vm);
   } else {
     hypervisor(has(command.vm) || experiment_.owners().must_run(command.vm) ? "" : shut_down_[command.vm]).boot(vm);
   }
+  if (command.command != VirshCommand::shutdown) experiment_.unregistered_vms().insert(command.vm);
 }
 
 void SimGuests::destroy(const std::string& vm, Duration now) {

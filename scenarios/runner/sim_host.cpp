@@ -99,12 +99,13 @@ void SimHost::crash() {
 void SimHost::stop_guests() {
   for (const VmId& vm : guests_->guests())
     if (guests_->is_running(vm) && !experiment_.protected_vms().contains(vm.text)) ran_.push_back(vm);
-  guests_->power_off();
+  guests_->begin_shutdown();
 }
 
 // The guests first: an agent that ends lets those run on that it was about to move.
 void SimHost::lose_power() {
   stop_guests();
+  guests_->power_off();
   crash();
 }
 

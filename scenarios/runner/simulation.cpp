@@ -165,7 +165,15 @@ class Simulation : private HostControl {
   void call(const std::string& host, Call call, OnReply then) override {
     hosts_.at(host)->call(std::move(call), std::move(then));
   }
-  void enable_agent(const std::string& host, JoinTicket ticket) override { hosts_.at(host)->enable(std::move(ticket)); }
+  void enable_agent(const std::string& host, JoinTicket ticket) override {
+    SimHost& joining = *hosts_.at(host);
+    joining.kill();
+    joining.program().disk().restore({});
+    provisioning_->wipe(host);
+    joining.enable(std::move(ticket));
+    if (!guests_.is_lost(host)) joining.revive();
+    experiment_.lost_hosts().erase(host);
+  }
   void disable_agent(const std::string& host) override { hosts_.at(host)->disable(); }
 
   // ---- watching

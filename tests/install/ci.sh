@@ -47,7 +47,8 @@ for line in "suites: 4 of 4 runs passed" "gate: all is well" "three-hosts: 1000 
   expect "it says: $line" says "$line"
 done
 expect "ctest's options are passed on" grep -qx "test -R none" "$work/calls"
-parts=("test -R" "run --suite" "gate --baseline" "explore scenarios/chaos/three-hosts.yaml" "explore scenarios/chaos/random-faults.yaml")
+parts=("test -R" "run --suite" "gate --baseline" "explore scenarios/chaos/three-hosts.yaml" "explore scenarios/chaos/random-faults.yaml"
+  "explore scenarios/chaos/cluster.yaml" "explore scenarios/chaos/fenced-cluster.yaml")
 if [[ $EUID -eq 0 ]]; then
   parts+=("test --lab")
   expect "both labs count" says "lab: migration: 2 passed, 0 failed"

@@ -21,6 +21,7 @@ from typing import Any as _Any
 __path__ = _pkgutil.extend_path(__path__, __name__)
 
 from . import errors
+from ._administration import Administration
 from ._array import write_job_array
 from ._cluster import Cluster, connect, connect_async
 from ._compare import Comparison, Gate, compare, gate
@@ -68,6 +69,7 @@ __version__ = "0.1.0"
 
 __all__ = [
     "Aborted",
+    "Administration",
     "Cluster",
     "ClusterError",
     "Comparison",

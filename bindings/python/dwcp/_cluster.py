@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from . import _frames, _html
+from ._administration import Administration
 from ._agents import SOCKET, Agents, PathLike, find_certificate, place_of, tls_context
 from ._evacuation import Plan
 from ._events import Events, Feed
@@ -115,6 +116,11 @@ class Cluster:
     def role(self) -> str:
         """What one may do: "viewer", "operator" or "admin"; whoever may open an agent's socket is an "admin"."""
         return str((self.data.get("you") or {"role": "admin"})["role"])
+
+    @property
+    def admin(self) -> Administration:
+        """Health, protection, membership, certificates and backups."""
+        return Administration(lambda method, target, body: run(self._ask_in(BLOCKING, method, target, body)))
 
     @property
     def hosts(self) -> pandas.DataFrame:

@@ -132,6 +132,9 @@ void Core::State::decide(Index index) {
       const std::uint64_t bytes = log.at(decided).data.size();
       undecided_bytes -= std::min(undecided_bytes, bytes);
     }
+  // Otherwise restarted members would use the previous membership, whose voters may be gone.
+  for (Index decided = commit + Index(1); decided <= index; ++decided)
+    if (log.at(decided).kind == EntryKind::members) unwritten_commit = true;
   commit = index;
 }
 
@@ -180,7 +183,8 @@ void Core::State::written(std::uint64_t write) {
 }
 
 bool Core::State::writes_wait() const {
-  return term != written_term || vote != written_vote || unwritten_snapshot || log.unwritten() <= log.last();
+  return unwritten_commit || term != written_term || vote != written_vote || unwritten_snapshot ||
+         log.unwritten() <= log.last();
 }
 
 void Core::State::give_to_disk(Output& output) {
@@ -189,6 +193,7 @@ void Core::State::give_to_disk(Output& output) {
     write.term = written_term = term;
     write.vote = written_vote = vote;
     write.commit = commit;
+    unwritten_commit = false;
     write.snapshot = std::exchange(unwritten_snapshot, {});
     const Index first = log.unwritten();
     write.entries = log.copy(first, log.last(), ~std::uint64_t{0});

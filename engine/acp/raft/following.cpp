@@ -8,6 +8,17 @@ namespace dwcp::acp::raft {
 
 void Core::State::on_append(Message message) {
   Message answer{.kind = MessageKind::append_answer, .to = message.from, .index = commit};
+  // Only voters that lost acknowledged entries, as after a restore from a backup, elect a leader that contradicts a
+  // committed entry. This member must start again from the leader's state.
+  const auto contradicts = [this](const Mark& mark) {
+    return mark.index >= log.first() && mark.index <= commit && !log.has(mark);
+  };
+  if (contradicts({message.index, message.log_term}) || std::ranges::any_of(message.entries, [&](const Entry& entry) {
+        return contradicts({entry.index, entry.term});
+      })) {
+    forgot = true;
+    return;
+  }
   if (message.index < commit) return send(std::move(answer));  // what is decided agrees with every leader's log
   if (!log.has({message.index, message.log_term})) {
     const Mark hint = log.may_agree(std::min(message.index, log.last()), message.log_term);

@@ -84,6 +84,7 @@ struct Core::State {
   Members members;          // in force
   Members members_applied;  // as of `applied`
   Snapshot newest_snapshot;
+  bool unwritten_commit = false;  // of a membership change
   bool forgot = false;
 
   unsigned since_election =

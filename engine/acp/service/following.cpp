@@ -78,7 +78,7 @@ void Service::Inside::take_whole(const NodeId& from, const Whole& whole) {
   if (!next) throw Error(next.error());
   has_whole = true;
   tried.clear();
-  if (next->index() > state.index() || state.index() == raft::Index(0)) replace_state(std::move(*next));
+  replace_state(std::move(*next));  // also an older one: the voters may have been restored from a backup
   Decided waited;
   waited.entries.assign(early.begin(), early.end());
   early.clear();
@@ -189,7 +189,8 @@ void Service::Inside::enter_roster() {
 Task<void> Service::Inside::give_up_membership(Membership next) {
   if (next == membership) co_return;
   // What was decided stays so; another registry, or another life of it, has decided other things.
-  const bool same = next.registry == membership.registry && next.life == membership.life;
+  const bool same =
+      next.registry == membership.registry && next.life == membership.life && !(core && core->status().forgot);
   membership = next;
   upstream = {};
   const auto turn = co_await disk.lock();

@@ -92,7 +92,8 @@ void Service::Inside::tell_news() {
 
 void Service::Inside::take_news(const NodeId& from, News next) {
   if (next.membership.registry != membership.registry || next.membership.life != membership.life) return;
-  if (next.term < news.term || (next.term == news.term && next.decided < news.decided)) return;
+  const bool is_older = next.term < news.term || (next.term == news.term && next.decided < news.decided);
+  if (is_older && (from != next.leader || is_led())) return;  // a restored leader has an older term
   news = std::move(next);
   news_at = platform.now();
   if (from == news.leader)

@@ -272,6 +272,13 @@ Task<void> Service::leave() {
   inside->asked_to_join.clear();
 }
 
+Task<void> Service::remove(NodeId host) {
+  const auto inside = inside_;
+  Slice entry = Slice::adopt(State::entry(State::Of::roster, Roster::leave(host)));
+  const Outcome outcome = co_await inside->ask(false, std::move(entry));
+  if (!outcome.decided) throw Error(Errc::timed_out, inside->why_unknown("whether '" + host.text + "' is removed"));
+}
+
 Task<void> Service::recover() {
   const auto inside = inside_;
   if (inside->membership.registry == 0)

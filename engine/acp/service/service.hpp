@@ -46,6 +46,8 @@ class Service final : public Log {
   // Gives up this host's vote, if it has one, to another, and forgets the registry. Throws Error(timed_out) without a
   // majority, and while no other host can keep the log in this one's place.
   Task<void> leave();
+  // Takes another host, which is dead, off the roster. Throws Error(timed_out) without a quorum.
+  Task<void> remove(NodeId host);
   // Goes on with what this host has, when the majority of the voters is lost for good. RISK: what only they had decided
   // is forgotten, so that two hosts may believe to own one guest: look where each guest runs before. Voters of the old
   // registry that come back give up what they have, and follow. Throws Error(refused) while there is a majority.

@@ -25,6 +25,8 @@ struct FenceConfig {
   // Returns when that host is off. Throws Error when that is not known, saying why. Null: only hosts with a watchdog of
   // their own are known to be off, after a while.
   std::function<Task<void>(std::string host)> switch_off = {};
+  // Throws Error unless that host's fence device responds. It switches nothing. Null: there is no safe test.
+  std::function<Task<void>(std::string host)> test = {};
 };
 
 // How this host takes part in what the cluster decides.

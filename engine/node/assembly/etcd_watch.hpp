@@ -16,6 +16,8 @@ class EtcdWatch {
   EtcdWatch(platform::Platform& platform, std::shared_ptr<acp::Decisions> etcd)
       : platform_(platform), etcd_(std::move(etcd)) {}
   Task<void> run();
+  // Each call is an entry in etcd's log, so run() makes one a minute.
+  Task<void> check_alarms();
   // As of a host that asks others, and has none beside it.
   acp::ServiceStatus status() const;
 
@@ -24,6 +26,7 @@ class EtcdWatch {
   const std::shared_ptr<acp::Decisions> etcd_;
   std::optional<TimePoint> silent_since_ = TimePoint();  // until the first answer
   std::string trouble_;
+  std::string alarms_;
   Duration took_{0};
 };
 

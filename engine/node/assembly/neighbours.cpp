@@ -100,6 +100,7 @@ std::vector<std::string> Neighbours::names() const {
       if (!member.left) names.insert(member.name);
   for (std::string& name : addresses_.names()) names.insert(std::move(name));
   names.erase(own_);
+  if (is_hidden_) std::erase_if(names, is_hidden_);
   return {names.begin(), names.end()};
 }
 

@@ -24,6 +24,8 @@ class Neighbours {
   // Before run(): reads the stored addresses.
   Task<void> load();
 
+  // names() leaves out the hosts for which this is true.
+  void hide(std::function<bool(const std::string&)> is_hidden) { is_hidden_ = std::move(is_hidden); }
   std::vector<std::string> names() const;  // without this host's
   // All paths to its agent; empty: nobody knows the host.
   std::vector<platform::Endpoint> paths(const std::string& name) const;
@@ -41,6 +43,7 @@ class Neighbours {
   const std::string own_;
   const std::map<std::string, std::vector<platform::Endpoint>> peers_;
   std::shared_ptr<ass::Service> found_;  // null: no discovery
+  std::function<bool(const std::string&)> is_hidden_;
   AddressTable addresses_, stored_;
   platform::Event addresses_changed_;
 };

@@ -4,6 +4,7 @@
 
 #include "engine/migration/peer_paths.hpp"
 #include "engine/node/assembly/registry.hpp"
+#include "engine/node/assembly/revocation_list.hpp"
 #include "engine/node/forecasts/forecast.hpp"
 
 namespace dwcp::node {
@@ -68,8 +69,13 @@ Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, Node
         changed_.notify_all();
       }) {
   if (config_.outgoing_max < 1) throw Error(Errc::bad_configuration, "outgoing_max is 0; at least 1 would be right");
+  if (registry_ && config_.agent.credentials)
+    revocations_ = std::make_unique<RevocationList>(platform, *registry_, *config_.agent.credentials);
   if (registry_) {
-    registry_->restarts().know(Restarts::here(agent_, config_.agent.closed, config_.place));
+    Restarts::Here here = Restarts::here(agent_, config_.agent.closed, config_.place);
+    here.is_migrating = [jobs = jobs_](const VmId& vm) { return jobs->under_way(vm) != nullptr; };
+    registry_->restarts().know(std::move(here));
+    neighbours_->hide([this](const std::string& host) { return registry_->members().is_removed(host); });
     agent_.on_session([this](std::shared_ptr<amst::Session> session, ByteVector first) {
       registry_->accept(std::move(session), std::move(first));
     });
@@ -89,6 +95,9 @@ Node::~Node() = default;
 Task<void> Node::run() {
   co_await door_->load();
   co_await neighbours_->load();
+  if (registry_) co_await registry_->members().load();
+  if (revocations_) co_await revocations_->load();
+  if (revocations_) agent_scope_.spawn(revocations_->run());
   agent_scope_.spawn(neighbours_->run());
   if (registry_) agent_scope_.spawn(run_registry());
   agent_scope_.spawn(agent_.run());
@@ -133,6 +142,12 @@ Registry& Node::registry() {
   throw Error(Errc::refused, "node '" + config_.agent.node.text +
                                  "' takes no part in a registry: its hosts settle their hand-overs between "
                                  "themselves; 'registry: {kind: hosts}' in the configuration of each would be right");
+}
+
+RevocationList& Node::revocations() {
+  registry();  // throws
+  if (!revocations_) throw Error(Errc::refused, "this cluster uses no certificates (security.plain_text)");
+  return *revocations_;
 }
 
 Task<JobPtr> Node::start(Order order) {

@@ -15,6 +15,7 @@ namespace dwcp::node {
 
 class Forecaster;
 class Registry;
+class RevocationList;
 
 struct GuestStatus {
   VmId vm;
@@ -98,6 +99,8 @@ class Node {
   const Neighbours& neighbours() const { return *neighbours_; }
   // Throws Error(refused) where hosts settle their hand-overs between themselves.
   Registry& registry();
+  // Throws Error(refused) without a registry or without certificates.
+  RevocationList& revocations();
   bool has_registry() const { return registry_ != nullptr; }
   Forecaster& forecaster() { return *forecaster_; }
   migration::Hypervisor& hypervisor() { return hypervisor_; }
@@ -124,6 +127,7 @@ class Node {
   const std::shared_ptr<Neighbours> neighbours_;
   const std::unique_ptr<Registry> registry_;  // null: none
   const NodeConfig config_;
+  std::unique_ptr<RevocationList> revocations_;
   const std::shared_ptr<JobBoard> jobs_ = std::make_shared<JobBoard>();
   const std::unique_ptr<Forecaster> forecaster_;
   migration::Agent agent_;

@@ -15,7 +15,6 @@ namespace {
 
 constexpr Duration between_looks = std::chrono::seconds(20), between_calls = std::chrono::seconds(5);
 constexpr Duration until_majority = std::chrono::milliseconds(500);  // between questions whether it is there
-constexpr Duration silent_least = std::chrono::seconds(5);           // of a voter that is lost
 constexpr unsigned missed_until_gone = 3;  // looks in a row: a guest that is only being restarted stays ours
 
 constexpr Duration decisions_take = std::chrono::seconds(8);  // at most: a migration waits for ten, and is to hear why
@@ -92,22 +91,52 @@ Registry::Registry(platform::Platform& platform, migration::Hypervisor& hypervis
       restarts_(std::make_shared<Restarts>(platform, hypervisor, decisions_, arbiter_, self_)),
       fence_(config.registry->fence
                  ? std::make_shared<Fence>(platform, *config.registry->fence, config.registry->lease, decisions_,
-                                           arbiter_, self_, [this](const NodeId& host) { return is_silent(host); })
-                 : nullptr) {
-  if (fence_) restarts_->hold_lease(config.registry->lease, config.registry->watchdog);
+                                           arbiter_, self_,
+                                           [this](const NodeId& host) { return members_.is_silent(host); })
+                 : nullptr),
+      byzantine_(config.registry->parties.has_value()),
+      can_fence_(config.registry->fence && config.registry->fence->switch_off),
+      members_(platform, *this, *neighbours_, self_) {
+  if (!fence_) return;
+  restarts_->hold_lease(config.registry->lease, config.registry->watchdog);
+  const auto has_valid_certificate = [&platform, store = config.agent.credentials] {
+    return !store || store->current()->valid_until() > platform.wall_time();
+  };
+  fence_->know({[this] { return members_.guest_hosts(); }, [this] { return restarts_->blocking_hosts(); },
+                has_valid_certificate});
 }
 
-// To all others, as they tell one another, and to those that put decisions in order.
-bool Registry::is_silent(const NodeId& host) const {
-  const auto member = neighbours_->member(host.text);
-  if (!member || member->state != ass::State::dead || member->left) return false;
-  const acp::ServiceStatus now = status();
-  return std::ranges::none_of(now.hosts, [&](const acp::HostStatus& one) {
-    return one.host == host && one.part != acp::Part::asks && one.silent_for < silent_least;
-  });
+void Registry::ask_through(std::shared_ptr<Others> others) {
+  members_.ask_through(std::move(others));
+  restarts_->know_peers(
+      {[this] { return members_.census(); }, [this] { return members_.guest_hosts(); }, can_fence_, byzantine_});
+}
+
+std::string Registry::text(std::string_view key) const {
+  const acp::Setting* setting = known().setting(key);
+  return setting ? std::string(as_text(setting->value)) : "";
+}
+
+Task<void> Registry::put(std::string key, std::string value) {
+  co_await refresh();
+  if (text(key) == value) co_return;
+  const acp::Setting* before = known().setting(key);
+  const ByteSpan bytes = as_bytes(value);
+  acp::Order set = acp::Set{key, ByteVector(bytes.begin(), bytes.end()), before ? before->version : Version(0)};
+  co_await order(std::move(set));
+  co_await refresh();
+}
+
+std::string Registry::why_no_guests() const {
+  if (!members_.has_left()) return why_no_guests(self_);
+  return "host '" + self_.text + "' has left the cluster; 'dwcp cluster back " + self_.text + "' on it undoes that";
 }
 
 acp::ServiceStatus Registry::status() const { return realm_ ? realm_->status() : watch_->status(); }
+
+Task<void> Registry::check_alarms() {
+  if (watch_) co_await watch_->check_alarms();
+}
 
 const acp::Registry& Registry::agreed() const { return realm_ ? realm_->known() : known(); }
 
@@ -142,7 +171,9 @@ std::shared_ptr<acp::Service> Registry::hosts() const {
 }
 
 void Registry::accept(std::shared_ptr<amst::Session> session, ByteVector first) {
-  if (domain_ && !first.empty() && first.front() == acp::Domain::opening)
+  if (members_.has_left() && status().part == acp::Part::none)
+    session->abort(Failure(Errc::refused, why_no_guests()));
+  else if (domain_ && !first.empty() && first.front() == acp::Domain::opening)
     domain_->accept(std::move(session), std::move(first));
   else if (realm_)
     realm_->accept(std::move(session), std::move(first));
@@ -151,8 +182,10 @@ void Registry::accept(std::shared_ptr<amst::Session> session, ByteVector first) 
 }
 
 Task<void> Registry::run() {
+  while (members_.has_left()) co_await platform::sleep_for(platform_, until_majority);
   std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
     scope.spawn(tell_guests());
+    scope.spawn(members_.run());
     scope.spawn(come_back());
     scope.spawn(restarts_->run());
     if (fence_) scope.spawn(fence_->run());
@@ -167,6 +200,7 @@ Task<void> Registry::run() {
 }
 
 Task<void> Registry::begin() {
+  if (members_.has_left()) throw Error(Errc::refused, why_no_guests());
   const auto decides = hosts();
   co_await decides->found();
 }
@@ -186,8 +220,27 @@ Task<void> Registry::leave() {
     throw Error(Errc::refused, "host '" + self_.text +
                                    "' votes for its party; it may leave when registry.domains of all hosts names "
                                    "another one in its place");
-  co_await domain_->leave();
-  co_await realm_->leave();
+  if (members_.has_left()) co_return;
+  std::exception_ptr failure;
+  try {
+    co_await members_.set_left(true);
+    if (now.part != acp::Part::none) co_await members_.mark_removed(self_.text);
+    co_await domain_->leave();
+    co_await realm_->leave();
+    co_return;
+  } catch (const Error&) {
+    failure = std::current_exception();
+  }
+  co_await members_.set_left(false);
+  std::rethrow_exception(failure);
+}
+
+Task<void> Registry::remove(std::string host) {
+  if (byzantine_) hosts();  // throws
+  co_await bury(host);
+  co_await members_.mark_removed(host);
+  const NodeId dead(host);
+  if (realm_) co_await hosts()->remove(dead);
 }
 
 Task<void> Registry::begin_if_marked() {
@@ -205,13 +258,13 @@ Task<void> Registry::find_hosts() {
   for (;;) {
     std::vector<NodeId> hosts;
     for (std::string& name : neighbours_->names()) hosts.emplace_back(std::move(name));
-    if (const auto decides = realm_->hosts()) decides->join(std::move(hosts));
+    if (const auto decides = realm_->hosts(); decides && !members_.has_left()) decides->join(std::move(hosts));
     co_await platform::sleep_for(platform_, between_calls);
   }
 }
 
-// Whoever was taken for dead and asks is not. Its guests may run twice by now, as when they start with their host:
-// until those of others have ended here, this goes on.
+// Whoever was taken for dead and asks is not. Its guests may run twice by now, as when they start with their host.
+// The reconciler finds those, if it can ask the other hosts.
 Task<void> Registry::come_back() {
   bool is_new = true, may_run_twice = false;
   for (;; co_await platform::sleep_for(platform_, between_calls)) {
@@ -220,7 +273,7 @@ Task<void> Registry::come_back() {
       if (is_new) co_await decisions_->refresh();  // what is known is of the agent's former life
       is_new = false;
       if (known().is_dead(self_)) {
-        may_run_twice = true;
+        may_run_twice = !members_.can_ask();
         acp::Order back = acp::Revive{self_};
         co_await arbiter_.order(std::move(back));
       }
@@ -311,7 +364,10 @@ Task<void> Registry::bury(std::string host) {
 }
 
 Task<void> Registry::revive(std::string host) {
+  if (NodeId(host) == self_ && members_.has_left()) co_return co_await members_.set_left(false);
   must_know(host);
+  if (members_.is_removed(host))
+    throw Error(Errc::refused, "host '" + host + "' has left or was removed; 'dwcp cluster join' on it adds it again");
   acp::Order back = acp::Revive{NodeId(std::move(host))};
   co_await arbiter_.order(std::move(back));
 }

@@ -3,6 +3,7 @@
 
 #include "engine/node/assembly/node.hpp"
 #include "engine/node/assembly/registry.hpp"
+#include "engine/node/view/merge.hpp"
 
 namespace dwcp::node {
 
@@ -36,6 +37,8 @@ GuestStatus Node::status_of(const VmId& vm, migration::GuestInfo info) const {
   if (!registry_) return guest;
   guest.restarts = registry_->restarts().is_protected(id);
   if (guest.restarts) guest.tie = registry_->restarts().trouble(id);
+  if (guest.info.state == migration::GuestState::paused && registry_->restarts().is_quarantined(id))
+    guest.note = stale_copy_note(vm.text, config_.agent.node.text);
   return guest;
 }
 

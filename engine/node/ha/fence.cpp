@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "engine/acp/core/groups.hpp"
 #include "engine/base/checksum.hpp"
 #include "engine/node/ha/doubt.hpp"
+#include "engine/node/ha/protection_store.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -11,6 +13,8 @@ namespace {
 
 // A tenth for clocks that run fast or slow, and this for whoever notices late, or stands still for a while.
 constexpr Duration pauses_most = std::chrono::seconds(15);
+// A host that still reaches the quorum refutes a doubt within this time, and is not powered off.
+constexpr Duration refutation_time = std::chrono::seconds(15);
 constexpr int clocks_part = 10;
 
 std::string fence_key(const NodeId& host) { return std::string(Fence::keys) + host.text; }
@@ -26,7 +30,6 @@ Fence::Fence(platform::Platform& platform, FenceConfig config, Duration lease,
     : platform_(platform),
       config_(std::move(config)),
       lease_(lease),
-      silence_needed_(silence_needed(config_.after, lease)),
       decisions_(std::move(decisions)),
       arbiter_(arbiter),
       self_(std::move(self)),
@@ -36,16 +39,18 @@ Task<void> Fence::run() {
   const auto self = shared_from_this();
   for (;;) {
     co_await platform::sleep_for(platform_, look_every);
-    const std::vector<NodeId> lost = due();
-    for (const auto& [host, since] : std::map<NodeId, TimePoint>(silent_)) {
+    const std::vector<NodeId> lost = suspects();
+    if (std::ranges::find(lost, troubled_) == lost.end()) trouble_.clear();
+    for (const NodeId& host : lost) {
       try {
         co_await doubt(host);
       } catch (const Error& error) {
+        if (error.code() == Errc::ownership_conflict) continue;  // another host was faster
         platform_.record("registry.not_doubted", {{"host", host.text}, {"reason", error.detail()}});
       }
     }
     for (const NodeId& host : lost) {
-      if (!config_.switch_off && watchdog_of(host) > Duration(0) && !has_stood(host)) continue;  // it takes its time
+      if (!is_due(host)) continue;
       std::string failure;
       try {
         co_await switch_off(host);
@@ -54,42 +59,52 @@ Task<void> Fence::run() {
       }
       if (failure.empty()) continue;
       trouble_ = "host '" + host.text + "' may not be off: " + failure;
+      troubled_ = host;
       again_[host] = platform_.now() + again_after;
       platform_.record("registry.not_fenced", {{"host", host.text}, {"reason", failure}});
     }
   }
 }
 
-// Hosts with guests to start elsewhere, in an order of this host's own: several may be lost, and several look.
-std::vector<NodeId> Fence::due() {
-  if (!arbiter_.can_decide()) {
-    silent_.clear();  // who hears nobody is no witness
-    return {};
-  }
+Duration Fence::lease_of(const NodeId& host) const { return published_lease(known(), host).value_or(lease_); }
+
+// Silent hosts that hold up a protected guest. Each host has its own order, so that several are fenced in parallel.
+std::vector<NodeId> Fence::suspects() {
   book_.read(known());
+  const bool may_judge = arbiter_.can_decide() && (!cluster_.has_valid_certificate || cluster_.has_valid_certificate());
+  std::map<NodeId, TimePoint> before = std::exchange(silent_, {});
+  if (!may_judge || book_.guests().empty()) return {};
+  std::set<NodeId> needed = cluster_.blocking ? cluster_.blocking() : std::set<NodeId>();
+  for (const auto& [id, record] : book_.guests())
+    if (const acp::Guest* guest = known().guest(id); guest && guest->restart && record.wanted)
+      needed.insert(guest->owner);
+  std::set<NodeId> watched = needed;
+  if (cluster_.members)
+    for (const NodeId& host : cluster_.members()) watched.insert(host);
+  std::vector<NodeId> suspects;
+  for (const NodeId& host : watched) {
+    if (host == self_ || acp::is_domain(host) || known().is_dead(host) || !is_silent_(host)) continue;
+    silent_[host] = before.try_emplace(host, platform_.now()).first->second;
+    if (needed.contains(host)) suspects.push_back(host);
+  }
+  std::erase_if(doubts_, [this](const auto& doubt) { return !silent_.contains(doubt.first); });
+  std::ranges::sort(suspects, {},
+                    [this](const NodeId& host) { return hash64(as_bytes(self_.text + "/" + host.text)); });
+  return suspects;
+}
+
+bool Fence::is_due(const NodeId& host) {
   const TimePoint now = platform_.now();
-  std::map<NodeId, TimePoint> silent;
-  for (const auto& [id, record] : book_.guests()) {
-    const acp::Guest* guest = known().guest(id);
-    if (!guest || !guest->restart || !record.wanted) continue;
-    const NodeId& host = guest->owner;
-    if (host == self_ || known().is_dead(host) || silent.contains(host) || !is_silent_(host)) continue;
-    const auto before = silent_.find(host);
-    silent[host] = before == silent_.end() ? now : before->second;
-  }
-  silent_ = std::move(silent);
-  std::vector<NodeId> due;
-  for (const auto& [host, since] : silent_) {
-    const auto again = again_.find(host);
-    if (now - since >= silence_needed_ && (again == again_.end() || now >= again->second)) due.push_back(host);
-  }
-  std::ranges::sort(due, {}, [this](const NodeId& host) { return hash64(as_bytes(self_.text + "/" + host.text)); });
-  return due;
+  if (known().is_dead(host) || !is_silent_(host) || now < again_[host]) return false;
+  if (now - silent_.at(host) < silence_needed(config_.after, lease_of(host))) return false;
+  const bool relies_on_watchdog = !config_.switch_off && watchdog_of(host) > Duration(0);
+  return relies_on_watchdog ? watchdog_has_expired(host) : has_stood(host, refutation_time);
 }
 
 Task<void> Fence::switch_off(NodeId host) {
   const auto turn = co_await take_turn(host);
   if (!turn) co_return;
+  if (!is_due(host)) co_return co_await end_turn(host, *turn);
   platform_.record("registry.fencing", {{"host", host.text}, {"program", config_.program}});
   std::exception_ptr failure;
   try {
@@ -131,17 +146,18 @@ Duration Fence::watchdog_of(const NodeId& host) {
   return record ? record->watchdog : Duration(0);
 }
 
-// Of a silent host with a watchdog. One that takes it back is there, and has as long again to be heard.
+// Of a silent host. One that takes it back is there, and has as long again to be heard.
 Task<void> Fence::doubt(NodeId host) {
   const auto since = silent_.find(host);
-  if (watchdog_of(host) == Duration(0) || since == silent_.end()) co_return;
+  if (since == silent_.end()) co_return;
   const Doubt now = Doubt::about(known(), host);
   const auto [seen, is_first] = doubts_.try_emplace(host, Turn{now.version, platform_.now()});
   if (!is_first && seen->second.version != now.version) {
     seen->second = {now.version, platform_.now()};
     if (now.state == Doubt::State::none) since->second = platform_.now();
   }
-  if (now.state != Doubt::State::none || platform_.now() - since->second < doubt_after) co_return;
+  const Duration wait = std::min(doubt_after, silence_needed(config_.after, lease_of(host)) - refutation_time);
+  if (now.state != Doubt::State::none || platform_.now() - since->second < wait) co_return;
   acp::Order open = now.to(host, Doubt::State::open);
   const acp::Answer answer = co_await arbiter_.order(std::move(open));
   doubts_[host] = {answer.version, platform_.now()};
@@ -149,17 +165,21 @@ Task<void> Fence::doubt(NodeId host) {
 
 // Nothing that hangs on its lease runs there, whatever it has heard, from when a doubt has stood for lease and
 // watchdog.
-bool Fence::has_stood(const NodeId& host) {
+bool Fence::watchdog_has_expired(const NodeId& host) {
+  return has_stood(host, silence_needed(Duration(0), lease_of(host) + watchdog_of(host)));
+}
+
+bool Fence::has_stood(const NodeId& host, Duration time) {
   const Doubt now = Doubt::about(known(), host);
   const auto seen = doubts_.find(host);
   return now.state == Doubt::State::closed ||
          (now.state == Doubt::State::open && seen != doubts_.end() && seen->second.version == now.version &&
-          platform_.now() - seen->second.seen >= silence_needed(Duration(0), lease_ + watchdog_of(host)));
+          platform_.now() - seen->second.seen >= time);
 }
 
 Task<bool> Fence::is_off_by_itself(NodeId host) {
   co_await decisions_->refresh();
-  if (watchdog_of(host) == Duration(0) || !has_stood(host)) co_return false;
+  if (watchdog_of(host) == Duration(0) || !watchdog_has_expired(host)) co_return false;
   const Doubt now = Doubt::about(known(), host);
   if (now.state == Doubt::State::closed) co_return true;
   acp::Order close = now.to(host, Doubt::State::closed);

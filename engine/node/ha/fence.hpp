@@ -1,11 +1,13 @@
-// Switches lost hosts off, and confirms them dead, without a person: only hosts with protected guests, and only when
-// all others have found them dead for long. One host does it at a time; the registry says which. Hosts with a watchdog
-// need nobody: after a while their protected guests are off, or they have started anew.
+// Switches lost hosts off, and confirms them dead, without a person: only hosts that have protected guests or block
+// the start of one, and only when all others have found them dead for long. One host does it at a time; the registry
+// says which. Hosts with a watchdog need nobody: after a while their protected guests are off, or they have started
+// anew.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "engine/node/assembly/config.hpp"
@@ -23,7 +25,7 @@ class Fence : public std::enable_shared_from_this<Fence> {
  public:
   static constexpr Duration look_every = std::chrono::seconds(5);
   static constexpr Duration again_after = std::chrono::minutes(1);   // what failed is tried again by this host
-  static constexpr Duration doubt_after = std::chrono::seconds(30);  // that a host is silent, if it has a watchdog
+  static constexpr Duration doubt_after = std::chrono::seconds(30);  // of silence, at most
   static constexpr std::string_view keys = "fence/";                 // of settings: who switches which host off
 
   // Whether nobody hears that host, though it has not left.
@@ -32,6 +34,13 @@ class Fence : public std::enable_shared_from_this<Fence> {
   Fence(platform::Platform& platform, FenceConfig config, Duration lease, std::shared_ptr<acp::Decisions> decisions,
         RegistryArbiter& arbiter, NodeId self, IsSilent is_silent);
 
+  struct Cluster {
+    std::function<std::vector<NodeId>()> members;  // the other hosts
+    std::function<std::set<NodeId>()> blocking;    // as Restarts::blocking_hosts()
+    std::function<bool()> has_valid_certificate;   // without one, healthy hosts appear silent
+  };
+  // Before run().
+  void know(Cluster cluster) { cluster_ = std::move(cluster); }
   // Until cancelled.
   Task<void> run();
   const std::string& program() const { return config_.program; }
@@ -40,13 +49,16 @@ class Fence : public std::enable_shared_from_this<Fence> {
 
  private:
   const acp::Registry& known() const { return decisions_->known(); }
-  std::vector<NodeId> due();
+  std::vector<NodeId> suspects();
+  bool is_due(const NodeId& host);
+  Duration lease_of(const NodeId& host) const;
   Task<void> switch_off(NodeId host);
   Task<void> make_sure(NodeId host);
   // Its watchdog has seen to it.
   Task<bool> is_off_by_itself(NodeId host);
   Task<void> doubt(NodeId host);
-  bool has_stood(const NodeId& host);        // a doubt about it, for long enough
+  bool has_stood(const NodeId& host, Duration time);  // a doubt about it
+  bool watchdog_has_expired(const NodeId& host);
   Duration watchdog_of(const NodeId& host);  // to what it counts; 0: there is none
   // None: another host is at it.
   Task<std::optional<Version>> take_turn(NodeId host);
@@ -54,7 +66,8 @@ class Fence : public std::enable_shared_from_this<Fence> {
 
   platform::Platform& platform_;
   const FenceConfig config_;
-  const Duration lease_, silence_needed_;
+  const Duration lease_;  // assumed for a host that has published none
+  Cluster cluster_;
   const std::shared_ptr<acp::Decisions> decisions_;
   RegistryArbiter& arbiter_;
   const NodeId self_;
@@ -70,6 +83,7 @@ class Fence : public std::enable_shared_from_this<Fence> {
   std::map<NodeId, Turn> turns_;   // of others
   std::map<NodeId, Turn> doubts_;  // as they were seen last
   std::string trouble_;
+  NodeId troubled_;
 };
 
 }  // namespace dwcp::node

@@ -4,6 +4,7 @@
 
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/forecasts/forecast.hpp"
+#include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
 
@@ -77,6 +78,12 @@ void Cluster::has_moved(const std::string& host) {
   enough_until_ = TimePoint{};
 }
 
+// Gossip has heard from a host since the last request to it failed.
+bool Cluster::has_returned(const std::string& host, const Other& other) const {
+  const auto member = node_.neighbours().member(host);
+  return member && member->state == ass::State::alive && other.tried && member->since > *other.tried;
+}
+
 bool Cluster::ask_as_needed() {
   if (!others_) return true;
   const TimePoint now = node_.platform().now();
@@ -92,23 +99,48 @@ bool Cluster::ask_as_needed() {
     Other& other = parts_[name];
     other.part.host = name;
     const auto answers = [&other] { return other.part.presence == Presence::alive; };
-    const auto moved = [&] { return answers() && other.part.asked < other.moved; };
-    const bool due = !other.tried || now - *other.tried >= (answers() ? ask_every : ask_again) || moved();
-    if (due && !other.asking) {
-      other.asking = true;
-      asking_.spawn(ask(name));  // which may have its answer at once
-    }
+    const auto moved = [&] { return answers() ? other.part.asked < other.moved : has_returned(name, other); };
+    if (!other.tried || now - *other.tried >= (answers() ? ask_every : ask_again) || moved()) ask_now(name);
     if (!other.tried || moved() || (answers() && now - other.part.heard > old_max)) is_enough = false;
   }
   if (is_enough) enough_until_ = now + look_every;
   return is_enough;
 }
 
+void Cluster::ask_now(const std::string& host) {
+  if (!std::exchange(parts_[host].asking, true)) asking_.spawn(ask(host));  // which may have its answer at once
+}
+
+Task<void> Cluster::recheck(Duration limit) {
+  platform::Platform& platform = node_.platform();
+  const TimePoint began = platform.now();
+  while (platform.now() < began + limit) {
+    bool waiting = false;
+    for (const auto& [host, other] : parts_) {
+      if (other.part.presence == Presence::alive || (other.tried && *other.tried >= began)) continue;
+      ask_now(host);
+      waiting = waiting || other.asking;
+    }
+    if (!waiting) break;
+    co_await answered_.wait_until(began + limit);
+  }
+}
+
 Task<ClusterStatePtr> Cluster::whole() {
-  while (!ask_as_needed()) co_await answered_.wait();
-  const ClusterStatePtr own = co_await own_.look();
-  if (own != merged_own_ || has_answers_) merge(own);
-  co_return whole_;
+  constexpr Duration conflict_wait_max = std::chrono::seconds(3);
+  platform::Platform& platform = node_.platform();
+  const TimePoint began = platform.now();
+  // While somebody polls, ask_as_needed() keeps trying the silent hosts.
+  if (began - std::exchange(wanted_at_, began) > ask_again) co_await recheck();
+  for (bool is_repeat = false;; is_repeat = true) {
+    while (!ask_as_needed()) co_await answered_.wait();
+    const ClusterStatePtr own = co_await own_.look();
+    if (own != merged_own_ || has_answers_) merge(own);
+    if (merger_.in_conflict().empty() || platform.now() - began > conflict_wait_max) co_return whole_;
+    if (is_repeat) co_await platform::sleep_for(platform, OwnPart::look_least);
+    for (const std::string& host : merger_.in_conflict())
+      if (host != name()) has_moved(host);
+  }
 }
 
 void Cluster::merge(const ClusterStatePtr& own) {

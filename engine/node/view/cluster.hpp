@@ -16,6 +16,7 @@ class Cluster {
   static constexpr Duration ask_every = std::chrono::seconds(1), ask_again = std::chrono::seconds(2);
   static constexpr Duration look_every = std::chrono::milliseconds(50);  // whether that is due
   static constexpr Duration old_max = std::chrono::seconds(3);  // what is older of a host that answers is waited for
+  static constexpr Duration return_grace = std::chrono::milliseconds(300);  // for a host that did not answer last time
 
   // The node outlives it. No `others`: this host is all there is.
   Cluster(Node& node, Calendar calendar, std::shared_ptr<Others> others = {});
@@ -29,6 +30,8 @@ class Cluster {
   // This host's part, and all that is known.
   Task<ClusterStatePtr> here() { return own_.look(); }
   Task<ClusterStatePtr> whole();
+  // Asks all hosts again that are not known to be alive, and waits at most `limit` for them.
+  Task<void> recheck(Duration limit = return_grace);
   Task<void> news(TimePoint until) { return own_.news(until); }  // as OwnPart's
   const std::string& life() const { return own_.life(); }
   std::string id_of(JobId job) const { return own_.id_of(job); }
@@ -64,6 +67,8 @@ class Cluster {
     TimePoint moved{};               // since when its part may be wrong
     bool asking = false;
   };
+  bool has_returned(const std::string& host, const Other& other) const;
+  void ask_now(const std::string& host);
   // False: something must be waited for.
   bool ask_as_needed();
   Task<void> ask(std::string host);
@@ -81,6 +86,7 @@ class Cluster {
   ClusterStatePtr whole_, merged_own_;
   bool has_answers_ = true;   // since the last merge
   TimePoint enough_until_{};  // nobody has to be asked before
+  TimePoint wanted_at_{};     // by the last call of whole()
   platform::Scope asking_;    // last: it ends first
 };
 

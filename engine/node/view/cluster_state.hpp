@@ -51,10 +51,11 @@ struct ClusterGuest {
   Running state = Running::running;
   Bytes memory{0};
   unsigned vcpus = 0;
-  std::string note = {};       // when it is not plainly this host's
-  std::string migration = {};  // id of the one that is under way; empty: none
-  bool restarts = false;       // elsewhere, when its host is lost for good
-  std::string tie = {};        // why it could not, at present; empty: it could
+  std::string note = {};                     // when it is not plainly this host's
+  std::string migration = {};                // id of the one that is under way; empty: none
+  bool restarts = false;                     // elsewhere, when its host is lost for good
+  std::string tie = {};                      // why it could not, at present; empty: it could
+  std::vector<std::string> duplicates = {};  // hosts with a second copy, running or quarantined
   friend bool operator==(const ClusterGuest&, const ClusterGuest&) = default;
 };
 

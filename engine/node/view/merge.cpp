@@ -15,8 +15,8 @@ struct Claim {
 // Of two hosts that list one guest: where it is plainly that host's, and runs, and was heard of last.
 bool is_better(const Claim& a, const Claim& b) {
   const auto rank = [](const Claim& claim) {
-    return std::tuple(claim.guest->note.empty(), claim.guest->state == Running::running,
-                      claim.by->presence == Presence::alive, claim.by->heard);
+    return std::tuple(claim.guest->duplicates.empty(), claim.guest->state != Running::off, claim.guest->note.empty(),
+                      claim.guest->state == Running::running, claim.by->presence == Presence::alive, claim.by->heard);
   };
   return rank(a) > rank(b);
 }
@@ -103,6 +103,45 @@ std::vector<ClusterGuest> Merger::guests_of(const std::vector<HostPart>& parts) 
   return guests;
 }
 
+std::string stale_copy_note(const std::string& guest, const std::string& host) {
+  return "split brain: it ran twice; the stale copy on " + host +
+         " is paused. Check its disks, then run 'virsh destroy " + guest + "' there";
+}
+
+void Merger::mark_duplicates(std::vector<ClusterGuest>& guests, const std::vector<HostPart>& parts) {
+  constexpr Duration cache_age = std::chrono::milliseconds(1500);  // more than that of a host's own report
+  std::map<std::string_view, std::vector<const HostPart*>> running;
+  std::map<std::string_view, std::vector<std::string>> stale;
+  for (const HostPart& part : parts) {
+    if (!part.said || part.presence != Presence::alive) continue;
+    for (const ClusterGuest& guest : *part.said->guests) {
+      if (guest.state == Running::running && guest.uuid != guest.name) running[guest.uuid].push_back(&part);
+      if (!guest.duplicates.empty()) stale[guest.uuid].push_back(part.host);
+    }
+  }
+  std::map<std::string, TimePoint> before = std::exchange(conflict_since_, {});
+  in_conflict_.clear();
+  for (ClusterGuest& guest : guests) {
+    if (stale.contains(guest.uuid)) {
+      guest.duplicates = stale.at(guest.uuid);
+      guest.note = stale_copy_note(guest.name, guest.duplicates.front());
+    }
+    const auto found = running.find(guest.uuid);
+    if (found == running.end() || found->second.size() < 2) continue;
+    const std::vector<const HostPart*>& hosts = found->second;
+    const TimePoint heard = std::ranges::max(hosts, {}, &HostPart::heard)->heard;
+    const TimePoint since = conflict_since_[guest.uuid] = before.try_emplace(guest.uuid, heard).first->second;
+    const bool confirmed = std::ranges::min(hosts, {}, &HostPart::asked)->asked >= since + cache_age;
+    for (const HostPart* part : hosts) {
+      if (!confirmed) in_conflict_.insert(part->host);
+      if (!confirmed || part->host == guest.host) continue;
+      guest.duplicates.push_back(part->host);
+      guest.note =
+          "split brain: it also runs on " + part->host + ". Stop one copy with 'virsh destroy " + guest.name + "'";
+    }
+  }
+}
+
 void Merger::add_untried_paths(const HostPart& part, std::vector<ClusterPath>& paths) {
   for (const auto& [to, round_trip] : part.round_trips)
     if (std::ranges::find(*part.said->paths, to, &ClusterPath::to) == part.said->paths->end())
@@ -131,7 +170,9 @@ const ClusterState& Merger::merge(const std::vector<HostPart>& parts) {
   std::ranges::stable_sort(migrations, std::ranges::greater(), &ClusterMigration::asked_at);
   std::ranges::stable_sort(plans, std::ranges::greater(), &Plan::asked_at);
   last_.hosts = renewed(last_.hosts, std::move(hosts));
-  last_.guests = renewed(last_.guests, guests_of(parts));
+  std::vector<ClusterGuest> guests = guests_of(parts);
+  mark_duplicates(guests, parts);
+  last_.guests = renewed(last_.guests, std::move(guests));
   last_.paths = renewed(last_.paths, std::move(paths));
   last_.migrations = renewed(last_.migrations, std::move(migrations));
   last_.plans = renewed(last_.plans, std::move(plans));

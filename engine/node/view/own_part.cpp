@@ -162,6 +162,7 @@ void OwnPart::note_protection(ClusterGuest& guest) const {
   const Restarts& restarts = node_.registry().restarts();
   guest.restarts = restarts.is_protected(guest.uuid);
   if (guest.restarts) guest.tie = restarts.trouble(guest.uuid);
+  if (guest.state == Running::paused && restarts.is_quarantined(guest.uuid)) guest.duplicates = {guest.host};
 }
 
 ClusterHost OwnPart::host_of(const Status& status) const {

@@ -78,6 +78,8 @@ class Agent:
         try:
             return json.loads(out)
         except ValueError:
+            if arguments[0] == "protect" and process.returncode == 1:  # a refusal prints no object
+                return {"protected": False, "error": err}
             raise Failed(f"dwcp {' '.join(arguments)}: exit {process.returncode}: {out} {err}")
 
     def status(self):

@@ -22,6 +22,21 @@ def vm(host, memory="1MiB", **keys):
     return {"host": host, "memory": memory, "vcpus": 1, **keys}
 
 
+def protected(host, **keys):
+    return vm(host, protect=True, disks={"vda": {"size": "1MiB", "shared": True, "writes": 2}}, **keys)
+
+
+def at(seconds, **what):
+    return {"at": f"{seconds}s", **what}
+
+
+def outage(seconds, kind, host, lasting):
+    return at(seconds, **{kind: {"host": host, "restart_after": f"{lasting}s"}})
+
+
+FENCED = {"registry": {"lease": "15s", "fence": {"program": "/usr/sbin/fence_ipmilan", "after": "20s"}}}
+
+
 class Run:
     def __init__(self, file, *arguments):
         with tempfile.TemporaryDirectory() as out:
@@ -44,9 +59,9 @@ class Run:
         states = {change["host"]: change["state"] for change in self.events("guest.changed", vm=guest)}
         return {host: state for host, state in states.items() if state != "absent"}
 
-    @property
-    def failed_checkers(self):
-        return {violation["checker"] for violation in self.result.get("violations", [])}
+    def findings(self, severity="error"):
+        """The checks that `doctor` events have reported."""
+        return {finding["check"] for finding in self.events("scenario.finding", severity=severity)}
 
 
 class ScenarioTest(unittest.TestCase):

@@ -31,7 +31,7 @@ TEST_F(AskedFor, AGuestThatIsLeftBehindFailsTheRun) {
   EXPECT_EQ(r.metric("evacuation.left_behind"), 1);
   ASSERT_THAT(r.unmet, SizeIs(1));
   EXPECT_EQ(r.unmet[0].vm, "g2");
-  EXPECT_EQ(r.unmet[0].detail, "g2 is left behind on a: no host has room for its 16 MiB; the most has b, 4 MiB");
+  EXPECT_THAT(r.unmet[0].detail, testing::ContainsRegex("g2 .* on a: .*16 MiB.* b.* 4 MiB"));
   const std::string shown = reports::render_result(r, reports::Style{}, "");
   EXPECT_LT(shown.find("✗ asked for, and did not happen: 1"), shown.find("a → b")) << shown;
   EXPECT_THAT(shown, HasSubstr("evacuation.left_behind == 1"));

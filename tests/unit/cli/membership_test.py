@@ -58,7 +58,7 @@ security:
         self.assertEqual(self.text_of("etc/authority/cluster"), "prod\n")
         self.assertEqual(self.names_in("state"), ["invitations", "registry.begin"])
         self.assertEqual([(one["name"], (one["days_left"] + 1) // 5 * 5) for one in self.json_of("pki show etc")],
-                         [("", 3650), ("", 3650), ("dwcp://prod/a", 365)])
+                         [("", 3650), ("", 3650), ("dwcp://prod/host/a", 365)])
 
     def test_a_host_is_set_up_once(self) -> None:
         init = f"{INIT} --listen {self.address}"

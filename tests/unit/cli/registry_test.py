@@ -89,7 +89,7 @@ class Registry(ProgramCase):
         self.agent(HOSTS | {"GET /v1/guests?here": guests})
         self.refuses("cluster leave --socket s", FAILED, "refused by the peer: this host has 2 guests that run; 'dwcp evacuate a' moves them away")
         self.assertEqual(self.output("cluster leave --socket s"), "a has no part in the cluster's decisions any more. Now end its agent:\n"
-                                                                  "  systemctl disable --now dwcp-agent\nThe other hosts forget it three days later.\n")
+                                                                  "  systemctl disable --now dwcp-agent\n")
 
     def test_names_travel_as_one_part_of_a_path(self) -> None:
         agent = self.agent({})

@@ -20,7 +20,7 @@
   const width = (share) => `${(Math.max(0, Math.min(1, share)) * 100).toFixed(1)}%`;
 
   function make(name) {
-    const card = {name, guests: new Map(), ghosts: new Map(), all: false, memory: meter('memory'), processors: meter('processors')};
+    const card = {name, guests: new Map(), ghosts: new Map(), doubles: new Map(), all: false, memory: meter('memory'), processors: meter('processors')};
     card.title = element('h3', {}, name);
     card.state = element('span', {class: 'chip'});
     card.sub = element('p', {class: 'sub'});
@@ -29,9 +29,10 @@
     card.list = element('div', {class: 'guests', role: 'group', 'aria-label': `Guests of ${name}`, onkeydown: walk});
     card.rest = element('button', {type: 'button', class: 'rest', onclick: () => { card.all = !card.all; draw(card); }});
     card.notes = element('div', {class: 'notes'});
+    card.alerts = element('div', {class: 'notes', role: 'alert'});
     card.node = element('article', {class: 'host', 'aria-label': `Host ${name}`, onclick: (event) => { if (!event.target.closest('.rest, .problem')) cluster.drop(name); }},
       element('header', {}, element('div', {}, element('div', {class: 'line'}, card.title, card.state), card.sub), card.act, card.drop),
-      card.memory.node, card.processors.node, card.list, card.rest, card.notes);
+      card.memory.node, card.processors.node, card.list, card.rest, card.alerts, card.notes);
     card.node.dataset.host = name;
     card.act.addEventListener('click', (event) => {
       event.stopPropagation();
@@ -116,6 +117,13 @@
     card.act.setAttribute('aria-label', host.takes_guests ? `Empty ${card.name}` : `Release ${card.name}: it takes guests again`);
     card.act.disabled = !cluster.mayAct();
     draw_room(card, host);
+    const doubles = all.filter((guest) => guest.duplicates?.length);
+    keep(card.alerts, card.doubles, doubles.map((guest) => [guest.uuid, (one) => {
+      one.text.replaceChildren(element('b', {}, `${guest.name} has a second copy`), guest.note);
+    }]), () => {
+      const text = element('div');
+      return {text, node: element('div', {class: 'problem'}, text)};
+    });
 
     const arriving = [...cluster.migration.values()].filter((move) => move.state !== 'ended' && move.to === card.name && move.from !== card.name);
     const most = card.all || (text && !by_name) ? Infinity : roomy() ? 36 : cluster.host.size <= some_max ? 6 : 0;

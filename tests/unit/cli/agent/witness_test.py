@@ -67,7 +67,7 @@ class Witness(CommandTest):
 
     def test_the_log_is_for_people_a_journal_or_programs(self) -> None:
         for words, environment, end, line in (("", {}, signal.SIGINT, r"^20\S+Z agent.ready node=a\n$"),
-                                              ("", {"JOURNAL_STREAM": "8:9", "NOTIFY_SOCKET": ""}, signal.SIGHUP, r"^agent.ready node=a\n$"),
+                                              ("", {"JOURNAL_STREAM": "8:9", "NOTIFY_SOCKET": ""}, signal.SIGTERM, r"^agent.ready node=a\n$"),
                                               ("--log-json", {"NOTIFY_SOCKET": "n" * 4000}, signal.SIGTERM, r'^\{"time":"\S+"name":"agent.ready","node":"a"')):
             self.assertRegex(self.ready(words=f"--witness {words}", **environment), line)
             self.process.send_signal(end)
@@ -99,8 +99,9 @@ class Witness(CommandTest):
         for words in ("init", "issue a --role host --days 2"):
             subprocess.run([PROGRAM, "pki", *words.split(), "--folder", self.folder / "pki"], capture_output=True, timeout=PATIENCE_S, check=True)
         log = self.ready(security="certificate: pki/a/node.pem, key: pki/a/node.key, authorities: pki/ca.pem")
-        self.process.terminate()
-        self.assertRegex(log + self.log_until(ENDING), "security.expires hours_left=4[78]")
+        os.utime(self.folder / "pki/a/node.pem")
+        self.process.send_signal(signal.SIGHUP)
+        self.assertIn("security.renewed days_left=", log + self.log_until("agent.reloaded"))
 
     def test_it_knows_who_asks(self) -> None:
         self.ready()

@@ -96,7 +96,7 @@ TEST_F(Invited, HostsAreLetInOnlyWhereTheWholeAuthorityIs) {
 
   write_file(at("ca.key"), own.key, true);
   const auto facts = security::describe(admit(who).certificate).value();
-  EXPECT_EQ(facts.name, "dwcp://prod/b");
+  EXPECT_EQ(facts.name, "dwcp://prod/host/b");
   EXPECT_THAT(facts.addresses, testing::ElementsAre("b.example"));
   EXPECT_EQ(std::chrono::round<std::chrono::hours>(facts.valid_until - facts.valid_from).count(), 365 * 24 + 1);
   EXPECT_EQ(files(), 0);

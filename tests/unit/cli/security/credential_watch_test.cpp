@@ -18,8 +18,9 @@ class CredentialWatch : public OwnFiles {
     return {SteppedPlatform::began - 1h, SteppedPlatform::began + time};
   }
   void issue(const char* node, std::chrono::seconds time, security::Role role = security::Role::host) {
-    const security::Issued made = security::Authority::load(own).value().issue(security::PeerName("prod", NodeId(node)),
-                                                                               lasting(time), system_entropy(), role);
+    const security::Issued made = security::Authority::load(own).value().issue(
+        security::PeerName("prod", NodeId(node)), {lasting(time).from - issued_ago, lasting(time).until},
+        system_entropy(), role);
     write(files.certificate, made.certificate);
     write(files.key, made.key);
     write(files.authorities, own.certificate);
@@ -48,21 +49,30 @@ class CredentialWatch : public OwnFiles {
   const security::Issued own = security::Authority::create("prod", lasting(1000 * 24h), system_entropy());
   const CredentialFiles files = files_in(at(""));
   std::filesystem::file_time_type written = std::filesystem::file_time_type::clock::now();
+  std::chrono::seconds issued_ago{0};
   std::vector<std::string> said;
   SteppedPlatform host{[this](const platform::Record& record) { note(record); }};
   std::shared_ptr<security::CredentialStore> store;
 };
 
-TEST_F(CredentialWatch, WarnsInTheLastWeekOnceADay) {
+TEST_F(CredentialWatch, WarnsInTheLastFifthOfTheLifetimeOnceADay) {
+  issued_ago = 28 * 24h - 20s;
   issue("a", 7 * 24h + 20s);
   watch(25h);
   EXPECT_THAT(said, ElementsAre("30 s security.expires hours_left=167", "86440 s security.expires hours_left=143"));
 }
 
 TEST_F(CredentialWatch, WarnsAtOnceOfOneThatIsAboutToEnd) {
+  issued_ago = 24h;
   issue("a", 5h);
   watch(1min);
   EXPECT_THAT(said, ElementsAre("0 s security.expires hours_left=5"));
+}
+
+TEST_F(CredentialWatch, DoesNotWarnOfANewShortLivedOne) {
+  issue("a", 5h);
+  watch(1min);
+  EXPECT_THAT(said, testing::IsEmpty());
 }
 
 TEST_F(CredentialWatch, SaysOnceThatARoleIsMissing) {

@@ -74,20 +74,16 @@ class TriedLayout : public OwnFiles {
   std::vector<HeldPort> ports;
 };
 
-TEST_F(TriedLayout, EachHostHasAFileThatNamesTheOthers) {
+TEST_F(TriedLayout, EachHostHasAFileAsJoinWritesIt) {
   const TryLayout layout = lay_out(at(""), ports);
   ASSERT_EQ(layout.hosts.size(), 3U);
-  const std::string own = named("host-b");
-  EXPECT_EQ(content_of(at("host-b/agent.yaml")),
-            "# host-b of a cluster that 'dwcp try' made; docs/reference/agent.md tells of each key\n"
-            "node: host-b\ncluster: try\nlisten: [\"" +
-                address(1) + "\"]\npeers:\n  host-a: [\"" + address(0) + "\"]\n  host-c: [\"" + address(2) +
-                "\"]\nsecurity:\n  certificate: \"" + own + "/pki/node.pem\"\n  key: \"" + own +
-                "/pki/node.key\"\n  authorities: \"" + own +
-                "/pki/ca.pem\"\n"
-                "encoding: {memory: 64MiB, delta_cache: 128MiB, match_window: 32MiB, kept_windows: 32MiB}  # all hosts "
-                "share one\nregistry:\n  kind: hosts\nplace: {rack: r1}\ncontrol:\n  socket: \"" +
-                own + "/control.sock\"\nstate: \"" + own + "/state\"\n");
+  const auto& settings = layout.hosts[1].settings;
+  EXPECT_EQ(settings.node.agent.node.text, "host-b");
+  EXPECT_EQ(to_string(settings.node.agent.listen.at(0)), address(1));
+  ASSERT_THAT(settings.node.peers, ElementsAre(testing::Key("host-a")));
+  EXPECT_EQ(to_string(settings.node.peers.at("host-a").at(0)), address(0));
+  EXPECT_EQ(settings.state, at("host-b/state"));
+  EXPECT_TRUE(settings.node.registry);
   EXPECT_THAT(content_of(at("host-c/agent.yaml")), testing::HasSubstr("place: {rack: r2}\n"));
   EXPECT_EQ(layout.hosts[2].settings.socket, at("host-c/control.sock"));
 }
@@ -107,14 +103,13 @@ TEST_F(TriedLayout, CertificatesSayWhoTheirsIsAndWhere) {
   EXPECT_EQ(mode_of(layout.admin.key), 0600U);
   const auto host = security::describe(content_of(at("host-c/pki/node.pem"))).value();
   EXPECT_EQ(host.name, "dwcp://try/host/host-c");
-  EXPECT_THAT(host.addresses, testing::UnorderedElementsAre("127.0.0.1", "localhost"));
+  EXPECT_THAT(host.addresses, testing::UnorderedElementsAre("127.0.0.1", "localhost", "host-c"));
   EXPECT_EQ(std::chrono::round<std::chrono::hours>(host.valid_until - host.valid_from).count(), 365 * 24 + 1);
 }
 
 TEST_F(TriedLayout, AFileThatCannotBeWrittenIsNamed) {
   std::filesystem::create_directories(at("host-b/agent.yaml"));
-  EXPECT_EQ(thrown_by([&] { lay_out(at(""), ports); }),
-            "storage failed: " + named("host-b/agent.yaml") + " cannot be written");
+  EXPECT_THAT(thrown_by([&] { lay_out(at(""), ports); }), testing::StartsWith("already exists: " + named("host-b/agent.yaml")));
 }
 
 TEST_F(TriedLayout, APortIsHeldForItsAgentAlone) {

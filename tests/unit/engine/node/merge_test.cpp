@@ -146,5 +146,16 @@ TEST(Migrations, SayInTheirIdsWhereTheyBegan) {
   for (const char* none : {"", "x", "x.y", ".1"}) EXPECT_EQ(host_in(none), "") << none;
 }
 
+TEST(Duplicates, AreReportedOnceBothHostsHaveBeenAskedAgain) {
+  Merger merger;
+  const auto merge_at = [&](int time) {
+    return merger.merge({part("a", time, {guest("1", "a")}), part("b", time, {guest("1", "b")})}).guests->at(0);
+  };
+  EXPECT_TRUE(merge_at(0).duplicates.empty());
+  EXPECT_THAT(merger.in_conflict(), ElementsAre("a", "b"));
+  EXPECT_THAT(merge_at(3).duplicates, ElementsAre("b"));
+  EXPECT_TRUE(merger.in_conflict().empty());
+}
+
 }  // namespace
 }  // namespace dwcp::node

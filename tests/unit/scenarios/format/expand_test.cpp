@@ -43,10 +43,10 @@ TEST(Expand, AFabricItsGuestsAndTheirEvacuation) {
   EXPECT_EQ(loaded->vms.at("guest-host-01-2").host, "host-01-2");
   EXPECT_EQ(loaded->vms.at("lone").host, "store");
 
-  ASSERT_THAT(loaded->events, SizeIs(3));
-  EXPECT_EQ(loaded->events[2].as<EvacuateEvent>()->host, "host-01-3");
-  EXPECT_EQ(loaded->events[2].as<EvacuateEvent>()->at_once, 2u);
-  EXPECT_THAT(loaded->events[2].as<EvacuateEvent>()->to, ElementsAre("host-02-1", "host-02-2", "host-02-3"));
+  ASSERT_THAT(loaded->events, SizeIs(1));
+  EXPECT_THAT(loaded->events[0].as<EvacuateEvent>()->emptied, ElementsAre("host-01-1", "host-01-2", "host-01-3"));
+  EXPECT_EQ(loaded->events[0].as<EvacuateEvent>()->at_once, 2u);
+  EXPECT_THAT(loaded->events[0].as<EvacuateEvent>()->to, ElementsAre("host-02-1", "host-02-2", "host-02-3"));
 }
 
 TEST(Expand, ARackIsThatOfItsSite) {

@@ -18,7 +18,7 @@ class ExperimentTest : public testing::Test {
     scenario_.vms["v"].host = "a";
     Event event;
     event.at = 1s;
-    event.what = MigrateEvent{"v", "b", {}};
+    event.what = MigrateEvent{{}, "v", "b"};
     scenario_.events = {event};
     experiment_.emplace(scenario_, MiB(64), [this](const auto&, const auto&, const auto&) { return wrong_; });
     experiment_->guest_changed({0s, "a", "v", GuestState::running});

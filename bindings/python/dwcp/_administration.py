@@ -1,0 +1,63 @@
+"""High availability, membership, certificates and backups of a live cluster."""
+
+from __future__ import annotations
+
+import urllib.parse
+from collections.abc import Callable, Mapping
+from typing import Any
+
+_LISTS = ("revoked_serials", "revoked_names", "rules", "protected")
+_BATCH = 10  # items in one request, whose size is limited
+
+
+class Administration:
+    """:attr:`Cluster.admin`. Each method returns the agent's JSON response. Most need the role "admin"."""
+
+    def __init__(self, ask: Callable[[str, str, Mapping[str, Any] | None], Any]) -> None:
+        self._ask = ask
+
+    def _request(self, method: str, *path: str, body: Mapping[str, Any] | None = None, query: str = "") -> dict[str, Any]:
+        return dict(self._ask(method, "/v1/" + "/".join(urllib.parse.quote(step, safe="") for step in path) + query, body))
+
+    def health(self) -> dict[str, Any]:
+        """As `dwcp doctor`: `healthy`, and `findings` with a remedy for each."""
+        return self._request("GET", "health")
+
+    def protect(self, guest: str, *, off: bool = False) -> dict[str, Any]:
+        """Enables or disables failover for a guest."""
+        return self._request("DELETE" if off else "POST", "guests", guest, "protection")
+
+    def confirm_lost(self, host: str) -> dict[str, Any]:
+        """Confirms that a host is powered off. Its protected guests start elsewhere."""
+        return self._request("POST", "hosts", host, "lost")
+
+    def remove_host(self, host: str) -> dict[str, Any]:
+        """Removes a host that is powered off for good, and revokes its certificates."""
+        return self._request("POST", "hosts", host, "remove")
+
+    def pki(self) -> dict[str, Any]:
+        """The revocations, and the progress of a CA rotation."""
+        return self._request("GET", "pki")
+
+    def revoke(self, name: str | None = None, *, serial: str | None = None) -> dict[str, Any]:
+        """Revokes all current certificates of a user or host, or one by its serial number."""
+        body = {key: value for key, value in {"name": name, "serial": serial}.items() if value is not None}
+        return self._request("POST", "pki", "revocations", body=body)
+
+    def rotate_ca(self, *, finish: bool = False) -> dict[str, Any]:
+        """Starts or finishes a CA rotation, as `dwcp pki rotate` does, without waiting. :meth:`pki` shows the progress."""
+        return self._request("POST", "pki", "rotation", *(["finish"] if finish else []))
+
+    def backup(self) -> dict[str, Any]:
+        """Rules, protected guests and revocations. Saved as JSON, it is a file for `dwcp cluster restore`."""
+        return self._request("GET", "backup")
+
+    def restore(self, backup: Mapping[str, Any], *, dry_run: bool = False) -> dict[str, Any]:
+        """Adds what the cluster lacks of a backup, and returns the lists `restored` and `skipped`."""
+        backup = {**backup, "protected": [{**guest, "definition": ""} for guest in backup["protected"]]}
+        result: dict[str, Any] = {"restored": [], "skipped": []}
+        for start in range(0, max(1, *(len(backup[name]) for name in _LISTS)), _BATCH):
+            batch = {**backup, **{name: backup[name][start : start + _BATCH] for name in _LISTS}}
+            part = self._request("POST", "restore", body=batch, query="?dry_run" if dry_run else "")
+            result = {name: lines + part[name] for name, lines in result.items()}
+        return result

@@ -1,0 +1,91 @@
+#include "cli/agent/fence_check.hpp"
+
+#include <unistd.h>
+#include <algorithm>
+#include <cstring>
+#include <iostream>
+#include <sstream>
+
+#include "cli/transfer/host.hpp"
+
+namespace dwcp::cli {
+namespace {
+
+constexpr const char* sandbox_variable = "DWCPCHECK_SANDBOXED";
+
+std::string installed_unit() {
+  // NOLINTNEXTLINE(cert-env33-c): the command is a constant
+  const std::unique_ptr<FILE, int (*)(FILE*)> pipe(::popen("systemctl cat dwcp-agent.service 2>/dev/null", "r"),
+                                                   ::pclose);
+  std::string text;
+  for (int c = 0; pipe && (c = std::fgetc(pipe.get())) != EOF;) text += static_cast<char>(c);
+  return text;
+}
+
+}  // namespace
+
+// The transient unit must not manage the agent's directories: systemd would remove them when it ends.
+std::vector<std::string> sandbox_properties(const std::string& unit) {
+  constexpr std::array lifecycle{"Type=",  "Exec",     "Restart",          "Timeout",       "Watchdog",
+                                 "Notify", "Standard", "RuntimeDirectory", "StateDirectory"};
+  std::vector<std::string> properties;
+  std::istringstream lines(unit);
+  bool in_service = false;
+  for (std::string line; std::getline(lines >> std::ws, line);) {
+    for (std::string more; line.ends_with('\\') && std::getline(lines, more);)
+      line.replace(line.size() - 1, 1, " " + more);
+    if (line.starts_with('[')) in_service = line.starts_with("[Service]");
+    if (!in_service || !std::isalpha(static_cast<unsigned char>(line[0]))) continue;
+    if (std::ranges::none_of(lifecycle, [&](const char* key) { return line.starts_with(key); }))
+      properties.push_back("--property=" + line);
+  }
+  return properties;
+}
+
+void replace_process(std::vector<std::string> command) {
+  std::vector<char*> arguments(command.size() + 1);
+  std::ranges::transform(command, arguments.begin(), [](std::string& word) { return word.data(); });
+  std::cout.flush();
+  ::execvp(arguments.front(), arguments.data());
+  throw Error(Errc::not_found, "'" + command.front() + "' cannot be run: " + std::strerror(errno));
+}
+
+void reenter_in_sandbox(const std::filesystem::path& config) {
+  if (std::getenv(sandbox_variable) || ::geteuid() != 0 || !std::filesystem::exists("/run/systemd/system")) return;
+  const std::string unit = installed_unit(), path = std::filesystem::absolute(config);
+  if (unit.find(path) == std::string::npos) return;  // the unit runs another configuration
+  std::vector<std::string> command = sandbox_properties(unit);
+  command.insert(command.begin(), {"systemd-run", "--quiet", "--wait", "--pipe", "--collect",
+                                   std::string("--setenv=") + sandbox_variable + "=1"});
+  command.insert(command.end(),
+                 {std::filesystem::read_symlink("/proc/self/exe"), "agent", "--check", "--config", path});
+  replace_process(std::move(command));
+}
+
+ExitCode check_fence(const agent::Settings& settings) {
+  const auto& registry = settings.node.registry;
+  if (!registry || !registry->fence || !registry->fence->switch_off) return ExitCode::passed;
+  if (!registry->fence->test) {
+    std::cout << "fence    not tested; set 'registry.fence.test: true' if the program supports action=status\n";
+    return ExitCode::passed;
+  }
+  std::cout << "fence    testing " << (std::getenv(sandbox_variable) ? "inside" : "outside")
+            << " the sandbox of dwcp-agent.service\n";
+  ExitCode code = ExitCode::passed;
+  const auto test_all = [&]() -> Task<void> {
+    for (const std::string& host : settings.fence_targets) {
+      try {
+        co_await registry->fence->test(host);
+        std::cout << "fence    " << host << ": the device responds\n";
+      } catch (const Error& error) {
+        std::cout << "fence    " << host << ": FAILED: " << error.detail() << '\n';
+        code = ExitCode::failed;
+      }
+    }
+  };
+  platform::native::NativePlatform platform({.compute_threads = 1, .file_threads = 1, .lane_threads = false});
+  run_on(platform, test_all());
+  return code;
+}
+
+}  // namespace dwcp::cli

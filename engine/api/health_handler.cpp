@@ -1,0 +1,80 @@
+// GET /v1/health: each host's findings about itself, and this host's about the cluster.
+#include <algorithm>
+
+#include "engine/api/handlers.hpp"
+#include "engine/api/json_text.hpp"
+#include "engine/node/health/cluster_health.hpp"
+
+namespace dwcp::api {
+namespace {
+
+void add_findings(Json& health, const node::Findings& findings) {
+  for (const node::Finding& finding : findings)
+    health["findings"].push_back(
+        {{"check", node::Finding::check_names.at(static_cast<std::size_t>(finding.check))},
+         {"severity", finding.severity == node::Finding::Severity::error ? "error" : "warning"},
+         {"host", finding.host},
+         {"message", finding.message},
+         {"remedy", finding.remedy}});
+}
+
+Task<void> add_health_of(Service& service, std::string host, Json& health) {
+  try {
+    const std::string body = co_await service.peers.request(host, "GET", "/v1/health?here");
+    Json theirs = parse_shallow(body);
+    if (!theirs.is_object()) throw Error(Errc::protocol_error, "its response is not a JSON object");
+    if (!theirs["ca_hosts"].empty()) health["ca_hosts"].push_back(host);
+    for (Json& finding : theirs["findings"])
+      if (finding.is_object() && finding["host"] == host && finding["severity"].is_string())
+        health["findings"].push_back(std::move(finding));
+  } catch (const Error& error) {
+    add_findings(health, {{node::Finding::Check::hosts, node::Finding::Severity::warning,
+                           "the host does not report its health: " + error.detail(),
+                           "upgrade its agent, or run 'dwcp doctor --here' on it", host}});
+  }
+}
+
+Task<void> add_cluster_health(Service& service, Json& health) {
+  node::Node& node = service.cluster.node();
+  co_await service.cluster.recheck();
+  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  add_findings(health, node::check_cluster(node, *state));
+  add_findings(health, node::check_redundancy(node, *state));
+  std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
+    for (const node::ClusterHost& host : *state->hosts)
+      if (host.presence == node::Presence::alive && host.name != service.cluster.name())
+        scope.spawn(add_health_of(service, host.name, health));
+    co_return;
+  };
+  co_await platform::in_scope(node.platform(), std::move(ask_all));
+  if (service.certificates && health["ca_hosts"].empty())
+    add_findings(health,
+                 {{node::Finding::Check::certificate, node::Finding::Severity::warning,
+                   "no reachable host has the CA's key, so dwcp renews no certificates",
+                   "unless you renew them yourself, restore security.authority on a host or run 'dwcp pki rotate'"}});
+}
+
+}  // namespace
+
+Task<node::Findings> local_findings(Service& service) {
+  const node::ClusterStatePtr here = co_await service.cluster.here();
+  node::Findings findings = co_await service.health.check(here);
+  if (service.certificates) std::ranges::move(service.certificates->findings(), std::back_inserter(findings));
+  co_return findings;
+}
+
+Task<Response> get_health(Service& service, const Call& call) {
+  const node::Findings own = co_await local_findings(service);
+  Json health{{"healthy", true}, {"ca_hosts", Json::array()}, {"findings", Json::array()}};
+  add_findings(health, own);
+  if (service.certificates && service.certificates->has_ca_key()) health["ca_hosts"].push_back(service.cluster.name());
+  if (!call.here) co_await add_cluster_health(service, health);
+  auto& findings = health["findings"].get_ref<Json::array_t&>();
+  std::ranges::stable_sort(findings, {}, [](const Json& one) {
+    return std::pair(one["severity"] != "error", one["host"].get<std::string>());
+  });
+  health["healthy"] = findings.empty() || findings.front()["severity"] != "error";
+  co_return text_response(to_text(health));
+}
+
+}  // namespace dwcp::api

@@ -1,0 +1,36 @@
+// This host's guests, as its hypervisor reports them.
+#pragma once
+
+#include <map>
+
+#include "engine/migration/restarting.hpp"
+#include "engine/node/ha/restart_book.hpp"
+
+namespace dwcp::node {
+
+struct LocalSurvey {
+  std::map<std::string, migration::SurveyedGuest, std::less<>> guests;  // by their key in the registry
+  bool shutting_down = false;
+};
+
+class LocalGuests {
+ public:
+  explicit LocalGuests(migration::Hypervisor& hypervisor) : hypervisor_(hypervisor) {}
+
+  migration::Hypervisor& hypervisor() { return hypervisor_; }
+  Task<LocalSurvey> survey();
+  // As of the last survey.
+  const LocalSurvey& last() const { return last_; }
+  Task<void> power_off(std::string id, VmId vm);
+  // The restart record of an active guest, without an epoch. `packed`: its last definition, to save the compression.
+  // Throws Error: not_found, and refused or bad_value if it cannot start elsewhere.
+  Task<RestartRecord> describe(VmId vm, ByteVector packed);
+
+ private:
+  Task<migration::HostSurvey> survey_by_listing();
+
+  migration::Hypervisor& hypervisor_;
+  LocalSurvey last_;
+};
+
+}  // namespace dwcp::node

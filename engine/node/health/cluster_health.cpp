@@ -1,0 +1,75 @@
+#include "engine/node/health/cluster_health.hpp"
+
+#include <algorithm>
+
+#include "engine/node/assembly/registry.hpp"
+#include "engine/node/plans/fleet_view.hpp"
+#include "engine/node/plans/plan.hpp"
+#include "engine/node/view/merge.hpp"
+
+namespace dwcp::node {
+namespace {
+
+void check_voters(const acp::ServiceStatus& status, const ClusterState& cluster, Findings& found) {
+  std::size_t voters = 0, alive = 0;
+  for (const acp::HostStatus& host : status.hosts) {
+    if (host.part != acp::Part::votes) continue;
+    const auto seen = std::ranges::find(*cluster.hosts, host.host.text, &ClusterHost::name);
+    ++voters;
+    if (seen != cluster.hosts->end() && seen->presence == Presence::alive) ++alive;
+  }
+  const std::size_t quorum = status.protocol == "simplex" ? voters - status.may_lie : voters / 2 + 1;
+  if (voters == 0 || alive != quorum) return;
+  found.push_back(
+      {Finding::Check::redundancy, Finding::Severity::warning,
+       "the loss of one voter would end the quorum: " + std::to_string(alive) + " of " + std::to_string(voters) +
+           " are up",
+       alive < voters ? "bring the missing voters back" : "join more hosts, or a witness (registry.witness)"});
+}
+
+}  // namespace
+
+Findings check_cluster(Node& node, const ClusterState& cluster) {
+  Findings found;
+  const auto error = [&](Finding::Check check, const std::string& host, std::string message, std::string remedy) {
+    found.push_back({check, Finding::Severity::error, std::move(message), std::move(remedy), host});
+  };
+  for (const ClusterHost& host : *cluster.hosts)
+    if (host.presence != Presence::alive)
+      error(Finding::Check::hosts, host.name, "the host is unreachable: " + host.text,
+            "start its agent, or run 'dwcp cluster remove " + host.name + "' if it is gone for good");
+  const auto waiting = node.has_registry() ? node.registry().restarts().waiting() : std::vector<Restarts::Waiting>();
+  for (const Restarts::Waiting& guest : waiting)
+    error(Finding::Check::protection, guest.owner.text, "protected guest " + guest.name + " is down: " + guest.text(),
+          "remove the cause, then run 'dwcp protect " + guest.name + "'; with --off it stays down");
+  for (const ClusterGuest& guest : *cluster.guests) {
+    if (!guest.duplicates.empty())
+      error(Finding::Check::split_brain, guest.duplicates.front(), "guest " + guest.name + " has a second copy",
+            "run 'virsh destroy " + guest.name + "' on " + guest.duplicates.front() +
+                ", and check the guest's file systems");
+    if (!guest.tie.empty() && std::ranges::count(waiting, guest.uuid, &Restarts::Waiting::guest) == 0)
+      error(Finding::Check::protection, guest.host, "protected guest " + guest.name + " cannot restart: " + guest.tie,
+            "remove the cause, or run 'dwcp protect " + guest.name + " --off'");
+  }
+  return found;
+}
+
+Findings check_redundancy(Node& node, const ClusterState& cluster) {
+  Findings found;
+  if (node.has_registry()) check_voters(node.registry().status(), cluster, found);
+  const GuestRules rules = node.has_registry() ? rules_in(node.registry().known()) : GuestRules();
+  for (const ClusterHost& host : *cluster.hosts) {
+    if (host.presence != Presence::alive || !host.figures || host.figures->guests == 0) continue;
+    std::vector<StayingGuest> left = plan_evacuation(cluster, host.name, rules).stay;
+    std::erase_if(left,
+                  [&](const StayingGuest& guest) { return !why_it_stays(find_guest(cluster, guest.uuid)).empty(); });
+    if (left.empty()) continue;
+    found.push_back({Finding::Check::redundancy, Finding::Severity::warning,
+                     "if this host failed, " + std::to_string(left.size()) + " of its guests would fit nowhere; " +
+                         left.front().guest + ": " + left.front().reason,
+                     "add capacity, release a drained host, or relax the placement rules", host.name});
+  }
+  return found;
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,35 @@
+// One problem of a host or a cluster.
+#pragma once
+
+#include <array>
+#include <string>
+#include <vector>
+
+namespace dwcp::node {
+
+struct Finding {
+  enum class Check {
+    hosts,
+    quorum,
+    registry,
+    disk,
+    hypervisor,
+    certificate,
+    fence,
+    watchdog,
+    protection,
+    split_brain,
+    redundancy
+  };
+  static constexpr std::array check_names{"hosts", "quorum",   "registry",   "disk",        "hypervisor", "certificate",
+                                          "fence", "watchdog", "protection", "split_brain", "redundancy"};
+  enum class Severity { warning, error };
+
+  Check check = Check::hosts;
+  Severity severity = Severity::error;
+  std::string message, remedy;
+  std::string host = {};  // empty: the cluster as a whole
+};
+using Findings = std::vector<Finding>;
+
+}  // namespace dwcp::node

@@ -1,0 +1,84 @@
+#include "hypervisor/libvirt/failover.hpp"
+
+#include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/restart.hpp"
+
+namespace dwcp::libvirt {
+namespace {
+
+DomainStatus identify_domain(virDomainPtr domain) {
+  return {.name = virDomainGetName(domain), .uuid = uuid_of(domain), .id = virDomainGetID(domain)};
+}
+
+// One call for all domains. The state needs no QEMU monitor, so a hung guest does not block it.
+std::vector<DomainStatus> domain_statuses(virConnectPtr connection) {
+  virDomainStatsRecordPtr* records = nullptr;
+  const int count = virConnectGetAllDomainStats(connection, VIR_DOMAIN_STATS_STATE, &records, 0);
+  if (count < 0) throw_last(Errc::hypervisor_failed, "the states of this host's guests");
+  const std::unique_ptr<virDomainStatsRecordPtr, decltype(&virDomainStatsRecordListFree)> owner(
+      records, virDomainStatsRecordListFree);
+  std::vector<DomainStatus> all;
+  for (const virDomainStatsRecord* record : std::span(records, static_cast<std::size_t>(count))) {
+    DomainStatus& domain = all.emplace_back(identify_domain(record->dom));
+    virTypedParamsGetInt(record->params, record->nparams, "state.state", &domain.state);
+    virTypedParamsGetInt(record->params, record->nparams, "state.reason", &domain.reason);
+  }
+  return all;
+}
+
+// systemd blocks logins with this file from the start of a shutdown until the next boot has finished.
+bool host_is_shutting_down() {
+  std::error_code ignored;
+  return std::filesystem::exists("/run/nologin", ignored);
+}
+
+}  // namespace
+
+Task<std::string> Failover::definition(VmId vm) {
+  return calls().run([vm](virConnectPtr connection) { return definition_of(connection, vm); });
+}
+
+Task<void> Failover::start(VmId vm, std::string definition) {
+  return calls().run([this, vm, definition](virConnectPtr connection) {
+    history_.set_migrating(vm, false);
+    start_anew(connection, vm, definition);
+    mark_active(connection, vm, GuestHistory::Mark::ran);
+  });
+}
+
+Task<std::optional<std::string>> Failover::objection(VmId vm, std::string definition) {
+  return calls().run([vm, definition](virConnectPtr connection) -> std::optional<std::string> {
+    return start_objection(connection, vm, definition);
+  });
+}
+
+void Failover::mark_active(virConnectPtr connection, const VmId& vm, GuestHistory::Mark mark) {
+  const Domain domain = look_up(connection, vm);
+  if (domain && state_of(domain.get()) != migration::GuestState::absent)
+    history_.mark(identify_domain(domain.get()), mark);
+}
+
+Task<void> Failover::cut_off(VmId vm) {
+  return calls().insist(host_, [this, vm](virConnectPtr connection) {
+    mark_active(connection, vm, GuestHistory::Mark::fenced);
+    cut_off_guest(connection, vm);
+  });
+}
+
+Task<std::optional<migration::HostSurvey>> Failover::survey() {
+  return calls().run([this](virConnectPtr connection) -> std::optional<migration::HostSurvey> {
+    const std::lock_guard lock(observing_);
+    return migration::HostSurvey{history_.update(domain_statuses(connection)), host_is_shutting_down()};
+  });
+}
+
+Task<void> Failover::quarantine(VmId vm) {
+  return calls().insist(host_, [this, vm](virConnectPtr connection) {
+    const Domain domain = must_find(connection, vm);
+    if (virDomainSuspend(domain.get()) < 0) throw_last(Errc::hypervisor_failed, "pausing guest '" + vm.text + "'");
+    const std::lock_guard lock(observing_);
+    mark_active(connection, vm, GuestHistory::Mark::quarantined);
+  });
+}
+
+}  // namespace dwcp::libvirt

@@ -1,0 +1,33 @@
+// The Restarting port over libvirt.
+#pragma once
+
+#include "hypervisor/libvirt/calls.hpp"
+#include "hypervisor/libvirt/guest_history.hpp"
+
+namespace dwcp::libvirt {
+
+class Failover : public migration::Restarting {
+ public:
+  Failover(platform::Platform& platform, const std::filesystem::path& runtime)
+      : host_(platform), history_(runtime / "guests") {}
+
+  Task<std::string> definition(VmId vm) override;
+  Task<void> start(VmId vm, std::string definition) override;
+  Task<std::optional<std::string>> objection(VmId vm, std::string definition) override;
+  Task<void> cut_off(VmId vm) override;
+  Task<std::optional<migration::HostSurvey>> survey() override;
+  Task<void> quarantine(VmId vm) override;
+
+ protected:
+  virtual Calls& calls() = 0;
+  GuestHistory& history() { return history_; }
+  // Blocking. Does nothing if the guest is off.
+  void mark_active(virConnectPtr connection, const VmId& vm, GuestHistory::Mark mark);
+
+ private:
+  platform::Platform& host_;
+  GuestHistory history_;
+  std::mutex observing_;  // a survey that began before a quarantine must not overwrite its mark
+};
+
+}  // namespace dwcp::libvirt

@@ -1,0 +1,40 @@
+"""Administration and plan options, against `dwcp try`."""
+
+import unittest
+
+import dwcp
+from trial import TrialCase
+
+
+class Administration(TrialCase):
+    def test_a_backup_restores_rules_and_protection(self):
+        cluster = self.cluster()
+        guest, _ = self.guest(cluster)
+        rules = [cluster.add_rule(f"apart x{number} y{number}") for number in range(12)]
+        cluster.admin.protect(guest)
+        backup = cluster.admin.backup()
+        cluster.admin.protect(guest, off=True)
+        for rule in rules:
+            cluster.remove_rule(rule)
+        self.assertEqual(len(cluster.admin.restore(backup, dry_run=True)["restored"]), 13)
+        self.assertEqual(len(cluster.admin.restore(backup)["restored"]), 13)
+        self.assertEqual(cluster.admin.backup() | {"time": ""}, backup | {"time": ""})
+
+    def test_health_and_revocations(self):
+        admin = self.cluster().admin
+        self.assertTrue(admin.health()["healthy"])
+        admin.revoke(serial="0a:bc")
+        self.assertEqual(admin.pki()["revoked_serials"], ["0ABC"])
+        for refused in admin.confirm_lost, admin.remove_host:
+            self.assertRaises(dwcp.Conflict, refused, "host-b")
+        self.assertRaises(dwcp.ClusterError, admin.rotate_ca, finish=True)
+
+    def test_an_evacuation_takes_the_options_of_plans_and_migrations(self):
+        cluster = self.cluster()
+        plan = cluster.evacuate(["host-a"], to="host-b", at_once=1, downtime_max_s=2, dry_run=True)
+        self.assertEqual({move["to"] for move in plan.data["moves"]}, {"host-b"})
+        self.assertRaisesRegex(dwcp.Error, "downtim", cluster.evacuate, "host-a", downtim=2, dry_run=True)
+
+
+if __name__ == "__main__":
+    unittest.main()
