@@ -18,13 +18,15 @@ nav:
       - Recipes: docs/how-to.md
       - Install: docs/install.md
       - Scenarios:
+          - Simulate a cluster: docs/scenario-clusters.md
           - Find seeds that fail: docs/explore.md
           - Read reports: docs/reports.md
           - Compare and gate results: docs/gate.md
           - Python, notebooks, clusters: docs/python.md
       - Real hosts:
           - Live migration: docs/agent.md
-          - Cluster and high availability: docs/cluster.md
+          - Cluster: docs/cluster.md
+          - High availability: docs/high-availability.md
           - Runbooks: docs/runbooks.md
           - Web UI: docs/page.md
           - Prepare hosts: docs/real-hosts.md
@@ -61,6 +63,7 @@ nav:
           - Page batches (HDE): docs/hde-format.md
           - File transfer: docs/transfer.md
       - The engine: [engine/*README.md]
+      - The agent: [agent/README.md, agent/*README.md]
       - Hypervisors: [hypervisor/*README.md]
       - The simulator: [sim/README.md, sim/*README.md]
       - Scenarios: [scenarios/README.md, scenarios/*README.md]
