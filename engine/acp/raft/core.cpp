@@ -92,7 +92,12 @@ void Core::State::receive(Message message) {
   if (!admits(message)) return;
   if (asks_for_vote(message.kind)) return on_vote_asked(message);
   if (is_from_leader(message.kind)) {
-    if (is_leader()) return;
+    if (is_leader()) {
+      // Two leaders in one term: the one that has never heard of the other was restored to an older membership.
+      forgot = !members.knows(message.from);
+      return;
+    }
+    if (leader != MemberId() && leader != message.from) return;  // the logs of two leaders must not mix
     if (role != Role::follower) follow(term, message.from);
     since_election = 0;
     leader = message.from;

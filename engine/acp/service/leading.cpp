@@ -48,12 +48,9 @@ void Service::Inside::look_after_members() {
   if (const auto* give = std::get_if<GiveNumber>(&*step)) {
     std::array<std::byte, 8> number;
     platform.entropy(number);
-    ErrandHere errand;
     const raft::MemberId member(load_le<std::uint64_t>(number.data()) | 1);
-    errand.entry = Slice::adopt(State::entry(State::Of::roster, Roster::number(give->host, member)));
-    errand.until = platform.now() + config.patience;
-    errand.answer = [](const Outcome&) {};
-    add(std::move(errand));
+    // Never forwarded: under the next leader this host may already vote. A refused proposal is repeated next time.
+    (void)core->propose({Slice::adopt(State::entry(State::Of::roster, Roster::number(give->host, member)))});
   } else if (const auto* invite = std::get_if<Invite>(&*step)) {
     lines.send(invite->host, Invitation{{membership.registry, membership.life, invite->member}});
   } else if (const auto* hand_on = std::get_if<HandOn>(&*step)) {

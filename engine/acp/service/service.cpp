@@ -113,7 +113,10 @@ void Service::Inside::received(const NodeId& from, Letter letter) {
   } else if (auto* told = std::get_if<News>(&letter)) {
     take_news(from, std::move(*told));
   } else if (const auto* invitation = std::get_if<Invitation>(&letter)) {
-    scope->spawn(accept_invitation(invitation->membership));
+    // Accepting erases the log. A host restored to when it was the only voter must not recruit a working quorum.
+    const bool has_other_leader =
+        core && is_led() && host_of(core->leader()) != from && core->status().members.voters.size() > 1;
+    if (!has_other_leader) scope->spawn(accept_invitation(invitation->membership));
   }
 }
 

@@ -42,6 +42,8 @@ Task<std::string> Actuator::execute(ReconcileStep step) {
     case Kind::power_off:
       ha_.platform.record("ha.hand_over_lost", {{"vm", vm.text}});
       co_await ha_.guests.power_off(step.entry.id, vm);
+      // Otherwise the destination keeps its paused copy, which blocks the restart, until it times out.
+      if (step.entry.intent && step.entry.owner == store.self()) co_await store.advance_epoch(step.entry);
       break;
     case Kind::quarantine:
       ha_.platform.record("ha.double_run", {{"vm", vm.text}, {"other_host", other.text}});

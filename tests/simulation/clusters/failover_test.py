@@ -1,4 +1,5 @@
 """Protected guests run again, and dwcp never starts a second copy. The checkers assert both in every test."""
+import itertools
 import unittest
 
 from harness import FENCED, ScenarioTest, at, outage, protected, star, vm
@@ -25,25 +26,33 @@ class Virsh(Failover):
         self.assertEqual(len(run.events("registry.taken_over", **{"from": "b"})), 1)
 
     def test_an_unprotected_guest_is_not_stranded(self):
-        run = self.play(vms={"web": vm("c")}, faults=[virsh(10, "migrate", host="b")], events=[at(15, migrate={"vm": "web", "to": "a"})])
+        run = self.play(vms={"web": vm("c")}, faults=[virsh(10, "migrate", host="b")],
+                        events=[at(15, migrate={"vm": "web", "to": "a"})])
         self.assertEqual(run.moves, [("web", "b", "a")])
 
     def test_migration_while_the_agent_is_stopped(self):
-        self.assert_never_restarted(self.play(faults=[outage(10, "kill", "c", 10), virsh(12, "migrate", host="b")]), "b")
+        self.assert_never_restarted(
+            self.play(faults=[outage(10, "kill", "c", 10), virsh(12, "migrate", host="b")]), "b")
 
     def test_migration_to_a_host_whose_agent_stays_down(self):
         for fault in [], [outage(14, "power", "c", 5)]:
-            run = self.play(faults=[outage(10, "kill", "c", 10), outage(10, "kill", "b", 200), virsh(12, "migrate", host="b"), *fault],
-                            events=[at(100, doctor="a")])
+            run = self.play(
+                faults=[
+                    outage(10, "kill", "c", 10),
+                    outage(10, "kill", "b", 200),
+                    virsh(12, "migrate", host="b"), *fault], events=[at(100, doctor="a")])
             self.assert_never_restarted(run, "b")
             self.assertIn("protection", run.findings())
 
     def test_the_recorded_owner_is_lost_after_a_migration(self):
-        self.assert_never_restarted(self.play(faults=[at(10, kill="c"), virsh(12, "migrate", host="b"), at(14, lose="c")]), "b")
+        self.assert_never_restarted(
+            self.play(faults=[at(10, kill="c"), virsh(12, "migrate", host="b"),
+                              at(14, lose="c")]), "b")
 
     def test_a_silent_host_is_fenced_before_a_guest_starts(self):
         run = self.play(agent=FENCED, topology=star("abcde"),
-                        faults=[at(10, kill="b"), at(10, kill="c"), virsh(12, "migrate", host="b")], events=[at(200, status={})])
+                        faults=[at(10, kill="b"), at(10, kill="c"),
+                                virsh(12, "migrate", host="b")], events=[at(200, status={})])
         self.assertCountEqual([fenced["host"] for fenced in run.events("world.host_fenced")], "bc")
         self.assertEqual(list(run.copies("web").values()), ["running"])
 
@@ -67,7 +76,8 @@ class SplitBrain(Failover):
         for host in "acd":  # the leader, a voter, and a host without a vote
             for lasting in 30, 47, 200:
                 with self.subTest(host=host, lasting=lasting):
-                    run = self.play(topology=star("abcd"), vms={"web": protected(host)}, faults=[cut(10, host, lasting)],
+                    run = self.play(topology=star("abcd"), vms={"web":
+                                                                protected(host)}, faults=[cut(10, host, lasting)],
                                     events=[at(20, lost=host), at(lasting + 30, doctor="b")])
                     self.assert_quarantined(run, host)
 
@@ -80,17 +90,29 @@ class SplitBrain(Failover):
         self.assert_quarantined(self.play(faults=[virsh(10, "start", host="a")], events=[at(20, doctor="b")]), "a")
 
     def test_lost_is_refused_for_a_host_that_has_just_returned(self):
-        run = self.play(faults=[outage(10, "kill", "c", 30)], events=[at(39.9, doctor="a"), at(40.2, lost="c", via="a")],
-                        expect=["requests.refused == 1"])
+        run = self.play(faults=[outage(10, "kill", "c", 30)],
+                        events=[at(39.9, doctor="a"), at(40.2, lost="c", via="a")], expect=["requests.refused == 1"])
         self.assert_never_restarted(run, "c")
 
     def test_a_restored_state_directory(self):
         for hosts, restored in ("ab", "a"), ("abc", "a"), ("abcd", "abc"):
             with self.subTest(hosts=hosts, restored=restored):
-                run = self.play(topology=star(hosts), vms={"web": protected("a")},
-                                faults=[at(30, restore_state={"host": host, "age": "20s"}) for host in restored],
-                                events=[at(20, migrate={"vm": "web", "to": hosts[-1]}), at(120, migrate={"vm": "web", "to": "a"})])
+                run = self.play(
+                    topology=star(hosts), vms={"web": protected("a")},
+                    faults=[at(30, restore_state={"host": host, "age": "20s"}) for host in restored],
+                    events=[at(20, migrate={"vm": "web", "to": hosts[-1]}),
+                            at(120, migrate={"vm": "web", "to": "a"})])
                 self.assert_never_restarted(run, "a")
+
+    def test_a_host_restored_to_when_it_was_the_only_voter_rejoins(self):
+        for saved_at, down in itertools.product((0.5, 1.2, 1.8, 2.4), (10, 400)):
+            with self.subTest(saved_at=saved_at, down=down):
+                restore = {"host": "a", "age": f"{20 - saved_at}s", "restart_after": f"{down}s"}
+                run = self.play(topology=star("abcd"), agent=FENCED, vms={"web": protected("a")},
+                                faults=[at(20, restore_state=restore)],
+                                events=[at(10, migrate={"vm": "web", "to": "c"}), at(down + 100, doctor="c")])
+                self.assert_never_restarted(run, "c")
+                self.assertEqual(run.findings(), set())
 
     def test_a_restore_that_loses_a_hand_over(self):
         for host in "ac":
@@ -106,7 +128,8 @@ class Restart(Failover):
         self.assertEqual(len(run.events("registry.restarted")), 2)
 
     def test_a_crash_loop_backs_off_and_ends_although_the_agent_restarts(self):
-        faults = [at(second, qemu_crash="web") for second in range(10, 240, 4)] + [outage(second, "kill", "c", 1) for second in (30, 100)]
+        faults = [at(second, qemu_crash="web")
+                  for second in range(10, 240, 4)] + [outage(second, "kill", "c", 1) for second in (30, 100)]
         run = self.play(faults=faults, events=[at(245, doctor="a"), at(250, protect="web", via="a")])
         starts = [start["time_ns"] / 1e9 for start in run.events("registry.restarted")]
         self.assertEqual([start < 250 for start in starts], [True] * 5 + [False])
@@ -132,33 +155,43 @@ class Fencing(Failover):
         self.assert_failed_over(self.play(agent={**FENCED, "discovery": False}, faults=[at(200, kill="d")]))
 
     def test_a_lease_expires_although_the_agent_keeps_restarting(self):
-        faults = [outage(10, "kill", host, 90) for host in "abc"] + [outage(second, "kill", "d", 1) for second in range(11, 90, 7)]
+        faults = [outage(10, "kill", host, 90)
+                  for host in "abc"] + [outage(second, "kill", "d", 1) for second in range(11, 90, 7)]
         stopped, = self.play(faults=faults).events("guest.changed", state="absent")
         self.assertLess(stopped["time_ns"], 35e9)
 
     def test_survivors_wait_for_the_lease_of_the_lost_host(self):
-        watchdog = {"registry": {"lease": "15s", "fence": {"watchdog": "/dev/watchdog", "watchdog_timeout": "10s", "after": "20s"}}}
-        run = self.play(agent=watchdog, topology=star("abcd", d={"agent": {"registry": {"lease": "3min"}}}), faults=[cut(30, "d", 400)])
+        watchdog = {
+            "registry":
+            {"lease": "15s", "fence": {"watchdog": "/dev/watchdog", "watchdog_timeout": "10s", "after": "20s"}}}
+        run = self.play(agent=watchdog, topology=star("abcd", d={"agent": {"registry": {"lease": "3min"}}}),
+                        faults=[cut(30, "d", 400)])
         self.assertNotIn("d", run.copies("web"))
 
     def test_a_lease_covers_a_guest_in_hand_over(self):
         for delay in range(30, 150, 12):
-            run = self.play(events=[at(20, migrate={"vm": "web", "to": "a"})], faults=[cut(20 + delay / 1000, "d", 100)])
+            run = self.play(events=[at(20, migrate={"vm": "web", "to": "a"})],
+                            faults=[cut(20 + delay / 1000, "d", 100)])
             stopped = run.events("guest.changed", host="d", state="absent")[0]
             self.assertLess(stopped["time_ns"], 36e9)
 
     def test_hosts_with_expired_certificates_fence_nobody(self):
-        run = self.play(faults=[*(at(30, expire={"host": host, "for": "200s"}) for host in "abc"), outage(40, "kill", "d", 2)],
-                        events=[at(100, doctor="a")])
+        run = self.play(
+            faults=[*(at(30, expire={"host": host, "for": "200s"}) for host in "abc"),
+                    outage(40, "kill", "d", 2)], events=[at(100, doctor="a")])
         self.assertEqual(run.events("world.host_fenced"), [])
         self.assertIn("certificate", run.findings())
 
     def test_quorum_returns_without_the_first_host(self):
-        self.assert_never_restarted(self.play(faults=[at(20, power="a"), *(outage(20, "kill", host, 2) for host in "bcd")],
-                                              events=[at(120, status={})]), "d")
+        self.assert_never_restarted(
+            self.play(faults=[at(20, power="a"), *(outage(20, "kill", host, 2) for host in "bcd")],
+                      events=[at(120, status={})]), "d")
 
     def test_a_drained_host_that_is_off_blocks_nothing(self):
-        self.assert_failed_over(self.play(events=[at(10, close="b")], faults=[at(30, power="b"), at(30, fence_down="b"), at(40, power="d")]))
+        self.assert_failed_over(
+            self.play(events=[at(10, close="b")], faults=[at(30, power="b"),
+                                                          at(30, fence_down="b"),
+                                                          at(40, power="d")]))
 
 
 if __name__ == "__main__":
