@@ -48,7 +48,7 @@ ByteVector AddressTable::serialize() const {
 }
 
 Result<AddressTable> AddressTable::parse(ByteSpan bytes) {
-  const Failure damaged(Errc::storage_failed, std::string("'") + file + "' in the state directory is damaged");
+  Failure damaged(Errc::storage_failed, std::string("'") + file + "' in the state directory is damaged");
   AddressTable table;
   for (FieldReader reader(bytes); !reader.at_end();) {
     Entry& entry = table.hosts_[std::string(reader.get_text())];

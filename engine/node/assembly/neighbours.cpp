@@ -40,13 +40,13 @@ Neighbours::Neighbours(platform::Platform& platform, const NodeConfig& config)
 }
 
 Task<void> Neighbours::load() {
-  if (!found_) co_return;
   try {
     const auto bytes = co_await read_state_file(platform_, AddressTable::file, AddressTable::version);
     if (bytes) addresses_ = stored_ = AddressTable::parse(*bytes).value();
   } catch (const Error& error) {
     platform_.record("node.addresses_not_loaded", {{"reason", error.detail()}});  // gossip provides them again
   }
+  if (!found_) co_return;
   for (const std::string& name : addresses_.names()) found_->join(addresses_.find(name, {}));
 }
 

@@ -94,7 +94,8 @@ Node::~Node() = default;
 
 Task<void> Node::run() {
   co_await door_->load();
-  co_await neighbours_->load();
+  // Members of a registry must reach each other even if discovery was turned off after they joined.
+  if (config().discovery || registry_) co_await neighbours_->load();
   if (registry_) co_await registry_->members().load();
   if (revocations_) co_await revocations_->load();
   if (revocations_) agent_scope_.spawn(revocations_->run());
