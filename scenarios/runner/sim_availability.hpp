@@ -14,6 +14,8 @@ class SimAvailability {
 
   // As HostControl::in_contact().
   bool in_contact(const std::string& a, const std::string& b) const;
+  // Requires a cluster, and a running agent on the host.
+  bool has_quorum(const std::string& host) const;
   // Call this periodically; it feeds the checker protected_runs.
   void check(Duration now);
   // A protected guest runs on a host that its lease or a fence may still stop.
@@ -21,7 +23,6 @@ class SimAvailability {
 
  private:
   bool is_healthy(const std::string& host) const;
-  bool has_quorum(const std::string& host) const;
   bool has_capacity(const std::string& host, const std::string& vm) const;
   bool is_registered(const std::string& vm, const std::string& host) const;
   void check_manual_changes(Duration now);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/format/paths.hpp"
+#include "scenarios/runner/sim_availability.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -100,7 +101,7 @@ void SimGuests::destroy(const std::string& vm, Duration now) {
     if (runner.empty() || runner == name) host->guests().destroy(VmId(vm));
 }
 
-void SimGuests::look(Duration now) {
+void SimGuests::look(Duration now, const SimAvailability& availability) {
   // Whoever looks after the guests starts one that was on such a machine, and is on none now.
   std::erase_if(off_, [&](const auto& one) {
     const auto& [vm, host] = one;
@@ -117,7 +118,7 @@ void SimGuests::look(Duration now) {
   StandsStill& still = experiment_.stands_still();
   for (const std::string& vm : still.standing()) {
     if (!experiment_.is_judged(vm)) continue;
-    if (could_run(vm))
+    if (could_run(vm, availability))
       still.check(vm, now, limit_of(vm));
     else
       still.excuse(vm, now);
@@ -132,13 +133,14 @@ bool SimGuests::reach(const std::string& a, const std::string& b) const {
 }
 
 // A guest that was given away needs both hosts, any other the one that it comes from.
-bool SimGuests::could_run(const std::string& vm) const {
+bool SimGuests::could_run(const std::string& vm, const SimAvailability& availability) const {
   const Attempt* last = nullptr;
   for (const Attempt& attempt : experiment_.attempts())
     if (attempt.event->vm == vm && !attempt.from.empty()) last = &attempt;
   if (last == nullptr) return true;
   if (!hosts_.at(last->from)->ready() || hosts_.at(last->from)->guests().answers().never) return false;
-  if (!last->decided) return true;
+  if (scenario_.cluster && !availability.has_quorum(last->from)) return false;  // only the registry knows the owner
+  if (!last->decided && hosts_.at(last->from)->guests().state(VmId(vm)) != migration::GuestState::absent) return true;
   SimHost& to = *hosts_.at(last->event->to);
   return to.ready() && !to.guests().answers().never && reach(last->from, last->event->to);
 }

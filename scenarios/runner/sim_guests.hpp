@@ -13,6 +13,8 @@ namespace dwcp::scenarios {
 // What a guest knows of its disks, on the host where it is.
 std::vector<DisksWhole::Disk> disks_of(const model::GuestHost& host, const std::string& vm);
 
+class SimAvailability;
+
 class SimGuests {
  public:
   using Hosts = std::map<std::string, std::unique_ptr<SimHost>>;
@@ -31,7 +33,7 @@ class SimGuests {
   void virsh(const VirshFault& command, Duration now);
   bool is_lost(const std::string& host) const { return lost_.contains(host); }
   // Now and then.
-  void look(Duration now);
+  void look(Duration now, const SimAvailability& availability);
   // Nothing moves any more.
   void at_end(Duration now);
 
@@ -39,7 +41,7 @@ class SimGuests {
   void note_stopped(const VmId& vm, const std::string& host, Duration now);
   bool has(const std::string& vm) const;
   bool reach(const std::string& a, const std::string& b) const;
-  bool could_run(const std::string& vm) const;
+  bool could_run(const std::string& vm, const SimAvailability& availability) const;
   Duration limit_of(const std::string& vm) const;
 
   const Scenario& scenario_;

@@ -195,7 +195,7 @@ class Simulation : private HostControl {
         experiment_.on_registry(name, world_.now().time_since_epoch(), node->registry().agreed());
     resident_.look(world_.now().time_since_epoch());
     series_.look(world_.now().time_since_epoch());
-    guests_.look(world_.now().time_since_epoch());
+    guests_.look(world_.now().time_since_epoch(), availability_);
     link_totals_.look(world_.now().time_since_epoch());
     availability_.check(now());
     player_.poll();
