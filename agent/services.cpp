@@ -17,7 +17,8 @@ Services::Services(node::Node& node, const Settings& settings, System& system)
       api_(std::make_shared<api::Server>(node, [&system] { return system.time_of_day(); })) {
   if (settings.credential_files) api_->manage_certificates_by(certificates_.emplace(node, *api_, settings, system));
   if (settings.authority.empty()) return;
-  const api::Admit admit = admission(settings.authority, Invitations(settings.state, system), node.config().agent.cluster, system);
+  const api::Admit admit =
+      admission(settings.authority, Invitations(settings.state, system), node.config().agent.cluster, system);
   api_->admit_by(certificates_ ? certificates_->guard(admit) : admit);
 }
 

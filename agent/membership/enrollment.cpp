@@ -56,8 +56,8 @@ void init_cluster(const std::string& cluster, const NewHost& host, System& syste
   check_new(host.folder, system);
   const std::filesystem::path ca_directory = host.folder.authority();
   if (system.status(ca_directory / "ca.key"))
-    throw Error(Errc::already_exists, (ca_directory / "ca.key").string() +
-                                          "; this host has an authority already; move it away to begin anew");
+    throw Error(Errc::already_exists,
+                (ca_directory / "ca.key").string() + "; this host already has a CA; move it away to start again");
   const auto ca = security::Authority::create(cluster, system.certificate_validity(authority_days), system.entropy());
   const auto issued = security::Authority::load(ca).value().issue(
       security::PeerName(cluster, NodeId(host.node)), system.certificate_validity(host_days), system.entropy(),

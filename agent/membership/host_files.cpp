@@ -68,7 +68,7 @@ void check_new(const HostFolder& folder, const System& system) {
     if (system.status(file))
       throw Error(
           Errc::already_exists,
-          file.string() + "; this host has been set up already; move the file away to begin anew, or say --folder");
+          file.string() + "; this host has been set up already; move the file away to start again, or use --folder");
 }
 
 void write_membership(const HostFolder& folder, const Membership& m, System& system) {

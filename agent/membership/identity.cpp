@@ -59,7 +59,7 @@ Task<void> check_identity(platform::Platform& platform, const node::NodeConfig& 
       throw Error(Errc::bad_configuration,
                   subject + ", and this is '" + name + "'; restore the old name, or " + rejoin);
     if (old_machine != machine && !old_machine.empty() && !machine.empty())
-      throw Error(Errc::bad_configuration, subject + " on another machine; if that one is gone for good, delete '" +
+      throw Error(Errc::bad_configuration, subject + " on another machine; if that one is permanently gone, delete '" +
                                                identity_file + "' there; otherwise " + rejoin);
     const bool cloned = co_await original_answers(platform, config.agent, old_address);
     if (cloned)

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <algorithm>
+#include <csignal>
 #include <fstream>
 
 #include "cli/agent/fence_check.hpp"

@@ -109,8 +109,9 @@ std::string waiting_lines(const OrderedJson& registry, const reports::Style& sty
 
 ExitCode show_registry(const RegistryOrder& order) {
   const OrderedJson registry = ApiClient(order.socket).ask("GET", "/v1/registry");
-  const ExitCode code =
-      has_majority(registry) && text_of(registry, "trouble").empty() ? ExitCode::passed : ExitCode::failed;
+  // An etcd with an alarm has a quorum, but rejects writes.
+  const bool etcd_fails = text_of(registry, "protocol") == "etcd" && !text_of(registry, "trouble").empty();
+  const ExitCode code = has_majority(registry) && !etcd_fails ? ExitCode::passed : ExitCode::failed;
   if (order.json) {
     print(registry);
     return code;
@@ -195,9 +196,9 @@ ExitCode lose_host(const RegistryOrder& order) {
 ExitCode remove_host(const RegistryOrder& order) {
   const std::string name = printable(order.host);
   if (!order.yes)
-    return ask_for_yes(
-        "is '" + name +
-        "' powered off for good? Its protected guests fail over, and its certificates are revoked. Confirm with --yes");
+    return ask_for_yes("is '" + name +
+                       "' permanently powered off? Its protected guests fail over, and its certificates are revoked. "
+                       "Confirm with --yes");
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/remove");
   return answer(order, registry, name + " is removed. It can only return by 'dwcp cluster join'.");
 }

@@ -32,7 +32,7 @@ Schema order() {
            {"carry", Kind::flag, "By the hypervisors' own streams."},
            {"encode", Kind::flag, "Its memory is made smaller on fast paths, too."},
            {"copy_storage", Kind::flag, "Disks that the hosts do not share travel with it."},
-           {"downtime_max_s", Kind::number, "How long it may stand still."},
+           {"downtime_max_s", Kind::number, "Maximum downtime."},
            {"timeout_s", Kind::number, "How long it may take; 0: as long as it takes."},
            {"on_timeout", Kind::text, "What is done then.", "cancel|pause|post-copy"},
            {"throttle_max_percent", Kind::whole, "How much it may be slowed down, at most 99."},

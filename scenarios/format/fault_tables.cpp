@@ -300,7 +300,7 @@ DWCP_TABLE(Fault) {
                   "Those that ran there restart when it is back; protected ones are left to the agents."},
               Case<HypervisorFault>{"hypervisor", "A hypervisor answers late, or not at all."},
               Case<DestroyFault>{"destroy", "Somebody ends a guest."},
-              Case<LoseFault>{"lose", "Hosts are lost for good, and that is confirmed."},
+              Case<LoseFault>{"lose", "Hosts fail permanently, and an operator confirms it."},
               Case<RebootFault>{"reboot", "An orderly reboot."},
               Case<RestoreFault>{"restore_state", "A state directory is restored from a backup."},
               Case<AddressFault>{"readdress", "An agent's address changes."},

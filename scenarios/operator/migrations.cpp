@@ -25,7 +25,9 @@ void MigrationEvents::play(const MigrateEvent& event, const std::string& via, co
                  [this, request, finished, source, asked = stage_.world.now()](const Reply& reply) {
                    if (!reply.ok())
                      not_accepted(*request, source, asked,
-                                  source == request->to ? "the VM is there already" : reply.body.value("detail", "the agent of " + source + " ended"));
+                                  source == request->to
+                                      ? "the VM is there already"
+                                      : reply.body.value("detail", "the agent of " + source + " ended"));
                    unanswered_.erase(request);
                    *finished = true;
                  });

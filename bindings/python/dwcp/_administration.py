@@ -16,8 +16,10 @@ class Administration:
     def __init__(self, ask: Callable[[str, str, Mapping[str, Any] | None], Any]) -> None:
         self._ask = ask
 
-    def _request(self, method: str, *path: str, body: Mapping[str, Any] | None = None, query: str = "") -> dict[str, Any]:
-        return dict(self._ask(method, "/v1/" + "/".join(urllib.parse.quote(step, safe="") for step in path) + query, body))
+    def _request(self, method: str, *path: str, body: Mapping[str, Any] | None = None,
+                 query: str = "") -> dict[str, Any]:
+        return dict(
+            self._ask(method, "/v1/" + "/".join(urllib.parse.quote(step, safe="") for step in path) + query, body))
 
     def health(self) -> dict[str, Any]:
         """As `dwcp doctor`: `healthy`, and `findings` with a remedy for each."""
@@ -32,7 +34,7 @@ class Administration:
         return self._request("POST", "hosts", host, "lost")
 
     def remove_host(self, host: str) -> dict[str, Any]:
-        """Removes a host that is powered off for good, and revokes its certificates."""
+        """Removes a host that is permanently powered off, and revokes its certificates."""
         return self._request("POST", "hosts", host, "remove")
 
     def pki(self) -> dict[str, Any]:
@@ -57,7 +59,7 @@ class Administration:
         backup = {**backup, "protected": [{**guest, "definition": ""} for guest in backup["protected"]]}
         result: dict[str, Any] = {"restored": [], "skipped": []}
         for start in range(0, max(1, *(len(backup[name]) for name in _LISTS)), _BATCH):
-            batch = {**backup, **{name: backup[name][start : start + _BATCH] for name in _LISTS}}
+            batch = {**backup, **{name: backup[name][start:start + _BATCH] for name in _LISTS}}
             part = self._request("POST", "restore", body=batch, query="?dry_run" if dry_run else "")
             result = {name: lines + part[name] for name, lines in result.items()}
         return result

@@ -37,7 +37,7 @@ Findings check_cluster(Node& node, const ClusterState& cluster) {
   for (const ClusterHost& host : *cluster.hosts)
     if (host.presence != Presence::alive)
       error(Finding::Check::hosts, host.name, "the host is unreachable: " + host.text,
-            "start its agent, or run 'dwcp cluster remove " + host.name + "' if it is gone for good");
+            "start its agent, or run 'dwcp cluster remove " + host.name + "' if it is permanently gone");
   const auto waiting = node.has_registry() ? node.registry().restarts().waiting() : std::vector<Restarts::Waiting>();
   for (const Restarts::Waiting& guest : waiting)
     error(Finding::Check::protection, guest.owner.text, "protected guest " + guest.name + " is down: " + guest.text(),

@@ -90,7 +90,7 @@ void HostHealth::check_registry(Findings& found) {
   if (status.no_majority_since)
     found.push_back({Check::quorum, Severity::error,
                      "no quorum for " + to_string(node_.platform().now() - *status.no_majority_since),
-                     "bring the voters back, or run 'dwcp cluster recover' if they are lost for good"});
+                     "bring the voters back, or run 'dwcp cluster recover' if they are permanently lost"});
 }
 
 void HostHealth::check_failover(Findings& found) {

@@ -45,14 +45,16 @@ def attach(device: int) -> Callable[[Lab], None]:
 
 def second_copy(short: bool) -> str:
     """A second copy is paused and reported. When it becomes the only one while the owner's agent is down, ownership follows it."""
-    with device_of_all() as (number, _), Scene(Shared("block", f"<source dev='{DEVICE}'/>"), LOAD, attach(number)) as scene:
+    with device_of_all() as (number, _), Scene(Shared("block", f"<source dev='{DEVICE}'/>"), LOAD,
+                                               attach(number)) as scene:
         a, b, c = scene.agents.values()
         scene.protect()
         b.host.path("/run/web.xml").write_text(a.host.virsh("dumpxml", "--inactive", "web"))
         b.host.virsh("define", "/run/web.xml")
         b.host.virsh("start", "web")
-        scene.wait_for(lambda: c.ask("status", "--cluster", "--json")["guests"][0]["duplicates"] == ["B"] and running(scene) == ["A"],
-                       "the second copy to be paused")
+        scene.wait_for(
+            lambda: c.ask("status", "--cluster", "--json")["guests"][0]["duplicates"] == ["B"] and running(scene) == [
+                "A"], "the second copy to be paused")
         if [problem["check"] for problem in c.ask("cluster", "status", "--json")["problems"]] != ["split_brain"]:
             raise Failed(f"the status does not show it\n{scene.logs()}")
         a.stop()
@@ -60,7 +62,8 @@ def second_copy(short: bool) -> str:
         b.host.virsh("resume", "web")
         time.sleep(2)
         a.start()
-        scene.wait_for(lambda: "ha.ownership_followed" in b.log() and c.ask("doctor", "--json")["healthy"], "B to become the owner")
+        scene.wait_for(lambda: "ha.ownership_followed" in b.log() and c.ask("doctor", "--json")["healthy"],
+                       "B to become the owner")
         time.sleep(QUIET)
         if running(scene) != ["B"]:
             raise Failed(f"{scene.guest.states()}\n{scene.logs()}")

@@ -40,8 +40,9 @@ class Plans(ScenarioTest):
         self.assertEqual(concurrency(run), 1)
 
     def test_an_evacuation_keeps_rules(self):
-        run = self.play(topology=star("abc", b={"memory": "64GiB"}),
-                        events=[{"at": "1s", "name": "rule", "rules": "apart one two"}, {"after": "rule", "evacuate": "a"}])
+        run = self.play(
+            topology=star("abc", b={"memory": "64GiB"}), events=[{"at": "1s", "name": "rule", "rules": "apart one two"},
+                                                                 {"after": "rule", "evacuate": "a"}])
         self.assertCountEqual([*run.copies("one"), *run.copies("two")], "bc")
 
     def test_a_wave_waits_for_the_previous_one(self):
@@ -52,7 +53,8 @@ class Plans(ScenarioTest):
 
     def test_a_planned_move_that_breaks_a_rule_is_not_made(self):
         moves = [{"vm": "one", "to": "b"}, {"vm": "tiny", "to": "b", "wave": 2}]
-        run = self.play(UNFULFILLED, cluster={"rules": ["apart one tiny"]}, events=[{"at": "1s", "plan": {"moves": moves}}])
+        run = self.play(UNFULFILLED, cluster={"rules": ["apart one tiny"]},
+                        events=[{"at": "1s", "plan": {"moves": moves}}])
         self.assertEqual(run.moves, [("one", "a", "b")])
 
     def test_a_drained_host_refuses_guests_until_it_is_released(self):
@@ -94,7 +96,8 @@ class Requests(ScenarioTest):
         self.assertEqual(run.result["metrics"]["requests.refused"], 1)
 
     def test_agent_keys_apply_per_host(self):
-        run = self.play(topology=star("abc", a={"agent": {"limits": {"outgoing": 1}}}), events=[{"at": "1s", "evacuate": "a"}])
+        run = self.play(topology=star("abc", a={"agent": {"limits": {"outgoing": 1}}}),
+                        events=[{"at": "1s", "evacuate": "a"}])
         self.assertEqual(concurrency(run), 1)
 
     def test_mistakes_are_named(self):

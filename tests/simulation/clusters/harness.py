@@ -40,7 +40,8 @@ FENCED = {"registry": {"lease": "15s", "fence": {"program": "/usr/sbin/fence_ipm
 class Run:
     def __init__(self, file, *arguments):
         with tempfile.TemporaryDirectory() as out:
-            command = [os.environ["DWCP_PROGRAM"], "run", file, "--json", "--quiet", "--no-report", "--out", out, *arguments]
+            command = [
+                os.environ["DWCP_PROGRAM"], "run", file, "--json", "--quiet", "--no-report", "--out", out, *arguments]
             done = subprocess.run(command, capture_output=True, text=True, check=False)
             self.status, self.errors = done.returncode, done.stderr
             self.result = json.loads(done.stdout or "{}")
@@ -52,7 +53,8 @@ class Run:
 
     @property
     def moves(self):
-        return [(move["vm"], move["from"], move["to"]) for move in self.result["migrations"] if move["outcome"] == "completed"]
+        return [(move["vm"], move["from"], move["to"]) for move in self.result["migrations"]
+                if move["outcome"] == "completed"]
 
     def copies(self, guest):
         """The final state of the guest on each host that has it."""
@@ -69,8 +71,9 @@ class ScenarioTest(unittest.TestCase):
 
     def play(self, status=0, **keys):
         """Asserts the exit status, so by default every checker has passed."""
-        scenario = {"name": "test/cluster", "fidelity": "flow", "mode": "datacenter", "duration": "20min", "cluster": {},
-                    "topology": star("abc"), **self.defaults, **keys}
+        scenario = {
+            "name": "test/cluster", "fidelity": "flow", "mode": "datacenter", "duration": "20min", "cluster": {},
+            "topology": star("abc"), **self.defaults, **keys}
         with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
             json.dump({key: value for key, value in scenario.items() if value is not None}, file)
             file.flush()

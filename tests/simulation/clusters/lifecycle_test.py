@@ -15,12 +15,16 @@ class Membership(Lifecycle):
         self.assertEqual(run.moves, [("web", "a", "b")])
 
     def test_a_removed_host_is_gone_and_its_guests_fail_over(self):
-        run = self.play(topology=star("abcd"), faults=[at(10, power="b")], events=[at(15, remove="b"), at(40, doctor="c")])
+        run = self.play(topology=star("abcd"), faults=[at(10, power="b")],
+                        events=[at(15, remove="b"), at(40, doctor="c")])
         self.assertEqual(run.events("scenario.finding"), [])
         self.assertNotIn("b", run.copies("web"))
 
     def test_the_name_of_a_removed_host_can_join_again(self):
-        run = self.play(faults=[at(10, power="c")], events=[at(15, remove="c"), at(30, join="c"), at(60, migrate={"vm": "web", "to": "c"})])
+        run = self.play(faults=[at(10, power="c")],
+                        events=[at(15, remove="c"),
+                                at(30, join="c"),
+                                at(60, migrate={"vm": "web", "to": "c"})])
         self.assertEqual(run.copies("web"), {"c": "running"})
 
 
@@ -30,7 +34,8 @@ class Certificates(Lifecycle):
         self.assertEqual(run.status, 0, (run.errors, run.result.get("violations"), run.result.get("unmet")))
         for host in "old-1", "old-2", "old-3", "new-1", "new-2", "new-3":
             self.assertGreaterEqual(len(run.events("security.renewed", source=f"{host}/agent")), 3)
-        self.assertEqual(run.events("registry.restarted") + run.events("registry.lease_over") + run.events("scenario.finding"), [])
+        self.assertEqual(
+            run.events("registry.restarted") + run.events("registry.lease_over") + run.events("scenario.finding"), [])
 
     def test_a_lost_ca_is_replaced(self):
         run = self.play(topology=star("abcd"), cluster={"certificate_lifetime": "3min"}, faults=[at(10, power="a")],
@@ -38,8 +43,10 @@ class Certificates(Lifecycle):
         self.assertEqual(run.events("scenario.finding"), [])
 
     def test_a_revoked_host_loses_its_connections_and_no_restore_readmits_it(self):
-        run = self.play(topology=star("abcde"), faults=[at(50, restore_state={"host": host, "age": "40s"}) for host in "abd"],
-                        events=[at(20, revoke="c"), at(35, doctor="c"), at(100, doctor="c")], vms={"web": vm("a")})
+        run = self.play(topology=star("abcde"),
+                        faults=[at(50, restore_state={"host": host, "age": "40s"}) for host in "abd"],
+                        events=[at(20, revoke="c"), at(35, doctor="c"),
+                                at(100, doctor="c")], vms={"web": vm("a")})
         self.assertEqual(len(run.events("scenario.finding", check="quorum", host="c")), 2)
 
 
@@ -54,13 +61,15 @@ class Backup(Lifecycle):
 
 class Health(Lifecycle):
     def test_each_fault_is_found(self):
-        for check, faults in {"quorum": [outage(10, "kill", host, 30) for host in "bc"], "fence": [at(1, fence_down="c")],
-                              "disk": [at(10, storage={"host": "c", "capacity": "1KiB"})]}.items():
+        for check, faults in {
+                "quorum": [outage(10, "kill", host, 30) for host in "bc"], "fence": [at(1, fence_down="c")], "disk":
+            [at(10, storage={"host": "c", "capacity": "1KiB"})]}.items():
             self.assertIn(check, self.play(faults=faults, events=[at(30, doctor="a")]).findings())
 
     def test_missing_spare_capacity_is_a_warning(self):
         small = {"memory": "6MiB"}
-        run = self.play(topology=star("abc", a=small, c=small), vms={"web": protected("b", memory="8MiB")}, events=[at(10, doctor="a")])
+        run = self.play(topology=star("abc", a=small, c=small), vms={"web": protected("b", memory="8MiB")},
+                        events=[at(10, doctor="a")])
         self.assertEqual((run.findings(), run.findings("warning")), (set(), {"redundancy"}))
 
 

@@ -62,15 +62,18 @@ class Certificates(Witnesses):
         shutil.copytree(self.folder / "issued/prometheus", self.folder / "dwcp-pki")
         shutil.copy(ROOT / "packaging/monitoring/dwcp-alerts.yml", self.folder)
         config = (ROOT / "packaging/monitoring/prometheus.yml").read_text().replace("15s", "1s")
-        self.file("prometheus.yml", config.replace("host-a:4700", self.addresses["a"]).replace("host-b:4700", self.addresses["b"]))
+        self.file("prometheus.yml",
+                  config.replace("host-a:4700", self.addresses["a"]).replace("host-b:4700", self.addresses["b"]))
         address = self.free_address()
-        command = [PROMETHEUS, "--config.file=prometheus.yml", "--storage.tsdb.path=data", f"--web.listen-address={address}"]
+        command = [
+            PROMETHEUS, "--config.file=prometheus.yml", "--storage.tsdb.path=data", f"--web.listen-address={address}"]
         server = self.enterContext(subprocess.Popen(command, cwd=self.folder, stderr=subprocess.DEVNULL))
         self.addCleanup(server.kill)
 
         def target_health():
             try:
-                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{address}/api/v1/targets") as response:
+                with urllib.request.build_opener(urllib.request.ProxyHandler(
+                    {})).open(f"http://{address}/api/v1/targets") as response:
                     return [target["health"] for target in json.load(response)["data"]["activeTargets"]]
             except OSError:
                 return []

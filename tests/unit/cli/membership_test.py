@@ -68,11 +68,11 @@ security:
             "authority": "etc/authority", "join": f"dwcp cluster join {self.address} --token TOKEN"})
         key = self.text_of("etc/authority/ca.key")
         for words in (init, made["join"].removeprefix("dwcp ") + " --folder etc --state state"):
-            self.refuses(words, USAGE, "already exists: etc/agent.yaml; this host has been set up already; move the file away to begin anew, "
-                                       "or say --folder")
+            self.refuses(words, USAGE, "already exists: etc/agent.yaml; this host has been set up already; move the file away to start again, "
+                                       "or use --folder")
         (self.folder / "etc/agent.yaml").unlink()
         shutil.rmtree(self.folder / "etc/pki")
-        self.refuses(init, USAGE, "already exists: etc/authority/ca.key; this host has an authority already; move it away to begin anew")
+        self.refuses(init, USAGE, "already exists: etc/authority/ca.key; this host already has a CA; move it away to start again")
         self.assertEqual(self.text_of("etc/authority/ca.key"), key)
 
     def test_each_invitation_is_another(self) -> None:

@@ -29,7 +29,8 @@ class Operations(Witnesses):
         self.ask("a", "doctor --strict")
         self.kill("bc")
         self.until(lambda: self.errors("a") == {"hosts", "quorum"})
-        self.assertEqual([problem["check"] for problem in self.ask("a", "cluster status", FAILED)["problems"]], ["quorum"])
+        self.assertEqual([problem["check"] for problem in self.ask("a", "cluster status", FAILED)["problems"]],
+                         ["quorum"])
         self.assertGreaterEqual(len(self.ask("a", "cluster recover --yes")["discarded"]), 2)
         self.ask("a", "cluster remove b", FAILED)
         for name in "bc":
@@ -64,7 +65,8 @@ class Operations(Witnesses):
 
     def test_sighup_applies_a_valid_configuration_only(self):
         self.form("a")
-        for change, record in (("registry:", "registry:"), "agent.reloaded"), (("registry:", "place: {rak: r1}\nregistry:"), "agent.not_reloaded"):
+        for change, record in (("registry:", "registry:"),
+                               "agent.reloaded"), (("registry:", "place: {rak: r1}\nregistry:"), "agent.not_reloaded"):
             self.edit("a", *change)
             self.agents["a"].send_signal(signal.SIGHUP)
             self.logged("a", record)
@@ -94,7 +96,8 @@ class Operations(Witnesses):
     def test_check_runs_a_fence_program_only_if_it_knows_the_status_action(self):
         self.output(f"cluster init --node a --listen {self.free_address()} --folder a --state a/state")
         self.script("fence", f"tee -a {self.folder}/input | grep -c plug=b >/dev/null")
-        self.edit("a", "kind: hosts", f"kind: hosts\n  fence: {{program: {self.folder}/fence, hosts: {{b: {{}}, c: {{}}}}}}")
+        self.edit("a", "kind: hosts",
+                  f"kind: hosts\n  fence: {{program: {self.folder}/fence, hosts: {{b: {{}}, c: {{}}}}}}")
         self.output("agent --config a/agent.yaml --check")
         self.assertFalse((self.folder / "input").exists())
         self.edit("a", "program:", "test: true, program:")

@@ -45,7 +45,8 @@ class Witnesses(ProgramCase):
     def until(self, condition):
         deadline = time.monotonic() + PATIENCE
         while not condition():
-            self.assertLess(time.monotonic(), deadline, "\n".join(self.text_of(f"{name}/log")[-2000:] for name in self.agents))
+            self.assertLess(time.monotonic(), deadline,
+                            "\n".join(self.text_of(f"{name}/log")[-2000:] for name in self.agents))
             time.sleep(0.25)
 
     def logged(self, name, text, count=1):
@@ -59,10 +60,13 @@ class Witnesses(ProgramCase):
 
     def voters(self, name):
         registry = self.ask(name, "cluster registry", None)
-        return [host["name"] for host in registry["hosts"] if host["part"] == "votes" and registry["no_majority_s"] is None]
+        return [
+            host["name"] for host in registry["hosts"] if host["part"] == "votes" and registry["no_majority_s"] is None]
 
     def errors(self, name):
-        return {finding["check"] for finding in self.ask(name, "doctor", None)["findings"] if finding["severity"] == "error"}
+        return {
+            finding["check"]
+            for finding in self.ask(name, "doctor", None)["findings"] if finding["severity"] == "error"}
 
     def issue(self, user, ca_host="a"):
         self.output(f"pki issue --folder {ca_host}/authority --into issued --replace --role viewer {user}")

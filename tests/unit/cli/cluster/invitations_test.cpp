@@ -127,7 +127,7 @@ TEST_F(MembersFiles, AnyOfThemTellsThatAHostWasSetUp) {
     write_file(at(name), "", false);
     EXPECT_EQ(thrown_by([&] { check_new({at("")}); }),
               "already exists: " + named(name) +
-                  "; this host has been set up already; move the file away to begin anew, or say --folder");
+                  "; this host has been set up already; move the file away to start again, or use --folder");
     std::filesystem::remove(at(name));
   }
   EXPECT_EQ(thrown_by([&] { check_new({at("")}); }), "nothing");

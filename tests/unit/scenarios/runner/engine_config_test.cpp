@@ -31,7 +31,7 @@ vms: {v: {host: a}}
 migration::AgentConfig agent_config(const Scenario& scenario) {
   const auto address = [](const std::string&, std::size_t) { return *platform::parse_endpoint("10.0.0.1:4700"); };
   const auto hardware = [](const std::string&) {
-    return MemorySystem::Hardware{[] { return node::CalendarTime(std::chrono::years(50)); }};
+    return MemorySystem::Hardware{[] { return node::CalendarTime(std::chrono::years(57)); }};
   };
   Provisioning hosts(scenario, 1, {address, hardware});
   hosts.check();
