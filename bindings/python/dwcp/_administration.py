@@ -47,7 +47,7 @@ class Administration:
         return self._request("POST", "pki", "revocations", body=body)
 
     def rotate_ca(self, *, finish: bool = False) -> dict[str, Any]:
-        """Starts or finishes a CA rotation, as `dwcp pki rotate` does, without waiting. :meth:`pki` shows the progress."""
+        """Starts or finishes a CA rotation without waiting. :meth:`pki` shows the progress."""
         return self._request("POST", "pki", "rotation", *(["finish"] if finish else []))
 
     def backup(self) -> dict[str, Any]:

@@ -44,7 +44,7 @@ def attach(device: int) -> Callable[[Lab], None]:
 
 
 def second_copy(short: bool) -> str:
-    """A second copy is paused and reported. When it becomes the only one while the owner's agent is down, ownership follows it."""
+    """A second copy is paused and reported. If it outlives the first, ownership follows it."""
     with device_of_all() as (number, _), Scene(Shared("block", f"<source dev='{DEVICE}'/>"), LOAD,
                                                attach(number)) as scene:
         a, b, c = scene.agents.values()

@@ -61,9 +61,10 @@ class Backup(Lifecycle):
 
 class Health(Lifecycle):
     def test_each_fault_is_found(self):
-        for check, faults in {
-                "quorum": [outage(10, "kill", host, 30) for host in "bc"], "fence": [at(1, fence_down="c")], "disk":
-            [at(10, storage={"host": "c", "capacity": "1KiB"})]}.items():
+        causes = {"quorum": [outage(10, "kill", host, 30) for host in "bc"],
+                  "fence": [at(1, fence_down="c")],
+                  "disk": [at(10, storage={"host": "c", "capacity": "1KiB"})]}
+        for check, faults in causes.items():
             self.assertIn(check, self.play(faults=faults, events=[at(30, doctor="a")]).findings())
 
     def test_missing_spare_capacity_is_a_warning(self):

@@ -72,8 +72,8 @@ class Certificates(Witnesses):
 
         def target_health():
             try:
-                with urllib.request.build_opener(urllib.request.ProxyHandler(
-                    {})).open(f"http://{address}/api/v1/targets") as response:
+                opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+                with opener.open(f"http://{address}/api/v1/targets") as response:
                     return [target["health"] for target in json.load(response)["data"]["activeTargets"]]
             except OSError:
                 return []
