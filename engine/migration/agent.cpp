@@ -65,14 +65,14 @@ Task<Report> Agent::migrate(Request request) {
   const auto state = state_;
   if (!state->ledger) throw Error(Errc::internal, "migrate() before run() has opened the ledger");
   if (request.destination.empty())
-    throw Error(Errc::bad_value, "VM '" + request.vm.text + "' is to migrate to no endpoint");
+    throw Error(Errc::bad_value, "no destination endpoint was given for VM '" + request.vm.text + "'");
   if (state->outgoing.contains(request.vm))
-    throw Error(Errc::ownership_conflict, "VM '" + request.vm.text + "' is being migrated already");
+    throw Error(Errc::ownership_conflict, "VM '" + request.vm.text + "' is already being migrated");
   for (const Entry& entry : state->ledger->unsettled())
     if (entry.vm == request.vm && entry.step == Step::asking)
-      throw Error(Errc::ownership_conflict, "a majority of the cluster is to say who has VM '" + request.vm.text +
-                                                "' after its migration under epoch " +
-                                                std::to_string(entry.epoch.value) + ", and has not yet");
+      throw Error(Errc::ownership_conflict,
+                  "the owner of VM '" + request.vm.text + "' after its migration under epoch " +
+                      std::to_string(entry.epoch.value) + " has not yet been committed by a majority of the cluster");
     else if (entry.vm == request.vm && entry.step == Step::committed)
       throw Error(Errc::ownership_conflict, "VM '" + request.vm.text + "' was handed over under epoch " +
                                                 std::to_string(entry.epoch.value) +
@@ -87,7 +87,8 @@ Task<Report> Agent::migrate(Request request) {
   }
   if (guest.state != GuestState::running) {
     state->outgoing.erase(request.vm);
-    throw Error(Errc::not_found, "VM '" + request.vm.text + "' does not run on node '" + state->config.node.text + "'");
+    throw Error(Errc::not_found,
+                "VM '" + request.vm.text + "' is not running on node '" + state->config.node.text + "'");
   }
   co_return co_await move_out(state, std::move(request));
 }

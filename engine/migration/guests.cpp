@@ -29,8 +29,8 @@ Task<GuestInfo> Agent::State::look_at(const Entry& entry) {
 Task<void> Agent::State::resume(const Entry& entry) {
   const GuestInfo guest = co_await hypervisor.find(entry.vm);
   if (is_another(guest, entry))
-    throw Error(Errc::not_found, "VM '" + entry.vm.text + "' of node '" + config.node.text +
-                                     "' is another guest now, with the UUID " + guest.uuid);
+    throw Error(Errc::not_found, "VM '" + entry.vm.text + "' on node '" + config.node.text +
+                                     "' is now a different guest, with UUID " + guest.uuid);
   co_await hypervisor.resume(entry.vm);
 }
 

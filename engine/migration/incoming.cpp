@@ -27,8 +27,8 @@ Failure failure_of(const std::exception_ptr& thrown) {
 
 Failure check_epoch(const VmId& vm, Epoch said, Epoch highest) {
   if (said <= most_after(highest)) return {};
-  return {Errc::bad_value, "epoch " + std::to_string(said.value) + " of VM '" + vm.text + "' is beyond belief; epoch " +
-                               std::to_string(highest.value) + " was seen here"};
+  return {Errc::bad_value, "epoch " + std::to_string(said.value) + " of VM '" + vm.text +
+                               "' is implausibly high; epoch " + std::to_string(highest.value) + " was seen here"};
 }
 
 // The source says itself that it was refused.
@@ -47,7 +47,8 @@ Task<void> answer(Agent::State& agent, amst::Session& session, const Message& me
   else if (const auto* asking = std::get_if<Asking>(&message))
     co_return co_await agent.on_asking(*asking, session.peer().node);
   else
-    throw Error(Errc::protocol_error, std::string(name_of(message)) + " is not what a destination is told here");
+    throw Error(Errc::protocol_error,
+                std::string(name_of(message)) + " is not a message that the destination expects in this phase");
   co_await send(session, std::move(reply));
 }
 
@@ -58,9 +59,9 @@ Task<void> listen_while_loading(std::shared_ptr<Arrival> arrival) {
     if (const auto* end = std::get_if<StreamEnd>(&message); end && arrival->receiver)
       arrival->receiver->stream_ends(*end);
     else if (std::holds_alternative<Abort>(message))
-      throw Error(Errc::cancelled, "the source gave the migration up");
+      throw Error(Errc::cancelled, "the source aborted the migration");
     else
-      throw Error(Errc::protocol_error, std::string(name_of(message)) + " came while the guest was being loaded");
+      throw Error(Errc::protocol_error, std::string(name_of(message)) + " arrived while the guest was being loaded");
   }
 }
 
@@ -76,7 +77,7 @@ Task<void> expect_progress(platform::Platform& platform, std::shared_ptr<Arrival
         .connected = arrival->session->state() == amst::State::connected};
     if (!standstill.too_long(look, platform.now())) continue;
     arrival->session->abort(
-        Failure(Errc::timed_out, "the source is there, and has sent nothing for " + to_string(standstill_max)));
+        Failure(Errc::timed_out, "the source is connected but has sent nothing for " + to_string(standstill_max)));
     co_return;
   }
 }
@@ -107,7 +108,7 @@ Task<void> take_stream(std::shared_ptr<Arrival> arrival, amst::Channel channel) 
 Task<void> carry_pipes(std::shared_ptr<Arrival> arrival) {
   Failure ended = co_await arrival->pipes.carry();
   const bool agent_ends = ended.code == asio::error::operation_aborted;
-  if (agent_ends) ended = Failure(Errc::session_closed, "the agent of this host ends");
+  if (agent_ends) ended = Failure(Errc::session_closed, "the agent on this host is shutting down");
   arrival->session->abort(ended);
   if (!agent_ends) co_return;
   // The source is not to wait for a host that will not come back to it.
@@ -153,39 +154,40 @@ Task<void> Agent::State::serve(std::shared_ptr<amst::Session> session, ByteVecto
 void Agent::State::check_speech(const Message& first) const {
   const auto* offer = std::get_if<Offer>(&first);
   if (offer && offer->version >= version_by_cluster && !config.arbiter)
-    throw Error(Errc::version_mismatch, "node '" + config.node.text + "' asks no cluster who has a guest");
-  if (offer && offer->guest.options.movement == Movement::carried && !hypervisor.carries())
     throw Error(Errc::version_mismatch,
-                "the hypervisor of node '" + config.node.text + "' takes no streams of the source's hypervisor");
+                "node '" + config.node.text + "' does not use a cluster registry for guest ownership");
+  if (offer && offer->guest.options.movement == Movement::carried && !hypervisor.carries())
+    throw Error(Errc::version_mismatch, "the hypervisor of node '" + config.node.text +
+                                            "' does not support pass-through streams from the source's hypervisor");
 }
 
 Task<void> Agent::State::admit(const Offer& offer, const NodeId& from) {
   const std::string who = "VM '" + offer.vm.text + "'";
   if (config.offers_from && !config.offers_from->contains(from))
-    throw Error(Errc::refused, "node '" + config.node.text + "' takes no guests from node '" + from.text +
-                                   "'; name it in security.offers_from of its configuration, or in peers where "
-                                   "security.named_peers_only is set");
+    throw Error(Errc::refused, "node '" + config.node.text + "' does not accept guests from node '" + from.text +
+                                   "'; add that node to security.offers_from in the destination's configuration, or to "
+                                   "peers if security.named_peers_only is set");
   if (const std::string why = config.closed ? config.closed() : ""; !why.empty()) throw Error(Errc::refused, why);
   const auto check_room = [this] {
     if (incoming.size() >= config.incoming_max)
-      throw Error(Errc::refused, "node '" + config.node.text + "' takes " + std::to_string(config.incoming_max) +
-                                     " migrations at once, and has them");
+      throw Error(Errc::refused, "node '" + config.node.text + "' has reached its limit of " +
+                                     std::to_string(config.incoming_max) + " incoming migrations at once");
   };
   check_room();
   if (offer.guest.guest.memory.value == 0 || offer.delta_cache > delta_cache_max ||
       offer.match_window > match_window_max)
-    throw Error(Errc::bad_value, who + " is offered with memory " + to_string(offer.guest.guest.memory) +
-                                     ", a delta cache of " + to_string(offer.delta_cache) + " and a match window of " +
-                                     to_string(offer.match_window) + "; some memory, and at most " +
-                                     to_string(delta_cache_max) + " and " + to_string(match_window_max) +
-                                     " would be right");
+    throw Error(Errc::bad_value,
+                who + " is offered with memory " + to_string(offer.guest.guest.memory) + ", a delta cache of " +
+                    to_string(offer.delta_cache) + " and a match window of " + to_string(offer.match_window) +
+                    "; expected non-zero memory, a delta cache of at most " + to_string(delta_cache_max) +
+                    " and a match window of at most " + to_string(match_window_max));
   // An owner that offers a guest again has given up its former offers. Those of others only they can end.
   for (const Entry& entry : ledger->unsettled()) {
     if (entry.vm != offer.vm || entry.role != Role::destination) continue;
     if (!entry.partner.text.empty() && entry.partner != from)
       throw Error(Errc::already_exists, "a VM '" + offer.vm.text + "' of node '" + entry.partner.text +
                                             "' is being handed over to node '" + config.node.text +
-                                            "'; only that node can end this");
+                                            "'; only its source can resolve the hand-over");
     if (entry.epoch >= offer.epoch) continue;
     Abort former{entry.vm, entry.epoch};
     co_await on_abort(std::move(former), entry.partner);
@@ -196,12 +198,12 @@ Task<void> Agent::State::admit(const Offer& offer, const NodeId& from) {
     throw Error(Errc::ownership_conflict,
                 who + " is offered under epoch " + std::to_string(offer.epoch.value) + "; epoch " +
                     std::to_string(highest.value) +
-                    " was seen here: this is an older life of it. A copy that is to live on needs a UUID of its own");
+                    " was seen here, so this is a stale copy. To keep the copy, give it a new UUID");
   if ((co_await hypervisor.find(offer.vm)).state != GuestState::absent)
     throw Error(Errc::already_exists, who + " exists on node '" + config.node.text + "'");
   // Offered twice at once: the second to fail would take the first one's guest along.
   if (std::ranges::any_of(incoming, [&](const auto& one) { return one.first.vm == offer.vm; }))
-    throw Error(Errc::already_exists, who + " is on its way to node '" + config.node.text + "' already");
+    throw Error(Errc::already_exists, who + " is already migrating to node '" + config.node.text + "'");
   check_room();  // others may have been admitted while the hypervisor was asked
 }
 
@@ -254,7 +256,7 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
   };
   co_await platform::in_scope(platform, std::move(body));
   incoming[key] = [] {};
-  if (!complete) throw Error(Errc::cancelled, "the source gave the migration up");
+  if (!complete) throw Error(Errc::cancelled, "the source aborted the migration");
   entry.step = Step::prepared;
   entry.whole = offer.guest.options.movement != Movement::post_copy && guest->shares_no_disk();
   co_await ledger->record(entry);
@@ -324,9 +326,9 @@ Task<void> Agent::State::take_rest(std::shared_ptr<Arrival> arrival, Offer offer
   const NodeId source = arrival->session->peer().node;
   const auto known = ledger->find_incoming(offer.vm, offer.epoch, source);
   if (!known || known->step != Step::serving) {
-    Message refuse =
-        refusal(Failure(Errc::refused, "node '" + config.node.text + "' did not get VM '" + offer.vm.text + "' from '" +
-                                           source.text + "' under epoch " + std::to_string(offer.epoch.value)));
+    Message refuse = refusal(Failure(Errc::refused, "node '" + config.node.text + "' did not receive VM '" +
+                                                        offer.vm.text + "' from '" + source.text + "' under epoch " +
+                                                        std::to_string(offer.epoch.value)));
     co_return co_await send(*arrival->session, std::move(refuse));
   }
   const auto guest = co_await hypervisor.start_incoming(offer.vm, offer.guest, arrival->pipes);
@@ -374,7 +376,7 @@ Task<Message> Agent::State::on_commit(Commit commit, NodeId from) {
   }
   if (answer == CommitAnswer::unknown)
     co_return refusal(Failure(Errc::ownership_conflict, "a VM '" + commit.vm.text + "' is on node '" +
-                                                            config.node.text + "', whose journal does not tell that '" +
+                                                            config.node.text + "', whose journal has no record that '" +
                                                             from.text + "' sent it under epoch " +
                                                             std::to_string(commit.epoch.value)));
   if (answer == CommitAnswer::refuse) {

@@ -18,64 +18,67 @@ struct Choices<migration::OnTimeout> {
 DWCP_TABLE(migration::EncodingConfig) {
   using Encoding = migration::EncodingConfig;
   static const auto table =
-      ObjectTable<Encoding>("encoding", "How memory is made smaller, and what that may cost.")
-          .optional("memory", &Encoding::memory, "Guest memory under way at the source, per migration.")
+      ObjectTable<Encoding>("encoding", "Compression and delta encoding of guest memory, and their memory limits.")
+          .optional("memory", &Encoding::memory, "Guest memory in flight at the source, per migration.")
           .optional("delta_cache", &Encoding::delta_cache,
-                    "Memory for the bases of deltas, per migration, on each side; 0B: no deltas.")
+                    "Memory for delta bases, per migration, on each side. 0B disables deltas.")
           .optional("match_window", &Encoding::match_window,
-                    "Memory for contents that were sent and that others are copied from, per migration, on each side; "
-                    "bases of deltas may hold as much again of it. 0B: none are.")
-          .optional(
-              "kept_windows", &Encoding::kept_windows,
-              "Of these contents, what is kept when a migration is over, for the next one of the guest between the "
-              "same two nodes: of all migrations together, on each side; 0B: none are.")
-          .optional("keep_window", &Encoding::keep_window, "For how long.")
+                    "Memory for sent content that later pages can reference, per migration, on each side. Delta bases "
+                    "may retain up to the same amount again. 0B disables the match window.")
+          .optional("kept_windows", &Encoding::kept_windows,
+                    "Total memory, on each side, for match windows that are kept for a guest's next migration between "
+                    "the same two nodes. 0B keeps none.")
+          .optional("keep_window", &Encoding::keep_window, "How long a match window is kept after a migration.")
           .optional(
               "share_windows", &Encoding::share_windows,
-              "Whether a guest may begin with what another one left. Who sees how many bytes a migration takes, and "
-              "chooses contents of one guest, learns of those of another: only where all guests trust each other.")
+              "Whether a guest may reuse another guest's match window. Enable only if all guests trust each other: "
+              "anyone who controls one guest's memory and sees migration sizes can infer another guest's content.")
           .optional("compress", &Encoding::compress, "Whether pages are compressed.")
           .optional("hot_pages", &Encoding::hot_pages,
-                    "Memory for pages that a guest writes in round after round, and that wait for its stop instead of "
-                    "travelling each time: per migration, and never more than fits into the downtime; 0B: none wait.");
+                    "Memory per migration for repeatedly written pages, which are held back until switchover instead "
+                    "of being sent in every round. Limited to what fits in the downtime. 0B disables this.");
   return table;
 }
 
 DWCP_TABLE(migration::LinkConfig) {
   using Link = migration::LinkConfig;
   static const auto table =
-      ObjectTable<Link>("link", "A line that migrations out of a host share.")
-          .required("rate", &Link::rate, "What it carries.")
-          .optional("reserve", &Link::reserve, "What of it is for everybody else: migrations leave it alone.")
-          .optional("to", &Link::to, "The hosts behind it; all when left out.");
+      ObjectTable<Link>("link", "A link shared by a host's outgoing migrations.")
+          .required("rate", &Link::rate, "Bandwidth of the link.")
+          .optional("reserve", &Link::reserve, "Bandwidth reserved for other traffic; migrations do not use it.")
+          .optional("to", &Link::to, "Hosts reached through this link. Default: all.");
   return table;
 }
 
 DWCP_TABLE(migration::Policy) {
   using migration::Policy;
   static const auto table =
-      ObjectTable<Policy>("policy", "What is wanted of a migration.")
-          .optional("downtime", &Policy::downtime_max, "The switchover begins when it is predicted to be shorter.")
+      ObjectTable<Policy>("policy", "Migration policy.")
+          .optional("downtime", &Policy::downtime_max,
+                    "Downtime limit. Switchover begins when the predicted downtime is below it.")
           .optional("throttle_max", &Policy::throttle_max,
-                    "Percent of processor time that the guest may lose when it writes faster than the path carries.",
+                    "Auto-converge limit: percentage of CPU time that the guest may lose when its dirty rate exceeds "
+                    "the path's throughput.",
                     Range{0, 99})
-          .optional("rounds_max", &Policy::rounds_max, "After these `not_converging` applies.", Range{2, 1000})
+          .optional("rounds_max", &Policy::rounds_max,
+                    "Number of pre-copy rounds after which `not_converging` applies.", Range{2, 1000})
           .optional("not_converging", &Policy::when_not_converging,
-                    "`stop-guest`: stop it and accept the downtime; `cancel`: it stays where it is; `go-on`: nothing, "
-                    "until `timeout`.")
+                    "`stop-guest`: pause the guest and accept the downtime; `cancel`: leave it on the source; `go-on`: "
+                    "continue until `timeout`.")
           .optional("switchover_timeout", &Policy::switchover_timeout,
-                    "A stopped guest whose destination is not ready by then runs on at the source.")
-          .optional("timeout", &Policy::timeout, "Of a whole migration until the guest stops; 0ns: none.")
+                    "A paused guest resumes on the source if the destination is not ready within this time.")
+          .optional("timeout", &Policy::timeout,
+                    "Time limit from the start of the migration until the guest is paused. 0ns: no limit.")
           .optional("on_timeout", &Policy::on_timeout,
-                    "`cancel`: the guest stays where it is; `pause`: it is stopped, and moved with the downtime that "
-                    "this costs; `post-copy`: it is moved at once, and fetches the rest of its memory (with "
-                    "`post_copy` only; others are cancelled).")
+                    "`cancel`: leave the guest on the source; `pause`: pause and migrate it, accepting the downtime; "
+                    "`post-copy`: switch over immediately and fetch the remaining memory (requires `post_copy`; other "
+                    "migrations are cancelled).")
           .optional("within", &Policy::within,
-                    "It is to be over so long after it was asked for, and gets what it needs for that of lines that "
-                    "several share. One that is late goes on. 0ns: no matter.")
+                    "Deadline, measured from the request. The migration gets the bandwidth on shared links that it "
+                    "needs to meet it, and continues if it is late. 0ns: no deadline.")
           .optional("priority", &Policy::priority,
-                    "Its share of such lines has the weight 1 + `priority`; of two that cannot both be in time, the "
-                    "one with more is.",
+                    "The migration's weight on shared links is 1 + `priority`. If two migrations cannot both meet "
+                    "their deadlines, the higher priority wins.",
                     Range{0, 9});
   return table;
 }
@@ -83,18 +86,18 @@ DWCP_TABLE(migration::Policy) {
 // The same with the names that the agent's file has for it.
 DWCP_TABLE(migration::UsualPolicy) {
   static const auto table =
-      ObjectTable<migration::UsualPolicy>("migration", "What is wanted of a migration that says nothing else.")
+      ObjectTable<migration::UsualPolicy>("migration", "Default migration policy.")
           .optional("max_downtime", &migration::UsualPolicy::downtime_max,
-                    "The switchover begins when it is predicted to be shorter.")
+                    "Downtime limit. Switchover begins when the predicted downtime is below it.")
           .optional("timeout", &migration::UsualPolicy::timeout,
-                    "Of a whole migration until the guest stops; 0ns: none.")
-          .optional(
-              "on_timeout", &migration::UsualPolicy::on_timeout,
-              "`cancel`: the guest stays where it is; `pause`: it is stopped, and moved with the downtime that "
-              "this costs; `post-copy`: it is moved at once, and fetches the rest of its memory (of migrations by "
-              "post-copy only; others are cancelled).")
+                    "Time limit from the start of the migration until the guest is paused. 0ns: no limit.")
+          .optional("on_timeout", &migration::UsualPolicy::on_timeout,
+                    "`cancel`: leave the guest on the source; `pause`: pause and migrate it, accepting the downtime; "
+                    "`post-copy`: switch over immediately and fetch the remaining memory (post-copy migrations only; "
+                    "others are cancelled).")
           .optional("throttle_max", &migration::UsualPolicy::throttle_max,
-                    "Percent of processor time that a guest may lose when it writes faster than the path carries.",
+                    "Auto-converge limit: percentage of CPU time that a guest may lose when its dirty rate exceeds the "
+                    "path's throughput.",
                     Range{0, 99});
   return table;
 }

@@ -134,7 +134,7 @@ Task<void> Ledger::record(Entry entry) {
   if (const auto before = entries_.find(Key(entry));
       before != entries_.end() && contradicts(before->second.step, entry))
     throw Error(Errc::ownership_conflict, "the hand-over of VM '" + entry.vm.text + "' under epoch " +
-                                              std::to_string(entry.epoch.value) + " was decided otherwise");
+                                              std::to_string(entry.epoch.value) + " already has a different outcome");
   co_await write(std::move(entry));
 }
 

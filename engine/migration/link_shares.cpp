@@ -29,10 +29,10 @@ bool serves(const LinkConfig& link, const std::string& host) {
 }  // namespace
 
 std::string objection_to(const LinkConfig& link) {
-  if (link.rate == BitRate(0)) return "a line that carries nothing; its rate, such as 1Gbit/s, would be right";
+  if (link.rate == BitRate(0)) return "the link has no bandwidth; expected a rate such as 1Gbit/s";
   if (link.reserve >= link.rate)
-    return "a reserve of " + to_string(link.reserve) + " leaves migrations nothing of " + to_string(link.rate) +
-           "; less would be right";
+    return "a reserve of " + to_string(link.reserve) + " leaves no bandwidth for migrations; expected less than " +
+           to_string(link.rate);
   return {};
 }
 

@@ -55,7 +55,7 @@ std::optional<bool> get_presence(FieldReader& in) {
 }
 Failure bad_presence(const char* message) {
   return {Errc::protocol_error,
-          std::string("the kept window of ") + message + " is neither there (1) nor left out (0)"};
+          std::string("the kept window of ") + message + " is neither present (1) nor absent (0)"};
 }
 
 Result<Message> get_offer(FieldReader& in) {
@@ -94,17 +94,18 @@ Result<Message> get_offer(FieldReader& in) {
   }
   const unsigned movements = m.version >= 5 ? 3 : 2;
   if (in.ok() && (movement < 1 || movement > movements || copy_disks > 1 || recover > 1))
-    return Failure(Errc::protocol_error, "an Offer has movement " + std::to_string(movement) + ", copies disks " +
-                                             std::to_string(copy_disks) + " and recovers " + std::to_string(recover) +
-                                             "; 1 to " + std::to_string(movements) + ", and 0 or 1 would be right");
+    return Failure(Errc::protocol_error, "an Offer has movement " + std::to_string(movement) + ", copy_disks " +
+                                             std::to_string(copy_disks) + " and recover " + std::to_string(recover) +
+                                             "; expected movement 1 to " + std::to_string(movements) +
+                                             ", and 0 or 1 for the flags");
   return Message(std::move(m));
 }
 
 Result<Message> get_missing(FieldReader& in) {
   const auto count = in.get<std::uint32_t>();
   if (count > missing_pages_max)
-    return Failure(Errc::protocol_error, "Missing names " + std::to_string(count) + " pages; the most is " +
-                                             std::to_string(missing_pages_max));
+    return Failure(Errc::protocol_error, "a Missing message lists " + std::to_string(count) +
+                                             " pages; the maximum is " + std::to_string(missing_pages_max));
   Missing m;
   for (std::uint32_t i = 0; i < count && in.ok(); ++i) {
     const auto block = in.get<std::uint32_t>();

@@ -44,7 +44,7 @@ Task<void> Agent::State::sort(std::shared_ptr<amst::Session> session) {
   if (!failure.code) co_return take_session(std::move(session), std::move(first));
   // The other side is not to wait for a host that will not come back to it.
   const bool agent_ends = failure.code == asio::error::operation_aborted;
-  session->abort(agent_ends ? Failure(Errc::session_closed, "the agent of this host ends") : failure);
+  session->abort(agent_ends ? Failure(Errc::session_closed, "the agent on this host is shutting down") : failure);
   if (!agent_ends) co_return;
   co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
   co_await session->parted();

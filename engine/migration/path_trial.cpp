@@ -36,7 +36,7 @@ Task<void> Agent::try_path(NodeId node, std::vector<platform::Endpoint> at, Dura
       platform, trial_connect_patience, "reaching node '" + node.text + "'",
       amst::connect(platform, std::move(at), state->self(), state->config.session, expected));
   const auto leave = std::shared_ptr<void>(
-      nullptr, [session](void*) { session->abort(Failure(Errc::session_closed, "the path was tried")); });
+      nullptr, [session](void*) { session->abort(Failure(Errc::session_closed, "the path probe finished")); });
   const TimePoint began = platform.now(), end = began + lasts;
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
     PathWatch watch(state, session);

@@ -4,7 +4,7 @@ namespace dwcp::migration {
 
 Task<std::vector<platform::Endpoint>> paths_to(platform::Platform& platform, FindPeer find, NodeId peer,
                                                std::vector<platform::Endpoint> known) {
-  std::string reason = "no address of it is known";
+  std::string reason = "no known address";
   if (find && !peer.text.empty()) {
     try {
       std::vector<platform::Endpoint> found = co_await find(peer);

@@ -295,7 +295,7 @@ PipeBoard::~PipeBoard() {
 std::shared_ptr<Pipe> PipeBoard::open(PipeTraits traits) {
   side_->check();
   if (lines_.size() >= pipes_max)
-    throw Error(Errc::out_of_budget, "a migration may use " + std::to_string(pipes_max) + " pipes, and has them");
+    throw Error(Errc::out_of_budget, "the migration has reached its limit of " + std::to_string(pipes_max) + " pipes");
   const PipeId id = std::exchange(next_id_, next_id_ + 2);
   return lines_.emplace(id, std::make_shared<Line>(side_, id, traits)).first->second;
 }

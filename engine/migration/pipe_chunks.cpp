@@ -5,7 +5,7 @@ namespace {
 
 constexpr std::uint8_t flag_end = 1, flag_urgent = 2, flag_compress = 4, flags_known = 7;
 
-Failure bad(const std::string& what) { return {Errc::protocol_error, "a piece of a pipe " + what}; }
+Failure bad(const std::string& what) { return {Errc::protocol_error, "a pipe segment " + what}; }
 
 FieldWriter head_of(const PipePiece& piece) {
   const auto flags = static_cast<std::uint8_t>((piece.end ? flag_end : 0) | (piece.traits.urgent ? flag_urgent : 0) |
@@ -36,7 +36,7 @@ Result<PipePiece> decode_pipe_piece(ByteSpan payload) {
   piece.offset = in.get<std::uint64_t>();
   piece.size = in.get<std::uint32_t>();
   piece.bytes = in.rest();
-  if (!in.ok()) return bad("of " + std::to_string(payload.size()) + " bytes does not hold its header");
+  if (!in.ok()) return bad("of " + std::to_string(payload.size()) + " bytes is shorter than its header");
   if ((flags & ~flags_known) != 0) return bad("has unknown flags " + std::to_string(flags));
   if (codec > static_cast<std::uint8_t>(hde::WireCodec::zstd)) return bad("has unknown codec " + std::to_string(codec));
   piece.end = (flags & flag_end) != 0;
@@ -45,11 +45,11 @@ Result<PipePiece> decode_pipe_piece(ByteSpan payload) {
   piece.codec = static_cast<hde::WireCodec>(codec);
   if (piece.pipe == 0) return bad("names pipe 0; pipes are numbered from 1");
   if (piece.size > PipePiece::size_max.value)
-    return bad("holds " + std::to_string(piece.size) + " bytes; the most is " + to_string(PipePiece::size_max));
+    return bad("holds " + std::to_string(piece.size) + " bytes; the maximum is " + to_string(PipePiece::size_max));
   if (piece.size == 0 && !(piece.end && piece.bytes.empty())) return bad("is empty and not the last one");
   if (piece.codec == hde::WireCodec::stored && piece.size != piece.bytes.size())
-    return bad("says " + std::to_string(piece.size) + " bytes and holds " + std::to_string(piece.bytes.size()));
-  if (piece.offset > ~std::uint64_t{0} - piece.size) return bad("lies beyond all offsets");
+    return bad("declares " + std::to_string(piece.size) + " bytes but holds " + std::to_string(piece.bytes.size()));
+  if (piece.offset > ~std::uint64_t{0} - piece.size) return bad("has an offset out of range");
   return piece;
 }
 

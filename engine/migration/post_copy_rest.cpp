@@ -47,7 +47,7 @@ Task<void> bring(Agent::State& agent, const Entry& entry) {
   } catch (...) {
     failed = std::current_exception();
   }
-  session->abort(Failure(Errc::session_closed, "the guest's last pages were sent, or could not be"));
+  session->abort(Failure(Errc::session_closed, "the post-copy transfer completed or failed"));
   if (failed) std::rethrow_exception(failed);
 }
 

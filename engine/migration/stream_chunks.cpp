@@ -37,8 +37,8 @@ Result<OpaquePiece> decode_opaque(ByteSpan payload) {
     return Failure(Errc::protocol_error, "an opaque piece of " + std::to_string(payload.size()) +
                                              " bytes does not begin with its part and offset");
   if (size > opaque_piece_max.value)
-    return Failure(Errc::protocol_error, "an opaque piece says that it holds " + std::to_string(size) +
-                                             " bytes; the most is " + to_string(opaque_piece_max));
+    return Failure(Errc::protocol_error, "an opaque piece declares " + std::to_string(size) +
+                                             " bytes; the maximum is " + to_string(opaque_piece_max));
   return piece;
 }
 

@@ -82,10 +82,11 @@ Task<void> Agent::State::call_off(Entry entry) {
   const auto verdict = co_await verdict_on(entry, std::move(wanted));
   // Only where this host was confirmed dead, and was not.
   if (verdict && *verdict == Verdict::handed_over)
-    platform.record("migration.overruled", {{"vm", entry.vm.text},
-                                            {"epoch", entry.epoch.value},
-                                            {"reason", "the cluster took this host for dead, and gave its guest to '" +
-                                                           entry.partner.text + "'"}});
+    platform.record(
+        "migration.overruled",
+        {{"vm", entry.vm.text},
+         {"epoch", entry.epoch.value},
+         {"reason", "the cluster declared this host dead and reassigned its guest to '" + entry.partner.text + "'"}});
 }
 
 Task<bool> Agent::State::is_granted(Entry entry, std::function<Task<void>()> ask) {
@@ -128,7 +129,8 @@ Task<void> Agent::State::on_asking(Asking asking, NodeId from) {
   auto known = ledger->find_incoming(asking.vm, asking.epoch, from);
   if (!known || known->step != Step::prepared) co_return;  // it was settled before, or heard already
   if (!known->by_cluster)
-    throw Error(Errc::protocol_error, "VM '" + asking.vm.text + "' was not offered as one that a cluster decides on");
+    throw Error(Errc::protocol_error,
+                "VM '" + asking.vm.text + "' was not offered for a hand-over through the cluster registry");
   known->step = Step::asked;
   co_await ledger->record(*known);
   platform.record("migration.asked", {{"vm", asking.vm.text}, {"epoch", asking.epoch.value}});

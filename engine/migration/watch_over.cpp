@@ -46,8 +46,8 @@ Task<void> watch_over(std::shared_ptr<Agent::State> agent, Entry entry, std::sha
       continue;  // it was decided at this very moment
     }
     platform.record("migration.rescued", {{"vm", entry.vm.text}, {"stood_ns", still}});
-    migration->rescued.emplace(Errc::timed_out, "the guest had stood still for " + to_string(still) +
-                                                    " and the migration did not go on; it runs here again");
+    migration->rescued.emplace(Errc::timed_out, "the migration stalled with the guest paused for " + to_string(still) +
+                                                    "; the guest was resumed on the source");
     if (migration->on_rescue) migration->on_rescue();
     Agent::State::Act act = [agent, entry] { return agent->resume(entry); };
     co_await agent->at_once_or_later(entry.vm, "resume", std::move(act));

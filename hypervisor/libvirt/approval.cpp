@@ -75,13 +75,13 @@ std::vector<Parameter> parameters_in(XdrReader& call) {
 }
 
 Failure refused(const std::string& what) {
-  return Failure(Errc::refused, "the source's libvirt asks for something else than was offered: " + what);
+  return Failure(Errc::refused, "the request from the source's libvirt does not match the offer: " + what);
 }
 
 std::optional<Failure> objection(const Approval& approval, const Parameter& parameter) {
   const auto same = [&](const std::string& right) -> std::optional<Failure> {
     if (parameter.text == right) return std::nullopt;
-    return refused(parameter.name + " '" + parameter.text + "'; '" + right + "' would be right");
+    return refused(parameter.name + " '" + parameter.text + "'; expected '" + right + "'");
   };
   const std::string& name = parameter.name;
   if (name == "destination_name") return same(approval.vm);
@@ -90,7 +90,7 @@ std::optional<Failure> objection(const Approval& approval, const Parameter& para
   if (name == "compression") return same("zstd");
   if (name == "migrate_disks") {
     if (std::ranges::find(approval.disks, parameter.text) != approval.disks.end()) return std::nullopt;
-    return refused("disk '" + parameter.text + "' is not to travel");
+    return refused("disk '" + parameter.text + "' was not selected for copying");
   }
   if (name == "destination_xml" || name == "persistent_xml") {
     pugi::xml_document given;
@@ -134,8 +134,7 @@ Result<void> hold_to(const Approval& approval, ByteVector& call, std::string& dr
   if (procedure == procedure_open) {
     const std::string uri = body.word() != 0 ? body.text() : "";
     if (body.failed()) return unreadable;
-    if (uri != approval.connection)
-      return refused("connection '" + uri + "'; '" + approval.connection + "' would be right");
+    if (uri != approval.connection) return refused("connection '" + uri + "'; expected '" + approval.connection + "'");
     return {};
   }
   if (procedure != procedure_prepare && procedure != procedure_finish) return {};

@@ -10,8 +10,8 @@ namespace {
 
 // libvirt knows the network file systems of some makers, and takes all others for a host's own.
 constexpr const char* unknown_storage =
-    "; libvirt does not know the file system of its disks as one that hosts share. Newer ones are told by "
-    "shared_filesystems in /etc/libvirt/qemu.conf of both hosts; NFS, CephFS, GFS2 and OCFS2 they all know";
+    "; libvirt does not recognise the disks' file system as shared storage. With newer libvirt versions, set "
+    "shared_filesystems in /etc/libvirt/qemu.conf on both hosts; all versions recognise NFS, CephFS, GFS2 and OCFS2";
 
 }  // namespace
 
@@ -44,7 +44,7 @@ Connection open_connection(const std::string& uri) {
 
 Domain look_up(virConnectPtr connection, const VmId& vm) {
   Domain domain(virDomainLookupByName(connection, vm.text.c_str()));
-  if (!domain && !last_is_no_domain()) throw_last(Errc::hypervisor_failed, "looking for guest '" + vm.text + "'");
+  if (!domain && !last_is_no_domain()) throw_last(Errc::hypervisor_failed, "looking up guest '" + vm.text + "'");
   return domain;
 }
 
@@ -56,7 +56,7 @@ Domain must_find(virConnectPtr connection, const VmId& vm) {
 
 std::string uuid_of(virDomainPtr domain) {
   std::array<char, VIR_UUID_STRING_BUFLEN> uuid{};
-  if (virDomainGetUUIDString(domain, uuid.data()) < 0) throw_last(Errc::hypervisor_failed, "a guest's UUID");
+  if (virDomainGetUUIDString(domain, uuid.data()) < 0) throw_last(Errc::hypervisor_failed, "reading a guest's UUID");
   return uuid.data();
 }
 
@@ -105,7 +105,7 @@ Capabilities Calls::capabilities(virConnectPtr connection) {
     if (capabilities_) return *capabilities_;
   }
   const std::string xml = text_of(virConnectGetCapabilities(connection));
-  if (xml.empty()) throw_last(Errc::hypervisor_failed, "the host's capabilities");
+  if (xml.empty()) throw_last(Errc::hypervisor_failed, "reading the host's capabilities");
   const std::lock_guard guard(changing_);
   return capabilities_.emplace(read_capabilities(xml));
 }

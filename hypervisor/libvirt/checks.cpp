@@ -18,15 +18,14 @@ constexpr unsigned long qemu_emulated_least = 9'000'000;  // without KVM: older 
 
 unsigned long qemu_version(virConnectPtr connection) {
   unsigned long version = 0;
-  if (virConnectGetVersion(connection, &version) < 0) throw_last(Errc::hypervisor_failed, "QEMU's version");
+  if (virConnectGetVersion(connection, &version) < 0) throw_last(Errc::hypervisor_failed, "reading QEMU's version");
   return version;
 }
 
 // An emulated processor's writes can be missed by the dirty bitmap (fixed in QEMU 9.0).
 std::string emulation_objection(const std::string& virt_type, unsigned long version) {
   if (virt_type != "qemu" || version >= qemu_emulated_least) return {};
-  return "QEMU " + version_text(version) +
-         " corrupts guests without KVM when they migrate; 9.0 or newer would be right";
+  return "QEMU " + version_text(version) + " corrupts guests without KVM when they migrate; upgrade to 9.0 or newer";
 }
 
 void check_machine(virConnectPtr connection, const DomainFacts& facts) {
@@ -36,7 +35,7 @@ void check_machine(virConnectPtr connection, const DomainFacts& facts) {
                                               optional(facts.machine), optional(facts.virt_type), 0));
   if (xml.empty()) {
     try {
-      throw_last(Errc::refused, "its QEMU cannot run machine '" + facts.machine + "' of the guest");
+      throw_last(Errc::refused, "its QEMU does not support the guest's machine type '" + facts.machine + "'");
     } catch (const Error& error) {
       refuse(error.detail());
     }
@@ -48,7 +47,7 @@ void check_machine(virConnectPtr connection, const DomainFacts& facts) {
   const auto custom = cpu.find_child_by_attribute("mode", "name", "custom");
   for (const auto& model : custom.children("model"))
     if (facts.cpu_model == model.child_value()) return;
-  refuse("its QEMU does not know the guest's processor model '" + facts.cpu_model + "'");
+  refuse("its QEMU does not support the guest's CPU model '" + facts.cpu_model + "'");
 }
 
 // One that libvirt knows already, by its name or its UUID; running ones were seen by the engine.
@@ -58,16 +57,16 @@ void check_is_new(virConnectPtr connection, const VmId& vm, const std::string& u
   if (const Domain namesake = look_up(connection, vm)) {
     if (virDomainGetUUIDString(namesake.get(), known.data()) < 0) throw_last(Errc::hypervisor_failed, vm.text);
     const bool off = virDomainIsActive(namesake.get()) == 0;
-    const std::string where = "is defined here already" + std::string(off ? ", and shut off" : "");
+    const std::string where = "is already defined here" + std::string(off ? "and shut off" : "");
     if (uuid == known.data())
-      exists("guest '" + vm.text + "' " + where + "; its definition goes by virsh undefine " + vm.text +
-             " --keep-nvram --keep-tpm on this host, and its disks stay");
-    exists("another guest called '" + vm.text + "' " + where + "; give one of the two another name (virsh domrename)");
+      exists("guest '" + vm.text + "' " + where + "; remove its definition with virsh undefine " + vm.text +
+             " --keep-nvram --keep-tpm on this host (its disks are kept)");
+    exists("another guest called '" + vm.text + "' " + where + "; rename one of them (virsh domrename)");
   }
   const Domain twin(virDomainLookupByUUIDString(connection, uuid.c_str()));
   if (twin)
-    exists("guest '" + std::string(virDomainGetName(twin.get())) + "' of this host has the UUID of guest '" + vm.text +
-           "'; give one of the two another");
+    exists("guest '" + std::string(virDomainGetName(twin.get())) + "' on this host has the UUID of guest '" + vm.text +
+           "'; give one of them a new UUID");
 }
 
 void check_networks(virConnectPtr connection, const DomainFacts& facts, const std::string& context) {
@@ -86,8 +85,8 @@ void check_pending(virConnectPtr connection, const VmId& vm, const std::string& 
   const DomainFacts pending = read_domain(pending_xml).value();
   const std::string undo = "undo that change (virsh edit " + vm.text + ")";
   if (!pending.immobile.empty())
-    refuse("at its next start, guest '" + vm.text + "' takes " + pending.immobile.front() +
-           ", whose address means another device here; " + undo);
+    refuse("at its next start, guest '" + vm.text + "' uses " + pending.immobile.front() +
+           ", whose address refers to a different device here; " + undo);
   check_networks(connection, pending, ", which the guest needs at its next start; create it, or " + undo);
 }
 
@@ -95,33 +94,34 @@ void check_pending(virConnectPtr connection, const VmId& vm, const std::string& 
 
 void check_versions(virConnectPtr connection) {
   unsigned long daemon = 0;
-  if (virConnectGetLibVersion(connection, &daemon) < 0) throw_last(Errc::unreachable, "libvirt's version");
+  if (virConnectGetLibVersion(connection, &daemon) < 0) throw_last(Errc::unreachable, "reading libvirt's version");
   if (daemon < libvirt_least)
-    throw Error(Errc::bad_configuration, "libvirt " + version_text(daemon) + " is too old; " +
-                                             version_text(libvirt_least) + " or newer would be right");
+    throw Error(Errc::bad_configuration, "libvirt " + version_text(daemon) + " is too old; upgrade to " +
+                                             version_text(libvirt_least) + " or newer");
   const unsigned long qemu = qemu_version(connection);
   if (qemu < qemu_least)
     throw Error(Errc::bad_configuration,
-                "QEMU " + version_text(qemu) + " is too old; " + version_text(qemu_least) + " or newer would be right");
+                "QEMU " + version_text(qemu) + " is too old; upgrade to " + version_text(qemu_least) + " or newer");
 }
 
 bool knows_zstd(virConnectPtr connection) {
   unsigned long daemon = 0, library = 0;
   if (virConnectGetLibVersion(connection, &daemon) < 0 || virGetVersion(&library, nullptr, nullptr) < 0)
-    throw_last(Errc::hypervisor_failed, "libvirt's version");
+    throw_last(Errc::hypervisor_failed, "reading libvirt's version");
   return std::min(daemon, library) >= libvirt_with_zstd;
 }
 
 void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, unsigned long qemu) {
   const auto stays = [&](const std::string& why) {
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' cannot be moved: " + why);
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' cannot be migrated: " + why);
   };
   if (const auto objection = emulation_objection(facts.virt_type, qemu); !objection.empty()) stays(objection);
-  if (!facts.immobile.empty()) stays("it holds " + facts.immobile.front());
+  if (!facts.immobile.empty()) stays("it uses " + facts.immobile.front());
   const Domain domain = must_find(connection, vm);
   if (const int count = virDomainSnapshotNum(domain.get(), 0); count > 0)
-    stays("libvirt knows " + std::to_string(count) + " snapshots of it, which stay behind; virsh snapshot-delete " +
-          vm.text + " NAME --metadata makes it forget one, and leaves the disk as it is");
+    stays("it has " + std::to_string(count) +
+          " snapshots in libvirt, which cannot be migrated; remove each with virsh snapshot-delete " + vm.text +
+          " NAME --metadata (the disk is not changed)");
 }
 
 void check_landing(virConnectPtr connection, const std::string& host_uuid, const VmId& vm, const Description& offered,
@@ -134,8 +134,8 @@ void check_landing(virConnectPtr connection, const std::string& host_uuid, const
     refuse("its QEMU " + version_text(qemu) + " is older than the source's " + version_text(offered.qemu_version));
   if (!offered.host_uuid.empty() && offered.host_uuid == host_uuid)
     refuse("both hosts have the host UUID " + offered.host_uuid +
-           ", by which libvirt takes them for one; set host_uuid " +
-           "in libvirtd.conf on one of them (uuidgen makes one), and restart its libvirtd");
+           ", so libvirt treats them as the same host; set host_uuid " +
+           "in libvirtd.conf on one of them (generate it with uuidgen) and restart its libvirtd");
   check_is_new(connection, vm, facts->uuid);
   check_surroundings(connection, vm, *facts, memory);
   check_pending(connection, vm, offered.pending_xml);

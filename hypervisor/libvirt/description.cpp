@@ -50,7 +50,7 @@ template <class Enumeration>
 Enumeration one_of(const Json& value, Enumeration last) {
   const std::uint64_t number = whole_number(value);
   if (number > static_cast<std::uint64_t>(last))
-    throw Error(Errc::protocol_error, "the number " + std::to_string(number) + " means nothing here");
+    throw Error(Errc::protocol_error, "unknown enumeration value " + std::to_string(number));
   return static_cast<Enumeration>(number);
 }
 
@@ -168,7 +168,7 @@ Result<Description> parse_description(const std::string& text) {
     d.qemu_version = whole_number(json.at("qemu_version"));
     d.xml = json.at("xml").get<std::string>();
     d.autostart = json.value("autostart", false);  // older agents do not say it
-    if (!is_token(d.token)) return bad("has the token '" + d.token + "'; 16 hexadecimal digits would be right");
+    if (!is_token(d.token)) return bad("has the token '" + d.token + "'; expected 16 hexadecimal digits");
     if (json.at("disks").size() > disks_max) return bad("names more than " + std::to_string(disks_max) + " disks");
     for (const Json& one : json.at("disks")) d.disks.push_back(disk_from_json(one));
     add_encryption(d);
@@ -182,7 +182,7 @@ Result<Description> parse_description(const std::string& text) {
     d.host_uuid = decides->at("host_uuid").get<std::string>();
     for (std::size_t i = 0; i < d.disks.size(); ++i) {
       read_particulars(json.at("disks")[i], d.disks[i]);
-      if (!is_mark(d.disks[i].mark)) return bad("has the mark '" + d.disks[i].mark + "', which is no mark's name");
+      if (!is_mark(d.disks[i].mark)) return bad("has the invalid mark '" + d.disks[i].mark + "'");
     }
     return d;
   } catch (const Json::exception& error) {

@@ -17,9 +17,10 @@ bool contains(const std::vector<std::string>& names, const std::string& name) {
 
 // Why a disk can never be copied; empty: it can.
 std::string never_copied(const Disk& disk) {
-  if (disk.use == DiskUse::read_only) return name_of(disk) + " is read-only and never travels; put the same file there";
+  if (disk.use == DiskUse::read_only)
+    return name_of(disk) + " is read-only and is never copied; put the same file on the destination";
   if (disk.use == DiskUse::shareable)
-    return name_of(disk) + " may be written by several guests, and a copy would part them; it never travels";
+    return name_of(disk) + " is writable by several guests and is never copied, because the copies would diverge";
   return {};
 }
 
@@ -33,7 +34,7 @@ void check_named(const std::string& target, const DomainFacts& facts, bool copie
   if (remote != facts.remote_disks.end()) {
     if (copied)
       throw Error(Errc::bad_value, "disk " + target + " is " + remote->kind +
-                                       ": QEMU reaches it from the other host, too, and would copy it onto itself");
+                                       ": the destination's QEMU also accesses it and would copy it onto itself");
     return;
   }
   std::string known;
@@ -47,25 +48,26 @@ Verdict turned_down(std::string why) { return {Fate::refused, std::move(why)}; }
 
 Verdict judge_read_only(const Disk& disk, const Sight& sight, bool eject) {
   if (sight.exists) return {Fate::stays};
-  if (!disk.removable) return turned_down(name_of(disk) + " is read-only, and missing here; put the same file there");
+  if (!disk.removable)
+    return turned_down(name_of(disk) + " is read-only and missing here; put the same file on the destination");
   if (eject) return {Fate::ejected};
   return turned_down("the medium of drive " + disk.target + " (" + disk.path +
-                     ") is missing here; put the same file there, or let it be taken out (--eject)");
+                     ") is missing here; put the same file on the destination, or eject it (--eject)");
 }
 
 Verdict judge_shareable(const Disk& disk, const Sight& sight) {
-  if (!sight.exists) return turned_down(name_of(disk) + " is shared by several guests, and missing here");
+  if (!sight.exists) return turned_down(name_of(disk) + " is shared by several guests and missing here");
   if (sight.sharing == Sharing::apart)
-    return turned_down(name_of(disk) + " is shared by several guests, and here lies another one under that path");
+    return turned_down(name_of(disk) + " is shared by several guests, but that path is a different disk here");
   return {Fate::stays};
 }
 
 Verdict judge_missing(const Disk& disk, bool copy_storage) {
   if (disk.wish == DiskWish::keep)
-    return turned_down(name_of(disk) + " is missing here, and is not to travel (--keep-disk)");
+    return turned_down(name_of(disk) + " is missing here and excluded from copying (--keep-disk)");
   if (disk.network.empty() || copy_storage || disk.wish == DiskWish::copy) return {Fate::travels};
-  return turned_down(name_of(disk) + " is missing here; the source reaches it by " + disk.network +
-                     ": let this host reach it, too, or let it travel (--copy-disk " + disk.target + ")");
+  return turned_down(name_of(disk) + " is missing here; the source accesses it over " + disk.network +
+                     ": give this host access too, or copy it (--copy-disk " + disk.target + ")");
 }
 
 }  // namespace
@@ -76,7 +78,8 @@ void apply_choice(DomainFacts& facts, const migration::MoveOptions& options) {
   for (const std::string& target : choice.keep) {
     check_named(target, facts, false);
     if (contains(choice.copy, target))
-      throw Error(Errc::bad_value, "disk " + target + " cannot both travel (--copy-disk) and stay (--keep-disk)");
+      throw Error(Errc::bad_value,
+                  "disk " + target + " cannot be both copied (--copy-disk) and kept in place (--keep-disk)");
   }
   for (Disk& disk : facts.disks) {
     if (contains(choice.copy, disk.target)) disk.wish = DiskWish::copy;
@@ -94,32 +97,29 @@ Verdict judge(const Disk& disk, const Sight& sight, bool copy_storage, bool ejec
   switch (sight.sharing) {
     case Sharing::one:
       if (disk.wish != DiskWish::copy) return {Fate::stays};
-      return turned_down(name_of(disk) +
-                         " is the same storage on both hosts, and cannot be copied onto itself; leave out " +
+      return turned_down(name_of(disk) + " is the same storage on both hosts and cannot be copied onto itself; omit " +
                          "--copy-disk " + disk.target);
     case Sharing::apart:
       if (disk.wish != DiskWish::keep) return {Fate::travels};
-      return turned_down(name_of(disk) + " cannot stay (--keep-disk): what lies here under that path is another one");
+      return turned_down(name_of(disk) + " cannot be kept in place (--keep-disk): that path is a different disk here");
     case Sharing::unknown:
       break;
   }
   if (disk.wish != DiskWish::none) return {disk.wish == DiskWish::copy ? Fate::travels : Fate::stays};
   return turned_down(
-      "whether " + name_of(disk) + " is the same storage on both hosts cannot be told" +
-      (disk.file && disk.mark.empty() ? ", because the source's agent may not write in its folder" : "") +
-      "; say that it is (--keep-disk " + disk.target + ") or that it is to be copied (--copy-disk " + disk.target +
-      ")");
+      "cannot determine whether " + name_of(disk) + " is the same storage on both hosts" +
+      (disk.file && disk.mark.empty() ? ", because the source's agent cannot write to its directory" : "") +
+      "; declare it shared (--keep-disk " + disk.target + ") or copy it (--copy-disk " + disk.target + ")");
 }
 
 Verdict judge_of_old_source(const Disk& disk, const Sight& sight) {
   if (!disk.travels) {
     if (sight.exists) return {Fate::stays};
-    return turned_down(name_of(disk) + " is missing; share it between the hosts, or let it travel (--copy-storage)");
+    return turned_down(name_of(disk) + " is missing; share it between the hosts, or copy it (--copy-storage)");
   }
   if (!sight.exists) return {Fate::travels};
-  return turned_down(name_of(disk) +
-                     " exists here, and the source's agent is too old to tell whether it is the same one; " +
-                     "leave out --copy-storage where it is, else remove it here or bring that agent up to date");
+  return turned_down(name_of(disk) + " exists here, and the source's agent is too old to detect shared storage; " +
+                     "omit --copy-storage if the disk is shared, otherwise remove it here or upgrade that agent");
 }
 
 std::string to_text(const Agreement& a) {
@@ -134,7 +134,7 @@ bool lets_writes_wait(const std::string& answer) {
 
 Result<Agreement> parse_agreement(const std::string& text) {
   const auto bad = [](const std::string& what) {
-    return Failure(Errc::protocol_error, "the destination's answer on the guest's disks " + what);
+    return Failure(Errc::protocol_error, "the destination's reply about the guest's disks " + what);
   };
   try {
     const Json json = Json::parse(text);
@@ -163,7 +163,7 @@ Agreement settle(const std::vector<Disk>& disks, const std::string& answer) {
     for (const std::string& target : targets)
       if (std::none_of(disks.begin(), disks.end(), [&](const Disk& d) { return d.target == target && may(d); }))
         throw Error(Errc::protocol_error,
-                    "the destination wants disk '" + target + "' " + what + ", which was not offered so");
+                    "the destination wants disk '" + target + "' " + what + ", which does not match the offer");
   };
   check(agreed.copy, "copied", [](const Disk& d) { return never_copied(d).empty() && d.wish != DiskWish::keep; });
   check(agreed.eject, "ejected", [](const Disk& d) { return d.removable && d.use == DiskUse::read_only; });

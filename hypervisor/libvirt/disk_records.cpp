@@ -43,7 +43,7 @@ Result<DiskRecord> parse_disk_record(const std::string& text) {
                       .files = {},
                       .ejected = json.at("ejected").get<std::vector<std::string>>()};
     if (json.at("format") != record_format || step < 1 || step > 3 || !is_uuid(record.uuid))
-      return Failure(Errc::storage_failed, "a record of disks has a format, a step or a guest that is none");
+      return Failure(Errc::storage_failed, "a disk record has an invalid format, step or guest");
     for (const Json& file : json.at("files"))
       record.files.push_back({.path = file.at("path").get<std::string>(),
                               .made = file.at("made").get<bool>(),
@@ -52,14 +52,14 @@ Result<DiskRecord> parse_disk_record(const std::string& text) {
                                         .modified_ns = file.at("modified_ns").get<std::int64_t>()}});
     return record;
   } catch (const Json::exception& error) {
-    return Failure(Errc::storage_failed, std::string("a record of disks cannot be read: ") + error.what());
+    return Failure(Errc::storage_failed, std::string("a disk record cannot be read: ") + error.what());
   }
 }
 
 DiskRecords::DiskRecords(fs::path folder) : folder_(std::move(folder)) {
   std::error_code failed;
   fs::create_directories(folder_, failed);
-  if (failed) throw Error(Errc::storage_failed, "making the folder " + folder_.string() + ": " + failed.message());
+  if (failed) throw Error(Errc::storage_failed, "creating directory " + folder_.string() + ": " + failed.message());
 }
 
 fs::path DiskRecords::file_of(const std::string& uuid) const { return folder_ / (uuid + ".json"); }

@@ -50,7 +50,7 @@ bool is_same(const fs::path& a, const fs::path& b) {
 std::vector<DiskUser> disk_users(virConnectPtr connection) {
   virDomainPtr* domains = nullptr;
   const int count = virConnectListAllDomains(connection, &domains, 0);
-  if (count < 0) throw_last(Errc::hypervisor_failed, "the guests of this host");
+  if (count < 0) throw_last(Errc::hypervisor_failed, "listing this host's guests");
   std::vector<DiskUser> users;
   for (int i = 0; i < count; ++i) {
     const Domain domain(domains[i]);

@@ -14,7 +14,7 @@ DomainStatus identify_domain(virDomainPtr domain) {
 std::vector<DomainStatus> domain_statuses(virConnectPtr connection) {
   virDomainStatsRecordPtr* records = nullptr;
   const int count = virConnectGetAllDomainStats(connection, VIR_DOMAIN_STATS_STATE, &records, 0);
-  if (count < 0) throw_last(Errc::hypervisor_failed, "the states of this host's guests");
+  if (count < 0) throw_last(Errc::hypervisor_failed, "reading the states of this host's guests");
   const std::unique_ptr<virDomainStatsRecordPtr, decltype(&virDomainStatsRecordListFree)> owner(
       records, virDomainStatsRecordListFree);
   std::vector<DomainStatus> all;

@@ -23,7 +23,7 @@ class AgentPatience {
  public:
   explicit AgentPatience(virDomainPtr domain) : domain_(domain) {
     if (virDomainAgentSetResponseTimeout(domain_, agent_patience_s, 0) < 0)
-      throw_last(Errc::hypervisor_failed, "a time limit for the guest agent");
+      throw_last(Errc::hypervisor_failed, "setting the guest agent timeout");
   }
   ~AgentPatience() { virDomainAgentSetResponseTimeout(domain_, VIR_DOMAIN_AGENT_RESPONSE_TIMEOUT_BLOCK, 0); }
   AgentPatience(const AgentPatience&) = delete;
@@ -44,7 +44,8 @@ ClockSight look_at_clock(virConnectPtr connection, const VmId& vm) {
   long long seconds = 0;
   unsigned nanoseconds = 0;
   const auto asked = HostClock::now();
-  if (virDomainGetTime(domain.get(), &seconds, &nanoseconds, 0) < 0) throw_last(Errc::hypervisor_failed, "its agent");
+  if (virDomainGetTime(domain.get(), &seconds, &nanoseconds, 0) < 0)
+    throw_last(Errc::hypervisor_failed, "the guest agent");
   const auto guest = std::chrono::seconds(seconds) + std::chrono::nanoseconds(nanoseconds);
   return {asked.time_since_epoch() - guest, HostClock::now() - asked};
 }
@@ -80,7 +81,7 @@ Task<Duration> correct_clock(platform::Platform& platform, Calls& calls, VmId vm
     if (answered) objection = co_await calls.run(set);
     co_await platform::sleep_for(platform, look_at_it_again);
   }
-  throw Error(Errc::hypervisor_failed, objection.empty() ? "the guest's clock stays behind" : objection);
+  throw Error(Errc::hypervisor_failed, objection.empty() ? "the guest's clock was not set" : objection);
 }
 
 }  // namespace
@@ -119,10 +120,10 @@ Task<void> set_guest_clock(platform::Platform& platform, Calls& calls, VmId vm) 
         platform.record("libvirt.clock_set", {{"vm", vm.text}, {"behind", to_string(behind)}});
         co_return;
       }
-      why = "it is right";
+      why = "the clock is already correct";
     } else {
       why =
-          channel == AgentChannel::missing ? "the guest has no channel for a guest agent" : "no guest agent runs in it";
+          channel == AgentChannel::missing ? "the guest has no channel for a guest agent" : "no guest agent is running";
     }
   } catch (const Error& error) {
     why = error.what();

@@ -35,7 +35,7 @@ Looked result_of_look(virConnectPtr connection, const VmId& vm) {
   std::array<virDomainPtr, 2> one{domain.get(), nullptr};
   DomainStats stats;
   if (virDomainListGetStats(one.data(), VIR_DOMAIN_STATS_DIRTYRATE, &stats.records, 0) < 1)
-    throw_last(Errc::hypervisor_failed, "how much guest '" + vm.text + "' writes");
+    throw_last(Errc::hypervisor_failed, "measuring the dirty rate of guest '" + vm.text + "'");
   Looked looked;
   const virDomainStatsRecord& record = **stats.records;
   virTypedParamsGetInt(record.params, record.nparams, "dirtyrate.calc_status", &looked.status);

@@ -15,7 +15,7 @@ struct State {
 State look_at(virDomainPtr domain) {
   State state;
   if (virDomainGetState(domain, &state.now, &state.reason, 0) == 0) return state;
-  if (!last_is_no_domain()) throw_last(Errc::hypervisor_failed, "a guest's state");
+  if (!last_is_no_domain()) throw_last(Errc::hypervisor_failed, "reading a guest's state");
   return {};
 }
 
@@ -28,7 +28,7 @@ bool owes_pages(const State& state) {
 std::vector<VmId> listed_guests(virConnectPtr connection, unsigned which) {
   virDomainPtr* domains = nullptr;
   const int count = virConnectListAllDomains(connection, &domains, which);
-  if (count < 0) throw_last(Errc::hypervisor_failed, "the guests of this host");
+  if (count < 0) throw_last(Errc::hypervisor_failed, "listing this host's guests");
   std::vector<VmId> vms;
   for (int i = 0; i < count; ++i) {
     vms.emplace_back(virDomainGetName(domains[i]));
@@ -106,7 +106,7 @@ void end_guest(virConnectPtr connection, const VmId& vm) {
   if (!domain) return;
   const GuestState state = state_of(domain.get());
   if (state == GuestState::running)
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' runs, and is not to be discarded");
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is running and cannot be discarded");
   if (state == GuestState::paused && virDomainDestroy(domain.get()) < 0) {
     // The daemon discards one that was on its way in by itself when its connection closes.
     const virErrorPtr last = virGetLastError();
@@ -121,7 +121,7 @@ void remove_guest(virConnectPtr connection, const VmId& vm) {
   if (!domain) return;
   if (owes_pages(look_at(domain.get())))
     throw Error(Errc::hypervisor_failed,
-                "guest '" + vm.text + "' runs at its destination, and its last pages are " + "still here");
+                "guest '" + vm.text + "' is running on its destination, but its last pages are " + "still here");
   end_guest(connection, vm);
   if (virDomainIsPersistent(domain.get()) == 1 && virDomainUndefineFlags(domain.get(), undefine_flags) < 0 &&
       !last_is_no_domain())

@@ -78,9 +78,9 @@ bool is_leftover(const std::string& path, const std::optional<DiskRecord>& known
 void check_beneath(const Disk& disk, const VmId& vm) {
   for (const std::string& file : disk.beneath)
     if (std::error_code ignored; !fs::exists(file, ignored))
-      refuse(name_of(disk) + " rests on " + file +
-             ", which is missing here; put the same file there, or make the disk " + "whole first: virsh blockpull " +
-             vm.text + " " + disk.target + " --wait");
+      refuse(name_of(disk) + " has the backing file " + file +
+             ", which is missing here; put the same file on the destination, or flatten the disk " +
+             "first: virsh blockpull " + vm.text + " " + disk.target + " --wait");
 }
 
 // What the host itself has mounted, or built on, cannot be opened so.
@@ -91,19 +91,19 @@ void check_device(const Disk& disk, bool overwrite) {
   std::uint64_t size = 0;
   const bool told = ::ioctl(device, BLKGETSIZE64, &size) == 0;
   ::close(device);
-  if (!told) refuse(name_of(disk) + " is no block device here");
+  if (!told) refuse(name_of(disk) + " is not a block device here");
   if (Bytes(size) < disk.capacity)
-    refuse(name_of(disk) + " is too small here: " + to_string(Bytes(size)) + "; the guest's has " +
+    refuse(name_of(disk) + " is too small here: " + to_string(Bytes(size)) + "; expected at least " +
            to_string(disk.capacity));
   if (!overwrite)
-    refuse(name_of(disk) + " is another device here, and would be written over; say that it may be (--overwrite)");
+    refuse(name_of(disk) + " is a different device here and would be overwritten; allow that with --overwrite");
 }
 
 void check_remote_disks(const DomainFacts& facts) {
   for (const RemoteDisk& disk : facts.remote_disks)
     if (disk.use == DiskUse::own)
-      refuse("disk " + disk.target + " is " + disk.kind + ", and the source's agent is so old that it would copy it " +
-             "onto itself; leave out --copy-storage, or bring that agent up to date");
+      refuse("disk " + disk.target + " is " + disk.kind + ", and the source's agent is too old and would copy it " +
+             "onto itself; omit --copy-storage, or upgrade that agent");
 }
 
 }  // namespace
@@ -144,7 +144,7 @@ std::unique_ptr<SharedMarks> HostDisks::describe(virDomainPtr domain, DomainFact
   apply_choice(facts, options);
   const std::string inactive =
       text_of(virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_INACTIVE | VIR_DOMAIN_XML_MIGRATABLE));
-  if (inactive.empty()) throw_last(Errc::hypervisor_failed, "the guest's definition for its next start");
+  if (inactive.empty()) throw_last(Errc::hypervisor_failed, "reading the guest's persistent definition");
   description.pending_xml = pending_changes(description.xml, inactive);
   std::vector<Disk> all = identify_pending(virDomainGetConnect(domain), description.pending_xml);
   all.insert(all.begin(), facts.disks.begin(), facts.disks.end());
@@ -187,26 +187,27 @@ void HostDisks::check_place(const Disk& disk, const Description& offered, const 
                             const std::optional<DiskRecord>& known) const {
   const fs::path path(disk.path);
   if (!may_lie_at(path, options_.folders))
-    refuse(name_of(disk) + " may not travel: its folder is none of this host's libvirt.disk_folders");
+    refuse(name_of(disk) + " cannot be copied: its directory is not in this host's libvirt.disk_folders");
   if (disk.snapshots > 0 && disk.wish != DiskWish::copy)
-    refuse(name_of(disk) + " holds " + std::to_string(disk.snapshots) + " snapshots, which a copy has not; delete " +
-           "them, or say that they may stay behind (--copy-disk " + disk.target + ")");
+    refuse(name_of(disk) + " holds " + std::to_string(disk.snapshots) + " snapshots, which are not copied; delete " +
+           "them, or copy the disk without them (--copy-disk " + disk.target + ")");
   if (const auto user = user_of(path, users))
-    refuse(name_of(disk) + " belongs to guest '" + user->vm + "' here; give one of the two another path");
+    refuse(name_of(disk) + " belongs to guest '" + user->vm + "' here; change the path of one of the disks");
   std::error_code ignored;
   const bool exists = fs::exists(path, ignored);
   if (!disk.file) {
     if (!exists)
-      refuse(name_of(disk) + " is missing; make it with " + to_string(disk.capacity) + " before the guest comes");
+      refuse(name_of(disk) + " is missing; create it with size " + to_string(disk.capacity) +
+             " before migrating the guest");
     return check_device(disk, offered.overwrite);
   }
   if (!can_make(disk.format))
-    refuse(name_of(disk) + " cannot be made in format '" + disk.format + "'; raw or qcow2 could");
+    refuse(name_of(disk) + " cannot be created in format '" + disk.format + "'; expected raw or qcow2");
   if (!exists) return;
-  if (!fs::is_regular_file(path, ignored)) refuse(name_of(disk) + " is no file here");
+  if (!fs::is_regular_file(path, ignored)) refuse(name_of(disk) + " is not a regular file here");
   if (!offered.overwrite && !is_leftover(disk.path, known, boot_))
-    refuse("a file lies here in the place of " + name_of(disk) + ", and is not what this guest left when it went; " +
-           "remove it, or say that it may be written over (--overwrite)");
+    refuse("a file already exists here at the path of " + name_of(disk) +
+           " and is not an unchanged copy left by this guest; " + "remove it, or allow overwriting it (--overwrite)");
 }
 
 std::vector<Claim> HostDisks::claims_of_all() const {
@@ -227,7 +228,7 @@ void HostDisks::check_room(const std::vector<Disk>& coming) const {
   for (const Disk& disk : coming) {
     if (!disk.file) continue;
     Claim claim{name_of(disk), disk.path, needed(disk, options_.overcommit), taken(disk.path)};
-    if (!measure(claim)) refuse("the folder " + claim.path.parent_path().string() + " for a disk does not exist");
+    if (!measure(claim)) refuse("the disk directory " + claim.path.parent_path().string() + " does not exist");
     claims.push_back(std::move(claim));
   }
   for (Claim& claim : claims_of_all()) {
@@ -237,7 +238,7 @@ void HostDisks::check_room(const std::vector<Disk>& coming) const {
   const std::string objection = room_objection(claims, others, rooms);
   if (objection.empty()) return;
   refuse(objection +
-         (options_.overcommit ? "" : "; libvirt.overcommit of that agent takes no account of what disks may grow to"));
+         (options_.overcommit ? "" : "; set libvirt.overcommit on that agent to ignore future disk growth"));
 }
 
 bool HostDisks::has_pending_disk(virConnectPtr connection, const Description& offered,
@@ -279,7 +280,7 @@ std::string HostDisks::approve_pending(virConnectPtr connection, const Descripti
 Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Description& offered, bool copies_all) {
   const std::lock_guard one_after_another(taking_in_);
   const DomainFacts facts = read_domain(offered.xml).value();
-  if (!is_uuid(facts.uuid)) refuse("guest '" + vm.text + "' comes without a UUID");
+  if (!is_uuid(facts.uuid)) refuse("guest '" + vm.text + "' was offered without a UUID");
   if (!offered.destination_decides && copies_all) check_remote_disks(facts);
   const std::vector<DiskUser> users = disk_users(connection);
   const std::optional<DiskRecord> known = records_.find(facts.uuid);
@@ -295,7 +296,7 @@ Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Des
     if (verdict.fate == Fate::ejected) agreed.eject.push_back(disk.target);
     if (verdict.fate != Fate::ejected) check_beneath(disk, vm);
     if (verdict.fate == Fate::stays && disk.use == DiskUse::own && is_leftover(disk.path, known, boot_))
-      refuse(name_of(disk) + " is here as the guest left it when it went, and has to travel (--copy-disk " +
+      refuse(name_of(disk) + " is a stale copy from an earlier migration and must be copied again (--copy-disk " +
              disk.target + ")");
     if (verdict.fate != Fate::travels) continue;
     check_place(disk, offered, users, known);

@@ -23,8 +23,8 @@ std::optional<Waiting> read(const std::filesystem::path& path) {
 
 void start_with_host(virDomainPtr domain, bool it_does) {
   if (virDomainSetAutostart(domain, it_does ? 1 : 0) < 0)
-    throw_last(Errc::hypervisor_failed, it_does ? "having a guest start with its host"
-                                                : "having a guest that leaves start no more with its host");
+    throw_last(Errc::hypervisor_failed,
+               it_does ? "enabling autostart for a guest" : "disabling autostart for an outgoing guest");
 }
 
 }  // namespace
@@ -33,7 +33,7 @@ HostStart::HostStart(std::filesystem::path folder, std::string boot)
     : folder_(std::move(folder)), boot_(std::move(boot)) {
   std::error_code failed;
   std::filesystem::create_directories(folder_, failed);
-  if (failed) throw Error(Errc::storage_failed, "making the folder " + folder_.string() + ": " + failed.message());
+  if (failed) throw Error(Errc::storage_failed, "creating directory " + folder_.string() + ": " + failed.message());
 }
 
 void HostStart::suspend(virConnectPtr connection, const VmId& vm) const {
@@ -60,7 +60,7 @@ void HostStart::settle(virConnectPtr connection, const VmId& vm) const {
   start_with_host(domain.get(), true);
   if (guest->boot != boot_ && state_of(domain.get()) == migration::GuestState::absent &&
       virDomainCreate(domain.get()) < 0)
-    throw_last(Errc::hypervisor_failed, "starting guest '" + vm.text + "' with its host");
+    throw_last(Errc::hypervisor_failed, "autostarting guest '" + vm.text + "'");
   remove_file(path);
 }
 

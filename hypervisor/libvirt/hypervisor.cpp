@@ -177,8 +177,9 @@ Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
   Leaving leaving = co_await calls_.run(ask);
   std::string text = to_text(leaving.description);
   if (text.size() > GuestOffer::description_max)
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is described in " + std::to_string(text.size()) +
-                                             " bytes; the most is " + std::to_string(GuestOffer::description_max));
+    throw Error(Errc::hypervisor_failed, "the description of guest '" + vm.text + "' has " +
+                                             std::to_string(text.size()) + " bytes; the maximum is " +
+                                             std::to_string(GuestOffer::description_max));
   leaving_[vm] = std::move(leaving);
   refused_.erase(vm);  // the one that is here leaves
   GuestOffer offer{guest, options, std::move(text)};
@@ -195,19 +196,19 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     co_await wait_until_broken(vm);
   }
   if (departures_.contains(vm))
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is on its way out already");
+    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is already being migrated");
   const auto described = leaving_.extract(vm);
-  if (described.empty()) throw Error(Errc::internal, "guest '" + vm.text + "' leaves without having been described");
+  if (described.empty())
+    throw Error(Errc::internal, "the migration of guest '" + vm.text + "' started before the guest was described");
   const Paths paths(config_.runtime, described.mapped().description.token);
   const auto agree = [vm, leaving = described.mapped(), options, this](virConnectPtr connection) {
     if (options.recover) return Agreement{};  // its disks are there
     if (const auto mark = leaving.marks->missing(); !mark.empty())
-      throw Error(Errc::hypervisor_failed, mark.string() + " was removed while the other host was to look for it");
+      throw Error(Errc::hypervisor_failed, mark.string() + " was removed during the shared storage check");
     Agreement agreed = settle(leaving.description.disks, options.agreed);
     agreed.zstd = agreed.zstd && options.compress && knows_zstd(connection);
     if (options.disks.sync_writes && !agreed.copy.empty() && !lets_writes_wait(options.agreed))
-      throw Error(Errc::refused,
-                  "the destination's agent is too old for --sync-writes; bring it up to date, or leave that out");
+      throw Error(Errc::refused, "the destination's agent is too old for --sync-writes; upgrade it, or omit the flag");
     disks_.leaves(connection, vm, leaving.description.disks, agreed);
     host_start_.suspend(connection, vm);  // while it moves libvirt changes nothing of it
     leaving.marks->remove();
@@ -220,8 +221,8 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
                      {{"vm", vm.text},
                       {"percent", steps.first},
                       {"reason",
-                       "libvirt has no upper limit for QEMU's throttling: it begins there when the guest writes faster "
-                       "than the path carries, and may rise by 1 % for each two rounds that gain nothing"}});
+                       "libvirt cannot cap QEMU's auto-converge: throttling starts at the limit when the dirty rate "
+                       "exceeds the path's throughput, and may rise by 1 % for every two rounds without progress"}});
   auto departure =
       std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths, described.mapped().qemu);
   departure->start(scope_, pipes);
@@ -317,7 +318,7 @@ Task<void> LibvirtHypervisor::go_on(VmId vm) {
   const auto begin = [vm](virConnectPtr connection) { return let_run(connection, vm); };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot)
-    throw Error(Errc::hypervisor_failed, "letting guest '" + vm.text + "' run: " + start.why);
+    throw Error(Errc::hypervisor_failed, "resuming guest '" + vm.text + "': " + start.why);
   if (start.outcome == Start::Outcome::never && !start.defined) throw Error(Errc::not_found, "guest '" + vm.text + "'");
 }
 
@@ -346,9 +347,9 @@ Task<void> LibvirtHypervisor::resume_left(VmId vm, std::shared_ptr<Departure> de
   const auto begin = [vm](virConnectPtr connection) { return let_run(connection, vm); };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot)
-    throw Error(Errc::hypervisor_failed, "letting guest '" + vm.text + "' run: " + start.why);
+    throw Error(Errc::hypervisor_failed, "resuming guest '" + vm.text + "': " + start.why);
   if (start.outcome != Start::Outcome::runs)
-    throw Error(Errc::not_found, "guest '" + vm.text + "' was ended on this host while it was being moved");
+    throw Error(Errc::not_found, "guest '" + vm.text + "' was destroyed on this host during its migration");
 }
 
 // A loaded guest is defined and outlives its connection to the daemon; one that is being loaded goes with that. What
@@ -426,8 +427,7 @@ Task<void> LibvirtHypervisor::wait_until_broken(VmId vm) {
     const bool broke = co_await calls_.insist(platform_, ask);
     if (broke) co_return;
     if (platform_.now() > deadline)
-      throw Error(Errc::hypervisor_failed,
-                  "guest '" + vm.text + "' has no post-copy migration that broke, and could go on");
+      throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' has no interrupted post-copy migration to resume");
     co_await platform::sleep_for(platform_, look_again);
   }
 }

@@ -45,7 +45,8 @@ void make_image(const Disk& disk) {
   std::string said;
   if (const int status = run_command(command.data(), said); status != 0)
     throw Error(Errc::refused, "disk " + disk.target + " (" + disk.path +
-                                   ") is missing, and qemu-img could not make it" + (said.empty() ? "" : ": " + said));
+                                   ") is missing, and qemu-img could not create it" +
+                                   (said.empty() ? "" : ": " + said));
 }
 
 }  // namespace dwcp::libvirt

@@ -115,7 +115,7 @@ std::filesystem::path Landing::raw_file_of(const std::string& served_as) {
     if (disk.target == target)  // a hole in an encrypted image does not read as zeros
       return disk.file && disk.format == "raw" && !is_encrypted(disk) ? disk.path : "";
   platform_.record("libvirt.disk_not_sparse",
-                   {{"vm", vm_.text}, {"disk", served_as}, {"reason", "it is none of those that are to arrive"}});
+                   {{"vm", vm_.text}, {"disk", served_as}, {"reason", "it is not one of the expected disks"}});
   return {};
 }
 
@@ -127,7 +127,8 @@ Task<std::shared_ptr<Socket>> Landing::connect_to_qemu(std::filesystem::path pat
     co_return socket;
   } catch (const Error& error) {
     // The source's QEMU is connected to its agent, and notices nothing.
-    if (tunnel_) tunnel_->in_vain("the QEMU for guest '" + vm_.text + "' takes no connection: " + error.detail());
+    if (tunnel_)
+      tunnel_->in_vain("the QEMU for guest '" + vm_.text + "' does not accept connections: " + error.detail());
     throw;
   }
 }
@@ -207,7 +208,7 @@ Task<std::string> Landing::start_paused() {
   const auto begin = [vm = vm_](virConnectPtr connection) { return libvirt::let_run(connection, vm); };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot) co_return start.why;
-  if (start.outcome == Start::Outcome::never) co_return "its QEMU ended before guest '" + vm_.text + "' ran";
+  if (start.outcome == Start::Outcome::never) co_return "its QEMU exited before guest '" + vm_.text + "' ran";
   if (start.outcome == Start::Outcome::ended)
     platform_.record("libvirt.guest_ended", {{"vm", vm_.text}, {"reason", start.why}});
   paths_.remove();
@@ -225,7 +226,7 @@ Task<std::string> Landing::start_in_post_copy() {
     if (state == migration::GuestState::running) break;
     if (answered) {
       const auto& answer = tunnel_->answer();
-      co_return answer && answer->failed ? answer->message : "libvirt could not let guest '" + vm_.text + "' run";
+      co_return answer && answer->failed ? answer->message : "libvirt could not resume guest '" + vm_.text + "'";
     }
     co_await platform::sleep_for(platform_, state_again);
   }

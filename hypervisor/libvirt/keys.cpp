@@ -8,21 +8,21 @@ DWCP_TABLE(libvirt::Config) {
   using libvirt::Config;
   static const auto table =
       ObjectTable<Config>("libvirt", "The hypervisor of this host.")
-          .optional("uri", &Config::uri, "Of the host's own daemon.")
+          .optional("uri", &Config::uri, "URI of the local libvirt daemon.")
           .optional("socket", &Config::socket,
-                    "The daemon's socket for full access; virtqemud's or libvirtd's usual place when left out.")
+                    "The daemon's read-write socket. Default: the standard path of virtqemud or libvirtd.")
           .optional("runtime", &Config::runtime,
-                    "Folder of the sockets between QEMU and the agent; QEMU's user must be able to enter it. Made when "
-                    "it is not there.")
+                    "Directory for the sockets between QEMU and the agent. Must be accessible to QEMU's user. Created "
+                    "if missing.")
           .optional("disk_folders", &Config::disk_folders,
-                    "Where disks that travel with a guest may lie, or below: only there are they made, or written "
-                    "over; other hosts say which.")
+                    "Directories, including their subdirectories, in which storage migration may create or overwrite "
+                    "disks. The source host chooses the paths.")
           .optional("set_clock", &Config::set_clock,
-                    "Set the clock of a guest that came, by its guest agent: it is behind by as long as the guest "
-                    "stood still. Without an agent in the guest nothing happens.")
+                    "Set a migrated guest's clock through its guest agent, because the clock lags by the downtime. Has "
+                    "no effect without a guest agent.")
           .optional("overcommit", &Config::overcommit,
-                    "Take guests whose disks may grow beyond the room that is left. When none is left, guests of this "
-                    "host stop with I/O errors.");
+                    "Accept guests whose disks may outgrow the free disk space. If space runs out, guests on this host "
+                    "stop with I/O errors.");
   return table;
 }
 

@@ -27,7 +27,7 @@ void update_drive(virDomainPtr domain, const std::string& drive, const std::stri
 std::vector<std::string> media_in(virDomainPtr domain, const std::vector<std::string>& targets) {
   if (targets.empty()) return {};
   char* raw = virDomainGetXMLDesc(domain, 0);
-  if (!raw) throw_last(Errc::hypervisor_failed, "the guest's drives");
+  if (!raw) throw_last(Errc::hypervisor_failed, "listing the guest's drives");
   pugi::xml_document document;
   document.load_string(raw);
   std::free(raw);
@@ -51,9 +51,9 @@ void take_out(virDomainPtr domain, const std::string& drive) {
   document.load_string(drive.c_str());
   update_drive(
       domain, without_medium(drive),
-      "taking the medium out of drive " + target_of(document.child("disk")) + " (unmount it within the guest)");
+      "ejecting the medium from drive " + target_of(document.child("disk")) + " (unmount it within the guest)");
 }
 
-void put_in(virDomainPtr domain, const std::string& drive) { update_drive(domain, drive, "putting a medium back"); }
+void put_in(virDomainPtr domain, const std::string& drive) { update_drive(domain, drive, "reinserting a medium"); }
 
 }  // namespace dwcp::libvirt

@@ -24,7 +24,7 @@ struct Parameters {
   Parameters(const Parameters&) = delete;
   Parameters& operator=(const Parameters&) = delete;
   static void check(int added) {
-    if (added < 0) throw_last(Errc::internal, "a parameter of the migration");
+    if (added < 0) throw_last(Errc::internal, "setting a migration parameter");
   }
 };
 

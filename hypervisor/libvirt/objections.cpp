@@ -90,8 +90,8 @@ std::string display_objection(const std::vector<Display>& displays, const std::v
     if (is_everywhere(display.address) || !is_numeric(display.address)) continue;
     if (std::find(own.begin(), own.end(), display.address) != own.end()) continue;
     return "the guest's " + display.type + " display listens on " + display.address +
-           ", which is no address of this host; let it listen on 127.0.0.1 or 0.0.0.0 (virsh edit), and start the " +
-           "guest anew";
+           ", which is not an address of this host; change it to 127.0.0.1 or 0.0.0.0 (virsh edit) and restart the " +
+           "guest";
   }
   return {};
 }

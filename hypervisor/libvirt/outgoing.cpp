@@ -159,7 +159,7 @@ Task<void> Departure::write_behind(std::shared_ptr<WriteBehindPipe> disk) {
 }
 
 void Departure::check_ended() {
-  if (called_off_) throw Error(Errc::cancelled, "the migration of guest '" + vm_.text + "' was called off");
+  if (called_off_) throw Error(Errc::cancelled, "the migration of guest '" + vm_.text + "' was cancelled");
   if (!call_.ended() || call_.failure().empty()) return;
   // Of a write that failed after it was answered libvirt knows only that the connection broke.
   for (const auto& disk : written_behind_)
@@ -182,7 +182,8 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
     const bool stopped = co_await look();
     if (stopped) break;
     if (platform_.now() > deadline)
-      throw Error(Errc::hypervisor_failed, "QEMU closed the stream of guest '" + vm_.text + "', which still runs");
+      throw Error(Errc::hypervisor_failed,
+                  "QEMU closed the stream of guest '" + vm_.text + "', which is still running");
     co_await changed_.wait_until(platform_.now() + look_every);
   }
   at_rest_ = true;
@@ -206,7 +207,7 @@ Task<void> Departure::switch_to_post_copy() {
   if (stop_.is_asked()) co_return;  // next to nothing is left, and the migration completes without
   const auto begin = [vm = vm_](virConnectPtr connection) {
     const Domain domain = must_find(connection, vm);
-    if (virDomainMigrateStartPostCopy(domain.get(), 0) < 0) throw_last(Errc::hypervisor_failed, "beginning post-copy");
+    if (virDomainMigrateStartPostCopy(domain.get(), 0) < 0) throw_last(Errc::hypervisor_failed, "starting post-copy");
   };
   const auto has_begun = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).owes_pages; };
   const TimePoint before = platform_.now();
@@ -272,7 +273,7 @@ Task<void> Departure::call_off() {
   if (!call_.ended() && !at_rest()) co_await calls_.insist(platform_, abort);
   close_sockets();
   const bool ended = co_await has_ended_by(platform_.now() + call_off_patience);
-  if (!ended) throw Error(Errc::hypervisor_failed, "libvirt does not end the migration of guest '" + vm_.text + "'");
+  if (!ended) throw Error(Errc::hypervisor_failed, "libvirt did not end the migration of guest '" + vm_.text + "'");
   paths_.remove();
 }
 
@@ -280,7 +281,7 @@ Task<void> Departure::let_go() {
   close_sockets();
   const bool ended = co_await has_ended_by(platform_.now() + call_off_patience);
   if (!ended)
-    throw Error(Errc::hypervisor_failed, "libvirt does not end the broken migration of guest '" + vm_.text + "'");
+    throw Error(Errc::hypervisor_failed, "libvirt did not end the interrupted migration of guest '" + vm_.text + "'");
   paths_.remove();
 }
 

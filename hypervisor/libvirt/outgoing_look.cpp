@@ -73,7 +73,7 @@ JobSight see(virConnectPtr connection, const VmId& vm, const std::vector<std::st
   sight.status.disk_total = Bytes(stats[VIR_DOMAIN_JOB_DISK_TOTAL]);
   sight.status.disk_copied = Bytes(stats[VIR_DOMAIN_JOB_DISK_PROCESSED]);
   if (sight.copying && set_downtime_ms > 0 && virDomainMigrateSetMaxDowntime(domain.get(), set_downtime_ms, 0) < 0)
-    throw_last(Errc::hypervisor_failed, "the downtime of the migration");
+    throw_last(Errc::hypervisor_failed, "setting the migration's downtime limit");
   if (sight.copying && sight.running) see_copies(domain.get(), disks, sight.status);
   return sight;
 }
@@ -149,7 +149,7 @@ Task<void> Departure::suspend() {
     const Domain domain = must_find(connection, vm);
     if (virDomainSuspend(domain.get()) == 0) return;
     if (state_of(domain.get()) == migration::GuestState::paused) return;
-    throw_last(Errc::hypervisor_failed, "stopping the guest");
+    throw_last(Errc::hypervisor_failed, "pausing the guest");
   };
   try {
     co_await calls_.run(stop);

@@ -28,8 +28,8 @@ struct Paths {
     make();
     std::filesystem::permissions(folder, std::filesystem::perms(0700));
     if (qemu.user != geteuid() && chown(folder.c_str(), qemu.user, qemu.group) != 0)
-      throw Error(Errc::hypervisor_failed,
-                  "the folder " + folder.string() + " cannot be given to QEMU's user " + std::to_string(qemu.user));
+      throw Error(Errc::hypervisor_failed, "cannot change the owner of directory " + folder.string() +
+                                               " to QEMU's user " + std::to_string(qemu.user));
   }
   void remove() const {
     std::error_code ignored;

@@ -8,14 +8,14 @@ namespace dwcp::libvirt {
 ProcessorTimes processor_times(virConnectPtr connection) {
   ProcessorTimes times;
   virNodeInfo info{};
-  if (virNodeGetInfo(connection, &info) < 0) throw_last(Errc::hypervisor_failed, "this host's processors");
+  if (virNodeGetInfo(connection, &info) < 0) throw_last(Errc::hypervisor_failed, "reading this host's CPU count");
   times.processors = info.cpus;
   int count = 0;
   if (virNodeGetCPUStats(connection, VIR_NODE_CPU_STATS_ALL_CPUS, nullptr, &count, 0) < 0)
-    throw_last(Errc::hypervisor_failed, "how busy this host's processors are");
+    throw_last(Errc::hypervisor_failed, "reading this host's CPU load");
   std::vector<virNodeCPUStats> stats(static_cast<std::size_t>(count));
   if (virNodeGetCPUStats(connection, VIR_NODE_CPU_STATS_ALL_CPUS, stats.data(), &count, 0) < 0)
-    throw_last(Errc::hypervisor_failed, "how busy this host's processors are");
+    throw_last(Errc::hypervisor_failed, "reading this host's CPU load");
   for (const virNodeCPUStats& one : stats) {
     const std::string_view field = one.field;
     const std::chrono::nanoseconds time(static_cast<std::int64_t>(one.value));

@@ -98,7 +98,7 @@ unsigned long qemu_version_of(virConnectPtr connection, const VmId& vm) {
     if (const auto version = version_in(program)) return *version;
   }
   unsigned long version = 0;
-  if (virConnectGetVersion(connection, &version) < 0) throw_last(Errc::hypervisor_failed, "QEMU's version");
+  if (virConnectGetVersion(connection, &version) < 0) throw_last(Errc::hypervisor_failed, "reading QEMU's version");
   return version;
 }
 

@@ -28,18 +28,19 @@ std::string network_of_disk(const Disk& disk) {
 }
 
 std::string tie_of(const std::string& vm, const DomainFacts& facts, const NetworkOf& network_of) {
-  if (!facts.immobile.empty()) return "guest '" + vm + "' holds " + facts.immobile.front();
+  if (!facts.immobile.empty()) return "guest '" + vm + "' uses " + facts.immobile.front();
   for (const RemoteDisk& disk : facts.remote_disks)
     if (disk.kind.ends_with(" storage"))  // a device of the host's that QEMU drives by itself
-      return "disk " + disk.target + " of guest '" + vm + "' is " + disk.kind + " of this host alone";
+      return "disk " + disk.target + " of guest '" + vm + "' is " + disk.kind + " local to this host";
   for (const Disk& disk : facts.disks) {
     if (is_medium(disk)) continue;
-    const std::string right = "; storage that other hosts reach under the same path, too, would be right";
+    const std::string right = "; use shared storage that has the same path on the other hosts";
     if (network_of(disk).empty())
-      return name_of(disk) + " of guest '" + vm + "' lies in this host alone, as far as can be seen" + right;
+      return name_of(disk) + " of guest '" + vm + "' appears to be on local storage" + right;
     for (const std::string& file : disk.beneath)
       if (Disk below{.path = file}; network_of(below).empty())
-        return name_of(disk) + " of guest '" + vm + "' rests on " + file + ", which lies in this host alone" + right;
+        return name_of(disk) + " of guest '" + vm + "' has the backing file " + file + ", which is on local storage" +
+               right;
   }
   return {};
 }
@@ -67,7 +68,7 @@ bool says_locked(int code, std::string_view why) {
 std::string definition_of(virConnectPtr connection, const VmId& vm) {
   const Domain domain = must_find(connection, vm);
   const std::string xml = text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
-  if (xml.empty()) throw_last(Errc::hypervisor_failed, "the definition of guest '" + vm.text + "'");
+  if (xml.empty()) throw_last(Errc::hypervisor_failed, "reading the definition of guest '" + vm.text + "'");
   DomainFacts facts = read_domain(xml).value();
   find_volumes(connection, facts);
   for (Disk& disk : facts.disks)
@@ -79,9 +80,8 @@ std::string definition_of(virConnectPtr connection, const VmId& vm) {
   int autostart = 0;
   if (virDomainGetAutostart(domain.get(), &autostart) == 0 && autostart != 0)
     refuse("guest '" + vm.text +
-           "' starts with its host, which may come back when the guest runs elsewhere; 'virsh "
-           "autostart --disable " +
-           vm.text + "' would be right: dwcp starts it again, where it belongs");
+           "' has autostart enabled and could run twice after a failover; run 'virsh autostart --disable " + vm.text +
+           "': dwcp restarts it on the host that owns it");
   return without_own_media(xml, network_of_disk);
 }
 
@@ -120,14 +120,14 @@ void start_anew(virConnectPtr connection, const VmId& vm, const std::string& def
   const std::string why = last && last->message ? last->message : "libvirt gave no reason";
   const bool locked = last && says_locked(last->code, why);
   if (virConnectIsAlive(connection) != 1)
-    throw Error(Errc::unreachable, "the libvirt daemon went away while it started guest '" + vm.text + "'");
+    throw Error(Errc::unreachable, "the libvirt daemon disconnected while starting guest '" + vm.text + "'");
   if (state_of(domain.get()) != GuestState::absent) return;  // an order before this one did it
   if (!before) virDomainUndefineFlags(domain.get(), undefine_flags);
   if (locked)
     throw Error(Errc::ownership_conflict,
                 "a disk of guest '" + vm.text +
-                    "' is locked: another host may still run the guest, or its file server has not noticed yet that "
-                    "that host is off; it is tried again until the lock is gone");
+                    "' is locked: another host may still be running the guest, or the file server has not yet noticed "
+                    "that the host is down; retrying until the lock is released");
   throw Error(Errc::hypervisor_failed, "starting guest '" + vm.text + "': " + why);
 }
 
@@ -135,7 +135,7 @@ void cut_off_guest(virConnectPtr connection, const VmId& vm) {
   const Domain domain = look_up(connection, vm);
   if (!domain || state_of(domain.get()) == GuestState::absent) return;
   if (virDomainDestroy(domain.get()) < 0 && state_of(domain.get()) != GuestState::absent)
-    throw_last(Errc::hypervisor_failed, "ending guest '" + vm.text + "'");
+    throw_last(Errc::hypervisor_failed, "destroying guest '" + vm.text + "'");
 }
 
 }  // namespace dwcp::libvirt

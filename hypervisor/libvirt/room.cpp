@@ -65,7 +65,7 @@ std::string room_objection(const std::vector<Claim>& coming, const std::vector<C
     if (sum.wanted + spoken_for <= room.left) continue;
     return sum.disks + " may grow by " + to_string(sum.wanted) + "; " + claim.path.parent_path().string() + " has " +
            to_string(room.left) + " left, of which " + to_string(kept_free(room.size)) + " are kept free" +
-           (sum.promised.value > 0 ? " and " + to_string(sum.promised) + " belong to guests on their way here" : "");
+           (sum.promised.value > 0 ? " and " + to_string(sum.promised) + " are reserved for incoming guests" : "");
   }
   return {};
 }

@@ -25,9 +25,8 @@ Result<std::optional<ByteVector>> RpcSplitter::next() {
   if (pending_.size() < length_size) return std::optional<ByteVector>();
   const auto length = load_be<std::uint32_t>(pending_.data());
   if (length < header_size || length > rpc_frame_max)
-    return Failure(Errc::protocol_error, "a libvirt message of " + std::to_string(length) + " bytes; " +
-                                             std::to_string(header_size) + " to " + std::to_string(rpc_frame_max) +
-                                             " would be right");
+    return Failure(Errc::protocol_error, "a libvirt message of " + std::to_string(length) + " bytes; expected " +
+                                             std::to_string(header_size) + " to " + std::to_string(rpc_frame_max));
   if (pending_.size() < length) return std::optional<ByteVector>();
   ByteVector frame(pending_.begin(), pending_.begin() + length);
   pending_.erase(pending_.begin(), pending_.begin() + length);

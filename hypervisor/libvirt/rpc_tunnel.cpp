@@ -140,7 +140,7 @@ Task<void> RpcTunnel::pass_answer(ByteVector frame) {
 }
 
 std::string RpcTunnel::why(const std::string& ended) const {
-  return refused_.empty() ? ended : ended + "; its libvirt said before: " + refused_;
+  return refused_.empty() ? ended : ended + "; earlier libvirt error: " + refused_;
 }
 
 Task<void> RpcTunnel::to_daemon(ByteVector frame) {
@@ -168,7 +168,7 @@ Task<void> RpcTunnel::watch() {
 
 Task<void> RpcTunnel::finish_called() {
   while (!finish_serial_) {
-    if (given_up_) throw Error(Errc::hypervisor_failed, why("the source's libvirt gave the migration up"));
+    if (given_up_) throw Error(Errc::hypervisor_failed, why("the source's libvirt aborted the migration"));
     if (ended_ || pipe_broken_) throw Error(Errc::hypervisor_failed, why(why_ended_));
     if (!in_vain_.empty()) throw Error(Errc::hypervisor_failed, why(in_vain_));
     co_await changed_.wait();

@@ -38,8 +38,7 @@ void check_peer(Socket& socket, const std::filesystem::path& path, const std::op
       may_speak(peer.pid, peer.uid, guest))
     return;
   throw Error(Errc::untrusted, "process " + std::to_string(peer.pid) + " of user " + std::to_string(peer.uid) +
-                                   " is at the other end of " + path.string() +
-                                   "; the guest's own QEMU would be right");
+                                   " is at the other end of " + path.string() + "; expected the guest's own QEMU");
 }
 
 SocketListener::SocketListener(platform::Platform& platform, std::filesystem::path path,
@@ -52,7 +51,7 @@ SocketListener::SocketListener(platform::Platform& platform, std::filesystem::pa
     acceptor_.bind(asio::local::stream_protocol::endpoint(path_.string()));
     std::filesystem::permissions(path_, std::filesystem::perms(0600));
     if (guest_ && guest_->user != geteuid() && chown(path_.c_str(), guest_->user, guest_->group) != 0)
-      throw std::system_error(errno, std::generic_category(), "giving it to QEMU's user");
+      throw std::system_error(errno, std::generic_category(), "changing its owner to QEMU's user");
     acceptor_.listen(backlog);
   } catch (const std::exception& error) {
     throw Error(Errc::hypervisor_failed, "the socket " + path_.string() + ": " + error.what());
@@ -123,7 +122,7 @@ std::filesystem::path daemon_socket(const Config& config) {
   if (!config.socket.empty()) return config.socket;
   for (const char* usual : {"/run/libvirt/virtqemud-sock", "/run/libvirt/libvirt-sock"})
     if (std::filesystem::exists(usual)) return usual;
-  throw Error(Errc::unreachable, "no libvirt daemon listens in /run/libvirt; name its socket in libvirt.socket");
+  throw Error(Errc::unreachable, "no libvirt daemon is listening in /run/libvirt; set libvirt.socket to its socket");
 }
 
 }  // namespace dwcp::libvirt

@@ -56,7 +56,7 @@ std::string socket_in(const std::string& uri) {
 Result<std::string> uri_of_daemon(const std::string& uri, const std::string& socket) {
   if (uri.find(":///") == std::string::npos)
     return Failure(Errc::bad_configuration,
-                   "libvirt.uri is '" + uri + "'; that of this host's own daemon would be right, as qemu:///system");
+                   "libvirt.uri is '" + uri + "'; expected the URI of the local daemon, such as qemu:///system");
   if (socket.empty() || !socket_in(uri).empty()) return uri;
   const char* join = uri.find('?') == std::string::npos ? "?" : (uri.ends_with('?') || uri.ends_with('&') ? "" : "&");
   return uri + join + std::string(socket_key) + escaped(socket);

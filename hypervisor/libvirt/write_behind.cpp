@@ -172,7 +172,7 @@ void WriteBehind::from_server(ByteSpan bytes) {
     const Gathered gathered = gather(reply_, bytes, size_of_reply);
     if (gathered == Gathered::whole) take_reply();
     if (gathered != Gathered::not_understood) continue;
-    if (!settled()) throw Error(Errc::protocol_error, "the destination answers a disk's writes by something unknown");
+    if (!settled()) throw Error(Errc::protocol_error, "the destination sent an unknown reply to a disk write");
     end();
   }
   append(replies_, bytes);
@@ -185,7 +185,8 @@ void WriteBehind::take_reply() {
   if (magic == nbd::greeting_magic || magic == nbd::option_reply_magic || !is_own(cookie))
     return append(replies_, reply);
   const auto write = sent_.find(cookie);
-  if (write == sent_.end()) throw Error(Errc::protocol_error, "the destination answers a write that it was not sent");
+  if (write == sent_.end())
+    throw Error(Errc::protocol_error, "the destination acknowledged a write that was never sent");
   if (const std::error_code error = error_in(reply))
     throw Error(Errc::hypervisor_failed, "the destination could not write to the disk, at byte " +
                                              std::to_string(write->second.from) + ": " + error.message());

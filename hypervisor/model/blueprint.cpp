@@ -42,16 +42,16 @@ Blueprint::Blueprint(GuestConfig config)
 Result<std::shared_ptr<const Blueprint>> Blueprint::make(GuestConfig config) {
   const auto bad = [](std::string what) { return Failure(Errc::bad_value, "guest: " + std::move(what)); };
   if (config.memory.value == 0 || config.memory.value % page_size.value != 0)
-    return bad("memory " + std::to_string(config.memory.value) + " bytes; a multiple of 4096 would be right");
-  if (config.memory > qemu_stream::ram_max / 2) return bad("memory " + to_string(config.memory) + " is too much");
+    return bad("memory " + std::to_string(config.memory.value) + " bytes; expected a multiple of 4096");
+  if (config.memory > qemu_stream::ram_max / 2) return bad("memory " + to_string(config.memory) + " is too large");
   if (config.image.size() > config.memory.value)
     return bad("memory " + to_string(config.memory) + " is less than its image's " +
                to_string(Bytes(config.image.size())));
   if (!(config.changed > 0 && config.changed <= 1))
-    return bad("changed share " + std::to_string(config.changed) + "; within (0, 1] would be right");
-  if (config.vcpus == 0) return bad("0 vCPUs; at least 1 would be right");
+    return bad("changed share " + std::to_string(config.changed) + "; expected a value within (0, 1]");
+  if (config.vcpus == 0) return bad("0 vCPUs; expected at least 1");
   if (config.device_state > device_state_max)
-    return bad("device state " + to_string(config.device_state) + "; at most 256 MiB would be right");
+    return bad("device state " + to_string(config.device_state) + "; expected at most 256 MiB");
   if (auto ok = config.content.check(); !ok) return ok.error();
   if (config.writes)
     if (auto ok = config.writes->check(); !ok) return ok.error();

@@ -52,7 +52,7 @@ Result<DirtyTrace> DirtyTrace::parse(std::string_view bytes) {
     }
     const double seconds = (line.time - origin) * unit;
     if (!(seconds >= 0 && seconds <= trace_seconds_max))
-      return wrong_trace_line(line.number, "seconds from 0 to 1000000 would be right");
+      return wrong_trace_line(line.number, "expected seconds from 0 to 1000000");
     if (auto added = trace.add_interval(line.number, Duration(std::llround(seconds * 1e9))); !added)
       return added.error();
     times.push_back(line.time);
@@ -60,10 +60,9 @@ Result<DirtyTrace> DirtyTrace::parse(std::string_view bytes) {
   }
   if (trace.pages_.empty()) return Failure(Errc::bad_value, "no page was ever written");
   if (!lines.unit() && origin == 0 && looks_like_milliseconds(times))
-    return wrong_trace_line(
-        first_line,
-        "times are 100 s and more apart: are they milliseconds? A first line 'ms pages' in the file "
-        "says so, 's pages' that they are not");
+    return wrong_trace_line(first_line,
+                            "times are at least 100 s apart: are they milliseconds? Start the file with the line 'ms "
+                            "pages' for milliseconds or 's pages' for seconds");
   trace.end_intervals();
   return trace;
 }
@@ -72,7 +71,7 @@ Result<DirtyTrace> DirtyTrace::parse(std::string_view bytes) {
 Result<void> DirtyTrace::add_interval(std::size_t line, Duration at) {
   if (!intervals_.empty()) {
     const Duration before = intervals_.back().until;
-    if (at < before) return wrong_trace_line(line, "times must not go back");
+    if (at < before) return wrong_trace_line(line, "times must not decrease");
     if (at < before + interval_min) return {};
   }
   if (intervals_.size() == intervals_max)
@@ -85,9 +84,9 @@ Result<void> DirtyTrace::add_pages(TraceLines::Line& line) {
   for (std::string_view word = take_page_word(line); !word.empty(); word = take_page_word(line)) {
     const auto range = read_page_range(word);
     if (!range || range->first > page_number_max || range->more > page_number_max - range->first)
-      return wrong_trace_line(line.number, "pages as numbers below 2^31 or FIRST+MORE would be right");
+      return wrong_trace_line(line.number, "expected pages as numbers below 2^31 or FIRST+MORE");
     if (range->more >= pages_max || pages_.size() + range->more + 1 > pages_max)
-      return wrong_trace_line(line.number, "more than " + std::to_string(pages_max) + " pages in all");
+      return wrong_trace_line(line.number, "more than " + std::to_string(pages_max) + " pages in total");
     for (std::uint64_t i = 0; i <= range->more; ++i) pages_.push_back(static_cast<std::uint32_t>(range->first + i));
   }
   return {};

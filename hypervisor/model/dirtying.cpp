@@ -10,12 +10,13 @@ namespace dwcp::model {
 Result<void> DirtyProfile::check() const {
   const auto bad = [](std::string what) { return Failure(Errc::bad_value, "dirty profile: " + std::move(what)); };
   if (pattern == DirtyPattern::none) return {};
-  if ((pattern == DirtyPattern::trace) != static_cast<bool>(trace)) return bad("the pattern trace goes with a trace");
+  if ((pattern == DirtyPattern::trace) != static_cast<bool>(trace))
+    return bad("the pattern 'trace' and a trace must be given together");
   if (trace) return {};
-  if (period <= Duration(0)) return bad("period " + to_string(period) + "; more than 0 would be right");
-  if (!(burst > 0 && burst <= 1)) return bad("burst " + std::to_string(burst) + "; within (0, 1] would be right");
-  if (!(exponent >= 0 && exponent <= 4)) return bad("exponent " + std::to_string(exponent) + "; 0 to 4 would be right");
-  if (working_set < page_size) return bad("working set " + to_string(working_set) + "; at least a page would be right");
+  if (period <= Duration(0)) return bad("period " + to_string(period) + "; expected more than 0");
+  if (!(burst > 0 && burst <= 1)) return bad("burst " + std::to_string(burst) + "; expected a value within (0, 1]");
+  if (!(exponent >= 0 && exponent <= 4)) return bad("exponent " + std::to_string(exponent) + "; expected 0 to 4");
+  if (working_set < page_size) return bad("working set " + to_string(working_set) + "; expected at least one page");
   return {};
 }
 

@@ -17,12 +17,12 @@ Result<void> DiskConfig::check() const {
     return Failure(Errc::bad_value, "disk '" + name + "': " + std::move(what));
   };
   if (name.empty() || name.find_first_of(" =") != std::string::npos)
-    return bad("a name such as vda, without blanks and '=', would be right");
+    return bad("expected a name such as vda, without spaces or '='");
   if (size.value == 0 || size > size_max)
-    return bad("size " + to_string(size) + "; above 0 and at most " + to_string(size_max) + " would be right");
-  if (!(filled >= 0 && filled <= 1)) return bad("filled " + std::to_string(filled) + "; 0 to 1 would be right");
+    return bad("size " + to_string(size) + "; expected more than 0 and at most " + to_string(size_max));
+  if (!(filled >= 0 && filled <= 1)) return bad("filled " + std::to_string(filled) + "; expected 0 to 1");
   if (!(writes >= 0 && writes <= 1e6))
-    return bad(std::to_string(writes) + " writes a second; 0 to 1,000,000 would be right");
+    return bad(std::to_string(writes) + " writes per second; expected 0 to 1,000,000");
   return {};
 }
 

@@ -120,7 +120,7 @@ Task<void> DiskMirror::hear_receipts() {
   while (!handed_over_) {
     const auto receipt = co_await hear(*pipe_, 0);
     if (!receipt || receipt->saying != Saying::receipt || asked_.empty())
-      throw Error(Errc::hypervisor_failed, "the destination gave the disks up");
+      throw Error(Errc::hypervisor_failed, "the destination aborted the disk copy");
     const auto [kind, size] = asked_.front();
     asked_.pop_front();
     unconfirmed_ -= size;
@@ -153,7 +153,7 @@ Task<void> DiskMirror::wait_for(const bool& what) {
   const auto self = shared_from_this();
   while (!what) {
     if (failure_) throw Error(*failure_);
-    if (cancelled_) throw Error(Errc::cancelled, "the migration was given up");
+    if (cancelled_) throw Error(Errc::cancelled, "the migration was aborted");
     co_await changed_.wait();
   }
 }
@@ -189,11 +189,11 @@ Task<void> take_disks(std::shared_ptr<const Blueprint> blueprint, std::vector<st
     head.number = fields.get<std::uint32_t>();
     if (message->saying != Saying::block || !fields.ok() || head.disk >= disks.size() ||
         head.block >= disks[head.disk].blocks() || fields.rest().size() != disks[head.disk].block().value)
-      throw Error(Errc::protocol_error, "a block came that no disk of the guest has");
+      throw Error(Errc::protocol_error, "received a block outside the guest's disks");
     for (ByteSpan rest = fields.rest(); !rest.empty(); rest = rest.subspan(contents_piece))
       if (std::memcmp(rest.data(), contents_of(head).data(), contents_piece) != 0)
         throw Error(Errc::protocol_error, "block " + std::to_string(head.block) + " of disk '" + disks[head.disk].name +
-                                              "' came otherwise than it was sent");
+                                              "' was corrupted in transit");
     images[head.disk]->write(head.block, head.number);
   }
 }

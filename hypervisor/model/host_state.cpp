@@ -28,7 +28,7 @@ VmId GuestHost::State::listed(const VmId& name, const std::string& uuid) const {
   if (fitting.empty() && uuid.empty()) throw Error(Errc::not_found, "no modelled guest is named '" + name.text + "'");
   throw Error(Errc::not_found, fitting.empty()
                                    ? "no modelled guest '" + name.text + "' has the UUID " + uuid
-                                   : "several modelled guests are named '" + name.text + "': a UUID would tell which");
+                                   : "several modelled guests are named '" + name.text + "': specify a UUID");
 }
 
 // ---- guests
@@ -55,9 +55,9 @@ void GuestHost::State::check_room(const VmId& listed) const {
   const Bytes needed = blueprint(listed)->memory();
   const VmId name = name_of(listed);
   if (residents.contains(name) || incoming.contains(name))
-    throw Error(Errc::already_exists, "guest '" + name.text + "' is on this host already");
+    throw Error(Errc::already_exists, "guest '" + name.text + "' is already on this host");
   if (const auto off = defined.find(name); off != defined.end() && off->second.listed != listed)
-    throw Error(Errc::already_exists, "another guest '" + name.text + "' is defined on this host, and off");
+    throw Error(Errc::already_exists, "another guest '" + name.text + "' is defined on this host and shut off");
   if (memory_used() + needed > options.memory)
     throw Error(Errc::hypervisor_failed, "guest '" + name.text + "' needs " + to_string(needed) + "; of " +
                                              to_string(options.memory) + " on this host " + to_string(memory_used()) +
@@ -109,7 +109,7 @@ void GuestHost::State::cancel_outgoing(const VmId& name, const std::shared_ptr<O
 
 void GuestHost::State::discard(const VmId& name) {
   if (state_of(name) == GuestState::running)
-    throw Error(Errc::hypervisor_failed, "guest '" + name.text + "' runs; only a paused one is discarded");
+    throw Error(Errc::hypervisor_failed, "guest '" + name.text + "' is running; only a paused guest can be discarded");
   if (const auto coming = incoming.find(name); coming != incoming.end()) drop_arrival(name, coming->second);
   defined.erase(name);
   const auto found = residents.find(name);

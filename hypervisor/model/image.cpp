@@ -21,7 +21,7 @@ Result<Slice> map_image(const std::filesystem::path& file) {
   struct stat status {};
   if (::fstat(descriptor, &status) != 0) return failure(Errc::storage_failed, std::generic_category().message(errno));
   const auto size = static_cast<std::size_t>(status.st_size);
-  if (!S_ISREG(status.st_mode) || size == 0) return failure(Errc::bad_value, "not a file with contents");
+  if (!S_ISREG(status.st_mode) || size == 0) return failure(Errc::bad_value, "empty or not a regular file");
   void* address = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, descriptor, 0);
   if (address == MAP_FAILED) return failure(Errc::storage_failed, std::generic_category().message(errno));
   std::shared_ptr<const void> owner(address, [size](const void* p) { ::munmap(const_cast<void*>(p), size); });

@@ -40,7 +40,7 @@ Papers parse_papers(const std::string& text, const std::vector<DiskConfig>& disk
     const std::size_t equals = std::min(word.find('='), word.size() - 1);
     const auto place = std::ranges::find(place_words, std::string_view(word).substr(equals + 1));
     if (place == place_words.end())
-      throw Error(Errc::hypervisor_failed, "'" + word + "' says nothing of a modelled guest's disk");
+      throw Error(Errc::hypervisor_failed, "'" + word + "' is not a valid description of a modelled disk");
     papers.disks[disk_named(word.substr(0, equals), disks)] = static_cast<DiskPlace>(place - place_words.begin());
   }
   return papers;
@@ -62,7 +62,7 @@ std::set<std::size_t> parse_agreement(const std::string& text, const std::vector
   std::string word;
   words >> word;
   if (word != agreement_head)
-    throw Error(Errc::hypervisor_failed, "'" + text + "' is no agreement of modelled hosts on disks");
+    throw Error(Errc::hypervisor_failed, "'" + text + "' is not a valid disk agreement between modelled hosts");
   std::set<std::size_t> travelling;
   while (words >> word) travelling.insert(disk_named(word, disks));
   return travelling;

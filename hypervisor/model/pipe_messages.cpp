@@ -32,8 +32,8 @@ Task<std::optional<PipeMessage>> hear(migration::Pipe& pipe, std::size_t body_ma
   if (!more) co_return std::nullopt;
   const auto length = load_le<std::uint32_t>(head.data() + 1);
   if (length > body_max)
-    throw Error(Errc::protocol_error, "a message of modelled hypervisors has " + std::to_string(length) +
-                                          " bytes; at most " + std::to_string(body_max) + " would be right");
+    throw Error(Errc::protocol_error, "a message between modelled hypervisors has " + std::to_string(length) +
+                                          " bytes; expected at most " + std::to_string(body_max));
   PipeMessage message;
   message.saying = static_cast<Saying>(head.front());
   message.body.resize(length);

@@ -116,18 +116,17 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
   const auto& giving = resident.giving;
   const bool given = giving && giving->given && !giving->served;
   if ((resident.outgoing && !resident.outgoing->ended()) || (giving && !(given && options.recover)))
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is being migrated already");
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is already being migrated");
   if (options.recover && !given)
-    throw Error(Errc::hypervisor_failed,
-                "guest '" + vm.text + "' did not leave by post-copy: nothing is to be resumed");
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' has no post-copy migration to resume");
   if (resident.late && resident.late->missing() > 0)
-    throw Error(Errc::hypervisor_failed, "the memory of guest '" + vm.text + "' is still on its way here");
+    throw Error(Errc::hypervisor_failed, "the memory of guest '" + vm.text + "' is still being received");
   std::shared_ptr<DiskMirror> mirror;
   const auto leaving = leaving_disks(resident, options);
   const bool all_travel = leaving.size() == resident.guest->disks().size();
   if (!leaving.empty() && !options.recover) {
     if (options.disks.sync_writes)
-      throw Error(Errc::refused, "a modelled guest's writes cannot wait for the destination; leave sync_writes out");
+      throw Error(Errc::refused, "modelled guests do not support synchronous writes; omit sync_writes");
     std::vector<std::size_t> disks(leaving.begin(), leaving.end());
     auto pipe = pipes.open(
         {.purpose = static_cast<std::uint8_t>(Purpose::disks), .urgent = false, .compress = false, .disk = true});
@@ -155,11 +154,11 @@ void GuestHost::Port::place_disks(State::Arrival& arrival, const migration::Gues
     const bool seen = state_->options.shared && state_->options.shared->contains(place);
     const DiskPlace said = papers.disks[i];
     if (said == DiskPlace::copy && seen)
-      throw Error(Errc::hypervisor_failed, who + "is seen by both hosts: it would be copied onto itself");
+      throw Error(Errc::hypervisor_failed, who + "is shared by both hosts: it would be copied onto itself");
     const bool stays = said == DiskPlace::keep || (said == DiskPlace::shared && seen);
-    if (stays && !seen) throw Error(Errc::hypervisor_failed, who + "is to stay where it is, which is not seen here");
+    if (stays && !seen) throw Error(Errc::hypervisor_failed, who + "is kept in place but is not accessible here");
     if (!stays && said != DiskPlace::copy && !offer.options.copy_disks)
-      throw Error(Errc::hypervisor_failed, who + "is not seen here, and is not to be copied");
+      throw Error(Errc::hypervisor_failed, who + "is not accessible here and was not selected for copying");
     arrival.images.push_back(stays ? state_->options.shared->at(place)
                                    : std::make_shared<DiskImage>(disks[i].blocks()));
     if (!stays) arrival.travelling.insert(i);
@@ -173,7 +172,7 @@ Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(
   if (offer.options.recover) {
     State::Resident& here = state_->resident(vm);
     if (!here.late || (!said.empty() && said != state_->uuid(here.listed)))
-      throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' waits for no pages here");
+      throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is not waiting for pages here");
     auto taker = std::make_shared<Taker>(state_, platform_, vm, here.late, true);
     spawn(vm, take_pipes(vm, nullptr, taker, 2, pipes));
     co_return std::make_unique<Recovery>(state_, vm, std::move(taker));
@@ -183,7 +182,7 @@ Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(
   const auto& blueprint = state_->blueprint(listed);
   if (offer.guest.memory != blueprint->memory())
     throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is offered with " + to_string(offer.guest.memory) +
-                                             " of memory; here it is known with " + to_string(blueprint->memory()));
+                                             " of memory; expected " + to_string(blueprint->memory()));
   auto arrival = std::make_shared<State::Arrival>();
   arrival->listed = listed;
   place_disks(*arrival, offer);
@@ -214,8 +213,8 @@ Task<void> GuestHost::Port::take_pipes(VmId vm, std::shared_ptr<State::Arrival> 
       spawn(vm, taker->take_urgent(pipe));
       spawn(vm, taker->ask());
     } else {
-      throw Error(Errc::protocol_error, "a pipe for purpose " + std::to_string(pipe->purpose()) +
-                                            " came, which guest '" + vm.text + "' has no use for");
+      throw Error(Errc::protocol_error,
+                  "unexpected pipe with purpose " + std::to_string(pipe->purpose()) + " for guest '" + vm.text + "'");
     }
   }
 }
@@ -231,12 +230,12 @@ void GuestHost::Port::let_run(const VmId& vm) {
   if (const auto off = state_->defined.find(vm); off != state_->defined.end() && off->second.was_let_run) return;
   State::Resident& resident = state_->resident(vm);
   if (resident.outgoing && !resident.outgoing->ended() && !resident.guest->running())
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is at its switchover; its stream is not at its end");
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is in switchover and its stream has not ended");
   if (resident.late && resident.late->missing() > 0 && resident.taker == nullptr) {
     if (resident.runs > 0)
       throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' needs pages that are still at its source");
     state_->discard(vm);  // all of it is at its source
-    throw Error(Errc::not_found, "guest '" + vm.text + "' never ran here, and its source's pages do not come any more");
+    throw Error(Errc::not_found, "guest '" + vm.text + "' never ran here, and its source has stopped sending pages");
   }
   state_->run(resident);
 }
@@ -250,7 +249,7 @@ Task<void> GuestHost::Port::discard(VmId vm) {
 Task<void> GuestHost::Port::switch_off(VmId vm) {
   co_await trouble_.before();
   if (state_->state_of(vm) == GuestState::running)
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' runs; only a paused one is switched off");
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is running; only a paused guest can be powered off");
   state_->end(vm);
   co_await trouble_.after();
 }

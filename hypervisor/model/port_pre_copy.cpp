@@ -14,7 +14,7 @@ GuestHost::Outgoing::~Outgoing() {
 GuestHost::State::Resident& GuestHost::Outgoing::resident() {
   const auto found = state_->residents.find(vm_);
   if (found == state_->residents.end() || found->second.outgoing != stream_)
-    throw Error(Errc::hypervisor_failed, "the migration of guest '" + vm_.text + "' is not under way any more");
+    throw Error(Errc::hypervisor_failed, "the migration of guest '" + vm_.text + "' is no longer in progress");
   return found->second;
 }
 
@@ -66,8 +66,7 @@ Task<void> GuestHost::Outgoing::allow_switchover(Bytes limit) {
 }
 
 Task<void> GuestHost::Outgoing::throttle(unsigned percent) {
-  if (percent > 99)
-    throw Error(Errc::bad_value, "throttle of " + std::to_string(percent) + " %; 0 to 99 would be right");
+  if (percent > 99) throw Error(Errc::bad_value, "throttle of " + std::to_string(percent) + " %; expected 0 to 99");
   resident().guest->throttle(state_->now(), percent);
   co_return;
 }
@@ -81,7 +80,7 @@ Task<void> GuestHost::Outgoing::emptied() { co_return co_await switch_to_post_co
 void GuestHost::Incoming::check_under_way() const {
   const auto found = state_->incoming.find(vm_);
   if (found == state_->incoming.end() || found->second != arrival_)
-    throw Error(Errc::hypervisor_failed, "guest '" + vm_.text + "' is not on its way in any more");
+    throw Error(Errc::hypervisor_failed, "guest '" + vm_.text + "' is no longer migrating to this host");
 }
 
 std::string GuestHost::Incoming::agreed() const {
@@ -91,7 +90,8 @@ std::string GuestHost::Incoming::agreed() const {
 
 Task<void> GuestHost::Incoming::write(ByteSpan stream) {
   check_under_way();
-  if (!arrival_->stream) throw Error(Errc::internal, "guest '" + vm_.text + "' comes by post-copy, without a stream");
+  if (!arrival_->stream)
+    throw Error(Errc::internal, "guest '" + vm_.text + "' is migrating by post-copy and has no stream");
   if (Result<void> taken = arrival_->stream->write(stream); !taken)
     throw Error(Errc::hypervisor_failed, "guest '" + vm_.text + "': " + taken.error().message());
   co_return;
@@ -111,9 +111,9 @@ Task<void> GuestHost::Incoming::finish() {
   co_await platform::sleep_for(platform_, state_->options.load_time);
   check_under_way();
   if (taker_ && taker_->failed())
-    throw Error(Errc::hypervisor_failed, "the pages of guest '" + vm_.text + "' do not come any more");
+    throw Error(Errc::hypervisor_failed, "the pages of guest '" + vm_.text + "' have stopped arriving");
   if (!arrival_->travelling.empty() && !arrival_->disks_here)
-    throw Error(Errc::hypervisor_failed, "the disks of guest '" + vm_.text + "' have not come");
+    throw Error(Errc::hypervisor_failed, "the disks of guest '" + vm_.text + "' have not arrived");
   IncomingStream::Loaded loaded = load();
   state_->incoming.erase(vm_);
   state_->defined.erase(vm_);

@@ -12,7 +12,7 @@ Task<std::string> GuestHost::Port::definition(VmId vm) {
   for (const GuestDisk& disk : resident.guest->disks())
     if (!state_->is_shared(resident.listed, disk))
       throw Error(Errc::refused, "disk '" + disk.config().name + "' of guest '" + vm.text +
-                                     "' lies in this host alone; storage that other hosts see, too, would be right");
+                                     "' is on local storage; use shared storage");
   std::string uuid = state_->uuid(resident.listed);
   co_await trouble_.after();
   co_return uuid;
@@ -35,7 +35,7 @@ void GuestHost::Port::start_now(const VmId& vm, const std::string& definition) {
   if (state_->find_listed(listed)) return;
   if (const std::string why = start_objection(listed); !why.empty()) throw Error(Errc::refused, why);
   if (state_->answers.locked)
-    throw Error(Errc::ownership_conflict, "another host still has the disks of guest '" + vm.text + "'");
+    throw Error(Errc::ownership_conflict, "another host still holds the disks of guest '" + vm.text + "'");
   if (!state_->answers.no_start.empty())
     throw Error(Errc::hypervisor_failed, "starting guest '" + vm.text + "': " + state_->answers.no_start);
   state_->check_room(listed);
@@ -48,7 +48,7 @@ std::string GuestHost::Port::start_objection(const VmId& listed) const {
   const std::string who = " of guest '" + state_->name_of(listed).text + "' ";
   for (const DiskConfig& disk : state_->blueprint(listed)->config().disks)
     if (!state_->options.shared || !state_->options.shared->contains({state_->uuid(listed), disk.name}))
-      return "disk '" + disk.name + "'" + who + "is not seen here";
+      return "disk '" + disk.name + "'" + who + "is not accessible here";
   const Bytes needed = state_->blueprint(listed)->memory(), all = state_->options.memory, used = state_->memory_used();
   if (needed + used <= all) return {};
   return to_string(needed) + who + "do not fit here: of " + to_string(all) + " " + to_string(used) + " are used";

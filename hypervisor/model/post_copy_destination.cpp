@@ -68,7 +68,7 @@ void GuestHost::Taker::take(ByteSpan pages) {
     const Frame frame(number & ~frame_is_zero);
     const ByteSpan page = (number & frame_is_zero) != 0 ? ByteSpan() : fields.get_bytes(page_size.value);
     if (!fields.ok() || frame.value >= late_->blueprint().frames())
-      throw Error(Errc::protocol_error, "a page came that guest '" + vm_.text + "' has not");
+      throw Error(Errc::protocol_error, "received a page outside the memory of guest '" + vm_.text + "'");
     if (!late_->take(frame, page)) state_->late_page_was_wrong(vm_, late_, frame);
   }
 }
@@ -78,7 +78,7 @@ void GuestHost::Taker::take_devices(ByteSpan body) {
   const auto length = fields.get<std::uint32_t>();
   auto to_come = decode_bits(fields.get_bytes(length), late_->missing_bits().size());
   if (!fields.ok() || !to_come || late_->has_devices())
-    throw Error(Errc::protocol_error, "the devices of guest '" + vm_.text + "' do not say which pages follow");
+    throw Error(Errc::protocol_error, "the device state of guest '" + vm_.text + "' does not list the remaining pages");
   Result<Remembered> remembered = late_->take_devices(fields.rest(), std::move(*to_come));
   if (!remembered) throw Error(remembered.error());
   remembered_ = std::move(*remembered);

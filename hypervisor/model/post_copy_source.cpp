@@ -49,7 +49,7 @@ GuestHost::Giver::Giver(std::shared_ptr<State> state, platform::Platform& platfo
 
 GuestHost::State::Resident& GuestHost::Giver::resident() {
   if (!state_->gives(vm_, giving_))
-    throw Error(Errc::hypervisor_failed, "the migration of guest '" + vm_.text + "' is not under way any more");
+    throw Error(Errc::hypervisor_failed, "the migration of guest '" + vm_.text + "' is no longer in progress");
   return state_->resident(vm_);
 }
 
@@ -145,7 +145,7 @@ Task<void> GuestHost::Giver::answer() {
       }
       if (message->saying == Saying::missing && recovering_) {
         auto missing = decode_bits(message->body, words);
-        if (!missing) throw Error(Errc::protocol_error, "the destination misses pages that the guest has not");
+        if (!missing) throw Error(Errc::protocol_error, "the destination requested pages outside the guest's memory");
         guest_->track(std::move(*missing));
         recovering_ = false;
         changed_.notify_all();
@@ -161,7 +161,7 @@ Task<void> GuestHost::Giver::answer() {
       const ByteVector body = pages.take();
       if (!body.empty()) co_await say(*urgent_, Saying::pages, body);
     }
-    throw Error(Errc::session_lost, "the destination ended the migration before its last page had come");
+    throw Error(Errc::session_lost, "the destination ended the migration before the last page arrived");
   } catch (const boost::system::system_error& error) {
     failed(error);
     throw;
@@ -229,8 +229,7 @@ Task<void> GuestHost::Given::allow_switchover(Bytes limit) {
 }
 
 Task<void> GuestHost::Given::throttle(unsigned percent) {
-  if (percent > 99)
-    throw Error(Errc::bad_value, "throttle of " + std::to_string(percent) + " %; 0 to 99 would be right");
+  if (percent > 99) throw Error(Errc::bad_value, "throttle of " + std::to_string(percent) + " %; expected 0 to 99");
   giver_->throttle(percent);
   co_return;
 }

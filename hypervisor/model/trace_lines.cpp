@@ -119,10 +119,10 @@ Result<std::optional<TraceLines::Line>> TraceLines::next() {
     Line next{number_, 0, line, !decimal_commas_};
     const char* const end = cell.data() + cell.size();
     if (const auto [rest, error] = std::from_chars(cell.data(), end, next.time); error != std::errc{} || rest != end)
-      return wrong_trace_line(number_, "'" + cell + "' is no time; a number, and then pages, would be right");
+      return wrong_trace_line(number_, "'" + cell + "' is not a time; expected a number followed by pages");
     return next;
   }
-  if (!begun_ && !title_.empty()) return wrong_trace_line(title_at_, "a time, and then pages, would be right");
+  if (!begun_ && !title_.empty()) return wrong_trace_line(title_at_, "expected a time followed by pages");
   return std::optional<Line>();
 }
 
@@ -137,10 +137,9 @@ Result<void> TraceLines::begin(std::string_view first_line) {
   std::string_view cells = title_;
   for (std::string_view cell = take_word(cells, between_cells); !cell.empty(); cell = take_word(cells, between_cells))
     if (read_page_range(cell))
-      return wrong_trace_line(title_at_, "a time, and then pages, would be right, or names of these columns");
+      return wrong_trace_line(title_at_, "expected a time followed by pages, or the names of these columns");
   const ColumnNames names = names_in(title_);
-  if (names.pages_first)
-    return wrong_trace_line(title_at_, "times have to stand in the first column, before the pages");
+  if (names.pages_first) return wrong_trace_line(title_at_, "times must be in the first column, before the pages");
   unit_ = names.unit;
   // "time,pages" above "1,17 18": the comma is between columns.
   if (names.pages && title_.find(',') != std::string_view::npos && first_line.find(';') == std::string_view::npos)

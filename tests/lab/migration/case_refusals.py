@@ -65,7 +65,7 @@ def wrong_processor(short):
         changed = stage.lab.b.folder / "index.xml"
         changed.write_text("".join(line for line in index.read_text().splitlines(True) if "Nehalem" not in line))
         unlike(stage.lab.b, index, changed)
-        return refused(stage, "processor model 'Nehalem'")
+        return refused(stage, "CPU model 'Nehalem'")
 
 
 def old_qemu(short):
@@ -100,7 +100,7 @@ def stranger(short):
 def exists_already(short):
     with Stage(load=Load(fill=32)) as stage:
         stage.guest.define(stage.lab.b)
-        return refused(stage, "defined here already")
+        return refused(stage, "already defined here")
 
 
 def no_agent(short):

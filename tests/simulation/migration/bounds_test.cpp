@@ -46,7 +46,7 @@ TEST_F(Bounds, OfMigrationsIntoAHost) {
     co_await call_off(p);
     afterwards = co_await objection_to(p, plain);
   });
-  EXPECT_THAT(while_one_comes, HasSubstr("takes 1 migrations at once"));
+  EXPECT_THAT(while_one_comes, HasSubstr("limit of 1 incoming migrations at once"));
   EXPECT_EQ(afterwards, "");
 }
 

@@ -109,7 +109,7 @@ TEST_F(Guards, AnOlderLifeOfAGuestIsRefused) {
   guests_a_.boot(vm);  // from a copy of its disk
   std::string reason;
   play(a_, "again", [&](Platform& p) -> Task<void> { reason = co_await objection_to(p, plain); });
-  EXPECT_THAT(reason, ::testing::HasSubstr("older life"));
+  EXPECT_THAT(reason, ::testing::HasSubstr("stale copy"));
   b->kill();
 }
 

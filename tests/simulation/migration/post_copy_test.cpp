@@ -119,7 +119,7 @@ TEST_F(PostCopy, PagesForAGuestThatNeverCameAreRefused) {
   rest.movement = Movement::post_copy;
   rest.recover = true;
   play(a_, "a", [&](Platform& p) -> Task<void> { reason = co_await objection_to(p, rest); });
-  EXPECT_THAT(reason, ::testing::HasSubstr("did not get VM 'guest'"));
+  EXPECT_THAT(reason, ::testing::HasSubstr("did not receive VM 'guest'"));
   there.kill();
 }
 

@@ -44,19 +44,19 @@ TEST_F(Refusals, EachSaysWhyAndLeavesNothing) {
     const std::pair<const char*, Message> cases[] = {
         {"Refuse: bad value: VM 'guest' is offered with memory 0 B",
          but([](Offer& o) { o.guest.guest.memory = Bytes(0); })},
-        {"would be right", but([](Offer& o) { o.delta_cache = GiB(1024); })},
-        {"would be right", but([](Offer& o) { o.match_window = GiB(1024); })},
-        {"is beyond belief", but([](Offer& o) { o.epoch = Epoch(std::uint64_t{1} << 40); })},
-        {"asks no cluster who has a guest", but([](Offer& o) { o.version = version_by_cluster; })},
-        {"takes no streams of the source's hypervisor", but([](Offer& o) {
+        {"at most", but([](Offer& o) { o.delta_cache = GiB(1024); })},
+        {"at most", but([](Offer& o) { o.match_window = GiB(1024); })},
+        {"implausibly high", but([](Offer& o) { o.epoch = Epoch(std::uint64_t{1} << 40); })},
+        {"cluster registry", but([](Offer& o) { o.version = version_by_cluster; })},
+        {"pass-through", but([](Offer& o) {
            o.guest.options.movement = Movement::carried;
            o.version = version_for(Movement::carried);
          })},
-        {"did not get VM 'guest' from 'host-a'", but([](Offer& o) { o.guest.options.recover = true; })},
+        {"did not receive VM 'guest' from 'host-a'", but([](Offer& o) { o.guest.options.recover = true; })},
         {"CannotRun: node 'host-b' does not hold the guest", Message(Commit{vm, Epoch(1)})},
         {"Aborted", Message(Abort{vm, Epoch(1)})},
-        {"Running is not what a destination is told here", Message(Running{Epoch(1)})},
-        {"Prepared is not what a destination is told here", Message(Prepared{Epoch(1)})},
+        {"Running is not a message that the destination expects in this phase", Message(Running{Epoch(1)})},
+        {"Prepared is not a message that the destination expects in this phase", Message(Prepared{Epoch(1)})},
     };
     for (const auto& [why, message] : cases) {
       Message first = message;
@@ -68,7 +68,7 @@ TEST_F(Refusals, EachSaysWhyAndLeavesNothing) {
     }
     guests_b_.boot(vm);
     for (const auto& [why, message] : {std::pair("exists on node 'host-b'", Message(good)),
-                                       std::pair("journal does not tell that", Message(Commit{vm, Epoch(1)}))}) {
+                                       std::pair("journal has no record", Message(Commit{vm, Epoch(1)}))}) {
       Message first = message;
       const std::string said = co_await answer_to(p, std::move(first));
       EXPECT_THAT(said, HasSubstr(why));
@@ -98,7 +98,7 @@ TEST_F(Refusals, AGuestThatWasOffMigratesWhenItRuns) {
   std::optional<Report> report;
   migrate(source, Movement::pre_copy, report);
   world_.run_until([&] { return report.has_value(); }, world_.now() + 60s);
-  EXPECT_THAT(refusal, HasSubstr("does not run on node 'host-a'"));
+  EXPECT_THAT(refusal, HasSubstr("is not running on node 'host-a'"));
   ASSERT_TRUE(report);
   EXPECT_EQ(report->outcome, Outcome::completed) << report->reason;
 }

@@ -98,7 +98,7 @@ TEST_F(StillGuest, RunsAgainWhenItsMigrationDoesNotNotice) {
   manners_.stop = Manners::Stop::not_told;
   const Report report = move();
   EXPECT_EQ(report.outcome, Outcome::rolled_back);
-  EXPECT_THAT(report.reason, HasSubstr("it runs here again"));
+  EXPECT_THAT(report.reason, HasSubstr("resumed on the source"));
   EXPECT_EQ(guests_a_.state(vm), GuestState::running);
   EXPECT_EQ(guests_b_.state(vm), GuestState::absent);
   EXPECT_LT(report.total_time, 45s);

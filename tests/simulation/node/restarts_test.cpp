@@ -147,7 +147,7 @@ TEST(RestartsTest, TheDestinationOfAnOpenMoveIsAskedFirst) {
 TEST(RestartsTest, RefusesWhatCannotStartElsewhere) {
   Region region({{"a"}, {"b"}}, {{"local", MiB(64)}, {"web", MiB(64)}});
   region.boot("local", "a");
-  EXPECT_THAT(region.protect("local", "a").detail, HasSubstr("disk 'vda' of guest 'local' lies in this host alone"));
+  EXPECT_THAT(region.protect("local", "a").detail, HasSubstr("disk 'vda' of guest 'local' is on local storage"));
   EXPECT_THAT(region.protect("web", "a").detail, HasSubstr("is off"));
   EXPECT_EQ(region.registry().guest(region.uuid("local")), nullptr);
 }

@@ -29,7 +29,7 @@ TEST_F(Guests, ADiskTravels) {
 
 TEST_F(Guests, ADiskThatMayNotTravelKeepsItsGuest) {
   EXPECT_EQ(run_with({local, "expect=[migrations.rolled_back == 1]"}), "passed");
-  EXPECT_THAT(result().migrations.at(0).reason, HasSubstr("disk 'vda' of guest 'guest' is not seen here"));
+  EXPECT_THAT(result().migrations.at(0).reason, HasSubstr("disk 'vda' of guest 'guest' is not accessible here"));
 }
 
 TEST_F(Guests, ASharedDiskStays) {

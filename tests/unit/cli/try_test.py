@@ -114,7 +114,7 @@ class Try(unittest.TestCase):
     def test_what_cannot_be_is_refused(self) -> None:
         for says, arguments in (
             ("--hosts", ("--hosts", "1")),
-            ("a multiple of 4096 would be right", ("--memory", "1kB")),
+            ("a multiple of 4096", ("--memory", "1kB")),
             ("RATE,DELAY or RATE,DELAY,LOSS would be right", ("--link", "1Gbit/s")),
             ("of host-a to host-c: host-a:host-c=1Gbit/s,1ms", ("--hosts", "3", "--link", "host-a:host-d=1Gbit/s,1ms")),
         ):

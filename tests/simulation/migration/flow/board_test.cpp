@@ -212,7 +212,7 @@ TEST(Boards, OfASourceEndItsSessionWhenThePeerSaysNonsense) {
   ends.start(Ends::b, lend_to_pipes(session, std::make_shared<PipeBoard>(ends.at(Ends::b), session, false)));
   ends.send(pipes_channel, Slice::copy_of(as_bytes("?")));
   ends.pass(100ms);
-  EXPECT_THAT(ends.sessions[Ends::a]->ended().message(), HasSubstr("of 1 bytes does not hold its header"));
+  EXPECT_THAT(ends.sessions[Ends::a]->ended().message(), HasSubstr("of 1 bytes is shorter than its header"));
 }
 
 TEST(Boards, PutPiecesInOrderAndReleaseThemWhenTheyAreRead) {
@@ -251,7 +251,7 @@ TEST(Boards, RefusePiecesThatContradictOthers) {
 TEST(Boards, TellTheReaderOfAPieceThatDoesNotDecompress) {
   Heard ends;
   ends.say(0, "abc", false, 1, hde::WireCodec::zstd);
-  EXPECT_EQ(ends.take(), "protocol error: a piece of a pipe does not decompress");
+  EXPECT_EQ(ends.take(), "protocol error: a pipe segment does not decompress");
 }
 
 TEST(Boards, TakeAsManyPipesAsTheyMayHave) {

@@ -233,7 +233,7 @@ TEST(ANode, IsWhereItIsFoundOrElseWhereItWas) {
   EXPECT_EQ(where(finder(is), "", was), "old");
   EXPECT_EQ(where(finder({}), "b", was), "old");
   EXPECT_EQ(where({}, "b", was), "old");
-  EXPECT_EQ(where({}, "b", {}), "unreachable: node 'b': no address of it is known");
+  EXPECT_EQ(where({}, "b", {}), "unreachable: node 'b': no known address");
   EXPECT_EQ(where(finder({}, true), "b", was), "old");
   EXPECT_EQ(where(finder({}, true), "b", {}), "unreachable: node 'b': its name is unknown");
   EXPECT_THAT(ends.said("migration.peer_not_found"), ElementsAre("peer=b reason=its name is unknown last_known=1",

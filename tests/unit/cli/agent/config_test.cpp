@@ -56,7 +56,7 @@ TEST_F(AgentConfig, ALineThatCarriesNothingIsRefused) {
   for (const std::string key : {"port", "uplink"})
     EXPECT_THAT(
         error_of("node: a\nlisten: ['127.0.0.1:4700']\nsecurity: {plain_text: true}\nplace: {" + key + ": 0bit/s}\n"),
-        HasSubstr("place." + key + ": a line that carries nothing"));
+        HasSubstr("place." + key + ": the link has no bandwidth"));
 }
 
 TEST_F(AgentConfig, EveryKeyReachesItsPlace) {

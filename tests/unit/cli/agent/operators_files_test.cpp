@@ -58,7 +58,7 @@ TEST_F(OperatorsFiles, SayWhoMaySendGuestsAndWhereTheyGo) {
   EXPECT_EQ(migrate("127.0.0.1:" + b_), 2);
   EXPECT_THAT(said_, HasSubstr("moves guests only to peers that its configuration names"));
   EXPECT_EQ(migrate("host-b"), 1);
-  EXPECT_THAT(said_, HasSubstr("node 'host-b' takes no guests from node 'host-a'"));
+  EXPECT_THAT(said_, HasSubstr("node 'host-b' does not accept guests from node 'host-a'"));
   EXPECT_EQ(b->end(SIGTERM), 0) << b->log();
   b = agent("host-b", "  named_peers_only: true\n");
   EXPECT_EQ(migrate("host-b"), 0) << said_;

@@ -358,11 +358,11 @@ TEST(LinkShares, all_may_take_more_step_by_step_while_the_fullest_line_has_room)
 }
 
 TEST(LinkShares, a_line_must_leave_something_to_migrations) {
-  EXPECT_EQ(objection_to(LinkConfig{}), "a line that carries nothing; its rate, such as 1Gbit/s, would be right");
+  EXPECT_EQ(objection_to(LinkConfig{}), "the link has no bandwidth; expected a rate such as 1Gbit/s");
   EXPECT_EQ(objection_to(LinkConfig{megabits(10), megabits(9)}), "");
   EXPECT_NE(objection_to(LinkConfig{megabits(10), megabits(10)}), "");
   EXPECT_EQ(objection_to(LinkConfig{megabits(10), megabits(20)}),
-            "a reserve of 20 Mbit/s leaves migrations nothing of 10 Mbit/s; less would be right");
+            "a reserve of 20 Mbit/s leaves no bandwidth for migrations; expected less than 10 Mbit/s");
 }
 
 }  // namespace

@@ -149,16 +149,16 @@ TEST(Messages, AnOfferHoldsWhatItsVersionKnowsAndNothingElse) {
     EXPECT_EQ(encode(*decode(good)), good);
   }
   const std::string version = "no common protocol version: the peer speaks migration version ";
-  const std::string has = "protocol error: an Offer has movement ", right = ", and 0 or 1 would be right";
+  const std::string has = "protocol error: an Offer has movement ", right = ", and 0 or 1 for the flags";
   const std::vector<std::pair<ByteVector, std::string>> wrong{
       {bare_offer(2, 0, 1, 0, 0), version + "2, this agent versions 3 to 6"},
       {bare_offer(7, 0, 1, 0, 0), version + "7, this agent versions 3 to 6"},
-      {bare_offer(4, 2, 1, 0, 0), "protocol error: the kept window of an Offer is neither there (1) nor left out (0)"},
-      {bare_offer(4, 0, 0, 1, 0), has + "0, copies disks 1 and recovers 0; 1 to 2" + right},
-      {bare_offer(4, 0, 3, 0, 1), has + "3, copies disks 0 and recovers 1; 1 to 2" + right},
-      {bare_offer(5, 0, 4, 0, 0), has + "4, copies disks 0 and recovers 0; 1 to 3" + right},
-      {bare_offer(5, 0, 1, 2, 0), has + "1, copies disks 2 and recovers 0; 1 to 3" + right},
-      {bare_offer(5, 0, 1, 0, 2), has + "1, copies disks 0 and recovers 2; 1 to 3" + right}};
+      {bare_offer(4, 2, 1, 0, 0), "protocol error: the kept window of an Offer is neither present (1) nor absent (0)"},
+      {bare_offer(4, 0, 0, 1, 0), has + "0, copy_disks 1 and recover 0; expected movement 1 to 2" + right},
+      {bare_offer(4, 0, 3, 0, 1), has + "3, copy_disks 0 and recover 1; expected movement 1 to 2" + right},
+      {bare_offer(5, 0, 4, 0, 0), has + "4, copy_disks 0 and recover 0; expected movement 1 to 3" + right},
+      {bare_offer(5, 0, 1, 2, 0), has + "1, copy_disks 2 and recover 0; expected movement 1 to 3" + right},
+      {bare_offer(5, 0, 1, 0, 2), has + "1, copy_disks 0 and recover 2; expected movement 1 to 3" + right}};
   for (const auto& [bytes, objection] : wrong) EXPECT_EQ(objection_to_bytes(bytes), objection);
 }
 
@@ -176,7 +176,7 @@ TEST(Messages, AnAcceptIsWrittenInOneWayOnly) {
   EXPECT_EQ(objection_to_bytes(FieldWriter().put<std::uint8_t>(2).put<std::uint8_t>(0).put_text("").take()),
             "protocol error: an Accept ends with an empty answer");
   EXPECT_EQ(objection_to_bytes({std::byte{2}, std::byte{2}}),
-            "protocol error: the kept window of an Accept is neither there (1) nor left out (0)");
+            "protocol error: the kept window of an Accept is neither present (1) nor absent (0)");
 }
 
 TEST(Messages, NameSoManyMissingPagesAndNoMore) {
@@ -184,7 +184,8 @@ TEST(Messages, NameSoManyMissingPagesAndNoMore) {
   missing.pages.resize(missing_pages_max, {1, PageIndex(2), Version(3)});
   EXPECT_EQ(objection_to_bytes(encode(missing)), "");
   missing.pages.push_back(missing.pages.back());
-  EXPECT_EQ(objection_to_bytes(encode(missing)), "protocol error: Missing names 2049 pages; the most is 2048");
+  EXPECT_EQ(objection_to_bytes(encode(missing)),
+            "protocol error: a Missing message lists 2049 pages; the maximum is 2048");
 }
 
 TEST(Messages, LongReasonsAreClipped) {

@@ -14,7 +14,7 @@ std::string objection(ByteSpan payload) {
   return piece ? "" : piece.error().message();
 }
 std::string objection(const PipePiece& piece) { return objection(encode(piece).bytes()); }
-std::string refused(const std::string& what) { return "protocol error: a piece of a pipe " + what; }
+std::string refused(const std::string& what) { return "protocol error: a pipe segment " + what; }
 const PipePiece abc{.pipe = 1, .traits = {}, .size = 3, .bytes = as_bytes("abc")};
 
 TEST(PipeChunks, AreTheirHeadAndTheirBytes) {
@@ -46,7 +46,7 @@ TEST(PipeChunks, HaveABitForEachFlagAndDoNotTellOfDisks) {
 
 TEST(PipeChunks, WithAHeadThatIsCutOrUnknownAreRefused) {
   const Slice good = encode(abc);
-  EXPECT_EQ(objection(good.bytes().first(head_size - 1)), refused("of 18 bytes does not hold its header"));
+  EXPECT_EQ(objection(good.bytes().first(head_size - 1)), refused("of 18 bytes is shorter than its header"));
   const auto with = [&](std::size_t at, std::uint8_t value) {
     ByteVector bytes(good.bytes().begin(), good.bytes().end());
     bytes[at] = std::byte{value};
@@ -62,18 +62,18 @@ TEST(PipeChunks, AreAsLargeAsTheySayAndWithinBounds) {
   PipePiece piece = abc;
   for (const std::uint32_t size : {2u, 4u}) {
     piece.size = size;
-    EXPECT_EQ(objection(piece), refused("says " + std::to_string(size) + " bytes and holds 3"));
+    EXPECT_EQ(objection(piece), refused("declares " + std::to_string(size) + " bytes but holds 3"));
   }
   piece.codec = hde::WireCodec::zstd;
   piece.size = 262'144;
   EXPECT_EQ(objection(piece), "");
   ++piece.size;
-  EXPECT_EQ(objection(piece), refused("holds 262145 bytes; the most is 256 KiB"));
+  EXPECT_EQ(objection(piece), refused("holds 262145 bytes; the maximum is 256 KiB"));
   piece = abc;
   piece.offset = ~std::uint64_t{0} - 3;
   EXPECT_EQ(objection(piece), "");
   ++piece.offset;
-  EXPECT_EQ(objection(piece), refused("lies beyond all offsets"));
+  EXPECT_EQ(objection(piece), refused("has an offset out of range"));
 }
 
 TEST(PipeChunks, AreEmptyOnlyAtTheEnd) {

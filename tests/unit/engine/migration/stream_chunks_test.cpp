@@ -93,7 +93,7 @@ TEST(StreamChunks, WhatIsWrongWithAPieceIsSaid) {
   EXPECT_EQ(said({tail, true, 0, {}, hde::WireCodec{3}, 1}), headless(14));
   EXPECT_EQ(said({tail, true, 0, {}, zstd, 1 << 20}), "");
   EXPECT_EQ(said({tail, true, 0, {}, zstd, (1 << 20) + 1}),
-            "protocol error: an opaque piece says that it holds 1048577 bytes; the most is 1 MiB");
+            "protocol error: an opaque piece declares 1048577 bytes; the maximum is 1 MiB");
   const auto unpacked = unpack(OpaquePiece{tail, true, 0, as_bytes("abc"), zstd, 7});
   ASSERT_FALSE(unpacked);
   EXPECT_EQ(unpacked.error().message(), "protocol error: an opaque piece of 3 bytes does not decompress to 7");

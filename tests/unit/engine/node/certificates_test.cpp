@@ -78,7 +78,7 @@ TEST_F(WhoMovesGuests, AHostWhereItIsNamed) {
   b_.config.agent.offers_from = {NodeId("host-c")};
   const Json unnamed = offered(host_a_, host_b_);
   EXPECT_EQ(unnamed["outcome"], "rolled_back");
-  EXPECT_THAT(unnamed["reason"].get<std::string>(), HasSubstr("takes no guests from node 'host-a'"));
+  EXPECT_THAT(unnamed["reason"].get<std::string>(), HasSubstr("does not accept guests from node 'host-a'"));
   b_.config.agent.offers_from->insert(NodeId("host-a"));
   const Json named = offered(host_a_, host_b_);
   EXPECT_EQ(named["outcome"], "completed") << named;

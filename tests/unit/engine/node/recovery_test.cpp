@@ -55,7 +55,8 @@ TEST_F(NodeRecovery, AnOrderlyEndOfTheDestinationIsToldToTheSource) {
   b_.stop();
   const Json ended = client.until_ended();
   EXPECT_EQ(ended["report"]["outcome"], "rolled_back");
-  EXPECT_THAT(ended["report"]["reason"].get<std::string>(), ::testing::HasSubstr("the agent of this host ends"));
+  EXPECT_THAT(ended["report"]["reason"].get<std::string>(),
+              ::testing::HasSubstr("the agent on this host is shutting down"));
   EXPECT_EQ(a_.guests().state(vm()), GuestState::running);
 }
 

@@ -44,8 +44,9 @@ TEST_F(TrustedPeers, AGuestIsTakenFromWhomTheFileNames) {
   start();
   const Json refused = move_to("host-b");
   EXPECT_EQ(refused["outcome"], "rolled_back");
-  EXPECT_THAT(refused["reason"].get<std::string>(),
-              AllOf(HasSubstr("node 'host-b' takes no guests from node 'host-a'"), HasSubstr("security.offers_from")));
+  EXPECT_THAT(
+      refused["reason"].get<std::string>(),
+      AllOf(HasSubstr("node 'host-b' does not accept guests from node 'host-a'"), HasSubstr("security.offers_from")));
   EXPECT_EQ(a_.state(vm()), GuestState::running);
   EXPECT_EQ(b_.state(vm()), GuestState::absent);
   b_.stop();

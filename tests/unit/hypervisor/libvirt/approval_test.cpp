@@ -109,11 +109,11 @@ TEST_F(Held, LessThanWasOfferedPasses) {
 
 TEST_F(Held, OtherNamesUrisDisksAndParametersAreRefused) {
   EXPECT_THAT(objection_to("destination_xml", with(domain_xml(), "<name>web-1", "<name>db-1")), HasSubstr("'db-1'"));
-  EXPECT_THAT(objection_to("destination_name", "db-1"), HasSubstr("'web-1' would be right"));
+  EXPECT_THAT(objection_to("destination_name", "db-1"), HasSubstr("expected 'web-1'"));
   EXPECT_THAT(objection_to("migrate_uri", "tcp://10.0.0.1:49152"), HasSubstr(approval.stream_uri));
   EXPECT_THAT(objection_to("disks_uri", "tcp://0.0.0.0:10809"), HasSubstr(approval.disks_uri));
-  EXPECT_THAT(objection_to("migrate_disks", "vdb"), HasSubstr("disk 'vdb' is not to travel"));
-  EXPECT_THAT(objection_to("compression", "xbzrle"), HasSubstr("'zstd' would be right"));
+  EXPECT_THAT(objection_to("migrate_disks", "vdb"), HasSubstr("disk 'vdb' was not selected for copying"));
+  EXPECT_THAT(objection_to("compression", "xbzrle"), HasSubstr("expected 'zstd'"));
   EXPECT_THAT(objection_to("listen_address", "0.0.0.0"), HasSubstr("parameter 'listen_address'"));
   EXPECT_THAT(objection_to(Call{.texts = right, .flags = when_live | with_tls}), HasSubstr("migration flags 65536"));
 }

@@ -63,7 +63,7 @@ TEST(Description, TokenNamesAFolderAndNothingElse) {
                                   "0123456789abcde/", "0123456789abcd..", "0123456789abcde\n"}) {
     const Failure failure = refused([&](Json& json) { json["token"] = token; });
     EXPECT_EQ(failure.code, make_error_code(Errc::protocol_error)) << token;
-    EXPECT_THAT(failure.detail, HasSubstr("16 hexadecimal digits would be right")) << token;
+    EXPECT_THAT(failure.detail, HasSubstr("16 hexadecimal digits")) << token;
   }
 }
 
@@ -165,7 +165,7 @@ TEST(Description, AMarkIsAFilesNameAndNothingElse) {
     Description out = sample();
     out.destination_decides = true;
     out.disks.front().mark = mark;
-    EXPECT_THAT(parse_description(to_text(out)).error().detail, HasSubstr("no mark's name")) << mark;
+    EXPECT_THAT(parse_description(to_text(out)).error().detail, HasSubstr("invalid mark")) << mark;
   }
 }
 

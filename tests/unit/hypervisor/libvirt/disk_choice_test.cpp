@@ -51,7 +51,7 @@ TEST(DiskChoice, ADiskThatIsNamedAndCannotBeMovedSoIsRefusedWithTheReason) {
   EXPECT_THAT(objection({.copy = {"vde"}}), HasSubstr("rbd storage in the network"));
   EXPECT_THAT(objection({.copy = {"vdd"}}), HasSubstr("several guests"));
   EXPECT_THAT(objection({.copy = {"sda"}}), HasSubstr("read-only"));
-  EXPECT_THAT(objection({.copy = {"vda"}, .keep = {"vda"}}), HasSubstr("cannot both travel"));
+  EXPECT_THAT(objection({.copy = {"vda"}, .keep = {"vda"}}), HasSubstr("cannot be both copied"));
   EXPECT_THAT(objection({.keep = {"hda"}}), HasSubstr("no disk 'hda'; it has vda, vdb, vdc, vdd, sda, vde"));
 }
 
@@ -102,18 +102,18 @@ INSTANTIATE_TEST_SUITE_P(
                       Judgement{"named, and nobody knows", copied, unclear, Fate::travels},
                       Judgement{"kept, and the same", kept, same, Fate::stays},
                       Judgement{"kept, and nobody knows", kept, unclear, Fate::stays},
-                      Judgement{"kept, and another", kept, another, Fate::refused, "another one"},
+                      Judgement{"kept, and another", kept, another, Fate::refused, "different disk"},
                       Judgement{"kept, and missing", kept, missing, Fate::refused, "missing here"},
-                      Judgement{"on a server that is not mounted there", on_nfs, missing, Fate::refused, "by nfs"},
+                      Judgement{"on a server that is not mounted there", on_nfs, missing, Fate::refused, "over nfs"},
                       Judgement{"the same, all are to be copied", on_nfs, missing, Fate::travels, "", true},
                       Judgement{"shared by guests", shareable, same, Fate::stays},
                       Judgement{"shared by guests, missing", shareable, missing, Fate::refused, "missing here"},
-                      Judgement{"shared by guests, another", shareable, another, Fate::refused, "another one"},
+                      Judgement{"shared by guests, another", shareable, another, Fate::refused, "different disk"},
                       Judgement{"a CD image that both have", compact, another, Fate::stays},
                       Judgement{"a CD image that is missing", compact, missing, Fate::refused, "--eject"},
                       Judgement{"the same, to be taken out", compact, missing, Fate::ejected, "", false, true},
                       Judgement{"a read-only disk that is missing", read_only, missing, Fate::refused,
-                                "put the same file there", true, true}));
+                                "put the same file", true, true}));
 
 TEST(OldSource, CopiesOnlyWhereNothingLies) {
   Disk disk = local;

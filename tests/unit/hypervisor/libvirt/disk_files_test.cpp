@@ -161,7 +161,7 @@ TEST(Room, IsSharedByAllThatComeAtOnce) {
   const Claim leftover{.disk = "vdb", .path = "/a/b/2.raw", .grows_to = GiB(30), .has = GiB(20)};
   EXPECT_EQ(room_objection({first, small}, {}, rooms), "");
   EXPECT_THAT(room_objection({first, second}, {}, rooms), HasSubstr("vda and vdb may grow by 60 GiB"));
-  EXPECT_THAT(room_objection({second}, {first}, rooms), HasSubstr("30 GiB belong to guests on their way here"));
+  EXPECT_THAT(room_objection({second}, {first}, rooms), HasSubstr("30 GiB are reserved"));
   EXPECT_EQ(room_objection({leftover}, {first}, rooms), "") << "what is written over makes room";
   EXPECT_EQ(room_objection({second}, {small}, rooms), "") << "on another file system";
   EXPECT_THAT(room_objection({tight}, {}, rooms), HasSubstr("5 GiB are kept free"));

@@ -106,7 +106,7 @@ TEST_F(Guests, AreNotDiscardedWhileTheyRun) {
     } catch (const Error& error) {
       why = error.detail();
     }
-    EXPECT_EQ(why, "guest 'test' runs, and is not to be discarded");
+    EXPECT_EQ(why, "guest 'test' is running and cannot be discarded");
     const GuestState state = co_await self.state();
     EXPECT_EQ(state, GuestState::running);
     const auto discard_nobody = [](virConnectPtr connection) { remove_guest(connection, no_guest); };

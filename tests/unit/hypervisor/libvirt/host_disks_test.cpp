@@ -183,9 +183,9 @@ TEST_F(Host, DoesNotLetAGuestGoOnWithWhatItLeft) {
   Description offered = offer();
   offered.disks[0].mark = "";
   offered.disks[0].wish = DiskWish::keep;
-  EXPECT_THAT(refusal(offered), HasSubstr("as the guest left it"));
+  EXPECT_THAT(refusal(offered), HasSubstr("stale copy"));
   offered.destination_decides = false;
-  EXPECT_THAT(refusal(offered), HasSubstr("as the guest left it")) << "a source that asks for no copy";
+  EXPECT_THAT(refusal(offered), HasSubstr("stale copy")) << "a source that asks for no copy";
 }
 
 TEST_F(Host, CountsWhatDisksMayGrowTo) {
@@ -205,7 +205,7 @@ TEST_F(Host, RefusesWhatACopyWouldLose) {
   EXPECT_THAT(refusal(offered), HasSubstr("2 snapshots"));
   offered.disks[0].snapshots = 0;
   offered.disks[0].beneath = {image("base.qcow2")};
-  EXPECT_THAT(refusal(offered), HasSubstr("rests on " + image("base.qcow2")));
+  EXPECT_THAT(refusal(offered), HasSubstr("backing file " + image("base.qcow2")));
 }
 
 // An agent that does not hear what is agreed copies what its libvirt likes.

@@ -271,7 +271,7 @@ TEST_F(Tunnel, AnotherGuestThanWasOfferedIsNotFinished) {
     } catch (const Error& error) {
       why = error.detail();
     }
-    EXPECT_NE(why.find("'web2'; 'web1' would be right"), std::string::npos) << why;
+    EXPECT_NE(why.find("'web2'; expected 'web1'"), std::string::npos) << why;
   });
 }
 

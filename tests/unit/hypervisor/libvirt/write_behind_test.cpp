@@ -138,8 +138,8 @@ TEST_F(WriteBehindTest, AFailureOfAnAnsweredWriteIsThrownAndLeavesItUnsettled) {
        {nbd_reply(cookie, 28), nbd_chunk({.flags = nbd::last_chunk, .type = 0x8001, .cookie = cookie}, no_room),
         nbd_chunk({.flags = nbd::last_chunk, .type = 0x8001, .cookie = cookie, .wide = true}, no_room)})
     EXPECT_EQ(failure_at(reply), "the destination could not write to the disk, at byte 1024: No space left on device");
-  EXPECT_EQ(failure_at(nbd_reply(cookie + 1)), "the destination answers a write that it was not sent");
-  EXPECT_EQ(failure_at(ByteVector(16)), "the destination answers a disk's writes by something unknown");
+  EXPECT_EQ(failure_at(nbd_reply(cookie + 1)), "the destination acknowledged a write that was never sent");
+  EXPECT_EQ(failure_at(ByteVector(16)), "the destination sent an unknown reply to a disk write");
   EXPECT_FALSE(writes_.settled());
 }
 

@@ -25,26 +25,26 @@ TEST(DirtyTrace, SaysWhatWasWrittenWhen) {
 }
 
 TEST(DirtyTrace, WhatIsWrongIsToldWithItsLine) {
-  for (const auto& [text, told] :
-       std::initializer_list<std::pair<const char*, const char*>>{{"", "no page"},
-                                                                  {"1", "no page"},
-                                                                  {"x 1", "line 1: a time, and then pages"},
-                                                                  {"x 1\n1 2", "line 1: a time, and then pages"},
-                                                                  {"1 2\nx 1", "line 2: 'x' is no time"},
-                                                                  {"-1 1", "line 1: seconds"},
-                                                                  {"nan 1", "line 1: a time"},
-                                                                  {"1 2\n0.9 2", "line 2: times must not go back"},
-                                                                  {"2000000 1", "line 1: seconds"},
-                                                                  {"1 -2", "line 1: pages"},
-                                                                  {"1 2+", "line 1: pages"},
-                                                                  {"1 2+x", "line 1: pages"},
-                                                                  {"1 2.5", "line 1: pages"},
-                                                                  {"1,5;2,5", "line 1: pages"},
-                                                                  {"page;ms\n5;1", "line 1: times have to stand"},
-                                                                  {"1 2147483648", "line 1: pages"},
-                                                                  {"1 2147483647+1", "line 1: pages"},
-                                                                  {"1 0+16000000", "line 1: more than"},
-                                                                  {"1 0+99999999999999999999", "line 1: pages"}}) {
+  for (const auto& [text, told] : std::initializer_list<std::pair<const char*, const char*>>{
+           {"", "no page"},
+           {"1", "no page"},
+           {"x 1", "line 1: expected a time followed by pages"},
+           {"x 1\n1 2", "line 1: expected a time followed by pages"},
+           {"1 2\nx 1", "line 2: 'x' is not a time"},
+           {"-1 1", "line 1: expected seconds"},
+           {"nan 1", "line 1: expected a time"},
+           {"1 2\n0.9 2", "line 2: times must not decrease"},
+           {"2000000 1", "line 1: expected seconds"},
+           {"1 -2", "line 1: expected pages"},
+           {"1 2+", "line 1: expected pages"},
+           {"1 2+x", "line 1: expected pages"},
+           {"1 2.5", "line 1: expected pages"},
+           {"1,5;2,5", "line 1: expected pages"},
+           {"page;ms\n5;1", "line 1: times must be in the first column"},
+           {"1 2147483648", "line 1: expected pages"},
+           {"1 2147483647+1", "line 1: expected pages"},
+           {"1 0+16000000", "line 1: more than"},
+           {"1 0+99999999999999999999", "line 1: expected pages"}}) {
     const auto trace = DirtyTrace::parse(text);
     ASSERT_FALSE(trace) << text;
     EXPECT_NE(trace.error().detail.find(told), std::string::npos) << text << ": " << trace.error().detail;
@@ -99,7 +99,7 @@ TEST(DirtyTrace, MillisecondsAreAskedAboutWhereNothingSaysSo) {
   const auto asked = DirtyTrace::parse("# web-1\n250 17\n500 18\n750 19\n");
   ASSERT_FALSE(asked);
   EXPECT_THAT(asked.error().detail,
-              testing::StartsWith("line 2: times are 100 s and more apart: are they milliseconds?"));
+              testing::StartsWith("line 2: times are at least 100 s apart: are they milliseconds?"));
   EXPECT_EQ(DirtyTrace::parse("ms pages\n250 17\n500 18\n750 19\n")->length(), 750ms);
   EXPECT_EQ(DirtyTrace::parse("s pages\n250 17\n500 18\n750 19\n")->length(), 750s);
   EXPECT_EQ(DirtyTrace::parse("300 17\n600 18\n900 19\n")->length(), 900s);  // every five minutes
