@@ -53,12 +53,12 @@ std::string foretold_text(const MigrationResult& m) {
   if (!m.foretold) return {};
   const Foretold& said = *m.foretold;
   const CameSo came = came_so(m);
-  if (said.ends == "no") return "no end" + tick(came.ends);
+  if (said.ends == "no") return "does not converge" + tick(came.ends);
   std::string text =
-      (said.ends == "perhaps" ? "perhaps " : "") + judged(said.total_time, m.total_time, came.total_time);
-  if (has_downtime(said)) text += " · still " + judged(said.downtime, m.downtime, came.downtime);
+      (said.ends == "perhaps" ? "possibly " : "") + judged(said.total_time, m.total_time, came.total_time);
+  if (has_downtime(said)) text += " · downtime " + judged(said.downtime, m.downtime, came.downtime);
   text += " · " + judged(said.wire, m.bytes_wire, came.wire);
-  return came.ends == false ? text + " · had no end ✗" : text;
+  return came.ends == false ? text + " · did not converge ✗" : text;
 }
 
 std::string foretold_text(const std::vector<MigrationResult>& migrations) {
@@ -71,14 +71,13 @@ std::string foretold_text(const std::vector<MigrationResult>& migrations) {
       so += came == true;
     }
     if (judged == 0) return;
-    text +=
-        (text.empty() ? "" : " · ") + std::string(what) + " " + std::to_string(so) + " of " + std::to_string(judged);
+    text += (text.empty() ? "" : " · ") + std::string(what) + " " + std::to_string(so) + "/" + std::to_string(judged);
   };
-  add("end", &CameSo::ends);
+  add("outcome", &CameSo::ends);
   add("total time", &CameSo::total_time);
   add("downtime", &CameSo::downtime);
   add("bytes", &CameSo::wire);
-  return text.empty() ? text : "came so: " + text;
+  return text.empty() ? text : "correct: " + text;
 }
 
 }  // namespace dwcp::reports

@@ -244,7 +244,7 @@ dwcp::Result<Result> parse_result(std::string_view text) {
   try {
     const Json json = Json::parse(text);
     if (json.at("schema") != result_schema_version)
-      return Failure(Errc::version_mismatch, "result.json has schema " + json.at("schema").dump() + ", this reads " +
+      return Failure(Errc::version_mismatch, "result.json has schema " + json.at("schema").dump() + ", expected " +
                                                  std::to_string(result_schema_version));
     return result_of(json);
   } catch (const Json::exception& error) {

@@ -199,7 +199,7 @@ void write_perfetto(std::istream& events, std::ostream& trace) {
     try {
       writer.event(TraceJson::parse(line));
     } catch (const TraceJson::exception& error) {
-      throw Error(Errc::bad_value, "line " + std::to_string(number) + " is no event: " + error.what());
+      throw Error(Errc::bad_value, "line " + std::to_string(number) + " is not an event: " + error.what());
     }
   }
   writer.finish();

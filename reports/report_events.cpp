@@ -79,7 +79,7 @@ nlohmann::ordered_json embedded_events(std::istream& events, std::size_t events_
       else
         out["events"].push_back(shown(event));
     } catch (const nlohmann::json::exception& error) {
-      throw Error(Errc::bad_value, "line " + std::to_string(number) + " is no event: " + error.what());
+      throw Error(Errc::bad_value, "line " + std::to_string(number) + " is not an event: " + error.what());
     }
   }
   for (const auto& [kind, count] : left_out) out["left_out"][kind] = count;

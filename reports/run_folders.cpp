@@ -93,7 +93,7 @@ FoundRuns find_runs(const std::filesystem::path& folder) {
   }
   if (all.empty())
     throw Error(Errc::not_found, "there is no result.json in '" + folder.string() +
-                                     "' or below it; dwcp run puts one into the folder of each run");
+                                     "' or its subdirectories; dwcp run writes one to each run's directory");
   FoundRuns found;
   for (auto& [point, by_time] : all) {
     auto& newest = by_time.rbegin()->second;

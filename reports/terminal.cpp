@@ -77,8 +77,7 @@ class ResultView {
     if (r_.unmet.empty()) return;
     const auto broken = r_.broken_requests();
     line();
-    if (!broken.empty())
-      line(paint(style_, Ink::bad, "✗ asked for, and did not happen: " + std::to_string(broken.size())));
+    if (!broken.empty()) line(paint(style_, Ink::bad, "✗ unmet requests: " + std::to_string(broken.size())));
     std::set<std::string> whats;
     for (std::size_t i = 0; i < broken.size(); ++i) {
       whats.insert(broken[i]->what);
@@ -89,10 +88,10 @@ class ResultView {
     for (const std::string& what : whats) {
       const std::string metric = metric_of_unmet(what);
       const auto count = r_.metric(metric);
-      if (count) line(dim("  where that is right, say so in expect: " + metric + " == " + count_text(*count)));
+      if (count) line(dim("  if this is intended, add to expect: " + metric + " == " + count_text(*count)));
     }
     if (const std::size_t known = r_.unmet.size() - broken.size(); known > 0)
-      line(dim("– did not happen, and was not expected to: " + std::to_string(known)));
+      line(dim("– unmet requests, as expected: " + std::to_string(known)));
   }
 
   // Below the margin, broken between words.
@@ -130,7 +129,7 @@ class ResultView {
     row("rounds", std::to_string(m.rounds), "throttled", std::to_string(m.throttle_percent) + " %",
         m.forced_stop ? "guest stopped by policy" : "");
     if (m.path_capacity.value > 0)
-      row("goodput", to_string(m.goodput), "link carries", to_string(m.path_capacity),
+      row("goodput", to_string(m.goodput), "capacity", to_string(m.path_capacity),
           bar(style_, m.utilisation(), 12) + " " + percent_text(m.utilisation()));
     else
       row("goodput", to_string(m.goodput), "", "");
@@ -145,7 +144,7 @@ class ResultView {
     foretold(foretold_text(m));
     if (m.wrong_pages > 0)
       line(paint(style_, Ink::bad, "✗ " + std::to_string(m.wrong_pages) + " pages differ at the destination"));
-    if (m.movement == "carried") line(dim(pad_right("memory", 11)) + "  carried as the hypervisors sent it");
+    if (m.movement == "carried") line(dim(pad_right("memory", 11)) + "  pass-through (not encoded)");
     classes(m);
   }
 
@@ -163,7 +162,7 @@ class ResultView {
                  (wrong.empty() ? "✓ " : "✗ ") + std::to_string(completed) + " completed"));
     rule();
     if (completed > 0) {
-      line(dim(pad_right("", 11) + pad_left("least", 11) + pad_left("median", 13) + pad_left("most", 13)));
+      line(dim(pad_right("", 11) + pad_left("min", 11) + pad_left("median", 13) + pad_left("max", 13)));
       spread_row("total time", [](const MigrationResult& m) { return m.total_time; });
       spread_row("downtime", [](const MigrationResult& m) { return m.downtime; });
       spread_row("goodput", [](const MigrationResult& m) { return m.goodput; });
@@ -195,9 +194,9 @@ class ResultView {
 
   static std::string outcome_text(const MigrationResult& m) {
     if (m.outcome == "completed") return "✓ completed";
-    if (m.outcome == "rolled_back") return "↺ runs on at the source";
-    if (m.outcome == "cancelled") return "↺ cancelled, runs on at the source";
-    if (m.outcome == "not_begun") return "✗ never began";
+    if (m.outcome == "rolled_back") return "↺ rolled back to the source";
+    if (m.outcome == "cancelled") return "↺ cancelled, still on the source";
+    if (m.outcome == "not_begun") return "✗ never started";
     if (m.outcome == "undecided") return "? handed over, not confirmed";
     return "✗ " + m.outcome;
   }
@@ -281,7 +280,7 @@ class ResultView {
     if (r_.unjudged.empty()) return;
     line();
     for (const Unjudged& u : r_.unjudged)
-      line("– not judged from " + to_string(u.time) + " on: " + u.vm + ", " + u.why);
+      line("– not checked from " + to_string(u.time) + " on: " + u.vm + ", " + u.why);
   }
 
   void verdict(const std::string& folder) {

@@ -24,7 +24,7 @@ void Capture::add(TimePoint departure, const ns3::Packet& packet) {
 void Capture::close() {
   const bool failed = pcap_.Fail();
   pcap_.Close();
-  if (failed) throw Error(Errc::storage_failed, "'" + file_.string() + "' could not be written whole");
+  if (failed) throw Error(Errc::storage_failed, "'" + file_.string() + "' could not be written completely");
 }
 
 }  // namespace dwcp::sim

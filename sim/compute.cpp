@@ -10,7 +10,7 @@ namespace dwcp::sim {
 Compute::Compute(Context& context, unsigned cores, double speed, unsigned weight)
     : context_(context), speed_(speed), weight_(weight), free_at_(cores) {
   if (cores == 0) throw Error(Errc::bad_value, "0 cores: a machine has at least 1");
-  if (!(speed > 0)) throw Error(Errc::bad_value, "processor speed " + std::to_string(speed) + ": must be above 0");
+  if (!(speed > 0)) throw Error(Errc::bad_value, "CPU speed " + std::to_string(speed) + ": must be above 0");
 }
 
 // First come, first served, on the core that is free first. The job itself waits for nothing: what it computes does not

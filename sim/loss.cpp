@@ -16,7 +16,7 @@ LossOptions LossOptions::bursty(double mean, double burst) {
 void check(const LossOptions& o) {
   const auto in_range = [](const char* name, double p) {
     if (!(p >= 0 && p <= 1))
-      throw Error(Errc::bad_value, std::string("loss: ") + name + " = " + std::to_string(p) + " is no probability");
+      throw Error(Errc::bad_value, std::string("loss: ") + name + " = " + std::to_string(p) + " is not a probability");
   };
   in_range("good", o.good);
   in_range("bad", o.bad);

@@ -67,13 +67,13 @@ void World::check_new_name(const std::string& name) const {
 Machine& World::add_machine(std::string name, bool router, const HostOptions& options) {
   check_new_name(name);
   if (options_.fidelity == Fidelity::flow && options.rdma)
-    throw Error(Errc::bad_value, "host '" + name +
-                                     "' with an RDMA adapter in flow fidelity, which has none: leave it out, "
-                                     "or take packet fidelity");
+    throw Error(Errc::bad_value,
+                "host '" + name +
+                    "' has an RDMA adapter, which flow fidelity does not support: remove it, or use packet fidelity");
   if (options.weight == 0 || options.weight > HostOptions::weight_max ||
       (options.weight > 1 && options_.fidelity != Fidelity::flow))
     throw Error(Errc::bad_value, "host '" + name + "' of weight " + std::to_string(options.weight) +
-                                     ": 1 would be right, or in flow fidelity up to " +
+                                     ": expected 1, or in flow fidelity up to " +
                                      std::to_string(HostOptions::weight_max));
   const NodeIndex index = topology_.add_node(router);
   machines_.push_back(std::make_unique<Machine>(std::move(name), index, router, options, options_.seed));

@@ -220,7 +220,7 @@ dwcp::Result<Comparison> compare(const NamedRuns& a, const NamedRuns& b, const C
                                         some_of(comparison.only_a) + "; B has " + some_of(comparison.only_b));
   if (std::ranges::all_of(comparison.groups, [](const GroupComparison& g) { return g.metrics.empty(); }))
     return Failure(Errc::not_found, options.metrics.empty() ? "nothing to compare: the sides share no metric"
-                                                            : "no metric fits " + some_of(options.metrics));
+                                                            : "no metric matches " + some_of(options.metrics));
   comparison.overall = compare_overall(comparison.groups, options.level);
   judge_all(comparison);
   sort_by_weight(comparison);

@@ -104,29 +104,29 @@ void add_warnings(const NamedRuns& a, const NamedRuns& b, std::vector<std::strin
       warnings.push_back(what + " in " + joined(subjects) + so);
     return std::pair(all_said(by_a), all_said(by_b));
   };
-  differs([](const Run& run) { return run.scenario_hash; }, "the scenario's file is not the same",
+  differs([](const Run& run) { return run.scenario_hash; }, "the scenario file differs",
           ": the sides ran different worlds");
   differs([](const Run& run) { return run.world; }, "one side is simulated and one is not", "");
-  differs([](const Run& run) { return run.world == "sim" ? run.fidelity : ""; }, "the fidelity is not the same",
-          ": streams as packets beside streams as fluid (docs/fidelity.md)");
-  differs(overrides_text, "--set was not the same", "");
+  differs([](const Run& run) { return run.world == "sim" ? run.fidelity : ""; }, "the fidelity differs",
+          ": packet simulation against the flow model (docs/fidelity.md)");
+  differs(overrides_text, "--set differs", "");
   const auto machines = [&] {
     const Said by_a = said(a.runs, [](const Run& run) { return run.machine; });
     const Said by_b = said(b.runs, [](const Run& run) { return run.machine; });
     return std::pair(all_said(by_a), all_said(by_b));
   }();
   if (machines.first != machines.second)
-    warnings.push_back("different machines: figures of a wall clock do not compare (A: " + joined(machines.first) +
+    warnings.push_back("different machines: wall-clock metrics are not comparable (A: " + joined(machines.first) +
                        "; B: " + joined(machines.second) + ")");
   const auto versions = std::pair(all_said(said(a.runs, versions_text)), all_said(said(b.runs, versions_text)));
   if (versions.first != versions.second && !versions.first.empty() && !versions.second.empty())
-    warnings.push_back("different compilers or libraries: bytes and times may differ by them (A: " +
+    warnings.push_back("different compilers or libraries: bytes and times may be affected (A: " +
                        joined(versions.first) + "; B: " + joined(versions.second) + ")");
   for (const auto& [side, name] : {std::pair(&a, "A"), std::pair(&b, "B")}) {
     const auto commits = all_said(said(side->runs, [](const Run& run) { return run.commit; }));
     if (commits.size() > 1)
       warnings.push_back(std::string(name) + " mixes runs of several commits (" + joined(commits) +
-                         "): of each seed the newest counts");
+                         "): the newest run of each seed is used");
     warn_of_chance(*side, name, warnings);
   }
 }

@@ -80,7 +80,7 @@ std::string comparison_report(const Comparison& comparison, const NamedRuns& a, 
   data.update(document);
   const std::string what = comparison.groups.size() == 1 ? to_string(comparison.groups.front().subject)
                                                          : std::to_string(comparison.groups.size()) + " scenarios";
-  return html_page(what + ": " + comparison.b.path + " beside " + comparison.a.path,
+  return html_page(what + ": " + comparison.b.path + " vs. " + comparison.a.path,
                    data.dump(-1, ' ', true, PageJson::error_handler_t::replace));
 }
 

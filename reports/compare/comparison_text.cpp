@@ -150,7 +150,7 @@ std::string overall_text(const Comparison& c, const Style& style, bool all) {
   }
   if (rows.empty()) return {};
   return "\n  " + paint(style, Ink::bold, "over all scenarios") +
-         paint(style, Ink::dim, "  each counts once; the typical change, and where it lies with 95 %") + "\n" + rows;
+         paint(style, Ink::dim, "  equally weighted; typical change and 95 % CI") + "\n" + rows;
 }
 
 std::string group_title(const GroupComparison& g, const Style& style) {
@@ -159,7 +159,7 @@ std::string group_title(const GroupComparison& g, const Style& style) {
   if (g.failed_a + g.failed_b > 0)
     text += "; failed: " + std::to_string(g.failed_a) + " and " + std::to_string(g.failed_b);
   const std::string name =
-      to_string(g.subject) + (g.subject == g.subject_b ? std::string() : " beside " + to_string(g.subject_b));
+      to_string(g.subject) + (g.subject == g.subject_b ? std::string() : " vs. " + to_string(g.subject_b));
   return "\n  " + paint(style, Ink::bold, name) + "  " + paint(style, Ink::dim, text) + "\n";
 }
 
@@ -191,8 +191,7 @@ std::string group_text(const GroupComparison& g, double relevant, const Style& s
   std::string text = group_title(g, style) + table.head() + rows, more;
   if (hidden[Finding::changed] > 0) more += std::to_string(hidden[Finding::changed]) + " more changed";
   if (hidden[Finding::cannot_tell] > 0)
-    more +=
-        (more.empty() ? "" : ", ") + std::to_string(hidden[Finding::cannot_tell]) + " more of which it cannot be told";
+    more += (more.empty() ? "" : ", ") + std::to_string(hidden[Finding::cannot_tell]) + " more inconclusive";
   if (!more.empty()) text += "  " + paint(style, Ink::dim, more + " (--all)") + "\n";
   return text;
 }
@@ -209,11 +208,10 @@ std::string groups_text(const Comparison& c, const Style& style, bool all) {
       text += one;
   }
   if (hidden > 0)
-    text +=
-        "\n  " +
-        paint(style, Ink::dim,
-              counted(hidden, "more scenario differs", "more scenarios differ") + ", and it cannot be told (--all)") +
-        "\n";
+    text += "\n  " +
+            paint(style, Ink::dim,
+                  counted(hidden, "more scenario differs", "more scenarios differ") + ", inconclusively (--all)") +
+            "\n";
   return text;
 }
 
@@ -230,20 +228,18 @@ std::vector<std::string> explanations(const Comparison& c) {
     }
   std::vector<std::string> texts;
   char level[160];
-  std::snprintf(
-      level, sizeof level,
-      "%zu tests; of the differences that they name, at most %g %% are chance. Changes under %g %% count as the same.",
-      c.tests, 100 * c.options.level, 100 * c.options.relevant);
+  std::snprintf(level, sizeof level,
+                "%zu tests; false discovery rate at most %g %%. Changes under %g %% count as the same.", c.tests,
+                100 * c.options.level, 100 * c.options.relevant);
   if (c.tests > 0) texts.emplace_back(level);
   texts.push_back(std::string("A and B are medians") + (means ? ", ø means" : "") +
-                  (pairs ? "; the change is the typical one of a seed." : "."));
+                  (pairs ? "; the change is the typical change per seed." : "."));
   if (single)
-    texts.emplace_back(
-        "Too few: with one seed a change is a fact and no rule; run both sides with --seeds 1..8 or more.");
+    texts.emplace_back("Too few runs: one seed cannot show significance; run both sides with --seeds 1..8 or more.");
   if (clocks)
     texts.emplace_back(
-        "Wall clocks: the sides did not run in turns, so that the machine's load may be what differs; dwcp gate "
-        "--against measures in turns.");
+        "Wall clocks: the runs were not interleaved, so machine load may explain the difference; dwcp gate --against "
+        "interleaves them.");
   return texts;
 }
 

@@ -20,7 +20,7 @@ dwcp::Result<std::string> text_of(const fs::path& file) {
   if (error) return Failure(Errc::storage_failed, "'" + file.string() + "' cannot be read: " + error.message());
   if (size > result_bytes_max)
     return Failure(Errc::bad_value, "'" + file.string() + "' has " + std::to_string(size) +
-                                        " bytes; no result has more than " + std::to_string(result_bytes_max));
+                                        " bytes; the limit for a result is " + std::to_string(result_bytes_max));
   std::ifstream in(file, std::ios::binary);
   std::ostringstream text;
   text << in.rdbuf();
@@ -108,7 +108,7 @@ dwcp::Result<void> take_folder(const fs::path& folder, std::vector<Run>& runs) {
     files.push_back(entry->path());
     if (files.size() > result_files_max)
       return Failure(Errc::bad_value, "'" + folder.string() + "' holds more than " + std::to_string(result_files_max) +
-                                          " files; name a folder within it");
+                                          " files; specify a subdirectory");
   }
   if (error) return Failure(Errc::storage_failed, "'" + folder.string() + "' cannot be read: " + error.message());
   std::ranges::sort(files);
@@ -129,12 +129,12 @@ dwcp::Result<std::vector<Run>> read_runs(const fs::path& named) {
   const fs::path path = folder_at(named);
   std::error_code error;
   const auto status = fs::status(path, error);
-  if (!fs::exists(status)) return Failure(Errc::not_found, "'" + path.string() + "': no such file or folder");
+  if (!fs::exists(status)) return Failure(Errc::not_found, "'" + path.string() + "': no such file or directory");
   std::vector<Run> runs;
   if (fs::is_directory(status)) {
     if (auto taken = take_folder(path, runs); !taken) return taken.error();
     if (runs.empty())
-      return Failure(Errc::not_found, "'" + path.string() + "' holds no result.json of a run and no JSON of a bench");
+      return Failure(Errc::not_found, "'" + path.string() + "' contains no result.json and no benchmark JSON");
   } else {
     const auto text = text_of(path);
     if (!text) return text.error();

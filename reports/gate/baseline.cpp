@@ -77,7 +77,7 @@ Tolerances tolerances_of(const BaselineJson& json) {
     for (const auto& [key, value] : t.items())
       if (key != "share" && key != "floor")
         throw Error(Errc::bad_value,
-                    "the tolerance of '" + pattern + "' has a key '" + key + "'; it has share and floor");
+                    "the tolerance of '" + pattern + "' has an unknown key '" + key + "'; expected share or floor");
     tolerances[pattern] = tolerance;
   }
   return tolerances;
@@ -106,7 +106,7 @@ Baseline baseline_of(const BaselineJson& json) {
   for (const auto& [name, value] : json.at("scenarios").items()) {
     BaselineScenario scenario = scenario_of(value);
     const std::string right = name_of(scenario.subject, scenario.seed);
-    if (name != right) throw Error(Errc::bad_value, "'" + name + "' describes '" + right + "'; its key must be that");
+    if (name != right) throw Error(Errc::bad_value, "'" + name + "' describes '" + right + "'; use that as its key");
     baseline.scenarios.emplace(name, std::move(scenario));
   }
   return baseline;
@@ -132,9 +132,9 @@ dwcp::Result<Baseline> parse_baseline(std::string_view text, const std::filesyst
   try {
     const auto json = made_printable(BaselineJson::parse(text));
     if (!json.is_object() || !json.contains("schema") || !json.contains("scenarios"))
-      return bad("is no baseline; dwcp gate --update makes one");
+      return bad("is not a baseline; create one with dwcp gate --update");
     if (json.at("schema") != baseline_schema_version)
-      return bad("has schema " + json.at("schema").dump() + ", this reads " + std::to_string(baseline_schema_version));
+      return bad("has schema " + json.at("schema").dump() + ", expected " + std::to_string(baseline_schema_version));
     Baseline baseline = baseline_of(json);
     baseline.file = file;
     return baseline;
@@ -163,7 +163,8 @@ dwcp::Result<std::vector<Baseline>> read_baselines(const std::filesystem::path& 
   for (const fs::path& file : files) {
     const auto size = fs::file_size(file, error);
     if (error || size > baseline_bytes_max)
-      return Failure(Errc::bad_value, "'" + file.string() + "' cannot be read, or is larger than a baseline (" +
+      return Failure(Errc::bad_value, "'" + file.string() +
+                                          "' cannot be read, or exceeds the size limit for a baseline (" +
                                           std::to_string(baseline_bytes_max) + " bytes)");
     std::ifstream in(file, std::ios::binary);
     std::ostringstream text;

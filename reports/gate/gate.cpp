@@ -118,7 +118,7 @@ GateResult check_runs(const std::vector<Baseline>& baselines, const std::vector<
     result.baselines.push_back(baseline.file.string());
     for (const auto& [name, scenario] : baseline.scenarios)
       if (!recorded.emplace(name, Recorded{&baseline, &scenario}).second)
-        result.notes.push_back(name + " is in two baselines; the first counts");
+        result.notes.push_back(name + " is in two baselines; the first is used");
   }
   std::map<std::string, const Run*> newest;
   std::size_t benches = 0;
@@ -131,9 +131,9 @@ GateResult check_runs(const std::vector<Baseline>& baselines, const std::vector<
     else
       newest[name_of(run.subject, run.seed)] = &run;
   }
-  if (benches > 0) result.notes.push_back("benches are figures of a wall clock, and not gated: see dwcp compare");
+  if (benches > 0) result.notes.push_back("benchmarks measure wall-clock time and are not gated: see dwcp compare");
   for (const std::string& name : live)
-    result.notes.push_back(name + " is live: its figures do not follow from a seed, and are not gated");
+    result.notes.push_back(name + " is live: its metrics are not deterministic and are not gated");
 
   for (const auto& [name, run] : newest) {
     result.commit = run->commit;

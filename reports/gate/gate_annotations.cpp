@@ -77,7 +77,7 @@ std::string gate_annotations(const GateResult& result) {
     if (s.count(FigureOutcome::improvement) > 0) notices.add(s.file, "better: " + name, named_figures(s, true));
   }
   for (const DriftCheck& d : result.drift)
-    if (d.outcome == DriftOutcome::regression) errors.add("", "worse over all: " + d.metric, drift_words(d));
+    if (d.outcome == DriftOutcome::regression) errors.add("", "worse overall: " + d.metric, drift_words(d));
   for (const WallCheck& w : result.wall)
     if (w.outcome == WallOutcome::regression)
       errors.add(

@@ -160,7 +160,7 @@ std::string wall_row(const WallCheck& w, const Style& style) {
 std::string wall_text_of(const GateResult& result, const Style& style) {
   if (result.wall.empty()) return {};
   std::string text = "\n  " + paint(style, Ink::bold, "wall clock") +
-                     paint(style, Ink::dim, "  in turns: before, now, change") + "\n",
+                     paint(style, Ink::dim, "  interleaved: before, now, change") + "\n",
               name;
   for (const WallCheck& w : result.wall) {
     if (w.name != name)
@@ -185,7 +185,7 @@ std::string notes_text(const GateResult& result, const Style& style) {
     text += wrapped("! " + words, style.width, 2, 4, style, Ink::accent);
   };
   for (const std::string& difference : elsewhere)
-    note("other compiler or libraries than the baseline's, so that the wider tolerances count (" + difference + ")");
+    note("compiler or libraries differ from the baseline's, so the wider tolerances apply (" + difference + ")");
   std::string names;
   for (const std::string& name : added) names += (names.empty() ? "" : ", ") + name;
   if (!added.empty()) note("not in the baseline yet: " + names + "; --update records them");

@@ -28,7 +28,7 @@ std::string tolerance_text(const FigureCheck& f) {
 
 std::string figure_words(const FigureCheck& f) {
   if (f.outcome == FigureOutcome::gone)
-    return f.metric + " is gone; the baseline has " + metric_text(f.metric, f.baseline);
+    return f.metric + " is missing; the baseline has " + metric_text(f.metric, f.baseline);
   return f.metric + " " + metric_text(f.metric, f.baseline) + " -> " + metric_text(f.metric, f.value) + " (" +
          change_text(f.baseline, f.value) + "), " + tolerance_text(f);
 }
@@ -45,15 +45,13 @@ std::string scenario_words(const ScenarioCheck& s) {
     case ScenarioOutcome::run_failed:
       return "the run did not pass: " + s.detail;
     case ScenarioOutcome::not_run:
-      return "the baseline has it, and there is no result of it";
+      return "in the baseline, but has no result";
     case ScenarioOutcome::not_recorded:
-      return "it ran, and the baseline does not have it";
+      return "has a result, but is not in the baseline";
     case ScenarioOutcome::scenario_changed:
-      return "the scenario's file is not the one that the baseline was recorded with: its figures are no regression "
-             "and "
-             "no proof";
+      return "the scenario file changed since the baseline was recorded: its metrics are not comparable";
     default:
-      return plural(s.count(FigureOutcome::regression) + s.count(FigureOutcome::gone), "figure is", "figures are") +
+      return plural(s.count(FigureOutcome::regression) + s.count(FigureOutcome::gone), "metric is", "metrics are") +
              " beyond the limit";
   }
 }
@@ -72,7 +70,7 @@ std::string gate_summary(const GateResult& r) {
   add(worse, "regression", "regressions");
   add(static_cast<std::size_t>(
           std::ranges::count(r.drift, DriftOutcome::regression, [](const DriftCheck& d) { return d.outcome; })),
-      "metric worse over all", "metrics worse over all");
+      "metric worse overall", "metrics worse overall");
   add(slower, "slower by the wall clock", "slower by the wall clock");
   add(r.count(ScenarioOutcome::not_run), "scenario was not run", "scenarios were not run");
   add(r.count(ScenarioOutcome::not_recorded), "scenario is not in the baseline", "scenarios are not in the baseline");
@@ -81,9 +79,9 @@ std::string gate_summary(const GateResult& r) {
   if (!wrong.empty() && (r.gated() > 0 || !r.wall.empty())) text += "; ";
   if (r.gated() > 0)
     text += std::to_string(r.gated() - worse) + (wrong.empty() ? "" : " of " + std::to_string(r.gated())) +
-            " figures within their limits, " + plural(r.scenarios.size(), "run", "runs");
+            " metrics within their limits, " + plural(r.scenarios.size(), "run", "runs");
   if (r.gated() > 0 && std::ranges::any_of(r.scenarios, [](const ScenarioCheck& s) { return !s.elsewhere.empty(); }))
-    text += " (the wider ones: other compiler or libraries)";
+    text += " (wider limits: other compiler or libraries)";
   const std::size_t better = r.figures(FigureOutcome::improvement);
   if (better > 0) text += ", " + plural(better, "improved beyond it", "improved beyond them");
   if (!r.wall.empty())
@@ -100,11 +98,11 @@ std::optional<GateHint> gate_hint(const GateResult& r) {
       std::ranges::any_of(r.drift, [](const DriftCheck& d) { return d.outcome == DriftOutcome::improvement; });
   if (r.scenarios.empty()) return std::nullopt;
   if (r.count(ScenarioOutcome::run_failed) > 0) return std::nullopt;  // a failure is no figure to record
-  if (r.regressed()) return GateHint{"Meant so? Then record it, with the reason:", update};
+  if (r.regressed()) return GateHint{"If this is intended, update the baseline with a reason:", update};
   if (r.incomplete())
-    return GateHint{"Record what is there now:",
+    return GateHint{"Record the current results:",
                     update + (r.count(ScenarioOutcome::not_run) > 0 ? " --drop-missing" : "")};
-  if (better) return GateHint{"Keep what was gained, so that it cannot be lost unseen:", update};
+  if (better) return GateHint{"Update the baseline to protect the improvement:", update};
   return std::nullopt;
 }
 

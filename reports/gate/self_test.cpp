@@ -69,7 +69,7 @@ SelfTestCase of_noise_alone(Random& random) {
     const auto checks = check_wall({{"self-test/planted", "run.wall_time_s", before, now}}, {});
     alarms += checks.front().outcome == WallOutcome::regression;
   }
-  return {"noise alone, " + std::to_string(quiet_trials) + " times, is next to never a regression",
+  return {"noise alone, " + std::to_string(quiet_trials) + " times, is almost never a regression",
           alarms <= quiet_trials / 50, std::to_string(alarms) + " alarms"};
 }
 
@@ -84,7 +84,7 @@ std::vector<SelfTestCase> gate_self_test(std::uint64_t seed) {
   figures("an unchanged run passes", "migration.bytes_wire", 1, false);
   figures("5 % more bytes fail", "migration.bytes_wire", 1.05, true);
   figures("1 % more bytes are within the limit", "migration.bytes_wire", 1.01, false);
-  figures("5 % less bytes pass, and are told", "migration.bytes_wire", 0.95, false);
+  figures("5 % fewer bytes pass and are reported", "migration.bytes_wire", 0.95, false);
   figures("twice the virtual time fails", "migration.total_time_s", 2, true);
   figures("a migration that is not completed fails", "migrations.completed", 0, true);
   figures("ten times the wall time of a single run does not", "run.wall_time_s", 10, false);
@@ -96,8 +96,8 @@ std::vector<SelfTestCase> gate_self_test(std::uint64_t seed) {
   other.scenario_hash = "another";
   other.figures["migration.bytes_wire"].value *= 2;
   const GateResult changed = gate_planted({other});
-  cases.push_back({"a changed scenario is told from a regression", changed.incomplete() && !changed.regressed(),
-                   gate_summary(changed)});
+  cases.push_back({"a changed scenario is distinguished from a regression",
+                   changed.incomplete() && !changed.regressed(), gate_summary(changed)});
   const GateResult missing = gate_planted({});
   cases.push_back({"a scenario that is missing is an error",
                    missing.incomplete() && missing.scenarios.front().subject.name == "self-test/planted",
@@ -108,7 +108,7 @@ std::vector<SelfTestCase> gate_self_test(std::uint64_t seed) {
                           noisy(random, 4, noisy_repeats), true));
   cases.push_back(
       of_wall("the same program twice, 20 noisy repeats, passes", before, noisy(random, 2, noisy_repeats), false));
-  cases.push_back(of_wall("twice as long in one sample decides nothing", {2.0}, {4.0}, false));
+  cases.push_back(of_wall("twice as long in one sample is inconclusive", {2.0}, {4.0}, false));
   cases.push_back(of_noise_alone(random));
   return cases;
 }

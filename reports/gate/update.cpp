@@ -19,11 +19,11 @@ std::map<std::string, const Run*> newest_of(std::span<const Run> runs) {
 
 dwcp::Result<void> check_fit(const Run& run, const std::string& name) {
   const auto bad = [&](const std::string& why) { return Failure(Errc::bad_value, name + ": " + why); };
-  if (!run.simulated) return bad("a live run has no figures that follow from its seed; a baseline is of world: sim");
-  if (!run.passed) return bad("the run did not pass (" + run.failure + "), so that its figures are none to keep");
-  if (run.scenario_hash.empty()) return bad("its result tells no hash of the scenario; run it with this program");
+  if (!run.simulated) return bad("a live run is not deterministic; a baseline requires world: sim");
+  if (!run.passed) return bad("the run did not pass (" + run.failure + "), so its metrics cannot be recorded");
+  if (run.scenario_hash.empty()) return bad("the result has no scenario hash; rerun it with this version of dwcp");
   if (!run.overrides.empty())
-    return bad("it ran with --set " + run.overrides.front() + "; a baseline is of the scenario as its file says");
+    return bad("it ran with --set " + run.overrides.front() + "; a baseline requires a run without overrides");
   return {};
 }
 

@@ -15,7 +15,7 @@ class BoundedQueues final : public Checker {
   void on_session(Duration time, const std::string& whose, Bytes peak, Bytes bound) {
     peak_ = std::max(peak_, peak);
     if (peak > bound)
-      violated(time, whose + ": " + to_string(peak) + " queued and under way, of " + to_string(bound) + " allowed");
+      violated(time, whose + ": " + to_string(peak) + " queued and in flight, of " + to_string(bound) + " allowed");
   }
   Bytes peak() const { return peak_; }
 

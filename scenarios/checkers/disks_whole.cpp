@@ -23,7 +23,7 @@ void DisksWhole::check(Duration time, const std::string& vm, const std::string& 
     std::string what = disk.had_two_writers ? "two hosts wrote to it at once" : "";
     if (disk.wrong_blocks > 0)
       what += (what.empty() ? "" : ", and ") + std::to_string(disk.wrong_blocks) +
-              " blocks do not hold what the guest wrote last";
+              " blocks differ from the guest's last write";
     violated(time, "VM '" + vm + "' on " + host + ", disk " + disk.name + ": " + what);
   }
 }

@@ -38,7 +38,7 @@ void OneOwner::on_double(const std::string& vm, Duration now, bool in_contact) {
   std::optional<Duration>& since = in_contact_since_[vm];
   since = in_contact ? std::optional(since.value_or(now)) : std::nullopt;
   if (!since || now - *since < limit) return;
-  violated(now, "VM '" + vm + "' still runs on " + joined(runners(vm)) + ", 10 s after they had contact");
+  violated(now, "VM '" + vm + "' still runs on " + joined(runners(vm)) + ", 10 s after they reconnected");
   since = Duration::max();
 }
 

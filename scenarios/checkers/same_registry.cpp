@@ -11,7 +11,7 @@ void SameRegistry::on_registry(Duration time, const std::string& host, const acp
   const Hash128 contents = hash128(known.encode());
   const auto [first, is_new] = seen_.try_emplace(at, Seen{contents, host});
   if (!is_new && first->second.contents != contents)
-    violated(time, host + " knows other decisions than " + first->second.host + " up to revision " +
+    violated(time, host + " has committed different entries than " + first->second.host + " up to revision " +
                        std::to_string(at.value));
   if (seen_.size() > remembered_max) seen_.erase(seen_.begin());
 }

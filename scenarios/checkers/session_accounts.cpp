@@ -42,7 +42,7 @@ void SessionAccounts::compare(Duration time, const End& from, const End& to) {
   };
   if (to.received > from.sent) wrong(to.received, " bytes", "sent", from.sent);
   if (to.chunks_received > from.chunks_sent) wrong(to.chunks_received, " chunks", "sent", from.chunks_sent);
-  if (to.received < from.acknowledged) wrong(to.received, " bytes", "was told of", from.acknowledged);
+  if (to.received < from.acknowledged) wrong(to.received, " bytes", "got acknowledgements for", from.acknowledged);
 }
 
 }  // namespace dwcp::scenarios

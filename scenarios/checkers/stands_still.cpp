@@ -33,8 +33,8 @@ void StandsStill::check(const std::string& vm, Duration now, Duration limit) {
   if (stood <= limit || !found_.insert(vm).second) return;
   std::string where;
   for (const auto& [host, state] : states_[vm]) where += (where.empty() ? "" : " and ") + host;
-  violated(now, "VM '" + vm + "' has stood still on " + where + " for longer than " + to_string(limit) +
-                    ", and nothing kept it from running");
+  violated(now, "VM '" + vm + "' has been paused on " + where + " for longer than " + to_string(limit) +
+                    ", although nothing prevented it from running");
 }
 
 }  // namespace dwcp::scenarios

@@ -168,8 +168,8 @@ Result<Duration> parse_wall_time(const std::string& option, const std::string& t
   const auto time = parse_duration(text);
   if (!time) return Failure(time.error().code, option + ": " + time.error().detail);
   if (*time <= Duration::zero() || *time > wall_time_max)
-    return Failure(Errc::bad_value, option + ": '" + text + "' is not above 0 and at most " +
-                                        exact_text(wall_time_max) + "; write a time such as 10min");
+    return Failure(Errc::bad_value, option + ": '" + text + "' must be above 0 and at most " +
+                                        exact_text(wall_time_max) + "; expected a duration such as 10min");
   return *time;
 }
 

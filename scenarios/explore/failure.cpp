@@ -53,7 +53,7 @@ void note_migrations(const reports::Result& result, FailureMode& mode) {
 }
 
 std::string threshold_detail(const reports::ThresholdResult& threshold) {
-  if (!threshold.value) return "the run yielded no such figure";
+  if (!threshold.value) return "the run did not produce this metric";
   char value[32];
   std::snprintf(value, sizeof value, "got %.6g", *threshold.value);
   return value;

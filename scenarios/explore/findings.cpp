@@ -55,16 +55,17 @@ std::string shrinkage_text(const MinimisedFile& minimised) {
     if (before == after) continue;
     text += (text.empty() ? "" : ", ") + name + " " + std::to_string(before) + " → " + std::to_string(after);
   }
-  return text.empty() ? "nothing could be left out" : text;
+  return text.empty() ? "nothing could be removed" : text;
 }
 
 std::string minimised_lines(const MinimisedFile& minimised, const reports::Style& style) {
   const std::string runs = std::to_string(minimised.runs) + (minimised.runs == 1 ? " run" : " runs");
   if (minimised.file.empty())
-    return findings_line("  not minimised: with its faults made explicit the run did not fail so again (" + runs + ")");
-  std::string text = findings_line(
-      "  minimised: " + shrinkage_text(minimised) +
-      reports::paint(style, Ink::dim, "  (" + runs + (minimised.complete ? ")" : ", then time or runs were over)")));
+    return findings_line("  not minimised: the failure did not reproduce with explicit faults (" + runs + ")");
+  std::string text =
+      findings_line("  minimised: " + shrinkage_text(minimised) +
+                    reports::paint(style, Ink::dim,
+                                   "  (" + runs + (minimised.complete ? ")" : ", stopped at the time or run limit)")));
   return text + findings_line("  replay: " + reports::paint(style, Ink::bold, minimised.replay));
 }
 

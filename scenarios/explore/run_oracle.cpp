@@ -24,7 +24,7 @@ void RunOracle::note(const std::string& step, const Json& best) {
 
 void RunOracle::start(std::size_t index, const Json& candidate) {
   auto scenario = scenario_of(candidate, file_);
-  if (!scenario) throw Error(Errc::internal, "a document to be run is no scenario");
+  if (!scenario) throw Error(Errc::internal, "the document to run is not a scenario");
   const std::uint64_t seed = scenario->seed;
   pool_.start(index, std::move(*scenario), seed, "");
   ++runs_;

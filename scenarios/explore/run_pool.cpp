@@ -15,7 +15,9 @@ RunPool::RunPool(unsigned jobs, WallTime run_time_max, std::filesystem::path wor
   std::error_code error;
   std::filesystem::remove_all(work_, error);  // of a process that had this id before and was killed
   if (!error) std::filesystem::create_directories(work_, error);
-  if (error) throw Error(Errc::storage_failed, "no folder for runs at '" + work_.string() + "': " + error.message());
+  if (error)
+    throw Error(Errc::storage_failed,
+                "cannot create the working directory '" + work_.string() + "': " + error.message());
   sim::prepare_children();
 }
 
@@ -29,7 +31,8 @@ void RunPool::start(std::uint64_t ticket, Scenario scenario, std::uint64_t seed,
   const auto folder = work_ / std::to_string(folders_++);
   std::error_code error;
   std::filesystem::create_directory(folder, error);
-  if (error) throw Error(Errc::storage_failed, "no folder for a run at '" + folder.string() + "': " + error.message());
+  if (error)
+    throw Error(Errc::storage_failed, "cannot create the run directory '" + folder.string() + "': " + error.message());
   Job job{std::move(scenario), seed, folder, std::move(reproduce), false, {}};
   running_.push_back({ticket, Clock::now(), std::make_unique<JobProcess>(std::move(job), world_)});
 }

@@ -24,7 +24,7 @@ std::string joined(const std::vector<std::string>& words, const char* between) {
 void make_folder(const std::filesystem::path& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) throw Error(Errc::storage_failed, "no folder '" + folder.string() + "': " + error.message());
+  if (error) throw Error(Errc::storage_failed, "cannot create directory '" + folder.string() + "': " + error.message());
 }
 
 // "3-faults.0.kill.at-200ms": the number tells those apart whose names are cut.
@@ -50,8 +50,7 @@ Subject::Subject(Document document, std::filesystem::path file, std::vector<std:
       folder_(std::move(folder)) {
   if (scenario_.world != WorldKind::sim)
     throw Error(Errc::bad_scenario, to_string(document_.position("/world")) +
-                                        ": explore runs in virtual time, where a seed decides everything: world must "
-                                        "be 'sim', got 'live'");
+                                        ": explore requires deterministic simulation: world must be 'sim', got 'live'");
   findings_.scenario = scenario_.name;
   findings_.swept = std::move(swept);
   findings_.about = scenario_.about;
@@ -118,8 +117,8 @@ void Subject::minimise_kind(KindOfFailure& failure, RunPool& pool, Duration time
   const std::string name = base_name(failure.mode.kind, seed);
   Json document = concrete_document(document_, scenario_, seed);
   document["name"] = scenario_.name + "/" + name;
-  document["about"] = "What is left of " + scenario_.name + ", seed " + std::to_string(seed) + ", and still fails by " +
-                      failure.mode.kind;
+  document["about"] =
+      "Minimised from " + scenario_.name + ", seed " + std::to_string(seed) + "; still fails with " + failure.mode.kind;
   RunOracle oracle(pool, failure.mode, file_, scenario_.name + " " + failure.mode.kind,
                    RunOracle::Clock::now() + std::min(time_max, minimise_time_max), line);
   // What aborts a run may be its duration: with less of it anything would.
@@ -143,13 +142,13 @@ void Subject::write_scenario(const std::filesystem::path& file, const Json& docu
         text.begin(), text.end(), [](char c) { return c == '\n' || c == '\r'; }, ' ');
     return "# " + text + "\n";
   };
-  write_text(file, comment("Found by dwcp explore (commit " + findings_.commit + "), made smaller from:") +
+  write_text(file, comment("Found by dwcp explore (commit " + findings_.commit + "), minimised from:") +
                        comment("  " + failure.reproduce) +
-                       comment("That run failed by " + failure.mode.kind + ": " + failure.mode.detail) +
+                       comment("That run failed with " + failure.mode.kind + ": " + failure.mode.detail) +
                        to_yaml(document, scenario_shape()));
   // What is written is what ran.
   if (load_scenario_document(file).value().root != document)
-    throw Error(Errc::internal, "'" + file.string() + "' does not read back as what was run");
+    throw Error(Errc::internal, "'" + file.string() + "' does not reload as the scenario that was run");
   load_scenario(file).value();
 }
 

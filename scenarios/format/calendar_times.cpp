@@ -147,8 +147,7 @@ Result<double> CalendarTimes::days_until(CalendarTime time, const std::string& t
   if (order_ == Order::either && time.order == Order::either) {
     // Days change, and months do not.
     if (time.day != first.day && time.month != first.month)
-      return Failure(Errc::bad_value, "nobody can tell the day from the month in '" + text +
-                                          "'; a date such as 2024-01-31 would be right");
+      return Failure(Errc::bad_value, "ambiguous day and month in '" + text + "'; expected a date such as 2024-01-31");
     order_ = time.day != first.day ? Order::day_month : Order::month_day;
   }
   for (CalendarTime* one : {&first, &time})
@@ -159,9 +158,8 @@ Result<double> CalendarTimes::days_until(CalendarTime time, const std::string& t
 Result<double> CalendarTimes::add(const std::string& text) {
   const auto time = parse_calendar_time(text);
   if (!time || (first_ && time->has_date != first_->has_date))
-    return Failure(Errc::bad_value, "'" + text + "' is no time; one such as " +
-                                        (first_ && !first_->has_date ? "12:00:01" : "2024-01-31 12:00:01") +
-                                        " would be right");
+    return Failure(Errc::bad_value, "'" + text + "' is not a valid time; expected a time such as " +
+                                        (first_ && !first_->has_date ? "12:00:01" : "2024-01-31 12:00:01"));
   if (!first_) first_ = time;
   if (time->has_date) {
     const auto days = days_until(*time, text);

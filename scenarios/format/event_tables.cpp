@@ -98,36 +98,35 @@ DWCP_TABLE(StatusEvent) {
 
 DWCP_TABLE(MigrateEvent) {
   static const auto table = with_migration_keys(
-      ObjectTable<MigrateEvent>("migrate", "Moves a VM.")
+      ObjectTable<MigrateEvent>("migrate", "Migrates a VM.")
           .required("vm", &MigrateEvent::vm, "Which.", StandsFor{a_vm})
           .optional("to", &MigrateEvent::to, "The destination; the agent chooses one by default.", StandsFor{a_host}));
   return table;
 }
 
 DWCP_TABLE(CancelEvent) {
-  static const auto table = ObjectTable<CancelEvent>("cancel", "Asks a running migration to roll back.")
-                                .required("vm", &CancelEvent::vm, "Whose migration.", StandsFor{a_vm})
-                                .shorthand("vm");
+  static const auto table =
+      ObjectTable<CancelEvent>("cancel", "Asks a running migration to roll back.")
+          .required("vm", &CancelEvent::vm, "The VM whose migration is cancelled.", StandsFor{a_vm})
+          .shorthand("vm");
   return table;
 }
 
 DWCP_TABLE(EvacuateEvent) {
   static const auto table = with_migration_keys(
-      ObjectTable<EvacuateEvent>(
-          "evacuate",
-          "Drains a host, a rack or a site, as `dwcp evacuate` does. VMs start by `priority`, then by size. A "
-          "VM that stays behind, or leaves too late, fails the run, unless `expect` speaks of "
-          "`evacuation.left_behind` or `evacuation.late`.")
-          .optional("host", &EvacuateEvent::host, "Which host; a pattern: each that matches.", StandsFor{some_hosts})
+      ObjectTable<EvacuateEvent>("evacuate",
+                                 "Drains a host, a rack or a site, as `dwcp evacuate` does. VMs start by `priority`, "
+                                 "then by size. A VM that stays behind, or leaves too late, fails the run, unless "
+                                 "`expect` has a threshold on `evacuation.left_behind` or `evacuation.late`.")
+          .optional("host", &EvacuateEvent::host, "The host, or a pattern that matches hosts.", StandsFor{some_hosts})
           .optional("site", &EvacuateEvent::site, "Instead of `host`: all hosts of this site.", StandsFor{a_site})
-          .optional("rack", &EvacuateEvent::rack, "Likewise: all hosts of this rack.")
+          .optional("rack", &EvacuateEvent::rack, "Instead of `host`: all hosts of this rack.")
           .optional("to", &EvacuateEvent::to,
-                    "The hosts that take them, or patterns; all that they reach when left out. A host that is emptied "
-                    "takes none.",
+                    "Destination hosts or patterns; all reachable hosts by default. Hosts being drained are excluded.",
                     StandsFor{some_hosts})
           .optional("at_once", &EvacuateEvent::at_once,
-                    "At most so many at the same time: of the site, or of each host that `host` names.", Range{1, 1000})
-          .optional("by", &EvacuateEvent::by, "When the last is to have left, from the beginning of the run.",
+                    "Maximum concurrent migrations, for the site or for each host that `host` matches.", Range{1, 1000})
+          .optional("by", &EvacuateEvent::by, "Deadline for the last VM to leave, from the start of the run.",
                     OrTimeOfDay{})
           .optional("stay_closed", &EvacuateEvent::stay_closed,
                     "Whether the hosts refuse guests until a `release` event. Otherwise they are released when all "
@@ -139,70 +138,69 @@ DWCP_TABLE(EvacuateEvent) {
 
 DWCP_TABLE(ChurnEvent) {
   static const auto table =
-      ObjectTable<ChurnEvent>("churn", "Moves a VM to another host again and again, both drawn from the seed.")
-          .required("every", &ChurnEvent::every, "The time between two moves, at least 1ms.")
-          .required("until", &ChurnEvent::until, "The last begins before, from the beginning of the run.",
+      ObjectTable<ChurnEvent>("churn", "Repeatedly migrates a random VM to a random host, chosen by the seed.")
+          .required("every", &ChurnEvent::every, "Interval between migrations, at least 1ms.")
+          .required("until", &ChurnEvent::until, "All migrations start before this time, from the start of the run.",
                     OrTimeOfDay{})
-          .optional("vms", &ChurnEvent::vms, "Of which VMs; of all when left out.", StandsFor{a_vm})
-          .optional("policy", &ChurnEvent::policy, "What is wanted of each.")
-          .optional("copy_disks", &ChurnEvent::copy_disks, "As of `migrate`.")
-          .optional("post_copy", &ChurnEvent::post_copy, "The share of moves that are by post-copy.")
-          .optional("carry", &ChurnEvent::carry, "The share of the others that have `carry`, whatever the path.");
+          .optional("vms", &ChurnEvent::vms, "The VMs to choose from; all by default.", StandsFor{a_vm})
+          .optional("policy", &ChurnEvent::policy, "The policy of each migration.")
+          .optional("copy_disks", &ChurnEvent::copy_disks, "As in `migrate`.")
+          .optional("post_copy", &ChurnEvent::post_copy, "Share of migrations that use post-copy.")
+          .optional("carry", &ChurnEvent::carry,
+                    "Share of the other migrations that use pass-through (`carry`), regardless of the path.");
   return table;
 }
 
 DWCP_TABLE(RecallEvent) {
-  static const auto table = with_migration_keys(
-      ObjectTable<RecallEvent>("recall", "Moves a VM back to the host where it was at the beginning.")
-          .required("vm", &RecallEvent::vm, "Which.", StandsFor{a_vm})
-          .shorthand("vm"));
+  static const auto table =
+      with_migration_keys(ObjectTable<RecallEvent>("recall", "Migrates a VM back to its initial host.")
+                              .required("vm", &RecallEvent::vm, "Which.", StandsFor{a_vm})
+                              .shorthand("vm"));
   return table;
 }
 
 DWCP_TABLE(TryPathEvent) {
   static const auto table =
       ObjectTable<TryPathEvent>("try_path",
-                                "A host sends to another for up to 3 s, as by `dwcp migrate --dry-run --try-path`. "
-                                "Migrations there are then forecast before they begin.")
-          .required("from", &TryPathEvent::from, "The host that sends.", StandsFor{a_host})
-          .required("to", &TryPathEvent::to, "The other one.", StandsFor{a_host});
+                                "Measures a path for up to 3 s, as `dwcp migrate --dry-run --try-path` does. Later "
+                                "migrations on that path are forecast before they start.")
+          .required("from", &TryPathEvent::from, "The sending host.", StandsFor{a_host})
+          .required("to", &TryPathEvent::to, "The receiving host.", StandsFor{a_host});
   return table;
 }
 
 DWCP_TABLE(RebalanceEvent) {
   static const auto table = with_migration_keys(
       ObjectTable<RebalanceEvent>(
-          "rebalance",
-          "Moves VMs so that the rules of `cluster` hold, and from full hosts to emptier ones, as "
-          "`dwcp rebalance` does.")
-          .optional("at_once", &RebalanceEvent::at_once, "At most so many at the same time.", Range{1, 1000}));
+          "rebalance", "Migrates VMs to satisfy the rules of `cluster` and to balance load, as `dwcp rebalance` does.")
+          .optional("at_once", &RebalanceEvent::at_once, "Maximum concurrent migrations.", Range{1, 1000}));
   return table;
 }
 
 DWCP_TABLE(PlanEvent::Move) {
-  static const auto table =
-      ObjectTable<PlanEvent::Move>("planned move", "One VM of a plan.")
-          .required("vm", &PlanEvent::Move::vm, "Which.", StandsFor{a_vm})
-          .required("to", &PlanEvent::Move::to, "The host it goes to.", StandsFor{a_host})
-          .optional("wave", &PlanEvent::Move::wave, "It begins when all of the wave before are over.", Range{1, 10000});
+  static const auto table = ObjectTable<PlanEvent::Move>("planned move", "One VM of a plan.")
+                                .required("vm", &PlanEvent::Move::vm, "Which.", StandsFor{a_vm})
+                                .required("to", &PlanEvent::Move::to, "The destination host.", StandsFor{a_host})
+                                .optional("wave", &PlanEvent::Move::wave,
+                                          "The migration starts when the previous wave has finished.", Range{1, 10000});
   return table;
 }
 
 DWCP_TABLE(PlanEvent) {
   static const auto table = with_migration_keys(
-      ObjectTable<PlanEvent>("plan",
-                             "Moves VMs as a plan says that was made before, such as one of a live cluster: `dwcp "
-                             "evacuate HOST --dry-run --keep FILE` writes it.")
-          .required("moves", &PlanEvent::moves, "Who goes where.")
-          .optional("at_once", &PlanEvent::at_once, "At most so many from one host at the same time.", Range{1, 1000})
-          .optional("by", &PlanEvent::by, "When the last is to have left, from the beginning of the run.",
+      ObjectTable<PlanEvent>(
+          "plan",
+          "Runs a saved plan, such as one that `dwcp evacuate HOST --dry-run --keep FILE` wrote on a live cluster.")
+          .required("moves", &PlanEvent::moves, "The VMs and their destinations.")
+          .optional("at_once", &PlanEvent::at_once, "Maximum concurrent migrations per source host.", Range{1, 1000})
+          .optional("by", &PlanEvent::by, "Deadline for the last VM to leave, from the start of the run.",
                     OrTimeOfDay{}));
   return table;
 }
 
 DWCP_TABLE(Event) {
   static const auto table =
-      ObjectTable<Event>("event", "Something that is asked of the engine.")
+      ObjectTable<Event>("event", "A request to the engine.")
           .optional("at", &Event::at, "The start, from the beginning of the run. Required without `after`.",
                     OrTimeOfDay{})
           .optional("name", &Event::name, "A name that `after` can refer to.")
@@ -211,13 +209,13 @@ DWCP_TABLE(Event) {
           .optional("via", &Event::via, "The host whose agent receives the request; a suitable one by default.",
                     StandsFor{a_host})
           .one_of(
-              &Event::what, Case<MigrateEvent>{"migrate", "Moves a VM."},
-              Case<CancelEvent>{"cancel", "Rolls a migration back."},
-              Case<EvacuateEvent>{"evacuate", "Empties a host."}, Case<ChurnEvent>{"churn", "Moves VMs about."},
-              Case<RecallEvent>{"recall", "Moves a VM back."},
-              Case<RebalanceEvent>{"rebalance", "Evens out what hosts have to carry."},
-              Case<PlanEvent>{"plan", "Moves VMs as was planned before."},
-              Case<TryPathEvent>{"try_path", "Finds out what a path carries."},
+              &Event::what, Case<MigrateEvent>{"migrate", "Migrates a VM."},
+              Case<CancelEvent>{"cancel", "Rolls a migration back."}, Case<EvacuateEvent>{"evacuate", "Drains a host."},
+              Case<ChurnEvent>{"churn", "Migrates VMs at random."},
+              Case<RecallEvent>{"recall", "Migrates a VM back to its initial host."},
+              Case<RebalanceEvent>{"rebalance", "Balances load across hosts."},
+              Case<PlanEvent>{"plan", "Runs a saved plan."},
+              Case<TryPathEvent>{"try_path", "Measures a path's throughput."},
               Case<CloseEvent>{"close", "The host accepts no guests until it is released."},
               Case<ReleaseEvent>{"release", "`dwcp release`: the host accepts guests again."},
               Case<LostEvent>{"lost", "`dwcp cluster lost`: confirms that the host is off."},

@@ -43,7 +43,7 @@ Result<RateTrace> read_iperf_trace(const std::string& text, BitRate least) {
     if (text.substr(first, first_end - first).find("\"event\"") == std::string::npos) {
       const IperfJson whole = IperfJson::parse(text);
       if (!whole.is_object() || !whole.contains("intervals") || !whole["intervals"].is_array())
-        return wrong(1, "JSON without 'intervals'; what iperf3 --json writes would be right");
+        return wrong(1, "JSON without 'intervals'; expected the output of iperf3 --json");
       intervals = whole["intervals"];
     } else {
       for (std::size_t end = 0; begin < text.size(); begin = end + 1) {
@@ -56,9 +56,9 @@ Result<RateTrace> read_iperf_trace(const std::string& text, BitRate least) {
       }
     }
   } catch (const IperfJson::parse_error& error) {
-    return wrong(line_of(text, begin + (error.byte > 0 ? error.byte - 1 : 0)), "no JSON from here on");
+    return wrong(line_of(text, begin + (error.byte > 0 ? error.byte - 1 : 0)), "invalid JSON");
   }
-  RateTrace trace{{}, true, true, "what iperf3 measured"};
+  RateTrace trace{{}, true, true, "iperf3 measurements"};
   double usual = 0;  // seconds of the first interval
   for (const IperfJson& interval : intervals) {
     const IperfJson* const sum = sum_of(interval);
@@ -73,7 +73,7 @@ Result<RateTrace> read_iperf_trace(const std::string& text, BitRate least) {
         trace.samples.empty() ||
         Duration(std::llround(std::clamp(start, 0.0, iperf_seconds_max) * 1e9)) > trace.samples.back().at;
     if (!(start >= 0 && start <= iperf_seconds_max && rate >= 0 && rate <= iperf_bits_max) || !ascends)
-      return wrong(1, "intervals whose 'start' ascends, and with rates from 0 to 10 Tbit/s, would be right");
+      return wrong(1, "expected intervals with ascending 'start' and rates from 0 to 10 Tbit/s");
     if (trace.samples.size() == trace_samples_max)
       return wrong(1, "more than " + std::to_string(trace_samples_max) + " samples");
     trace.samples.push_back({Duration(std::llround(start * 1e9)),

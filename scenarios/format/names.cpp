@@ -8,12 +8,12 @@ namespace {
 constexpr std::size_t name_length_max = 1024;  // bytes
 
 const char* objection_to_name(const std::string& name) {
-  if (printable(name) != name) return "has characters that do not print";
+  if (printable(name) != name) return "has non-printable characters";
   if (name.size() > name_length_max) return "is longer than 1024 bytes";
   if (name.starts_with('/')) return "begins with '/'";
   for (std::size_t at = 0; at <= name.size();) {
     const std::size_t end = std::min(name.find('/', at), name.size());
-    if (name.compare(at, end - at, "..") == 0) return "leads out of its folder";
+    if (name.compare(at, end - at, "..") == 0) return "escapes its directory";
     at = end + 1;
   }
   return nullptr;
@@ -25,9 +25,9 @@ std::vector<Problem> wrong_names(const Scenario& scenario, const Document& docum
   std::vector<Problem> problems;
   const auto look = [&](const std::string& pointer, const std::string& name) {
     if (const char* objection = objection_to_name(name))
-      problems.push_back({document.position(pointer), "the name '" + name + "' " + objection +
-                                                          "; letters, digits and hyphens would be right, such as "
-                                                          "internet/my-wan"});
+      problems.push_back(
+          {document.position(pointer),
+           "the name '" + name + "' " + objection + "; expected letters, digits and hyphens, such as internet/my-wan"});
   };
   const auto look_at_keys = [&](const std::string& pointer, const auto& map) {
     for (const auto& [name, value] : map) look(pointer + "/" + escape_step(name), name);

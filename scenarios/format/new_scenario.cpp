@@ -18,7 +18,7 @@ Result<std::string> new_scenario(std::string_view name) {
   if (slash == std::string_view::npos || !is_word(name.substr(0, slash)) || !is_word(name.substr(slash + 1)))
     return Failure(Errc::bad_value,
                    "scenario name '" + std::string(name) +
-                       "': write suite/name, of small letters, digits and hyphens, such as internet/my-wan");
+                       "': expected suite/name in lowercase letters, digits and hyphens, such as internet/my-wan");
   return "name: " + std::string(name) + R"(
 about: One sentence, what this shows
 seed: 1

@@ -206,7 +206,7 @@ Result<NumberTable::Row> NumberTable::next() {
     const bool fits = by_marks && !header_.empty() ? row.cells.size() <= columns : row.cells.size() == columns;
     if (!fits)
       return wrong_line(number_, std::string(expected_) + "; it has " + std::to_string(row.cells.size()) +
-                                     ", and the lines before " + std::to_string(columns));
+                                     ", but earlier lines have " + std::to_string(columns));
     return row;
   }
   return Row{};

@@ -17,8 +17,7 @@ namespace {
 
 constexpr Bytes mtu_min{576}, mtu_max{65000};
 constexpr const char* needs_packets =
-    "packets that come twice, late or damaged need packets: leave duplicate, reorder and corrupt out, or take "
-    "fidelity: packet";
+    "duplicate, reorder and corrupt require packet simulation: remove them, or set fidelity: packet";
 constexpr Duration churn_every_min = std::chrono::milliseconds(1);
 constexpr Bytes disk_size_max{std::uint64_t{1} << 46};
 constexpr std::size_t disks_max = 64;
@@ -58,9 +57,8 @@ class Check {
     if (t.fabric && std::size_t{t.fabric->racks} * t.fabric->hosts > fabric_hosts_max)
       problem("/topology/fabric", "a fabric of more than " + std::to_string(fabric_hosts_max) + " hosts");
     else if (t.hosts.empty())
-      problem("/topology", "there is no host: 'hosts' or 'fabric' would be right");
-    if (t.fabric && t.fabric->rate.value == 0)
-      problem("/topology/fabric/rate", "a port carries something: the rate must be above 0bit/s");
+      problem("/topology", "there is no host; add 'hosts' or 'fabric'");
+    if (t.fabric && t.fabric->rate.value == 0) problem("/topology/fabric/rate", "the port rate must be above 0bit/s");
     if (t.hosts.size() > hosts_max) problem("/topology/hosts", "more than " + std::to_string(hosts_max) + " hosts");
     if (t.links.size() > links_max) problem("/topology/links", "more than " + std::to_string(links_max) + " links");
     if (scenario_.vms.size() > vms_max) problem("/vms", "more than " + std::to_string(vms_max) + " VMs");
@@ -69,8 +67,8 @@ class Check {
   void cluster() {
     if (!scenario_.cluster) return;
     if (scenario_.cluster->voters % 2 == 0)
-      problem("/cluster/voters", std::to_string(scenario_.cluster->voters) + " voters bear no more losses than " +
-                                     std::to_string(scenario_.cluster->voters - 1) + "; 1, 3, 5 or 7 would be right");
+      problem("/cluster/voters", std::to_string(scenario_.cluster->voters) + " voters tolerate no more failures than " +
+                                     std::to_string(scenario_.cluster->voters - 1) + "; expected 1, 3, 5 or 7");
     for (std::size_t i = 0; i < scenario_.cluster->rules.size(); ++i) {
       try {
         itp::parse_rule(scenario_.cluster->rules[i]);
@@ -81,7 +79,8 @@ class Check {
     const auto& domains = scenario_.cluster->domains;
     for (const auto& [domain, hosts] : scenario_.cluster->groups) {
       if (domains.size() < 2 || !domains.contains(domain))
-        problem("/cluster/groups/" + escape_step(domain), "there is no domain '" + domain + "' among several");
+        problem("/cluster/groups/" + escape_step(domain),
+                "there is no domain '" + domain + "', or 'domains' has fewer than two entries");
       for (const std::string& host : hosts)
         if (!scenario_.topology.hosts.contains(host))
           problem("/cluster/groups/" + escape_step(domain), "there is no host '" + host + "'");
@@ -106,8 +105,7 @@ class Check {
       if (host.rdma)
         problem("/topology/hosts/" + escape_step(name) + "/rdma",
                 "host '" + name +
-                    "' has rdma: true, which fidelity: flow cannot carry; leave it out, or take "
-                    "fidelity: packet");
+                    "' has rdma: true, which fidelity: flow does not support; remove it, or set fidelity: packet");
   }
 
   bool is_node(const std::string& name) const {
@@ -128,8 +126,8 @@ class Check {
 
   void engine() {
     if (const Bytes chunk = scenario_.engine.session.chunk_max; chunk < migration::chunk_least)
-      problem("/engine/chunk", "chunks of " + to_string(chunk) + " are too small for page batches; at least " +
-                                   to_string(migration::chunk_least) + " would be right");
+      problem("/engine/chunk", "chunks of " + to_string(chunk) + " are too small for page batches; expected at least " +
+                                   to_string(migration::chunk_least));
   }
 
   // What cannot be made of one page for many is refused.
@@ -137,17 +135,16 @@ class Check {
     const unsigned one_in = scenario_.one_page_in;
     if (one_in == 1) return;
     if (scenario_.fidelity != Fidelity::flow)
-      problem("/one_page_in", "one page for many needs fidelity: flow; packets carry all of them");
+      problem("/one_page_in", "page sampling needs fidelity: flow; packet simulation sends every page");
     for (const auto& [name, vm] : scenario_.vms) {
       const std::string at = "/vms/" + escape_step(name);
       const std::uint64_t left = vm.memory.value / page_size.value / one_in;
       if (left < sample_pages_min)
         problem(at + "/memory",
-                "of VM '" + name + "' (" + to_string(vm.memory) + ") one_page_in: " + std::to_string(one_in) +
+                "for VM '" + name + "' (" + to_string(vm.memory) + ") one_page_in: " + std::to_string(one_in) +
                     " leaves " + std::to_string(left) + " pages, and " + std::to_string(sample_pages_min) +
-                    " are needed; at most " +
-                    std::to_string(std::max<std::uint64_t>(1, vm.memory.value / page_size.value / sample_pages_min)) +
-                    " would be right");
+                    " are needed; expected at most " +
+                    std::to_string(std::max<std::uint64_t>(1, vm.memory.value / page_size.value / sample_pages_min)));
       if (vm.image) problem(at + "/image", whole_only("an image"));
       if (vm.dirty.trace) problem(at + "/dirty", whole_only("a trace of writes"));
     }
@@ -165,11 +162,11 @@ class Check {
       const bool disks = keys.copy_disks || !keys.only_disks.empty() || (churn && churn->copy_disks);
       const bool carry = keys.carry.value_or(false) || (churn && churn->carry.value > 0);
       if (post_copy) problem(at, whole_only("post-copy"));
-      if (carry) problem(at, whole_only("a carried stream"));
-      if (disks) problem(at, whole_only("a disk that travels"));
+      if (carry) problem(at, whole_only("a pass-through migration"));
+      if (disks) problem(at, whole_only("storage migration"));
     }
   }
-  static std::string whole_only(const std::string& what) { return what + " needs all pages: leave one_page_in out"; }
+  static std::string whole_only(const std::string& what) { return what + " needs all pages: remove one_page_in"; }
 
   void links() {
     const auto& links = scenario_.topology.links;
@@ -180,13 +177,13 @@ class Check {
         problem(at + "/between", "a link joins exactly 2 machines, got " + std::to_string(link.between.size()));
       if (link.between.front() == link.between.back())
         problem(at + "/between", "a link joins two different machines, got '" + link.between.front() + "' twice");
-      if (link.rate.value == 0) problem(at + "/rate", "a link carries something: the rate must be above 0bit/s");
+      if (link.rate.value == 0) problem(at + "/rate", "the link rate must be above 0bit/s");
       if (link.jitter > link.delay)
         problem(at + "/jitter",
                 "jitter of " + to_string(link.jitter) + " exceeds the delay of " + to_string(link.delay));
       if (is_node(link.name))
-        problem(at + "/name", "a host or switch is named '" + link.name + "' too; it and links need different names");
-      if (link.name == "all") problem(at + "/name", "'all' stands for all links; take another name");
+        problem(at + "/name", "a host or switch is named '" + link.name + "' too; rename the link");
+      if (link.name == "all") problem(at + "/name", "'all' is reserved for all links; choose another name");
       for (std::size_t j = 0; j < i; ++j)
         if (links[j].name == link.name) problem(at + "/name", "two links are named '" + link.name + "'");
     }
@@ -199,7 +196,7 @@ class Check {
       const std::string at = "/vms/" + escape_step(name);
       if (vm.memory.value == 0 || vm.memory.value % page_size.value != 0)
         problem(at + "/memory",
-                "a VM's memory is a multiple of 4 KiB above 0, got " + std::to_string(vm.memory.value) + " B");
+                "VM memory must be a multiple of 4 KiB above 0, got " + std::to_string(vm.memory.value) + " B");
       const double sum =
           vm.content.zero.value + vm.content.repetitive.value + vm.content.low_entropy.value + vm.content.random.value;
       if (std::abs(sum - 1) > 1e-6)
@@ -212,15 +209,15 @@ class Check {
       disks(at + "/disks", vm);
       protection(at + "/protect", vm);
       const std::string called = vm.name.value_or(name);
-      if (called.empty()) problem(at + "/name", "a name is empty; leave it out, or give one");
+      if (called.empty()) problem(at + "/name", "the name is empty; set one or remove the key");
       if (const auto [first, alone] = named.emplace(std::pair(vm.host, called), name); !alone)
         problem(at + "/name", "VM '" + name + "' and VM '" + first->second + "' are both named '" + called +
-                                  "' on host '" + vm.host + "': one of them on another host would be right");
+                                  "' on host '" + vm.host + "'; place one of them on another host");
       const bool traced = vm.dirty.pattern == DirtyPattern::trace;
       if (vm.dirty.pattern != DirtyPattern::none && !traced && vm.dirty.rate.value == 0)
         problem(at + "/dirty", "a pattern needs a rate such as 50MB/s");
       if (traced != vm.dirty.trace.has_value())
-        problem(at + "/dirty", "'pattern: trace' and 'trace: FILE' go together");
+        problem(at + "/dirty", "'pattern: trace' and 'trace: FILE' must be used together");
       const auto host = scenario_.topology.hosts.find(vm.host);
       if (host == scenario_.topology.hosts.end()) continue;
       placed[vm.host] += vm.memory;
@@ -232,22 +229,20 @@ class Check {
 
   void protection(const std::string& at, const Vm& vm) {
     if (!vm.protect) return;
-    if (!scenario_.cluster)
-      problem(at, "who starts a VM of a lost host is decided by a cluster; 'cluster: {}' would be right");
+    if (!scenario_.cluster) problem(at, "failover needs a cluster; add 'cluster: {}'");
     for (const auto& [name, disk] : vm.disks)
       if (!disk.shared)
-        problem(at,
-                "disk '" + name + "' goes with its host, and no other can start the VM; 'shared: true' would be right");
+        problem(at, "disk '" + name + "' is local, so no other host can restart the VM; set 'shared: true'");
   }
 
   void disks(const std::string& at, const Vm& vm) {
     for (const auto& [name, disk] : vm.disks) {
       const std::string place = at + "/" + escape_step(name);
       if (disk.size.value == 0 || disk.size > disk_size_max)
-        problem(place + "/size", "a disk has above 0 B and at most " + to_string(disk_size_max) + ", got " +
+        problem(place + "/size", "disk size must be above 0 B and at most " + to_string(disk_size_max) + ", got " +
                                      std::to_string(disk.size.value) + " B");
       if (name.find_first_of(" =") != std::string::npos || name.empty())
-        problem(place, "a disk's name has no blanks and no '='; vda would be right");
+        problem(place, "a disk name must not contain spaces or '='; expected a name such as vda");
     }
     if (vm.disks.size() > disks_max) problem(at, "a VM has at most " + std::to_string(disks_max) + " disks");
   }
@@ -268,13 +263,13 @@ class Check {
     std::string& here = location_.emplace(event.vm, vm->second.host).first->second;
     if (here == event.to) return problem(at + "/to", "VM '" + event.vm + "' is on host '" + event.to + "' already");
     if (paths_between(scenario_.topology, here, event.to).empty())
-      problem(at + "/to", "host '" + event.to + "' is unreachable from '" + here + "': no links lead there");
+      problem(at + "/to", "host '" + event.to + "' is unreachable from '" + here + "': no route");
     here = event.to;
   }
 
   void look_at(const std::string& at, const Event&, const RebalanceEvent&) {
     moved_freely_ = true;
-    if (!scenario_.cluster) problem(at, "rebalance needs a cluster; 'cluster: {}' would be right");
+    if (!scenario_.cluster) problem(at, "rebalance needs a cluster; add 'cluster: {}'");
   }
 
   void look_at(const std::string& at, const Event& event, const PlanEvent& plan) {
@@ -288,7 +283,8 @@ class Check {
     if (!evacuate.rack.empty()) rack(at + "/rack", evacuate.rack);
     const bool has_host = std::ranges::any_of(hosts, [&](const auto& h) { return h.second.site == evacuate.site; });
     if (std::ranges::find(scenario_.topology.sites, evacuate.site) != scenario_.topology.sites.end() && !has_host)
-      problem(at + "/site", "site '" + evacuate.site + "' has no host; those of it say 'site: " + evacuate.site + "'");
+      problem(at + "/site",
+              "site '" + evacuate.site + "' has no host; assign hosts with 'site: " + evacuate.site + "'");
     deadline(at, event, evacuate.by);
   }
 
@@ -296,16 +292,17 @@ class Check {
     std::set<std::string> sites;
     for (const auto& [host, what] : scenario_.topology.hosts)
       if (is_in_rack(what, name)) sites.insert(what.site);
-    if (sites.empty()) problem(at, "no host says 'rack: " + name + "'");
+    if (sites.empty()) problem(at, "no host has 'rack: " + name + "'");
     if (sites.size() > 1)
-      problem(at, "several sites have a rack '" + name + "'; '" + *sites.begin() + "/" + name + "' would be right");
+      problem(at,
+              "several sites have a rack '" + name + "'; add the site, as in '" + *sites.begin() + "/" + name + "'");
   }
 
   void deadline(const std::string& at, const Event& event, const std::optional<Duration>& by) {
     if (by && (*by <= event.at || *by > scenario_.duration))
       problem(at + "/by", to_string(*by) + " from the beginning is not after 'at' (" + to_string(event.at) +
-                              ") and within the run (duration: " + to_string(scenario_.duration) + "); it begins at " +
-                              scenario_.starts + ", another time of day goes into 'starts'");
+                              ") and within the run (duration: " + to_string(scenario_.duration) +
+                              "); the run starts at " + scenario_.starts + ", set 'starts' to change that");
   }
 
   void traffic() {
@@ -314,12 +311,10 @@ class Check {
       const Traffic& traffic = scenario_.traffic[i];
       if (!scenario_.topology.hosts.contains(traffic.from) || !scenario_.topology.hosts.contains(traffic.to)) continue;
       if (traffic.from == traffic.to)
-        problem(at + "/to", "traffic goes from one host to another, got '" + traffic.to + "' twice");
+        problem(at + "/to", "traffic needs two different hosts, got '" + traffic.to + "' twice");
       else if (paths_between(scenario_.topology, traffic.from, traffic.to).empty())
-        problem(at + "/to",
-                "host '" + traffic.to + "' is unreachable from '" + traffic.from + "': no links lead there");
-      if (traffic.rate && traffic.rate->value == 0)
-        problem(at + "/rate", "traffic that sends nothing is none: a rate above 0bit/s would be right");
+        problem(at + "/to", "host '" + traffic.to + "' is unreachable from '" + traffic.from + "': no route");
+      if (traffic.rate && traffic.rate->value == 0) problem(at + "/rate", "the traffic rate must be above 0bit/s");
     }
   }
 
@@ -364,7 +359,7 @@ class Check {
       const std::string at = "/faults/" + std::to_string(i);
       const Fault& fault = scenario_.faults[i];
       if (!fault.at && !fault.as<RandomFaults>() && !fault.as<RareFault>())
-        problem(at, "'at' is missing: when the fault happens, such as 5s");
+        problem(at, "'at' is missing; expected the time of the fault, such as 5s");
       std::visit([&](const auto& what) { look_at(below(at, document_.root["faults"][i]), fault, what); }, fault.what);
     }
   }
@@ -377,31 +372,29 @@ class Check {
   void look_at(const std::string& at, const Fault&, const RdmaFault& fault) {
     const auto host = scenario_.topology.hosts.find(fault.host);
     if (host != scenario_.topology.hosts.end() && !host->second.rdma)
-      problem(at, "host '" + fault.host + "' has no RDMA adapter to fail; it has one with rdma: true");
+      problem(at, "host '" + fault.host + "' has no RDMA adapter to fail; set rdma: true");
   }
 
   void look_at(const std::string& at, const Fault&, const ByzantineFault& fault) {
-    if (fault.chance.value == 0)
-      problem(at + "/chance", "a host that never lies is honest: a chance above 0% would be right");
+    if (fault.chance.value == 0) problem(at + "/chance", "the chance of a Byzantine fault must be above 0%");
   }
 
   void look_at(const std::string& at, const Fault& fault, const RareFault&) {
-    if (fault.at) problem(time_beside(at), "rare paths are taken all the time: leave 'at' out");
-    if (std::exchange(has_rare_, true))
-      problem(at, "rare paths are there twice; one fault with all 'points' would be right");
+    if (fault.at) problem(time_beside(at), "'rare' applies to the whole run: remove 'at'");
+    if (std::exchange(has_rare_, true)) problem(at, "'rare' appears twice; list all 'points' in one fault");
   }
 
   void look_at(const std::string& at, const Fault& fault, const RandomFaults& random) {
-    if (fault.at) problem(time_beside(at), "random faults have their own times, 'from' and 'until': leave 'at' out");
+    if (fault.at) problem(time_beside(at), "random faults use 'from' and 'until': remove 'at'");
     if (random.until <= random.from) problem(at + "/until", "must be after 'from' (" + to_string(random.from) + ")");
     if (random.count_max < random.count_min)
       problem(at + "/count_max", "must not be below 'count_min' (" + std::to_string(random.count_min) + ")");
   }
 
   void look_at(const std::string& at, const Fault&, const ClockFault& fault) {
-    if (fault.ahead && fault.behind) problem(at + "/behind", "a date is ahead or behind, not both");
+    if (fault.ahead && fault.behind) problem(at + "/behind", "'ahead' and 'behind' are mutually exclusive");
     if (!fault.ahead && !fault.behind && !fault.drift_ppm)
-      problem(at, "nothing is wrong with this clock: 'ahead', 'behind' or 'drift_ppm' would be right");
+      problem(at, "the clock fault has no effect; set 'ahead', 'behind' or 'drift_ppm'");
   }
 
   void expectations() {

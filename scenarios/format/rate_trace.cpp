@@ -41,7 +41,7 @@ std::optional<Result<RateTrace>> read_mahimahi(std::string_view text, BitRate le
     if (error != std::errc{} || end != line.data() + line.size()) return std::nullopt;
     ++packets;
     if (wrong) continue;
-    if (at < last) wrong = wrong_sample(number, "the times of packets must not go back");
+    if (at < last) wrong = wrong_sample(number, "packet times must not decrease");
     if (at / bin_ms >= trace_samples_max)
       wrong = wrong_sample(number, "more than " + std::to_string(trace_samples_max * bin_ms / 1000) + " s");
     if (wrong) continue;
@@ -71,7 +71,7 @@ std::optional<Result<RateTrace>> read_mahimahi(std::string_view text, BitRate le
 std::optional<Result<RateTrace>> read_hsdpa(std::string_view text, const TraceWishes& wishes) {
   constexpr std::size_t columns = 6;
   if (!wishes.rate_column.empty()) return std::nullopt;
-  auto table = NumberTable::of(text, "six numbers would be right, as in the lines before");
+  auto table = NumberTable::of(text, "expected six numbers, as in the previous lines");
   if (!table || !table->header().empty() || table->first().cells.size() != columns) return std::nullopt;
   TraceSamples samples(wishes);
   NumberReader numbers;
@@ -85,7 +85,7 @@ std::optional<Result<RateTrace>> read_hsdpa(std::string_view text, const TraceWi
     const auto came = numbers.read(row->cells[4]), lasted_ms = numbers.read(row->cells[5]);
     if (!came || !lasted_ms || !(*came >= 0 && *lasted_ms >= 0))
       return Result<RateTrace>(
-          wrong_sample(row->line, "the fifth of six columns has bytes, the sixth milliseconds, from 0 on, not '" +
+          wrong_sample(row->line, "expected non-negative bytes in column 5 and milliseconds in column 6, got '" +
                                       row->cells[4] + "' and '" + row->cells[5] + "'"));
     bytes += *came;
     if (*lasted_ms == 0) continue;  // it belongs to the next
@@ -94,7 +94,7 @@ std::optional<Result<RateTrace>> read_hsdpa(std::string_view text, const TraceWi
     began_ms += *lasted_ms;
     bytes = 0;
   }
-  RateTrace trace{samples.take(), true, true, "bytes over the milliseconds in which they came"};
+  RateTrace trace{samples.take(), true, true, "bytes per interval in milliseconds"};
   if (trace.samples.empty()) return Result<RateTrace>(Failure(Errc::bad_value, "there is no sample"));
   return Result<RateTrace>(std::move(trace));
 }
@@ -141,10 +141,10 @@ std::optional<std::string> doubts_about(const RateTrace& trace, BitRate line) {
   std::string question;
   if (milliseconds) question = "times are " + figure(step) + " apart: are they milliseconds?";
   if (kilobits)
-    question += (milliseconds ? " And rates" : "rates") + (" are about " + figure(rate)) + " on a line of " +
+    question += (milliseconds ? " And rates" : "rates") + (" are about " + figure(rate)) + " on a link of " +
                 to_string(line) + ": are they kbit/s?";
   const std::string told = std::string(milliseconds ? "ms" : "s") + " " + (kilobits ? "kbit/s" : "Mbit/s");
-  return question + " A first line '" + told + "' in the file says so, 's Mbit/s' that they are not";
+  return question + " If so, add the header line '" + told + "'; otherwise add 's Mbit/s'";
 }
 
 Result<std::vector<RateSample>> parse_rate_trace(std::string_view text) {

@@ -24,24 +24,22 @@ DWCP_TABLE(Engine) {
           .all_of(&Engine::session)
           .all_of(&Engine::encoding)
           .optional("security", &Engine::security,
-                    "`tls`: hosts prove by certificates who they are, and nobody else can read what they say; "
-                    "`plain-text`: neither.")
+                    "`tls`: mutual authentication by certificates, and encryption; `plain-text`: neither.")
           .optional("links", &Engine::links,
-                    "Lines that migrations out of a host share, by a name of your own, as in the agent's file.");
+                    "Named links that a host's outgoing migrations share, as in the agent's file.");
   return table;
 }
 
 DWCP_TABLE(Traffic) {
   static const auto table =
       ObjectTable<Traffic>("traffic",
-                           "What others send between two hosts while migrations go on: TCP, which takes its part of "
-                           "the links. In `sim` only.")
-          .required("from", &Traffic::from, "The host that sends.", StandsFor{a_host})
-          .required("to", &Traffic::to, "The host that gets it.", StandsFor{a_host})
-          .optional("rate", &Traffic::rate, "At most; as much as goes through when left out.")
-          .optional("streams", &Traffic::streams, "So many connections, which share the rate.", Range{1, 1000})
-          .optional("at", &Traffic::at, "Its begin, from the beginning of the run.", OrTimeOfDay{})
-          .optional("for", &Traffic::lasting, "How long; to the end when left out.");
+                           "Background TCP traffic between two hosts that competes with migrations. In `sim` only.")
+          .required("from", &Traffic::from, "The sending host.", StandsFor{a_host})
+          .required("to", &Traffic::to, "The receiving host.", StandsFor{a_host})
+          .optional("rate", &Traffic::rate, "Maximum rate; unlimited by default.")
+          .optional("streams", &Traffic::streams, "Number of connections, which share the rate.", Range{1, 1000})
+          .optional("at", &Traffic::at, "Start time, from the start of the run.", OrTimeOfDay{})
+          .optional("for", &Traffic::lasting, "The duration; until the end by default.");
   return table;
 }
 
@@ -49,35 +47,33 @@ DWCP_TABLE(Expectation) {
   static const auto table =
       ObjectTable<Expectation>("expectation", "A threshold; the run fails when it does not hold at the end.")
           .required("that", &Expectation::that,
-                    "`METRIC OPERATOR NUMBER`, such as `amst.link_utilisation >= 0.85`; of one VM or link "
-                    "`METRIC of NAME`, of many migrations `METRIC.p90` ([metrics](#metrics)).")
-          .optional("abort", &Expectation::abort, "Whether the run ends at once when it does not hold.")
-          .optional("after", &Expectation::after, "With `abort`: the time of the first look.")
+                    "`METRIC OPERATOR NUMBER`, such as `amst.link_utilisation >= 0.85`; for one VM or link `METRIC of "
+                    "NAME`, for a percentile `METRIC.p90` ([metrics](#metrics)).")
+          .optional("abort", &Expectation::abort, "Abort the run as soon as the threshold is violated.")
+          .optional("after", &Expectation::after, "With `abort`: the time of the first check.")
           .shorthand("that");
   return table;
 }
 
 DWCP_TABLE(ClusterOfHosts) {
   static const auto table =
-      ObjectTable<ClusterOfHosts>("cluster", "The hosts decide by majority who has a guest, as agents with a registry.")
-          .optional("voters", &ClusterOfHosts::voters, "At most so many hosts vote: 1, 3, 5 or 7.", Range{1, 7})
-          .optional(
-              "domains", &ClusterOfHosts::domains,
-              "Hosts that vote, by the party that runs them, as `{north: [a], south: [b], east: [c], west: [d]}`: "
-              "none need trust another ([how](../byzantine.md)). Without it all hosts trust one another.")
-          .optional(
-              "rules", &ClusterOfHosts::rules,
-              "What `evacuate` and `rebalance` keep, as `dwcp cluster rules` takes it: `spread db-* over racks`. Who "
-              "breaks one that held in the beginning fails the run, however it came to that.")
+      ObjectTable<ClusterOfHosts>("cluster", "The agents run a registry and agree on guest ownership by majority.")
+          .optional("voters", &ClusterOfHosts::voters, "Maximum number of voters: 1, 3, 5 or 7.", Range{1, 7})
+          .optional("domains", &ClusterOfHosts::domains,
+                    "Voters by trust domain, such as `{north: [a], south: [b], east: [c], west: [d]}`. Domains need "
+                    "not trust each other ([details](../byzantine.md)). Without it all hosts trust one another.")
+          .optional("rules", &ClusterOfHosts::rules,
+                    "Placement rules for `evacuate` and `rebalance`, in the syntax of `dwcp cluster rules`: `spread "
+                    "db-* over racks`. The run fails if a rule that held initially is violated for any reason.")
           .optional("groups", &ClusterOfHosts::groups,
-                    "Hosts that decide among themselves about their own guests, by one of the `domains`: `{north: [a, "
-                    "e, f]}` ([how](../byzantine.md#datacenters-that-decide-about-their-own-guests)).")
+                    "Consensus groups that manage their own guests, each keyed by one of the `domains`: `{north: [a, "
+                    "e, f]}` ([details](../byzantine.md#datacenters-that-decide-about-their-own-guests)).")
           .optional("recovery_bound", &ClusterOfHosts::recovery_bound,
                     "The run fails if a protected VM stays down for longer although a quorum and capacity exist.")
           .optional("power_on_after", &ClusterOfHosts::power_on_after,
                     "A host that was fenced, or reset by its watchdog, is up again after this time.")
           .optional("certificate_lifetime", &ClusterOfHosts::certificate_lifetime,
-                    "Of the hosts' certificates; by default they outlast the run.");
+                    "Lifetime of host certificates; by default they outlast the run.");
   return table;
 }
 
@@ -85,44 +81,41 @@ DWCP_TABLE(Scenario) {
   static const auto table =
       ObjectTable<Scenario>("scenario", "One file, one experiment.")
           .required("name", &Scenario::name, "`suite/name`; results go to `results/<name>/`.")
-          .optional("about", &Scenario::about, "What it shows, in a sentence.")
-          .optional("seed", &Scenario::seed, "Every random number comes from it.")
-          .optional("duration", &Scenario::duration, "The run is aborted when it is not over by then.")
+          .optional("about", &Scenario::about, "A one-sentence description.")
+          .optional("seed", &Scenario::seed, "Seed for all random numbers.")
+          .optional("duration", &Scenario::duration, "Time limit after which the run is aborted.")
           .optional("mode", &Scenario::mode,
-                    "What the paths are taken for, whatever is measured, as an agent's `mode`; `auto`: as measured. "
-                    "Where `engine` does not say it, `datacenter` also takes 4 streams and CUBIC, `internet` and "
-                    "`hybrid` 8 and BBR.")
+                    "Overrides the detected path class, like an agent's `mode`; `auto` detects it. Unless set in "
+                    "`engine`, `datacenter` uses 4 streams and CUBIC, and `internet` and `hybrid` use 8 and BBR.")
           .optional(
               "world", &Scenario::world,
               "`sim`: in virtual time; `live`: a process for each host and real TCP, on loopback or between network "
               "namespaces.")
           .optional("fidelity", &Scenario::fidelity,
-                    "Of `sim`. `packet`: every packet is simulated; `flow`: streams are fluid flows that share links "
-                    "fairly, which costs a small part of it ([what it leaves out](../fidelity.md)); without RDMA.")
-          .optional("repeat", &Scenario::repeat, "Runs with so many successive seeds.", Range{1, 100000})
+                    "For `sim`. `packet`: every packet is simulated; `flow`: streams are fluid flows that share links "
+                    "fairly, which is much faster ([limitations](../fidelity.md)); without RDMA.")
+          .optional("repeat", &Scenario::repeat, "Number of runs, with consecutive seeds.", Range{1, 100000})
           .optional("sweep", &Scenario::sweep,
                     "Runs once with each value in the list of a key, such as `topology.links.wan.loss: [0%, 1%]`; with "
                     "each combination, where there are several keys.")
           .required("topology", &Scenario::topology, "Hosts and links.")
           .required("vms", &Scenario::vms, "The VMs by name.", AtLeast{1})
           .optional("engine", &Scenario::engine, "Configuration of the agents.")
-          .optional("events", &Scenario::events, "What is asked of the engine.")
-          .optional("faults", &Scenario::faults, "What breaks.")
-          .optional("expect", &Scenario::expect, "What must hold.")
-          .optional("traffic", &Scenario::traffic, "What others send meanwhile.")
+          .optional("events", &Scenario::events, "Requests to the engine.")
+          .optional("faults", &Scenario::faults, "Faults to inject.")
+          .optional("expect", &Scenario::expect, "Thresholds that the run must meet.")
+          .optional("traffic", &Scenario::traffic, "Background traffic.")
           .optional("starts", &Scenario::starts,
-                    "The time of day at which the run begins. Where events, faults and traffic say when they are, a "
-                    "time of day such as `22:30` then stands for the next one from there on.",
+                    "The time of day at which the run starts. In events, faults and traffic, a time of day such as "
+                    "`22:30` means its next occurrence.",
                     TimeOfDay{})
-          .optional(
-              "one_page_in", &Scenario::one_page_in,
-              "Of `fidelity: flow`: of so many pages of each guest one is made, encoded and moved, and stands for "
-              "the others. A large world then costs that much less, and is so much coarser "
-              "([how much](../fidelity.md)).",
-              Range{1, 4096})
+          .optional("one_page_in", &Scenario::one_page_in,
+                    "With `fidelity: flow`: generate, encode and send only one in N guest pages, which represents the "
+                    "rest. Large scenarios become proportionally cheaper and coarser ([accuracy](../fidelity.md)).",
+                    Range{1, 4096})
           .optional("cluster", &Scenario::cluster,
-                    "The hosts form a cluster that decides who has a guest ([how](../registry.md)); `{}` is "
-                    "enough. Without it the two hosts of a migration settle it between themselves.")
+                    "The hosts form a cluster that tracks guest ownership ([details](../registry.md)); `{}` is enough. "
+                    "Without it the two hosts of a migration resolve ownership between themselves.")
           .optional("agent", &Scenario::agent,
                     "Keys of [the agent's file](agent.md) for all hosts; they override `engine`.");
   return table;

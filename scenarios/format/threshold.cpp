@@ -49,7 +49,7 @@ Result<double> parse_quantity(std::string_view text, std::string_view metric) {
     return convert(parse_bit_rate(text), [](BitRate r) { return static_cast<double>(r.value); });
   if (metric.find("bytes") != std::string_view::npos)
     return convert(parse_bytes(text), [](Bytes b) { return static_cast<double>(b.value); });
-  return Failure(Errc::bad_unit, "'" + std::string(metric) + "' has no unit; write a plain number");
+  return Failure(Errc::bad_unit, "'" + std::string(metric) + "' has no unit; expected a plain number");
 }
 
 }  // namespace
@@ -82,9 +82,9 @@ Result<Threshold> parse_threshold(std::string_view text) {
         break;
       }
   if (!op)
-    return Failure(Errc::bad_value, "'" + std::string(text) +
-                                        "' compares nothing; write METRIC OPERATOR NUMBER with one of "
-                                        "<, <=, >, >=, ==, !=");
+    return Failure(Errc::bad_value,
+                   "'" + std::string(text) +
+                       "' has no operator; expected METRIC OPERATOR NUMBER with one of <, <=, >, >=, ==, !=");
   const std::string_view metric = trim(text.substr(0, at));
   const std::string_view bound = trim(text.substr(at + op->text.size()));
   if (metric.empty() || bound.empty())

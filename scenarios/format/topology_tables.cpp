@@ -14,21 +14,20 @@ DWCP_TABLE(Link);
 DWCP_TABLE(Host) {
   static const auto table =
       ObjectTable<Host>("host", "A machine that runs VMs and an agent.")
-          .optional("site", &Host::site, "The site where it stands, one of `topology.sites`.", StandsFor{a_site})
+          .optional("site", &Host::site, "The host's site, one of `topology.sites`.", StandsFor{a_site})
           .optional("memory", &Host::memory, "Memory for VMs; those placed on it must fit.")
-          .optional("cores", &Host::cores, "Processors that encode and decode at once.", Range{1, 1024})
+          .optional("cores", &Host::cores, "CPU cores for encoding and decoding.", Range{1, 1024})
           .optional(
               "sync", &Host::sync,
-              "What its disk takes to make a write durable, in `sim` only. Left out: 1 ms, as of drives that cannot "
-              "keep their cache when the power fails.")
+              "Disk sync latency, in `sim` only. The default is 1 ms, typical of drives without power-loss protection.")
           .optional("rdma", &Host::rdma, "Whether it has an RDMA adapter, with a port on each link; in `sim` only.")
-          .optional("rack", &Host::rack, "The rack in which it stands, for `evacuate` and the rules of `cluster`.")
-          .optional("has", &Host::has, "What rules may ask for, such as `[gpu]`.")
-          .optional("setup", &Host::setup,
-                    "What its hypervisor takes until the first page of a guest leaves; libvirt starts a QEMU "
-                    "meanwhile. Left out: nothing.")
+          .optional("rack", &Host::rack, "The host's rack, for `evacuate` and the rules of `cluster`.")
+          .optional("has", &Host::has, "Labels that placement rules can require, such as `[gpu]`.")
+          .optional(
+              "setup", &Host::setup,
+              "Hypervisor setup time before the first page is sent, during which libvirt starts QEMU. Zero by default.")
           .optional("switchover", &Host::switchover,
-                    "What it takes to load a guest that has arrived, which stands still meanwhile. Left out: 5 ms.")
+                    "Time to load an incoming guest, which counts as downtime. The default is 5 ms.")
           .optional("agent", &Host::agent,
                     "Keys of [the agent's file](agent.md) for this host; they override the scenario's `agent`.");
   return table;
@@ -39,62 +38,57 @@ DWCP_TABLE(Link) {
       ObjectTable<Link>("link",
                         "Full-duplex, between two hosts, or a host and a switch, or two switches. Each link of a "
                         "destination that the source reaches is a path of their migrations.")
-          .optional("name", &Link::name, "What faults call it; `a--b` when left out.")
+          .optional("name", &Link::name, "The name that faults refer to; `a--b` by default.")
           .required("between", &Link::between, "The two hosts or switches that it joins.", AtLeast{2},
                     StandsFor{a_node})
-          .required("rate", &Link::rate, "In each direction.")
+          .required("rate", &Link::rate, "Bandwidth in each direction.")
           .required("delay", &Link::delay, "One way; the round trip is twice that.")
           .optional("jitter", &Link::jitter, "Delay varies by up to this much around its mean, without reordering.")
           .optional("loss", &Link::loss, "Share of packets lost.")
           .optional("loss_burst", &Link::loss_burst, "Mean number of packets lost in a row; 1 loses independently.",
                     Range{1, 10000})
-          .optional("duplicate", &Link::duplicate, "Share of packets that come twice.")
-          .optional("reorder", &Link::reorder, "Share of packets that are held back for up to 5 ms, and overtaken.")
-          .optional("corrupt", &Link::corrupt,
-                    "Share of TCP segments of which a bit is changed that TCP's checksum does not catch.")
-          .optional("queue", &Link::queue,
-                    "Of the sending side of each direction; one bandwidth-delay product when left out.")
+          .optional("duplicate", &Link::duplicate, "Share of duplicated packets.")
+          .optional("reorder", &Link::reorder, "Share of packets reordered by a delay of up to 5 ms.")
+          .optional("corrupt", &Link::corrupt, "Share of TCP segments with a bit error that the TCP checksum misses.")
+          .optional("queue", &Link::queue, "Send queue size in each direction; one bandwidth-delay product by default.")
           .optional("trace", &Link::trace,
-                    "A file of rates, relative to the scenario: seconds and Mbit/s in each line, or one of "
-                    "[other formats](#traces-of-rates). The rate follows it, again and again, and is never above "
-                    "`rate`.")
+                    "A file of rates, relative to the scenario: seconds and Mbit/s in each line, or one of [other "
+                    "formats](#traces-of-rates). The trace repeats, and is capped at `rate`.")
           .optional("cost", &Link::cost,
-                    "Switches send over the way with the least sum of costs, of equal ones over that with the least "
-                    "delay; a backup line costs more.",
+                    "Routing cost. Switches use the route with the lowest total cost, then the lowest delay. Give a "
+                    "backup link a higher cost.",
                     Range{0, 65535});
   return table;
 }
 
 DWCP_TABLE(Fabric) {
   static const auto table =
-      ObjectTable<Fabric>(
-          "fabric",
-          "Racks of equal hosts. Rack 3 of 40 has the switch `rack-03`, which `uplink-03` joins to `spine`; "
-          "its hosts are `host-03-01` and so on, each on `port-03-01` and so on.")
-          .required("racks", &Fabric::racks, "How many.", Range{1, 1000})
-          .required("hosts", &Fabric::hosts, "Of each rack.", Range{1, 1000})
-          .required("rate", &Fabric::rate, "Of each host's port.")
+      ObjectTable<Fabric>("fabric",
+                          "Racks of identical hosts. Rack 3 of 40 has the switch `rack-03`, which `uplink-03` joins to "
+                          "`spine`; its hosts are `host-03-01` and so on, each on `port-03-01` and so on.")
+          .required("racks", &Fabric::racks, "Number of racks.", Range{1, 1000})
+          .required("hosts", &Fabric::hosts, "Hosts per rack.", Range{1, 1000})
+          .required("rate", &Fabric::rate, "Rate of each host's port.")
           .optional("oversubscription", &Fabric::oversubscription,
-                    "What the ports of a rack carry together, as a multiple of its uplink; 1 is full bisection.",
+                    "Combined port bandwidth of a rack, as a multiple of its uplink; 1 is full bisection.",
                     Range{0.01, 1000})
-          .optional("delay", &Fabric::delay, "Of each link, one way.")
-          .optional("host", &Fabric::host, "What each host is.");
+          .optional("delay", &Fabric::delay, "One-way delay of each link.")
+          .optional("host", &Fabric::host, "Settings for every host.");
   return table;
 }
 
 DWCP_TABLE(Topology) {
   static const auto table =
-      ObjectTable<Topology>("topology", "The world: who is where, and what joins them.")
+      ObjectTable<Topology>("topology", "The hosts, their locations and the links between them.")
           .optional("mtu", &Topology::mtu,
                     "Largest IP packet of all links, 576B to 65000B; larger ones simulate faster.")
-          .optional("sites", &Topology::sites, "Names of places, for `host.site`.")
+          .optional("sites", &Topology::sites, "Site names, for `host.site`.")
           .optional("hosts", &Topology::hosts, "The hosts by name; at least one, or a fabric.")
-          .optional("fabric", &Topology::fabric, "Racks of equal hosts, which need not be named one by one.")
+          .optional("fabric", &Topology::fabric, "Racks of identical hosts, which need not be named one by one.")
           .optional("switches", &Topology::switches,
-                    "Names of machines that pass on what is not for them; hosts do not. Not with `--netns`.")
-          .optional("links", &Topology::links, "What joins them.")
-          .optional("reroute", &Topology::reroute,
-                    "So long after a link is cut, or back, switches take the best way that there is then.")
+                    "Switch names. Switches forward packets; hosts do not. Not supported with `--netns`.")
+          .optional("links", &Topology::links, "Links between hosts and switches.")
+          .optional("reroute", &Topology::reroute, "Time until switches reroute after a link is cut or restored.")
           .optional("shared_storage", &Topology::shared_storage,
                     "The hosts that can use a `shared` disk: all, or those of the site or rack where its VM starts.");
   return table;

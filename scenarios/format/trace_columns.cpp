@@ -14,7 +14,7 @@ namespace {
 
 constexpr double since_start_max = 1e8;  // what is more counts from 1970
 constexpr double since_1970_min = 1e9;   // in any unit: 2001 and later
-constexpr std::string_view two_numbers = "two numbers would be right: seconds and Mbit/s";
+constexpr std::string_view two_numbers = "expected two numbers: seconds and Mbit/s";
 constexpr double default_rate_scale = 1e6;
 
 using Cells = std::vector<std::string>;
@@ -90,7 +90,7 @@ Result<void> find_as_wished(const NumberTable& table, const TraceWishes& wishes,
     if (name.empty()) return {};
     column = column_called(name, table);
     if (!column)
-      return wrong_sample(table.first().line, "there is no column '" + name + "'; these are there: " + names_of(table));
+      return wrong_sample(table.first().line, "there is no column '" + name + "'; available: " + names_of(table));
     meaning = *column < table.header().size() ? meaning_of(table.header()[*column]) : ColumnMeaning{};
     return {};
   };
@@ -115,8 +115,8 @@ Result<Columns> columns_of(const NumberTable& table, const TraceWishes& wishes) 
   }
   if (count < 2 && !without_times) return wrong_sample(table.first().line, std::string(two_numbers));
   if (!rate || (!time && !without_times) || rate == time)
-    return wrong_sample(table.first().line, std::string(two_numbers) + "; of " + std::to_string(count) +
-                                                " columns a header has to name these, such as 's' and 'Mbit/s'" +
+    return wrong_sample(table.first().line, std::string(two_numbers) + "; with " + std::to_string(count) +
+                                                " columns, a header must name them, such as 's' and 'Mbit/s'" +
                                                 (table.header().empty() ? "" : ", not " + names_of(table)));
   columns.time = time;
   columns.rate = *rate;
@@ -186,9 +186,10 @@ class RowReader {
 
   Result<RateTrace> finish(const NumberTable& table) {
     if (const std::string doubtful = numbers_.doubtful(); !doubtful.empty())
-      return wrong_sample(table.first().line, "nobody can tell whether '" + doubtful +
-                                                  "' has a decimal comma or one of thousands; a point, or neither, "
-                                                  "would be right");
+      return wrong_sample(
+          table.first().line,
+          "ambiguous number: '" + doubtful +
+              "' may have a decimal comma or a thousands separator; use a decimal point or no separator");
     RateTrace trace{samples_.take(), !columns_.time || columns_.calendar || since_epoch_ || columns_.of_time.scale > 0,
                     columns_.of_rate.scale > 0};
     if (trace.samples.empty()) return Failure(Errc::bad_value, "there is no sample");
@@ -200,7 +201,7 @@ class RowReader {
  private:
   Result<double> number_of(const std::string& cell) {
     const auto value = numbers_.read(cell);
-    if (!value) return Failure(Errc::bad_value, std::string(two_numbers) + "; '" + cell + "' is no number");
+    if (!value) return Failure(Errc::bad_value, std::string(two_numbers) + "; '" + cell + "' is not a number");
     return *value;
   }
 
@@ -225,12 +226,12 @@ class RowReader {
   std::string described(const Cells& header) const {
     const auto column = [&](std::size_t at) { return at < header.size() ? "'" + header[at] + "' as " : ""; };
     const double bits = columns_.of_rate.scale > 0 ? columns_.of_rate.scale : default_rate_scale;
-    std::string text = !columns_.time ? "a value each " + to_string(every_)
+    std::string text = !columns_.time ? "one value every " + to_string(every_)
                                       : column(*columns_.time) + (columns_.calendar ? "date and time"
                                                                   : since_epoch_    ? "time since 1970"
                                                                                     : unit_of(time_scale_, true));
     text += " and " + column(columns_.rate) + unit_of(bits, false);
-    return columns_.of_rate.scale > 0 ? text : text + ", which it does not say";
+    return columns_.of_rate.scale > 0 ? text : text + " (assumed)";
   }
 
   Columns columns_;

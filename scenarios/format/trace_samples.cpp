@@ -23,9 +23,9 @@ std::string figure(double value) {
 Result<void> TraceSamples::add(std::size_t line, double seconds, double megabits) {
   // Also false for what is no number.
   if (!(seconds >= 0 && seconds <= trace_seconds_max))
-    return wrong_sample(line, "seconds from 0 to 100000000 would be right, not " + figure(seconds));
+    return wrong_sample(line, "expected seconds from 0 to 100000000, got " + figure(seconds));
   if (!(megabits >= 0 && megabits <= trace_megabits_max))
-    return wrong_sample(line, "Mbit/s from 0 to 10000000 would be right, not " + figure(megabits));
+    return wrong_sample(line, "expected Mbit/s from 0 to 10000000, got " + figure(megabits));
   const RateSample sample{Duration(std::llround(seconds * 1e9)),
                           std::max(least_, BitRate(static_cast<std::uint64_t>(std::llround(megabits * 1e6))))};
   if (!samples_.empty() && sample.at == samples_.back().at && same_times_) {

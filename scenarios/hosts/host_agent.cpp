@@ -36,7 +36,7 @@ Task<agent::Settings> HostAgent::prepare(std::optional<JoinTicket> ticket) {
   const agent::NewHost host = provisioning.enrollment(context_.host);
   if (ticket && !system.status(host.folder.configuration())) {
     const auto addresses = provisioning.addresses(context_.host, ticket->sponsor);
-    if (addresses.empty()) throw Error(Errc::unreachable, "no link leads to host '" + ticket->sponsor + "'");
+    if (addresses.empty()) throw Error(Errc::unreachable, "no route to host '" + ticket->sponsor + "'");
     const security::Invitation invitation = security::parse_token(ticket->token).value();
     co_await agent::join_cluster(platform_, host, addresses.front(), invitation, system);
   }

@@ -48,7 +48,7 @@ void EventLog::close() {
   std::FILE* file = file_.release();
   const bool failed = std::ferror(file) != 0;
   if (std::fclose(file) != 0 || failed)
-    throw Error(Errc::storage_failed, "'" + path_.string() + "' could not be written whole");
+    throw Error(Errc::storage_failed, "'" + path_.string() + "' could not be written completely");
 }
 
 }  // namespace dwcp::scenarios

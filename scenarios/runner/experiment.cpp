@@ -69,7 +69,8 @@ void Experiment::heard(const platform::Record& record) {
       attempt.decided = true;
       // While it runs no destination can have all of it: whoever gives it away then was too easily told so.
       if (lies(attempt.event->to) && !owner_.runners(attempt.event->vm).contains(host))
-        leave_out(attempt.event->vm, record.time.time_since_epoch(), "handed to " + attempt.event->to + ", which lies");
+        leave_out(attempt.event->vm, record.time.time_since_epoch(),
+                  "handed to " + attempt.event->to + ", which is Byzantine");
     }
   }
   if (!lies(host) && !lies(text_of(record, "peer"))) accounts_.on_record(record);
@@ -82,7 +83,7 @@ void Experiment::host_lies(const std::string& host, Duration now) {
     const bool given = runners.empty() && std::ranges::any_of(attempts_, [&](const Attempt& attempt) {
                          return attempt.decided && attempt.event->vm == vm && attempt.event->to == host;
                        });
-    if (given || runners.contains(host)) leave_out(vm, now, "on " + host + ", which lies");
+    if (given || runners.contains(host)) leave_out(vm, now, "on " + host + ", which is Byzantine");
   }
   liars_.insert(host);
   owner_.distrust(host);

@@ -16,8 +16,8 @@ int connect_forecaster(const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.size() >= sizeof address.sun_path)
-    throw Error(Errc::bad_value, "the forecaster's socket '" + path + "' has a long name; at most " +
-                                     std::to_string(sizeof address.sun_path - 1) + " bytes would be right");
+    throw Error(Errc::bad_value, "the forecaster's socket '" + path + "' has too long a path; expected at most " +
+                                     std::to_string(sizeof address.sun_path - 1) + " bytes");
   path.copy(address.sun_path, path.size());
   const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (::connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return descriptor;
@@ -68,12 +68,12 @@ bool ForeignForecaster::revise(const std::string& host, const NodeId& peer, Time
                                 {"loss", one.loss}});
   channel_.send(question);
   const std::optional<Json> answer = channel_.receive();
-  if (!answer) throw std::runtime_error("the forecaster has gone without an answer");
+  if (!answer) throw std::runtime_error("the forecaster disconnected without a response");
   if (answer->is_null()) return false;
   const auto rates = rates_in(*answer);
   if (!rates)
-    throw std::runtime_error("the forecaster says " + answer->dump().substr(0, 200) +
-                             "; null, or `least`, `likely` and `most` in bit/s and in that order, would be right");
+    throw std::runtime_error("the forecaster returned " + answer->dump().substr(0, 200) +
+                             "; expected null, or `least` <= `likely` <= `most` in bit/s");
   path.rate = {rates->least, rates->least, rates->likely, rates->most, rates->most};
   path.rate_is_least = false;
   return true;

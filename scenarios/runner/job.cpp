@@ -62,14 +62,15 @@ std::optional<std::string> read_file(const std::filesystem::path& path) {
 
 JobProcess::JobProcess(Job job, RunWorld run) : job_(std::move(job)) {
   int ends[2];
-  if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) throw Error(Errc::out_of_budget, "no pipe for a run's progress");
+  if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
+    throw Error(Errc::out_of_budget, "cannot create a pipe for a run's progress");
   std::cout.flush();
   const int parent = getpid();
   pid_ = fork();
   if (pid_ < 0) {
     close(ends[0]);
     close(ends[1]);
-    throw Error(Errc::out_of_budget, "no process for a run");
+    throw Error(Errc::out_of_budget, "cannot start a process for a run");
   }
   if (pid_ == 0) {
     close(ends[0]);
@@ -120,7 +121,7 @@ reports::Result JobProcess::result() const {
   const auto said = read_file(job_.folder / "error.txt");
   std::string how = said.value_or("the run's process ended without a result");
   if (!said && WIFSIGNALED(status_))
-    how = "the run's process was ended by signal " + std::to_string(WTERMSIG(status_)) + " (" +
+    how = "the run's process was terminated by signal " + std::to_string(WTERMSIG(status_)) + " (" +
           strsignal(WTERMSIG(status_)) + ")";
   result.reason = how;
   result.violations.push_back({"process", Duration::zero(), how});

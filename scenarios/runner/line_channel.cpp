@@ -65,7 +65,7 @@ std::optional<Json> LineChannel::next_line() {
   if (end == std::string::npos) return std::nullopt;
   Json message = Json::parse(pending_.substr(0, end), nullptr, false);
   pending_.erase(0, end + 1);
-  if (message.is_discarded()) throw Error(Errc::internal, "a process of the run said something that is no JSON");
+  if (message.is_discarded()) throw Error(Errc::internal, "a process of the run sent invalid JSON");
   return message;
 }
 

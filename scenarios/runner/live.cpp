@@ -82,7 +82,8 @@ class Conductor : private HostControl {
       do_what_is_due();
       hear();
       player_.poll();
-      if (now() > scenario_.duration) experiment_.abort("the run was not over after " + to_string(scenario_.duration));
+      if (now() > scenario_.duration)
+        experiment_.abort("the run did not finish within " + to_string(scenario_.duration));
       show_progress();
     }
     return conclude();
@@ -95,9 +96,9 @@ class Conductor : private HostControl {
     for (const auto& [name, host] : scenario_.topology.hosts) {
       int ends[2];
       if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-        throw Error(Errc::out_of_budget, "no socket pair for host " + name);
+        throw Error(Errc::out_of_budget, "cannot create a socket pair for host " + name);
       const int pid = fork();
-      if (pid < 0) throw Error(Errc::out_of_budget, "no process for host " + name);
+      if (pid < 0) throw Error(Errc::out_of_budget, "cannot start a process for host " + name);
       if (pid == 0) {
         close(ends[0]);
         hosts_.clear();  // the conductor's ends to the others
@@ -337,24 +338,23 @@ void check_live(const Scenario& scenario) {
     throw Error(Errc::bad_scenario,
                 scenario.file.string() + ": fidelity: a live world has real links; 'flow' needs 'world: sim'");
   if (!scenario.traffic.empty())
-    throw Error(Errc::bad_scenario, scenario.file.string() + ": traffic: other hosts' data needs 'world: sim'");
+    throw Error(Errc::bad_scenario, scenario.file.string() + ": traffic: background traffic needs 'world: sim'");
   for (const Fault& fault : scenario.faults)
     if (!fault.as<KillFault>())
-      throw Error(
-          Errc::bad_scenario,
-          scenario.file.string() + ": faults: a live world has no faults but 'kill'; the others need 'world: sim'");
+      throw Error(Errc::bad_scenario,
+                  scenario.file.string() + ": faults: a live world supports only 'kill'; the others need 'world: sim'");
   for (const auto& [name, vm] : scenario.vms)
     if (!vm.disks.empty())
-      throw Error(Errc::bad_scenario, scenario.file.string() + ": vms." + name +
-                                          ".disks: guests of a live world have none; they need 'world: sim'");
+      throw Error(Errc::bad_scenario,
+                  scenario.file.string() + ": vms." + name + ".disks: guest disks need 'world: sim'");
   for (const auto& [name, host] : scenario.topology.hosts) {
     const std::string at = scenario.file.string() + ": topology.hosts." + name;
     if (host.rdma)
-      throw Error(Errc::bad_scenario, at + ".rdma: a live world has the adapters that this machine has; an adapter "
-                                           "for the scenario needs 'world: sim'");
+      throw Error(Errc::bad_scenario,
+                  at + ".rdma: a live world uses this machine's adapters; a simulated adapter needs 'world: sim'");
     if (host.sync)
       throw Error(Errc::bad_scenario,
-                  at + ".sync: a live world has this machine's disks; another's needs 'world: sim'");
+                  at + ".sync: a live world uses this machine's disks; a simulated sync latency needs 'world: sim'");
   }
 }
 

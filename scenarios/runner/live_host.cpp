@@ -147,7 +147,7 @@ std::int64_t monotonic_ns() {
 void serve_live_host(const Job& job, Provisioning& provisioning, const std::string& host, LineChannel conductor,
                      std::int64_t began_ns) {
   if (job.network_namespaces && unshare(CLONE_NEWNET) != 0)
-    throw Error(Errc::bad_configuration, "no network namespace could be made; --netns needs root");
+    throw Error(Errc::bad_configuration, "cannot create a network namespace; --netns needs root");
   LiveHost(job, provisioning, host, std::move(conductor), began_ns).serve();
 }
 

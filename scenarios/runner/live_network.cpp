@@ -33,7 +33,7 @@ std::uint16_t free_port(const address_v4& address) {
 // Runs a program to its end; what it says on standard error, and whether it succeeded.
 std::pair<bool, std::string> run_program(const std::vector<std::string>& command) {
   int ends[2];
-  if (pipe2(ends, O_CLOEXEC) != 0) throw Error(Errc::out_of_budget, "no pipe to run " + command.front());
+  if (pipe2(ends, O_CLOEXEC) != 0) throw Error(Errc::out_of_budget, "cannot create a pipe to run " + command.front());
   const int pid = fork();
   if (pid == 0) {
     dup2(ends[1], STDERR_FILENO);

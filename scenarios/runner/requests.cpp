@@ -37,7 +37,7 @@ class MovesOf {
     for (const MigrationResult* m : (*this)[guest.vm])
       if (m->from == guest.host && m->started >= guest.asked) last = m;
     if (!last) return "its migration had not begun when the run ended";
-    if (last->outcome == "unfinished") return "it was on its way to " + last->to + " when the run ended";
+    if (last->outcome == "unfinished") return "it was migrating to " + last->to + " when the run ended";
     return last->reason.empty() ? "its migration to " + last->to + " did not complete" : last->reason;
   }
 
@@ -143,17 +143,17 @@ std::vector<Unmet> Requests::unmet(const reports::Result& result) const {
       std::ranges::any_of(scenario_.faults, [](const Fault& f) { return f.as<RareFault>() != nullptr; });
   for (const MigrationResult& m : result.migrations) {
     const std::string way = " from " + m.from + " to " + m.to;
-    if (m.outcome == "not_begun") found.push_back(about("not_begun", m, m.vm + " never began its way" + way));
+    if (m.outcome == "not_begun") found.push_back(about("not_begun", m, m.vm + " never started migrating" + way));
     const auto since = leaving.find(m.vm);
     if (since != leaving.end() && m.started >= since->second) continue;  // has been said
     if (m.outcome == "unfinished" && !result.reason.empty())
-      found.push_back(about("unfinished", m, m.vm + " was on its way" + way + " when the run ended"));
+      found.push_back(about("unfinished", m, m.vm + " was migrating" + way + " when the run ended"));
     // Of one whose agent ended nobody knows when it did.
     const Duration ended = m.total_time > Duration::zero() ? end_of(m) : result.virtual_time;
     const bool faulty = always_faulty || (first_fault_ && *first_fault_ <= ended);
     if (m.outcome == "rolled_back" && !faulty && !was_cancelled(events_, m))
       found.push_back(
-          about("rolled_back", m, m.vm + " runs on at " + m.from + " instead of " + m.to + ", without a fault"));
+          about("rolled_back", m, m.vm + " still runs on " + m.from + " instead of " + m.to + ", without a fault"));
   }
   std::ranges::stable_sort(found, {}, &Unmet::time);
   return found;

@@ -51,7 +51,8 @@ std::filesystem::path make_result_folder(const std::filesystem::path& out, const
     const auto folder = parent / (attempt == 1 ? base : base + "-" + std::to_string(attempt));
     if (std::filesystem::create_directory(folder, error)) return folder;
   }
-  throw Error(Errc::storage_failed, "no folder for results in '" + parent.string() + "': " + error.message());
+  throw Error(Errc::storage_failed,
+              "cannot create a results directory in '" + parent.string() + "': " + error.message());
 }
 
 void write_results(const std::filesystem::path& folder, const reports::Result& result) {

@@ -55,7 +55,7 @@ void check_single(const RunOptions& options, const std::vector<std::vector<Scena
           options.seeds ? options.seeds->second - options.seeds->first + 1 : options.repeat.value_or(scenario.repeat);
   if (runs != 1)
     throw Error(Errc::bad_value, std::string(options.trace.empty() ? "--pcap" : "--trace") +
-                                     " is for one run, and these are " + std::to_string(runs) +
+                                     " requires a single run, got " + std::to_string(runs) +
                                      "; name one file, with --seed and --set for one point of a sweep");
   if (!options.captures.empty() && loaded.front().front().world == WorldKind::live)
     throw Error(Errc::bad_value, "--pcap is for simulated worlds; capture a live one with tcpdump");
@@ -271,10 +271,10 @@ RunOutcome run_group(const RunOptions& options, const RunWorld& run_world, Group
 
 Result<std::pair<std::uint64_t, std::uint64_t>> parse_seeds(std::string_view text) {
   const auto bad = [&](const std::string& why) {
-    return Failure(Errc::bad_value, "seeds '" + std::string(text) + "' " + why + "; write them as 1..100");
+    return Failure(Errc::bad_value, "seeds '" + std::string(text) + "' " + why + "; expected a range such as 1..100");
   };
   const std::size_t dots = text.find("..");
-  if (dots == std::string_view::npos) return bad("are no range");
+  if (dots == std::string_view::npos) return bad("are not a range");
   const auto number = [](std::string_view digits) -> std::optional<std::uint64_t> {
     std::uint64_t value = 0;
     const auto [rest, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
@@ -282,7 +282,7 @@ Result<std::pair<std::uint64_t, std::uint64_t>> parse_seeds(std::string_view tex
     return value;
   };
   const auto from = number(text.substr(0, dots)), to = number(text.substr(dots + 2));
-  if (!from || !to) return bad("are no whole numbers");
+  if (!from || !to) return bad("are not integers");
   if (*to < *from) return bad("end before they begin");
   if (*to - *from >= seeds_max) return bad("are more than " + std::to_string(seeds_max));
   return std::pair(*from, *to);

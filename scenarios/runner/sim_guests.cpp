@@ -35,7 +35,7 @@ void SimGuests::note_stopped(const VmId& vm, const std::string& host, Duration n
     experiment_.host_lost(vm.text, host);
   for (const auto& [name, one] : hosts_)
     if (const model::GuestReport report = one->guests().report(vm); report.missing_pages > 0 || report.owed)
-      experiment_.leave_out(vm.text, now, "by post-copy on two hosts, of which " + host + " lost its power");
+      experiment_.leave_out(vm.text, now, "in post-copy between two hosts, of which " + host + " lost its power");
 }
 
 void SimGuests::lose_power(const std::string& host, Duration now) {
@@ -54,7 +54,7 @@ void SimGuests::lose_for_good(const std::string& host, Duration now) {
   lost_.insert(host);
   for (const VmId& vm : hosts_.at(host)->guests().guests())
     if (!experiment_.protected_vms().contains(vm.text))
-      experiment_.leave_out(vm.text, now, "on " + host + ", which was lost for good");
+      experiment_.leave_out(vm.text, now, "on " + host + ", which was lost permanently");
   lose_power(host, now);
 }
 
@@ -95,7 +95,7 @@ void SimGuests::virsh(const VirshFault& command, Duration now) {
 }
 
 void SimGuests::destroy(const std::string& vm, Duration now) {
-  experiment_.leave_out(vm, now, "ended by somebody");
+  experiment_.leave_out(vm, now, "forcibly powered off");
   const std::string runner = experiment_.host_of(vm);
   for (const auto& [name, host] : hosts_)
     if (runner.empty() || runner == name) host->guests().destroy(VmId(vm));
@@ -161,7 +161,7 @@ void SimGuests::at_end(Duration now) {
     if (wrong > 0 && experiment_.wrong_pages(vm) == 0)
       experiment_.found(
           "memory_equal", now,
-          "VM '" + vm + "': " + std::to_string(wrong) + " pages on " + runner + " came otherwise than they were");
+          "VM '" + vm + "': " + std::to_string(wrong) + " pages on " + runner + " differ from the source");
   }
 }
 

@@ -69,8 +69,8 @@ class Simulation : private HostControl {
     if (outcome == sim::Outcome::livelock)
       experiment_.found("livelock", world_.now().time_since_epoch(), world_.livelock());
     else if (outcome != sim::Outcome::reached && !experiment_.attempts_over())
-      experiment_.abort("a migration was under way when the " + to_string(scenario_.duration) +
-                        " of the run were over");
+      experiment_.abort("a migration was in progress when the run reached its " + to_string(scenario_.duration) +
+                        " time limit");
     return conclude();
   }
 

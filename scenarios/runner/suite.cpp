@@ -56,7 +56,7 @@ std::vector<std::filesystem::path> files_of_suite(const std::filesystem::path& l
   for (const std::string& name : suites) known += (known.empty() ? "" : ", ") + name;
   throw Error(Errc::not_found,
               "there is no suite '" + suite + "' in '" + library.string() + "'; " +
-                  (known.empty() ? "it holds none (--scenarios names the folder)" : "known: " + known));
+                  (known.empty() ? "no suites found (set the directory with --scenarios)" : "known: " + known));
 }
 
 }  // namespace dwcp::scenarios

@@ -83,8 +83,8 @@ std::unique_ptr<Pair> Adapter::open(std::uint32_t host, const PairLimits& limits
                                      " writes and " + std::to_string(limits.arrivals_max) +
                                      " arrivals: each must be 1 or more");
   if (pairs_.size() == pairs_max)
-    throw Error(Errc::out_of_budget,
-                "the RDMA adapter of '" + machine_ + "' has " + std::to_string(pairs_max) + " queue pairs, its most");
+    throw Error(Errc::out_of_budget, "the RDMA adapter of '" + machine_ + "' has " + std::to_string(pairs_max) +
+                                         " queue pairs, the maximum");
   const Bytes left = registered_max - registered_;
   if (limits.exposed > left || limits.own > left - limits.exposed)
     throw Error(Errc::out_of_budget, "memory of a queue pair, " + to_string(limits.exposed) + " and " +

@@ -25,8 +25,7 @@ Result<PairAddress> parse_address(ByteSpan bytes) {
   if (bytes.size() != address_size)
     return no_address(std::to_string(bytes.size()) + " bytes instead of " + std::to_string(address_size));
   FieldReader reader(bytes);
-  if (reader.get<std::uint32_t>() != address_mark)
-    return no_address("it begins with another mark: not of this platform");
+  if (reader.get<std::uint32_t>() != address_mark) return no_address("wrong magic number: not from this platform");
   PairAddress a;
   a.host = reader.get<std::uint32_t>();
   a.number = reader.get<std::uint32_t>();

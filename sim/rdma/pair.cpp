@@ -208,7 +208,7 @@ void Pair::refused(Syndrome why) {
   if (why == Syndrome::not_ready)
     return fail({Errc::protocol_error,
                  who + "wrote more than the " + std::to_string(limits_.arrivals_max) + " that may be unreported"});
-  fail({Errc::protocol_error, who + "sent packets that make up no write"});
+  fail({Errc::protocol_error, who + "sent packets that do not form a write"});
 }
 
 void Pair::receive_answer(const Header& header) {
@@ -228,9 +228,9 @@ void Pair::receive_answer(const Header& header) {
                                              std::to_string(peer_.exposed.value) + " B"});
     case Syndrome::not_ready:
       return fail({Errc::protocol_error,
-                   "receiver not ready: " + name_of(peer_) + " has not reported as many writes as it may hold"});
+                   "receiver not ready: " + name_of(peer_) + " has reached its limit of unreported writes"});
     default:
-      return fail({Errc::protocol_error, "invalid request: " + name_of(peer_) + " could not make sense of a write"});
+      return fail({Errc::protocol_error, "invalid request: " + name_of(peer_) + " received a malformed write"});
   }
 }
 

@@ -109,10 +109,10 @@ class Reports(unittest.TestCase):
     def test_the_charts_of_a_run_have_data(self):
         self.open(self.results.single)
         titles = [chart["title"] for chart in self.charts()]
-        for title in ("Migrations", "Carried by links", "Guest memory left to send"):
+        for title in ("Migrations", "Link throughput", "Guest memory left to send"):
             self.assertIn(title, titles)
         self.assertTrue(any(title.startswith("Round trip") for title in titles), titles)
-        most = self.ask("""Math.max(...report.board.charts.find((c) => c.title === 'Carried by links').list
+        most = self.ask("""Math.max(...report.board.charts.find((c) => c.title === 'Link throughput').list
             .flatMap((s) => s.parts.flatMap(([, values]) => values)))""")
         self.assertGreater(most, 50e6)
         self.assertLess(most, 300e6)  # fluid comes in loads of 256 KiB

@@ -107,7 +107,7 @@ class Simulate(FolderCase):
         with self.assertRaisesRegex(dwcp.ThresholdFailed, "migration.downtime_s < 1us does not hold: got 0") as failed:
             dwcp.simulate(wrong, check=True)
         self.assertEqual(facts(failed.exception.result), facts(result))
-        with self.assertRaisesRegex(dwcp.Aborted, "a migration was under way") as aborted:
+        with self.assertRaisesRegex(dwcp.Aborted, "migration was in progress") as aborted:
             dwcp.simulate(tiny(), set={"duration": "11ms"}, check=True)
         assert aborted.exception.result is not None
         self.assertEqual(aborted.exception.result.verdict, "aborted")

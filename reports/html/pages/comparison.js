@@ -8,8 +8,8 @@
     same: {sign: '=', word: 'same', style: 'neutral'},
   };
   const order = Object.keys(findings);
-  const goods = {lower: 'less is better', higher: 'more is better', never: 'must not happen', none: 'neither way is good'};
-  const tests = {signed_rank: 'Wilcoxon\u2019s signed ranks, seed by seed', mann_whitney: 'Mann and Whitney\u2019s U'};
+  const goods = {lower: 'lower is better', higher: 'higher is better', never: 'must not happen', none: 'no preferred direction'};
+  const tests = {signed_rank: 'Wilcoxon signed-rank test, paired by seed', mann_whitney: 'Mann-Whitney U test'};
   const benchUnits = {bytes: 'B', 'bytes/s': 'B/s'};
 
   const unitOf = (m) => (m.unit ? benchUnits[m.unit] || m.unit : report.units.unitOf(m.metric));
@@ -25,7 +25,7 @@
   const word = (m) => (m.finding === 'cannot tell' && m.why.startsWith('too') ? m.why : findings[m.finding].word);
   const chip = (finding, text) => report.element('span', {class: `chip ${findings[finding].style}`}, `${findings[finding].sign} ${text}`);
   const groupName = (g) => g.subject + Object.entries(g.swept).map(([key, value]) => `, ${key.slice(key.lastIndexOf('.') + 1)} ${value}`).join('')
-    + (g.subject_b ? ` beside ${g.subject_b}` : '');
+    + (g.subject_b ? ` vs. ${g.subject_b}` : '');
   const seedsText = (seeds) => (seeds.length > 2 && seeds[seeds.length - 1] - seeds[0] + 1 === seeds.length ? `${seeds[0]} to ${seeds[seeds.length - 1]}`
     : seeds.length > 12 ? `${seeds.slice(0, 12).join(', ')} and ${seeds.length - 12} more` : seeds.join(', '));
 
@@ -36,9 +36,9 @@
     const few = rows.some(({m}) => m.finding === 'cannot tell' && m.why === 'too few');
     const found = order.slice(0, first === 'changed' ? 3 : 2).filter((finding) => counts[finding] > 0);
     const strong = first ? found.map((finding) => `${findings[finding].sign} ${counts[finding]} ${finding}`).join(', ') + (first === 'better' ? ', none worse' : '')
-      : few ? '? it cannot be told' : counts['cannot tell'] ? '= no difference found' : '= the same';
-    const why = first ? named.join(', ') + (counts[first] > named.length ? ', \u2026' : '') : few ? `${counts['cannot tell']} of ${total} metrics ${differ}, and there are too few runs to tell that from chance`
-      : counts['cannot tell'] ? `${counts['cannot tell']} of ${total} metrics ${differ}, by no more than chance may make them` : 'in every metric';
+      : few ? '? inconclusive' : counts['cannot tell'] ? '= no difference found' : '= the same';
+    const why = first ? named.join(', ') + (counts[first] > named.length ? ', \u2026' : '') : few ? `${counts['cannot tell']} of ${total} metrics ${differ}, but there are too few runs to test significance`
+      : counts['cannot tell'] ? `${counts['cannot tell']} of ${total} metrics ${differ}, but not significantly` : 'in every metric';
     return report.element('div', {class: `verdict ${first ? findings[first].style : 'neutral'}`, role: 'status'},
       report.element('strong', {}, strong), report.element('span', {class: 'why'}, why));
   }
@@ -89,7 +89,7 @@
     return drawn.length > 0 && [report.element('div', {class: 'multiples'}, drawn.slice(0, drawnOpen).map(one)),
       drawn.length > drawnOpen && report.element('details', {}, report.element('summary', {}, `${drawn.length - drawnOpen} more`),
         report.element('div', {class: 'multiples'}, drawn.slice(drawnOpen).map(one))),
-      report.element('p', {class: 'note'}, 'A mark is a value (A: circles, B: diamonds), the box holds the middle half, the thick line is the median'
+      report.element('p', {class: 'note'}, 'A mark is a value (A: circles, B: diamonds), the box is the interquartile range, the thick line is the median'
         + `${drawn.some(({m}) => m.method === 'signed_rank') ? '; a thin line joins the runs of one seed' : ''}.`)];
   }
 
@@ -109,7 +109,7 @@
     const tested = rows.some(({m}) => m.method !== 'none');
     const total = Object.values(counts).reduce((x, y) => x + y, 0);
     main.append(report.element('div', {class: 'head'}, report.element('div', {}, report.element('h1', {}, many ? `${groups.length} scenarios` : groupName(groups[0])),
-      report.element('p', {class: 'about'}, `What is better or worse in B, seen from A: ${total} metrics${tested ? `, ${data.tests} tests` : ''}`)), report.theme.button()));
+      report.element('p', {class: 'about'}, `B compared with A: ${total} metrics${tested ? `, ${data.tests} tests` : ''}`)), report.theme.button()));
     main.append(verdict(data, rows));
     main.append(report.cards(order.map((finding) => [`${findings[finding].sign} ${findings[finding].word}`, String(counts[finding])])));
     main.append(report.element('div', {class: 'sides'}, sidesTable(data)));
@@ -121,10 +121,10 @@
       return names.length > 0 && `Metrics only in ${name}: ${names.slice(0, 20).join(', ')}${names.length > 20 ? ` and ${names.length - 20} more` : ''}.`;
     });
     const notes = [
-      tested && `Of the differences that are named, at most ${report.units.text(data.level, 'share')} are chance (${data.tests} tests, adjusted together). Changes under ${report.units.text(data.relevant, 'share')} count as the same.`,
-      rows.some(({m}) => m.count_a > 1 || m.count_b > 1) && 'A and B are medians, \u00f8 means' + (groups.some((g) => g.paired) ? '; difference and change are the typical ones of a seed, with their interval.' : '.'),
-      rows.some(({m}) => m.finding === 'cannot tell' && !m.unit) && !tested && 'Too few: with one run a change is a fact and no rule; dwcp run --seeds 1..8 or more on both sides shows one.',
-      data.metrics_left_out > 0 && `${data.metrics_left_out} more metrics are left out here: dwcp compare --json has them.`,
+      tested && `The false discovery rate is at most ${report.units.text(data.level, 'share')} (${data.tests} tests, adjusted together). Changes under ${report.units.text(data.relevant, 'share')} count as the same.`,
+      rows.some(({m}) => m.count_a > 1 || m.count_b > 1) && 'A and B are medians, \u00f8 means' + (groups.some((g) => g.paired) ? '; difference and change are typical values per seed, with confidence intervals.' : '.'),
+      rows.some(({m}) => m.finding === 'cannot tell' && !m.unit) && !tested && 'Too few runs: one run cannot show significance; use dwcp run --seeds 1..8 or more on both sides.',
+      data.metrics_left_out > 0 && `${data.metrics_left_out} more metrics are omitted: see dwcp compare --json.`,
       data.values_left_out > 0 && `The values of ${data.values_left_out} metrics are not drawn, since there are too many.`, ...missing, ...without,
     ].filter(Boolean);
     const news = rows.filter(({m}) => m.finding !== 'same'), same = rows.filter(({m}) => m.finding === 'same');
@@ -133,7 +133,7 @@
       report.section('Over all scenarios', {}, overallTable(data.overall), data.overall.length > 0 && report.element('p', {class: 'note'}, 'Each scenario counts once.')),
       report.section('Metrics', {class: 'long'}, news.length > 0 && metricsTable(news, many, tested, data.tests), same.length > 0 && report.element('details', {open: !news.length},
         report.element('summary', {}, `${same.length} that ${same.length === 1 ? 'is' : 'are'} the same`), metricsTable(same, many, tested, data.tests)), notes.map((note) => report.element('p', {class: 'note'}, note))),
-      report.section('How A and B spread', {}, distributions(rows, many)),
+      report.section('Distributions of A and B', {}, distributions(rows, many)),
       timelines && timelines[0],
     ].filter(Boolean));
     if (timelines) timelines[1]();

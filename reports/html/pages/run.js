@@ -7,12 +7,12 @@ report.page('run', (data, main) => {
   const metric = (name) => (typeof metrics[name] === 'number' ? metrics[name] : undefined);
   const figure = (name) => report.figure(metric(name), report.units.unitOf(name));
   const many = migrations.length > 1 ? 'longest' : null;
-  const forecast = one && one.forecast && one.forecast.downtime_max_s > 0 ? `at most ${report.units.text(one.forecast.downtime_max_s, 's')} wanted` : many;
+  const forecast = one && one.forecast && one.forecast.downtime_max_s > 0 ? `limit ${report.units.text(one.forecast.downtime_max_s, 's')}` : many;
 
   const sample = /^flow 1:(\d+)$/.exec(result.fidelity);
   main.append(report.element('div', {class: 'head'},
     report.element('div', {}, report.element('h1', {}, result.scenario), report.element('p', {class: 'about'}, result.about),
-      ...(sample ? [report.element('p', {class: 'about'}, `A sample: one page stands for ${sample[1]}. Single downtimes are coarse.`)] : [])),
+      ...(sample ? [report.element('p', {class: 'about'}, `Sampled: one page represents ${sample[1]}. Individual downtimes are approximate.`)] : [])),
     report.theme.button()));
   main.append(...[report.verdict(result), report.unmet(result.unmet)].filter(Boolean));
   main.append(report.cards([
@@ -35,19 +35,19 @@ report.page('run', (data, main) => {
     report.section('Violations', {}, report.violations(result.violations)),
     report.section('Topology', {}, report.topology(result.topology, result.links)),
     timelines && timelines[0],
-    report.section('Bytes by class of encoding', {}, report.bytes(migrations)),
-    report.section('How migrations spread', {}, report.distributionsOf(migrations)),
+    report.section('Bytes by encoding class', {}, report.bytes(migrations)),
+    report.section('Distribution of migrations', {}, report.distributionsOf(migrations)),
     report.section('Migrations', {}, report.migrations(migrations, data.migrations_left_out)),
     report.section('Events', {}, report.events(data.events, data.events_left_out)),
-    report.section('All figures', {}, report.element('details', {}, report.element('summary', {}, `${Object.keys(metrics).length} metrics`), report.table([
+    report.section('All metrics', {}, report.element('details', {}, report.element('summary', {}, `${Object.keys(metrics).length} metrics`), report.table([
       {name: 'Metric', value: (m) => m[0], show: (m) => report.element('code', {}, m[0])},
       {name: 'Value', number: true, value: (m) => m[1], show: (m) => report.figure(m[1], report.units.unitOf(m[0]))},
     ], Object.entries(metrics).flatMap(([name, value]) => (typeof value === 'number' ? [[name, value]]
       : Object.entries(value).map(([which, v]) => [`${name}.${which}`, v]))), {filter: true, label: 'Metrics'}))),
     report.section('Environment', {}, report.environment([
       ['world', result.world === 'sim' ? `simulated, ${result.fidelity} fidelity` : 'live'], ['seed', String(result.seed)], ['file', result.file],
-      ...Object.entries(result.swept || {}), ['time in the world', report.figure(result.virtual_time_s, 's')],
-      ['time it took', report.figure(result.wall_time_s, 's')], ['events of the simulator', result.events ? report.figure(result.events, '1') : ''],
+      ...Object.entries(result.swept || {}), ['scenario time', report.figure(result.virtual_time_s, 's')],
+      ['wall time', report.figure(result.wall_time_s, 's')], ['simulator events', result.events ? report.figure(result.events, '1') : ''],
       ['security', [...new Set(migrations.map((m) => m.security).filter(Boolean))].join('; ')], ['commit', result.commit],
       ['machine', report.machineText(result.machine)], ...report.versionPairs(result.versions)])),
   ].filter(Boolean);

@@ -56,11 +56,11 @@
       seedCount > 1 && ['Seeds', String(seedCount)],
       'migrations.completed' in column && ['Migrations', String(runs.reduce((s, r) => s + valueOf(r, 'migrations.completed'), 0)),
         runs.every(completed) ? 'completed' : `completed, in ${runs.filter(completed).length} of ${runs.length} runs`],
-      ['Time in the worlds', report.figure(runs.reduce((s, r) => s + r.virtual_time_s, 0), 's'), 'all runs together'],
-      ['Time it took', report.figure(runs.reduce((s, r) => s + r.wall_time_s, 0), 's'), 'one after the other'],
+      ['Scenario time', report.figure(runs.reduce((s, r) => s + r.virtual_time_s, 0), 's'), 'all runs together'],
+      ['Wall time', report.figure(runs.reduce((s, r) => s + r.wall_time_s, 0), 's'), 'sum of all runs'],
     ]));
-    const notes = [data.runs_left_out > 0 && `${data.runs_left_out} runs that passed are left out here; their results are in their folders.`,
-      data.older_left_out > 0 && `${data.older_left_out} older runs of the same are left aside.`].filter(Boolean);
+    const notes = [data.runs_left_out > 0 && `${data.runs_left_out} runs that passed are omitted; their results are in their directories.`,
+      data.older_left_out > 0 && `${data.older_left_out} older runs are superseded and ignored.`].filter(Boolean);
     main.append(...notes.map((note) => report.element('p', {class: 'note'}, note)));
 
     const median = (point, figure) => {
@@ -97,8 +97,8 @@
         failed.length > failuresShown && report.element('p', {class: 'note'}, `and ${failed.length - failuresShown} more, in the list of runs below`)),
       ...(scenarios.length === 1 ? [sweeps, table] : [table, sweeps]).flat(),
       ...many.slice(0, scenariosSpread).map((point) => report.section(
-        points.length === 1 ? 'How the runs spread' : `How ${point[0].scenario}${pointText(point[0]) && `, ${pointText(point[0])}`} spreads`, {}, spread(point))),
-      many.length > scenariosSpread && report.element('p', {class: 'note'}, `Of ${many.length - scenariosSpread} more, how they spread is not drawn.`),
+        points.length === 1 ? 'Distribution of runs' : `Distribution of ${point[0].scenario}${pointText(point[0]) && `, ${pointText(point[0])}`}`, {}, spread(point))),
+      many.length > scenariosSpread && report.element('p', {class: 'note'}, `${many.length - scenariosSpread} more distributions are not drawn.`),
       seeds && report.section('Runs', {}, report.table([
         {name: 'Verdict', value: (r) => r.verdict, show: (r) => report.chip(r.verdict)},
         {name: 'Run', value: (r) => `${r.scenario} ${pointText(r)} ${r.seed}`, show: (r) => linked(r, scenarios.length > 1 ? `${r.scenario}, seed ${r.seed}` : `seed ${r.seed}`)},

@@ -44,11 +44,11 @@
       else charts.push({title, unit, list: some, choose});
     };
 
-    add('Carried by links', 'bit/s', ofLinks('link.rate_bps'));
-    add('Waiting at links', 'B', ofLinks('link.queue_bytes'));
-    add('Lost on links', 'share', ofLinks('link.loss').filter((s) => peakOf(s) > 0));
+    add('Link throughput', 'bit/s', ofLinks('link.rate_bps'));
+    add('Link queues', 'B', ofLinks('link.queue_bytes'));
+    add('Link loss', 'share', ofLinks('link.loss').filter((s) => peakOf(s) > 0));
     if (vms.length === 1)
-      add('Rates of the migration', 'bit/s', [...smoothed(byVm('migration.goodput_bps', `acknowledged${over}`)), ...byVm('migration.dirty_bps', 'guest memory dirtied'),
+      add('Migration rates', 'bit/s', [...smoothed(byVm('migration.goodput_bps', `acknowledged${over}`)), ...byVm('migration.dirty_bps', 'guest memory dirtied'),
         ...byVm('migration.link_bps', 'path, as measured')].filter((s) => peakOf(s) > 0));
     else {
       add(`Acknowledged by destinations${over}`, 'bit/s', smoothed(byVm('migration.goodput_bps', '')));
@@ -67,7 +67,7 @@
     if (vm !== null) {
       add(`Written to streams${suffix}`, 'bit/s', streamsOf('stream.rate_bps', vm), (v) => streamsOf('stream.rate_bps', v));
       add(`Round trip of streams${suffix}`, 's', streamsOf('stream.rtt_s', vm), (v) => streamsOf('stream.rtt_s', v));
-      add(`Sent again on streams${suffix}`, 'share', streamsOf('stream.resent_ratio', vm), (v) => streamsOf('stream.resent_ratio', v));
+      add(`Retransmitted on streams${suffix}`, 'share', streamsOf('stream.resent_ratio', vm), (v) => streamsOf('stream.resent_ratio', v));
     } else {
       add('Round trip', 's', byVm('migration.rtt_s', ''));
     }
@@ -76,7 +76,7 @@
       // A sample each hour, which holds until the next.
       const at = resident.map(([t]) => Math.round(t / timeline.interval_s));
       const parts = resident.map(([, bytes], n) => [at[n], new Array(Math.max(1, (n + 1 < at.length ? at[n + 1] : points) - at[n])).fill(bytes)]);
-      add('Memory of the process that simulated', 'B', [{name: 'resident', parts}]);
+      add('Simulator memory', 'B', [{name: 'resident', parts}]);
     }
     return {charts, zero, vms: known, vm};
   };
@@ -98,10 +98,10 @@
     const missing = Object.entries(timeline.left_out).map(([kind, n]) => `${n} series of ${kind}s`);
     const notes = [
       zero.length && `Always zero: ${zero.join(', ')}.`,
-      missing.length && `Left out, since there are too many: ${missing.join(', ')}.`,
+      missing.length && `Omitted (too many): ${missing.join(', ')}.`,
       timeline.series.length && report.timelinesNote(timeline.interval_s),
     ].filter(Boolean);
-    const section = report.section('Time lines', {}, drawn, notes.map((note) => report.element('p', {class: 'note'}, note)));
+    const section = report.section('Timelines', {}, drawn, notes.map((note) => report.element('p', {class: 'note'}, note)));
     section.classList.add('timelines');
     return [section, board.start];
   };

@@ -11,9 +11,9 @@
     const stopped = board.phases.some((p) => p.stopped), short = board.phases.every(tiny);
     const failed = board.phases.some((p) => p.outcome !== 'completed');
     const key = report.element('div', {class: 'key'}, [
-      board.phases.some(tiny) && ['series-1', 'migration, too short here for its parts: zoom in'],
-      !short && ['round-a', 'rounds of copying'], !short && stopped && ['stopped', 'guest stopped'],
-      !short && ['settling', 'settling, or nothing known'], failed && ['bad', '\u2715 not completed'],
+      board.phases.some(tiny) && ['series-1', 'migration; zoom in to see its phases'],
+      !short && ['round-a', 'pre-copy rounds'], !short && stopped && ['stopped', 'guest stopped'],
+      !short && ['settling', 'resolving the hand-over, or unknown'], failed && ['bad', '\u2715 not completed'],
     ].filter(Boolean).map(([name, text]) => report.element('span', {}, report.element('i', {style: {background: `var(--${name})`}}), text)));
     const chart = {title: 'Migrations', graph: null, list: [],
       box: report.element('div', {class: 'chart'}, report.element('h3', {}, 'Migrations'), plot, key, markList(board))};
@@ -100,7 +100,7 @@
   function markList(board) {
     if (!board.marks.length) return null;
     const item = (mark) => report.element('li', {}, report.element('span', {class: 'number'}, String(mark.number)),
-      report.element('button', {type: 'button', title: 'show in the time lines', onclick: () => board.zoomTo(mark.t)}, report.units.text(mark.t, 's')),
+      report.element('button', {type: 'button', title: 'show in the timelines', onclick: () => board.zoomTo(mark.t)}, report.units.text(mark.t, 's')),
       report.element('span', {}, mark.text));
     const rest = board.marks.slice(marksShown);
     return [report.element('ul', {class: 'marks', 'aria-label': 'Faults'}, board.marks.slice(0, marksShown).map(item)),

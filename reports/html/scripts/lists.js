@@ -13,12 +13,12 @@
   const foretold = (m) => {
     if (!before(m)) return '';
     const {ends, came_so: came = {}, after_s: after} = before(m);
-    const end = {yes: 'comes to an end', no: 'does not come to an end', perhaps: 'may not come to an end'}[ends];
+    const end = {yes: 'converges', no: 'does not converge', perhaps: 'may not converge'}[ends];
     const tick = came.ends === undefined ? '' : report.element('span', {class: came.ends ? 'good' : 'bad'}, came.ends ? ' \u2713' : ' \u2717');
     const sub = (...parts) => report.element('span', {class: 'sub whole'}, ...parts);
-    return [...(ends === 'no' ? [] : [report.element('span', {style: {whiteSpace: 'nowrap'}}, ...said(m, 'total_time_s', 's')), before(m).downtime_s.most > 0 && sub('still for ', ...said(m, 'downtime_s', 's')),
+    return [...(ends === 'no' ? [] : [report.element('span', {style: {whiteSpace: 'nowrap'}}, ...said(m, 'total_time_s', 's')), before(m).downtime_s.most > 0 && sub('downtime ', ...said(m, 'downtime_s', 's')),
       sub(...said(m, 'bytes_wire', 'B'))]),
-      sub(end, tick), after > 0 && sub(`said ${report.units.text(after, 's')} after its begin`)];
+      sub(end, tick), after > 0 && sub(`predicted ${report.units.text(after, 's')} after the start`)];
   };
 
   report.migrations = (migrations, leftOut) => migrations.length > 0 && [report.table([
@@ -57,13 +57,13 @@
       {name: 'Event', value: (e) => e.event, show: (e) => report.element('code', {}, e.event)},
       {name: 'Details', wide: true, value: details, show: details},
     ], events, {filter: true, label: 'Events'})),
-    missing.length > 0 && report.element('p', {class: 'note'}, `Left out here, and in events.jsonl: ${missing.join(', ')}.`)];
+    missing.length > 0 && report.element('p', {class: 'note'}, `Omitted (see events.jsonl): ${missing.join(', ')}.`)];
   };
 
   report.environment = (pairs) => report.element('dl', {class: 'pairs'}, pairs.filter(([, value]) => value !== undefined && value !== null && value !== '')
     .map(([name, value]) => [report.element('dt', {}, name), report.element('dd', {}, value)]));
   report.versionPairs = (versions) => Object.entries(versions || {})
     // What Debian's ns-3 says of itself is no version.
-    .map(([name, value]) => [name, String(value).replace(/^NONEXISTENT_TAG\S*$/, 'as Debian builds it')]);
+    .map(([name, value]) => [name, String(value).replace(/^NONEXISTENT_TAG\S*$/, 'Debian build')]);
   report.machineText = (machine) => machine && `${machine.processor}, ${machine.cores} cores, ${machine.system}`;
 })();

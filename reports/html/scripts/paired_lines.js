@@ -12,9 +12,9 @@
     {metric: 'migration.remaining_bytes', title: 'Guest memory left to send', unit: 'B'},
     {metric: 'migration.downtime_predicted_s', title: 'Downtime predicted', unit: 's'},
     {metric: 'migration.throttle_percent', title: 'Guest throttled', unit: '%'},
-    {metric: 'migration.rtt_s', title: 'Round trip, the least of the streams', unit: 's'},
+    {metric: 'migration.rtt_s', title: 'Round trip, minimum over streams', unit: 's'},
     {metric: 'stream.rate_bps', title: 'Written to all streams', unit: 'bit/s', streams: sum},
-    {metric: 'stream.resent_ratio', title: 'Sent again, mean of the streams', unit: 'share', streams: mean},
+    {metric: 'stream.resent_ratio', title: 'Retransmitted, mean of the streams', unit: 'share', streams: mean},
     {metric: 'link.rate_bps', title: 'Carried', unit: 'bit/s'},
     {metric: 'link.queue_bytes', title: 'Waiting', unit: 'B', points: most},
     {metric: 'link.loss', title: 'Lost', unit: 'share'},
@@ -86,9 +86,9 @@
     const drawn = report.timelines(board, charts, null);
     if (zero.length) notes.push(`Always zero on both sides: ${zero.join('; ')}.`);
     const missing = sides.flatMap((s) => Object.entries(s.timeline.left_out).map(([kind, n]) => `${n} series of ${kind}s of ${s.name}`));
-    if (missing.length) notes.push(`Left out, since there are too many: ${missing.join(', ')}.`);
+    if (missing.length) notes.push(`Omitted (too many): ${missing.join(', ')}.`);
     notes.push(report.timelinesNote(interval));
-    const section = report.section('Time lines of A and B', {}, drawn, notes.map((note) => report.element('p', {class: 'note'}, note)));
+    const section = report.section('Timelines of A and B', {}, drawn, notes.map((note) => report.element('p', {class: 'note'}, note)));
     section.classList.add('timelines');
     return [section, board.start];
   };

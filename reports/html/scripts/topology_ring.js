@@ -168,6 +168,6 @@
         below && report.svg('text', {x: spot.x, y: spot.y + 13, 'text-anchor': 'middle', class: 'muted small'}, clipped(below, 21)));
     });
     return report.svg('svg', {class: 'topology', width, height, viewBox: `0 0 ${width} ${height}`, role: 'img', style: {maxWidth: 'none'},
-      'aria-label': `${places.length} places, ${lines.length} lines between them: ${lines.map((line) => line.link.name).join(', ')}`}, wires, nodes, labels);
+      'aria-label': `${places.length} locations, ${lines.length} links between them: ${lines.map((line) => line.link.name).join(', ')}`}, wires, nodes, labels);
   };
 })();

@@ -188,7 +188,7 @@
     }
     const height = (upright ? down - gap : top + Math.max(...heights)) + 4;
     return report.svg('svg', {class: 'topology', width: wide, height, viewBox: `0 0 ${wide} ${height}`, role: 'img', style: {maxWidth: 'none'},
-      'aria-label': `${places.length} places, ${lines.length} lines between them: ${lines.map((line) => line.name).join(', ')}`},
+      'aria-label': `${places.length} locations, ${lines.length} links between them: ${lines.map((line) => line.name).join(', ')}`},
     parts, brackets, wires, nodes, labels);
   };
 })();

@@ -8,7 +8,7 @@
 
   // "18 % above 300 ms" for a threshold that does not hold.
   report.distance = (threshold) => {
-    if (threshold.value === null) return 'the run did not yield it';
+    if (threshold.value === null) return 'not produced by the run';
     if (threshold.bound === undefined) return '';
     const unit = unitOf(threshold.expr.split(' ')[0]), bound = text(threshold.bound, unit);
     const difference = threshold.value - threshold.bound;
@@ -36,7 +36,7 @@
     const found = result.violations.length;
     const missed = report.broken(result.unmet).length;
     const why = result.reason || [
-      missed && `${missed} thing${missed > 1 ? 's' : ''} that ${missed > 1 ? 'were' : 'was'} asked for did not happen`,
+      missed && `${missed} unmet request${missed > 1 ? 's' : ''}`,
       found && `${found} violation${found > 1 ? 's' : ''}`,
       broken && `${broken} of ${result.thresholds.length} thresholds ${broken > 1 ? 'do' : 'does'} not hold`,
     ].filter(Boolean).join(', ');
@@ -52,7 +52,7 @@
   report.unmet = (unmet) => {
     const all = report.broken(unmet), rest = all.slice(missedShown);
     const list = (some) => report.element('ul', {}, some.map((u) => report.element('li', {}, u.detail)));
-    return all.length > 0 && report.element('div', {class: 'failure'}, report.element('strong', {}, 'Asked for, and did not happen'),
+    return all.length > 0 && report.element('div', {class: 'failure'}, report.element('strong', {}, 'Unmet requests'),
       list(all.slice(0, missedShown)),
       rest.length > 0 && report.element('details', {}, report.element('summary', {}, `${rest.length} more`), list(rest)));
   };

@@ -70,7 +70,7 @@ TEST_F(GateProgram, TheSameProgramPassesExactly) {
   ran(std::string(small) + " --out {}/again");
   const Ended gate = dwcp("gate --baseline {}/baseline.json {}/again --quiet");
   EXPECT_EQ(gate.status, 0) << gate.output;
-  EXPECT_THAT(gate.output, HasSubstr("figures within their limits, 1 run\n"));
+  EXPECT_THAT(gate.output, HasSubstr("metrics within their limits, 1 run\n"));
   const auto json = nlohmann::json::parse(dwcp("gate --baseline {}/baseline.json {}/again --json").output);
   for (const auto& figure : json.at("scenarios").at(0).at("figures"))
     EXPECT_EQ(figure.at("outcome"), "equal") << figure.dump();
@@ -124,8 +124,8 @@ TEST_F(GateProgram, WhatIsMissingIsNamed) {
   ran(std::string(small) + " --seed 2 --out {}/other");
   const Ended gate = dwcp("gate --baseline {}/baseline.json {}/other");
   EXPECT_EQ(gate.status, 1);
-  EXPECT_THAT(gate.output, AllOf(HasSubstr("test/small, seed 1"), HasSubstr("there is no result of it"),
-                                 HasSubstr("test/small, seed 2"), HasSubstr("the baseline does not have it")));
+  EXPECT_THAT(gate.output, AllOf(HasSubstr("test/small, seed 1"), HasSubstr("has no result"),
+                                 HasSubstr("test/small, seed 2"), HasSubstr("but is not in the baseline")));
 }
 
 TEST_F(GateProgram, WallClocksAreMeasuredInTurns) {

@@ -33,7 +33,7 @@ TEST_F(AskedFor, AGuestThatIsLeftBehindFailsTheRun) {
   EXPECT_EQ(r.unmet[0].vm, "g2");
   EXPECT_THAT(r.unmet[0].detail, testing::ContainsRegex("g2 .* on a: .*16 MiB.* b.* 4 MiB"));
   const std::string shown = reports::render_result(r, reports::Style{}, "");
-  EXPECT_LT(shown.find("✗ asked for, and did not happen: 1"), shown.find("a → b")) << shown;
+  EXPECT_LT(shown.find("✗ unmet requests: 1"), shown.find("a → b")) << shown;
   EXPECT_THAT(shown, HasSubstr("evacuation.left_behind == 1"));
 }
 
@@ -52,7 +52,7 @@ TEST_F(AskedFor, AMigrationThatNeverBeganFailsTheRun) {
   spoken.push_back("expect=[migrations.not_begun == 1]");
   EXPECT_EQ(run_scenarios(options(unspoken)), RunOutcome::threshold_failed);
   EXPECT_EQ(result().migrations.at(0).outcome, "not_begun");
-  EXPECT_THAT(result().unmet.at(0).detail, HasSubstr("guest never began its way from a to b"));
+  EXPECT_THAT(result().unmet.at(0).detail, HasSubstr("guest never started migrating from a to b"));
   EXPECT_EQ(run_scenarios(options(spoken)), RunOutcome::passed);
 }
 
@@ -65,7 +65,7 @@ TEST_F(AskedFor, AMigrationThatIsRolledBackWithoutAFaultFailsTheRun) {
       "0}}}]";
   EXPECT_EQ(run_scenarios(options({slow, busy, picky, "expect=[vms.lost == 0]"})), RunOutcome::threshold_failed);
   EXPECT_EQ(result().unmet.at(0).what, "rolled_back");
-  EXPECT_THAT(result().unmet.at(0).detail, HasSubstr("guest runs on at a instead of b, without a fault"));
+  EXPECT_THAT(result().unmet.at(0).detail, HasSubstr("guest still runs on a instead of b, without a fault"));
   EXPECT_EQ(run_scenarios(options({slow, busy, picky, "expect=[migrations.completed == 0]"})), RunOutcome::passed);
   EXPECT_EQ(run_scenarios(options({slow, "expect=[vms.lost == 0]",
                                    "events=[{at: 10ms, migrate: {vm: guest, to: b}}, {at: 200ms, cancel: guest}]"})),

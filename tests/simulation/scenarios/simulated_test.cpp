@@ -152,7 +152,7 @@ TEST_F(Simulated, ABrokenThresholdFailsTheRun) {
 
 TEST_F(Simulated, ARunThatIsNotOverInTimeIsAborted) {
   EXPECT_EQ(run_scenarios(options({"duration=50ms"})), RunOutcome::aborted);
-  EXPECT_THAT(result().reason, HasSubstr("under way when the 50 ms of the run were over"));
+  EXPECT_THAT(result().reason, HasSubstr("50 ms time limit"));
   EXPECT_EQ(result().migrations.at(0).outcome, "unfinished");
 }
 

@@ -55,11 +55,11 @@ class Gate(ProgramCase):
     def test_quiet_is_one_line_only_where_all_is_well(self) -> None:
         self.recorded()
         self.file("other/result.json", result(seed=2))
-        self.assertRegex(self.output("gate good --baseline base.json --quiet"), r"^\d+ figures within their limits, 1 run\n$")
+        self.assertRegex(self.output("gate good --baseline base.json --quiet"), r"^\d+ metrics within their limits, 1 run\n$")
         self.assertIn("✗ migration.bytes_wire", self.output("gate bad --baseline base.json --quiet", THRESHOLD))
-        self.assertIn("there is no result of it", self.output("gate other --baseline base.json --quiet", FAILED))
+        self.assertIn("has no result", self.output("gate other --baseline base.json --quiet", FAILED))
         plain = self.output("gate good --baseline base.json")
-        self.assertRegex(plain, r"✓ \d+ figures within their limits")
+        self.assertRegex(plain, r"✓ \d+ metrics within their limits")
         self.assertNotIn("migration.bytes_wire", plain)
         self.assertIn("migration.bytes_wire", self.output("gate good --baseline base.json --all"))
 

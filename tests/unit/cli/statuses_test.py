@@ -61,8 +61,8 @@ class Statuses(unittest.TestCase):
             (USAGE, "--seed excludes --seeds", "a.yaml --seed 1 --seeds 1..2"),
             (USAGE, "--repeat", "a.yaml --repeat 0"),
             (USAGE, "--jobs", "a.yaml --jobs 0"),
-            (USAGE, "--trace is for one run", "a.yaml --seeds 1..2 --trace t.json"),
-            (USAGE, "--pcap is for one run", "a.yaml --seeds 1..2 --pcap p"),
+            (USAGE, "--trace requires a single run", "a.yaml --seeds 1..2 --trace t.json"),
+            (USAGE, "--pcap requires a single run", "a.yaml --seeds 1..2 --pcap p"),
             (INVALID, "file:1:1", "file"),
             (INVALID, "engine.streams: expected a whole number from 1 to 64", "a.yaml --set engine.streams=0"),
             (INVALID, "nokey: unknown key", "a.yaml --set nokey=0"),
@@ -79,7 +79,7 @@ class Statuses(unittest.TestCase):
         self.ends(THRESHOLD, "", "run", "a.yaml", "--set", wrong)
         self.ends(THRESHOLD, "", "run", "a.yaml", "--set", wrong, "--seeds", "1..2", "--jobs", "2")
         self.ends(ABORTED, "", "run", "a.yaml", "--set", "duration=2ms")
-        self.ends(FAILED, "no folder for results", "run", "a.yaml", "--out", "file")
+        self.ends(FAILED, "cannot create a results directory", "run", "a.yaml", "--out", "file")
         (self.folder / "b.yaml").write_text(SCENARIO.replace("suite/a", "suite/b").replace("== 1", "== 2"))
         self.ends(THRESHOLD, "", "run", "b.yaml", "a.yaml")
 

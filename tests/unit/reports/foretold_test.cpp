@@ -18,12 +18,12 @@ using namespace std::chrono_literals;
 MigrationResult sample() { return sample_result().migrations.front(); }
 
 TEST(Foretold, StandsInALineWithWhetherItCameSo) {
-  EXPECT_EQ(foretold_text(sample()), "2.10–4.90 s ✓ · still 40–82 ms (more) · 101–205 MiB ✓");
+  EXPECT_EQ(foretold_text(sample()), "2.10–4.90 s ✓ · downtime 40–82 ms (more) · 101–205 MiB ✓");
   MigrationResult m = sample();
   m.foretold->ends = "perhaps";
-  EXPECT_THAT(foretold_text(m), HasSubstr("perhaps 2.10–4.90 s"));
+  EXPECT_THAT(foretold_text(m), HasSubstr("possibly 2.10–4.90 s"));
   m.foretold->downtime = {};
-  EXPECT_EQ(foretold_text(m), "perhaps 2.10–4.90 s ✓ · 101–205 MiB ✓") << "an end is not likely";
+  EXPECT_EQ(foretold_text(m), "possibly 2.10–4.90 s ✓ · 101–205 MiB ✓") << "an end is not likely";
   m.foretold.reset();
   EXPECT_THAT(foretold_text(m), IsEmpty());
 }
@@ -31,12 +31,12 @@ TEST(Foretold, StandsInALineWithWhetherItCameSo) {
 TEST(Foretold, ThatThereIsNoEndIsRightWhereItWasGivenUp) {
   MigrationResult m = sample();
   m.foretold->ends = "no";
-  EXPECT_EQ(foretold_text(m), "no end ✗") << "it completed";
+  EXPECT_EQ(foretold_text(m), "does not converge ✗") << "it completed";
   m.outcome = "rolled_back";
   m.reason = Failure(Errc::not_converging, "after 30 rounds").message();
-  EXPECT_EQ(foretold_text(m), "no end ✓");
+  EXPECT_EQ(foretold_text(m), "does not converge ✓");
   m.foretold->ends = "yes";
-  EXPECT_THAT(foretold_text(m), HasSubstr("had no end ✗"));
+  EXPECT_THAT(foretold_text(m), HasSubstr("did not converge ✗"));
   m.reason = "the user asked for it";
   EXPECT_THAT(foretold_text(m), Not(HasSubstr("✗"))) << "that says nothing of the forecast";
 }
@@ -45,7 +45,7 @@ TEST(Foretold, OfManyIsCounted) {
   std::vector<MigrationResult> many(3, sample());
   many[1].downtime = 50ms;
   many[2].foretold.reset();
-  EXPECT_EQ(foretold_text(many), "came so: end 2 of 2 · total time 2 of 2 · downtime 1 of 2 · bytes 2 of 2");
+  EXPECT_EQ(foretold_text(many), "correct: outcome 2/2 · total time 2/2 · downtime 1/2 · bytes 2/2");
   EXPECT_THAT(foretold_text(std::vector<MigrationResult>{}), IsEmpty());
 }
 

@@ -70,7 +70,7 @@ TEST_F(Clients, WhoFollowsHearsOfTheCancellation) {
   ASSERT_TRUE(migrate->says("round")) << migrate->diagnostics();
   EXPECT_EQ(program("cancel", {"cancel", "web-1"})->wait(), 0);
   EXPECT_EQ(migrate->wait(), 105);
-  EXPECT_THAT(migrate->output(), HasSubstr("cancelled, runs on at the source"));
+  EXPECT_THAT(migrate->output(), HasSubstr("cancelled, still on the source"));
   const auto again = program("again", {"cancel", "web-1"});
   EXPECT_EQ(again->wait(), 2);
   EXPECT_THAT(again->diagnostics(), HasSubstr("no migration under way"));

@@ -46,7 +46,7 @@ TEST(ForecastView, AReportSaysWhetherItCameSo) {
     "forecast":{"before":{"ends":"yes","after_s":0,"total_time_s":{"least":4,"likely":5,"most":6},
     "downtime_s":{"least":0.1,"likely":0.15,"most":0.2},"bytes_wire":{"least":1000,"likely":1048576,"most":2097152}}}})");
   EXPECT_THAT(reports::render_migration(migration_result(report), {}),
-              HasSubstr("4–6 s ✓ · still 100–200 ms (more) · 1000 B–2 MiB ✓"));
+              HasSubstr("4–6 s ✓ · downtime 100–200 ms (more) · 1000 B–2 MiB ✓"));
   for (const char* none : {"null", "{}", "[]", R"({"ends":7})", R"({"ends":"yes","after_s":"x"})"}) {
     report["forecast"]["before"] = ForecastText::parse(none);
     EXPECT_FALSE(migration_result(report).foretold) << none;

@@ -37,7 +37,7 @@ TEST(Warnings, AnUnknownHashIsNoOtherScenario) {
 TEST(Warnings, TellOfFidelityMachineSetAndLibraries) {
   EXPECT_THAT(warnings_when([](reports::Run& run) { run.fidelity = "flow"; }), Contains(HasSubstr("fidelity")));
   EXPECT_THAT(warnings_when([](reports::Run& run) { run.machine = "another"; }),
-              Contains(AllOf(HasSubstr("a machine"), HasSubstr("another"), HasSubstr("wall clock"))));
+              Contains(AllOf(HasSubstr("a machine"), HasSubstr("another"), HasSubstr("wall-clock"))));
   EXPECT_THAT(warnings_when([](reports::Run& run) { run.overrides = {"engine.streams=2"}; }),
               Contains(HasSubstr("--set")));
   const NamedRuns a = [] {

@@ -56,7 +56,7 @@ TEST(Baseline, HoldsNeitherWallClocksNorZerosWithoutADirection) {
 
 TEST(Baseline, WhatIsWrongWithAFileIsSaid) {
   EXPECT_THAT(problem_of("{"), HasSubstr("b.json"));
-  EXPECT_THAT(problem_of("{}"), HasSubstr("is no baseline"));
+  EXPECT_THAT(problem_of("{}"), HasSubstr("not a baseline"));
   EXPECT_THAT(problem_of(R"({"schema": 9, "history": [], "scenarios": {}})"), HasSubstr("schema 9"));
   std::string text = to_json(baseline_of_runs({planted()}));
   std::string other = text;
@@ -130,7 +130,7 @@ TEST(Update, TakesOnlyRunsThatAreWorthKeeping) {
   EXPECT_THAT(refused([](reports::Run& run) { run.passed = false; }),
               AllOf(HasSubstr("suite/case, seed 1"), HasSubstr("did not pass")));
   EXPECT_THAT(refused([](reports::Run& run) { run.simulated = false; }), HasSubstr("live"));
-  EXPECT_THAT(refused([](reports::Run& run) { run.scenario_hash = ""; }), HasSubstr("no hash"));
+  EXPECT_THAT(refused([](reports::Run& run) { run.scenario_hash = ""; }), HasSubstr("no scenario hash"));
   EXPECT_THAT(refused([](reports::Run& run) { run.overrides = {"engine.streams=2"}; }), HasSubstr("engine.streams=2"));
 }
 

@@ -31,7 +31,7 @@ TEST(GateOutput, SaysWhichMetricByHowMuchAgainstWhatLimitSinceWhen) {
       text, AllOf(HasSubstr("✗ s/bad, seed 1"), HasSubstr("since abc1234, 2026-01-31"),
                   HasSubstr("✗ migration.bytes_wire"), HasSubstr("+5.0 %"), HasSubstr("≤ 48.6 MiB"),
                   HasSubstr("~ hde.class_bytes.raw"), HasSubstr("reproduce: dwcp run scenarios/s/bad.yaml --seed 1")));
-  EXPECT_THAT(text, AllOf(HasSubstr("✗ s/gone, seed 1"), HasSubstr("there is no result of it"), HasSubstr("✓ s/better"),
+  EXPECT_THAT(text, AllOf(HasSubstr("✗ s/gone, seed 1"), HasSubstr("has no result"), HasSubstr("✓ s/better"),
                           HasSubstr("-20.0 %"), HasSubstr("--update --why"), HasSubstr("wall clock")));
   EXPECT_THAT(text, Not(HasSubstr("s/fine")));
   EXPECT_THAT(render_gate(regressed_result(), {false, 80}, true), HasSubstr("s/fine"));
@@ -48,10 +48,10 @@ TEST(GateOutput, FitsTheTerminalAndColoursOnlyWhereAsked) {
 }
 
 TEST(GateOutput, TheSummaryIsOneLine) {
-  EXPECT_EQ(gate_summary(gated({planted()})), "5 figures within their limits, 1 run");
+  EXPECT_EQ(gate_summary(gated({planted()})), "5 metrics within their limits, 1 run");
   EXPECT_EQ(
       gate_summary(regressed_result()),
-      "1 regression, 1 slower by the wall clock, 1 scenario was not run; 14 of 15 figures within their limits, 4 runs, "
+      "1 regression, 1 slower by the wall clock, 1 scenario was not run; 14 of 15 metrics within their limits, 4 runs, "
       "1 improved beyond it; 1 wall-clock series");
 }
 
@@ -63,7 +63,7 @@ TEST(GateOutput, TheSummarySaysWhenTheWiderTolerancesCounted) {
 
 TEST(GateOutput, HintsAtTheUpdate) {
   EXPECT_FALSE(gate_hint(gated({planted()})));
-  EXPECT_THAT(gate_hint(gated({with(planted(), "migration.total_time_s", 1.0)}))->words, HasSubstr("gained"));
+  EXPECT_THAT(gate_hint(gated({with(planted(), "migration.total_time_s", 1.0)}))->words, HasSubstr("improvement"));
   EXPECT_THAT(gate_hint(gated({}))->command, HasSubstr("--drop-missing"));
   auto failed = planted();
   failed.passed = false;

@@ -161,7 +161,7 @@ TEST(Gate, LiveRunsAndBenchesAreNotedAndLeftOut) {
   const GateResult result = gated({planted(), live, bench});
   EXPECT_FALSE(result.incomplete());
   EXPECT_THAT(result.notes, Contains(HasSubstr("s/live is live")));
-  EXPECT_THAT(result.notes, Contains(HasSubstr("benches")));
+  EXPECT_THAT(result.notes, Contains(HasSubstr("benchmarks")));
 }
 
 TEST(Gate, SeveralBaselinesAreOne) {

@@ -168,7 +168,7 @@ TEST(SessionAccounts, SeeWhatWasAcknowledgedAndNeverArrived) {
   checker.on_record(ended(1s, "a/agent", "s", {.sent = 1000, .acknowledged = 1000, .chunks_sent = 10}));
   checker.on_record(ended(2s, "b/agent", "s", {.received = 900, .chunks_received = 9}));
   ASSERT_THAT(checker.findings(), SizeIs(1));
-  EXPECT_EQ(checker.findings()[0].detail, "b/agent received 900 bytes, a/agent was told of 1000");
+  EXPECT_EQ(checker.findings()[0].detail, "b/agent received 900 bytes, a/agent got acknowledgements for 1000");
 }
 
 TEST(SessionAccounts, RememberABoundedNumberOfSessions) {
@@ -194,8 +194,7 @@ TEST(DisksWhole, SeesWritesThatAreLostWhereTheGuestRuns) {
   world.disks[1].wrong_blocks = 3;
   world.checker.on_guest({2s, "b", "v", GuestState::running});
   ASSERT_THAT(world.checker.findings(), SizeIs(1));
-  EXPECT_EQ(world.checker.findings()[0].detail,
-            "VM 'v' on b, disk vdb: 3 blocks do not hold what the guest wrote last");
+  EXPECT_EQ(world.checker.findings()[0].detail, "VM 'v' on b, disk vdb: 3 blocks differ from the guest's last write");
   world.checker.at_end(3s);  // the same disk
   EXPECT_THAT(world.checker.findings(), SizeIs(1));
 }
@@ -233,7 +232,7 @@ TEST(StandsStill, CountsFromTheStopOrTheLastExcuse) {
   checker.check("v", 6010ms, 2s);
   checker.check("v", 7s, 2s);
   ASSERT_THAT(checker.findings(), SizeIs(1));
-  EXPECT_THAT(checker.findings()[0].detail, HasSubstr("VM 'v' has stood still on a and b for longer than 2 s"));
+  EXPECT_THAT(checker.findings()[0].detail, HasSubstr("VM 'v' has been paused on a and b for longer than 2 s"));
   checker.on_guest({8s, "b", "v", GuestState::running});
   EXPECT_THAT(checker.standing(), IsEmpty());
 }

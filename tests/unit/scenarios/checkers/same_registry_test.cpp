@@ -24,7 +24,7 @@ TEST(SameRegistry, HostsMayKnowLessButNothingElse) {
   checker.on_registry(Duration(5), "c", with("y", 3));
   checker.on_registry(Duration(6), "c", with("y", 3));  // found once
   ASSERT_EQ(checker.findings().size(), 1u);
-  EXPECT_EQ(checker.findings().front().detail, "c knows other decisions than a up to revision 3");
+  EXPECT_EQ(checker.findings().front().detail, "c has committed different entries than a up to revision 3");
 }
 
 }  // namespace

@@ -74,7 +74,7 @@ TEST(Findings, AsATable) {
   EXPECT_THAT(text, HasSubstr("reproduce: dwcp run busy.yaml --seed 3"));
   EXPECT_THAT(text, HasSubstr("minimised: faults 4 → 1  (17 runs)"));
   EXPECT_THAT(text, HasSubstr("replay: dwcp run out/one_owner-seed-3.yaml"));
-  EXPECT_THAT(text, HasSubstr("not minimised: with its faults made explicit the run did not fail so again (1 run)"));
+  EXPECT_THAT(text, HasSubstr("not minimised: the failure did not reproduce with explicit faults (1 run)"));
   EXPECT_THAT(text, HasSubstr("✗ 3 of 50 seeds failed   10.0 s, 5.0 seeds/s, 2 at once"));
 }
 

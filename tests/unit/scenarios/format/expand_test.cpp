@@ -67,7 +67,7 @@ events: [{at: 1s, evacuate: {rack: )";
   EXPECT_THAT(one->events.at(0).as<EvacuateEvent>()->emptied, ElementsAre("a", "b"));
   const auto several = read_scenario(parse_document(world + "r1}}]", "f.yaml").value(), "f.yaml");
   ASSERT_FALSE(several);
-  EXPECT_THAT(several.error().message(), testing::HasSubstr("'lyon/r1' would be right"));
+  EXPECT_THAT(several.error().message(), testing::HasSubstr("'lyon/r1'"));
 }
 
 }  // namespace

@@ -91,7 +91,7 @@ TEST(OnesOwnNetwork, OfUtf16AndWindowsIsTheSame) {
 
 TEST(OnesOwnNetwork, WhatIsWrongIsToldWithWhatWouldBeRight) {
   EXPECT_THAT(refused_office("by: 23:00", "by: 21:00"),
-              AllOf(HasSubstr("office.yaml:20:"), HasSubstr("it begins at 22:00"), HasSubstr("goes into 'starts'")));
+              AllOf(HasSubstr("office.yaml:20:"), HasSubstr("starts at 22:00"), HasSubstr("'starts'")));
   EXPECT_THAT(refused_office("site: lyon, by", "site: lion, by"),
               HasSubstr("there is no site 'lion'; did you mean 'lyon'?"));
   EXPECT_THAT(refused_office("{site: lyon, by", "{site: lyon, host: l1, by"),
@@ -102,7 +102,7 @@ TEST(OnesOwnNetwork, WhatIsWrongIsToldWithWhatWouldBeRight) {
   EXPECT_THAT(refused_office("of x-ray", "of x-rai"), HasSubstr("there is no VM 'x-rai'; did you mean 'x-ray'?"));
   EXPECT_THAT(refused_office("of mpls", "of mail"), HasSubstr("there is no link 'mail'"));
   EXPECT_THAT(refused_office("link.utilisation of", "sim.events of"),
-              HasSubstr("'sim.events' is told of no single VM or link"));
+              HasSubstr("'sim.events' is not available per VM or link"));
   EXPECT_THAT(refused_office("<<: *small", "<<: 7"),
               HasSubstr("office.yaml:16:9: '<<' takes a mapping or a list of them"));
   EXPECT_THAT(refused_office("from: l1, to: p1", "from: l1, to: l2"), HasSubstr("host 'l2' is unreachable from 'l1'"));

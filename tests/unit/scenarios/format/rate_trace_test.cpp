@@ -21,15 +21,15 @@ TEST(RateTrace, SecondsAndMegabits) {
 TEST(RateTrace, WhatIsWrongIsToldWithItsLine) {
   for (const auto& [text, told] :
        std::initializer_list<std::pair<const char*, const char*>>{{"", "no sample"},
-                                                                  {"0 1\nx 2", "line 2: two numbers"},
-                                                                  {"0 1 2", "line 1: two numbers"},
-                                                                  {"0", "line 1: two numbers"},
-                                                                  {"1.5.5", "line 1: two numbers"},
-                                                                  {"0 -1", "line 1: Mbit/s from 0"},
-                                                                  {"-1 1", "line 1: seconds from 0"},
-                                                                  {"nan 1", "line 1: two numbers"},
-                                                                  {"1 nan", "line 1: Mbit/s from 0"},
-                                                                  {"0 inf", "line 1: Mbit/s from 0"},
+                                                                  {"0 1\nx 2", "line 2: expected two numbers"},
+                                                                  {"0 1 2", "line 1: expected two numbers"},
+                                                                  {"0", "line 1: expected two numbers"},
+                                                                  {"1.5.5", "line 1: expected two numbers"},
+                                                                  {"0 -1", "line 1: expected Mbit/s from 0"},
+                                                                  {"-1 1", "line 1: expected seconds from 0"},
+                                                                  {"nan 1", "line 1: expected two numbers"},
+                                                                  {"1 nan", "line 1: expected Mbit/s from 0"},
+                                                                  {"0 inf", "line 1: expected Mbit/s from 0"},
                                                                   {"1 1\n1 2", "line 2: times must ascend"}}) {
     const auto trace = parse_rate_trace(text);
     ASSERT_FALSE(trace) << text;
@@ -77,7 +77,7 @@ TEST(RateTrace, OfMahimahi) {
   EXPECT_EQ(length_of(trace), 300ms);
   EXPECT_NEAR(static_cast<double>(trace[0].rate.value), 12e6, 0.2e6);
   EXPECT_NEAR(static_cast<double>(trace[2].rate.value), 6e6, 0.2e6);
-  EXPECT_THAT(parse_rate_trace("5\n3\n").error().detail, HasSubstr("line 2: the times of packets must not go back"));
+  EXPECT_THAT(parse_rate_trace("5\n3\n").error().detail, HasSubstr("line 2: packet times"));
 }
 
 // Bytes over the milliseconds in which they came.
@@ -106,7 +106,7 @@ TEST(RateTrace, OfIperf) {
   EXPECT_THAT(
       megabits("{\"intervals\": [{\"sum\": " + warming + "}, {\"sum\": " + whole + "}, {\"sum\": " + rest + "}]}"),
       ElementsAre(1.5));
-  EXPECT_THAT(parse_rate_trace("{\n\"intervals\": [\n}").error().detail, HasSubstr("line 3: no JSON"));
+  EXPECT_THAT(parse_rate_trace("{\n\"intervals\": [\n}").error().detail, HasSubstr("line 3: invalid JSON"));
   EXPECT_THAT(parse_rate_trace("{}").error().detail, HasSubstr("iperf3 --json"));
 }
 
@@ -126,9 +126,9 @@ TEST(RateTrace, OfAnyClock) {
     EXPECT_THAT(*trace, ElementsAre(RateSample{0s, BitRate(1'500'000)}, RateSample{1s, BitRate(2'250'000)})) << text;
   }
   EXPECT_THAT(parse_rate_trace("01/02/2024 1:00:00 1\n02/03/2024 1:00:00 2\n").error().detail,
-              HasSubstr("line 2: nobody can tell the day from the month in '02/03/2024 1:00:00'"));
+              HasSubstr("line 2: ambiguous day and month in '02/03/2024 1:00:00'"));
   EXPECT_THAT(parse_rate_trace("2024-01-31 12:00:00 1\nsoon 2\n").error().detail,
-              HasSubstr("line 2: 'soon' is no time"));
+              HasSubstr("line 2: 'soon' is not a valid time"));
   EXPECT_THAT(parse_rate_trace("2024-02-30 12:00:00 1\n").error().detail, HasSubstr("line 1: "));
 }
 
@@ -157,13 +157,13 @@ TEST(RateTrace, OfWideTables) {
   EXPECT_EQ(trace->left_out, 1u);
   EXPECT_EQ(trace->taken, "'Timestamp' as date and time and 'DL_bitrate' as kbit/s");
   EXPECT_THAT(read_rate_trace(log, {.rate_column = "downlink"}).error().detail,
-              HasSubstr("there is no column 'downlink'; these are there: 'Timestamp', 'Operator'"));
+              HasSubstr("there is no column 'downlink'; available: 'Timestamp', 'Operator'"));
   EXPECT_THAT(megabits("Net,s,Mbit/s\nA,0,1.5\nA,1,2.25\n"), ElementsAre(1.5, 2.25));
   EXPECT_THAT(megabits(",time,mbps\n0,0,1.5\n1,1,nan\n2,2,2.25\n"), ElementsAre(1.5, 2.25));  // of pandas
   EXPECT_THAT(megabits(" \tNet\ts\tMbit/s\nA B\t0\t1.5\n \tA B\t1\t2.25 \t\n"), ElementsAre(1.5, 2.25));
   EXPECT_THAT(parse_rate_trace("Net\ts\tMbit/s\nA\t0\t1\n\t1\t2\n").error().detail,
-              HasSubstr("line 3: two numbers would be right: seconds and Mbit/s; it has 2, and the lines before 3"));
-  EXPECT_THAT(parse_rate_trace("[12:00:01] 5 Mbps\n").error().detail, HasSubstr("line 1: two numbers"));
+              HasSubstr("line 3: expected two numbers: seconds and Mbit/s; it has 2, but earlier lines have 3"));
+  EXPECT_THAT(parse_rate_trace("[12:00:01] 5 Mbps\n").error().detail, HasSubstr("line 1: expected two numbers"));
 }
 
 TEST(RateTrace, WhatAFileDoesNotSayMayBeWished) {
@@ -176,15 +176,15 @@ TEST(RateTrace, WhatAFileDoesNotSayMayBeWished) {
 }
 
 TEST(RateTrace, WhatNobodyCanTellIsAskedFor) {
-  EXPECT_THAT(parse_rate_trace("1;1,234\n2;5,678\n").error().detail, HasSubstr("'1,234' has a decimal comma"));
-  EXPECT_THAT(parse_rate_trace("0 1 2 3\n").error().detail, HasSubstr("of 4 columns a header has to name these"));
+  EXPECT_THAT(parse_rate_trace("1;1,234\n2;5,678\n").error().detail, HasSubstr("'1,234' may have a decimal comma"));
+  EXPECT_THAT(parse_rate_trace("0 1 2 3\n").error().detail, HasSubstr("4 columns, a header"));
   const auto doubts = [](const std::string& text, std::uint64_t line) {
     return doubts_about(read_rate_trace(text).value(), BitRate(line * 1'000'000)).value_or("none");
   };
   EXPECT_THAT(doubts("0 5.2\n1003 4.8\n2001 5\n", 100),
-              HasSubstr("times are 1003 apart: are they milliseconds? A first line 'ms Mbit/s'"));
+              HasSubstr("times are 1003 apart: are they milliseconds? If so, add the header line 'ms Mbit/s'"));
   EXPECT_THAT(doubts("0 5200\n1 4800\n2 5000\n", 100),
-              HasSubstr("rates are about 5000 on a line of 100 Mbit/s: are they kbit/s?"));
+              HasSubstr("rates are about 5000 on a link of 100 Mbit/s: are they kbit/s?"));
   EXPECT_THAT(doubts("0 5200\n1000 4800\n", 100), HasSubstr("'ms kbit/s'"));
   EXPECT_EQ(doubts("ms kbit/s\n0 5200\n1000 4800\n", 100), "none");
   EXPECT_EQ(doubts("s Mbit/s\n0 5200\n1000 4800\n", 100), "none");

@@ -20,8 +20,8 @@ TEST(Threshold, ReadsNumbersAndUnits) {
 }
 
 TEST(Threshold, RefusesWhatCompilesToNothing) {
-  EXPECT_THAT(parse_threshold("a").error().message(), HasSubstr("compares nothing"));
-  EXPECT_THAT(parse_threshold("a = 3").error().message(), HasSubstr("compares nothing"));
+  EXPECT_THAT(parse_threshold("a").error().message(), HasSubstr("no operator"));
+  EXPECT_THAT(parse_threshold("a = 3").error().message(), HasSubstr("no operator"));
   EXPECT_THAT(parse_threshold("<= 3").error().message(), HasSubstr("lacks a metric"));
   EXPECT_THAT(parse_threshold("a <=").error().message(), HasSubstr("lacks a metric or a number"));
   EXPECT_THAT(parse_threshold("vms.lost < 3s").error().message(), HasSubstr("has no unit"));

@@ -124,7 +124,7 @@ TEST_F(ExperimentTest, AGuestThatALiarWasHandedIsNotJudgedAndNamed) {
   EXPECT_TRUE(result.violations.empty());
   ASSERT_EQ(result.unjudged.size(), 1u);
   EXPECT_EQ(result.unjudged[0].vm, "v");
-  EXPECT_EQ(result.unjudged[0].why, "handed to b, which lies");
+  EXPECT_EQ(result.unjudged[0].why, "handed to b, which is Byzantine");
   EXPECT_EQ(result.unjudged[0].time, 2s);
 }
 
@@ -133,7 +133,7 @@ TEST_F(ExperimentTest, AGuestThatALiarHadBeforeIsNotJudged) {
   experiment_->guest_changed({2s, "a", "v", GuestState::absent});
   experiment_->finish(9s);
   EXPECT_TRUE(experiment_->result(9s).violations.empty());
-  EXPECT_EQ(experiment_->result(9s).unjudged.at(0).why, "on a, which lies");
+  EXPECT_EQ(experiment_->result(9s).unjudged.at(0).why, "on a, which is Byzantine");
 }
 
 // Who gives a running guest away was not told the truth, and had to know.

@@ -62,12 +62,12 @@ TEST_F(TraceFiles, AreFoundInFoldersAndUnpacked) {
   EXPECT_THAT(traces.lines[1].bins, SizeIs(30));
   EXPECT_EQ(traces.lines[2].set, "tram");
   ASSERT_THAT(traces.left_out, SizeIs(1));
-  EXPECT_THAT(traces.left_out[0], HasSubstr("README.md', line 1: two numbers"));
-  EXPECT_EQ(traces.taken.begin()->first, "seconds and Mbit/s, which it does not say");
+  EXPECT_THAT(traces.left_out[0], HasSubstr("README.md', line 1: expected two numbers"));
+  EXPECT_EQ(traces.taken.begin()->first, "seconds and Mbit/s (assumed)");
 }
 
 TEST_F(TraceFiles, ThoseThatWereNamedMustBeTraces) {
-  EXPECT_THAT(refusal({.paths = {write("a.txt", "0 1\n1 x\n")}}), HasSubstr("a.txt', line 2: two numbers"));
+  EXPECT_THAT(refusal({.paths = {write("a.txt", "0 1\n1 x\n")}}), HasSubstr("a.txt', line 2: expected two numbers"));
   EXPECT_THAT(refusal({.paths = {write("short.txt", seconds(3))}}), HasSubstr("too short, with 3 values"));
   EXPECT_THAT(refusal({.paths = {write("ms.txt", "0 1\n1001 1\n2002 1\n")}}), HasSubstr("--unit ms says"));
   EXPECT_THAT(refusal({.paths = {write("rare.txt", "s Mbit/s\n0 1\n300 1\n600 1\n")}}), HasSubstr("300 s apart"));
