@@ -14,9 +14,9 @@ using testing::Not;
 
 TEST(RenderResult, ShowsWhatThePersonAskedFor) {
   const std::string text = render_result(sample_result(), Style{}, "results/x");
-  for (const char* part :
-       {"internet/first-migration", "ny-1 → ldn-1", "completed", "931 Mbit/s", "93.7 %", "84 ms", "79 ms forecast",
-        "zstd", "✓ migrations.completed == 1", "✗ migration.downtime_s < 80ms", "results/x", "still 40–82 ms (more)"})
+  for (const char* part : {"internet/first-migration", "ny-1 → ldn-1", "completed", "931 Mbit/s", "93.7 %", "84 ms",
+                           "79 ms forecast", "zstd", "✓ migrations.completed == 1", "✗ migration.downtime_s < 80ms",
+                           "results/x", "downtime 40–82 ms (more)"})
     EXPECT_THAT(text, HasSubstr(part));
   EXPECT_THAT(text, Not(HasSubstr("\x1b")));
 }
