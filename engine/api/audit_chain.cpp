@@ -59,7 +59,7 @@ AuditVerdict verify_audit(const std::vector<std::pair<std::string, std::string>>
       const std::string_view said = said_in(line);
       const Json json = said.empty() ? Json() : Json::parse(line, nullptr, false);
       if (!json.is_object() || !json.contains("entry") || !json["entry"].is_number_unsigned()) {
-        verdict.wrong = place + "this is no entry";
+        verdict.wrong = place + "not a valid entry";
         return verdict;
       }
       const std::uint64_t entry = json["entry"];
@@ -68,7 +68,7 @@ AuditVerdict verify_audit(const std::vector<std::pair<std::string, std::string>>
       if (!is_first && entry != verdict.last + 1)
         verdict.wrong = place + "entry " + std::to_string(entry) + " follows entry " + std::to_string(verdict.last);
       else if ((!is_first || entry == 1) && digest_of(before, said) != digest_in(line))
-        verdict.wrong = place + "entry " + std::to_string(entry) + ", or the one before it, is not as it was written";
+        verdict.wrong = place + "entry " + std::to_string(entry) + ", or the one before it, was modified";
       if (!verdict.wrong.empty()) return verdict;
       if (is_first) {
         verdict.first = entry;

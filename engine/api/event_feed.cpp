@@ -21,7 +21,7 @@ Task<void> write_chunk(platform::Platform& platform, ByteChannel& channel, const
   const auto end = std::to_chars(size.data(), size.data() + size.size(), text.size(), 16).ptr;
   const std::string chunk = std::string(size.data(), end) + "\r\n" + text + "\r\n";  // RFC 9112, section 7.1
   const platform::WriteBuffers bytes(asio::buffer(chunk));
-  co_await platform::with_deadline(platform, EventFeed::write_max, "taking events", channel.write(bytes));
+  co_await platform::with_deadline(platform, EventFeed::write_max, "sending events", channel.write(bytes));
 }
 
 // Returns when the client is gone: it has nothing more to say.
@@ -128,7 +128,7 @@ Task<void> EventFeed::tell(std::shared_ptr<ByteChannel> channel, Caller caller, 
       "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\nCache-Control: no-store\r\n"
       "X-Content-Type-Options: nosniff\r\nConnection: close\r\n\r\n";
   const platform::WriteBuffers bytes(asio::buffer(head));
-  co_await platform::with_deadline(platform_, write_max, "taking events", channel->write(bytes));
+  co_await platform::with_deadline(platform_, write_max, "sending events", channel->write(bytes));
   std::optional<EventLog::Number> heard = number_of(last_id);
   for (TimePoint told = platform_.now();;) {
     const auto events = heard ? log_.since(*heard, events_at_once) : std::nullopt;

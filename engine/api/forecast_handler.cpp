@@ -35,8 +35,8 @@ unsigned beside_in(const Call& call) {
   if (said == call.request.query.end()) return 0;
   const Json count = Json::parse(said->second, nullptr, false);
   if (!count.is_number_unsigned() || count.get<std::uint64_t>() > beside_max)
-    throw Error(Errc::bad_value, "'beside' is \"" + said->second + "\"; a whole number from 0 to " +
-                                     std::to_string(beside_max) + " would be right");
+    throw Error(Errc::bad_value,
+                "'beside' is \"" + said->second + "\"; expected an integer from 0 to " + std::to_string(beside_max));
   return count.get<unsigned>();
 }
 

@@ -128,7 +128,7 @@ Task<Response> get_migration(Service& service, const Call& call) {
   // One that has just begun elsewhere is not heard of yet.
   if (const std::string host = node::host_in(id); !host.empty() && !is_here(service, call, host))
     co_return co_await pass_on(service, call, host);
-  throw Error(Errc::not_found, "there is no migration '" + id + "': it never was, or ended long ago");
+  throw Error(Errc::not_found, "there is no migration '" + id + "': the ID is unknown or has expired");
 }
 
 Task<std::string> best_place(Service& service, std::string guest) {
@@ -139,9 +139,10 @@ Task<std::string> best_place(Service& service, std::string guest) {
   const node::Plan plan = node::plan_placement(*state, guest, rules);
   if (plan.moves.empty()) throw Error(Errc::refused, "guest '" + guest + "' stays: " + plan.stay.front().reason);
   if (plan.moves.size() > 1)
-    throw Error(Errc::refused, "guest '" + guest +
-                                   "' can only go when others move, too: " + std::to_string(plan.moves.size() - 1) +
-                                   " of them; a plan moves all (POST /v1/plans), and 'to' this one alone");
+    throw Error(Errc::refused,
+                "guest '" + guest +
+                    "' can only migrate if other guests do too: " + std::to_string(plan.moves.size() - 1) +
+                    " of them; use a plan (POST /v1/plans) to migrate all, or set 'to' to migrate only this guest");
   co_return plan.moves.front().to;
 }
 
@@ -193,7 +194,7 @@ Task<Response> get_livez(Service&, const Call&) { co_return text_response("alive
 
 Task<Response> get_readyz(Service& service, const Call&) {
   const bool ready = service.cluster.node().ready();
-  co_return text_response(ready ? "ready\n" : "not ready: it settles what its former life left behind\n",
+  co_return text_response(ready ? "ready\n" : "not ready: recovering the state of the previous run\n",
                           ready ? 200 : 503, "text/plain");
 }
 

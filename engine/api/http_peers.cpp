@@ -88,7 +88,7 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
   const node::NodeConfig& config = node_.config();
   const bool plain = !config.agent.credentials;
   if (plain && config.plain_api_port == 0)
-    throw Error(Errc::refused, "hosts ask one another by TLS only, and this one has no certificate (plain_text)");
+    throw Error(Errc::refused, "requests between hosts need TLS, but this host has no certificate (plain_text)");
   // Named: g++ 12 copies what is made within a co_await expression bit by bit.
   std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
   const NodeId peer(host);
@@ -100,7 +100,7 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
       const Executor lane = platform_.lane(next_lane_++ % platform_.lanes());
       auto transport = co_await platform::on(lane, dial(platform_, to, lane, self_));
       if (const std::string& name = plain ? host : transport->agreement()->peer.node.text; name != host)
-        throw Error(Errc::untrusted, "node '" + name + "' is at " + to_string(to) + ", where '" + host + "' should be");
+        throw Error(Errc::untrusted, "node '" + name + "' is at " + to_string(to) + "; expected '" + host + "'");
       Connection connection;
       connection.channel = channel_over(std::move(transport));
       co_return connection;
@@ -132,7 +132,7 @@ Task<Answer> HttpPeers::ask_on(Connection& connection, const std::string& questi
   std::vector<std::byte> buffer(answer_size);
   for (;;) {
     const std::size_t count = co_await connection.channel->read_some(buffer);
-    if (count == 0) throw Error(Errc::unreachable, "the connection ended before the answer did");
+    if (count == 0) throw Error(Errc::unreachable, "the connection closed before the response was complete");
     if (reader.feed({reinterpret_cast<const char*>(buffer.data()), count})) co_return reader.take();
   }
 }
@@ -165,13 +165,13 @@ Task<Answer> HttpPeers::ask_now(std::string host, Question question) {
       if (error.code() == asio::error::operation_aborted) throw;
       if (!is_old)
         throw Error(Errc::unreachable, "the connection to host '" + host + "' broke (" + error.code().message() + ")" +
-                                           (may_repeat ? "" : "; whether it took the order is not known"));
+                                           (may_repeat ? "" : "; the request may or may not have been applied"));
     }
   }
 }
 
 Task<Answer> HttpPeers::ask(std::string host, Question question, Duration limit) {
-  Answer answer = co_await platform::with_deadline(platform_, limit, "an answer of host '" + host + "'",
+  Answer answer = co_await platform::with_deadline(platform_, limit, "a response from host '" + host + "'",
                                                    ask_now(host, std::move(question)));
   if (answer.status >= 400) throw Error(failure_in(answer, host));
   co_return answer;
@@ -186,7 +186,7 @@ Task<std::string> HttpPeers::request(std::string host, std::string method, std::
 Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::string asked_by) {
   const std::string here = request.query.contains("here") ? "" : request.query.empty() ? "?here" : "&here";
   Question question{request.method, request.target + here, request.body, asked_by_header(asked_by)};
-  co_return co_await platform::with_deadline(platform_, order_patience, "an answer of host '" + host + "'",
+  co_return co_await platform::with_deadline(platform_, order_patience, "a response from host '" + host + "'",
                                              ask_now(host, std::move(question)));
 }
 

@@ -61,7 +61,7 @@ void add_host(Page& page, const node::Status& status, const node::ClusterState& 
   using node::Running;
   page.begin("dwcp_build_info", "gauge", "Always 1; the version is a label.");
   page.add(1, "version=" + label(status.version));
-  page.gauge("dwcp_ready", "Whether the agent takes migrations.", status.ready);
+  page.gauge("dwcp_ready", "Whether the agent accepts migrations.", status.ready);
   page.begin("dwcp_guests", "gauge", "Guests of this host.");
   page.add(count(here.guests, &node::ClusterGuest::state, Running::running), "state=\"running\"");
   page.add(count(here.guests, &node::ClusterGuest::state, Running::paused), "state=\"paused\"");
@@ -71,7 +71,7 @@ void add_host(Page& page, const node::Status& status, const node::ClusterState& 
   page.add(count(whole.hosts, &node::ClusterHost::presence, Presence::suspect), "state=\"suspect\"");
   page.add(count(whole.hosts, &node::ClusterHost::presence, Presence::dead), "state=\"dead\"");
   page.add(count(whole.hosts, &node::ClusterHost::presence, Presence::unknown), "state=\"unknown\"");
-  page.gauge("dwcp_hand_overs_unsettled", "Guests for which another host's word is awaited, or owed.",
+  page.gauge("dwcp_hand_overs_unsettled", "Hand-overs that are in doubt or not yet acknowledged.",
              static_cast<double>(status.unsettled.size()));
 }
 
@@ -79,13 +79,13 @@ void add_running(Page& page, const node::Status& status) {
   std::vector<node::JobPtr> running;
   for (const node::JobPtr& job : status.jobs)
     if (job->state == node::JobState::running) running.push_back(job);
-  page.begin("dwcp_migrations_running", "gauge", "Migrations that run.");
+  page.begin("dwcp_migrations_running", "gauge", "Migrations in progress.");
   page.add(static_cast<double>(status.incoming.size()), "direction=\"incoming\"");
   page.add(static_cast<double>(running.size()), "direction=\"outgoing\"");
   page.begin("dwcp_migration_remaining_bytes", "gauge", "Guest memory that is still to be sent.");
   for (const node::JobPtr& job : running)
     page.add(static_cast<double>(job->progress.remaining.value), "guest=" + label(job->order.vm.text));
-  page.begin("dwcp_migration_goodput_bits_per_second", "gauge", "Encoded guest memory that arrives.");
+  page.begin("dwcp_migration_goodput_bits_per_second", "gauge", "Goodput of encoded guest memory.");
   for (const node::JobPtr& job : running)
     page.add(static_cast<double>(job->progress.goodput.value), "guest=" + label(job->order.vm.text));
 }
@@ -95,12 +95,12 @@ void add_paths(Page& page, const node::Status& status) {
     page.begin(name, "gauge", help);
     for (const node::Status::Path& path : status.paths) page.add(value(path), "peer=" + label(path.peer));
   };
-  each("dwcp_path_rtt_seconds", "Round trip to another host, without a queue of our own.",
+  each("dwcp_path_rtt_seconds", "Round-trip time to another host, excluding self-induced queueing.",
        [](const auto& path) { return to_seconds(path.rtt); });
-  each("dwcp_path_rate_bits_per_second", "Payload that the path carries, or at least so much.",
+  each("dwcp_path_rate_bits_per_second", "Payload throughput of the path, or a lower bound.",
        [](const auto& path) { return static_cast<double>(path.rate.value); });
-  each("dwcp_path_loss_ratio", "Share of segments that were lost of late.", [](const auto& path) { return path.loss; });
-  page.begin("dwcp_path_mode", "gauge", "1 for the kind of path that it is taken for, 0 for the others.");
+  each("dwcp_path_loss_ratio", "Recent segment loss ratio.", [](const auto& path) { return path.loss; });
+  page.begin("dwcp_path_mode", "gauge", "1 for the path's current mode, 0 for the others.");
   for (const node::Status::Path& path : status.paths)
     for (const mode::Mode one : {mode::Mode::datacenter, mode::Mode::hybrid, mode::Mode::internet})
       page.add(path.mode == one, "peer=" + label(path.peer) + ",mode=" + label(mode::name_of(one)));
@@ -156,25 +156,26 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
   page.begin("dwcp_migrations_total", "counter", "Migrations from this host that have ended.");
   for (const auto& [outcome, total] : outcomes_)
     page.add(static_cast<double>(total), "outcome=\"" + std::string(outcome) + "\"");
-  page.histogram("dwcp_migration_duration_seconds", "How long migrations took.", durations_);
-  page.histogram("dwcp_migration_downtime_seconds", "How long guests stood still that were moved.", downtimes_);
-  page.counter("dwcp_migration_wire_bytes_total", "Sent by migrations that have ended.",
+  page.histogram("dwcp_migration_duration_seconds", "Duration of migrations.", durations_);
+  page.histogram("dwcp_migration_downtime_seconds", "Downtime of migrated guests.", downtimes_);
+  page.counter("dwcp_migration_wire_bytes_total", "Bytes sent by finished migrations.",
                static_cast<double>(wire_bytes_));
-  page.counter("dwcp_migration_guest_bytes_total", "Guest memory that they read, zero pages included.",
+  page.counter("dwcp_migration_guest_bytes_total", "Guest memory read by finished migrations, including zero pages.",
                static_cast<double>(guest_bytes_));
   add_paths(page, status);
-  page.begin("dwcp_processor_seconds_total", "counter", "Processor time of the agent, by what it was spent on.");
+  page.begin("dwcp_processor_seconds_total", "counter", "CPU time of the agent, by activity.");
   for (const auto& [stage, time] : status.processor_times) page.add(to_seconds(time), "stage=" + label(stage));
   if (const auto& credentials = node_.config().agent.credentials)
-    page.gauge("dwcp_certificate_expiry_timestamp_seconds", "When the agent's certificate ends.",
+    page.gauge("dwcp_certificate_expiry_timestamp_seconds", "Expiry time of the agent's certificate.",
                static_cast<double>(credentials->current()->valid_until().time_since_epoch().count()));
-  page.begin("dwcp_api_requests_total", "counter", "Answers of the HTTP API, by status.");
+  page.begin("dwcp_api_requests_total", "counter", "HTTP API responses, by status.");
   for (const auto& [code, total] : requests_)
     page.add(static_cast<double>(total), "code=\"" + std::to_string(code) + "\"");
   if (process) {
-    page.gauge("process_start_time_seconds", "When the process began.", process->start_time_s);
-    page.gauge("process_resident_memory_bytes", "Memory that it holds.", static_cast<double>(process->resident.value));
-    page.counter("process_cpu_seconds_total", "Processor time that it took.", to_seconds(process->processor_time));
+    page.gauge("process_start_time_seconds", "Start time of the process.", process->start_time_s);
+    page.gauge("process_resident_memory_bytes", "Resident memory of the process.",
+               static_cast<double>(process->resident.value));
+    page.counter("process_cpu_seconds_total", "CPU time of the process.", to_seconds(process->processor_time));
   }
   return page.take();
 }

@@ -83,7 +83,7 @@ Json parameters_of(const Route& route) {
   if (route.can_be_here)
     parameters.push_back({{"name", "here"},
                           {"in", "query"},
-                          {"description", "Of this host alone; it has no value."},
+                          {"description", "Restricts the request to this host. Takes no value."},
                           {"allowEmptyValue", true},
                           {"schema", {{"type", "string"}, {"maxLength", 0}}}});
   if (!route.query.empty())
@@ -99,7 +99,7 @@ std::string openapi(std::string_view version) {
             {"info",
              {{"title", "dwcp"},
               {"version", version},
-              {"description", "The cluster, as any of its agents tells and moves it."}}}};
+              {"description", "Monitor and manage the cluster through any of its agents."}}}};
   for (const Route& route : routes()) {
     Json operation{{"summary", route.says}};
     if (route.role != security::Role::unsaid)
@@ -110,7 +110,7 @@ std::string openapi(std::string_view version) {
                                   {"content", {{"application/json", {{"schema", reference_to(route.takes)}}}}}};
     operation["responses"][std::to_string(route.status)] = answer_of(route);
     operation["responses"]["default"] = {
-        {"description", "What went wrong"},
+        {"description", "Error details"},
         {"content", {{"application/problem+json", {{"schema", reference_to("Problem")}}}}}};
     std::string method(route.method);
     for (char& c : method) c = static_cast<char>(c - 'A' + 'a');

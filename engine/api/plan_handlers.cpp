@@ -64,7 +64,7 @@ Task<Response> look_at_plan(Service& service, const Call& call) {
   const node::ClusterStatePtr state = co_await service.cluster.here();
   const auto found = std::ranges::find(*state->plans, id, &node::Plan::id);
   if (found == state->plans->end())
-    throw Error(Errc::not_found, "there is no plan '" + id + "': it never was, or was forgotten for newer ones");
+    throw Error(Errc::not_found, "there is no plan '" + id + "': the ID is unknown or has expired");
   co_return text_response(text_of(*found));
 }
 

@@ -209,7 +209,7 @@ auto read_json(std::string_view text, const Read& read) {
   try {
     return read(Json::parse(text));
   } catch (const Json::exception& error) {
-    throw Error(Errc::protocol_error, std::string("a host's answer is not what it should be: ") + error.what());
+    throw Error(Errc::protocol_error, std::string("invalid response from a host: ") + error.what());
   }
 }
 
@@ -259,11 +259,11 @@ node::Foretold read_forecast(std::string_view text) {
 Failure failure_in(const Answer& answer, const std::string& host) {
   const Json json = Json::parse(answer.body, nullptr, false);
   const bool is_problem = json.is_object() && json.contains("detail") && json["detail"].is_string();
-  const std::string detail = is_problem ? json["detail"].get<std::string>() : "it says nothing else";
+  const std::string detail = is_problem ? json["detail"].get<std::string>() : "no details";
   const int code =
       is_problem && json.contains("code") && json["code"].is_number_integer() ? json["code"].get<int>() : 0;
   if (code != 0) return {ErrorCode(code, error_category()), detail};
-  return {Errc::refused, "host '" + host + "' answers with status " + std::to_string(answer.status) + ": " + detail};
+  return {Errc::refused, "host '" + host + "' responded with status " + std::to_string(answer.status) + ": " + detail};
 }
 
 }  // namespace dwcp::api

@@ -21,11 +21,11 @@ std::unique_ptr<Parser> make_parser() {
 
 BadRequest bad(const boost::system::error_code& error) {
   if (error == http::error::header_limit)
-    return {431, "the request's head is longer than " + std::to_string(RequestReader::head_max) + " bytes"};
+    return {431, "the request header is longer than " + std::to_string(RequestReader::head_max) + " bytes"};
   if (error == http::error::body_limit)
     return {413, "the request's body is longer than " + std::to_string(RequestReader::body_max) + " bytes"};
-  if (error == http::error::bad_version) return {505, "HTTP/1.1 is spoken here"};
-  return {400, "this is no HTTP request: " + error.message()};
+  if (error == http::error::bad_version) return {505, "unsupported HTTP version; expected HTTP/1.1"};
+  return {400, "invalid HTTP request: " + error.message()};
 }
 
 Request request_of(Parser& parser) {

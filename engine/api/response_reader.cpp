@@ -27,7 +27,7 @@ bool ResponseReader::feed(std::string_view bytes) {
     const std::size_t taken = s.parser.put(boost::asio::buffer(s.pending), error);
     s.pending.erase(0, taken);
     if (error && error != boost::beast::http::error::need_more)
-      throw Error(Errc::protocol_error, "this is no HTTP answer: " + error.message());
+      throw Error(Errc::protocol_error, "invalid HTTP response: " + error.message());
     if (error || taken == 0) break;
   }
   return s.parser.is_done();

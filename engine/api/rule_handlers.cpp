@@ -34,7 +34,7 @@ Task<Response> get_rules(Service& service, const Call&) {
 Task<Response> post_rule(Service& service, const Call& call) {
   const Json json = Json::parse(call.request.body, nullptr, false);
   if (!json.is_object() || json.size() != 1 || !json.contains("rule") || !json["rule"].is_string())
-    throw Error(Errc::bad_value, "this is no rule; {\"rule\": \"apart db-1 db-2\"} would be right");
+    throw Error(Errc::bad_value, "invalid rule; expected an object such as {\"rule\": \"apart db-1 db-2\"}");
   node::RuleBook book(service.cluster.node());
   const node::GuestRule rule = co_await book.add(json["rule"].get<std::string>());
   const std::string broken = co_await broken_now(service, rule);
@@ -46,7 +46,7 @@ Task<Response> delete_rule(Service& service, const Call& call) {
   unsigned id = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), id);
   if (read.ec != std::errc() || read.ptr != text.data() + text.size())
-    throw Error(Errc::not_found, "there is no rule '" + text + "': rules have numbers");
+    throw Error(Errc::not_found, "there is no rule '" + text + "': expected a rule number");
   node::RuleBook book(service.cluster.node());
   const node::GuestRule rule = co_await book.take_back(id);
   co_return text_response(to_text(rule_json(rule, "")));

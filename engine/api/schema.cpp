@@ -13,22 +13,22 @@ constexpr bool null = true;
 
 Schema cluster() {
   return {"Cluster",
-          "The whole cluster in a few numbers.",
-          {{"cluster", Kind::text, "Its name."},
-           {"answered_by", Kind::text, "The host whose agent says this."},
-           {"version", Kind::text, "Of that agent."},
-           {"you", Kind::object, "Who asks; null on the host's own socket.", "You", null},
-           {"time", Kind::time, "Now."},
-           {"hosts", Kind::whole, "How many are known."},
-           {"hosts_alive", Kind::whole, "How many of them answer."},
-           {"guests", Kind::whole, "On all hosts."},
-           {"migrations_running", Kind::whole, "On all hosts."}}};
+          "Cluster summary.",
+          {{"cluster", Kind::text, "The cluster's name."},
+           {"answered_by", Kind::text, "The responding host."},
+           {"version", Kind::text, "The responding agent's version."},
+           {"you", Kind::object, "The caller; null on the local socket.", "You", null},
+           {"time", Kind::time, "Current time."},
+           {"hosts", Kind::whole, "Number of known hosts."},
+           {"hosts_alive", Kind::whole, "Number of reachable hosts."},
+           {"guests", Kind::whole, "Number of guests on all hosts."},
+           {"migrations_running", Kind::whole, "Number of migrations in progress on all hosts."}}};
 }
 
 Schema state() {
   return {"State",
-          "All that is known, at one moment.",
-          {{"cluster", Kind::object, "In a few numbers.", "Cluster"},
+          "A snapshot of the cluster state.",
+          {{"cluster", Kind::object, "Cluster summary.", "Cluster"},
            {"hosts", Kind::objects, "All hosts.", "Host"},
            {"guests", Kind::objects, "All guests.", "Guest"},
            {"paths", Kind::objects, "The paths between hosts.", "Path"},
@@ -38,327 +38,332 @@ Schema state() {
 
 Schema you() {
   return {"You",
-          "Who asks, as the certificate says.",
-          {{"name", Kind::text, "A person's, or a host's."},
-           {"role", Kind::text, "What it may do.", "viewer|operator|admin|host"}}};
+          "The caller, as identified by its certificate.",
+          {{"name", Kind::text, "User or host name."},
+           {"role", Kind::text, "The caller's role.", "viewer|operator|admin|host"}}};
 }
 
 Schema host() {
   return {"Host",
-          "One host. Of one that is not alive the figures are as last known; what was never known is null.",
+          "One host. An unreachable host shows its last known values; unknown values are null.",
           {{"name", Kind::text, "Unique in the cluster."},
-           {"state", Kind::text, "Whether it answers.", "alive|suspect|dead|unknown"},
-           {"known_s_ago", Kind::number, "How old the figures are.", "", null},
-           {"text", Kind::text, "What is wrong with it; empty: nothing."},
-           {"version", Kind::text, "Of its agent.", "", null},
-           {"ready", Kind::flag, "Whether it takes migrations.", "", null},
-           {"uptime_s", Kind::number, "Of its agent.", "", null},
+           {"state", Kind::text, "Reachability.", "alive|suspect|dead|unknown"},
+           {"known_s_ago", Kind::number, "Age of these values.", "", null},
+           {"text", Kind::text, "The host's problem; empty if none."},
+           {"version", Kind::text, "Agent version.", "", null},
+           {"ready", Kind::flag, "Whether the host accepts migrations.", "", null},
+           {"uptime_s", Kind::number, "Agent uptime.", "", null},
            {"endpoints", Kind::texts, "ADDRESS:PORTs where its agent listens.", "", null},
-           {"takes_guests", Kind::flag, "False while it is being emptied, or is to stay empty.", "", null},
-           {"processors", Kind::whole, "That it has.", "", null},
-           {"processors_used", Kind::number, "How many of them are busy.", "", null},
-           {"memory_bytes", Kind::whole, "That it has.", "", null},
-           {"memory_free_bytes", Kind::whole, "For more guests.", "", null},
-           {"guests", Kind::whole, "That it has.", "", null},
-           {"incoming", Kind::whole, "Migrations to it.", "", null},
-           {"outgoing", Kind::whole, "Migrations from it.", "", null},
-           {"hand_overs_unsettled", Kind::whole, "Guests for which it waits for another host's word.", "", null},
-           {"site", Kind::text, "Where it stands; empty: its configuration does not say.", "", null},
-           {"rack", Kind::text, "Likewise, of its site.", "", null},
-           {"has", Kind::texts, "What rules may ask for, such as gpu.", "", null},
-           {"port_bps", Kind::whole, "What its line carries; null: its configuration does not say.", "", null},
-           {"uplink_bps", Kind::whole, "Likewise of its rack's.", "", null}}};
+           {"takes_guests", Kind::flag, "False during evacuation and in maintenance mode.", "", null},
+           {"processors", Kind::whole, "Number of CPUs.", "", null},
+           {"processors_used", Kind::number, "Number of busy CPUs.", "", null},
+           {"memory_bytes", Kind::whole, "Total memory.", "", null},
+           {"memory_free_bytes", Kind::whole, "Memory available for more guests.", "", null},
+           {"guests", Kind::whole, "Number of guests.", "", null},
+           {"incoming", Kind::whole, "Number of incoming migrations.", "", null},
+           {"outgoing", Kind::whole, "Number of outgoing migrations.", "", null},
+           {"hand_overs_unsettled", Kind::whole, "Hand-overs that await another host's response.", "", null},
+           {"site", Kind::text, "The host's site; empty if not configured.", "", null},
+           {"rack", Kind::text, "The rack within the site; empty if not configured.", "", null},
+           {"has", Kind::texts, "Labels that placement rules can require, such as gpu.", "", null},
+           {"port_bps", Kind::whole, "The host's link speed; null if not configured.", "", null},
+           {"uplink_bps", Kind::whole, "The rack's uplink speed; null if not configured.", "", null}}};
 }
 
 Schema guest() {
   return {"Guest",
           "One virtual machine, listed once, at the host that owns it.",
           {{"uuid", Kind::text, "Unique in the cluster."},
-           {"name", Kind::text, "Several hosts may have guests of one name."},
-           {"host", Kind::text, "Where it is."},
-           {"state", Kind::text, "What it does.", "running|paused|off"},
-           {"memory_bytes", Kind::whole, "That it has."},
-           {"vcpus", Kind::whole, "That it has."},
-           {"note", Kind::text, "What is waited for, when it is not plainly this host's."},
-           {"migration", Kind::text, "Id of the one that is under way.", "", null},
-           {"protected", Kind::flag, "It starts elsewhere when its host is lost for good."},
-           {"tie", Kind::text, "Why it could not at present, though it is protected; empty: it could."},
+           {"name", Kind::text, "The guest's name, which need not be unique across hosts."},
+           {"host", Kind::text, "The owning host."},
+           {"state", Kind::text, "Run state.", "running|paused|off"},
+           {"memory_bytes", Kind::whole, "Memory size."},
+           {"vcpus", Kind::whole, "Number of vCPUs."},
+           {"note", Kind::text, "What is pending while ownership is unresolved."},
+           {"migration", Kind::text, "ID of the migration in progress.", "", null},
+           {"protected", Kind::flag, "Whether the guest restarts on another host if its host is lost."},
+           {"tie", Kind::text, "Why this protected guest cannot fail over now; empty if it can."},
            {"duplicates", Kind::texts, "Split brain: hosts with a second copy, running or paused by dwcp."}}};
 }
 
 Schema path() {
   return {"Path",
-          "What one host knows of its path to another.",
-          {{"from", Kind::text, "A host."},
-           {"to", Kind::text, "A host."},
-           {"mode", Kind::text, "What kind of path it is; null: not known yet.", "datacenter|hybrid|internet", null},
-           {"insisted", Kind::flag, "By the configuration, whatever is measured."},
-           {"epoch", Kind::whole, "Rises with each change of the mode."},
-           {"rtt_s", Kind::number, "Round trip, without a queue of our own."},
-           {"rate_bps", Kind::whole, "Payload that it carries; 0: not known."},
-           {"rate_is_least", Kind::flag, "It may carry more."},
-           {"loss", Kind::number, "Share of segments, of late."},
-           {"text", Kind::text, "The same for people."}}};
+          "One host's measurements of its path to another.",
+          {{"from", Kind::text, "Source host."},
+           {"to", Kind::text, "Destination host."},
+           {"mode", Kind::text, "The path's mode; null if not yet known.", "datacenter|hybrid|internet", null},
+           {"insisted", Kind::flag, "Whether the configuration fixes the mode, regardless of measurements."},
+           {"epoch", Kind::whole, "Increases with each mode change."},
+           {"rtt_s", Kind::number, "Round-trip time, excluding self-induced queueing."},
+           {"rate_bps", Kind::whole, "Payload throughput; 0 if unknown."},
+           {"rate_is_least", Kind::flag, "Whether rate_bps is only a lower bound."},
+           {"loss", Kind::number, "Recent segment loss ratio."},
+           {"text", Kind::text, "Human-readable summary."}}};
 }
 
 Schema migration() {
   return {"Migration",
-          "A guest's way from one host to another.",
+          "A live migration of one guest.",
           {{"id", Kind::text, "Unique in the cluster."},
-           {"guest", Kind::text, "Its name."},
-           {"uuid", Kind::text, "The guest's."},
-           {"from", Kind::text, "A host."},
-           {"to", Kind::text, "A host, or ADDRESS:PORT."},
-           {"state", Kind::text, "How far it is.", "waiting|running|ended"},
-           {"outcome", Kind::text, "Of an ended one.", "completed|rolled_back|cancelled|undecided|guest_ended|failed",
-            null},
+           {"guest", Kind::text, "Guest name."},
+           {"uuid", Kind::text, "Guest UUID."},
+           {"from", Kind::text, "Source host."},
+           {"to", Kind::text, "Destination host or ADDRESS:PORT."},
+           {"state", Kind::text, "Current state.", "waiting|running|ended"},
+           {"outcome", Kind::text, "The result, once the migration has ended.",
+            "completed|rolled_back|cancelled|undecided|guest_ended|failed", null},
            {"reason", Kind::text, "Why it was not completed."},
-           {"asked_by", Kind::text, "Who wanted it, as far as it is known."},
-           {"asked_at", Kind::time, "When."},
-           {"began_at", Kind::time, "Null while it waits.", "", null},
-           {"ended_at", Kind::time, "Null until then.", "", null},
-           {"movement", Kind::text, "How the guest moves.", "pre_copy|post_copy|carried"},
-           {"copy_storage", Kind::flag, "Its disks travel with it."},
-           {"cancel_asked", Kind::flag, "It is being called off."},
-           {"progress", Kind::object, "While it runs: as `progress` of the control protocol.", "", null},
-           {"report", Kind::object, "Of an ended one: as `report` of the control protocol.", "", null}}};
+           {"asked_by", Kind::text, "The requester, if known."},
+           {"asked_at", Kind::time, "Request time."},
+           {"began_at", Kind::time, "Start time; null while queued.", "", null},
+           {"ended_at", Kind::time, "End time; null until the migration ends.", "", null},
+           {"movement", Kind::text, "Migration method.", "pre_copy|post_copy|carried"},
+           {"copy_storage", Kind::flag, "Whether disks are copied too."},
+           {"cancel_asked", Kind::flag, "Whether cancellation was requested."},
+           {"progress", Kind::object, "The control protocol's `progress`, while the migration runs.", "", null},
+           {"report", Kind::object, "The control protocol's `report`, once the migration has ended.", "", null}}};
 }
 
 Schema plan() {
-  return {"Plan",
-          "Guests that are to go where there is room, and why there. It stays what it was when it is not run.",
-          {{"id", Kind::text, "Unique in the cluster."},
-           {"kind", Kind::text, "Of whole hosts, of one guest, or of all.", "evacuate|place|rebalance"},
-           {"host", Kind::text, "Whose agent runs it; the guests' own, unless several hosts are meant."},
-           {"state", Kind::text, "How far it is.", "planned|running|ended|cancelled"},
-           {"asked_by", Kind::text, "Who wanted it, as far as it is known."},
-           {"asked_at", Kind::time, "When."},
-           {"moves", Kind::objects, "Who goes.", "PlannedMove"},
-           {"stay", Kind::objects, "Who does not.", "StayingGuest"},
-           {"subject", Kind::text, "What it is about, for people: a host, a guest, 'rack r1', 'the cluster'."},
-           {"emptied", Kind::texts, "Hosts that take no guests from its beginning on."},
-           {"by", Kind::time, "When all are to have arrived; null: whenever.", "", null},
-           {"began_at", Kind::time, "Null until then.", "", null},
-           {"over_s", Kind::object, "Until all of it is over; null: not known.", "Range", null},
-           {"keeps", Kind::text, "Whether that is in time; null: not known, or no `by`.", "yes|perhaps|no", null},
-           {"forecast", Kind::text, "The same in a sentence, with what would help."},
-           {"outlives", Kind::flag, "Once it has begun, another agent goes on with it when its own dies."},
-           {"instead_of", Kind::text, "Id of a lost agent's plan that this one goes on with.", "", null},
-           {"earlier", Kind::objects, "What it was before it was planned again, the first one first.", "EarlierPlan"},
-           {"took_s", Kind::number, "From its beginning until it was over; null: it is not.", "", null}}};
+  return {
+      "Plan",
+      "A set of migrations, with the reason for each destination. A plan does not change unless it is run.",
+      {{"id", Kind::text, "Unique in the cluster."},
+       {"kind", Kind::text, "Evacuate hosts, place one guest, or rebalance the cluster.", "evacuate|place|rebalance"},
+       {"host", Kind::text, "The host that runs the plan: the source host, unless there are several."},
+       {"state", Kind::text, "Current state.", "planned|running|ended|cancelled"},
+       {"asked_by", Kind::text, "The requester, if known."},
+       {"asked_at", Kind::time, "Request time."},
+       {"moves", Kind::objects, "Planned migrations.", "PlannedMove"},
+       {"stay", Kind::objects, "Guests that are not migrated.", "StayingGuest"},
+       {"subject", Kind::text, "Human-readable scope: a host, a guest, 'rack r1', 'the cluster'."},
+       {"emptied", Kind::texts, "Hosts that enter maintenance mode when the plan starts."},
+       {"by", Kind::time, "Deadline; null if none.", "", null},
+       {"began_at", Kind::time, "Start time; null until the plan starts.", "", null},
+       {"over_s", Kind::object, "Forecast total duration; null if unknown.", "Range", null},
+       {"keeps", Kind::text, "Whether the plan meets its deadline; null if unknown or without `by`.", "yes|perhaps|no",
+        null},
+       {"forecast", Kind::text, "Human-readable forecast, with remedies."},
+       {"outlives", Kind::flag, "Whether another agent resumes the running plan if its agent fails."},
+       {"instead_of", Kind::text, "ID of the failed agent's plan that this plan resumes.", "", null},
+       {"earlier", Kind::objects, "Versions before replanning, oldest first.", "EarlierPlan"},
+       {"took_s", Kind::number, "Actual duration; null until the plan ends.", "", null}}};
 }
 
 Schema earlier_plan() {
   return {"EarlierPlan",
-          "What a plan was until a move took longer than forecast.",
-          {{"until_s", Kind::number, "Since the plan's beginning."},
-           {"reason", Kind::text, "Who was late."},
-           {"over_s", Kind::object, "As forecast of all of it; null: not known.", "Range", null},
-           {"forecast", Kind::text, "The same in a sentence."},
-           {"moves", Kind::objects, "That were not over by then.", "EarlierMove"}}};
+          "A plan version that was replaced because a migration took longer than forecast.",
+          {{"until_s", Kind::number, "When it was replaced, from the start of the plan."},
+           {"reason", Kind::text, "Which migration was late."},
+           {"over_s", Kind::object, "Forecast total duration; null if unknown.", "Range", null},
+           {"forecast", Kind::text, "Human-readable forecast."},
+           {"moves", Kind::objects, "Migrations that were unfinished at that time.", "EarlierMove"}}};
 }
 
 Schema earlier_move() {
   return {"EarlierMove",
           "One guest of an earlier plan.",
-          {{"guest", Kind::text, "Its name."},
-           {"to", Kind::text, "Where it was to go."},
-           {"over_s", Kind::object, "As forecast; null: not known.", "Range", null}}};
+          {{"guest", Kind::text, "Guest name."},
+           {"to", Kind::text, "Planned destination."},
+           {"over_s", Kind::object, "Forecast completion time; null if unknown.", "Range", null}}};
 }
 
 Schema planned_move() {
-  return {"PlannedMove",
-          "One guest of a plan.",
-          {{"guest", Kind::text, "Its name."},
-           {"uuid", Kind::text, "The guest's."},
-           {"from", Kind::text, "A host."},
-           {"to", Kind::text, "Another, as long as the guest has not moved: one that does not take it is replaced."},
-           {"memory_bytes", Kind::whole, "The guest's."},
-           {"why", Kind::text, "The room that is there."},
-           {"state", Kind::text, "How far it is.", "planned|running|completed|failed|cancelled"},
-           {"migration", Kind::text, "Id of the one that carries it; null: none yet.", "", null},
-           {"reason", Kind::text, "Why it did not arrive."},
-           {"wave", Kind::whole, "From 1: it begins when those of the wave before are over."},
-           {"elsewhere", Kind::text, "What speaks against other hosts."},
-           {"over_s", Kind::object, "From the plan's beginning until it is over; null: not known.", "Range", null},
-           {"arrives", Kind::text, "Whether it does, and in time; null: not known.", "yes|perhaps|no", null},
-           {"doubt", Kind::text, "Why that is not sure, and what would help."},
-           {"took_s", Kind::number, "From the plan's beginning until it was over; null: it is not.", "", null}}};
+  return {
+      "PlannedMove",
+      "One guest of a plan.",
+      {{"guest", Kind::text, "Guest name."},
+       {"uuid", Kind::text, "Guest UUID."},
+       {"from", Kind::text, "Source host."},
+       {"to", Kind::text, "Destination host. It is replaced if it rejects the guest."},
+       {"memory_bytes", Kind::whole, "The guest's memory size."},
+       {"why", Kind::text, "Why this destination was chosen: its free capacity."},
+       {"state", Kind::text, "Current state.", "planned|running|completed|failed|cancelled"},
+       {"migration", Kind::text, "Migration ID; null until the migration starts.", "", null},
+       {"reason", Kind::text, "Why the migration did not complete."},
+       {"wave", Kind::whole, "Wave number, from 1. A wave starts when the previous one has ended."},
+       {"elsewhere", Kind::text, "Why other hosts were not chosen."},
+       {"over_s", Kind::object, "Forecast completion time from the start of the plan; null if unknown.", "Range", null},
+       {"arrives", Kind::text, "Whether the migration completes in time; null if unknown.", "yes|perhaps|no", null},
+       {"doubt", Kind::text, "Why completion is uncertain, with remedies."},
+       {"took_s", Kind::number, "Actual completion time from the start of the plan; null until then.", "", null}}};
 }
 
 Schema staying_guest() {
   return {"StayingGuest",
-          "One that a plan leaves where it is.",
-          {{"guest", Kind::text, "Its name."},
-           {"uuid", Kind::text, "The guest's."},
-           {"reason", Kind::text, "What is in the way."},
-           {"host", Kind::text, "Where it stays."}}};
+          "A guest that the plan does not migrate.",
+          {{"guest", Kind::text, "Guest name."},
+           {"uuid", Kind::text, "Guest UUID."},
+           {"reason", Kind::text, "Why the guest cannot be migrated."},
+           {"host", Kind::text, "The guest's current host."}}};
 }
 
 Schema rule() {
   return {"Rule",
-          "What must hold of where guests are (docs/placement.md).",
-          {{"id", Kind::whole, "By which it is taken back."},
-           {"rule", Kind::text, "In words."},
-           {"broken", Kind::text, "Who breaks it now; empty: it holds."}}};
+          "A placement rule (docs/placement.md).",
+          {{"id", Kind::whole, "The ID, used to remove the rule."},
+           {"rule", Kind::text, "Rule text."},
+           {"broken", Kind::text, "The current violation; empty if none."}}};
 }
 
 Schema rule_order() {
   return {"RuleOrder",
-          "A rule that is to hold.",
-          {{"rule", Kind::text, "In words, such as 'apart db-1 db-2'.", "", false, true}},
+          "A placement rule to add.",
+          {{"rule", Kind::text, "Rule text, such as 'apart db-1 db-2'.", "", false, true}},
           true};
 }
 
 Schema registry() {
-  return {"Registry",
-          "Who decides where guests are, when a host does not answer.",
-          {{"part", Kind::text, "Of the host that says this.", "none|asks|learns|votes"},
-           {"leader", Kind::text, "The host that puts decisions in order.", "", null},
-           {"term", Kind::whole, "Rises with each election."},
-           {"decided", Kind::whole, "Decisions so far."},
-           {"commit_s", Kind::number, "How long one takes; null: none was asked for here yet.", "", null},
-           {"no_majority_s", Kind::number, "Since when too few voters answer; null: there is a majority.", "", null},
-           {"trouble", Kind::text, "Why this host takes no part, though it should; empty: it does."},
-           {"guests", Kind::whole, "Whose owner is known."},
-           {"protected", Kind::whole, "Guests that start elsewhere when their host is confirmed dead."},
-           {"fence", Kind::text,
-            "The program by which this host switches lost ones off, and confirms them dead; null: only people do.", "",
-            null},
-           {"fence_trouble", Kind::text, "Why a host that was to be switched off may not be; empty: it is."},
-           {"protocol", Kind::text, "How the hosts decide: simplex where they belong to several parties.",
-            "raft|simplex|etcd"},
-           {"may_lie", Kind::whole, "So many of those that vote, in any way and together."},
-           {"passes_on", Kind::text, "To whom the registry goes next, and what that waits for; empty: it stays."},
-           {"groups", Kind::objects, "Domains whose hosts decide about their own guests.", "RegistryGroup"},
-           {"lost", Kind::texts, "Hosts that are confirmed dead."},
-           {"hosts", Kind::objects, "All that take part.", "RegistryHost"},
-           {"plans", Kind::objects, "That are being carried out.", "KeptPlan"},
-           {"waiting", Kind::objects, "Protected guests that run nowhere.", "WaitingGuest"},
-           {"discarded", Kind::texts, "In the response to a recovery: what it has discarded."}}};
+  return {
+      "Registry",
+      "Status of the registry, which resolves guest ownership when a host is unreachable.",
+      {{"part", Kind::text, "The responding host's role: none, client, learner or voter.", "none|asks|learns|votes"},
+       {"leader", Kind::text, "The current leader.", "", null},
+       {"term", Kind::whole, "Increases with each election."},
+       {"decided", Kind::whole, "Number of committed entries."},
+       {"commit_s", Kind::number, "Commit latency; null before this host's first request.", "", null},
+       {"no_majority_s", Kind::number, "Time without quorum; null if there is a quorum.", "", null},
+       {"trouble", Kind::text, "The error that keeps this host from participating; empty if none."},
+       {"guests", Kind::whole, "Number of guests with a recorded owner."},
+       {"protected", Kind::whole, "Number of guests that restart elsewhere when their host is confirmed dead."},
+       {"fence", Kind::text,
+        "The fence agent that powers off lost hosts and confirms them dead; null if fencing is manual.", "", null},
+       {"fence_trouble", Kind::text, "Why fencing a host failed; empty if it did not."},
+       {"protocol", Kind::text, "The consensus protocol; simplex with several trust domains.", "raft|simplex|etcd"},
+       {"may_lie", Kind::whole, "Number of Byzantine voters tolerated, even if they collude."},
+       {"passes_on", Kind::text, "The pending reconfiguration and what it waits for; empty if none."},
+       {"groups", Kind::objects, "Trust domains with a consensus group for their own guests.", "RegistryGroup"},
+       {"lost", Kind::texts, "Hosts that are confirmed dead."},
+       {"hosts", Kind::objects, "All registry members.", "RegistryHost"},
+       {"plans", Kind::objects, "Plans in progress.", "KeptPlan"},
+       {"waiting", Kind::objects, "Protected guests that are down.", "WaitingGuest"},
+       {"discarded", Kind::texts, "In the response to a recovery: what it has discarded."}}};
 }
 
 Schema registry_group() {
   return {"RegistryGroup",
-          "Hosts of one domain that decide among themselves which of them has a guest.",
-          {{"domain", Kind::text, "As registry.domains names it."},
-           {"hosts", Kind::texts, "That have a part in it."},
-           {"guests", Kind::whole, "That it decides about."},
-           {"here", Kind::flag, "Whether the host that says this is in it; the rest is known there only."},
-           {"leader", Kind::text, "The host that puts its decisions in order.", "", null},
-           {"no_majority_s", Kind::number, "Since when too few of it answer; null: there is a majority.", "", null},
-           {"trouble", Kind::text, "Why this host takes no part, though it should; empty: it does."}}};
+          "The consensus group that records guest ownership within one trust domain.",
+          {{"domain", Kind::text, "The name in registry.domains."},
+           {"hosts", Kind::texts, "Group members."},
+           {"guests", Kind::whole, "Number of guests that the group manages."},
+           {"here", Kind::flag, "Whether the responding host is a member. Only members know the remaining fields."},
+           {"leader", Kind::text, "The group's leader.", "", null},
+           {"no_majority_s", Kind::number, "Time without quorum; null if there is a quorum.", "", null},
+           {"trouble", Kind::text, "The error that keeps this host from participating; empty if none."}}};
 }
 
 Schema waiting_guest() {
   return {"WaitingGuest",
-          "A protected guest whose host is confirmed dead, or could not start it, and that runs nowhere yet.",
-          {{"name", Kind::text, "As its hosts call it."},
+          "A protected guest that awaits a restart because its host is confirmed dead or could not start it.",
+          {{"name", Kind::text, "Guest name."},
            {"uuid", Kind::text, "Unique in the cluster."},
-           {"host", Kind::text, "That had it last."},
-           {"next", Kind::text, "That is to start it.", "", null},
-           {"text", Kind::text, "Which hosts could not start it, why, and what helps."}}};
+           {"host", Kind::text, "The guest's last host."},
+           {"next", Kind::text, "The host that will start the guest.", "", null},
+           {"text", Kind::text, "Which hosts failed to start the guest, why, and the remedy."}}};
 }
 
 Schema kept_plan() {
   return {"KeptPlan",
-          "A plan that another agent goes on with when its own dies.",
-          {{"id", Kind::text, "Of the plan that was begun."},
-           {"host", Kind::text, "Whose agent carries it out."},
-           {"subject", Kind::text, "What is emptied or evened out, for people."},
-           {"by", Kind::time, "When all are to have arrived; null: whenever.", "", null},
-           {"asked_by", Kind::text, "Who wanted it, as far as it is known."},
-           {"asked_at", Kind::time, "When."}}};
+          "A plan that another agent resumes if its agent fails.",
+          {{"id", Kind::text, "ID of the original plan."},
+           {"host", Kind::text, "The host that runs the plan."},
+           {"subject", Kind::text, "Human-readable scope of the evacuation or rebalancing."},
+           {"by", Kind::time, "Deadline; null if none.", "", null},
+           {"asked_by", Kind::text, "The requester, if known."},
+           {"asked_at", Kind::time, "Request time."}}};
 }
 
 Schema registry_host() {
   return {"RegistryHost",
-          "One host's part in the registry.",
-          {{"name", Kind::text, "The host's."},
-           {"part", Kind::text, "What it does.", "asks|learns|votes"},
-           {"witness", Kind::flag, "It votes, and has no guests."},
-           {"durable", Kind::whole, "Of one that votes or learns: the last decision that is on its disk."},
-           {"silent_s", Kind::number, "How long its leader has not heard it."},
-           {"domain", Kind::text, "The party that runs it, where there are several.", "", null}}};
+          "A registry member.",
+          {{"name", Kind::text, "Host name."},
+           {"part", Kind::text, "The host's role: client, learner or voter.", "asks|learns|votes"},
+           {"witness", Kind::flag, "Whether the host is a voter without guests."},
+           {"durable", Kind::whole, "The last log entry on the disk of a voter or learner."},
+           {"silent_s", Kind::number, "Time since the leader last heard from the host."},
+           {"domain", Kind::text, "The host's trust domain, if there are several.", "", null}}};
 }
 
 Schema join_request() {
   return {"JoinRequest",
-          "A host that wants to join.",
-          {{"node", Kind::text, "What it is to be called.", "", false, true},
-           {"request", Kind::text, "For a certificate: PKCS #10 in PEM, signed by an Ed25519 key.", "", false, true},
+          "A request to join the cluster.",
+          {{"node", Kind::text, "The new host's name.", "", false, true},
+           {"request", Kind::text, "Certificate signing request: PKCS #10 in PEM, signed by an Ed25519 key.", "", false,
+            true},
            {"addresses", Kind::texts, "DNS names and IP addresses for its certificate."}},
           true};
 }
 
 Schema membership() {
   return {"Membership",
-          "What a new member needs.",
-          {{"cluster", Kind::text, "Its name."},
-           {"node", Kind::text, "The new host's."},
-           {"host", Kind::text, "That says this: the first that the new one knows."},
+          "Credentials and settings for a new member.",
+          {{"cluster", Kind::text, "The cluster's name."},
+           {"node", Kind::text, "The new host's name."},
+           {"host", Kind::text, "The responding host, which is the new host's first peer."},
            {"certificate", Kind::text, "PEM."},
-           {"authorities", Kind::text, "PEM: whose certificates are trusted."}}};
+           {"authorities", Kind::text, "Trusted CA certificates, in PEM."}}};
 }
 
 Schema range() {
   return {"Range",
-          "Nine of ten truths lie within.",
-          {{"least", Kind::number, "Fewer are below."},
-           {"likely", Kind::number, "The forecast itself."},
-           {"most", Kind::number, "Fewer are above."}}};
+          "A 90% prediction interval.",
+          {{"least", Kind::number, "Lower bound."},
+           {"likely", Kind::number, "Point estimate."},
+           {"most", Kind::number, "Upper bound."}}};
 }
 
 Schema forecast() {
-  return {"Forecast",
-          "What moving a guest would take, as far as it is known. Seconds, and bytes on the wire.",
-          {{"guest", Kind::text, "Its name."},
-           {"uuid", Kind::text, "The guest's."},
-           {"from", Kind::text, "The host that has it."},
-           {"to", Kind::text, "Where it would go."},
-           {"movement", Kind::text, "How it would move.", "pre_copy|post_copy|carried"},
-           {"ends", Kind::text, "Whether the migration comes to an end; null: not known.", "yes|no|perhaps", null},
-           {"total_time_s", Kind::object, "Until it runs there.", "Range", null},
-           {"downtime_s", Kind::object, "How long it stands still.", "Range", null},
-           {"bytes_wire", Kind::object, "What travels.", "Range", null},
-           {"throttle_percent", Kind::whole, "Processor time that it is likely to lose meanwhile.", "", null},
-           {"downtime_max_s", Kind::number, "That is allowed."},
-           {"time_max_s", Kind::number, "That it is given; null: as long as it takes.", "", null},
-           {"fits", Kind::text, "Whether it keeps to both; null: not known.", "yes|no|perhaps", null},
-           {"remedies", Kind::objects, "Options with which it would, or more surely.", "Remedy"},
-           {"unknown", Kind::texts, "What is not known, and what would make it known."},
-           {"made_of", Kind::objects, "From what this is said.", "Source"},
-           {"text", Kind::text, "All of it in a sentence."},
-           {"writes_bps", Kind::whole, "Memory that the guest writes anew; null: not measured.", "", null},
-           {"memory_blank", Kind::number, "The share of its memory that holds zeros; null: not known.", "", null},
-           {"memory_shrinks_to", Kind::number, "The share that is left when it is encoded; null: not known.", "", null},
-           {"setup_s", Kind::number, "What the hypervisors take before its first page, and after its downtime."},
-           {"switchover_s", Kind::number, "What they take of the downtime."}}};
+  return {
+      "Forecast",
+      "A migration forecast, in seconds and bytes on the wire.",
+      {{"guest", Kind::text, "Guest name."},
+       {"uuid", Kind::text, "Guest UUID."},
+       {"from", Kind::text, "Source host."},
+       {"to", Kind::text, "Destination host."},
+       {"movement", Kind::text, "Migration method.", "pre_copy|post_copy|carried"},
+       {"ends", Kind::text, "Whether the migration converges; null if unknown.", "yes|no|perhaps", null},
+       {"total_time_s", Kind::object, "Time until the guest runs at the destination.", "Range", null},
+       {"downtime_s", Kind::object, "Downtime.", "Range", null},
+       {"bytes_wire", Kind::object, "Bytes sent.", "Range", null},
+       {"throttle_percent", Kind::whole, "Expected CPU throttling.", "", null},
+       {"downtime_max_s", Kind::number, "Downtime limit."},
+       {"time_max_s", Kind::number, "Time limit; null if none.", "", null},
+       {"fits", Kind::text, "Whether the migration meets both limits; null if unknown.", "yes|no|perhaps", null},
+       {"remedies", Kind::objects, "Options that make it more likely to meet the limits.", "Remedy"},
+       {"unknown", Kind::texts, "Missing inputs, and how to obtain them."},
+       {"made_of", Kind::objects, "The forecast's inputs.", "Source"},
+       {"text", Kind::text, "Human-readable summary."},
+       {"writes_bps", Kind::whole, "Dirty rate; null if not measured.", "", null},
+       {"memory_blank", Kind::number, "Fraction of memory that holds zeros; null if unknown.", "", null},
+       {"memory_shrinks_to", Kind::number, "Encoded size as a fraction of the original; null if unknown.", "", null},
+       {"setup_s", Kind::number, "Hypervisor overhead before the first page and after switchover."},
+       {"switchover_s", Kind::number, "Hypervisor overhead within the downtime."}}};
 }
 
 Schema remedy() {
   return {"Remedy",
           "The same migration with another option.",
-          {{"option", Kind::text, "As `dwcp migrate` takes it."},
-           {"fits", Kind::text, "Whether it keeps to the limits then.", "yes|perhaps"},
-           {"total_time_s", Kind::object, "Until it runs there.", "Range"},
-           {"downtime_s", Kind::object, "How long it stands still.", "Range"}}};
+          {{"option", Kind::text, "The option for `dwcp migrate`."},
+           {"fits", Kind::text, "Whether the migration meets the limits with this option.", "yes|perhaps"},
+           {"total_time_s", Kind::object, "Time until the guest runs at the destination.", "Range"},
+           {"downtime_s", Kind::object, "Downtime.", "Range"}}};
 }
 
 Schema source() {
   return {"Source",
-          "One thing that a forecast is made of.",
-          {{"what", Kind::text, "Such as memory, or the path."}, {"says", Kind::text, "What is known of it."}}};
+          "One input of a forecast.",
+          {{"what", Kind::text, "The input's name, such as memory or path."},
+           {"says", Kind::text, "The input's value, as text."}}};
 }
 
 Schema problem() {
   return {"Problem",
-          "What went wrong (RFC 9457).",
-          {{"type", Kind::text, "Always about:blank: the status says what kind it is."},
-           {"title", Kind::text, "The status in words."},
-           {"status", Kind::whole, "As the answer's."},
-           {"detail", Kind::text, "What is wrong, with what, and what would be right."},
-           {"code", Kind::whole, "Number of the error, as the control protocol has it; 0: none."}}};
+          "Error details (RFC 9457).",
+          {{"type", Kind::text, "Always about:blank; the status identifies the kind of error."},
+           {"title", Kind::text, "HTTP reason phrase."},
+           {"status", Kind::whole, "HTTP status code."},
+           {"detail", Kind::text, "The error, the offending value and the remedy."},
+           {"code", Kind::whole, "The control protocol's error code; 0 if none."}}};
 }
 
 }  // namespace

@@ -45,9 +45,9 @@ bool may_ask(const Route& route, const std::string& key, const std::string& valu
 }
 
 std::string known_in_query(const Route& route) {
-  std::string known = route.can_be_here ? "'here', without a value," : "nothing";
+  std::string known = route.can_be_here ? "'here' (without a value)" : "nothing";
   if (!route.query.empty())
-    for (const Key& key : schema_named(route.query).keys) known += " " + std::string(key.name) + ",";
+    for (const Key& key : schema_named(route.query).keys) known += ", " + std::string(key.name);
   return known;
 }
 
@@ -70,7 +70,7 @@ Task<void> accept_plain(std::shared_ptr<Server> server, platform::Platform& plat
 }
 
 // Of a request that came in part.
-std::string_view slow_request = "the request took longer than 10 s to come";
+std::string_view slow_request = "the request was not received within 10 s";
 
 }  // namespace
 
@@ -152,21 +152,20 @@ void Server::State::note(const node::Job& job) {
 
 Task<Response> Server::State::dispatch(const Request& request, const Caller& caller) {
   Match found = match(request.method, request.path);
-  if (!found.route && found.allowed.empty()) co_return problem(404, "nothing is at " + request.target);
+  if (!found.route && found.allowed.empty()) co_return problem(404, "no resource at " + request.target);
   if (!found.route) {
-    Response refused = problem(405, request.method + " does nothing here; allowed are " + found.allowed);
+    Response refused = problem(405, request.method + " is not allowed here; expected " + found.allowed);
     refused.headers.emplace_back("Allow", found.allowed);
     co_return refused;
   }
   if (!may(caller, found.route->role))
-    co_return problem(403, "the certificate of '" + caller.name + "' is for the role " +
+    co_return problem(403, "the certificate of '" + caller.name + "' has the role " +
                                std::string(security::name_of(*caller.role)) + "; this needs " +
                                std::string(security::name_of(found.route->role)));
-  if (is_from_another_origin(request)) co_return problem(403, "a page of another origin may not ask for this");
+  if (is_from_another_origin(request)) co_return problem(403, "cross-origin requests are not allowed");
   for (const auto& [key, value] : request.query)
     if (!may_ask(*found.route, key, value))
-      throw Error(Errc::bad_value,
-                  "unknown in the query: '" + key + "'; " + known_in_query(*found.route) + " would be right");
+      throw Error(Errc::bad_value, "unknown query parameter '" + key + "'; expected " + known_in_query(*found.route));
   const Call call{request, caller, std::move(found.names), request.query.contains("here")};
   co_return co_await found.route->handle(service, call);
 }
@@ -220,7 +219,7 @@ Task<void> Server::State::send(ByteChannel& channel, const Response& response, b
   const std::array<asio::const_buffer, 2> parts = {
       asio::buffer(head), asio::const_buffer(size > 0 ? response.body->data() : nullptr, size)};
   const platform::WriteBuffers both(parts);
-  co_await platform::with_deadline(platform(), write_max, "taking an answer", channel.write(both));
+  co_await platform::with_deadline(platform(), write_max, "sending a response", channel.write(both));
 }
 
 Server::Server(node::Node& node, node::Calendar calendar)
@@ -292,7 +291,8 @@ Task<void> Server::serve(std::shared_ptr<ByteChannel> channel, Caller caller, st
       std::optional<Request> request;
       std::optional<BadRequest> refusal;
       if (state->connections > connections_max)
-        refusal = BadRequest{503, "this agent has " + std::to_string(connections_max) + " connections, its most"};
+        refusal =
+            BadRequest{503, "this agent has reached its limit of " + std::to_string(connections_max) + " connections"};
       try {
         if (!refusal) request = reader.next();
       } catch (const BadRequest& bad) {
@@ -329,12 +329,13 @@ Task<void> Server::serve(std::shared_ptr<ByteChannel> channel, Caller caller, st
       if (state->rates.take(caller.name, platform.now())) {
         response = co_await state->answer(*request, caller);
       } else {
-        response = problem(429, "'" + caller.name + "' asks more than " +
-                                    std::to_string(static_cast<unsigned>(Rates::each_second)) + " times a second");
+        response = problem(429, "'" + caller.name + "' exceeds the limit of " +
+                                    std::to_string(static_cast<unsigned>(Rates::each_second)) + " requests per second");
         response.headers.emplace_back("Retry-After", "1");
       }
       if (response.events && state->feed.is_full())
-        response = problem(503, std::to_string(EventFeed::listeners_max) + " clients follow events here, the most");
+        response = problem(
+            503, std::to_string(EventFeed::listeners_max) + " clients are subscribed to events, which is the limit");
       if (response.events && request->method != "HEAD") {
         state->metrics.count_request(response.status);
         co_await state->feed.stream(channel, caller, std::string(find(request->headers, "Last-Event-ID")));

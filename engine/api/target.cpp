@@ -5,7 +5,7 @@
 namespace dwcp::api {
 
 Result<Target> parse_target(std::string_view text) {
-  const Failure wrong(Errc::bad_value, "the target is no path; one such as /v1/cluster would be right");
+  const Failure wrong(Errc::bad_value, "invalid request target; expected a path such as /v1/cluster");
   if (!text.starts_with('/')) return wrong;
   const std::size_t mark = text.find('?');
   std::string_view path = text.substr(1, mark == std::string_view::npos ? mark : mark - 1);

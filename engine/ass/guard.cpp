@@ -38,7 +38,7 @@ Result<Claim> parse_claim(ByteSpan bytes) {
     const ByteSpan part = reader.get_bytes(key->size());
     std::copy(part.begin(), part.end(), key->begin());
   }
-  if (!reader.ok() || !reader.at_end() || claim.host.empty()) return not_believed("a card that cannot be read");
+  if (!reader.ok() || !reader.at_end() || claim.host.empty()) return not_believed("a malformed identity card");
   return claim;
 }
 
@@ -104,7 +104,7 @@ Result<Guard::Admitted> Guard::verify(ByteSpan card) {
   }
   const auto claim = parse_claim(statement);
   if (!claim) return claim.error();
-  if (claim->cluster != cluster_) return not_believed("the card of a host of cluster '" + claim->cluster + "'");
+  if (claim->cluster != cluster_) return not_believed("an identity card from cluster '" + claim->cluster + "'");
   if (!is_plain() && claim->host != proved)
     return not_believed("host '" + proved + "' claims to be '" + claim->host + "'");
   Admitted admitted{key_of(claim->host), claim->life};
@@ -119,7 +119,7 @@ Result<Guard::Admitted> Guard::verify(ByteSpan card) {
     return admitted;
   }
   if (known == holders_.end() && holders_.size() >= holders_max)
-    return not_believed("a card, while " + std::to_string(holders_max) + " are known, which is the most");
+    return not_believed("too many identity cards: " + std::to_string(holders_max) + " is the limit");
   const auto secret = key_->secret_with(claim->key);
   if (!secret) return secret.error();
   holders_[admitted.host] = {claim->life, Slice::copy_of(card), claim->key, *secret, 0, {}};

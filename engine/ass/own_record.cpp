@@ -7,7 +7,7 @@ namespace {
 
 Error beyond(const std::string& what, std::size_t is, std::size_t most) {
   return {Errc::out_of_budget,
-          what + " is " + std::to_string(is) + "; at most " + std::to_string(most) + " is possible"};
+          what + " is " + std::to_string(is) + "; at most " + std::to_string(most) + " is allowed"};
 }
 
 }  // namespace

@@ -74,11 +74,11 @@ Result<Record> parse_record(ByteSpan bytes) {
   record.left = left == 1;
   const std::size_t endpoints = reader.get<std::uint8_t>();
   if (!reader.ok() || record.host.empty() || record.host.size() > host_name_max || left > 1)
-    return bad_record("has no name, or a wrong beginning");
+    return bad_record("has no name, or an invalid header");
   if (endpoints > Record::endpoints_max) return bad_record("has too many endpoints");
   for (std::size_t i = 0; i < endpoints; ++i) {
     const auto endpoint = get_endpoint(reader);
-    if (!endpoint) return bad_record("has an address of no known kind");
+    if (!endpoint) return bad_record("has an unknown address family");
     record.endpoints.push_back(*endpoint);
   }
   const std::size_t sections = reader.get<std::uint8_t>();
@@ -92,12 +92,12 @@ Result<Record> parse_record(ByteSpan bytes) {
     std::copy(content.begin(), content.end(), title.content.begin());
     const bool in_order = i == 0 || record.sections.back().name < title.name;
     if (title.name.empty() || title.name.size() > section_name_max || !in_order)
-      return bad_record("has a section with a wrong name");
+      return bad_record("has a section with an invalid name");
     if (title.size > section_size_max || title.changed > record.stamp.count)
-      return bad_record("has a section that cannot be");
+      return bad_record("has an invalid section");
     record.sections.push_back(std::move(title));
   }
-  if (!reader.ok() || !reader.at_end()) return bad_record("is cut off, or goes on behind its end");
+  if (!reader.ok() || !reader.at_end()) return bad_record("is truncated or has trailing bytes");
   return record;
 }
 

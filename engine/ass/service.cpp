@@ -37,21 +37,20 @@ std::string name_for(const Config& config) {
   if (config.credentials) {
     const auto& proved = config.credentials->current()->name();
     if (!config.name.empty() && config.name != proved.node.text)
-      throw Error(Errc::bad_configuration, "this host is called '" + config.name +
-                                               "', and its certificate is that of '" + proved.node.text +
-                                               "'; leave the name out");
+      throw Error(Errc::bad_configuration, "this host is named '" + config.name + "', but its certificate is for '" +
+                                               proved.node.text + "'; omit the name");
     return proved.node.text;
   }
   if (config.name.empty() || config.name.size() > 255)
-    throw Error(Errc::bad_configuration,
-                "a host's name has 1 to 255 bytes; '" + config.name + "' has " + std::to_string(config.name.size()));
+    throw Error(Errc::bad_configuration, "a host name must have 1 to 255 bytes; '" + config.name + "' has " +
+                                             std::to_string(config.name.size()));
   return config.name;
 }
 
 std::vector<platform::Endpoint> endpoints_for(const Config& config) {
   if (config.endpoints.size() > Record::endpoints_max)
     throw Error(Errc::bad_configuration, std::to_string(config.endpoints.size()) + " endpoints of this host; at most " +
-                                             std::to_string(Record::endpoints_max) + " are told to others");
+                                             std::to_string(Record::endpoints_max) + " can be advertised");
   if (config.endpoints.empty() && !config.listen.address.is_unspecified() && config.listen.port != 0)
     return {config.listen};
   return config.endpoints;

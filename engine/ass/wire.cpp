@@ -81,28 +81,28 @@ Result<Message> parse_message(ByteSpan bytes) {
   FieldReader reader(bytes);
   Message message;
   const auto kind = reader.get<std::uint8_t>();
-  if (kind > static_cast<std::uint8_t>(Kind::seen)) return bad_message("is of no known kind");
+  if (kind > static_cast<std::uint8_t>(Kind::seen)) return bad_message("has an unknown type");
   message.kind = static_cast<Kind>(kind);
   message.nonce = reader.get<std::uint32_t>();
   message.about = get_host(reader);
   const bool seen_at = !reader.rest().empty() && reader.rest().front() != std::byte{0};
   message.seen_at = get_endpoint(reader);
-  if (seen_at && !message.seen_at) return bad_message("has an address of no known kind");
+  if (seen_at && !message.seen_at) return bad_message("has an unknown address family");
 
   message.sightings.resize(reader.get<std::uint8_t>());
   for (Sighting& s : message.sightings)
-    if (!get_sighting(reader, s)) return bad_message("tells of a host in no known state");
+    if (!get_sighting(reader, s)) return bad_message("has an unknown host state");
   message.wants.resize(reader.get<std::uint8_t>());
   for (Want& w : message.wants) {
     w.host = get_host(reader);
     w.stamp = get_stamp(reader);
-    if (!get_item(reader, w.item, w.index)) return bad_message("asks for something that is not known");
+    if (!get_item(reader, w.item, w.index)) return bad_message("has an unknown request");
     w.missing = reader.get<std::uint64_t>();
   }
   message.pieces.resize(reader.get<std::uint8_t>());
   for (Piece& p : message.pieces)
-    if (!get_piece(reader, p)) return bad_message("has a piece that belongs to nothing");
-  if (!reader.ok() || !reader.at_end()) return bad_message("is cut off, or goes on behind its end");
+    if (!get_piece(reader, p)) return bad_message("has an invalid fragment");
+  if (!reader.ok() || !reader.at_end()) return bad_message("is truncated or has trailing bytes");
   return message;
 }
 

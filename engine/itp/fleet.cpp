@@ -11,7 +11,7 @@ namespace {
 std::string domain_name(const FleetHost& host, Level level) {
   const std::string& name = level == Level::host ? host.name : level == Level::rack ? host.rack : host.site;
   if (!name.empty()) return name;
-  return level == Level::rack ? "no rack that is known" : "no site that is known";
+  return level == Level::rack ? "an unknown rack" : "an unknown site";
 }
 
 using Where = std::vector<std::vector<Index>>;

@@ -49,8 +49,8 @@ std::string wrong_index(const Model& model) {
 
 std::string wrong_amount(const Model& model) {
   const auto negative = [](const auto& table) { return std::ranges::any_of(table, [](Amount a) { return a < 0; }); };
-  if (negative(model.capacity) || negative(model.threshold)) return "a host has less than nothing of a resource";
-  if (negative(model.needs) || negative(model.price)) return "a guest needs or costs less than nothing";
+  if (negative(model.capacity) || negative(model.threshold)) return "a host has a negative amount of a resource";
+  if (negative(model.needs) || negative(model.price)) return "a guest has a negative requirement or cost";
   if (model.price_weight < 0 || model.distance_weight < 0 || model.group_weight < 0) return "a weight is negative";
   // No sum may overflow, whatever is placed where: bounded here once, so that nothing later has to look.
   const std::size_t resources = model.resources.size();
@@ -70,7 +70,7 @@ std::string wrong_amount(const Model& model) {
   const auto guests = static_cast<double>(model.guests());
   most += guests * static_cast<double>(model.group_weight);
   most += guests * 4294967296.0 * static_cast<double>(model.distance_weight);
-  if (most >= 4e18) return "costs could pass 4e18: use larger units for resources, or smaller weights";
+  if (most >= 4e18) return "costs could exceed 4e18: use larger units for resources, or smaller weights";
   return {};
 }
 

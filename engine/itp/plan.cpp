@@ -99,7 +99,8 @@ FleetPlan plan_for(const Fleet& fleet, const std::vector<Index>& leaving) {
     if (is_leaving[move.guest]) continue;
     const std::vector<Index>& unit = end.unit_of(move.guest);
     const auto with = std::ranges::find_if(unit, [&](Index other) { return is_leaving[other]; });
-    move.why += with == unit.end() ? "; it makes room for others" : "; it goes with " + fleet.guests[*with].name;
+    move.why += with == unit.end() ? "; frees capacity for other guests"
+                                   : "; migrates together with " + fleet.guests[*with].name;
   }
   for (const Hop& hop : hops) end.put(hop.guest, hop.to);
   for (const Index guest : leaving)
@@ -115,7 +116,7 @@ FleetPlan empty(Fleet fleet, const std::vector<Index>& hosts) {
   std::vector<bool> emptied(fleet.hosts.size(), false);
   for (const Index host : hosts) {
     emptied[host] = true;
-    fleet.hosts[host].objection = "is being emptied";
+    fleet.hosts[host].objection = "is being evacuated";
   }
   std::vector<Index> leaving;
   for (Index guest = 0; guest < fleet.guests.size(); ++guest)
@@ -131,9 +132,9 @@ FleetPlan rebalance(const Fleet& fleet) {
     const auto rules = units.now().rules_of(move.guest);
     const auto mended = std::ranges::find_if(rules, [&](const auto& its) { return !broken[its.second].empty(); });
     if (mended != rules.end())
-      move.why += "; '" + fleet.rules[mended->second].text + "' is broken";
+      move.why += "; '" + fleet.rules[mended->second].text + "' is violated";
     else
-      move.why += "; " + fleet.hosts[move.from].name + " is fuller";
+      move.why += "; " + fleet.hosts[move.from].name + " has a higher load";
   }
   return plan;
 }

@@ -35,7 +35,7 @@ class Listing {
 };
 
 std::string objection_of(const FleetHost& host) {
-  return host.name + " " + (host.objection.empty() ? "does not say what room it has" : host.objection);
+  return host.name + " " + (host.objection.empty() ? "does not report its capacity" : host.objection);
 }
 
 // Hosts that a guest cannot go to, by what is in the way: rules first, since that is what people wonder at.
@@ -48,7 +48,7 @@ class Against {
     } else if (obstacle.kind == Obstacle::Kind::memory) {
       if (no_room_.add()) no_room_.name(there.name + " has " + to_string(now.free(host)) + " free");
     } else if (obstacle.kind == Obstacle::Kind::processors) {
-      if (no_room_.add()) no_room_.name(there.name + " has " + counted(there.processors, "processor"));
+      if (no_room_.add()) no_room_.name(there.name + " has " + counted(there.processors, "CPU"));
     } else if (objections_.add()) {
       objections_.name(objection_of(there));
     }
@@ -77,7 +77,7 @@ std::string named(const Fleet& fleet, const std::vector<Index>& guests, Index wi
 
 std::string why_there(const Fleet& fleet, const Occupancy& now, Index host) {
   return to_string(now.free(host)) + " of memory free, " + counted(now.vcpus(host), "vCPU") + " on " +
-         counted(fleet.hosts[host].processors, "processor");
+         counted(fleet.hosts[host].processors, "CPU");
 }
 
 std::string why_not_elsewhere(const Fleet& fleet, const Occupancy& now, const Hop& hop) {
@@ -99,8 +99,8 @@ std::string why_not_elsewhere(const Fleet& fleet, const Occupancy& now, const Ho
       ++fuller;
   }
   std::string text = against.text(fleet);
-  if (slower.count() > 0) join(text, "the way to " + slower.text() + " would take longer");
-  if (fuller > 0) join(text, counted(fuller, "other") + " would be no emptier");
+  if (slower.count() > 0) join(text, "migrating to " + slower.text() + " would take longer");
+  if (fuller > 0) join(text, counted(fuller, "other") + " would not be less loaded");
   if (farther > 0) join(text, std::to_string(farther) + (farther == 1 ? " is" : " are") + " on another site");
   return text;
 }
@@ -133,18 +133,18 @@ std::string why_nowhere(const Fleet& fleet, const Occupancy& begin, const Placin
       most = now.free(host);
     }
   }
-  if (fleet.hosts.size() < 2) return "this host knows no other";
-  if (!roomiest) return "no host takes it: " + objections.text();
+  if (fleet.hosts.size() < 2) return "no other host is known";
+  if (!roomiest) return "no host accepts it: " + objections.text();
   std::string why;
   if (const std::vector<Index>& unit = end.unit_of(guest); fits && !unit.empty())
-    why = "it has to be with " + named(fleet, unit, guest) + ", and there is no place for all of them";
+    why = "it must stay with " + named(fleet, unit, guest) + ", and they do not fit anywhere together";
   else if (const std::string rules = forbidden.text(fleet); !rules.empty())
-    why = "no host with room may take it: " + rules;
+    why = "rules exclude every host with capacity: " + rules;
   else if (most < one.memory)
-    why = "no host has " + to_string(one.memory) + " of memory free; " + roomiest->name + " has most, " +
-          to_string(most) + (took_others ? " once the others have come" : "");
+    why = "no host has " + to_string(one.memory) + " of memory free; " + roomiest->name + " has the most, " +
+          to_string(most) + (took_others ? " after the other migrations" : "");
   else
-    why = "no host with room for its memory has " + counted(one.vcpus, "processor");
+    why = "no host with enough free memory has " + counted(one.vcpus, "CPU");
   return objections.count() == 0 ? why : why + " (" + objections.text() + ")";
 }
 

@@ -12,8 +12,8 @@ namespace {
 using Words = std::vector<std::string>;
 
 constexpr const char* right =
-    "'apart GUEST GUEST', 'spread GUEST GUEST over racks', 'together GUEST GUEST', 'near GUEST GUEST' or "
-    "'keep GUEST in PLACE' would be right";
+    "expected 'apart GUEST GUEST', 'spread GUEST GUEST over racks', 'together GUEST GUEST', 'near GUEST GUEST' or "
+    "'keep GUEST in PLACE'";
 
 Words words_of(std::string_view text) {
   std::istringstream in{std::string(text)};
@@ -44,12 +44,12 @@ void read_spread(std::string_view text, Words& words, Rule& rule) {
   else if (in == "sites" || in == "site")
     rule.level = Level::site;
   else if (in != "hosts" && in != "host")
-    refuse(text, "it ends with what they are spread over: 'over racks', 'over sites' or 'over hosts' would be right");
+    refuse(text, "expected 'over racks', 'over sites' or 'over hosts' at the end");
   if (over.size() == 1) return;
   const std::string count = over.size() == 4 && over[1] == "at" && over[2] == "most" ? over[3] : "";
   const auto read = std::from_chars(count.data(), count.data() + count.size(), rule.most);
   if (count.empty() || read.ec != std::errc() || read.ptr != count.data() + count.size() || rule.most == 0)
-    refuse(text, "behind 'over " + in + "' only a number in each may stand, such as 'at most 2'");
+    refuse(text, "after 'over " + in + "', expected only a limit such as 'at most 2'");
 }
 
 }  // namespace
@@ -69,15 +69,15 @@ RuleWords parse_rule(std::string_view text) {
   } else if (kind == "keep") {
     rule.kind = Rule::Kind::keep;
     const Words in = cut_behind(words, "in");
-    if (in.size() != 1) refuse(text, "it ends with one site, rack or thing that hosts have: 'in paris' would be right");
+    if (in.size() != 1) refuse(text, "expected one site, rack or host label at the end, such as 'in paris'");
     rule.place = in.front();
   } else if (kind != "apart") {
-    refuse(text, "'" + kind + "' is none; " + right);
+    refuse(text, "'" + kind + "' is not a rule type; " + right);
   }
   const bool one_is_enough = rule.kind == Rule::Kind::keep || std::ranges::any_of(words, is_pattern);
   if (words.empty() || (words.size() < 2 && !one_is_enough))
     refuse(text,
-           rule.kind == Rule::Kind::keep ? "it names no guest" : "it takes two guests, or a name with * for several");
+           rule.kind == Rule::Kind::keep ? "it names no guest" : "expected at least two guests, or a pattern with *");
   for (const std::string& word : words_of(text)) rule.text += (rule.text.empty() ? "" : " ") + word;
   read.guests = std::move(words);
   return read;

@@ -90,7 +90,7 @@ Result<PairSecret> AgentKey::secret_with(const AgentPublicKey& peer) const {
   if (!theirs || !context || EVP_PKEY_derive_init(context.get()) != 1 ||
       EVP_PKEY_derive_set_peer(context.get(), theirs.get()) != 1 ||
       EVP_PKEY_derive(context.get(), reinterpret_cast<unsigned char*>(shared.data()), &size) != 1)
-    return Failure(Errc::untrusted, "the peer's key is no key of X25519: " + take_errors());
+    return Failure(Errc::untrusted, "the peer's key is not an X25519 key: " + take_errors());
   const auto& [low, high] = std::minmax(data_->known.agreement, peer.agreement);
   FieldWriter writer;
   writer.put_text("dwcp pair").put_bytes(shared).put_bytes(low).put_bytes(high);

@@ -170,17 +170,17 @@ Issued Authority::create(const std::string& cluster, Validity validity, const En
 Result<Authority> Authority::load(const Issued& own) {
   auto data = std::make_unique<Data>();
   auto certificates = read_certificates(own.certificate);
-  if (certificates.empty()) return Failure(Errc::bad_configuration, "the authority's certificate is none in PEM");
+  if (certificates.empty()) return Failure(Errc::bad_configuration, "the CA certificate is not valid PEM");
   data->certificate = std::move(certificates.front());
   data->key = read_key(own.key);
-  if (!data->key) return Failure(Errc::bad_configuration, "the authority's key is none in PEM, or is encrypted");
+  if (!data->key) return Failure(Errc::bad_configuration, "the CA key is not valid PEM, or is encrypted");
   const std::string subject = subject_of(data->certificate.get());
   if (X509_check_private_key(data->certificate.get(), data->key.get()) != 1) {
     take_errors();
-    return Failure(Errc::bad_configuration, "the key is not that of the certificate of " + subject);
+    return Failure(Errc::bad_configuration, "the key does not match the certificate of " + subject);
   }
   if (X509_check_ca(data->certificate.get()) == 0)
-    return Failure(Errc::bad_configuration, "the certificate of " + subject + " is no authority's");
+    return Failure(Errc::bad_configuration, "the certificate of " + subject + " is not a CA certificate");
   return Authority(std::move(data));
 }
 
@@ -228,7 +228,7 @@ Result<std::string> Authority::certify(const std::string& request_pem, const Pee
   EVP_PKEY* holder = request ? X509_REQ_get0_pubkey(request.get()) : nullptr;
   if (!holder || EVP_PKEY_get_id(holder) != EVP_PKEY_ED25519 || X509_REQ_verify(request.get(), holder) != 1) {
     take_errors();
-    return Failure(Errc::bad_value, "no signing request in PEM that an Ed25519 key has signed");
+    return Failure(Errc::bad_value, "expected a PEM signing request signed by an Ed25519 key");
   }
   return to_pem(data_->vouch(holder, name, validity, entropy, role, addresses).get());
 }

@@ -64,7 +64,7 @@ Failure objection_to_own(X509_STORE* authorities, const std::vector<Certificate>
   if (X509_verify_cert(check.get()) == 1) return {};
   const std::string why = X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
   take_errors();
-  return wrong("the authorities do not trust the certificate of " + subject_of(chain.front().get()) + ": " + why);
+  return wrong("no trusted CA verifies the certificate of " + subject_of(chain.front().get()) + ": " + why);
 }
 
 }  // namespace
@@ -82,7 +82,7 @@ Result<std::string> uri_in(const X509* certificate) {
   }
   if (uris.size() != 1)
     return Failure(Errc::untrusted, "the certificate of " + subject_of(certificate) + " has " +
-                                        std::to_string(uris.size()) + " names dwcp://CLUSTER/NODE; one would be right");
+                                        std::to_string(uris.size()) + " names dwcp://CLUSTER/NODE; expected one");
   return uris.front();
 }
 
@@ -115,11 +115,11 @@ double Credentials::lifetime_left(WallTime now) const {
 
 Result<std::shared_ptr<const Credentials>> Credentials::load(const Pem& pem, WallTime now) {
   const std::vector<Certificate> chain = read_certificates(pem.certificate);
-  if (chain.empty()) return wrong("the certificate is none in PEM");
+  if (chain.empty()) return wrong("the certificate is not valid PEM");
   const Key key = read_key(pem.key);
-  if (!key) return wrong("the key is none in PEM, or is encrypted");
+  if (!key) return wrong("the key is not valid PEM, or is encrypted");
   const std::vector<Certificate> authorities = read_certificates(pem.authorities);
-  if (authorities.empty()) return wrong("the authorities are no certificates in PEM");
+  if (authorities.empty()) return wrong("the CA certificates are not valid PEM");
 
   auto data = std::make_unique<Data>();
   auto name = name_in(chain.front().get());
@@ -137,7 +137,7 @@ Result<std::shared_ptr<const Credentials>> Credentials::load(const Pem& pem, Wal
   for (std::size_t i = 1; i < chain.size(); ++i) SSL_CTX_add1_chain_cert(context, chain[i].get());
   if (SSL_CTX_use_PrivateKey(context, key.get()) != 1 || SSL_CTX_check_private_key(context) != 1) {
     take_errors();
-    return wrong("the key (" + name_of_key(key.get()) + ") is not that of the certificate of " +
+    return wrong("the key (" + name_of_key(key.get()) + ") does not match the certificate of " +
                  subject_of(chain.front().get()));
   }
   if (Failure failure = objection_to_own(store, chain, now); failure.code) return failure;

@@ -71,14 +71,14 @@ std::string to_token(const Invitation& invitation) {
 Result<Invitation> parse_token(std::string_view text) {
   const auto no_token = [](const char* why) {
     return Failure(Errc::bad_value,
-                   std::string("this is no token: ") + why + "; what 'dwcp cluster invite' prints would be right");
+                   std::string("invalid token: ") + why + "; expected the token that 'dwcp cluster invite' prints");
   };
   if (!text.starts_with(token_prefix)) return no_token("it does not begin with 'dwcp1-'");
   text.remove_prefix(token_prefix.size());
-  if (text.size() < token_letters) return no_token("its end is missing");
+  if (text.size() < token_letters) return no_token("it is truncated");
   const auto bytes = from_letters(text);
   if (!bytes || !std::ranges::equal(check_of(*bytes), ByteSpan(*bytes).last(check_size)))
-    return no_token("some of its letters are others");
+    return no_token("its checksum does not match");
   Invitation read;
   read.id = text.substr(0, id_size * 8 / 5);
   std::copy_n(bytes->begin() + id_size, secret_size, read.secret.begin());

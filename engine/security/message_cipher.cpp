@@ -130,7 +130,7 @@ std::size_t MessageOpener::open(ByteSpan sealed, std::uint32_t associated, Mutab
        "opening a message");
   if (EVP_DecryptFinal_ex(context, bytes_of(out.data() + text.size()), &count) != 1) {
     take_errors();
-    throw Error(Errc::checksum_mismatch, "of an RDMA message: it is not what the peer sealed as its next");
+    throw Error(Errc::checksum_mismatch, "an RDMA message failed authentication, or is out of order");
   }
   state_->count(text.size());
   return text.size();

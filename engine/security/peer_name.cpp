@@ -28,9 +28,9 @@ std::string to_uri(const PeerName& name) {
 
 Result<PeerName> parse_uri(std::string_view uri) {
   const auto wrong = [&] {
-    return Failure(Errc::bad_value, "'" + std::string(uri) +
-                                        "' is no node's name; dwcp://CLUSTER/ROLE/NODE or "
-                                        "dwcp://CLUSTER/NODE would be right");
+    return Failure(
+        Errc::bad_value,
+        "'" + std::string(uri) + "' is not a node name; expected dwcp://CLUSTER/ROLE/NODE or dwcp://CLUSTER/NODE");
   };
   if (!uri.starts_with(scheme)) return wrong();
   const std::string_view rest = uri.substr(scheme.size());

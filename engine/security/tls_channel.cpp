@@ -96,8 +96,9 @@ TlsChannel::TlsChannel(std::shared_ptr<const Credentials> credentials, Side side
   if (!state_->options.group_required.empty() &&
       SSL_set1_groups_list(ssl, state_->options.group_required.c_str()) != 1) {
     take_errors();
-    throw Error(Errc::bad_configuration, "this OpenSSL knows no key agreement '" + state_->options.group_required +
-                                             "'; X25519, and from 3.5 on X25519MLKEM768, would be right");
+    throw Error(Errc::bad_configuration, "this OpenSSL does not support the key agreement '" +
+                                             state_->options.group_required +
+                                             "'; expected X25519, or X25519MLKEM768 with OpenSSL 3.5 or later");
   }
   state_->verdict.peers = state_->credentials->data().peers;
   state_->verdict.http = state_->options.http;
@@ -147,7 +148,7 @@ Error TlsChannel::State::failure() const {
     if (alert == SSL_AD_NO_APPLICATION_PROTOCOL)
       return Error(Errc::version_mismatch,
                    "the peer is older, and speaks " +
-                       std::string(options.http ? "no HTTP: it says nothing of itself" : "another protocol"));
+                       std::string(options.http ? "no HTTP, so it reports no status" : "another protocol"));
     const bool of_trust = (alert >= SSL_AD_BAD_CERTIFICATE && alert <= SSL_AD_CERTIFICATE_UNKNOWN) ||
                           alert == SSL_AD_UNKNOWN_CA || alert == SSL_AD_ACCESS_DENIED ||
                           alert == SSL_AD_CERTIFICATE_REQUIRED;

@@ -100,11 +100,10 @@ ByteVector vouch(const Credentials& credentials, ByteSpan statement) {
   signature.resize(size);
   writer.put_text(as_text(signature));
   if (writer.size() > voucher_size_max || others >= static_cast<int>(certificates_max))
-    throw Error(Errc::bad_configuration, "the certificate of " + subject_of(SSL_CTX_get0_certificate(context)) +
-                                             " and the " + std::to_string(others) +
-                                             " between it and an authority are too long to be passed on; at most " +
-                                             std::to_string(certificates_max) + " in " +
-                                             std::to_string(voucher_size_max) + " bytes would be right");
+    throw Error(Errc::bad_configuration,
+                "the certificate of " + subject_of(SSL_CTX_get0_certificate(context)) + " and its " +
+                    std::to_string(others) + " intermediate certificates are too large to forward; expected at most " +
+                    std::to_string(certificates_max) + " in " + std::to_string(voucher_size_max) + " bytes");
   return writer.take();
 }
 
@@ -126,8 +125,8 @@ Result<Vouched> check_voucher(const Credentials& ours, ByteSpan voucher, WallTim
   auto name = name_in(certificate);
   if (!name) return name.error();
   const std::string uri = uri_in(certificate).value();
-  if (name->cluster != ours.name().cluster) return not_vouched(uri + " is of another cluster");
-  if (!guests_carriers.has(role_in(uri))) return not_vouched(uri + " is no host's");
+  if (name->cluster != ours.name().cluster) return not_vouched(uri + " belongs to another cluster");
+  if (!guests_carriers.has(role_in(uri))) return not_vouched(uri + " is not a host identity");
   if (const std::string why = objection_to(chain, ours, now); !why.empty())
     return not_vouched("the certificate of " + uri + ": " + why);
   if (!is_signed_by(certificate, signed_text(statement), signature))

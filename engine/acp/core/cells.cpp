@@ -23,7 +23,7 @@ constexpr unsigned verdict_shift = 4, with_version = 64, nothing_kept = 255;
 
 Failure bad_cell(std::string_view key) {
   return {Errc::protocol_error,
-          "the registry's entry \"" + std::string(key.substr(0, name_size_max)) + "\" holds no such thing"};
+          "the registry's entry \"" + std::string(key.substr(0, name_size_max)) + "\" has an invalid value"};
 }
 
 std::string key_of(std::string_view kind, std::string_view name) { return std::string(kind) + std::string(name); }
@@ -279,11 +279,9 @@ ByteVector Registry::encode() const {
 }
 
 Result<Registry> Registry::decode(ByteSpan bytes) {
-  const auto bad = [](const std::string& why) {
-    return Failure(Errc::protocol_error, "a copy of the registry " + why);
-  };
+  const auto bad = [](const std::string& why) { return Failure(Errc::protocol_error, "a registry snapshot " + why); };
   FieldReader reader(bytes);
-  if (reader.get<std::uint8_t>() != cell_layout) return bad("has another layout");
+  if (reader.get<std::uint8_t>() != cell_layout) return bad("has an unsupported format version");
   const Revision revision(reader.get<std::uint64_t>());
   Registry registry;
   std::string before;
@@ -293,13 +291,13 @@ Result<Registry> Registry::decode(ByteSpan bytes) {
     const Revision changed(reader.get<std::uint64_t>());
     const ByteSpan value = reader.get_bytes(reader.get<std::uint32_t>());
     if (!reader.ok()) break;
-    if (key <= before || changed > revision) return bad("is not in order at \"" + key.substr(0, name_size_max) + '"');
+    if (key <= before || changed > revision) return bad("is inconsistent at \"" + key.substr(0, name_size_max) + '"');
     if (const auto put = registry.put_cell(key, value, changed); put.has_error()) return put.error();
-    if (registry.written(key) != changed) return bad("has a time of writing where none is kept");
+    if (registry.written(key) != changed) return bad("has an unexpected modification revision");
     has_floor = has_floor || key == floor_key;
     before = key;
   }
-  if (!reader.ok() || !reader.at_end()) return bad("is cut off, or goes on behind its end");
+  if (!reader.ok() || !reader.at_end()) return bad("is truncated or has trailing bytes");
   if (!has_floor) return bad("lacks the epochs of forgotten guests");
   registry.revision_ = revision;
   return registry;

@@ -69,7 +69,7 @@ bool get_order(FieldReader& reader, std::size_t wanted, Order& order) {
   return false;
 }
 
-Failure bad_command(const std::string& why) { return {Errc::protocol_error, "a command to the registry " + why}; }
+Failure bad_command(const std::string& why) { return {Errc::protocol_error, "a registry command " + why}; }
 
 }  // namespace
 
@@ -84,12 +84,12 @@ ByteVector write(const Command& command) {
 
 Result<Command> parse_command(ByteSpan bytes) {
   FieldReader reader(bytes);
-  if (reader.get<std::uint8_t>() != layout_now) return bad_command("has another layout");
+  if (reader.get<std::uint8_t>() != layout_now) return bad_command("has an unsupported format version");
   Command command;
   command.identity.caller = reader.get_text();
   command.identity.number = reader.get<std::uint64_t>();
-  if (!get_order(reader, reader.get<std::uint8_t>(), command.order)) return bad_command("says nothing that is known");
-  if (!reader.ok() || !reader.at_end()) return bad_command("is cut off, or goes on behind its end");
+  if (!get_order(reader, reader.get<std::uint8_t>(), command.order)) return bad_command("has an unknown type");
+  if (!reader.ok() || !reader.at_end()) return bad_command("is truncated or has trailing bytes");
   if (const auto fine = check(command); fine.has_error()) return fine.error();
   return command;
 }
@@ -108,19 +108,21 @@ ByteVector write(const Answer& answer) {
 
 Result<Answer> parse_answer(ByteSpan bytes) {
   FieldReader reader(bytes);
-  const auto bad = [](const std::string& why) { return Failure(Errc::protocol_error, "the registry's answer " + why); };
-  if (reader.get<std::uint8_t>() != layout_now) return bad("has another layout");
+  const auto bad = [](const std::string& why) {
+    return Failure(Errc::protocol_error, "the registry's response " + why);
+  };
+  if (reader.get<std::uint8_t>() != layout_now) return bad("has an unsupported format version");
   Answer answer;
   if (!get_below(reader, 0, static_cast<std::uint8_t>(Ruling::moved), answer.ruling))
-    return bad("has a ruling that is not known");
+    return bad("has an unknown result code");
   Verdict verdict{};
-  if (!get_below(reader, 0, 2, verdict)) return bad("has a verdict that is not known");
+  if (!get_below(reader, 0, 2, verdict)) return bad("has an unknown commit decision");
   if (verdict != Verdict{}) answer.verdict = verdict;
   get(reader, answer.owner);
   get(reader, answer.epoch);
   get(reader, answer.highest);
   get(reader, answer.version);
-  if (!reader.ok() || !reader.at_end()) return bad("is cut off, or goes on behind its end");
+  if (!reader.ok() || !reader.at_end()) return bad("is truncated or has trailing bytes");
   return answer;
 }
 

@@ -14,23 +14,23 @@ class Objections {
  public:
   void name(std::string_view what, const std::string& text) {
     if (text.empty())
-      object(std::string(what) + " is empty; give its name");
+      object(std::string(what) + " is empty; expected a name");
     else if (text.size() > name_size_max)
       object(std::string(what) + " " + quoted(text) + "... has " + std::to_string(text.size()) + " bytes; at most " +
-             std::to_string(name_size_max) + " are taken");
+             std::to_string(name_size_max) + " are allowed");
   }
   void name(std::string_view what, const NodeId& host) { name(what, host.text); }
   void epoch(Epoch epoch) {
     if (epoch > epoch_max)
-      object("epoch " + std::to_string(epoch.value) + " is above " + std::to_string(epoch_max.value) +
-             ", which no guest reaches by moving");
+      object("epoch " + std::to_string(epoch.value) + " is above " + std::to_string(epoch_max.value) + ", the maximum");
   }
   void move(const std::string& guest, const NodeId& from, const NodeId& to, Epoch number) {
     name("a guest", guest);
-    name("the host that a guest leaves", from);
-    name("the host that a guest goes to", to);
+    name("the source host", from);
+    name("the destination host", to);
     epoch(number);
-    if (from == to) object("guest " + quoted(guest) + " cannot go from " + quoted(from.text) + " to the same host");
+    if (from == to)
+      object("guest " + quoted(guest) + " cannot migrate from " + quoted(from.text) + " to the same host");
   }
   void object(std::string why) {
     if (why_.empty()) why_ = std::move(why);
@@ -49,7 +49,7 @@ class Objections {
     name("a setting", o.key);
     if (o.value.size() > value_size_max)
       object("setting " + quoted(o.key) + " would have " + std::to_string(o.value.size()) + " bytes; at most " +
-             std::to_string(value_size_max) + " are kept");
+             std::to_string(value_size_max) + " are allowed");
   }
 
   const std::string& first() const { return why_; }
@@ -59,9 +59,10 @@ class Objections {
 };
 
 std::string owner_of(std::string_view guest, const Answer& answer) {
-  if (answer.owner.text.empty()) return "guest " + quoted(guest) + " is no host's";
-  if (is_domain(answer.owner)) return "guest " + quoted(guest) + " is domain " + quoted(domain_of(answer.owner)) + "'s";
-  return "guest " + quoted(guest) + " is host " + quoted(answer.owner.text) + "'s, since epoch " +
+  if (answer.owner.text.empty()) return "guest " + quoted(guest) + " has no owner";
+  if (is_domain(answer.owner))
+    return "guest " + quoted(guest) + " belongs to domain " + quoted(domain_of(answer.owner));
+  return "guest " + quoted(guest) + " belongs to host " + quoted(answer.owner.text) + " since epoch " +
          std::to_string(answer.epoch.value);
 }
 
@@ -74,9 +75,9 @@ std::string why_no_epoch(std::string_view guest, const Order& order, Epoch highe
           return Epoch();
       },
       order);
-  const std::string had = "guest " + quoted(guest) + " has had epoch " + std::to_string(highest.value);
-  if (said <= highest) return had + "; a move needs a higher one";
-  return had + ", and epoch " + std::to_string(said.value) + " is beyond belief; a move needs the next one";
+  const std::string had = "guest " + quoted(guest) + " has reached epoch " + std::to_string(highest.value);
+  if (said <= highest) return had + "; a migration needs a higher epoch";
+  return had + ", and epoch " + std::to_string(said.value) + " is implausibly high; a migration needs the next epoch";
 }
 
 }  // namespace
@@ -97,8 +98,8 @@ std::string_view guest_of(const Order& order) {
 
 Result<void> check(const Command& command) {
   Objections objections;
-  objections.name("who gives a command", command.identity.caller);
-  if (command.identity.number == 0) objections.object("a command has number 0; they are counted from 1");
+  objections.name("the sender of a command", command.identity.caller);
+  if (command.identity.number == 0) objections.object("a command has number 0; expected 1 or higher");
   std::visit(objections, command.order);
   if (objections.first().empty()) return {};
   return Failure(Errc::bad_value, objections.first());
@@ -110,34 +111,35 @@ Failure explain(const Order& order, const Answer& answer) {
     case Ruling::done:
       break;
     case Ruling::owned:
-      return {Errc::ownership_conflict, owner_of(guest, answer) + "; ask there"};
+      return {Errc::ownership_conflict, owner_of(guest, answer) + "; send the request to the owner"};
     case Ruling::used:
       return {Errc::ownership_conflict, why_no_epoch(guest, order, answer.highest)};
     case Ruling::no_part:
-      return {Errc::ownership_conflict, owner_of(guest, answer) + ", and who asked has no part in its move"};
+      return {Errc::ownership_conflict,
+              owner_of(guest, answer) + ", and the requester is not involved in its migration"};
     case Ruling::alive:
       return {Errc::ownership_conflict,
               owner_of(guest, answer) +
-                  ", which is not confirmed dead; fence it, and confirm that, before its guests start elsewhere"};
+                  ", which is not confirmed dead; fence it and mark it as lost before its guests restart elsewhere"};
     case Ruling::dead:
-      return {Errc::ownership_conflict, "a host that is to have guest " + quoted(guest) +
-                                            " is confirmed dead; when it is back, it has to say so first"};
+      return {Errc::ownership_conflict,
+              "the destination host of guest " + quoted(guest) + " is confirmed dead; it must rejoin first"};
     case Ruling::not_protected:
       return {Errc::ownership_conflict,
-              owner_of(guest, answer) + ", and is not to be restarted elsewhere; that is its setting restart"};
+              owner_of(guest, answer) + ", and is not protected (its restart setting is off)"};
     case Ruling::changed:
-      return {Errc::ownership_conflict, "somebody else has set it meanwhile, to version " +
-                                            std::to_string(answer.version.value) + "; look at it, and set it again"};
+      return {Errc::ownership_conflict, "the setting was changed concurrently, to version " +
+                                            std::to_string(answer.version.value) + "; read it and try again"};
     case Ruling::full:
-      return {Errc::out_of_budget, "the registry has as many entries of this kind as it can keep; remove some"};
+      return {Errc::out_of_budget, "the registry has reached its limit for entries of this kind; remove some"};
     case Ruling::expired:
-      return {Errc::timed_out, "whether it was decided is not known any more; look at how things stand, and ask again"};
+      return {Errc::timed_out, "the outcome of the command is no longer known; check the current state and try again"};
     case Ruling::not_understood:
-      return {Errc::version_mismatch, "hosts that decide do not know this command; update dwcp there"};
+      return {Errc::version_mismatch, "the voters do not support this command; update dwcp on them"};
     case Ruling::moved:
-      return {Errc::timed_out, "others decide since; ask again"};
+      return {Errc::timed_out, "the registry was reconfigured; try again"};
   }
-  return {Errc::internal, "a decision was taken for a refusal"};
+  return {Errc::internal, "a successful command was treated as a refusal"};
 }
 
 }  // namespace dwcp::acp

@@ -21,9 +21,8 @@ void Council::Inside::add(std::shared_ptr<Errand> errand) {
 
 Task<Answer> Council::Inside::ask(ByteVector order, std::string what) {
   if (errands.size() >= errands_max)
-    throw Error(Errc::out_of_budget, std::to_string(errands_max) +
-                                         " questions to the cluster wait for answers on host '" + config.self.text +
-                                         "'; ask again when some are answered");
+    throw Error(Errc::out_of_budget, std::to_string(errands_max) + " registry requests are pending on host '" +
+                                         config.self.text + "'; try again later");
   const auto errand = std::make_shared<Errand>(platform);
   errand->order = Slice::adopt(std::move(order));
   const TimePoint asked = platform.now();

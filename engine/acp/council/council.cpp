@@ -58,7 +58,7 @@ Council::Inside::Inside(platform::Platform& p, CouncilConfig c)
       last_attempt(number_from(p)),
       begun(p.now()) {
   if (config.electorate.voters().empty())
-    throw Error(Errc::bad_configuration, "nobody votes in this council; Electorate::of() makes a list of those who do");
+    throw Error(Errc::bad_configuration, "the BFT configuration has no voters; build the list with Electorate::of()");
   check(config);
 }
 
@@ -189,13 +189,12 @@ std::string Council::Inside::trouble_here() const {
   if (!trouble.empty()) return trouble;
   if (config.electorate.place_of(config.self) != simplex::Voter() && self == simplex::Voter())
     return "host '" + config.self.text + "' has no vote: " +
-           (config.secret
-                ? "its key is " + to_text(public_key_of(*config.secret)) + ", and the domains name another one"
-                : "it has no key; 'dwcp cluster key' makes one");
-  if (!with_raft.empty())
-    return listed(with_raft) + " still decide as hosts of one party; all hosts are to name the same domains";
+           (config.secret ? "its key is " + to_text(public_key_of(*config.secret)) +
+                                ", but registry.domains lists a different key"
+                          : "it has no key; create one with 'dwcp cluster key'");
+  if (!with_raft.empty()) return listed(with_raft) + " still use Raft; registry.domains must be the same on all hosts";
   if (!of_others.empty())
-    return listed(of_others) + " count on other voters than this host; all hosts are to name the same domains";
+    return listed(of_others) + " have different voters than this host; registry.domains must be the same on all hosts";
   std::string all;
   for (const std::string& key : registry().settings_from(caught_prefix)) {
     const NodeId host(key.substr(caught_prefix.size()));
@@ -230,10 +229,10 @@ std::string Council::Inside::why_unknown(const std::string& what) const {
   std::string text = what + " is not known after " + to_string(config.patience) + ": ";
   const std::size_t voters = config.electorate.voters().size(), there = votes_there();
   if (!has_quorum())
-    text += std::to_string(there) + " of " + std::to_string(voters) + " hosts that vote are reached from here, and " +
-            std::to_string(simplex::quorum_of(voters)) + " decide";
+    text += std::to_string(there) + " of " + std::to_string(voters) + " voters are reachable, and a quorum needs " +
+            std::to_string(simplex::quorum_of(voters));
   else
-    text += "enough of the hosts that vote are reached, and have not answered";
+    text += "a quorum is reachable but has not responded";
   const std::string more = trouble_here();
   return more.empty() ? text : text + "; " + more;
 }
@@ -243,25 +242,25 @@ Task<Answer> Council::decide(Command command) {
   if (const auto wrong = check(command); !wrong) throw Error(wrong.error());
   if (inside->config.credentials && !is_own_business(inside->config.self, command))
     throw Error(Errc::refused, "host '" + inside->config.self.text +
-                                   "' orders what another host has to: among parties each host speaks for itself");
+                                   "' cannot send a command on behalf of another host in a cluster with trust domains");
   if (const auto* const move = std::get_if<Intend>(&command.order))
     if (const std::string why = why_no_guests(inside->registry(), move->to, inside->platform.wall_time()); !why.empty())
       throw Error(Errc::refused, why);
-  Answer answer = co_await inside->ask(acp::write(command), "what became of the command");
+  Answer answer = co_await inside->ask(acp::write(command), "the outcome of the command");
   const auto* const bury = std::get_if<Bury>(&command.order);
   // Others have said so before, and enough of them.
   if (bury && inside->registry().is_dead(bury->host)) answer.ruling = Ruling::done;
   if (bury && answer.ruling == Ruling::alive)
-    throw Error(Errc::refused, "host '" + bury->host.text + "' is confirmed dead when " +
+    throw Error(Errc::refused, "host '" + bury->host.text + "' is confirmed dead only after " +
                                    std::to_string(inside->config.electorate.may_lie() + 1) +
-                                   " hosts that vote say so, and not all have: say it on another one, too");
+                                   " voters report it; repeat the command on another voter");
   co_return answer;
 }
 
 Task<void> Council::refresh() {
   const auto inside = inside_;
   ByteVector nothing;
-  co_await inside->ask(std::move(nothing), "what is decided");
+  co_await inside->ask(std::move(nothing), "the registry's current state");
 }
 
 const Registry& Council::known() const { return inside_->registry(); }
@@ -271,7 +270,7 @@ Slice Council::legacy() const { return inside_->legacy; }
 
 Task<Answer> Council::end(ByteVector entry) {
   const auto inside = inside_;
-  co_return co_await inside->ask(std::move(entry), "whether others decide next");
+  co_return co_await inside->ask(std::move(entry), "the outcome of the reconfiguration");
 }
 
 Task<bool> Council::may_have_begun() {

@@ -146,8 +146,7 @@ void Council::Inside::restore(const simplex::Snapshot& snapshot) {
   auto next = Reign::decode(snapshot.state.bytes(), reign.present());
   if (!next)
     throw Error(Errc::protocol_error,
-                "the voters have signed a state of the registry that this version of dwcp does not "
-                "read; update this host: " +
+                "the voters have signed a registry state that this version of dwcp cannot read; update this host: " +
                     next.error().detail);
   const Revision seen = registry().revision();
   reign = std::move(*next);
@@ -229,7 +228,7 @@ Task<void> Council::Inside::accuse(simplex::Evidence evidence) {
   const Accusation accusation{platform.wall_time(), std::move(evidence)};
   ByteVector order = acp::write(accusation, log);
   try {
-    co_await ask(std::move(order), "whether a host was caught");
+    co_await ask(std::move(order), "the outcome of the quarantine request");
   } catch (const Error& error) {
     platform.record("acp.not_accused", {{"reason", error.detail()}});
   }

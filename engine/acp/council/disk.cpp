@@ -45,9 +45,9 @@ void VoterDisk::replay(const std::string& file, const Slice& block) {
     const auto size = in.get<std::uint32_t>();
     const bool whole = in.ok() && size <= in.rest().size();
     auto record = whole ? simplex::decode(block.sub(at + sizeof size, size))
-                        : Result<simplex::Message>(Failure(Errc::protocol_error, "a record is cut off"));
-    if (!record) throw Error(Errc::storage_failed, "'" + file + "' is not understood: " + record.error().detail);
-    if (record->log != log_) throw Error(Errc::storage_failed, "'" + file + "' is of another registry");
+                        : Result<simplex::Message>(Failure(Errc::protocol_error, "a record is truncated"));
+    if (!record) throw Error(Errc::storage_failed, "'" + file + "' cannot be parsed: " + record.error().detail);
+    if (record->log != log_) throw Error(Errc::storage_failed, "'" + file + "' belongs to another registry");
     simplex::Write{0, std::move(record->snapshot), std::move(record->parcel)}.make(stored_);
     at += sizeof size + size;
   }

@@ -19,18 +19,17 @@ Result<Electorate> Electorate::of(const Domains& domains) {
   std::map<std::string, std::string> domain_of;
   std::map<VoterKey, std::string> host_of;
   for (const auto& [domain, hosts] : domains) {
-    if (hosts.empty())
-      return wrong("domain '" + printable(domain) + "' has no host that votes; name one, with its key");
+    if (hosts.empty()) return wrong("domain '" + printable(domain) + "' has no voter; list a host with its key");
     for (const auto& [host, key] : hosts) {
       if (host.empty() || host.size() > name_size_max)
-        return wrong("a voter's name has 1 to " + std::to_string(name_size_max) + " bytes, and one has " +
+        return wrong("a voter's name must have 1 to " + std::to_string(name_size_max) + " bytes, but one has " +
                      std::to_string(host.size()));
       if (const auto [other, is_new] = domain_of.emplace(host, domain); !is_new)
         return wrong("host '" + printable(host) + "' votes for '" + printable(other->second) + "' and for '" +
-                     printable(domain) + "'; each has one vote");
+                     printable(domain) + "'; a host has only one vote");
       if (const auto [other, is_new] = host_of.emplace(key, host); !is_new)
         return wrong("hosts '" + printable(other->second) + "' and '" + printable(host) +
-                     "' have the same key; 'dwcp cluster key' on each of them tells its own");
+                     "' have the same key; run 'dwcp cluster key' on each to print its own");
       all.voters_.push_back({NodeId(host), domain, key});
     }
   }
@@ -39,15 +38,15 @@ Result<Electorate> Electorate::of(const Domains& domains) {
   const std::string named = std::to_string(domains.size()) + (domains.size() == 1 ? " domain is" : " domains are");
   if (domains.size() < 4)
     return wrong(named +
-                 " named, and it takes four to outvote one that lies: name more, each with a host that votes "
-                 "('dwcp agent --witness' needs no guests); or name none, and Raft decides among hosts that trust one "
-                 "another");
-  if (!simplex::can_decide(voters)) return wrong(std::to_string(voters) + " hosts vote; 4, 7, 10 or 13 would be right");
+                 " configured, but tolerating a Byzantine domain needs four: add domains with a voter each ('dwcp "
+                 "agent --witness' needs no guests), or remove all to use Raft among mutually trusted hosts");
+  if (!simplex::can_decide(voters))
+    return wrong(std::to_string(voters) + " voters are configured; expected 4, 7, 10 or 13");
   for (const auto& [domain, hosts] : domains)
     if (hosts.size() > all.may_lie())
       return wrong("domain '" + printable(domain) + "' has " + std::to_string(hosts.size()) + " of " +
-                   std::to_string(voters) + " votes, and could lie to all others: at most " +
-                   std::to_string(all.may_lie()) + " would be right");
+                   std::to_string(voters) + " votes, more than the protocol tolerates as faulty; expected at most " +
+                   std::to_string(all.may_lie()));
   std::ranges::sort(all.voters_, {}, &Elector::host);
   return all;
 }

@@ -60,7 +60,7 @@ Task<void> Council::Inside::say_in_own_name(Set order) {
   if (!being_said.insert(key).second) co_return;
   ByteVector command = acp::write(own_orders.command(std::move(order)));
   try {
-    co_await ask(std::move(command), "whether the others heard of '" + key + "'");
+    co_await ask(std::move(command), "the outcome of publishing '" + key + "'");
   } catch (const Error& error) {
     platform.record("acp.not_said", {{"what", key}, {"reason", error.detail()}});
   }

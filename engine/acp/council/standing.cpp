@@ -90,9 +90,9 @@ std::string why_no_guests(const Registry& registry, const NodeId& host, platform
   if (!standing || standing->until <= now) return {};
   const bool is_about_paths = standing->fault == Fault::paths;
   return "host '" + host.text + "' " +
-         (is_about_paths ? "says that it is nearer to others than they measure" : "signed what contradicts itself") +
-         ", and gets no guests until " + text_of(standing->until) + ": somebody else may have it; look at it" +
-         (is_about_paths ? "" : ", and give it another key");
+         (is_about_paths ? "reports lower latencies than its peers measure" : "signed conflicting messages") +
+         ", and is quarantined (gets no guests) until " + text_of(standing->until) +
+         ": it may be compromised; inspect it" + (is_about_paths ? "" : " and replace its key");
 }
 
 }  // namespace dwcp::acp

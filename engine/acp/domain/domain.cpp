@@ -21,13 +21,13 @@ Result<void> check(const Groups& groups) {
     for (const std::string& host : hosts) {
       all.emplace_back(host);
       if (const auto [other, is_new] = domain_of.emplace(host, domain); !is_new)
-        return Failure(Errc::bad_value, "host '" + host + "' is named for '" + other->second + "' and for '" + domain +
-                                            "'; each is in one domain, once");
+        return Failure(Errc::bad_value, "host '" + host + "' is listed in '" + other->second + "' and in '" + domain +
+                                            "'; list each host once, in one domain");
     }
     if (const std::size_t size = write_group(all).size(); size > value_size_max)
       return Failure(Errc::bad_value, "the names of the " + std::to_string(hosts.size()) + " hosts of '" + domain +
                                           "' have " + std::to_string(size) + " bytes; at most " +
-                                          std::to_string(value_size_max) + " are kept");
+                                          std::to_string(value_size_max) + " are allowed");
   }
   return {};
 }
@@ -129,8 +129,9 @@ Task<void> Domain::Inside::read() {
     domain = from.get_text();
     hosts = parse_group(from.rest());
     if (!from.ok() || domain.empty() || hosts.empty())
-      throw Error(Errc::storage_failed,
-                  "'" + config.file + "' is damaged; remove it, and this host asks the others who is in its group");
+      throw Error(
+          Errc::storage_failed,
+          "'" + config.file + "' is damaged; remove it, and this host fetches its group membership from its peers");
     kept.emplace(domain, hosts);
   }
   has_read = true;
@@ -233,8 +234,7 @@ Task<void> Domain::run() {
 
 void Domain::accept(std::shared_ptr<amst::Session> session, ByteVector first) {
   if (inside_->group) return inside_->group->accept(std::move(session), std::move(first));
-  session->abort(Failure(Errc::refused, "host '" + inside_->config.group.self.text +
-                                            "' is in no group of hosts that decide about their own guests"));
+  session->abort(Failure(Errc::refused, "host '" + inside_->config.group.self.text + "' is not in a consensus group"));
 }
 
 // Not before it is known whether this host is in a group: what the others say alone of its guests would be wrong.
@@ -276,8 +276,8 @@ Task<void> Domain::recover() {
   const auto inside = inside_;
   const auto group = inside->group;
   if (!group)
-    throw Error(Errc::refused, "host '" + inside->config.group.self.text +
-                                   "' is in no group of hosts that decide about their own guests (registry.groups)");
+    throw Error(Errc::refused,
+                "host '" + inside->config.group.self.text + "' is not in a consensus group (registry.groups)");
   if (group->identity() != 0) co_return co_await group->recover();
   co_await group->found();
   const Beginning anew{group->identity(), inside->config.group.self};

@@ -51,8 +51,8 @@ Task<Answer> Delegation::decide(Command command) {
     if (answer) co_return as_seen(guest, *answer);
     command = caller_.command(std::move(command.order));
   }
-  throw Error(Errc::timed_out,
-              "guest '" + guest + "' is on its way between domain '" + config_.domain + "' and all others; ask again");
+  throw Error(Errc::timed_out, "guest '" + guest + "' is being transferred between domain '" + config_.domain +
+                                   "' and the cluster-wide registry; try again");
 }
 
 // Precondition: the domain decides, or did when that was heard last.

@@ -7,8 +7,9 @@
 namespace dwcp::acp::etcd {
 
 Result<Address> parse_address(std::string_view url) {
-  const Failure bad(Errc::bad_configuration,
-                    "etcd's endpoint '" + printable(url) + "' is none; \"https://etcd-1.example:2379\" would be right");
+  const Failure bad(
+      Errc::bad_configuration,
+      "etcd's endpoint '" + printable(url) + "' is invalid; expected a URL such as \"https://etcd-1.example:2379\"");
   Address address;
   std::string_view rest = url;
   const auto skip = [&](std::string_view prefix) {

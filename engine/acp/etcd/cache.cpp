@@ -17,7 +17,7 @@ Result<void> Cache::put(const Entry& entry) {
   const Revision at = offset_ + Revision(static_cast<std::uint64_t>(entry.written));
   if (const auto stored = registry_.put_cell(key, value, at); stored.has_error())
     return Failure(stored.error().code, "etcd's key '" + printable(entry.key) + "': " + stored.error().detail +
-                                            "; a newer dwcp may have written it, or another program");
+                                            "; a newer dwcp or another program may have written it");
   change = {entry.written, entry.value};
   note_change(key);
   return {};

@@ -39,7 +39,8 @@ bool needs_new_token(const Refusal& why) {
 
 Client::Client(platform::Platform& platform, EtcdConfig config) : platform_(platform), config_(std::move(config)) {
   if (config_.endpoints.empty())
-    throw Error(Errc::bad_configuration, "etcd has no endpoints; \"https://etcd-1.example:2379\" would be one");
+    throw Error(Errc::bad_configuration,
+                "etcd has no endpoints; expected a URL such as \"https://etcd-1.example:2379\"");
   bool tls = false;
   for (const std::string& url : config_.endpoints) {
     auto address = parse_address(url);
@@ -48,13 +49,13 @@ Client::Client(platform::Platform& platform, EtcdConfig config) : platform_(plat
     asio::ip::make_address(address->host, is_name);
     if (is_name && !config_.find)
       throw Error(Errc::bad_configuration,
-                  "etcd's endpoint '" + url + "' has a name, and nobody finds its address; give the address");
+                  "etcd's endpoint '" + url + "' is a host name, but no resolver is available; use an IP address");
     tls = tls || address->tls;
     endpoints_.push_back(std::move(*address));
   }
   if (tls && config_.authorities.empty())
     throw Error(Errc::bad_configuration,
-                "etcd's endpoints are https://, and the authority of their certificates is not given");
+                "etcd's endpoints use https://, but no CA certificate (authority) is configured");
   if (tls) tls_.emplace(config_.authorities, config_.certificate, config_.key);
 }
 
@@ -110,7 +111,7 @@ Task<Client::Reply> Client::exchange(std::size_t endpoint, std::string path, std
       std::vector<std::byte> buffer(read_size);
       while (!reader.is_whole()) {
         const std::size_t count = co_await connection->read_some(buffer);
-        if (count == 0) throw Error(Errc::unreachable, "the connection ended before the answer did");
+        if (count == 0) throw Error(Errc::unreachable, "the connection closed before the response was complete");
         reader.feed({reinterpret_cast<const char*>(buffer.data()), count});
       }
       if (!reader.keeps_alive()) ++disconnects_;
@@ -133,7 +134,7 @@ Error Client::refusal(std::size_t endpoint, const Reply& reply) const {
   const std::string prefix = "/dwcp/" + config_.cluster + "/";
   const Refusal why = parse_refusal(reply.body);
   if (says(why, "database space exceeded"))
-    return {Errc::storage_full, where + " has no room (NOSPACE): " + why.message +
+    return {Errc::storage_full, where + " is out of space (NOSPACE): " + why.message +
                                     "; compact and defragment it, then etcdctl alarm disarm"};
   if (reply.status == http_too_many_requests)
     return {Errc::out_of_budget,
@@ -148,7 +149,7 @@ Error Client::refusal(std::size_t endpoint, const Reply& reply) const {
                                "; etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix};
   if (needs_new_token(why) && config_.user.empty())
     return {Errc::untrusted,
-            where + " wants to know who asks: " + why.message + "; give a user of it, and the password"};
+            where + " requires authentication: " + why.message + "; configure an etcd user and password"};
   if (needs_new_token(why))
     return {Errc::untrusted, where + " rejects new tokens of user '" + config_.user + "': " + why.message +
                                  "; check its --auth-token option and its clock"};
@@ -159,10 +160,11 @@ Error Client::refusal(std::size_t endpoint, const Reply& reply) const {
     return {Errc::refused, where + " rejects the request: " + why.message +
                                "; --max-txn-ops and --max-request-bytes must not be below their defaults"};
   if (reply.status == 404)
-    return {Errc::version_mismatch, where +
-                                        " does not know what is asked; dwcp needs etcd 3.4 or later, with "
-                                        "--enable-grpc-gateway as it is by default"};
-  return {Errc::unreachable, where + " cannot decide: " + why.message};
+    return {
+        Errc::version_mismatch,
+        where +
+            " does not support the request; dwcp needs etcd 3.4 or later, with --enable-grpc-gateway (the default)"};
+  return {Errc::unreachable, where + " is unavailable: " + why.message};
 }
 
 Task<std::string> Client::token(std::size_t endpoint) {
@@ -202,7 +204,7 @@ Task<std::string> Client::ask(std::string path, std::string body) {
     const std::size_t endpoint = (first + i) % endpoints_.size();
     const std::string name = to_string(endpoints_[endpoint]);
     try {
-      co_return co_await platform::with_deadline(platform_, config_.patience, "an answer of " + name,
+      co_return co_await platform::with_deadline(platform_, config_.patience, "a response from " + name,
                                                  ask_at(endpoint, path, body));
     } catch (const Error& error) {
       if (!goes_elsewhere(error.code())) throw;
@@ -222,7 +224,7 @@ Task<std::string> Client::ask(std::string path, std::string body) {
     if (all_are(code)) throw Error(code, tried);
   if (all_are(Errc::out_of_budget)) throw Error(Errc::unreachable, tried);  // callers retry this code
   throw Error(Errc::unreachable,
-              "no endpoint of etcd decides (" + tried + "); a majority of its members has to run, and be reached");
+              "no etcd endpoint is available (" + tried + "); a majority of its members must be running and reachable");
 }
 
 Task<void> Client::listen(std::string path, std::string body, Duration silence,
@@ -235,8 +237,8 @@ Task<void> Client::listen(std::string path, std::string body, Duration silence,
   AnswerReader reader;
   std::vector<std::byte> buffer(read_size);
   while (!reader.is_whole()) {
-    const std::size_t count =
-        co_await platform::with_deadline(platform_, silence, "news of " + name, connection->read_some(buffer));
+    const std::size_t count = co_await platform::with_deadline(platform_, silence, "a watch update from " + name,
+                                                               connection->read_some(buffer));
     if (count == 0) break;
     reader.feed({reinterpret_cast<const char*>(buffer.data()), count});
     if (reader.status() != 0 && reader.status() != 200) break;

@@ -28,7 +28,7 @@ constexpr int reads_max = 5;                // of one refresh, which a compactio
 std::string prefix_of(const EtcdConfig& config) {
   if (config.cluster.empty() || config.cluster.find('/') != std::string::npos)
     throw Error(Errc::bad_configuration, "the cluster's name '" + printable(config.cluster) +
-                                             "' cannot be part of etcd's keys; one without a slash would be right");
+                                             "' cannot be part of etcd's keys; expected a name without a slash");
   return "/dwcp/" + config.cluster + "/";
 }
 
@@ -151,8 +151,7 @@ Task<Answer> Etcd::decide(Command command) {
   if (const auto fine = check(command); fine.has_error()) throw Error(fine.error());
   Inside& inside = *inside_;
   if (inside.waiting.size() >= waiting_max)
-    throw Error(Errc::out_of_budget,
-                std::to_string(waiting_max) + " commands wait for etcd; ask again when some are answered");
+    throw Error(Errc::out_of_budget, std::to_string(waiting_max) + " commands are waiting for etcd; try again later");
   const auto mine = std::make_shared<Inside::Waiting>(std::move(command));
   struct Place {  // given up whatever happens
     std::list<Inside::WaitingPtr>& all;
@@ -248,8 +247,8 @@ Task<void> Etcd::Inside::follow() {
     if (!news) throw Error(news.error());
     take_all(news->entries);
     for (const Entry& entry : news->entries) seen = std::max(seen, entry.written);
-    if (!news->refused.empty()) throw Error(Errc::refused, "etcd tells no news: " + news->refused);
-    if (news->compacted) throw Error(Errc::not_found, "etcd has compacted what was asked for");
+    if (!news->refused.empty()) throw Error(Errc::refused, "etcd rejected the watch: " + news->refused);
+    if (news->compacted) throw Error(Errc::not_found, "etcd has compacted the requested revision");
   });
 }
 

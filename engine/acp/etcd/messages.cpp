@@ -106,7 +106,7 @@ auto read(std::string_view text, Read read_it) -> Result<decltype(read_it(Json()
     if (!json.is_object()) throw NotEtcd();
     return read_it(json);
   } catch (const NotEtcd&) {
-    return Failure(Errc::protocol_error, "this is no answer of etcd 3.4 or later");
+    return Failure(Errc::protocol_error, "unexpected response; expected etcd 3.4 or later");
   }
 }
 

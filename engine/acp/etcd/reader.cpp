@@ -27,11 +27,11 @@ void AnswerReader::feed(std::string_view bytes) {
     const std::size_t taken = s.parser.put(boost::asio::buffer(s.pending), error);
     s.pending.erase(0, taken);
     if (error && error != boost::beast::http::error::need_more)
-      throw Error(Errc::protocol_error, "this is no HTTP answer: " + error.message());
+      throw Error(Errc::protocol_error, "invalid HTTP response: " + error.message());
     if (error || taken == 0) break;
   }
   if (s.parser.get().body().size() + s.pending.size() > waiting_max)
-    throw Error(Errc::frame_too_large, "the answer has more than " + std::to_string(waiting_max) + " bytes");
+    throw Error(Errc::frame_too_large, "the response exceeds " + std::to_string(waiting_max) + " bytes");
 }
 
 bool AnswerReader::is_whole() const { return state_->parser.is_done(); }

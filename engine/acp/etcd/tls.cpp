@@ -26,7 +26,7 @@ void Layered<TlsLayer>::end(const ErrorCode& error) {
   // TLS 1.3 judges the client's certificate after the handshake.
   if (error.category() == asio::error::get_ssl_category())
     throw Error(Errc::untrusted, "etcd refuses our certificate: " + error.message() +
-                                     "; one of an authority that it trusts would be right (its --trusted-ca-file)");
+                                     "; expected a certificate from a CA in its --trusted-ca-file");
   throw boost::system::system_error(error);
 }
 
@@ -40,10 +40,10 @@ TlsContext::TlsContext(const std::string& authorities, const std::string& certif
   ErrorCode error;
   SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_2_VERSION);
   context.add_certificate_authority(asio::buffer(authorities), error);
-  take(error, "the authority of etcd's certificates");
+  take(error, "the CA certificate for etcd");
   if (certificate.empty() != key.empty())
     throw Error(Errc::bad_configuration,
-                "a certificate for etcd needs its key, and a key its certificate; give both, or neither");
+                "the client certificate for etcd and its key belong together; give both, or neither");
   if (certificate.empty()) return;
   context.use_certificate_chain(asio::buffer(certificate), error);
   take(error, "the certificate for etcd");
@@ -75,12 +75,12 @@ Task<std::shared_ptr<Connection>> TlsContext::secure(platform::Platform& platfor
   if (error == asio::error::operation_aborted) throw boost::system::system_error(error);
   if (const long why = SSL_get_verify_result(handle); why != X509_V_OK)
     throw Error(Errc::untrusted, "the certificate of etcd at " + to_string(address) +
-                                     " does not hold: " + X509_verify_cert_error_string(why) +
-                                     "; give the authority that made it, and the name in it");
+                                     " failed verification: " + X509_verify_cert_error_string(why) +
+                                     "; configure the CA that issued it, and use a name that it contains");
   // A proxy in front of a dead member accepts the connection and closes it.
   throw Error(error.category() == asio::error::get_ssl_category() ? Errc::untrusted : Errc::unreachable,
               "TLS with etcd at " + to_string(address) + " failed: " + error.message() +
-                  "; it may want a certificate of an authority that it trusts, or speak plain text (http://)");
+                  "; it may require a client certificate from a CA that it trusts, or use plain text (http://)");
 }
 
 }  // namespace dwcp::acp::etcd

@@ -29,9 +29,9 @@ std::string_view to_string(Role role) {
 }
 
 std::string_view to_string(Refusal refusal) {
-  constexpr std::string_view names[] = {"this member does not lead", "the leadership is being handed over",
-                                        "too much is undecided", "another change of members is under way",
-                                        "the change does not fit the members"};
+  constexpr std::string_view names[] = {"this member is not the leader", "a leadership transfer is in progress",
+                                        "too many uncommitted entries", "another membership change is in progress",
+                                        "the change conflicts with the current membership"};
   return names[static_cast<std::size_t>(refusal)];
 }
 

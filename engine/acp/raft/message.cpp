@@ -10,7 +10,7 @@ constexpr std::uint8_t flag_rejected = 1, flag_urgent = 2, flag_snapshot = 4, fl
 // Far from where adding to an index or a term would begin anew.
 constexpr std::uint64_t number_max = std::uint64_t{1} << 60;
 
-Failure nonsense(std::string what) { return {Errc::protocol_error, "of a member of the log: " + std::move(what)}; }
+Failure nonsense(std::string what) { return {Errc::protocol_error, "invalid Raft message: " + std::move(what)}; }
 
 void put_members(FieldWriter& to, const Members& members) {
   to.put(static_cast<std::uint8_t>(members.leaves_by_itself ? flag_leaves : 0));
@@ -55,15 +55,15 @@ std::string get_entry(FieldReader& from, const Slice& bytes, Entry& entry) {
   const std::size_t length = from.get<std::uint32_t>();
   const std::size_t at = bytes.size() - from.rest().size();
   from.get_bytes(length);
-  if (!from.ok()) return "entry " + std::to_string(entry.index.value) + " is cut off";
+  if (!from.ok()) return "entry " + std::to_string(entry.index.value) + " is truncated";
   if (kind > static_cast<std::uint8_t>(EntryKind::members))
     return "an entry of the unknown kind " + std::to_string(kind);
   entry.kind = static_cast<EntryKind>(kind);
   if (entry.kind == EntryKind::empty && length != 0) return "an empty entry with contents";
   if (length != 0) entry.data = bytes.sub(at, length);
   if (entry.kind == EntryKind::members && decode_change(entry.data.bytes()).has_error())
-    return "a change of members that is none";
-  return entry.term.value < number_max ? "" : "a term that nobody reaches";
+    return "an invalid membership change";
+  return entry.term.value < number_max ? "" : "a term out of range";
 }
 
 }  // namespace
@@ -95,18 +95,18 @@ Result<Message> decode(const Slice& bytes) {
                                       &message.log_term.value, &message.commit.value, &message.round})
     *number = from.get<std::uint64_t>();
   const std::size_t count = from.get<std::uint32_t>();
-  if (!from.ok()) return nonsense("a message of " + std::to_string(bytes.size()) + " bytes, shorter than its head");
+  if (!from.ok()) return nonsense("a message of " + std::to_string(bytes.size()) + " bytes, shorter than its header");
   if (version != message_version)
-    return nonsense("version " + std::to_string(version) + ", and only 1 is known: update this host");
+    return nonsense("version " + std::to_string(version) + ", expected 1: update this host");
   if (kind > static_cast<std::uint8_t>(MessageKind::read_answer))
     return nonsense("a message of the unknown kind " + std::to_string(kind));
   message.kind = static_cast<MessageKind>(kind);
   if (flags > (flag_rejected | flag_urgent | flag_snapshot)) return nonsense("unknown flags " + std::to_string(flags));
   message.rejected = flags & flag_rejected;
   message.urgent = flags & flag_urgent;
-  if (message.from.value == 0 || message.to.value == 0) return nonsense("a message from nobody, or to nobody");
+  if (message.from.value == 0 || message.to.value == 0) return nonsense("a message without a sender or recipient");
   if (std::max({message.term.value, message.index.value, message.log_term.value, message.commit.value}) >= number_max)
-    return nonsense("a term or an index that nobody reaches");
+    return nonsense("a term or an index out of range");
   if (count > message_entries_max || (count != 0 && message.kind != MessageKind::append))
     return nonsense(std::to_string(count) + " entries in one message");
   message.entries.reserve(std::min(count, from.rest().size() / entry_head_size));
@@ -116,9 +116,9 @@ Result<Message> decode(const Slice& bytes) {
     message.entries.push_back(std::move(entry));
   }
   if (bool(flags & flag_snapshot) != (message.kind == MessageKind::snapshot))
-    return nonsense("a snapshot where none belongs, or none where one does");
+    return nonsense("an unexpected or missing snapshot");
   if (flags & flag_snapshot && !get_snapshot(from, message.snapshot.emplace())) return nonsense("a damaged snapshot");
-  if (!from.ok() || !from.at_end()) return nonsense("a message that goes on after its end");
+  if (!from.ok() || !from.at_end()) return nonsense("a message with trailing bytes");
   return message;
 }
 
@@ -136,13 +136,14 @@ Result<Change> decode_change(ByteSpan bytes) {
   const std::size_t count = from.get<std::uint16_t>();
   if (!from.ok() || way > static_cast<std::uint8_t>(Change::Way::joint_until_told) || count > members_max ||
       from.rest().size() != count * 9)
-    return nonsense("a change of members that is damaged");
+    return nonsense("a damaged membership change");
   change.way = static_cast<Change::Way>(way);
   for (std::size_t i = 0; i < count; ++i) {
     const auto kind = from.get<std::uint8_t>();
     const MemberId member(from.get<std::uint64_t>());
     if (kind > static_cast<std::uint8_t>(Change::Kind::remove) || member.value == 0)
-      return nonsense("a change of members with a step of the unknown kind " + std::to_string(kind) + ", or of nobody");
+      return nonsense("a membership change with a step of the unknown kind " + std::to_string(kind) +
+                      ", or without a member");
     change.steps.push_back({static_cast<Change::Kind>(kind), member});
   }
   return change;
@@ -157,7 +158,7 @@ ByteVector encode(const Snapshot& snapshot) {
 Result<Snapshot> decode_snapshot(ByteSpan bytes) {
   FieldReader from(bytes);
   Snapshot snapshot;
-  if (!get_snapshot(from, snapshot) || !from.at_end()) return nonsense("a damaged snapshot's description");
+  if (!get_snapshot(from, snapshot) || !from.at_end()) return nonsense("damaged snapshot metadata");
   return snapshot;
 }
 

@@ -91,7 +91,7 @@ Task<void> Realm::Inside::end_when_wanted() {
 std::string Realm::Inside::whom_it_waits_for() const {
   const Successor& present = log->reign().present();
   const Successor then = wanted();
-  if (!log->reign().is_open()) return "the registry passes on to others";
+  if (!log->reign().is_open()) return "the registry is being reconfigured";
   std::vector<std::string> others;
   if (!wants_another()) {
     for (const HostStatus& host : log->status().hosts) {
@@ -100,15 +100,15 @@ std::string Realm::Inside::whom_it_waits_for() const {
     }
     return others.empty()
                ? ""
-               : named(others) + (others.size() == 1 ? " wants" : " want") + " others to decide (registry.domains)";
+               : named(others) + (others.size() == 1 ? " wants" : " want") + " different voters (registry.domains)";
   }
   const std::vector<Elector>& voters = config.parties ? then.voters : present.voters;
   for (const Elector& voter : voters)
     if (wishes(log->known(), then, {voter}) == 0) others.push_back(voter.host.text);
-  return std::string("the registry goes on ") +
-         (config.parties ? "with the parties that registry.domains names" : "among hosts that trust one another") +
+  return std::string("the registry switches ") +
+         (config.parties ? "to the trust domains in registry.domains" : "to Raft among mutually trusted hosts") +
          " when " + std::to_string(simplex::quorum_of(voters.size())) + " of " + std::to_string(voters.size()) +
-         " hosts that vote are configured so; " + named(others) + (others.size() == 1 ? " is" : " are") + " not yet";
+         " voters have that configuration; " + named(others) + (others.size() == 1 ? " is" : " are") + " still missing";
 }
 
 // ---- what others have gone on with

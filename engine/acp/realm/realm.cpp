@@ -130,8 +130,9 @@ Task<void> Realm::Inside::find_present_log() {
   const auto who = parse_successor(as_bytes(from.get_text()));
   Slice began_with = bytes.sub(bytes.size() - from.rest().size(), from.rest().size());
   if (!from.ok() || !who || (!began_with.empty() && !parse_legacy(began_with)))
-    throw Error(Errc::storage_failed,
-                "'" + std::string(file) + "' is damaged; remove it, and this host asks the others who decides");
+    throw Error(
+        Errc::storage_failed,
+        "'" + std::string(file) + "' is damaged; remove it, and this host fetches the list of voters from its peers");
   kept = true;
   if (!began_with.empty() || *who != log->reign().present()) begin(*who, std::move(began_with));
 }
@@ -158,8 +159,8 @@ ServiceStatus Realm::status() const {
   ServiceStatus now = inside_->log->status();
   now.passes_on = inside_->whom_it_waits_for();
   if (now.trouble.empty() && !inside_->stranger.empty())
-    now.trouble =
-        "host '" + inside_->stranger + "' takes part in another registry than this one; one of them leaves its own";
+    now.trouble = "host '" + inside_->stranger +
+                  "' belongs to another registry than this host; one of the two must leave its registry";
   return now;
 }
 
@@ -176,7 +177,8 @@ std::shared_ptr<Service> Realm::hosts() const { return inside_->hosts; }
 Task<void> Realm::Inside::until_open(TimePoint limit) {
   for (bool in_time = true; !log->reign().is_open();) {
     if (!in_time)
-      throw Error(Errc::timed_out, "the registry passes on to others, and they do not answer yet; ask again");
+      throw Error(Errc::timed_out,
+                  "the registry is being reconfigured, and the new voters do not respond yet; try again");
     in_time = co_await changed.wait_until(limit);
   }
 }

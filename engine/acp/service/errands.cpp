@@ -27,9 +27,8 @@ std::uint64_t Service::Inside::add(ErrandHere errand) {
 
 Task<Outcome> Service::Inside::ask(bool reads_only, Slice entry) {
   if (errands.size() >= errands_max)
-    throw Error(Errc::out_of_budget, std::to_string(errands_max) +
-                                         " questions to the cluster wait for answers on host '" + config.self.text +
-                                         "'; ask again when some are answered");
+    throw Error(Errc::out_of_budget, std::to_string(errands_max) + " registry requests are pending on host '" +
+                                         config.self.text + "'; try again later");
   const auto waiter = std::make_shared<Waiter>(platform);
   const TimePoint asked = platform.now();
   ErrandHere errand;

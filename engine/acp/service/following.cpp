@@ -27,8 +27,7 @@ void Service::Inside::consider(const NodeId& host, const Greeting& greeting) {
   if (greeting.log != config.log) return;  // the lines tell whoever is behind
   if (greeting.version > letters_version) {
     conflict = "host '" + host.text +
-               "' decides with hosts of other parties (registry.domains), and this one does not; all hosts are to name "
-               "the same domains";
+               "' uses trust domains, but this host does not; registry.domains must be the same on all hosts";
     return;
   }
   const Membership theirs = greeting.membership;
@@ -39,7 +38,7 @@ void Service::Inside::consider(const NodeId& host, const Greeting& greeting) {
   }
   if (theirs.registry != membership.registry) {
     const std::string told =
-        "host '" + host.text + "' takes part in another registry than this one; one of them leaves its own";
+        "host '" + host.text + "' belongs to another registry than this host; one of the two must leave its registry";
     if (conflict != told) platform.record("acp.two_registries", {{"host", host.text}});
     conflict = told;
     return;

@@ -67,7 +67,7 @@ void Service::Inside::begin(raft::Stored stored, Slice encoded) {
   State then;
   if (!encoded.empty()) {
     auto read = State::decode(encoded.bytes());
-    if (!read) throw Error(Errc::storage_failed, "the snapshot of decisions is not understood: " + read.error().detail);
+    if (!read) throw Error(Errc::storage_failed, "the registry snapshot cannot be parsed: " + read.error().detail);
     then = std::move(*read);
   }
   // After a failure of the disk more may be known here than its snapshot has.
@@ -228,7 +228,7 @@ void Service::Inside::carry_out(raft::Output output) {
     const auto it = arrived.find(output.restore->last.index);
     auto restored = State::decode(it == arrived.end() ? ByteSpan() : it->second.bytes());
     if (!restored)
-      throw Error(Errc::internal, "a snapshot is to be taken over that did not come: " + restored.error().detail);
+      throw Error(Errc::internal, "cannot install a snapshot that was not received: " + restored.error().detail);
     ready = {*output.restore, it->second};
     if (restored->index() > state.index()) replace_state(std::move(*restored));
     arrived.erase(arrived.begin(), std::next(it));

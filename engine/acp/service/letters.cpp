@@ -196,8 +196,8 @@ Result<Letter> take_letter(Slice& bytes) {
   std::optional<Letter> letter;
   if (in.ok() && size <= in.rest().size()) letter = parse(kind, bytes.sub(5, size));
   if (!letter)
-    return Failure(Errc::protocol_error, "a letter of kind " + std::to_string(kind) + " and " + std::to_string(size) +
-                                             " bytes about decisions does not parse");
+    return Failure(Errc::protocol_error, "a registry message of kind " + std::to_string(kind) + " and " +
+                                             std::to_string(size) + " bytes cannot be parsed");
   bytes.remove_prefix(5 + size);
   return std::move(*letter);
 }

@@ -94,7 +94,7 @@ void Lines::start(platform::Scope& scope) {
 void Lines::stop() {
   scope_ = nullptr;
   for (const auto& [host, line] : lines_)
-    line->session->abort(Failure(Errc::session_closed, "this host takes no part in decisions any more"));
+    line->session->abort(Failure(Errc::session_closed, "this host is no longer a registry member"));
   lines_.clear();
   kept_.clear();
 }
@@ -146,7 +146,7 @@ Task<std::shared_ptr<Lines::Line>> Lines::dial(NodeId host) {
     paths = known->second;
   else if (config_.find)
     paths = co_await config_.find(host);
-  if (paths.empty()) throw Error(Errc::not_found, "where host '" + host.text + "' listens is not known");
+  if (paths.empty()) throw Error(Errc::not_found, "the address of host '" + host.text + "' is not known");
   const amst::SessionConfig session_terms = session_config();
   const amst::Self self(amst::Identity(config_.self, config_.cluster), config_.credentials, config_.tls);
   auto session = co_await amst::connect(near(platform_), std::move(paths), self, session_terms, host);
@@ -164,8 +164,8 @@ void Lines::accept(std::shared_ptr<amst::Session> session, ByteVector first) {
   const auto line = std::make_shared<Line>(platform_, std::move(session), false);
   if (config_.admits && !config_.admits(line->host))
     return line->session->abort(
-        Failure(Errc::refused, "host '" + line->host.text + "' has no part in what these hosts decide"));
-  if (!scope_) return line->session->abort(Failure(Errc::refused, "this host takes no part in decisions yet"));
+        Failure(Errc::refused, "host '" + line->host.text + "' is not a member of this consensus group"));
+  if (!scope_) return line->session->abort(Failure(Errc::refused, "this host is not a registry member yet"));
   adopt(line, std::move(first));
 }
 
@@ -196,7 +196,7 @@ bool Lines::adopt(const std::shared_ptr<Line>& line, ByteVector first) {
   const auto* greeting =
       letter && message.bytes().front() == config_.opening ? std::get_if<Greeting>(&*letter) : nullptr;
   if (!greeting) {
-    line->session->abort(Failure(Errc::protocol_error, "a session about decisions begins with a greeting"));
+    line->session->abort(Failure(Errc::protocol_error, "a registry session must begin with a greeting"));
     return false;
   }
   line->greeting = *greeting;
@@ -205,7 +205,7 @@ bool Lines::adopt(const std::shared_ptr<Line>& line, ByteVector first) {
     const NodeId& dialer = line->dialed ? config_.self : line->host;
     const bool same = other->up() && other->greeting.process == greeting->process && other->dialed != line->dialed;
     if (same && dialer != std::min(config_.self, line->host)) {
-      line->session->abort(Failure(Errc::already_exists, "there is a session between these hosts"));
+      line->session->abort(Failure(Errc::already_exists, "these hosts already have a session"));
       return false;
     }
     end(other, Failure(Errc::already_exists, "there is a newer session between these hosts"));
@@ -354,7 +354,7 @@ Task<void> Lines::fetch(std::shared_ptr<Line> line) {
       if (size <= letter_max.value) letter.resize(size);
     }
     if (!in.ok() || size != letter.size() || at > size || part.size() > size - at)
-      throw Error(Errc::protocol_error, "a piece of a letter about decisions that does not fit into it");
+      throw Error(Errc::protocol_error, "a fragment does not fit its registry message");
     std::ranges::copy(part, letter.begin() + static_cast<std::ptrdiff_t>(at));
     got += part.size();
     line->session->release(delivery.sequence);
@@ -370,7 +370,7 @@ Task<void> Lines::serve(std::shared_ptr<Line> line) {
     while (!line->ended) {
       const Slice message = Slice::adopt(co_await line->session->receive_message());
       if (message.empty() || message.bytes().front() != config_.opening)
-        throw Error(Errc::protocol_error, "a message that is not about decisions");
+        throw Error(Errc::protocol_error, "unexpected message type in a registry session");
       take(line, message.sub(1, message.size() - 1));
     }
     scope.cancel();

@@ -75,7 +75,7 @@ ByteVector Roster::encode() const {
 }
 
 Result<Roster> Roster::decode(ByteSpan bytes) {
-  const Failure failure(Errc::protocol_error, "a list of hosts that take part in decisions is cut off, or too long");
+  const Failure failure(Errc::protocol_error, "the registry's member list is truncated or too long");
   FieldReader in(bytes);
   const auto count = in.get<std::uint32_t>();
   if (count > hosts_max) return failure;

@@ -16,7 +16,7 @@ constexpr Duration news_limit = 5s;  // older: whoever leads is not heard here
 
 void check_voters(unsigned voters) {
   if (voters == 0 || voters > 7 || voters % 2 == 0)
-    throw Error(Errc::bad_configuration, std::to_string(voters) + " hosts are to vote; 1, 3, 5 or 7 would be right");
+    throw Error(Errc::bad_configuration, std::to_string(voters) + " voters are configured; expected 1, 3, 5 or 7");
 }
 
 // What begins with a legacy is known by the same numbers to all hosts.
@@ -193,10 +193,10 @@ Task<void> Service::found() {
   const auto inside = inside_;
   while (!inside->lines_begun) co_await inside->changed.wait();
   if (inside->membership.registry != 0 || !inside->trouble.empty())
-    throw Error(
-        Errc::already_exists,
-        "host '" + inside->config.self.text + "' " +
-            (inside->trouble.empty() ? "takes part in a registry; it leaves that by leave()" : inside->trouble));
+    throw Error(Errc::already_exists,
+                "host '" + inside->config.self.text + "' " +
+                    (inside->trouble.empty() ? "already belongs to a registry; it must leave that registry first"
+                                             : inside->trouble));
   Membership who{number_from(inside->platform), 1, raft::MemberId(number_from(inside->platform))};
   co_await inside->begin_alone(who, State(), raft::Mark{raft::Index(1), raft::Term(1)});
 }
@@ -264,8 +264,9 @@ Task<void> Service::leave() {
     // Its vote goes to another first, where there is one.
     while (inside->core && inside->core->status().members.knows(inside->membership.self)) {
       if (inside->platform.now() >= until + inside->config.patience)
-        throw Error(Errc::timed_out, "host '" + inside->config.self.text +
-                                         "' still keeps the log, as no other could take it over; it goes when one can");
+        throw Error(Errc::timed_out,
+                    "host '" + inside->config.self.text +
+                        "' still holds the log because no other host could take it over; it leaves as soon as one can");
       co_await platform::sleep_for(inside->platform, inside->config.tick);
     }
   }
@@ -286,7 +287,7 @@ Task<void> Service::recover() {
   const auto inside = inside_;
   if (inside->membership.registry == 0)
     throw Error(Errc::not_found,
-                "host '" + inside->config.self.text + "' knows of no registry; found() makes a new one");
+                "host '" + inside->config.self.text + "' knows of no registry; create one with 'dwcp cluster begin'");
   if (!inside->no_majority_since)
     throw Error(Errc::refused, "the cluster has a majority, led by '" + inside->status_here().leader.text +
                                    "'; there is nothing to recover");
@@ -345,11 +346,10 @@ std::string Service::Inside::why_unknown(const std::string& what) const {
   if (!trouble.empty()) return text + trouble;
   if (membership.registry == 0)
     return text + "host '" + config.self.text +
-           "' knows of no registry; 'dwcp cluster begin' makes one, on one host of the cluster, or name hosts that "
-           "have it";
+           "' knows of no registry; run 'dwcp cluster begin' on one host to create it, or configure peers that have it";
   const ServiceStatus now = status_here();
-  if (!now.leader.text.empty()) return text + "'" + now.leader.text + "' leads, and has not answered";
-  return text + "no majority of the hosts that vote is reached from here";
+  if (!now.leader.text.empty()) return text + "'" + now.leader.text + "' is the leader but has not responded";
+  return text + "no majority of the voters is reachable (no quorum)";
 }
 
 Task<Answer> Service::decide(Command command) {
@@ -361,7 +361,7 @@ Task<Answer> Service::end(ByteVector order) {
   const auto inside = inside_;
   Slice entry = Slice::adopt(State::entry(State::Of::registry, order));
   Outcome outcome = co_await inside->ask(false, std::move(entry));
-  if (!outcome.decided) throw Error(Errc::timed_out, inside->why_unknown("what became of the command"));
+  if (!outcome.decided) throw Error(Errc::timed_out, inside->why_unknown("the outcome of the command"));
   if (outcome.answer) co_return std::move(*outcome.answer);
   co_return parse_answer(outcome.written.bytes()).value();
 }
@@ -370,7 +370,7 @@ Task<void> Service::refresh() {
   const auto inside = inside_;
   const Slice nothing;
   const Outcome outcome = co_await inside->ask(true, nothing);
-  if (!outcome.decided) throw Error(Errc::timed_out, inside->why_unknown("what is decided"));
+  if (!outcome.decided) throw Error(Errc::timed_out, inside->why_unknown("the registry's current state"));
 }
 
 const Registry& Service::known() const { return inside_->state.registry(); }

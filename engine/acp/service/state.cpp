@@ -44,7 +44,7 @@ Result<State> State::decode(ByteSpan bytes) {
   state.index_ = raft::Index(in.get<std::uint64_t>());
   const auto size = in.get<std::uint32_t>();
   const ByteSpan hosts = in.get_bytes(size);
-  if (!in.ok()) return Failure(Errc::protocol_error, "a state of the registry is cut off");
+  if (!in.ok()) return Failure(Errc::protocol_error, "the registry state is truncated");
   auto roster = Roster::decode(hosts);
   if (!roster) return roster.error();
   auto reign = Reign::decode(in.rest());

@@ -50,8 +50,8 @@ std::size_t size_of(const raft::Write& write) {
 }
 
 Error unusable(const std::string& name, const std::string& why, const std::string& folder) {
-  return {Errc::storage_failed, "'" + name + "' " + why + "; remove the folder '" + folder +
-                                    "' and start again: this host then comes back as a new member"};
+  return {Errc::storage_failed, "'" + name + "' " + why + "; remove the directory '" + folder +
+                                    "' and restart the agent: this host then rejoins as a new member"};
 }
 
 }  // namespace
@@ -107,7 +107,7 @@ Task<void> Store::read_snapshot() {
   const auto mark = raft::decode_snapshot(fields.get_bytes(mark_size));
   const auto state_size = fields.get<std::uint64_t>();
   if (!mark || !fields.ok() || state_size != fields.rest().size())
-    throw unusable(name, "is of a version that this one cannot read", folder_);
+    throw unusable(name, "has an unsupported format version", folder_);
   stored_.snapshot = *mark;
   state_ = file.sub(end - state_size, state_size);
 }
@@ -156,8 +156,8 @@ Task<bool> Store::open() {
       failure = error.detail();
     }
     if (!opened)
-      throw Error(Errc::storage_failed, failure + "; remove the folder '" + folder_ +
-                                            "' and start again: this host then comes back as a new member");
+      throw Error(Errc::storage_failed, failure + "; remove the directory '" + folder_ +
+                                            "' and restart the agent: this host then rejoins as a new member");
     if (segment_) older_.emplace(number_, last_);
     number_ = std::stoull(name.substr(log_prefix.size()));
     last_ = Index(0);
@@ -198,11 +198,11 @@ void Store::replay(const std::string& name, ByteSpan block, const Slice& owner) 
       if (fields.get_bytes(size).size() == size) entry.data = owner.sub(at, size);
       while (!log.empty() && log.back().index >= entry.index) log.pop_back();
       if (!log.empty() && log.back().index + Index(1) != entry.index)
-        throw unusable(folder_ + "/" + name, "does not go on where the log before it ended", folder_);
+        throw unusable(folder_ + "/" + name, "does not continue the previous log segment", folder_);
       last_ = std::max(last_, entry.index);
       log.push_back(std::move(entry));
     }
-    if (!fields.ok()) throw unusable(folder_ + "/" + name, "is of a version that this one cannot read", folder_);
+    if (!fields.ok()) throw unusable(folder_ + "/" + name, "has an unsupported format version", folder_);
   }
 }
 
@@ -215,7 +215,7 @@ bool Store::join_log_to_snapshot(const std::string& name) {
   stored_.term = std::max(stored_.term, last.term);
   if (log.empty() || log.front().index == last.index + Index(1)) return true;
   if (log.front().index > last.index)
-    throw unusable(folder_ + "/" + name, "begins behind the end of the snapshot", folder_);
+    throw unusable(folder_ + "/" + name, "begins after the end of the snapshot", folder_);
   const auto covered = last.index.value - log.front().index.value;
   const bool agrees = covered < log.size() && log[covered].term == last.term;
   log.erase(log.begin(), agrees ? log.begin() + static_cast<std::ptrdiff_t>(covered) + 1 : log.end());

@@ -10,7 +10,7 @@ constexpr unsigned flag_asks = 1, flag_snapshot = 2;
 constexpr std::uint64_t height_max = std::uint64_t{1} << 60;  // far from where counting would begin anew
 
 Failure no_voter_writes(std::string what) {
-  return {Errc::protocol_error, "of a voter of the log: " + std::move(what)};
+  return {Errc::protocol_error, "invalid Simplex message: " + std::move(what)};
 }
 
 void put(FieldWriter& to, const Subject& subject) {
@@ -150,7 +150,7 @@ Result<Message> decode(const Slice& bytes) {
   FieldReader& from = parts.fields();
   const auto version = from.get<std::uint8_t>();
   if (from.ok() && version != wire_version)
-    return no_voter_writes("version " + std::to_string(version) + ", and only 1 is known: update this host");
+    return no_voter_writes("version " + std::to_string(version) + ", expected 1: update this host");
   Message message;
   message.from = Voter(from.get<std::uint8_t>());
   message.to = Voter(from.get<std::uint8_t>());
@@ -158,16 +158,16 @@ Result<Message> decode(const Slice& bytes) {
   if (flags > (flag_asks | flag_snapshot)) return no_voter_writes("unknown flags " + std::to_string(flags));
   message.asks = flags & flag_asks;
   if (!parts.get(message.log) || !parts.get(message.height) || !parts.get(message.finalised))
-    return no_voter_writes("a message that is cut off, or a height that nobody reaches");
+    return no_voter_writes("a truncated message, or a height out of range");
   const std::size_t votes = from.get<std::uint16_t>(), certificates = from.get<std::uint16_t>(),
                     blocks = from.get<std::uint16_t>(), commands = from.get<std::uint16_t>();
   Parcel& parcel = message.parcel;
-  if (!parts.get(parcel.votes, votes)) return no_voter_writes("a vote that is none");
-  if (!parts.get(parcel.certificates, certificates)) return no_voter_writes("a certificate that is none");
-  if (!parts.get(parcel.blocks, blocks)) return no_voter_writes("a block that is none");
-  if (!parts.get(parcel.commands, commands)) return no_voter_writes("a command that is none");
+  if (!parts.get(parcel.votes, votes)) return no_voter_writes("a malformed vote");
+  if (!parts.get(parcel.certificates, certificates)) return no_voter_writes("a malformed certificate");
+  if (!parts.get(parcel.blocks, blocks)) return no_voter_writes("a malformed block");
+  if (!parts.get(parcel.commands, commands)) return no_voter_writes("a malformed command");
   if (flags & flag_snapshot && !parts.get(message.snapshot.emplace())) return no_voter_writes("a damaged snapshot");
-  if (!from.ok() || !from.at_end()) return no_voter_writes("a message that goes on after its end, or is cut off");
+  if (!from.ok() || !from.at_end()) return no_voter_writes("a message that is truncated or has trailing bytes");
   return message;
 }
 

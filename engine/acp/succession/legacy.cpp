@@ -24,10 +24,10 @@ Slice write_legacy(const simplex::Digest& log, simplex::Snapshot snapshot) {
 Result<Legacy> parse_legacy(const Slice& bytes) {
   auto message = simplex::decode(bytes);
   if (!message) return message.error();
-  if (!message->snapshot) return Failure(Errc::protocol_error, "a log's legacy without its state");
+  if (!message->snapshot) return Failure(Errc::protocol_error, "a log's final snapshot has no state");
   auto last = Reign::decode(message->snapshot->state.bytes());
   if (!last) return last.error();
-  if (!last->seal()) return Failure(Errc::protocol_error, "the legacy of a log that goes on");
+  if (!last->seal()) return Failure(Errc::protocol_error, "a final snapshot of a log that is still open");
   return Legacy{std::move(*last), message->log, std::move(*message->snapshot)};
 }
 

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::uint8_t layout = 2;  // a registry alone begins with 1
 
-Failure not_a_reign(const std::string& why) { return {Errc::protocol_error, "a copy of a log's state " + why}; }
+Failure not_a_reign(const std::string& why) { return {Errc::protocol_error, "a log snapshot " + why}; }
 
 }  // namespace
 
@@ -67,20 +67,20 @@ Result<Reign> Reign::decode(ByteSpan bytes, Successor first) {
   reign.log_ = from.get<std::uint64_t>();
   const ByteSpan began_with = from.get_bytes(sizeof(StateDigest));
   const ByteSpan present = as_bytes(from.get_text()), end = as_bytes(from.get_text());
-  if (!from.ok()) return not_a_reign("is cut off");
+  if (!from.ok()) return not_a_reign("is truncated");
   auto registry = Registry::decode(from.rest());
   if (!registry) return registry.error();
   reign.registry_ = std::move(*registry);
   std::ranges::copy(began_with, reign.began_with_.begin());
   const auto who = parse_successor(present);
-  if (!who) return not_a_reign("does not say who decides");
+  if (!who) return not_a_reign("has no valid list of voters");
   reign.present_ = *who;
   if (const auto close = parse_close(end)) reign.next_ = close->next;
   if ((reign.seal_ = parse_seal(end))) reign.next_ = reign.seal_->next;
-  if (!end.empty() && !reign.next_) return not_a_reign("ends with something that ends no log");
+  if (!end.empty() && !reign.next_) return not_a_reign("has an invalid final record");
   if (reign.seal_ && security::sha256_of(from.rest()) != reign.seal_->state)
-    return Failure(Errc::untrusted, "the registry that log " + std::to_string(reign.seal_->log) +
-                                        " begins with is another one than was sealed");
+    return Failure(Errc::untrusted,
+                   "the initial state of log " + std::to_string(reign.seal_->log) + " differs from the sealed state");
   return reign;
 }
 

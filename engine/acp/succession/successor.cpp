@@ -42,21 +42,20 @@ Result<void> check(const Successor& successor) {
   const std::string named = std::to_string(count) + (count == 1 ? " is named" : " are named");
   if (successor.protocol == Protocol::simplex) {
     if (count < 4)
-      return bad("voters that need not trust each other are four at least, and " + named +
-                 ": of three, one that lies could decide; name more, or let Raft decide among hosts of one party");
-    if (!simplex::can_decide(count))
-      return bad("voters that need not trust each other are 4, 7, 10 or 13, and " + named);
+      return bad("Byzantine fault tolerance needs at least four voters, but " + named +
+                 ": three cannot tolerate a faulty one; add voters, or use Raft within one trust domain");
+    if (!simplex::can_decide(count)) return bad("Byzantine fault tolerance needs 4, 7, 10 or 13 voters, but " + named);
   } else if (successor.protocol != Protocol::raft) {
     return bad("protocol " + std::to_string(static_cast<unsigned>(successor.protocol)) +
                " is not known; 1 is Raft, and 2 is Simplex");
   } else if (count % 2 == 0 || count > 7) {
-    return bad("with Raft 1, 3, 5 or 7 hosts vote, and " + named);
+    return bad("Raft needs 1, 3, 5 or 7 voters, but " + named);
   }
   std::vector<std::string> names;
   for (const Elector& voter : successor.voters) {
     const std::string& name = voter.host.text;
     if (name.empty() || name.size() > name_size_max)
-      return bad("a voter's name has 1 to " + std::to_string(name_size_max) + " bytes, and one has " +
+      return bad("a voter's name must have 1 to " + std::to_string(name_size_max) + " bytes, but one has " +
                  std::to_string(name.size()));
     names.push_back(name);
   }

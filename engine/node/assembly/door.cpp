@@ -23,8 +23,7 @@ Task<void> Door::open() {
 
 std::string Door::objection() const {
   if (open_) return {};
-  return "node '" + node_ + "' is being emptied, or stays empty; 'dwcp release " + node_ +
-         "' lets it take guests again";
+  return "node '" + node_ + "' is in maintenance mode; run 'dwcp release " + node_ + "' to let it accept guests again";
 }
 
 }  // namespace dwcp::node

@@ -8,7 +8,7 @@ namespace {
 bool is_under_way(const Job& job) { return job.state != JobState::ended; }
 
 std::string describe(const Job& job) {
-  const std::string stands = job.state == JobState::waiting ? "waits its turn" : "is being migrated";
+  const std::string stands = job.state == JobState::waiting ? "is queued for migration" : "is being migrated";
   return "VM '" + job.order.vm.text + "' " + stands + " to '" + job.order.to + "' already (job " +
          std::to_string(job.id.value) + ")";
 }
@@ -31,7 +31,7 @@ Failure JobBoard::objection(const VmId& vm) const {
   if (const JobPtr other = under_way(vm)) return {Errc::ownership_conflict, describe(*other)};
   const auto count = std::ranges::count_if(jobs_, [](const auto& entry) { return is_under_way(*entry.second); });
   if (static_cast<std::size_t>(count) < under_way_max) return {};
-  return {Errc::out_of_budget, "this node has " + std::to_string(count) + " migrations under way, and takes " +
+  return {Errc::out_of_budget, "this node has " + std::to_string(count) + " migrations in progress; the limit is " +
                                    std::to_string(under_way_max)};
 }
 
@@ -51,7 +51,7 @@ Result<JobPtr> JobBoard::add(Order order, migration::Policy policy, TimePoint no
 Job& JobBoard::job(JobId id) {
   const auto found = jobs_.find(id);
   if (found == jobs_.end() || !is_under_way(*found->second))
-    throw Error(Errc::internal, "job " + std::to_string(id.value) + " is not under way");
+    throw Error(Errc::internal, "job " + std::to_string(id.value) + " is not in progress");
   return *found->second;
 }
 

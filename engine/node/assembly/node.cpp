@@ -37,7 +37,7 @@ NodeConfig with(NodeConfig config, std::shared_ptr<const Door> door, std::shared
   if (registry) config.agent.arbiter = &registry->arbiter();
   if (config.registry && config.registry->witness)
     config.agent.closed = [node = config.agent.node.text] {
-      return "node '" + node + "' is a witness: it votes, and takes no guests";
+      return "node '" + node + "' is a witness and accepts no guests";
     };
   if (config.discovery)
     config.agent.find_peer = [configured = std::move(config.agent.find_peer), neighbours = std::move(neighbours)](
@@ -68,7 +68,7 @@ Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, Node
         agent_failure_ = failure;
         changed_.notify_all();
       }) {
-  if (config_.outgoing_max < 1) throw Error(Errc::bad_configuration, "outgoing_max is 0; at least 1 would be right");
+  if (config_.outgoing_max < 1) throw Error(Errc::bad_configuration, "outgoing_max is 0; expected at least 1");
   if (registry_ && config_.agent.credentials)
     revocations_ = std::make_unique<RevocationList>(platform, *registry_, *config_.agent.credentials);
   if (registry_) {
@@ -141,8 +141,8 @@ Task<void> Node::run_registry() {
 Registry& Node::registry() {
   if (registry_) return *registry_;
   throw Error(Errc::refused, "node '" + config_.agent.node.text +
-                                 "' takes no part in a registry: its hosts settle their hand-overs between "
-                                 "themselves; 'registry: {kind: hosts}' in the configuration of each would be right");
+                                 "' has no registry, so hosts resolve hand-overs directly; set 'registry: {kind: "
+                                 "hosts}' in each host's configuration");
 }
 
 RevocationList& Node::revocations() {
@@ -152,8 +152,9 @@ RevocationList& Node::revocations() {
 }
 
 Task<JobPtr> Node::start(Order order) {
-  if (ending_) throw Error(Errc::refused, "this agent is about to end");
-  if (!ready()) throw Error(Errc::refused, "this agent is not ready yet: it settles what its former life left behind");
+  if (ending_) throw Error(Errc::refused, "this agent is shutting down");
+  if (!ready())
+    throw Error(Errc::refused, "this agent is not ready yet: it is recovering the state of its previous run");
   if (Failure failure = jobs_->objection(order.vm); failure.code) throw Error(failure);
   destination_of(order.to);  // throws for what is none
   // What may turn to post-copy must begin so: QEMU is told beforehand.
@@ -164,7 +165,7 @@ Task<JobPtr> Node::start(Order order) {
   if (guest.state == GuestState::absent)
     throw Error(Errc::not_found, in_quotes(order.vm) + " is not on node '" + config_.agent.node.text + "'");
   if (guest.state == GuestState::paused)
-    throw Error(Errc::refused, in_quotes(order.vm) + " is paused; only a running one is migrated");
+    throw Error(Errc::refused, in_quotes(order.vm) + " is paused; only a running guest can be migrated");
   if (!order.uuid.empty() && !guest.uuid.empty() && order.uuid != guest.uuid)
     throw Error(Errc::not_found, in_quotes(order.vm) + " of node '" + config_.agent.node.text +
                                      "' is another guest now, with the UUID " + guest.uuid);
@@ -186,12 +187,11 @@ bool Node::is_neighbour(const std::string& name) const {
 std::vector<platform::Endpoint> Node::destination_of(const std::string& to) const {
   if (is_neighbour(to)) return neighbours_->paths(to);
   if (to == config_.agent.node.text)
-    throw Error(Errc::bad_value, "'" + to + "' is this very node: its guests are there");
+    throw Error(Errc::bad_value, "'" + to + "' is the source node; choose another destination");
   if (const auto endpoint = platform::parse_endpoint(to); endpoint && endpoint->port != 0) {
     if (!config_.named_peers_only) return {*endpoint};
     throw Error(Errc::bad_value, "'" + to + "' is an address, and node '" + config_.agent.node.text +
-                                     "' moves guests only to peers that its configuration names "
-                                     "(security.named_peers_only); peers: " +
+                                     "' migrates guests only to configured peers (security.named_peers_only); peers: " +
                                      joined(neighbours_->names()));
   }
   throw Error(Errc::bad_value, "'" + to + "' is neither a peer of node '" + config_.agent.node.text +
@@ -227,7 +227,7 @@ Task<void> Node::run_job(JobId id) {
     failure = Failure(error.code(), error.detail());
   } catch (const boost::system::system_error& error) {
     const bool aborted = error.code() == asio::error::operation_aborted;
-    failure = aborted ? Failure(Errc::cancelled, "the agent ended") : Failure(error.code(), error.what());
+    failure = aborted ? Failure(Errc::cancelled, "the agent stopped") : Failure(error.code(), error.what());
   } catch (const std::exception& error) {
     failure = Failure(Errc::internal, error.what());
   }
@@ -256,7 +256,7 @@ Task<void> Node::run_job(JobId id) {
 Task<void> Node::move(JobId id) {
   const JobPtr job = jobs_->find(id);
   while (jobs_->running() >= config_.outgoing_max && !job->cancel_asked) co_await changed_.wait();
-  if (job->cancel_asked) throw Error(Errc::cancelled, "it had not begun");
+  if (job->cancel_asked) throw Error(Errc::cancelled, "the migration had not started");
   jobs_->begin(id, platform_.now());
   foretell(*job, job->began);
   // Named: g++ 12 destroys an aggregate twice that is made within a co_await expression.
@@ -293,7 +293,7 @@ bool Node::is_decided(const VmId& vm) const {
 
 void Node::cancel(const VmId& vm) {
   const JobPtr job = jobs_->under_way(vm);
-  if (!job) throw Error(Errc::not_found, in_quotes(vm) + " has no migration under way on this node");
+  if (!job) throw Error(Errc::not_found, in_quotes(vm) + " has no migration in progress on this node");
   // The agent takes no cancellation before it has looked at the guest, either: then it is asked again at the next
   // progress.
   if (job->state == JobState::running && !agent_.cancel(vm) && is_decided(vm))

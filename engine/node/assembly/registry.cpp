@@ -22,7 +22,7 @@ constexpr Duration decisions_take = std::chrono::seconds(8);  // at most: a migr
 acp::FindHost find_by(std::shared_ptr<const Neighbours> neighbours) {
   return [neighbours = std::move(neighbours)](const NodeId& host) -> Task<std::vector<platform::Endpoint>> {
     std::vector<platform::Endpoint> paths = neighbours->paths(host.text);
-    if (paths.empty()) throw Error(Errc::not_found, "nobody knows where host '" + host.text + "' is");
+    if (paths.empty()) throw Error(Errc::not_found, "the address of host '" + host.text + "' is not known");
     co_return paths;
   };
 }
@@ -165,9 +165,9 @@ std::shared_ptr<acp::Service> Registry::hosts() const {
   if (auto hosts = realm_ ? realm_->hosts() : nullptr) return hosts;
   if (realm_)
     throw Error(Errc::refused,
-                "hosts of several parties decide in this cluster, and no single host ends or begins that: "
-                "registry.domains of all hosts says who votes");
-  throw Error(Errc::refused, "an etcd decides in this cluster (registry.kind); it has its own tools for that");
+                "a single host cannot do this in a cluster with several trust domains: registry.domains on all hosts "
+                "defines the voters");
+  throw Error(Errc::refused, "this cluster's registry is etcd (registry.kind); use etcd's own tools");
 }
 
 void Registry::accept(std::shared_ptr<amst::Session> session, ByteVector first) {
@@ -178,7 +178,7 @@ void Registry::accept(std::shared_ptr<amst::Session> session, ByteVector first) 
   else if (realm_)
     realm_->accept(std::move(session), std::move(first));
   else
-    session->abort(Failure(Errc::refused, "host '" + self_.text + "' has its decisions from an etcd"));
+    session->abort(Failure(Errc::refused, "host '" + self_.text + "' uses etcd as its registry"));
 }
 
 Task<void> Registry::run() {
@@ -217,9 +217,9 @@ Task<void> Registry::leave() {
   const acp::ServiceStatus now = status();
   if (!realm_->hosts() &&
       std::ranges::any_of(now.hosts, [this](const acp::HostStatus& one) { return one.host == self_; }))
-    throw Error(Errc::refused, "host '" + self_.text +
-                                   "' votes for its party; it may leave when registry.domains of all hosts names "
-                                   "another one in its place");
+    throw Error(Errc::refused,
+                "host '" + self_.text +
+                    "' is a voter of its trust domain; replace it in registry.domains on all hosts before it leaves");
   if (members_.has_left()) co_return;
   std::exception_ptr failure;
   try {
@@ -351,14 +351,13 @@ void Registry::must_know(const std::string& host) const {
     return is_it(guest.owner) || (guest.intent && is_it(guest.intent->to));
   };
   if (std::ranges::any_of(known().guests(), has_part)) return;
-  throw Error(Errc::not_found,
-              "this cluster has no host '" + host + "'; 'dwcp cluster status' names those that it has");
+  throw Error(Errc::not_found, "this cluster has no host '" + host + "'; 'dwcp cluster status' lists its hosts");
 }
 
 Task<void> Registry::bury(std::string host) {
   must_know(host);
   if (NodeId(host) == self_)
-    throw Error(Errc::bad_value, "'" + host + "' is this very host, and it answers; ask another one");
+    throw Error(Errc::bad_value, "'" + host + "' is this host, which is running; send the request to another host");
   acp::Order dead = acp::Bury{NodeId(std::move(host))};
   co_await arbiter_.order(std::move(dead));
 }

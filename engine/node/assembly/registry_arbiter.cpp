@@ -47,7 +47,7 @@ Task<migration::Verdict> RegistryArbiter::settle(migration::Move move, bool sour
   const bool is_the_askers = handed_over != source;
   if (is_the_askers && !answer.owner.text.empty() && !acp::is_left_with(asked, answer))
     throw Error(Errc::ownership_conflict, "VM '" + move.vm.text + "' belongs to host '" + answer.owner.text +
-                                              "' by now, under epoch " + std::to_string(answer.epoch.value));
+                                              "' now, at epoch " + std::to_string(answer.epoch.value));
   co_return handed_over ? migration::Verdict::handed_over : migration::Verdict::called_off;
 }
 

@@ -17,10 +17,10 @@ namespace {
 
 std::string wait_text(const migration::HandOver& over, const std::string& peer) {
   if (over.decided && over.majority_awaited > Duration(0))
-    return "waits for a majority of the cluster since " + to_string(over.majority_awaited);
-  if (over.outgoing && over.decided) return "decided: belongs to " + peer + ", waiting for its word that it runs";
-  if (over.outgoing) return "given up: runs here, waiting until " + peer + " has heard it";
-  return "complete here, waiting for the source's word to let it run";
+    return "waiting for quorum for " + to_string(over.majority_awaited);
+  if (over.outgoing && over.decided) return "committed: belongs to " + peer + ", waiting for confirmation that it runs";
+  if (over.outgoing) return "aborted: runs here, waiting until " + peer + " acknowledges";
+  return "received, waiting for the source to commit";
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ std::string shown(const Json& value) {
 }
 
 [[noreturn]] void object_to(const std::string& field, const Json& value, const std::string& right) {
-  throw Error(Errc::bad_value, "'" + field + "' is " + shown(value) + "; " + right + " would be right");
+  throw Error(Errc::bad_value, "'" + field + "' is " + shown(value) + "; expected " + right);
 }
 
 // The fields of one request, each asked for once; what was not asked for is unknown.
@@ -43,15 +43,15 @@ class Fields {
   std::optional<std::string> name(const std::string& field) {
     const Json* value = find(field);
     if (!value) return {};
-    if (!value->is_string()) object_to(field, *value, "a text");
+    if (!value->is_string()) object_to(field, *value, "a string");
     auto text = value->get<std::string>();
     if (text.empty() || text.size() > name_size_max)
-      object_to(field, *value, "a text of 1 to " + std::to_string(name_size_max) + " bytes");
+      object_to(field, *value, "a string of 1 to " + std::to_string(name_size_max) + " bytes");
     return text;
   }
   std::string required_name(const std::string& field) {
     auto text = name(field);
-    if (!text) throw Error(Errc::bad_value, "'" + field + "' is missing; a text would be right");
+    if (!text) throw Error(Errc::bad_value, "'" + field + "' is missing; expected a string");
     return std::move(*text);
   }
   bool flag(const std::string& field) {
@@ -81,7 +81,7 @@ class Fields {
     const Json* value = find(field);
     if (!value) return {};
     if (!value->is_number_unsigned() || value->get<std::uint64_t>() > most)
-      object_to(field, *value, "a whole number from 0 to " + std::to_string(most));
+      object_to(field, *value, "an integer from 0 to " + std::to_string(most));
     return value->get<unsigned>();
   }
   void expect_no_other() const {
@@ -89,7 +89,7 @@ class Fields {
       if (std::ranges::find(known_, key) != known_.end()) continue;
       std::string known;
       for (const std::string& name : known_) known += (known.empty() ? "" : ", ") + name;
-      throw Error(Errc::bad_value, "unknown field " + shown(key) + "; known here: " + known);
+      throw Error(Errc::bad_value, "unknown field " + shown(key) + "; expected one of: " + known);
     }
   }
 
@@ -168,21 +168,20 @@ Order order_in(const Json& json) {
 Failure no_object(const Json::exception& error) {
   std::string why = error.what();
   if (const auto mark = why.find("] "); mark != std::string::npos) why.erase(0, mark + 2);
-  return {Errc::protocol_error, "no JSON object: " + why};
+  return {Errc::protocol_error, "invalid JSON object: " + why};
 }
 
 ControlRequest read(const Json& json) {
   Fields fields(json);
   const Json* version = fields.find("dwcp");
-  if (!version)
-    throw Error(Errc::version_mismatch, "the request does not say \"dwcp\":" + std::to_string(control_version));
+  if (!version) throw Error(Errc::version_mismatch, "the request lacks \"dwcp\":" + std::to_string(control_version));
   if (*version != control_version)
-    throw Error(Errc::version_mismatch, "the request is of version " + shown(*version) + "; this agent speaks " +
+    throw Error(Errc::version_mismatch, "the request has version " + shown(*version) + "; this agent supports " +
                                             std::to_string(control_version));
-  if (const Json* id = fields.find("id"); id && !id->is_number_unsigned()) object_to("id", *id, "a whole number");
+  if (const Json* id = fields.find("id"); id && !id->is_number_unsigned()) object_to("id", *id, "an integer");
   const Json* what = fields.find("do");
   constexpr const char* possible = "status, migrate, cancel or follow";
-  if (!what) throw Error(Errc::bad_value, std::string("'do' is missing; ") + possible + " would be right");
+  if (!what) throw Error(Errc::bad_value, std::string("'do' is missing; expected ") + possible);
 
   ControlRequest request;
   if (*what == "status") {
@@ -207,11 +206,11 @@ ControlRequest read(const Json& json) {
 Result<ControlRequest> parse_request(std::string_view line, std::optional<std::uint64_t>& id) {
   id.reset();
   if (line.size() > request_size_max)
-    return Failure(Errc::frame_too_large, "a request of " + std::to_string(line.size()) + " bytes; at most " +
-                                              std::to_string(request_size_max) + " would be right");
+    return Failure(Errc::frame_too_large, "a request of " + std::to_string(line.size()) + " bytes; expected at most " +
+                                              std::to_string(request_size_max));
   try {
     const Json json = Json::parse(line);
-    if (!json.is_object()) return Failure(Errc::protocol_error, "a request is one JSON object on a line");
+    if (!json.is_object()) return Failure(Errc::protocol_error, "expected one JSON object per line");
     if (const auto found = json.find("id"); found != json.end() && found->is_number_unsigned())
       id = found->get<std::uint64_t>();
     return read(json);
@@ -254,7 +253,7 @@ std::string order_text(const Order& order) {
 Result<Order> parse_order(std::string_view text) {
   try {
     const Json json = Json::parse(text);
-    if (!json.is_object()) return Failure(Errc::protocol_error, "an order is one JSON object");
+    if (!json.is_object()) return Failure(Errc::protocol_error, "expected one JSON object");
     return order_in(json);
   } catch (const Json::exception& error) {
     return no_object(error);

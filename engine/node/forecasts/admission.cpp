@@ -60,24 +60,23 @@ std::vector<Remedy> remedies_for(const Order& order, const migration::Policy& po
 }
 
 std::string course_text(const MigrationForecast& said) {
-  if (said.ends == Ends::no) return "it does not come to an end: the guest writes faster than the path carries";
-  const std::string sure =
-      said.ends == Ends::perhaps ? "it may not come to an end; if it does, it takes " : "it takes ";
-  return sure + spread(said.total_time) + ", and the guest stands still for " + spread(said.downtime);
+  if (said.ends == Ends::no) return "it does not converge: the guest's dirty rate exceeds the path's throughput";
+  const std::string sure = said.ends == Ends::perhaps ? "it may not converge; if it does, it takes " : "it takes ";
+  return sure + spread(said.total_time) + ", with a downtime of " + spread(said.downtime);
 }
 
 std::string limits_text(const Foretold& said) {
   std::string text;
-  if (said.time_max) text = "; it has " + to_string(*said.time_max);
+  if (said.time_max) text = "; the time limit is " + to_string(*said.time_max);
   if (*said.fits == Fits::yes) return said.time_max ? text + ", which is enough" : text;
-  if (said.time_max) text += *said.fits == Fits::no ? ", which is too little" : ", which may be too little";
-  if (said.remedies.empty()) return text + "; no option makes it fit";
-  text += *said.fits == Fits::no ? ". It would fit with " : ". It would surely fit with ";
+  if (said.time_max) text += *said.fits == Fits::no ? ", which is too short" : ", which may be too short";
+  if (said.remedies.empty()) return text + "; no option meets the limits";
+  text += *said.fits == Fits::no ? ". It would meet the limits with " : ". It would reliably meet the limits with ";
   for (std::size_t i = 0; i < said.remedies.size(); ++i) {
     const Remedy& one = said.remedies[i];
     if (i > 0) text += i + 1 == said.remedies.size() ? ", or " : ", ";
     text += one.option + " (" + (one.fits == Fits::perhaps ? "perhaps; " : "") + to_string(one.said.total_time.likely) +
-            ", still for " + to_string(one.said.downtime.likely) + ")";
+            ", downtime " + to_string(one.said.downtime.likely) + ")";
   }
   return text;
 }

@@ -77,9 +77,9 @@ Task<void> Forecaster::try_path(std::string to) {
   std::vector<platform::Endpoint> at = node_.destination_of(to);
   const NodeId peer = peer_of(to);
   if (platform::parse_endpoint(peer.text))
-    throw Error(Errc::bad_value, "nobody knows which node is at " + to + "; its name would be right");
+    throw Error(Errc::bad_value, "no known node has the address " + to + "; expected a node name");
   if (!tried_now_.insert(peer).second)
-    throw Error(Errc::refused, "the path to " + quoted_name(to) + " is being tried already; ask again in a moment");
+    throw Error(Errc::refused, "the path to " + quoted_name(to) + " is already being probed; try again shortly");
   const auto leave = std::shared_ptr<void>(nullptr, [this, peer](void*) { tried_now_.erase(peer); });
   co_await knows_.try_path(node_.platform(), node_.agent(), peer, std::move(at));
 }
@@ -90,7 +90,7 @@ Task<void> Forecaster::look_at(VmId vm, Look look) {
   if (info.state == GuestState::absent)
     throw Error(Errc::not_found, "VM " + quoted_name(vm.text) + " is not on node " + quoted_name(host));
   if (info.state == GuestState::paused)
-    throw Error(Errc::refused, "VM " + quoted_name(vm.text) + " is paused; only a running one is migrated");
+    throw Error(Errc::refused, "VM " + quoted_name(vm.text) + " is paused; only a running guest can be migrated");
   saw(vm, info);
   const TimePoint now = node_.platform().now();
   const auto known = seen_.find(vm);
@@ -161,10 +161,9 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   if (inputs.guest.shrinks) said.shrinks = inputs.guest.shrinks->first;
   said.takes = node_.agent().switchover_takes();
   if (!inputs.path)
-    said.unknown.push_back(
-        "what the path to " + quoted_name(order.to) +
-        " carries: nothing was sent there since this agent began. Any migration there shows it, and so does a trial "
-        "of the path, which sends data there for some seconds");
+    said.unknown.push_back("the throughput to " + quoted_name(order.to) +
+                           ": nothing was sent there since this agent started. Any migration measures it, as does a "
+                           "path probe, which sends data for a few seconds");
   const Ask ask = [&](const Order& other) {
     const pba::MovingTerms terms = terms_without_time(node_.policy_of(other), node_.config().policy);
     return beside_others(inputs_of(other, seen, beside).forecast(terms), inputs_of(other, seen, 0).forecast(terms),

@@ -41,14 +41,14 @@ std::string take_shrinking(const PastMoves& past, const std::string& name, const
     guest.shrinks_off = std::exp(std::hypot(std::log(holds->off), std::log(sample_codec_off)));
     guest.again_off = holds->again ? sampled_again_off : unseen_again_off;
     guest.blank = holds->blank;
-    from = "as a sample of it does";
+    from = "from a sample";
   } else if (const auto known = past.of(name, seen.info.uuid)) {
     guest.shrinks = known->shrinks;
     guest.shrinks_off = known->off;
     guest.blank = known->blank;
     from = known->says;
   } else {
-    return "not known: neither it nor one of its kind has moved";
+    return "not known: neither this guest nor a similar one has migrated";
   }
   return std::to_string(static_cast<int>(std::lround(100 * guest.shrinks->first))) + " %, " + from;
 }
@@ -60,7 +60,7 @@ std::string take_writes(const GuestSeen& seen, pba::MovingGuest& guest) {
     // That the look was off, and the guest changes its ways besides, is rarer than one time in twenty.
     guest.writes_least = std::min(seen.writes->least, share_of(seen.writes->rate, 1 / writes_vary));
     guest.writes_most = std::max(seen.writes->most, share_of(seen.writes->rate, writes_vary)) + BitRate(1);
-    return to_string(seen.writes->rate) + ", as it was looked at";
+    return to_string(seen.writes->rate) + ", measured";
   }
   guest.writes_most = rate_of(seen.info.memory, std::chrono::seconds(1));
   guest.writes_most = share_of(guest.writes_most, unseen_writes) + BitRate(1);
@@ -130,10 +130,10 @@ Inputs Foresight::inputs_of(const Way& way, const GuestSeen& seen, TimePoint now
   from("memory shrinks to", take_shrinking(*past_, way.vm, seen, in.guest));
 
   const auto [hypervisors, decision, setup] = way.switchover;
-  from("switchover", to_string(hypervisors) + " of the hypervisors" +
-                         (decision > Duration(0) ? ", " + to_string(decision) + " until the cluster has decided" : ""));
+  from("switchover", to_string(hypervisors) + " of hypervisor overhead" +
+                         (decision > Duration(0) ? ", " + to_string(decision) + " for the registry commit" : ""));
   in.path = paths_.meanwhile(way.to, now, {.hypervisors = hypervisors, .decision = decision});
-  if (setup >= worth_telling) from("setup", to_string(setup) + " of the hypervisors, before and after");
+  if (setup >= worth_telling) from("setup", to_string(setup) + " of hypervisor overhead, before and after");
   if (!in.path) return in;
   in.path->setup = setup;
   from("path", to_string(in.path->rate.p50) + (in.path->rate_is_least ? " or more, " : ", ") + to_string(in.path->rtt));

@@ -62,7 +62,7 @@ void PastMoves::learn(PastMove move) {
 
 std::optional<PastMoves::Known> PastMoves::of(const std::string& guest, const std::string& uuid) const {
   if (const auto own = last_.find(uuid); own != last_.end())
-    return Known{own->second.shrinks, own_off, own->second.blank, "as in its last move"};
+    return Known{own->second.shrinks, own_off, own->second.blank, "as in its last migration"};
   const std::string kind = kind_of(guest);
   if (kind.empty()) return {};
   // Shares are compared by their ratios: so are their means.
@@ -82,8 +82,8 @@ std::optional<PastMoves::Known> PastMoves::of(const std::string& guest, const st
   return Known{{std::exp(first / count), std::exp(again / count)},
                off,
                blank / count,
-               "as " + std::to_string(count) + (count == 1 ? " other guest named '" : " other guests named '") + kind +
-                   "...' showed"};
+               "based on " + std::to_string(count) + (count == 1 ? " other guest named '" : " other guests named '") +
+                   kind + "...'"};
 }
 
 }  // namespace dwcp::node

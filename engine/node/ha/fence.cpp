@@ -58,7 +58,7 @@ Task<void> Fence::run() {
         failure = error.detail();
       }
       if (failure.empty()) continue;
-      trouble_ = "host '" + host.text + "' may not be off: " + failure;
+      trouble_ = "host '" + host.text + "' could not be fenced: " + failure;
       troubled_ = host;
       again_[host] = platform_.now() + again_after;
       platform_.record("registry.not_fenced", {{"host", host.text}, {"reason", failure}});
@@ -125,11 +125,11 @@ Task<void> Fence::make_sure(NodeId host) {
   try {
     if (!config_.switch_off)
       throw Error(Errc::refused,
-                  "it has no watchdog that counts, and 'registry.fence' of the configuration names no program that "
-                  "switches hosts off; 'dwcp cluster lost " +
-                      host.text + "' says that it is off");
+                  "it has no usable watchdog, and 'registry.fence' names no fence agent; power it off, then run 'dwcp "
+                  "cluster lost " +
+                      host.text + "'");
     // Time for a program that is ended to be gone.
-    co_await platform::with_deadline(platform_, config_.patience * 2, "switching host '" + host.text + "' off",
+    co_await platform::with_deadline(platform_, config_.patience * 2, "fencing host '" + host.text + "'",
                                      config_.switch_off(host.text));
   } catch (const Error&) {
     failure = std::current_exception();

@@ -31,14 +31,14 @@ Result<ByteVector> write(const HostRecord& record) {
   // Rounded up: others wait for it.
   writer.put(static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(record.watchdog).count()));
   if (writer.size() > acp::value_size_max || record.place.has.size() > 255)
-    return Failure(Errc::bad_value, "what host '" + record.host.text +
-                                        "' says of itself is too much for the registry; fewer entries in 'place.has' "
-                                        "of its configuration would be right");
+    return Failure(Errc::bad_value,
+                   "the record of host '" + record.host.text +
+                       "' is too large for the registry; remove entries from 'place.has' in its configuration");
   return writer.take();
 }
 
 Result<HostRecord> parse_host(ByteSpan bytes) {
-  const Failure unread(Errc::protocol_error, "what the registry keeps of a host cannot be read");
+  const Failure unread(Errc::protocol_error, "a host record in the registry cannot be read");
   FieldReader reader(bytes);
   if (reader.get<std::uint8_t>() != host_layout) return unread;
   const auto flags = reader.get<std::uint8_t>();
@@ -85,8 +85,7 @@ Result<acp::Set> HostBook::keep(const HostRecord& record) const {
   if (const auto own = places_.find(record.host.text); own != places_.end())
     return acp::Set{own->second.key, std::move(*value), own->second.version};
   if (used_ >= hosts_max)
-    return Failure(Errc::out_of_budget, "the registry has room for what " + std::to_string(hosts_max) +
-                                            " hosts say of themselves, and no more");
+    return Failure(Errc::out_of_budget, "the registry is limited to " + std::to_string(hosts_max) + " host records");
   return acp::Set{key_of_host(used_), std::move(*value), Version(0)};
 }
 

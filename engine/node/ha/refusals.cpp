@@ -29,7 +29,7 @@ Result<ByteVector> write(Refusals refusals) {
   for (const Refusal& refusal : refusals.hosts) size += beside_texts_each + refusal.host.text.size();
   if (size > acp::value_size_max)
     return Failure(Errc::out_of_budget, std::to_string(refusals.hosts.size()) +
-                                            " hosts could not start the guest, and the registry keeps no more of them");
+                                            " hosts could not start the guest, more than the registry can record");
   const std::size_t count = std::max<std::size_t>(1, refusals.hosts.size());
   const std::size_t most = std::min(Refusals::reason_max, (acp::value_size_max - size) / count);
   FieldWriter writer;
@@ -43,8 +43,7 @@ Result<ByteVector> write(Refusals refusals) {
 }
 
 Result<Refusals> parse_refusals(ByteSpan bytes) {
-  const Failure unread(Errc::protocol_error,
-                       "what the registry keeps of hosts that could not start a guest is unknown");
+  const Failure unread(Errc::protocol_error, "the registry's record of failed starts cannot be read");
   FieldReader reader(bytes);
   if (reader.get<std::uint8_t>() != refusals_layout) return unread;
   Refusals refusals{.guest = std::string(reader.get_text())};

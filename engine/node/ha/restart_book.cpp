@@ -12,7 +12,7 @@ constexpr std::uint8_t flag_wanted = 1;
 constexpr int pack_level = 19;  // a definition is small, and kept by every host
 
 Failure bad_record(const std::string& why) {
-  return {Errc::protocol_error, "what the registry keeps for the restart of a guest " + why};
+  return {Errc::protocol_error, "a guest's restart record in the registry " + why};
 }
 
 constexpr std::string_view refusal_keys = "refusals/";
@@ -33,7 +33,7 @@ Result<ByteVector> pack_definition(const VmId& vm, std::string_view definition) 
   if (definition.size() > definition_max.value)
     return Failure(Errc::bad_value, "the definition of guest '" + vm.text + "' has " +
                                         to_string(Bytes(definition.size())) + "; at most " + to_string(definition_max) +
-                                        " are taken");
+                                        " are allowed");
   ByteVector packed(ZSTD_compressBound(definition.size()));
   const std::size_t size =
       ZSTD_compress(packed.data(), packed.size(), definition.data(), definition.size(), pack_level);
@@ -45,7 +45,7 @@ Result<ByteVector> pack_definition(const VmId& vm, std::string_view definition) 
 Result<std::string> unpack_definition(ByteSpan packed) {
   const unsigned long long size = ZSTD_getFrameContentSize(packed.data(), packed.size());
   if (size == ZSTD_CONTENTSIZE_ERROR || size == ZSTD_CONTENTSIZE_UNKNOWN || size > definition_max.value)
-    return bad_record("is no definition that was packed here");
+    return bad_record("is not a valid compressed definition");
   std::string definition(size, '\0');
   const std::size_t got = ZSTD_decompress(definition.data(), definition.size(), packed.data(), packed.size());
   if (ZSTD_isError(got) || got != size) return bad_record("is damaged");
@@ -59,17 +59,16 @@ Result<ByteVector> write(const RestartRecord& record) {
   writer.put(static_cast<std::uint8_t>(record.wanted ? flag_wanted : 0));
   writer.put(static_cast<std::uint32_t>(record.packed.size())).put_bytes(record.packed);
   if (writer.size() > acp::value_size_max)
-    return Failure(Errc::bad_value, "the definition of guest '" + record.vm.text + "' takes " +
-                                        std::to_string(record.packed.size()) +
-                                        " bytes when it is compressed, which is too much for the registry by " +
-                                        std::to_string(writer.size() - acp::value_size_max) +
-                                        "; a guest with fewer devices, or less metadata, would fit");
+    return Failure(Errc::bad_value,
+                   "the definition of guest '" + record.vm.text + "' takes " + std::to_string(record.packed.size()) +
+                       " bytes compressed, which exceeds the registry's limit by " +
+                       std::to_string(writer.size() - acp::value_size_max) + "; remove devices or metadata");
   return writer.take();
 }
 
 Result<RestartRecord> parse_restart(ByteSpan bytes) {
   FieldReader reader(bytes);
-  if (reader.get<std::uint8_t>() != record_layout) return bad_record("is of a newer version");
+  if (reader.get<std::uint8_t>() != record_layout) return bad_record("has a newer version");
   RestartRecord record;
   record.guest = reader.get_text();
   record.vm = VmId(std::string(reader.get_text()));
@@ -152,9 +151,8 @@ Result<acp::Set> RestartBook::keep(const RestartRecord& record) const {
     return acp::Set{own->second.key, std::move(*value), own->second.version};
   if (!free_.empty()) return acp::Set{free_.front().key, std::move(*value), free_.front().version};
   if (used_ >= guests_max)
-    return Failure(Errc::out_of_budget, std::to_string(guests_max) +
-                                            " guests of the cluster are protected, and no more " +
-                                            "can be; 'dwcp protect VM --off' makes room");
+    return Failure(Errc::out_of_budget, std::to_string(guests_max) + " guests are protected, which is the limit; " +
+                                            "unprotect one with 'dwcp protect VM --off'");
   return acp::Set{key_of_place(used_), std::move(*value), Version(0)};
 }
 

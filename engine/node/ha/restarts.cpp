@@ -89,9 +89,9 @@ Task<void> Restarts::protect(VmId vm) {
   FailoverContext& ha = parts_->ha;
   const migration::GuestInfo info = co_await ha.guests.hypervisor().find(vm);
   if (info.state == migration::GuestState::absent)
-    throw Error(Errc::refused, "guest '" + vm.text + "' is off; one that runs can be protected");
+    throw Error(Errc::refused, "guest '" + vm.text + "' is off; only a running guest can be protected");
   if (ha.here.is_moving(vm))
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is being moved; protect it when it has arrived");
+    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is being migrated; protect it afterwards");
   co_await ha.guests.survey();  // the hypervisor notes that the guest has run
   RestartRecord record = co_await ha.guests.describe(vm, ByteVector());
   const std::string id = record.guest;
@@ -160,11 +160,11 @@ std::string Restarts::Waiting::text() const {
   std::string all;
   const auto add = [&all](const std::string& more) { all += (all.empty() ? "" : "; ") + more; };
   for (const Refusal& refusal : refusals) add(refusal.host.text + " could not start it: " + refusal.reason);
-  if (!next.text.empty()) add(next.text + " is to start it");
+  if (!next.text.empty()) add(next.text + " will start it");
   if (!why.empty()) add(why);
   if (next.text.empty() && !refusals.empty())
-    add("when that is mended, 'dwcp protect " + name + "' has all hosts try again");
-  return all.empty() ? "it starts as soon as a host has room for it" : all;
+    add("fix the cause, then run 'dwcp protect " + name + "' to retry on all hosts");
+  return all.empty() ? "it starts as soon as a host has capacity" : all;
 }
 
 Task<void> Restarts::give_up_taken() {

@@ -86,8 +86,8 @@ std::optional<Index> FleetView::row(const std::string& uuid) const {
 std::string why_it_stays(const ClusterGuest& guest) {
   if (guest.state == Running::off) return "it is shut off; its definition and its disks stay here";
   if (guest.state == Running::paused)
-    return guest.note.empty() ? "it is paused; only a running one is moved" : guest.note;
-  return guest.migration.empty() ? "" : "it is being moved already, by " + guest.migration;
+    return guest.note.empty() ? "it is paused; only a running guest can be migrated" : guest.note;
+  return guest.migration.empty() ? "" : "it is already being migrated, by " + guest.migration;
 }
 
 FleetView fleet_view(const ClusterState& cluster, const GuestRules& rules, const std::vector<std::string>& without) {
@@ -99,7 +99,7 @@ FleetView fleet_view(const ClusterState& cluster, const GuestRules& rules, const
   }
   for (const std::string& host : without)
     if (const auto found = hosts.find(host); found != hosts.end())
-      view.fleet.hosts[found->second].objection = "did not take it";
+      view.fleet.hosts[found->second].objection = "rejected it";
   for (const ClusterPath& path : *cluster.paths)
     if (const auto from = hosts.find(path.from), to = hosts.find(path.to); from != hosts.end() && to != hosts.end())
       view.fleet.paths.push_back({from->second, to->second, path.rate, path.rate_is_least});

@@ -76,11 +76,11 @@ std::vector<std::string> hosts_in_rack(const ClusterState& cluster, const std::s
     if (rack == place.rack || rack == whole) found[whole].push_back(host.name);
   }
   if (found.empty())
-    throw Error(Errc::not_found, "no host says that it stands in a rack '" + rack + "'; 'place: {rack: " + rack +
-                                     "}' in the configuration of those that do would be right");
+    throw Error(Errc::not_found, "no host is in rack '" + rack + "'; set 'place: {rack: " + rack +
+                                     "}' in the configuration of its hosts");
   if (found.size() > 1)
-    throw Error(Errc::bad_value, "several sites have a rack '" + rack + "'; '" + found.begin()->first + "' or '" +
-                                     std::next(found.begin())->first + "' would be right");
+    throw Error(Errc::bad_value, "several sites have a rack '" + rack + "'; expected '" + found.begin()->first +
+                                     "' or '" + std::next(found.begin())->first + "'");
   return found.begin()->second;
 }
 
@@ -89,8 +89,8 @@ std::vector<std::string> hosts_in_site(const ClusterState& cluster, const std::s
   for (const ClusterHost& host : *cluster.hosts)
     if (!site.empty() && host.figures && host.figures->place.site == site) hosts.push_back(host.name);
   if (hosts.empty())
-    throw Error(Errc::not_found, "no host says that it stands in a site '" + site + "'; 'place: {site: " + site +
-                                     "}' in the configuration of those that do would be right");
+    throw Error(Errc::not_found, "no host is in site '" + site + "'; set 'place: {site: " + site +
+                                     "}' in the configuration of its hosts");
   return hosts;
 }
 
@@ -219,7 +219,7 @@ void adopt_moving(Plan& plan, const ClusterState& cluster) {
                       .to = its->to,
                       .memory = guest->memory,
                       .vcpus = guest->vcpus,
-                      .why = "it was on its way there",
+                      .why = "it was already migrating there",
                       .state = MoveState::running,
                       .migration = its->id});
     return true;

@@ -78,7 +78,7 @@ bool is_over(const PlannedMove& move) { return move.state != MoveState::planned 
 std::string who_is_late(const Plan& plan, Duration now) {
   for (const PlannedMove& move : plan.moves)
     if (!is_over(move) && move.over && now > move.over->most + late_by)
-      return move.guest + " was to be at " + move.to + " after " + spread(*move.over);
+      return move.guest + " was expected at " + move.to + " after " + spread(*move.over);
   return "";
 }
 

@@ -9,7 +9,7 @@ constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2;
 
 std::string key_of_plan(unsigned number) { return "plans/" + std::to_string(number); }
 
-Failure bad_plan(const std::string& why) { return {Errc::protocol_error, "what the registry keeps of a plan " + why}; }
+Failure bad_plan(const std::string& why) { return {Errc::protocol_error, "a plan record in the registry " + why}; }
 
 void put_options(FieldWriter& writer, const PlanOptions& options) {
   for (const auto* names : {&options.hosts, &options.to, &options.first}) {
@@ -60,14 +60,14 @@ Result<ByteVector> write(const KeptPlan& plan) {
   if (has_options) put_options(writer, plan.wish.options);
   if (writer.size() > acp::value_size_max)
     return Failure(Errc::bad_value, "plan '" + plan.id + "' has names of " + std::to_string(writer.size()) +
-                                        " bytes, and the registry keeps " + std::to_string(acp::value_size_max));
+                                        " bytes; the registry's limit is " + std::to_string(acp::value_size_max));
   return writer.take();
 }
 
 Result<KeptPlan> parse_plan(ByteSpan bytes) {
   FieldReader reader(bytes);
   const auto layout = reader.get<std::uint8_t>();
-  if (layout != plan_layout && layout != plan_layout_with_options) return bad_plan("is of a newer version");
+  if (layout != plan_layout && layout != plan_layout_with_options) return bad_plan("has a newer version");
   KeptPlan plan;
   const auto what = reader.get<std::uint8_t>();
   for (std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
@@ -111,7 +111,7 @@ Result<acp::Set> PlanBook::keep(const KeptPlan& plan) const {
   const KeptPlan* const own = find(plan.id);
   if (!own && free_.empty())
     return Failure(Errc::out_of_budget,
-                   std::to_string(plans_max) + " plans are being carried out, which is the most; one must end before");
+                   std::to_string(plans_max) + " plans are in progress, which is the limit; wait for one to end");
   const Place& place = own ? places_[static_cast<std::size_t>(own - plans_.data())] : free_.front();
   return acp::Set{place.key, std::move(*value), place.version};
 }

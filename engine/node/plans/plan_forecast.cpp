@@ -32,13 +32,13 @@ Task<Foretold> Plans::foretell_rest(std::string migration) {
   const auto found = std::ranges::find(*state->migrations, migration, &ClusterMigration::id);
   Foretold said;
   if (found == state->migrations->end()) {
-    said.unknown.push_back("its host says nothing of migration " + migration);
+    said.unknown.push_back("its host does not report migration " + migration);
   } else if (found->state == JobState::ended) {
     said.said.emplace();
   } else if (const std::optional<Duration> time = left_of(*found).time) {
     said.said.emplace().total_time = {*time / pace_changes_by, *time, *time * pace_changes_by};
   } else {
-    said.unknown.push_back(found->guest + " makes no headway at present");
+    said.unknown.push_back(found->guest + " is stalled");
   }
   co_return said;
 }
@@ -57,7 +57,7 @@ Task<Foretold> Plans::foretell_move(PlannedMove move, const PlanOptions& options
 
 Task<void> Plans::foretell(std::shared_ptr<Plan> plan, PlanOptions options) {
   Foretold silent;
-  silent.unknown.push_back("its host did not say it within " + to_string(patience_with_forecasts));
+  silent.unknown.push_back("its host did not respond within " + to_string(patience_with_forecasts));
   const auto said = std::make_shared<std::vector<Foretold>>(plan->moves.size(), silent);
   const auto beside = std::make_shared<const std::vector<unsigned>>(moves_beside(*plan, turns(options)));
   const auto next = std::make_shared<std::size_t>(0);
@@ -78,7 +78,7 @@ Task<void> Plans::foretell(std::shared_ptr<Plan> plan, PlanOptions options) {
     co_return;
   };
   try {
-    co_await platform::with_deadline(node_.platform(), patience_with_forecasts, "what its moves take",
+    co_await platform::with_deadline(node_.platform(), patience_with_forecasts, "forecasting the plan's migrations",
                                      platform::in_scope(node_.platform(), std::move(body)));
   } catch (const Error& error) {
     if (error.code() != make_error_code(Errc::timed_out)) throw;

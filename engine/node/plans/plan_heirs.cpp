@@ -72,7 +72,7 @@ void Plans::leave_to_heir(const std::string& id) {
     for (PlannedMove& move : its.moves)
       if (move.state == MoveState::planned) {
         move.state = MoveState::cancelled;
-        move.reason = "the plan is made anew, by whichever agent goes on with it";
+        move.reason = "the agent that resumes the plan will replan it";
       }
   });
   changed_.notify_all();

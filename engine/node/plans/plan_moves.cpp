@@ -51,8 +51,8 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
     if (next.to != move.to)
       change_move(*run, guest, [&](PlannedMove& its) {
         its.to = next.to;
-        its.why = next.why + "; " + move.to +
-                  (tried.empty() ? " has no place for it any more" : " did not take it: " + move.reason);
+        its.why =
+            next.why + "; " + move.to + (tried.empty() ? " can no longer accept it" : " rejected it: " + move.reason);
       });
     const Arrival arrival = co_await try_move(run, guest);
     if (arrival == Arrival::destination_busy)
@@ -165,7 +165,7 @@ Task<ClusterMigration> Plans::until_ended(RunPtr run, std::string guest) {
       ClusterMigration lost;
       lost.id = migration;
       lost.outcome = "undecided";
-      lost.reason = "host '" + host + "' says nothing of it any more; 'dwcp status' tells where the guest is";
+      lost.reason = "host '" + host + "' no longer reports the migration; 'dwcp status' shows where the guest is";
       co_return lost;
     }
     co_await changed_.wait_until(now + until_next_look);

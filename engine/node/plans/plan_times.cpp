@@ -74,12 +74,12 @@ void tell(PlannedMove& move, const Foretold& said, std::optional<Duration> left)
   move.doubt.clear();
   move.arrives.reset();
   if (!said.said) {
-    move.doubt = "not known: " + (said.unknown.empty() ? "nobody says it" : said.unknown.front());
+    move.doubt = "not known: " + (said.unknown.empty() ? "no forecast is available" : said.unknown.front());
     return;
   }
   if (said.said->ends == MigrationForecast::Ends::no) {
     move.arrives = Fits::no;
-    move.doubt = "it writes faster than the path carries" + help_for(move, said);
+    move.doubt = "its dirty rate exceeds the path's throughput" + help_for(move, said);
     return;
   }
   if (left && !move.over) return;  // it waits for one of which nothing is known
@@ -88,7 +88,7 @@ void tell(PlannedMove& move, const Foretold& said, std::optional<Duration> left)
     move.arrives = Fits::no;
   else
     move.arrives = is_sure && (!left || move.over->most <= *left) ? Fits::yes : Fits::perhaps;
-  if (!is_sure) move.doubt = "it may write faster than the path carries" + help_for(move, said);
+  if (!is_sure) move.doubt = "its dirty rate may exceed the path's throughput" + help_for(move, said);
 }
 
 std::string names_of(const Plan& plan, Fits arrives) {
@@ -105,20 +105,20 @@ std::string names_of(const Plan& plan, Fits arrives) {
 std::string sentence_of(const Plan& plan, const std::vector<Foretold>& said, std::optional<Duration> left) {
   if (plan.moves.empty()) return "";
   const std::string takes = plan.earlier.empty() ? "it takes " : "the rest takes ";
-  std::string text = plan.over ? takes + spread(*plan.over) : "when it is over is not known";
+  std::string text = plan.over ? takes + spread(*plan.over) : "the duration is not known";
   if (!plan.over)
     if (const auto one = std::ranges::find_if(said, [](const Foretold& its) { return !its.unknown.empty(); });
         one != said.end())
       text += ": " + one->unknown.front();
   const std::string late = names_of(plan, Fits::no), doubtful = names_of(plan, Fits::perhaps);
-  const char* const verb = left ? " make it" : " arrive";
+  const char* const verb = left ? " meet the deadline" : " arrive";
   if (left) {
-    text += "; it has " + to_string(*left);
+    text += "; the time limit is " + to_string(*left);
     if (plan.keeps) text += *plan.keeps == Fits::yes ? ", which is enough" : "";
   }
   if (!late.empty()) text += "; " + late + verb;
   if (!doubtful.empty()) text += "; " + doubtful + verb;
-  if (left && !plan.stay.empty()) text += "; " + std::to_string(plan.stay.size()) + " cannot go at all";
+  if (left && !plan.stay.empty()) text += "; " + std::to_string(plan.stay.size()) + " cannot be migrated";
   if (left && plan.over && plan.over->most > *left) text += "; --within " + typed(plan.over->most).text + " is enough";
   return text;
 }

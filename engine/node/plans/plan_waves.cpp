@@ -78,7 +78,7 @@ Task<std::string> Plans::why_again(RunPtr run) {
     const PlannedMove& move = plan->moves[index];
     if (!is_sooner_elsewhere(with_destinations(*state, wish.options.to), rules, move)) continue;
     run->turned.insert(guest);
-    if (reason.empty()) reason = move.guest + " is sooner elsewhere than at " + move.to;
+    if (reason.empty()) reason = move.guest + " would arrive sooner elsewhere than at " + move.to;
   }
   if (!run->turned.empty()) changed_.notify_all();
   co_return reason;
@@ -141,7 +141,7 @@ Task<void> Plans::plan_again(RunPtr run, std::string reason) {
       if (!is_over(move)) move.over.reset();
     its.over.reset();
     its.keeps.reset();
-    its.forecast = "it goes on as it was, and when it is over is not known: " + failure->detail;
+    its.forecast = "the plan continues unchanged, and its duration is not known: " + failure->detail;
   });
 }
 

@@ -102,7 +102,7 @@ PlanPtr Plans::add(Plan plan) {
 PlanPtr Plans::find(const std::string& id) const {
   const auto found = std::ranges::find_if(plans_, [&](const auto& entry) { return entry.second->id == id; });
   if (found == plans_.end())
-    throw Error(Errc::not_found, "there is no plan '" + id + "': it never was, or was forgotten for newer ones");
+    throw Error(Errc::not_found, "there is no plan '" + id + "': the ID is unknown or has expired");
   return found->second;
 }
 
@@ -125,7 +125,7 @@ Task<PlanPtr> Plans::begin(std::string id) {
   const PlanPtr plan = find(id);
   if (plan->state != PlanState::planned)
     throw Error(Errc::ownership_conflict,
-                "plan '" + id + "' is not to be begun: it is " + std::string(name_of(plan->state)));
+                "plan '" + id + "' cannot be started: it is " + std::string(name_of(plan->state)));
   busy_.insert(id);
   change(id, [this](Plan& its) {
     its.state = PlanState::running;
@@ -178,7 +178,8 @@ Task<void> Plans::close_hosts(std::vector<std::string> hosts, std::string asked_
 PlanPtr Plans::cancel(const std::string& id) {
   const PlanPtr plan = find(id);
   if (is_over(*plan))
-    throw Error(Errc::ownership_conflict, "plan '" + id + "' is over: it is " + std::string(name_of(plan->state)));
+    throw Error(Errc::ownership_conflict,
+                "plan '" + id + "' is no longer active: it is " + std::string(name_of(plan->state)));
   const PlanPtr cancelled = change(id, [](Plan& its) {
     its.state = PlanState::cancelled;
     for (PlannedMove& move : its.moves)

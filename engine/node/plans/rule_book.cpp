@@ -48,18 +48,18 @@ Task<void> RuleBook::set(unsigned id, std::string text) {
 Task<GuestRule> RuleBook::add(std::string text) {
   GuestRule rule{0, itp::parse_rule(text).rule.text};
   if (rule.text.size() > acp::value_size_max)
-    throw Error(Errc::bad_value, "the rule has " + std::to_string(rule.text.size()) + " bytes; at most " +
-                                     std::to_string(acp::value_size_max) + " would be right: names with * say more");
+    throw Error(Errc::bad_value, "the rule has " + std::to_string(rule.text.size()) + " bytes; expected at most " +
+                                     std::to_string(acp::value_size_max) + ": shorten it with * patterns");
   Registry& registry = node_.registry();
   co_await registry.refresh();
   for (unsigned id = 1; id <= rules_max; ++id) {
     const std::string there = text_at(registry.known(), id);
-    if (there == rule.text) throw Error(Errc::already_exists, "rule " + std::to_string(id) + " says that already");
+    if (there == rule.text) throw Error(Errc::already_exists, "rule " + std::to_string(id) + " is identical");
     if (there.empty() && rule.id == 0) rule.id = id;
   }
   if (rule.id == 0)
     throw Error(Errc::out_of_budget,
-                "there are " + std::to_string(rules_max) + " rules, which is the most; names with * need fewer");
+                "there are " + std::to_string(rules_max) + " rules, which is the limit; combine rules with * patterns");
   co_await set(rule.id, rule.text);
   co_return rule;
 }

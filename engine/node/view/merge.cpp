@@ -192,7 +192,8 @@ const ClusterGuest& find_guest(const ClusterState& state, const std::string& nam
   }
   if (!found) throw Error(Errc::not_found, "no host has a guest '" + name + "' that runs or is paused");
   if (count > 1)
-    throw Error(Errc::ownership_conflict, "several guests are named '" + name + "': on " + hosts + "; say its UUID");
+    throw Error(Errc::ownership_conflict,
+                "several guests are named '" + name + "': on " + hosts + "; specify the UUID");
   return *found;
 }
 

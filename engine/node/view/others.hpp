@@ -22,13 +22,13 @@ class Others {
   virtual Task<ClusterMigration> cancel(std::string host, std::string id, std::string asked_by) = 0;
   // What moving a guest of its own would take; `beside` as of Forecaster::forecast().
   virtual Task<Foretold> forecast(std::string host, Order order, unsigned beside) {
-    throw Error(Errc::refused, "host '" + host + "' cannot be asked from here what moving '" + order.vm.text +
-                                   "' takes, beside " + std::to_string(beside) + " others");
+    throw Error(Errc::refused, "host '" + host + "' cannot be queried from here for a forecast of '" + order.vm.text +
+                                   "' alongside " + std::to_string(beside) + " other migrations");
   }
   // Whether it takes guests from now on, through its agent's restarts.
   virtual Task<void> take_guests(std::string host, bool yes, std::string asked_by) {
-    throw Error(Errc::refused, "host '" + host + "' cannot be " + (yes ? "released" : "kept empty") + " from here" +
-                                   (asked_by.empty() ? "" : " by " + asked_by));
+    throw Error(Errc::refused, "host '" + host + "' cannot be " + (yes ? "released" : "put in maintenance mode") +
+                                   " from here" + (asked_by.empty() ? "" : " by " + asked_by));
   }
 };
 

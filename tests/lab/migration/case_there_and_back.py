@@ -55,7 +55,7 @@ def foretold(short):
             said = stage.agents[source].ask("migrate", stage.guest.name, "--to", stage.lab.other(source).name, "--copy-storage",
                                             "--dry-run", "--try-path", "--json")
             known = {one["what"]: one["says"] for one in said["made_of"]}
-            if said["ends"] != "yes" or "looked at" not in known["writes"] or "disks" not in known:
+            if said["ends"] != "yes" or ", measured" not in known["writes"] or "disks" not in known:
                 raise Failed(f"a guest that writes 20 MB/s, with a disk, over an idle path: {said}")
             came = stage.move("--copy-storage")
             source.path(stage.guest.disk.path).unlink(missing_ok=True)  # it is to come back whole

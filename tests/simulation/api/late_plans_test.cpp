@@ -86,13 +86,13 @@ TEST_F(LatePlans, GuestsGoElsewhereWhenAPathHasBecomeSlow) {
   EXPECT_LT(ended["took_s"], 60);
   ASSERT_GE(ended["earlier"].size(), 1u);
   const Json& first = ended["earlier"][0];
-  EXPECT_THAT(first["reason"], HasSubstr("vm-1 was to be at near after"));
+  EXPECT_THAT(first["reason"], HasSubstr("vm-1 was expected at near after"));
   EXPECT_GT(first["until_s"], planned["moves"][0]["over_s"]["most"]);
   EXPECT_EQ(first["forecast"], planned["forecast"]);
   EXPECT_EQ(first["moves"][0]["to"], "near");
   EXPECT_THAT(ended["forecast"], HasSubstr("the rest takes"));
   EXPECT_LE(ended["took_s"], ended["over_s"]["most"]) << "the new forecast holds";
-  EXPECT_THAT(ended["moves"].dump(), HasSubstr("the way to near would take longer"));
+  EXPECT_THAT(ended["moves"].dump(), HasSubstr("migrating to near would take longer"));
 }
 
 TEST_F(LatePlans, AGuestDoesNotWaitForAHostThatIsCutOff) {

@@ -82,7 +82,7 @@ TEST(SlowClients, ARequestThatTricklesInIsRefusedWhenItsTimeIsOver) {
   for (const Outcome& slow :
        {serve(request, 900ms), serve(many_fields, 10ms), serve(std::string(60000, ' '), 900ms, head)}) {
     EXPECT_THAT(slow.heard, StartsWith("HTTP/1.1 408 "));
-    EXPECT_THAT(slow.heard, HasSubstr("the request took longer than 10 s to come"));
+    EXPECT_THAT(slow.heard, HasSubstr("within 10 s"));
     EXPECT_GE(slow.answered, Server::request_max);
     EXPECT_LT(slow.answered, Server::request_max + 100ms);
     EXPECT_LT(slow.closed, Server::request_max + 2s);

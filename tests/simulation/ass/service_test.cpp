@@ -85,7 +85,7 @@ TEST(SoftState, NobodyElseIsTaken) {
   EXPECT_EQ(town.service(0).members().size(), 2u);
   EXPECT_EQ(town.service(1).members().size(), 2u);
   for (const unsigned i : {2u, 3u, 4u}) EXPECT_EQ(town.service(i).members().size(), 1u) << i;
-  EXPECT_THAT(town.records, Contains(HasSubstr("dwcp://test/admin/host-2 is no host's")));
+  EXPECT_THAT(town.records, Contains(HasSubstr("dwcp://test/admin/host-2 is not a host identity")));
 }
 
 TEST(SoftState, ANewCertificateNeedsNoRestart) {

@@ -103,7 +103,7 @@ TEST(Council, WithoutAQuorumNothingIsDecidedAndAllGoesOnAfterwards) {
   });
   parties.until([&] { return !failure.empty(); }, 15s);
   EXPECT_EQ(failure,
-            "what is decided is not known after 10 s: 2 of 4 hosts that vote are reached from here, and 3 decide");
+            "the registry's current state is not known after 10 s: 2 of 4 voters are reachable, and a quorum needs 3");
   parties.mend(2);
   parties.mend(3);
   EXPECT_EQ(parties.say(3, ours(3, "first")).ruling, Ruling::owned);
@@ -126,7 +126,7 @@ TEST(Council, AHostSpeaksForItselfOnly) {
   for (unsigned i = 0; i < 5; ++i)
     EXPECT_EQ(parties.say(i, ours(i, "guest-" + std::to_string(i))).owner, NodeId(Parties::name(i)));
   EXPECT_EQ(parties.objection_to(4, ours(0, "guest-0", 7)),
-            "host 'host-4' orders what another host has to: among parties each host speaks for itself");
+            "host 'host-4' cannot send a command on behalf of another host in a cluster with trust domains");
 }
 
 // Else one of them could have another one's guests taken over.
@@ -135,7 +135,7 @@ TEST(Council, NoPartyAloneHasAHostTakenForDead) {
   parties.start_all();
   const Order dead = Bury{NodeId("host-2")};
   const std::string objection =
-      "host 'host-2' is confirmed dead when 2 hosts that vote say so, and not all have: say it on another one, too";
+      "host 'host-2' is confirmed dead only after 2 voters report it; repeat the command on another voter";
   EXPECT_EQ(parties.objection_to(0, dead), objection);
   EXPECT_EQ(parties.objection_to(0, dead), objection);  // again, and still alone
   EXPECT_EQ(parties.objection_to(4, dead), objection);  // it has no vote
@@ -163,7 +163,7 @@ TEST(Council, WhoContradictsItselfGetsNoGuestsForADay) {
   liar.set(0, {});
   parties.run(3s);
   EXPECT_THAT(parties.council(4).status().trouble,
-              HasSubstr("host 'host-3' signed what contradicts itself, and gets no guests until "));
+              HasSubstr("host 'host-3' signed conflicting messages, and is quarantined (gets no guests) until "));
   EXPECT_EQ(parties.objection_to(0, move), parties.council(0).status().trouble);
   for (sim::Machine* machine : parties.machines) machine->clock().set_date_offset(25h);
   EXPECT_EQ(parties.council(4).status().trouble, "");
@@ -179,9 +179,10 @@ TEST(Council, WhoSaysFalseThingsOfItsPathsGetsNoGuestsForADay) {
   parties.run(Distances::stretch * Distances::lasting);
   EXPECT_EQ(parties.council(1).status().trouble, "");
   for (unsigned i = 0; i < 10 && parties.council(1).status().trouble.empty(); ++i) parties.run(Distances::stretch);
-  EXPECT_THAT(parties.council(1).status().trouble,
-              testing::StartsWith(
-                  "host 'host-4' says that it is nearer to others than they measure, and gets no guests until "));
+  EXPECT_THAT(
+      parties.council(1).status().trouble,
+      testing::StartsWith(
+          "host 'host-4' reports lower latencies than its peers measure, and is quarantined (gets no guests) until "));
   const Order move = Intend{"guest", NodeId("host-0"), NodeId("host-4"), Epoch(100)};
   EXPECT_EQ(parties.objection_to(0, move), parties.council(0).status().trouble);
   EXPECT_EQ(parties.council(0).known().settings_from(caught_prefix).size(), 1u);
@@ -208,7 +209,7 @@ TEST(Council, NoPartyAloneHasAHostsWordRefuted) {
   EXPECT_EQ(find(3, "nobody"), Ruling::no_part);
   EXPECT_EQ(parties.council(0).status().trouble, "");
   EXPECT_EQ(find(0, "host-1"), Ruling::done);
-  EXPECT_THAT(parties.council(0).status().trouble, HasSubstr("host 'host-1' says that it is nearer"));
+  EXPECT_THAT(parties.council(0).status().trouble, HasSubstr("host 'host-1' reports lower latencies"));
 }
 
 // Clocks run wrong, paths change, hosts and links go and come back.
@@ -253,7 +254,7 @@ TEST(Council, DoesNotBeginWhileAHostDecidesOtherwise) {
   for (const unsigned i : {0u, 1u, 2u}) {
     EXPECT_EQ(parties.council(i).status().part, Part::asks) << i;
     EXPECT_EQ(parties.council(i).status().trouble,
-              "'host-3' still decide as hosts of one party; all hosts are to name the same domains");
+              "'host-3' still use Raft; registry.domains must be the same on all hosts");
   }
   parties.crash(3);
   parties.until([&] { return parties.council(0).status().part == Part::votes; }, 30s);
@@ -275,10 +276,10 @@ TEST(Council, SaysWhoIsConfiguredWrongly) {
   parties.say(0, ours(0, "first"));
   parties.run(3s);
   EXPECT_EQ(parties.council(3).status().trouble,
-            "host 'host-3' has no vote: it has no key; 'dwcp cluster key' makes one");
+            "host 'host-3' has no vote: it has no key; create one with 'dwcp cluster key'");
   EXPECT_EQ(parties.council(3).status().part, Part::asks);
   EXPECT_EQ(parties.council(3).known().guests().size(), 1u);
-  EXPECT_THAT(parties.council(4).status().trouble, HasSubstr("count on other voters than this host"));
+  EXPECT_THAT(parties.council(4).status().trouble, HasSubstr("different voters than this host"));
   EXPECT_TRUE(parties.council(4).status().no_majority_since);
 }
 

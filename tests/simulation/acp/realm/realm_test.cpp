@@ -83,9 +83,9 @@ TEST(Realm, HostsThatAreNewTakePart) {
   realms.configure(0, four);
   realms.run(5s);
   EXPECT_EQ(realms.realm(0).status().passes_on,
-            "the registry goes on with the parties that registry.domains names when 3 of 4 hosts that vote are "
-            "configured so; 'host-1', 'host-2', 'host-3' are not yet");
-  EXPECT_EQ(realms.realm(1).status().passes_on, "'host-0' wants others to decide (registry.domains)");
+            "the registry switches to the trust domains in registry.domains when 3 of 4 voters have that "
+            "configuration; 'host-1', 'host-2', 'host-3' are still missing");
+  EXPECT_EQ(realms.realm(1).status().passes_on, "'host-0' wants different voters (registry.domains)");
   realms.configure(3, four);  // with the others' registry, not with one of its own
   realms.run(5s);
   all_agree(realms, "raft");
@@ -136,8 +136,9 @@ TEST(Realm, TakesNoOtherClustersRegistryForItsOwn) {
   realms.say(4, Claim{"its own", NodeId("host-4"), Epoch(1)});
   realms.run(10s);
   EXPECT_EQ(realms.realm(4).status().protocol, "raft");
-  EXPECT_THAT(realms.realm(4).status().trouble,
-              ::testing::EndsWith("' takes part in another registry than this one; one of them leaves its own"));
+  EXPECT_THAT(
+      realms.realm(4).status().trouble,
+      ::testing::EndsWith("' belongs to another registry than this host; one of the two must leave its registry"));
   EXPECT_TRUE(realms.realm(4).known().guest("its own"));
   EXPECT_FALSE(realms.realm(0).known().guest("its own"));
 }

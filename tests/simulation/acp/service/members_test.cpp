@@ -143,7 +143,7 @@ TEST(Members, ADamagedLogIsNamedWithTheRemedyAndTheOthersGoOn) {
   hosts.programs[1]->disk().corrupt("acp/snapshot", 30);
   hosts.boot(1);
   hosts.run(8s);
-  EXPECT_THAT(hosts.service(1).status().trouble, HasSubstr("'acp/snapshot' is damaged; remove the folder 'acp'"));
+  EXPECT_THAT(hosts.service(1).status().trouble, HasSubstr("'acp/snapshot' is damaged; remove the directory 'acp'"));
   hosts.say(0, claim_of(0, "mail"));
   forget(hosts, 1);
   hosts.until([&] { return hosts.voters() == 3; }, 60s);

@@ -99,7 +99,7 @@ TEST_F(Joining, LetsNobodyLookOrTakeAName) {
       [&] {
         ask(invitation, "POST", "/v1/join", {{"node", "host-c"}, {"request", "none"}});
       },
-      ThrowsMessage<Error>(HasSubstr("no signing request")));
+      ThrowsMessage<Error>(HasSubstr("PEM signing request")));
   EXPECT_TRUE(invitations_.find(invitation.id, today())) << "what failed does not use it up";
 }
 

@@ -82,8 +82,8 @@ TEST_F(ControlSocket, OutlivesNonsense) {
   {
     const auto client = connect();
     client->send("get / http/1.1\r\n\xff\xfe\n{\"dwcp\":1,\"do\":\"status\"}\n");
-    EXPECT_THAT(client->line(), HasSubstr("no JSON object"));
-    EXPECT_THAT(client->line(), HasSubstr("no JSON object"));
+    EXPECT_THAT(client->line(), HasSubstr("invalid JSON object"));
+    EXPECT_THAT(client->line(), HasSubstr("invalid JSON object"));
     EXPECT_TRUE(Json::parse(client->line())["ok"]);
   }
   {

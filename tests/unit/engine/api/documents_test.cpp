@@ -120,7 +120,7 @@ TEST(MigrationOrder, TakesWhatItsSchemaSaysAndNothingElse) {
   ASSERT_FALSE(refused);
   std::string known;
   for (const std::string& key : keys_in_schema("MigrationOrder")) known += (known.empty() ? "" : ", ") + key;
-  EXPECT_THAT(refused.error().detail, HasSubstr("unknown field \"follow\"; known here: " + known));
+  EXPECT_THAT(refused.error().detail, HasSubstr("unknown field \"follow\"; expected one of: " + known));
   EXPECT_FALSE(node::parse_order("[]"));
   EXPECT_FALSE(node::parse_order("{\"to\":\"host-b\"}"));
 }

@@ -80,7 +80,7 @@ TEST_F(Protection, SaysWhyAGuestRunsNowhereAndHasAllHostsTryAgain) {
   const Heard again = ask("POST", "/v1/guests/web-1/protection");
   EXPECT_EQ(again.status, 200u);
   EXPECT_EQ(again.json()["state"], "off");
-  EXPECT_THAT(again.json()["note"].get<std::string>(), HasSubstr("'dwcp protect web-1' has all hosts try again"));
+  EXPECT_THAT(again.json()["note"].get<std::string>(), HasSubstr("'dwcp protect web-1' to retry"));
 }
 
 TEST_F(Protection, SaysWhyUntilAnotherHostHasStartedTheGuest) {
@@ -94,14 +94,14 @@ TEST_F(Protection, SaysWhyUntilAnotherHostHasStartedTheGuest) {
   const Json waiting = ask("GET", "/v1/registry").json()["waiting"];
   ASSERT_EQ(waiting.size(), 1u);
   EXPECT_EQ(waiting[0]["next"], "c");
-  EXPECT_EQ(waiting[0]["text"], "b could not start it: there is no bridge 'br20'; c is to start it");
+  EXPECT_EQ(waiting[0]["text"], "b could not start it: there is no bridge 'br20'; c will start it");
 }
 
 TEST_F(Protection, NeedsARegistry) {
   start();
   const Heard refused = ask("POST", "/v1/guests/web-1/protection");
   EXPECT_GE(refused.status, 400u);
-  EXPECT_THAT(refused.json()["detail"].get<std::string>(), HasSubstr("takes no part in a registry"));
+  EXPECT_THAT(refused.json()["detail"].get<std::string>(), HasSubstr("has no registry"));
 }
 
 TEST_F(Protection, AHostThatComesBackEndsWhatAnotherHasStarted) {

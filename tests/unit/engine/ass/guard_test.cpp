@@ -65,9 +65,9 @@ TEST(Guard, SealsForOneReceiver) {
 
 TEST(Guard, AdmitsHostsOfItsClusterOnly) {
   Guard a = guard_of("host-a");
-  EXPECT_THAT(refusal(a, guard_of("host-b", 1, {.role = security::Role::mover})), HasSubstr("is no host's"));
-  EXPECT_THAT(refusal(a, guard_of("host-b", 1, {.role = security::Role::transfer})), HasSubstr("is no host's"));
-  EXPECT_THAT(refusal(a, guard_of("host-b", 1, {.cluster = "other"})), HasSubstr("of another cluster"));
+  EXPECT_THAT(refusal(a, guard_of("host-b", 1, {.role = security::Role::mover})), HasSubstr("not a host identity"));
+  EXPECT_THAT(refusal(a, guard_of("host-b", 1, {.role = security::Role::transfer})), HasSubstr("not a host identity"));
+  EXPECT_THAT(refusal(a, guard_of("host-b", 1, {.cluster = "other"})), HasSubstr("another cluster"));
   EXPECT_THAT(refusal(a, guard_of("host-b", 1, {.authority = 2})), HasSubstr("the certificate of"));
   EXPECT_EQ(refusal(a, guard_of("host-b", 1, {.role = security::Role::unsaid})), "");
   EXPECT_NE(refusal(a, guard_of("host-b", 1, {}, true)), "");  // a card that nobody vouches for

@@ -47,7 +47,7 @@ TEST(OwnRecord, IsWrittenOnceForAllThatIsNew) {
 TEST(OwnRecord, SaysWhatIsTooMuch) {
   OneHost host;
   EXPECT_EQ(host.refusal("host", section_size_max), "");
-  EXPECT_THAT(host.refusal("host", section_size_max + 1), HasSubstr("its size is 65537; at most 65536 is possible"));
+  EXPECT_THAT(host.refusal("host", section_size_max + 1), HasSubstr("its size is 65537; at most 65536"));
   EXPECT_THAT(host.refusal(std::string(33, 'x'), 1), HasSubstr("its name's length is 33; at most 32"));
   for (std::size_t i = 1; i < sections_max; ++i) EXPECT_EQ(host.refusal("section-" + std::to_string(i), 1), "");
   EXPECT_THAT(host.refusal("another", 1), HasSubstr("the number of sections is 9; at most 8"));

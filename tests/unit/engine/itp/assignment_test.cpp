@@ -126,7 +126,7 @@ TEST(Model, SaysWhatIsWrongWithIt) {
   EXPECT_NE(objection_to(model).find("the guests' tables differ in length"), std::string::npos);
   model = sound;
   model.capacity[0] = Amount{1} << 62;
-  EXPECT_EQ(objection_to(model), "costs could pass 4e18: use larger units for resources, or smaller weights");
+  EXPECT_EQ(objection_to(model), "costs could exceed 4e18: use larger units for resources, or smaller weights");
 }
 
 }  // namespace

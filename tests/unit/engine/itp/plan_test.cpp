@@ -56,7 +56,7 @@ TEST(FleetPlan, ASlowPortGetsWhatItCarriesWhileTheOthersGo) {
   fleet.hosts[1].port = gigabit / 3;
   const FleetPlan plan = empty(fleet, {0});
   EXPECT_EQ(way(plan), "1:0>1 1:1>2 1:2>2 1:3>2 ");
-  EXPECT_EQ(plan.moves[1].elsewhere, "the way to h1 would take longer");
+  EXPECT_EQ(plan.moves[1].elsewhere, "migrating to h1 would take longer");
 }
 
 TEST(FleetPlan, GuestsStayInTheirRackWhereItsUplinkIsInTheWay) {
@@ -138,7 +138,7 @@ TEST(FleetPlan, OthersMakeRoomFirst) {
                                         {guest_on(0, "large", GiB(8)), guest_on(1, "small", GiB(4))}),
                                {0});
   EXPECT_EQ(way(plan), "1:1>2 2:0>1 ");
-  EXPECT_THAT(plan.moves[0].why, HasSubstr("it makes room for others"));
+  EXPECT_THAT(plan.moves[0].why, HasSubstr("frees capacity"));
 }
 
 TEST(FleetPlan, SpreadsOverRacksAndSaysSo) {
@@ -159,7 +159,7 @@ TEST(FleetPlan, WhoBelongsTogetherGoesAtOnce) {
   const Fleet fleet = fleet_of({host_in("", GiB(0)), host_in("", GiB(7)), host_in("", GiB(8))},
                                {guest_on(0, "app"), guest_on(0, "cache")}, {together});
   EXPECT_EQ(way(place(fleet, 0)), "1:0>2 1:1>2 ");
-  EXPECT_THAT(place(fleet, 0).moves[1].why, HasSubstr("it goes with app"));
+  EXPECT_THAT(place(fleet, 0).moves[1].why, HasSubstr("together with app"));
 }
 
 TEST(FleetPlan, StaysOnItsSiteWhileThereIsRoom) {
@@ -182,7 +182,7 @@ TEST(FleetPlan, EvensOutByFewMovesAndMendsRules) {
   const Rule apart{.kind = Kind::apart, .guests = {0, 1}, .text = "apart a b"};
   const FleetPlan mended = rebalance(fleet_of(light, {guest_on(0, "a"), guest_on(0, "b")}, {apart}));
   ASSERT_EQ(way(mended), "1:0>2 ");
-  EXPECT_THAT(mended.moves[0].why, HasSubstr("'apart a b' is broken"));
+  EXPECT_THAT(mended.moves[0].why, HasSubstr("'apart a b' is violated"));
 }
 
 }  // namespace

@@ -34,8 +34,8 @@ TEST(Room, SpreadsGuestsOverHosts) {
                                     {guest("1", GiB(4)), guest("2", GiB(4)), guest("3", GiB(4)), guest("4", GiB(4))});
   ASSERT_EQ(choices.size(), 4u);
   EXPECT_EQ(choices[0].host + choices[1].host + choices[2].host + choices[3].host, "bcbc");
-  EXPECT_EQ(choices[0].why, "64 GiB of memory free, 0 vCPUs on 16 processors");
-  EXPECT_EQ(choices[2].why, "60 GiB of memory free, 1 vCPU on 16 processors");
+  EXPECT_EQ(choices[0].why, "64 GiB of memory free, 0 vCPUs on 16 CPUs");
+  EXPECT_EQ(choices[2].why, "60 GiB of memory free, 1 vCPU on 16 CPUs");
 }
 
 TEST(Room, TheLargestGuestChoosesFirst) {
@@ -50,14 +50,15 @@ TEST(Room, SaysWhatIsMissing) {
       choose_hosts({host("b", GiB(64), GiB(12), 8), {.name = "c", .objection = "stays empty"}, {.name = "d"}},
                    {guest("db", GiB(32)), guest("wide", GiB(1), 12), guest("web", GiB(1))});
   EXPECT_EQ(choices[0].host, "");
-  EXPECT_EQ(choices[0].why,
-            "no host has 32 GiB of memory free; b has most, 12 GiB (c stays empty, d does not say what room it has)");
+  EXPECT_EQ(
+      choices[0].why,
+      "no host has 32 GiB of memory free; b has the most, 12 GiB (c stays empty, d does not report its capacity)");
   EXPECT_EQ(choices[1].why,
-            "no host with room for its memory has 12 processors (c stays empty, d does not say what room it has)");
+            "no host with enough free memory has 12 CPUs (c stays empty, d does not report its capacity)");
   EXPECT_EQ(choices[2].host, "b");
-  EXPECT_EQ(choose_hosts({}, {guest("a", GiB(1))})[0].why, "this host knows no other");
+  EXPECT_EQ(choose_hosts({}, {guest("a", GiB(1))})[0].why, "no other host is known");
   EXPECT_EQ(choose_hosts({{.name = "c", .objection = "does not answer"}}, {guest("a", GiB(1))})[0].why,
-            "no host takes it: c does not answer");
+            "no host accepts it: c does not answer");
 }
 
 // In any world: nobody is promised memory that is not there, and nobody stays where one host has room for him alone.

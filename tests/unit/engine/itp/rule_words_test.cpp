@@ -34,8 +34,8 @@ TEST(RuleWords, ReadsWhatPeopleType) {
 
 TEST(RuleWords, SaysWhatWouldBeRight) {
   EXPECT_THAT(refusal(""), HasSubstr("'apart GUEST GUEST'"));
-  EXPECT_THAT(refusal("seperate a b"), HasSubstr("'seperate' is none"));
-  EXPECT_THAT(refusal("apart a"), HasSubstr("two guests, or a name with *"));
+  EXPECT_THAT(refusal("seperate a b"), HasSubstr("'seperate' is not a rule type"));
+  EXPECT_THAT(refusal("apart a"), HasSubstr("at least two guests"));
   EXPECT_THAT(refusal("spread a b"), HasSubstr("'over racks'"));
   EXPECT_THAT(refusal("spread a b over moons"), HasSubstr("'over racks'"));
   EXPECT_THAT(refusal("spread a b over racks at most 0"), HasSubstr("'at most 2'"));

@@ -63,7 +63,7 @@ TEST_F(Admission, too_little_time_is_named_with_the_time_that_would_do) {
   EXPECT_EQ(said.fits, Fits::no);
   ASSERT_FALSE(said.remedies.empty());
   EXPECT_THAT(options(said), testing::Contains(StartsWith("--timeout ")));
-  EXPECT_THAT(said.text, HasSubstr("it has 10 s, which is too little"));
+  EXPECT_THAT(said.text, HasSubstr("10 s, which is too short"));
   EXPECT_THAT(said.text, HasSubstr("--timeout "));
 
   // What was said would do does.
@@ -90,7 +90,7 @@ TEST_F(Admission, a_guest_that_writes_too_much_could_go_by_post_copy_or_stand_st
   EXPECT_EQ(said.fits, Fits::no);
   EXPECT_THAT(options(said), testing::Contains("--post-copy"));
   EXPECT_THAT(options(said), testing::Contains("--throttle-max 99"));
-  EXPECT_THAT(said.text, StartsWith("it does not come to an end: the guest writes faster than the path carries"));
+  EXPECT_THAT(said.text, StartsWith("it does not converge"));
   bool downtime = false;
   for (const Remedy& one : said.remedies) {
     if (!one.option.starts_with("--max-downtime ")) continue;

@@ -59,18 +59,18 @@ TEST(ControlRequest, LeavesOutWhatTheNodeDecides) {
 }
 
 TEST(ControlRequest, SaysWhatIsWrong) {
-  EXPECT_THAT(error_of(""), HasSubstr("no JSON object"));
+  EXPECT_THAT(error_of(""), HasSubstr("invalid JSON object"));
   EXPECT_THAT(error_of("{\"dwcp\":1"), HasSubstr("parse error at line 1, column"));
   EXPECT_THAT(error_of("[1]"), HasSubstr("one JSON object"));
-  EXPECT_THAT(error_of("{}"), HasSubstr("does not say \"dwcp\":1"));
-  EXPECT_THAT(error_of(R"({"dwcp":2,"do":"status"})"), HasSubstr("version 2; this agent speaks 1"));
-  EXPECT_THAT(error_of(R"({"dwcp":1})"), HasSubstr("'do' is missing; status, migrate, cancel or follow"));
-  EXPECT_THAT(error_of(R"({"dwcp":1,"do":"dance"})"), HasSubstr("'do' is \"dance\"; status, migrate"));
-  EXPECT_THAT(error_of(R"({"dwcp":1,"do":"cancel"})"), HasSubstr("'vm' is missing; a text"));
-  EXPECT_THAT(error_of(R"({"dwcp":1,"do":"cancel","vm":5})"), HasSubstr("'vm' is 5; a text"));
+  EXPECT_THAT(error_of("{}"), HasSubstr("lacks \"dwcp\":1"));
+  EXPECT_THAT(error_of(R"({"dwcp":2,"do":"status"})"), HasSubstr("version 2; this agent supports 1"));
+  EXPECT_THAT(error_of(R"({"dwcp":1})"), HasSubstr("'do' is missing; expected status, migrate, cancel or follow"));
+  EXPECT_THAT(error_of(R"({"dwcp":1,"do":"dance"})"), HasSubstr("'do' is \"dance\"; expected status, migrate"));
+  EXPECT_THAT(error_of(R"({"dwcp":1,"do":"cancel"})"), HasSubstr("'vm' is missing; expected a string"));
+  EXPECT_THAT(error_of(R"({"dwcp":1,"do":"cancel","vm":5})"), HasSubstr("'vm' is 5; expected a string"));
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"cancel","vm":""})"), HasSubstr("1 to 255 bytes"));
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"status","wm":"x"})"),
-              HasSubstr("unknown field \"wm\"; known here: dwcp, id, do, vm"));
+              HasSubstr("unknown field \"wm\"; expected one of: dwcp, id, do, vm"));
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","timeout_s":-1})"),
               HasSubstr("seconds from 0 to"));
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","timeout_s":"5"})"),
@@ -78,7 +78,7 @@ TEST(ControlRequest, SaysWhatIsWrong) {
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","on_timeout":"stop"})"),
               HasSubstr("cancel, pause or post-copy"));
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","throttle_max_percent":100})"),
-              HasSubstr("a whole number from 0 to 99"));
+              HasSubstr("an integer from 0 to 99"));
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","mode":"wan"})"),
               HasSubstr("auto, datacenter, hybrid or internet"));
   EXPECT_THAT(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","follow":1})"), HasSubstr("true or false"));

@@ -72,7 +72,7 @@ TEST(GuestRules, AMoveIsLookedAtAgainWhenItBegins) {
   EXPECT_NE(next_host(state, {{1, "apart db-*"}}, move, {}).to, "c");
   EXPECT_EQ(next_host(state, {{1, "spread db-* over racks"}, {2, "keep db-* in paris"}}, move, {}).to, "b");
   EXPECT_EQ(next_host(state, {}, move, {"c"}).to, "b");
-  EXPECT_THAT(next_host(state, {{1, "keep db-* in r2"}}, move, {"c"}).why, HasSubstr("c did not take it"));
+  EXPECT_THAT(next_host(state, {{1, "keep db-* in r2"}}, move, {"c"}).why, HasSubstr("c rejected it"));
 }
 
 }  // namespace

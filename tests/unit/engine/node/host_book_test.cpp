@@ -58,7 +58,7 @@ TEST(HostBook, ReadsNothingThatIsCut) {
   }
   HostRecord wordy = host_record("a");
   wordy.place.has.assign(200, std::string(100, 'x'));
-  EXPECT_THAT(write(wordy).error().detail, HasSubstr("fewer entries in 'place.has'"));
+  EXPECT_THAT(write(wordy).error().detail, HasSubstr("'place.has'"));
 }
 
 TEST(Refusals, AreKeptShorterWhereThereAreMany) {

@@ -23,7 +23,7 @@ TEST(JobBoard, HasOneJobUnderWayForEachVm) {
   const auto second = board.add(order("a"), {}, at(2));
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, make_error_code(Errc::ownership_conflict));
-  EXPECT_THAT(second.error().detail, HasSubstr("'a' waits its turn to 'host-b' already (job 1)"));
+  EXPECT_THAT(second.error().detail, HasSubstr("'a' is queued for migration to 'host-b' already (job 1)"));
   board.begin(first->id, at(3));
   EXPECT_EQ(board.running(), 1u);
   board.end(first->id, {}, at(4));

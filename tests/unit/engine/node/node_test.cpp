@@ -88,7 +88,7 @@ TEST_F(NodeTest, ACancelledGuestRunsOnHere) {
   EXPECT_EQ(job["report"]["outcome"], "cancelled") << job;
   EXPECT_EQ(a_.state(vm()), GuestState::running);
   EXPECT_EQ(b_.state(vm()), GuestState::absent);
-  EXPECT_THAT(error_of(other.ask({{"do", "cancel"}, {"vm", "web-1"}})), HasSubstr("no migration under way"));
+  EXPECT_THAT(error_of(other.ask({{"do", "cancel"}, {"vm", "web-1"}})), HasSubstr("no migration in progress"));
 }
 
 TEST_F(NodeTest, ASecondRequestForTheSameGuestIsRefused) {
@@ -125,7 +125,7 @@ TEST_F(NodeTest, WhatCannotBeginIsRefusedAtOnce) {
   EXPECT_THAT(error_of(client.ask(request)),
               HasSubstr("neither a peer of node 'host-a' nor ADDRESS:PORT; peers: host-b"));
   request["to"] = "host-a";
-  EXPECT_THAT(error_of(client.ask(request)), HasSubstr("this very node"));
+  EXPECT_THAT(error_of(client.ask(request)), HasSubstr("the source node"));
   EXPECT_THAT(error_of(client.ask({{"do", "status"}, {"vm", "nobody"}})), HasSubstr("VM 'nobody' is not on node"));
   EXPECT_THAT(error_of(client.ask({{"do", "follow"}, {"vm", "web-1"}})), HasSubstr("has no migration"));
   EXPECT_TRUE(client.status()["migrations"].empty());
@@ -170,7 +170,7 @@ TEST_F(NodeTest, MigrationsBeyondTheBoundWaitTheirTurn) {
   ASSERT_TRUE(second.ask({{"do", "cancel"}, {"vm", "web-2"}})["ok"]);
   const Json job = second.until_ended();
   EXPECT_EQ(job["report"]["outcome"], "cancelled") << job;
-  EXPECT_THAT(job["report"]["reason"], HasSubstr("it had not begun"));
+  EXPECT_THAT(job["report"]["reason"], HasSubstr("had not started"));
 }
 
 TEST_F(NodeTest, ThoseThatWaitedGoOn) {

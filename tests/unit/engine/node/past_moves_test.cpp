@@ -28,7 +28,7 @@ TEST(PastMoves, tell_of_the_guest_itself_before_those_of_its_kind) {
   const auto kind = past.of("web-1", "uuid of web-1").value();
   EXPECT_NEAR(kind.shrinks.first, 0.4, 1e-9) << "the mean of ratios";
   EXPECT_GE(kind.off, 4) << "as far as they are apart";
-  EXPECT_EQ(kind.says, "as 2 other guests named 'web-...' showed");
+  EXPECT_EQ(kind.says, "based on 2 other guests named 'web-...'");
 
   past.learn(move("web-1", 0.5));
   const auto own = past.of("web-1", "uuid of web-1").value();

@@ -43,7 +43,7 @@ TEST(Plan, SendsEachWhereRoomIsAndNamesThoseWhoStay) {
   EXPECT_THAT(plan.stay[0].reason, HasSubstr("a.1.7"));
   EXPECT_THAT(plan.stay[1].reason, HasSubstr("shut off"));
   EXPECT_THAT(plan.stay[2].reason, HasSubstr("paused"));
-  EXPECT_THAT(plan.stay[3].reason, HasSubstr("b has most, 20 GiB (c takes no guests, d does not answer)"));
+  EXPECT_THAT(plan.stay[3].reason, HasSubstr("b has the most, 20 GiB (c takes no guests, d does not answer)"));
   const Plan one = plan_placement(cluster, "u-web");
   ASSERT_EQ(one.moves.size(), 1u);
   EXPECT_EQ(one.moves[0].to, "b");
@@ -127,7 +127,7 @@ TEST_F(Emptying, MovesAllAndStaysEmptyUntilReleased) {
   for (const PlannedMove& move : done->moves) {
     EXPECT_EQ(move.state, MoveState::completed) << move.reason;
     EXPECT_EQ(move.to, "host-b");
-    EXPECT_THAT(move.why, HasSubstr("gone did not take it"));
+    EXPECT_THAT(move.why, HasSubstr("gone rejected it"));
     EXPECT_EQ(b_.state(VmId(move.guest)), migration::GuestState::running);
   }
   const auto hurried = a_.call<bool>([](Node& node) -> Task<bool> {

@@ -69,7 +69,7 @@ TEST(PlanTimes, WhoIsLateIsNamedWithWhatWouldHelp) {
   EXPECT_EQ(plan.moves[1].arrives, Fits::perhaps);
   EXPECT_EQ(plan.moves[2].arrives, Fits::no);
   EXPECT_EQ(plan.keeps, Fits::no);
-  EXPECT_THAT(plan.forecast, HasSubstr("three does not make it"));
+  EXPECT_THAT(plan.forecast, HasSubstr("three does not meet the deadline"));
   EXPECT_THAT(plan.forecast, HasSubstr("--within 240s"));
 
   tell_times(plan, {takes(10s), takes(10s), takes(100s)}, turns, 10min);

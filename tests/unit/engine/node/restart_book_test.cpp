@@ -77,7 +77,7 @@ TEST(RestartBook, OfTwoRecordsOfAGuestTheLaterEpochCounts) {
 TEST(RestartBook, RefusesWhatDoesNotFitWithItsSize) {
   RestartRecord record = record_of("uuid-1");
   record.packed.resize(acp::value_size_max);
-  EXPECT_THAT(write(record).error().detail, HasSubstr("takes 4096 bytes when it is compressed"));
+  EXPECT_THAT(write(record).error().detail, HasSubstr("takes 4096 bytes compressed"));
   const std::string huge(definition_max.value + 1, 'x');
   EXPECT_THAT(pack_definition(VmId("web"), huge).error().detail, HasSubstr("at most 256 KiB"));
 }

@@ -70,11 +70,11 @@ TEST(Authority, WhatIsNoneIsRefused) {
     const auto authority = Authority::load(own);
     return authority ? std::string() : authority.error().detail;
   };
-  EXPECT_THAT(reason({"", cluster.root.key}), HasSubstr("certificate is none in PEM"));
-  EXPECT_THAT(reason({cluster.root.certificate, "x"}), HasSubstr("key is none in PEM"));
-  EXPECT_THAT(reason({cluster.root.certificate, other.root.key}), HasSubstr("the key is not that of the certificate"));
+  EXPECT_THAT(reason({"", cluster.root.key}), HasSubstr("certificate is not valid PEM"));
+  EXPECT_THAT(reason({cluster.root.certificate, "x"}), HasSubstr("key is not valid PEM"));
+  EXPECT_THAT(reason({cluster.root.certificate, other.root.key}), HasSubstr("the key does not match the certificate"));
   const Pem node = cluster.pem("host-a");
-  EXPECT_THAT(reason({node.certificate, node.key}), HasSubstr("CN=host-a is no authority's"));
+  EXPECT_THAT(reason({node.certificate, node.key}), HasSubstr("CN=host-a is not a CA certificate"));
   EXPECT_TRUE(describe("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n").has_error());
 }
 

@@ -29,13 +29,14 @@ TEST(Credentials, AreRead) {
 TEST(Credentials, SayWhatIsWrongWithThem) {
   const Cluster cluster, other(2);
   const Pem good = cluster.pem("host-a");
-  EXPECT_THAT(reason({"", good.key, good.authorities}), HasSubstr("the certificate is none in PEM"));
-  EXPECT_THAT(reason({good.certificate, "", good.authorities}), HasSubstr("the key is none in PEM, or is encrypted"));
-  EXPECT_THAT(reason({good.certificate, good.key, "nonsense"}), HasSubstr("the authorities are no certificates"));
+  EXPECT_THAT(reason({"", good.key, good.authorities}), HasSubstr("the certificate is not valid PEM"));
+  EXPECT_THAT(reason({good.certificate, "", good.authorities}), HasSubstr("the key is not valid PEM, or is encrypted"));
+  EXPECT_THAT(reason({good.certificate, good.key, "nonsense"}), HasSubstr("CA certificates are not valid"));
   EXPECT_THAT(reason({good.certificate, cluster.pem("host-b").key, good.authorities}),
-              HasSubstr("the key (ED25519) is not that of the certificate of CN=host-a"));
-  EXPECT_THAT(reason({good.certificate, good.key, other.root.certificate}),
-              AllOf(HasSubstr("do not trust the certificate of CN=host-a"), HasSubstr("unable to get local issuer")));
+              HasSubstr("the key (ED25519) does not match the certificate of CN=host-a"));
+  EXPECT_THAT(
+      reason({good.certificate, good.key, other.root.certificate}),
+      AllOf(HasSubstr("no trusted CA verifies the certificate of CN=host-a"), HasSubstr("unable to get local issuer")));
   EXPECT_THAT(reason(good, today + 24h * 400), HasSubstr("certificate has expired"));
   EXPECT_THAT(reason(good, today - 24h * 10), HasSubstr("not yet valid"));
   EXPECT_THAT(reason({cluster.root.certificate, cluster.root.key, good.authorities}),

@@ -40,7 +40,7 @@ TEST(PeerName, WhatIsNoneIsRefused) {
     const auto name = parse_uri(uri);
     ASSERT_TRUE(name.has_error()) << uri;
     EXPECT_EQ(name.error().code, make_error_code(Errc::bad_value));
-    EXPECT_THAT(name.error().detail, HasSubstr("dwcp://CLUSTER/NODE would be right"));
+    EXPECT_THAT(name.error().detail, HasSubstr("dwcp://CLUSTER/NODE"));
   }
 }
 

@@ -40,7 +40,7 @@ TEST(Voucher, IsRefusedWithAReason) {
   EXPECT_THAT(reason(*ours, changed), HasSubstr("did not sign"));
   EXPECT_THAT(reason(*ours, ByteSpan(good).first(40)), HasSubstr("cannot be read"));
   const auto person = Credentials::load(cluster.pem("ann", this_year, "prod", Role::admin), today).value();
-  EXPECT_THAT(reason(*ours, vouch(*person, as_bytes("a key"))), HasSubstr("is no host's"));
+  EXPECT_THAT(reason(*ours, vouch(*person, as_bytes("a key"))), HasSubstr("not a host identity"));
 }
 
 TEST(AgentKey, SignsAndAgrees) {

@@ -185,7 +185,8 @@ TEST_F(Guests, LoseNoEpochsToHostsThatLie) {
   EXPECT_EQ(meant.ruling, Ruling::used);
   EXPECT_TRUE(is_as_before());
   EXPECT_EQ(explain(Intend{"web", NodeId("a"), NodeId("b"), Epoch(far)}, meant).detail,
-            "guest \"web\" has had epoch 4, and epoch 4611686018427387903 is beyond belief; a move needs the next one");
+            "guest \"web\" has reached epoch 4, and epoch 4611686018427387903 is implausibly high; a migration needs "
+            "the next epoch");
   desk(Protect{"web", true});
   desk(Bury{NodeId("a")});
   EXPECT_EQ(desk.take_over("web", "a", "b", far).ruling, Ruling::used);

@@ -114,7 +114,7 @@ TEST_F(VoterDiskTest, AnotherRegistrysVotesAreRefused) {
         } catch (const Error& error) {
           failure = error.detail();
         }
-        EXPECT_EQ(failure, "'council/log-000000000001' is of another registry");
+        EXPECT_EQ(failure, "'council/log-000000000001' belongs to another registry");
       },
       simplex::Digest{std::byte{1}});
 }

@@ -131,8 +131,9 @@ TEST(CouncilStanding, WhoseWordIsRefutedGetsNoGuestsForAWhile) {
   registry.apply(Revision(1), Caller(here, 1).command(Set{"caught/there", write(first), Version(0)}));
   EXPECT_EQ(standing_of(registry, there), first);
   EXPECT_EQ(why_no_guests(registry, there, when),
-            "host 'there' says that it is nearer to others than they measure, and gets no guests until 2026-12-23 "
-            "00:00 UTC: somebody else may have it; look at it");
+            "host 'there' reports lower latencies than its peers measure, and is quarantined (gets no guests) until "
+            "2026-12-23 "
+            "00:00 UTC: it may be compromised; inspect it");
   EXPECT_EQ(write(Standing{1, when, {}}).size(), 28u) << "of votes it is as it always was";
 }
 

@@ -26,25 +26,24 @@ std::string objection_to(const Domains& domains) {
 TEST(Electorate, NoPartyOutvotesTheOthers) {
   for (const char* fine : {"a b c d", "ab cd ef g", "abc def ghi j", "a b c d e f g", "abcd efgh ijkl m"})
     EXPECT_EQ(objection_to(domains_of(fine)), "") << fine;
-  EXPECT_EQ(
-      objection_to(domains_of("a b c")),
-      "3 domains are named, and it takes four to outvote one that lies: name more, each with a host that votes "
-      "('dwcp agent --witness' needs no guests); or name none, and Raft decides among hosts that trust one another");
-  EXPECT_EQ(objection_to(domains_of("a b c d e")), "5 hosts vote; 4, 7, 10 or 13 would be right");
+  EXPECT_EQ(objection_to(domains_of("a b c")),
+            "3 domains are configured, but tolerating a Byzantine domain needs four: add domains with a voter each "
+            "('dwcp agent --witness' needs no guests), or remove all to use Raft among mutually trusted hosts");
+  EXPECT_EQ(objection_to(domains_of("a b c d e")), "5 voters are configured; expected 4, 7, 10 or 13");
   EXPECT_EQ(objection_to(domains_of("abc d e f g")),
-            "domain 'party-1' has 3 of 7 votes, and could lie to all others: at most 2 would be right");
+            "domain 'party-1' has 3 of 7 votes, more than the protocol tolerates as faulty; expected at most 2");
 }
 
 TEST(Electorate, EachHostHasOneVoteAndOneKey) {
   Domains domains = domains_of("a b c d");
   domains["party-2"]["a"] = VoterKey{std::byte{9}};
-  EXPECT_EQ(objection_to(domains), "host 'a' votes for 'party-1' and for 'party-2'; each has one vote");
+  EXPECT_EQ(objection_to(domains), "host 'a' votes for 'party-1' and for 'party-2'; a host has only one vote");
   domains = domains_of("a b c d");
   domains["party-4"]["d"] = domains["party-1"]["a"];
   EXPECT_EQ(objection_to(domains),
-            "hosts 'a' and 'd' have the same key; 'dwcp cluster key' on each of them tells its own");
+            "hosts 'a' and 'd' have the same key; run 'dwcp cluster key' on each to print its own");
   domains["party-4"].clear();
-  EXPECT_EQ(objection_to(domains), "domain 'party-4' has no host that votes; name one, with its key");
+  EXPECT_EQ(objection_to(domains), "domain 'party-4' has no voter; list a host with its key");
 }
 
 TEST(Electorate, IsTheSameWhateverTheDomainsAreCalled) {

@@ -65,7 +65,7 @@ TEST_F(EtcdSecurity, CertificatesAreShownAndLookedAt) {
     EtcdConfig wrong_authority = config;
     wrong_authority.authorities = text_of(at / "other.crt");
     const std::string distrusted = co_await refusal(wrong_authority);
-    EXPECT_THAT(distrusted, AllOf(HasSubstr("not trusted"), HasSubstr("give the authority that made it")));
+    EXPECT_THAT(distrusted, AllOf(HasSubstr("not trusted"), HasSubstr("the CA that issued it")));
 
     EtcdConfig stranger = config;
     stranger.certificate = text_of(at / "other.crt");
@@ -133,7 +133,7 @@ TEST_F(EtcdSecurity, UsersAreNamedAndMayWriteWhereTheyAreLetTo) {
     for (const auto& [path, body] : set_up) co_await client.ask(path, body);
 
     const std::string nobody = co_await refusal(config);
-    EXPECT_THAT(nobody, AllOf(HasSubstr("not trusted"), HasSubstr("give a user")));
+    EXPECT_THAT(nobody, AllOf(HasSubstr("not trusted"), HasSubstr("user and password")));
     config.user = "dwcp";
     config.password = "wrong";
     const std::string wrong = co_await refusal(config);
@@ -158,8 +158,8 @@ TEST_F(EtcdSecurity, WhatCannotWorkIsSaidAtOnce) {
     return "";
   };
   EXPECT_THAT(objection({}), HasSubstr("no endpoints"));
-  EXPECT_THAT(objection({.endpoints = {"https://10.0.0.1"}}), HasSubstr("the authority of their certificates"));
-  EXPECT_THAT(objection({.endpoints = {"http://etcd-1"}}), HasSubstr("give the address"));
+  EXPECT_THAT(objection({.endpoints = {"https://10.0.0.1"}}), HasSubstr("no CA certificate"));
+  EXPECT_THAT(objection({.endpoints = {"http://etcd-1"}}), HasSubstr("use an IP address"));
   EXPECT_THAT(objection({.endpoints = {"http://10.0.0.1"}, .cluster = "a/b"}), HasSubstr("'a/b'"));
   EXPECT_THAT(objection({.endpoints = {"https://10.0.0.1"}, .authorities = "no PEM"}), HasSubstr("(PEM)"));
 }

@@ -44,7 +44,7 @@ TEST_F(EtcdTrouble, IsUnknownWithoutAMajorityAndCountsOnceAfterwards) {
       failure = Failure(error.code(), error.detail());
     }
     EXPECT_EQ(failure.code, Errc::unreachable);
-    EXPECT_THAT(failure.detail, HasSubstr("a majority of its members has to run"));
+    EXPECT_THAT(failure.detail, HasSubstr("a majority of its members"));
 
     servers.start(1);
     for (Answer answer; answer.version != Version(1);) {

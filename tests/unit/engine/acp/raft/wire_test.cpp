@@ -31,7 +31,7 @@ TEST(RaftWire, SaysWhatIsWrong) {
   ByteVector bytes = encode(Message{.kind = MessageKind::heartbeat, .from = MemberId(1), .to = MemberId(2)});
   bytes[0] = std::byte{9};
   EXPECT_EQ(decode(Slice::adopt(bytes)).error().message(),
-            "protocol error: of a member of the log: version 9, and only 1 is known: update this host");
+            "protocol error: invalid Raft message: version 9, expected 1: update this host");
 }
 
 }  // namespace

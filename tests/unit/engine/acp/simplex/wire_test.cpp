@@ -30,7 +30,7 @@ TEST(SimplexWire, SaysWhatIsWrong) {
   ByteVector bytes = encode(Message{.from = Voter(1), .to = Voter(2)});
   bytes[0] = std::byte{9};
   EXPECT_EQ(decode(Slice::adopt(bytes)).error().message(),
-            "protocol error: of a voter of the log: version 9, and only 1 is known: update this host");
+            "protocol error: invalid Simplex message: version 9, expected 1: update this host");
 }
 
 }  // namespace

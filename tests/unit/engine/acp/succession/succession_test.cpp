@@ -41,11 +41,11 @@ TEST(Successor, SaysWhoCannotDecide) {
   EXPECT_EQ(objection_to(Protocol::simplex, "abcd"), "");
   EXPECT_EQ(objection_to(Protocol::raft, "abc"), "");
   EXPECT_EQ(objection_to(Protocol::simplex, "abc"),
-            "voters that need not trust each other are four at least, and 3 are named: of three, one that lies could "
-            "decide; name more, or let Raft decide among hosts of one party");
+            "Byzantine fault tolerance needs at least four voters, but 3 are named: three cannot tolerate a faulty "
+            "one; add voters, or use Raft within one trust domain");
   EXPECT_EQ(objection_to(Protocol::simplex, "abcde"),
-            "voters that need not trust each other are 4, 7, 10 or 13, and 5 are named");
-  EXPECT_EQ(objection_to(Protocol::raft, "ab"), "with Raft 1, 3, 5 or 7 hosts vote, and 2 are named");
+            "Byzantine fault tolerance needs 4, 7, 10 or 13 voters, but 5 are named");
+  EXPECT_EQ(objection_to(Protocol::raft, "ab"), "Raft needs 1, 3, 5 or 7 voters, but 2 are named");
   EXPECT_EQ(objection_to(Protocol::simplex, "abca"), "voter \"a\" is named twice; each has one vote");
   EXPECT_EQ(objection_to(Protocol{7}, "abc"), "protocol 7 is not known; 1 is Raft, and 2 is Simplex");
 }
