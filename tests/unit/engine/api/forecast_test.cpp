@@ -47,8 +47,8 @@ TEST_F(ApiForecast, RefusesWhatNobodyCanMean) {
     return heard.json()["detail"].get<std::string>();
   };
   EXPECT_THAT(refusal("to=host-b&downtime=3"), HasSubstr("'downtime'"));
-  EXPECT_THAT(refusal("to=host-b&downtime_max_s=soon"), HasSubstr("'downtime_max_s' is \"soon\"; seconds"));
-  EXPECT_THAT(refusal("to=host-b&post_copy=7"), HasSubstr("'post_copy' is \"7\"; true or false"));
+  EXPECT_THAT(refusal("to=host-b&downtime_max_s=soon"), HasSubstr("'downtime_max_s' is \"soon\"; expected seconds"));
+  EXPECT_THAT(refusal("to=host-b&post_copy=7"), HasSubstr("'post_copy' is \"7\"; expected true or false"));
   EXPECT_THAT(refusal("to=mars"), HasSubstr("'mars'"));
   EXPECT_EQ(ask("GET", "/v1/guests/web-7/forecast?to=host-b").status, 404u);
 }
