@@ -12,14 +12,14 @@ constexpr std::string_view introduction = R"(# The agent's configuration file
 Generated from the tables of keys by `dwcp schema --agent --markdown`; do not edit. How to set two hosts up is in
 [agent.md](../agent.md).
 
-`dwcp agent --config FILE` reads a YAML file, which is checked whole before anything starts: unknown keys, values of a wrong
+`dwcp agent --config FILE` reads a YAML file, which is fully validated before anything starts: unknown keys, values of a wrong
 kind and bare numbers where a unit belongs are errors with file, line and column (exit status 2). `--check` does only that.
 
 - Sizes are written with B, KiB, MiB, GiB, TiB, kB, MB, GB, TB; rates with bit/s, kbit/s, Mbit/s, Gbit/s, Tbit/s, B/s, kB/s,
   MB/s, GB/s, KiB/s, MiB/s, GiB/s; durations with ns, us, ms, s, min, h.
 - `include:` names a file, or a list of them, relative to this one, such as one with the `peers` of all hosts. Mappings merge
-  key by key, what stands here wins, lists replace.
-- An environment variable sets a value above the file: `DWCP_NODE` is `node`, `DWCP_SESSION_STREAMS` is `session.streams`.
+  key by key, this file takes precedence, lists replace.
+- An environment variable overrides the file: `DWCP_NODE` is `node`, `DWCP_SESSION_STREAMS` is `session.streams`.
   Values are YAML: `DWCP_LISTEN="[10.0.0.1:4700]"`.
 - `dwcp schema --agent` prints the same as JSON Schema, for editors.
 

@@ -74,8 +74,8 @@ class Maker {
 
   void check_name(const std::string& pointer, const std::string& key, const std::string& name) {
     if (name.empty() || name.size() > node::name_size_max)
-      problem(pointer, key + ": a name of 1 to " + std::to_string(node::name_size_max) +
-                           " bytes would be right, got '" + name + "'");
+      problem(pointer,
+              key + ": expected a name of 1 to " + std::to_string(node::name_size_max) + " bytes, got '" + name + "'");
   }
 
   // A name service that hangs is waited for once: open hand-overs wait for the agent.
@@ -97,16 +97,16 @@ class Maker {
       const auto found = look_up(texts[i]);
       if (!found && later && found.error().code == Errc::not_found)
         warnings_.push_back(to_string(document_.position(pointer + "/" + std::to_string(i))) + ": " + key + ": " +
-                            found.error().detail + "; it is looked up again when a connection to it begins");
+                            found.error().detail + "; the lookup is retried on each connection");
       else if (!found)
         problem(pointer + "/" + std::to_string(i), key + ": " + found.error().detail);
       else
         all.insert(all.end(), found->begin(), found->end());
     }
-    if (texts.empty()) problem(pointer, key + ": at least one ADDRESS:PORT would be right, got an empty list");
+    if (texts.empty()) problem(pointer, key + ": expected at least one ADDRESS:PORT, got an empty list");
     if (all.size() > amst::Limits::endpoints_max)
-      problem(pointer, key + ": " + std::to_string(all.size()) + " addresses; at most " +
-                           std::to_string(amst::Limits::endpoints_max) + " would be right");
+      problem(pointer, key + ": " + std::to_string(all.size()) + " addresses; expected at most " +
+                           std::to_string(amst::Limits::endpoints_max));
     return all;
   }
 
@@ -119,7 +119,7 @@ class Maker {
 
   acp::EtcdConfig etcd_of(const EtcdSection& wanted, const std::string& cluster) {
     if (wanted.endpoints.empty())
-      problem("/registry/etcd", "registry.etcd.endpoints: empty; [\"https://HOST:2379\"] would be right");
+      problem("/registry/etcd", "registry.etcd.endpoints: empty; expected a list such as [\"https://HOST:2379\"]");
     acp::EtcdConfig etcd;
     etcd.endpoints = wanted.endpoints;
     etcd.cluster = cluster;
@@ -136,12 +136,12 @@ class Maker {
   // Who votes where hosts belong to several parties: trust says so, and nothing else.
   std::optional<acp::Electorate> parties_of(const RegistrySection& wanted) {
     const auto wrong = [this](const std::string& why) { problem("/registry/domains", "registry.domains: " + why); };
-    if (wanted.kind != RegistryKind::hosts) wrong("no host votes; 'kind: hosts' would be right");
+    if (wanted.kind != RegistryKind::hosts) wrong("requires voters; set 'kind: hosts'");
     if (!wanted.fence.program.empty())
       wrong(
-          "no single host's fence confirms for all parties that a host is dead; 'dwcp cluster lost' does, on hosts of "
-          "several of them; leave registry.fence out");
-    if (file_.security.plain_text) wrong("with plain_text nobody proves who he is; certificates would be right");
+          "one host's fence cannot confirm a dead host for all parties; remove registry.fence, and run 'dwcp cluster "
+          "lost' on hosts of several parties instead");
+    if (file_.security.plain_text) wrong("plain_text does not authenticate hosts; use certificates");
     acp::Domains domains;
     for (const auto& [domain, hosts] : wanted.domains) {
       auto& keys = domains[domain];
@@ -150,7 +150,7 @@ class Maker {
         if (!key)
           problem("/registry/domains/" + config::escape_step(domain) + "/" + config::escape_step(host),
                   "registry.domains: the key of '" + host + "' is '" + text +
-                      "'; 64 hexadecimal digits would be right, as 'dwcp cluster key' tells them on that host");
+                      "'; expected the 64 hexadecimal digits that 'dwcp cluster key' prints on that host");
         keys[host] = key.value_or(acp::VoterKey{});
       }
     }
@@ -170,9 +170,7 @@ class Maker {
     };
     if (wanted.groups.empty()) return;
     if (wanted.kind != RegistryKind::hosts || wanted.domains.size() < 2)
-      return wrong("",
-                   "hosts decide apart from others where several parties do; name these in registry.domains, or "
-                   "leave it out");
+      return wrong("", "requires several trust domains; list them in registry.domains, or remove registry.groups");
     for (const auto& [domain, hosts] : wanted.groups)
       if (!wanted.domains.contains(domain))
         wrong("/" + config::escape_step(domain), "registry.domains names no domain '" + domain + "'");
@@ -183,17 +181,15 @@ class Maker {
     const RegistrySection& wanted = file_.registry;
     if (wanted.voters % 2 == 0)
       problem("/registry/voters", "registry.voters: " + std::to_string(wanted.voters) +
-                                      " bear the loss of no more hosts than " + std::to_string(wanted.voters - 1) +
-                                      "; 1, 3, 5 or 7 would be right");
+                                      " voters tolerate no more failures than " + std::to_string(wanted.voters - 1) +
+                                      "; expected 1, 3, 5 or 7");
     if (wanted.witness && wanted.kind != RegistryKind::hosts)
-      problem("/registry/witness", "registry.witness: no host votes; 'kind: hosts' would be right");
+      problem("/registry/witness", "registry.witness: requires voters; set 'kind: hosts'");
     if (!wanted.etcd.endpoints.empty() && wanted.kind != RegistryKind::etcd)
-      problem("/registry/etcd", "registry.etcd: nobody asks it; 'kind: etcd' would be right");
+      problem("/registry/etcd", "registry.etcd: unused; set 'kind: etcd'");
     const bool has_fence = !wanted.fence.program.empty() || !wanted.fence.watchdog.empty();
     if (has_fence && wanted.kind == RegistryKind::none)
-      problem("/registry/fence",
-              "registry.fence: nothing is decided, and no host confirmed dead; 'kind: hosts' would "
-              "be right");
+      problem("/registry/fence", "registry.fence: fencing requires a registry; set 'kind: hosts'");
     form_groups(wanted);
     if (wanted.kind == RegistryKind::none) return;
     node.registry.emplace();
@@ -212,8 +208,8 @@ class Maker {
     else
       problem("/registry/fence", "registry.fence" + fence.error().detail);
     if (wanted.lease < lease_least)
-      problem("/registry/lease", "registry.lease: " + to_string(wanted.lease) + "; at least " + to_string(lease_least) +
-                                     " would be right: elections take seconds");
+      problem("/registry/lease", "registry.lease: " + to_string(wanted.lease) + "; expected at least " +
+                                     to_string(lease_least) + ", because elections take seconds");
     node.registry->lease = wanted.lease;
     if (wanted.fence.watchdog.empty()) return;
     if (auto device = system_.watchdog(wanted.fence))
@@ -226,7 +222,7 @@ class Maker {
   void stand(node::NodeConfig& node) {
     const auto check = [this](const std::string& key, const std::string& word) {
       if (word.find_first_of(" \t\r\n*/") != std::string::npos || word.size() > node::name_size_max)
-        problem("/place/" + key, "place." + key + ": '" + word + "'; one word without '*' and '/' would be right");
+        problem("/place/" + key, "place." + key + ": '" + word + "'; expected one word without '*' or '/'");
     };
     check("site", file_.place.site);
     check("rack", file_.place.rack);
@@ -234,9 +230,8 @@ class Maker {
     node.place = {file_.place.site, file_.place.rack, file_.place.has};
     for (const auto& [key, rate] : {std::pair("port", file_.place.port), std::pair("uplink", file_.place.uplink)})
       if (rate == BitRate(0))
-        problem(
-            std::string("/place/") + key,
-            std::string("place.") + key + ": a line that carries nothing; its rate, such as 10Gbit/s, would be right");
+        problem(std::string("/place/") + key,
+                std::string("place.") + key + ": the rate is zero; expected a rate such as 10Gbit/s");
     node.wires = {file_.place.port, file_.place.uplink};
   }
 
@@ -259,7 +254,7 @@ class Maker {
     for (const auto& [name, mode] : file_.peer_modes) {
       if (!file_.peers.contains(name))
         problem("/peer_modes/" + config::escape_step(name),
-                "peer_modes." + name + ": there is no peer '" + name + "'; a name of peers would be right");
+                "peer_modes." + name + ": there is no peer '" + name + "'; expected a name listed in peers");
       wanted.by_peer[NodeId(name)] = insisted(mode);
     }
     return wanted;
@@ -284,7 +279,7 @@ class Maker {
     const SecuritySection& wanted = file_.security;
     if (wanted.plain_text) {
       if (!wanted.key_agreement.empty())
-        problem("/security/key_agreement", "security.key_agreement: there is none with plain_text");
+        problem("/security/key_agreement", "security.key_agreement: cannot be used with plain_text");
       return;
     }
     migration::AgentConfig& agent = out.node.agent;
@@ -307,7 +302,7 @@ class Maker {
     const bool named_only = wanted.named_peers_only;
     if (wanted.plain_text && (named_only || wanted.offers_from))
       problem("/security", std::string("security.") + (named_only ? "named_peers_only" : "offers_from") +
-                               ": with plain_text nobody proves a name; certificates would be right");
+                               ": plain_text does not authenticate hosts; use certificates");
     node.named_peers_only = named_only;
     std::set<NodeId> from;
     for (const auto& [name, addresses] : file_.peers)
@@ -315,9 +310,9 @@ class Maker {
     for (const std::string& name : wanted.offers_from.value_or(std::vector<std::string>())) {
       check_name("/security/offers_from", "security.offers_from", name);
       if (named_only && !file_.peers.contains(name))
-        problem("/security/offers_from", "security.offers_from: '" + name +
-                                             "' is none of peers, and named_peers_only takes guests from those only; "
-                                             "name it there, or leave it out here");
+        problem("/security/offers_from",
+                "security.offers_from: '" + name +
+                    "' is not in peers, which named_peers_only requires; add it to peers, or remove it here");
       from.insert(NodeId(name));
     }
     if (named_only || wanted.offers_from) node.agent.offers_from = std::move(from);
@@ -351,12 +346,12 @@ std::string describe(const Settings& s) {
   std::string text = "node     " + s.node.agent.node.text + ", cluster " + s.node.agent.cluster + "\n";
   text += "listen   " + joined(s.node.agent.listen) + "\n";
   for (const auto& [name, endpoints] : s.node.peers)
-    text += "peer     " + name + (endpoints.empty() ? ", not found now" : " at " + joined(endpoints)) + "\n";
+    text += "peer     " + name + (endpoints.empty() ? ", currently unresolved" : " at " + joined(endpoints)) + "\n";
   if (const auto& store = s.node.agent.credentials)
-    text += "proves   " + security::to_uri(store->current()->name()) + " by " +
+    text += "identity " + security::to_uri(store->current()->name()) + " from " +
             s.credential_files->certificate.string() + "\n";
   else
-    text += "proves   nothing: plain text\n";
+    text += "identity none: plain text\n";
   if (const auto& from = s.node.agent.offers_from) {
     std::string names;
     for (const NodeId& node : *from) names += (names.empty() ? "" : ", ") + node.text;
@@ -364,14 +359,14 @@ std::string describe(const Settings& s) {
             (s.node.named_peers_only ? "; to peers only" : "") + "\n";
   }
   if (const auto& registry = s.node.registry; registry && registry->fence) {
-    text += "fence    without a majority for " + to_string(registry->lease) +
-            " protected guests end here, and nothing else\n";
+    text += "fence    after losing quorum for " + to_string(registry->lease) +
+            ", this host powers off only its protected guests\n";
     if (registry->fence->switch_off)
-      text += "fence    " + registry->fence->program + " switches hosts off that are lost for " +
+      text += "fence    " + registry->fence->program + " powers off hosts that are unreachable for " +
               to_string(registry->fence->after) + "\n";
     if (const auto& watchdog = registry->watchdog)
-      text += "fence    the watchdog starts this host anew " + to_string(watchdog->counts) +
-              " later if they cannot be ended, or if this agent is killed and not back by then\n";
+      text += "fence    the watchdog resets this host " + to_string(watchdog->counts) +
+              " later if the guests cannot be powered off, or if this agent is killed and not restarted by then\n";
   }
   text += "state    " + s.state.string() + "\ncontrol  " + s.socket.string() + "\n";
   return text;

@@ -50,7 +50,7 @@ std::string explain_usage(const CLI::App* app, const CLI::Error& error) {
 
 int main(int argc, char** argv) {
   const reports::FilteredOutput output(std::cout, STDOUT_FILENO), diagnostics(std::cerr, STDERR_FILENO);
-  CLI::App app("Moves running virtual machines: in a simulated world, and between real hosts.", "dwcp");
+  CLI::App app("Live migration of virtual machines, in simulation and between real hosts.", "dwcp");
   app.set_version_flag("--version", "dwcp " + build_description());
   app.require_subcommand(0, 1);
   app.failure_message(explain_usage);

@@ -9,7 +9,7 @@ namespace dwcp::config {
 
 Result<Fraction> parse_fraction(std::string_view text) {
   const auto bad = [&](Errc code, const char* why) {
-    return Failure(code, "share '" + std::string(text) + "' " + why);
+    return Failure(code, "percentage '" + std::string(text) + "' " + why);
   };
   if (!text.ends_with('%')) return bad(Errc::bad_unit, "has no unit; write it in %");
   std::string_view number = text.substr(0, text.size() - 1);
@@ -17,7 +17,7 @@ Result<Fraction> parse_fraction(std::string_view text) {
   double percent = 0;
   const auto [rest, error] = std::from_chars(number.data(), number.data() + number.size(), percent);
   if (error != std::errc() || rest != number.data() + number.size())
-    return bad(Errc::bad_value, "is not a number of %");
+    return bad(Errc::bad_value, "is not a number followed by %");
   if (!(percent >= 0 && percent <= 100)) return bad(Errc::bad_value, "is not between 0% and 100%");
   return Fraction{percent / 100};
 }
@@ -77,8 +77,9 @@ std::string Binding<Bytes>::show(const Bytes& value) { return without_space(dwcp
 void Binding<Bytes>::write(const Bytes& value, Json& into) { into = exact_text(value); }
 
 ShapePtr Binding<BitRate>::shape() {
-  return parsed_by(parse_bit_rate, quantity("a rate", "1Gbit/s",
-                                            "bit/s, kbit/s, Mbit/s, Gbit/s, Tbit/s, B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s"));
+  return parsed_by(parse_bit_rate,
+                   quantity("a rate", "1Gbit/s",
+                            "bit/s, kbit/s, Mbit/s, Gbit/s, Tbit/s, B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s"));
 }
 BitRate Binding<BitRate>::read(const Json& valid) { return parse_bit_rate(valid.get<std::string>()).value(); }
 std::string Binding<BitRate>::show(const BitRate& value) { return without_space(dwcp::to_string(value)); }
@@ -155,7 +156,7 @@ std::size_t choice_read(const Json& valid, const std::string_view* names, std::s
   const auto text = valid.get<std::string>();
   for (std::size_t i = 0; i < count; ++i)
     if (names[i] == text) return i;
-  throw Error(Errc::internal, "'" + text + "' passed validation and is no choice");
+  throw Error(Errc::internal, "'" + text + "' passed validation but is not a valid choice");
 }
 
 void choice_write(std::string_view name, Json& into) { into = name; }

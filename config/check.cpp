@@ -151,7 +151,7 @@ class Walk {
       if (shape.field(key) || key.starts_with(own_key_prefix)) continue;
       const std::string guess = nearest(key, keys);
       problem(pointer + "/" + escape_step(key),
-              "unknown key; " + (guess.empty() ? "known here: " + list_of(keys) : "did you mean '" + guess + "'?"));
+              "unknown key; " + (guess.empty() ? "valid keys: " + list_of(keys) : "did you mean '" + guess + "'?"));
     }
     const auto given = std::count_if(shape.one_of.begin(), shape.one_of.end(),
                                      [&](const std::string& key) { return value.contains(key); });

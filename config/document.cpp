@@ -86,7 +86,7 @@ class Converter {
       const std::string child = pointer + "/" + escape_step(key);
       if (mapping.contains(key))
         throw Error(Errc::bad_configuration, to_string(at(pair.first)) + ": '" + key +
-                                                 "' is there twice; first at line " +
+                                                 "' is a duplicate key; first at line " +
                                                  std::to_string(document_.keys[child].line));
       document_.keys[child] = at(pair.first);
       mapping[key] = convert(pair.second, child);
@@ -176,7 +176,7 @@ Result<Document> parse_document(std::string_view bytes, const std::string& file)
     const std::size_t line = before.rfind('\n');
     const Position where{file, static_cast<int>(std::count(before.begin(), before.end(), '\n')) + 1,
                          static_cast<int>(line == std::string_view::npos ? at : at - line - 1) + 1};
-    return Failure(Errc::bad_configuration, to_string(where) + ": a byte that is no UTF-8; files are UTF-8 text");
+    return Failure(Errc::bad_configuration, to_string(where) + ": invalid byte; expected UTF-8 text");
   }
   try {
     const YAML::Node node = YAML::Load(yaml);

@@ -68,7 +68,7 @@ Result<void> apply_environment(Document& document, const Shape& root, const std:
     std::vector<std::string> names;
     for (const auto& [variable, path] : variables) names.push_back(variable);
     const std::string guess = nearest(name, names);
-    return Failure(Errc::bad_configuration, "environment variable " + name + " sets no key" +
+    return Failure(Errc::bad_configuration, "environment variable " + name + " matches no key" +
                                                 (guess.empty() ? "" : "; did you mean " + guess + "?"));
   }
   return {};

@@ -44,7 +44,7 @@ Result<Document> load_with_includes(const std::filesystem::path& file, int depth
   if (!document) return with_typed_cause(document.error(), text);
   if (const std::size_t line = second_document(text))
     return Failure(Errc::bad_configuration, to_string(Position{file.string(), static_cast<int>(line), 1}) +
-                                                ": a second document begins here; a file of its own would be right");
+                                                ": a second document begins here; expected one document per file");
   if (!document->root.contains("include")) return document;
 
   const Json includes = document->root["include"];
@@ -87,7 +87,7 @@ Result<void> apply_override(Document& document, std::string_view assignment, con
                    to_string(here) + ": " + (where ? std::string(assignment) + ": " : "") + why);
   };
   const std::size_t equals = assignment.find('=');
-  if (equals == std::string_view::npos || equals == 0) return bad("write key=value, such as engine.streams=4");
+  if (equals == std::string_view::npos || equals == 0) return bad("expected key=value, such as engine.streams=4");
   auto value = parse_document("value: " + std::string(assignment.substr(equals + 1)), "--set");
   if (!value) return bad("the value is not YAML");
 

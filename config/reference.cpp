@@ -61,7 +61,7 @@ std::string section(const Shape& shape) {
   if (!shape.one_of.empty()) {
     text += "\nExactly one of ";
     for (std::size_t i = 0; i < shape.one_of.size(); ++i) text += (i == 0 ? "" : ", ") + code(shape.one_of[i]);
-    text += " is there.\n";
+    text += " is required.\n";
   }
   if (!shape.shorthand.empty())
     text += "\nA bare value instead of the mapping stands for " + code(shape.shorthand) + ".\n";

@@ -80,7 +80,7 @@ Json to_json_schema(const Shape& root, const std::string& title) {
   schema["title"] = title;
   // Files may also include others, which is resolved before validation.
   schema["properties"]["include"] = {
-      {"description", "Files whose content counts as if it stood here; what stands here wins."},
+      {"description", "Files to merge into this one; values in this file take precedence."},
       {"anyOf", {{{"type", "string"}}, {{"type", "array"}, {"items", {{"type", "string"}}}}}}};
   return schema;
 }

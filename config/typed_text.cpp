@@ -96,11 +96,11 @@ Failure with_typed_cause(const Failure& failure, std::string_view text) {
     const std::string at = "; line " + std::to_string(number);
     if (content.empty() || content.front() == '#') return true;
     if (content.starts_with("```"))
-      cause = at + " is Markdown's, and has to go";
+      cause = at + " is a Markdown code fence; remove it";
     else if (content.starts_with("– ") || content.starts_with("— ") || content.starts_with("• "))
-      cause = at + " begins with a mark that looks like '-'; an item of a list begins with a plain one";
+      cause = at + " begins with a character that looks like '-'; list items need an ASCII hyphen";
     else if (line.substr(0, line.size() - content.size()).find('\t') != std::string_view::npos)
-      cause = at + " begins with a tab; YAML is indented with blanks";
+      cause = at + " begins with a tab; indent YAML with spaces";
     return cause.empty();
   });
   return {failure.code, failure.detail + cause};

@@ -97,8 +97,8 @@ set(CPACK_DEBIAN_HOST_PACKAGE_NAME dwcp)
 set(CPACK_DEBIAN_HOST_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_HOST_PACKAGE_RECOMMENDS ibverbs-providers)
 set(CPACK_DEBIAN_HOST_PACKAGE_SUGGESTS "dwcp-workbench, libvirt-daemon-system")
-set(CPACK_COMPONENT_HOST_DESCRIPTION "moves running virtual machines between hosts
-The agent that serves a host with libvirt, and the commands that ask it.")
+set(CPACK_COMPONENT_HOST_DESCRIPTION "live migration of virtual machines between hosts
+The agent for libvirt hosts, and its command-line client.")
 
 set(CPACK_DEBIAN_WORKBENCH_PACKAGE_NAME dwcp-workbench)
 set(CPACK_DEBIAN_WORKBENCH_PACKAGE_SECTION admin)

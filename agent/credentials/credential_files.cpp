@@ -24,7 +24,7 @@ Result<std::string> read_text(const std::filesystem::path& file) {
   const auto size = std::filesystem::file_size(file, error);
   if (error) return Failure(Errc::not_found, file.string() + ": " + error.message());
   if (size > text_max)
-    return Failure(Errc::bad_value, file.string() + " has " + to_string(Bytes(size)) + "; no certificate is so long");
+    return Failure(Errc::bad_value, file.string() + " has " + to_string(Bytes(size)) + "; too large for a certificate");
   std::ostringstream text;
   text << std::ifstream(file, std::ios::binary).rdbuf();
   if (text.view().size() != size) return Failure(Errc::storage_failed, file.string() + " cannot be read");
@@ -33,8 +33,8 @@ Result<std::string> read_text(const std::filesystem::path& file) {
 
 std::string words_without_role(const security::PeerName& name, const std::string& role) {
   return "the certificate " + security::to_uri(name) +
-         " does not say what it is for, and is as good as a host's everywhere; 'dwcp pki issue --role " + role + " " +
-         name.node.text + " --replace' makes one for this alone";
+         " has no role, so it has a host's permissions everywhere; 'dwcp pki issue --role " + role + " " +
+         name.node.text + " --replace' issues a restricted one";
 }
 
 Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles& files, security::WallTime now,
@@ -45,7 +45,7 @@ Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles&
   if (role == security::Role::unsaid || role == security::Role::host) return credentials;
   return Failure(Errc::bad_configuration, files.certificate.string() + ": the certificate " +
                                               security::to_uri((*credentials)->name(), role) +
-                                              " is no host's; dwcp pki issue --role host makes one that is");
+                                              " is not a host certificate; create one with dwcp pki issue --role host");
 }
 
 Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles& files, security::WallTime now,
@@ -55,9 +55,9 @@ Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles&
   for (const auto* text : {&certificate, &key, &authorities})
     if (!*text)
       return Failure(text->error().code,
-                     text->error().detail + "; dwcp pki makes certificates, and plain text must be asked for");
+                     text->error().detail + "; create certificates with dwcp pki, or enable plain text explicitly");
   if (const auto status = system.status(files.key); status && status->world_accessible)
-    return Failure(Errc::bad_configuration, files.key.string() + " is open to everybody; chmod 600 would be right");
+    return Failure(Errc::bad_configuration, files.key.string() + " is accessible to all users; run chmod 600 on it");
   auto credentials = loader({*certificate, *key, *authorities}, now);
   if (!credentials) return naming(files.certificate, credentials.error());
   return credentials;

@@ -29,8 +29,8 @@ bool renew(platform::Platform& platform, const CredentialFiles& files, security:
   auto fresh = load(files, platform.wall_time(), system);
   Failure wrong = fresh ? Failure() : fresh.error();
   if (fresh && (*fresh)->name() != store.current()->name())
-    wrong = Failure(Errc::bad_configuration, "the certificate is that of " + security::to_uri((*fresh)->name()) +
-                                                 ", and this node is " + security::to_uri(store.current()->name()));
+    wrong = Failure(Errc::bad_configuration, "the certificate belongs to " + security::to_uri((*fresh)->name()) +
+                                                 ", but this node is " + security::to_uri(store.current()->name()));
   if (wrong.code) {
     platform.record("security.not_renewed", {{"reason", wrong.message()}});
     return false;

@@ -10,7 +10,7 @@ Result<security::Issued> LocalCa::load() const {
   if (certificate && key && trusted && security::is_issued_by(*certificate, *trusted))
     return security::Issued{*certificate, *key};
   return Failure(Errc::refused,
-                 "this host has no key of the cluster's authority in " + directory_.string() +
+                 "this host has no CA key in " + directory_.string() +
                      " (security.authority); use the host where 'dwcp cluster init' or 'dwcp pki rotate' ran last");
 }
 

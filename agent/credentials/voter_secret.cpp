@@ -13,11 +13,12 @@ Result<std::optional<acp::VoterSecret>> read_voter_secret(const std::filesystem:
     return std::optional<acp::VoterSecret>();
   const auto text = system.read(file);
   if (!text || text->empty())
-    return Failure(Errc::storage_failed, "'" + file.string() + "' cannot be read; the agent's own user may");
+    return Failure(Errc::storage_failed, "'" + file.string() + "' cannot be read; run this as the agent's user");
   const auto secret = acp::key_from(text->substr(0, text->find('\n')));
   if (!secret)
-    return Failure(Errc::bad_value,
-                   "'" + file.string() + "' is no voter's key; remove it, and 'dwcp cluster key' makes another one");
+    return Failure(
+        Errc::bad_value,
+        "'" + file.string() + "' is not a voter key; remove it and run 'dwcp cluster key' to create a new one");
   return std::optional(*secret);
 }
 

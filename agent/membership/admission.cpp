@@ -9,8 +9,8 @@ api::Admit admission(std::filesystem::path folder, Invitations invitations, std:
           &system](const api::Newcomer& who) {
     const auto certificate = system.read(folder / "ca.pem"), key = system.read(folder / "ca.key");
     if (!certificate || !key)
-      throw Error(Errc::refused, "this host has no key of the cluster's authority in " + folder.string() +
-                                     " (security.authority); join at the host where 'dwcp cluster init' made it");
+      throw Error(Errc::refused, "this host has no CA key in " + folder.string() +
+                                     " (security.authority); join through the host where 'dwcp cluster init' ran");
     const auto authority = security::Authority::load({*certificate, *key}).value();
     const security::PeerName name(cluster, NodeId(who.node));
     const std::string issued = authority
@@ -18,7 +18,7 @@ api::Admit admission(std::filesystem::path folder, Invitations invitations, std:
                                             security::Role::host, who.addresses)
                                    .value();
     if (!invitations.use_up(who.invitation))
-      throw Error(Errc::refused, "the invitation was used up in this moment; 'dwcp cluster invite' makes another");
+      throw Error(Errc::refused, "the invitation has just been used; create another with 'dwcp cluster invite'");
     return api::Admitted{issued, *certificate};
   };
 }

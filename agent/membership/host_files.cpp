@@ -96,10 +96,9 @@ std::string usual_listen_address() {
   if (own.size() == 1) return to_string(own.front());
   std::string names;
   for (const platform::Endpoint& at : own) names += (names.empty() ? "" : ", ") + to_string(at);
-  throw Error(Errc::bad_value, "where shall other hosts reach this one? " +
-                                   (own.empty() ? "It has no address but loopback's; --listen ADDRESS:PORT"
-                                                : "--listen with one of " + names) +
-                                   " would be right");
+  throw Error(Errc::bad_value, "cannot choose a listen address: " +
+                                   (own.empty() ? "this host has only loopback addresses; pass --listen ADDRESS:PORT"
+                                                : "pass --listen with one of " + names));
 }
 
 }  // namespace dwcp::agent

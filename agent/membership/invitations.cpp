@@ -40,10 +40,10 @@ security::Invitation Invitations::add(security::WallTime now) const {
       system_->remove(file);
   }
   if (open >= open_max)
-    throw Error(Errc::out_of_budget, std::to_string(open) +
-                                         " invitations are open, the most; each ends after an hour, "
-                                         "or when its file in " +
-                                         folder_.string() + " is removed");
+    throw Error(Errc::out_of_budget,
+                std::to_string(open) +
+                    " invitations are open, which is the maximum; each expires after an hour, or when its file in " +
+                    folder_.string() + " is removed");
   const security::Invitation made = security::make_invitation(system_->entropy());
   const auto until = (now + valid_for).time_since_epoch().count();
   system_->write(folder_ / made.id, std::to_string(until) + " " + security::to_token(made) + "\n", true);

@@ -35,16 +35,15 @@ int use_invitation(SSL* ssl, const EVP_MD*, const unsigned char** id, std::size_
 
 [[noreturn]] void refused(const platform::Endpoint& at) {
   ERR_clear_error();
-  throw Error(Errc::untrusted,
-              "the agent at " + to_string(at) +
-                  " does not know this token: it works once, for an hour, and at the host where it was made; "
-                  "'dwcp cluster invite' there makes another");
+  throw Error(Errc::untrusted, "the agent at " + to_string(at) +
+                                   " does not know this token: a token is valid once, for an hour, on the host that "
+                                   "issued it; run 'dwcp cluster invite' there for a new one");
 }
 
 [[noreturn]] void silent(const platform::Endpoint& at) {
   ERR_clear_error();
-  throw Error(Errc::timed_out, "connected to " + to_string(at) + ", and nothing comes back for " +
-                                   std::to_string(patience.count()) + " s: is that an agent's address?");
+  throw Error(Errc::timed_out, "connected to " + to_string(at) + ", but got no response for " +
+                                   std::to_string(patience.count()) + " s; check that this is an agent's address");
 }
 
 // Sends what OpenSSL has written, then feeds it the next bytes. Returns false at the end of the connection.
@@ -87,7 +86,7 @@ Task<std::string> ask_to_join(platform::Platform& platform, platform::Endpoint a
   // The suite whose hash belongs to the secret.
   if (!context || SSL_CTX_set_min_proto_version(context.get(), TLS1_3_VERSION) != 1 ||
       SSL_CTX_set_ciphersuites(context.get(), "TLS_AES_128_GCM_SHA256") != 1)
-    throw Error(Errc::internal, "TLS 1.3 cannot be had");
+    throw Error(Errc::internal, "TLS 1.3 is not available");
   SSL_CTX_set_psk_use_session_callback(context.get(), use_invitation);
   const std::unique_ptr<SSL, Freed<SSL_free>> ssl(SSL_new(context.get()));
   // Whoever does not know the secret proves nothing, whatever certificate it may show.

@@ -32,9 +32,9 @@ using Parameters = std::map<std::string, config::AnyValue>;
 std::string objection_to(const std::string& place, const Parameters& parameters) {
   for (const auto& [key, value] : parameters) {
     if (key.empty() || key.find_first_of(" \t\r\n=#") != std::string::npos)
-      return place + ": '" + printable(key) + "' is no parameter's name: those have no blanks and no '='";
+      return place + ": '" + printable(key) + "' is not a valid parameter name; expected no spaces and no '='";
     if (value.text.find_first_of("\r\n") != std::string::npos || value.text == "null")
-      return place + "." + key + ": a value on one line would be right";
+      return place + "." + key + ": expected a single-line value";
   }
   return {};
 }
@@ -43,7 +43,8 @@ struct Pipe {
   static std::array<int, 2> make() {
     std::array<int, 2> ends{-1, -1};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-      throw Error(Errc::out_of_budget, std::string("no pipe for a program: ") + std::strerror(errno));
+      throw Error(Errc::out_of_budget,
+                  std::string("cannot create a pipe for the fence program: ") + std::strerror(errno));
     return ends;
   }
   explicit Pipe(std::array<int, 2> ends = make()) : out(ends[0]), in(ends[1]) {}
@@ -105,7 +106,7 @@ void run_program(const FenceSection& wanted, const std::string& host, const std:
   bool late = false;
   for (pid_t ended = 0; ended != pid; ended = ::waitpid(pid, &status, late ? 0 : WNOHANG)) {
     if (ended < 0 && errno != EINTR)
-      throw Error(Errc::internal, std::string("a program is lost: ") + std::strerror(errno));
+      throw Error(Errc::internal, std::string("cannot wait for the fence program: ") + std::strerror(errno));
     if (late) continue;
     listen_to(output.out, words);
     late = std::chrono::steady_clock::now() >= until;
@@ -113,12 +114,12 @@ void run_program(const FenceSection& wanted, const std::string& host, const std:
   }
   if (output.out.get() >= 0) listen_to(output.out, words);
   const std::string program = "'" + wanted.program + "' ";
-  if (late) throw Error(Errc::timed_out, program + "was not done after " + to_string(wanted.timeout));
+  if (late) throw Error(Errc::timed_out, program + "did not finish within " + to_string(wanted.timeout));
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return;
   if (action == "status" && WIFEXITED(status) && WEXITSTATUS(status) == 2) return;  // the host is off
   while (!words.empty() && std::isspace(static_cast<unsigned char>(words.back()))) words.pop_back();
-  const std::string end = WIFEXITED(status) ? "ended with status " + std::to_string(WEXITSTATUS(status))
-                                            : "was ended by signal " + std::to_string(WTERMSIG(status));
+  const std::string end = WIFEXITED(status) ? "exited with status " + std::to_string(WEXITSTATUS(status))
+                                            : "was killed by signal " + std::to_string(WTERMSIG(status));
   throw Error(Errc::refused, program + end + (words.empty() ? "" : ": " + printable(words)));
 }
 
@@ -144,7 +145,7 @@ Task<void> run_action(FenceSection wanted, std::string host, std::string action)
 std::string fence_objection(const FenceSection& wanted) {
   if (wanted.program.empty()) return {};
   if (!wanted.program.starts_with('/'))
-    return ".program: '" + wanted.program + "' is no absolute path; '/usr/sbin/fence_ipmilan' would be one";
+    return ".program: '" + wanted.program + "' is not an absolute path; expected one such as '/usr/sbin/fence_ipmilan'";
   if (::access(wanted.program.c_str(), X_OK) != 0)
     return ".program: '" + wanted.program + "' cannot be run here: " + std::strerror(errno) +
            "; Debian's package fence-agents has such programs";
@@ -155,8 +156,8 @@ std::string fence_objection(const FenceSection& wanted) {
       return ".hosts." + host + ": more than " + to_string(Bytes(input_max)) + " of parameters";
   }
   if (fence_input(wanted, "").size() > input_max)
-    return ".parameters: more than " + to_string(Bytes(input_max)) + " of them";
-  if (wanted.timeout < std::chrono::seconds(1)) return ".timeout: at least 1s would be right";
+    return ".parameters: more than " + to_string(Bytes(input_max)) + " of parameters";
+  if (wanted.timeout < std::chrono::seconds(1)) return ".timeout: expected at least 1s";
   return {};
 }
 

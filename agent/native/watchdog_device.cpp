@@ -26,28 +26,28 @@ class WatchdogDevice final : public node::Watchdog {
     if (device_ < 0) device_ = ::open(path_.c_str(), O_WRONLY | O_CLOEXEC);
     if (device_ < 0 && errno == EBUSY)
       throw Error(Errc::refused, path_ +
-                                     " belongs to another program, such as systemd (RuntimeWatchdogSec), sanlock "
-                                     "or sbd; a device of its own, or none, would be right");
+                                     " is in use by another program, such as systemd (RuntimeWatchdogSec), sanlock or "
+                                     "sbd; configure a dedicated device, or none");
     if (device_ < 0) fail("cannot be opened");
     int on = WDIOS_ENABLECARD;  // one that was stopped; drivers without it count since they were opened
     ::ioctl(device_, WDIOC_SETOPTIONS, &on);
     int seconds = static_cast<int>(std::chrono::ceil<std::chrono::seconds>(wanted).count());
     // A driver that has one time only says so, and keeps it.
     if (::ioctl(device_, WDIOC_SETTIMEOUT, &seconds) < 0 && errno != EOPNOTSUPP && errno != EINVAL && errno != ENOTTY)
-      fail("does not count to " + to_string(wanted));
+      fail("rejects a timeout of " + to_string(wanted));
     if (::ioctl(device_, WDIOC_GETTIMEOUT, &seconds) < 0) {
       const int error = errno;
       stop();
       errno = error;
-      fail("does not say to how much it counts");
+      fail("does not report its timeout");
     }
     // Any other word than the magic one takes back what was said of closing before, in whatever life.
-    if (constexpr char counts_on = 0; ::write(device_, &counts_on, 1) != 1) fail("was not fed");
+    if (constexpr char counts_on = 0; ::write(device_, &counts_on, 1) != 1) fail("keepalive failed");
     return std::chrono::seconds(seconds);
   }
 
   void feed() override {
-    if (::ioctl(device_, WDIOC_KEEPALIVE, 0) < 0) fail("was not fed");
+    if (::ioctl(device_, WDIOC_KEEPALIVE, 0) < 0) fail("keepalive failed");
   }
 
   bool stop() override {
@@ -79,11 +79,12 @@ std::string watchdog_objection(const FenceSection& wanted) {
   struct stat about {};
   if (::stat(wanted.watchdog.c_str(), &about) != 0)
     return ".watchdog: '" + wanted.watchdog + "': " + std::strerror(errno) +
-           "; a host without such a device can have 'modprobe softdog'";
-  if (!S_ISCHR(about.st_mode)) return ".watchdog: '" + wanted.watchdog + "' is no device; '/dev/watchdog' would be one";
+           "; without a hardware watchdog, run 'modprobe softdog'";
+  if (!S_ISCHR(about.st_mode))
+    return ".watchdog: '" + wanted.watchdog + "' is not a device; expected one such as '/dev/watchdog'";
   if (wanted.watchdog_timeout < count_least || wanted.watchdog_timeout > count_most)
     return ".watchdog_timeout: " + to_string(wanted.watchdog_timeout) + "; " + to_string(count_least) + " to " +
-           to_string(count_most) + " would be right";
+           to_string(count_most) + " is the valid range";
   return {};
 }
 

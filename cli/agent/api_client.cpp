@@ -21,7 +21,7 @@ struct Closed {
   const int descriptor;
 };
 
-[[noreturn]] void throw_lost() { throw Error(Errc::session_closed, "the agent went away"); }
+[[noreturn]] void throw_lost() { throw Error(Errc::session_closed, "the agent disconnected"); }
 
 }  // namespace
 
@@ -48,7 +48,7 @@ std::string ApiClient::exchange(const std::string& request) {
     if (n == 0) return answer;
     answer.append(buffer.data(), static_cast<std::size_t>(n));
     if (answer.size() > answer_size_max)
-      throw Error(Errc::protocol_error, "the agent's answer is longer than " + to_string(Bytes(answer_size_max)));
+      throw Error(Errc::protocol_error, "the agent's response is longer than " + to_string(Bytes(answer_size_max)));
   }
 }
 

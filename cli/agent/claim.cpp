@@ -45,7 +45,7 @@ FolderLock::FolderLock(const std::filesystem::path& folder) {
     if (error != EWOULDBLOCK) fail(file, error);
     std::string pid(text.data(), size > 0 ? static_cast<std::size_t>(size) : 0);
     if (pid.ends_with('\n')) pid.pop_back();
-    throw Error(Errc::already_exists, "state folder " + folder.string() + " is in use by an agent with process id " +
+    throw Error(Errc::already_exists, "state directory " + folder.string() + " is in use by an agent with process id " +
                                           (pid.empty() ? "unknown" : pid));
   }
   const std::string pid = std::to_string(::getpid()) + "\n";
@@ -62,8 +62,7 @@ void claim_socket_path(const std::filesystem::path& path) {
   const std::string text = path.string();
   if (text.empty() || text.size() >= sizeof address.sun_path)
     throw Error(Errc::bad_configuration, "socket path '" + text + "' has " + std::to_string(text.size()) +
-                                             " bytes; 1 to " + std::to_string(sizeof address.sun_path - 1) +
-                                             " would be right");
+                                             " bytes; expected 1 to " + std::to_string(sizeof address.sun_path - 1));
   std::memcpy(address.sun_path, text.c_str(), text.size() + 1);
   make_folder(path.parent_path());
 
@@ -72,7 +71,7 @@ void claim_socket_path(const std::filesystem::path& path) {
     if (errno == ENOENT) return;
     fail(text, errno);
   }
-  if (!S_ISSOCK(found.st_mode)) throw Error(Errc::already_exists, text + " is there, and is no socket");
+  if (!S_ISSOCK(found.st_mode)) throw Error(Errc::already_exists, text + " exists and is not a socket");
   const Descriptor probe(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (probe.get() < 0) fail("socket", errno);
   // A full line of waiting clients (EAGAIN) has somebody who lets them wait.

@@ -7,7 +7,7 @@ namespace dwcp::cli {
 namespace {
 
 Failure no_time(const std::string& text) {
-  return {Errc::bad_value, "'" + text + "' is no time of day; 22:30 or '2026-12-21 22:30' would be right"};
+  return {Errc::bad_value, "'" + text + "' is not a time of day; expected a time such as 22:30 or '2026-12-21 22:30'"};
 }
 
 // All of `text`, by a format of strptime; what that leaves out stays as it was.
@@ -42,7 +42,7 @@ Result<Duration> time_until(const std::string& text, std::time_t now) {
     wanted.tm_isdst = -1;
     at = std::mktime(&wanted);
   }
-  if (at <= now) return Failure(Errc::bad_value, "'" + text + "' is over; a time that is still to come would be right");
+  if (at <= now) return Failure(Errc::bad_value, "'" + text + "' is in the past; expected a future time");
   return std::chrono::seconds(at - now);
 }
 

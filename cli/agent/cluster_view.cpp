@@ -132,7 +132,7 @@ class ClusterView {
             : "";
     return {"  " + reports::paint(style_, Ink::bold, text_of(cluster, "cluster")) + "  " +
             counted(whole_of(cluster, "guests"), "guest") + " on " + counted(hosts, "host") + silent +
-            dim("  as " + text_of(cluster, "answered_by") + " knows it")};
+            dim("  as seen by " + text_of(cluster, "answered_by"))};
   }
 
   Lines moving(std::size_t most) const {
@@ -151,7 +151,7 @@ class ClusterView {
   std::string without_word(const OrderedJson& m) const {
     const std::string from = text_of(m, "from");
     return "  " + bad("! ") +
-           reports::cut(text_of(m, "guest") + "  " + from + " → " + text_of(m, "to") + "  no word of it: " + from +
+           reports::cut(text_of(m, "guest") + "  " + from + " → " + text_of(m, "to") + "  status unknown: " + from +
                             " does not answer",
                         style_.width - 4);
   }
@@ -174,7 +174,7 @@ class ClusterView {
     for (const OrderedJson& host : part_of(s_, "hosts")) hosts.push_back(&host);
     if (guest_lines == 0)
       std::ranges::stable_partition(hosts, [](const OrderedJson* host) { return text_of(*host, "state") != "alive"; });
-    Lines lines{dim("  " + reports::pad_right("host", host_width_) + "  guests  memory free  processors busy")};
+    Lines lines{dim("  " + reports::pad_right("host", host_width_) + "  guests  memory free        CPUs busy")};
     for (const OrderedJson* host : hosts) {
       lines.push_back(host_line(*host));
       const auto mine = guests_.find(text_of(*host, "name"));
@@ -205,7 +205,7 @@ class ClusterView {
     else if (is_no(host, "ready"))
       remark = "not ready";
     else if (is_no(host, "takes_guests"))
-      remark = "stays empty";
+      remark = "maintenance";
     const std::size_t used = 2 + host_width_ + reports::columns(figures) + 2;
     const std::size_t room = style_.width > used ? style_.width - used : 0;
     const std::string plain = reports::pad_right(name, host_width_);
@@ -215,7 +215,7 @@ class ClusterView {
 
   static std::string silence(const OrderedJson& host) {
     const std::string state = text_of(host, "state");
-    if (!is_known(host, "known_s_ago")) return "never heard";
+    if (!is_known(host, "known_s_ago")) return "never seen";
     return state + " " +
            to_string(std::chrono::floor<std::chrono::seconds>(from_seconds(number_of(host, "known_s_ago"))));
   }
@@ -319,8 +319,7 @@ OrderedJson with_waiting(OrderedJson state, const OrderedJson& registry) {
     const auto is_it = [&](const OrderedJson& guest) { return text_of(guest, "uuid") == text_of(one, "uuid"); };
     const auto known = std::ranges::find_if(guests, is_it);
     OrderedJson& guest = known == guests.end() ? guests.emplace_back(one) : *known;
-    guest.update(
-        {{"host", ""}, {"state", "off"}, {"note", "runs nowhere: " + text_of(one, "text")}, {"protected", true}});
+    guest.update({{"host", ""}, {"state", "off"}, {"note", "down: " + text_of(one, "text")}, {"protected", true}});
   }
   state["guests"] = std::move(guests);
   return state;

@@ -33,7 +33,7 @@ sigset_t interrupting() {
   throw Error(Errc::unreachable, text);
 }
 
-[[noreturn]] void throw_gone() { throw Error(Errc::session_closed, "the agent went away"); }
+[[noreturn]] void throw_gone() { throw Error(Errc::session_closed, "the agent disconnected"); }
 
 }  // namespace
 
@@ -107,7 +107,7 @@ OrderedJson ControlClient::receive() {
     if (n < 0 && errno == EINTR) continue;
     if (n <= 0) throw_gone();
     if (!lines_.feed({buffer.data(), static_cast<std::size_t>(n)}))
-      throw Error(Errc::protocol_error, "the agent's answer is longer than " + to_string(Bytes(answer_size_max)));
+      throw Error(Errc::protocol_error, "the agent's response is longer than " + to_string(Bytes(answer_size_max)));
   }
 }
 
@@ -124,7 +124,7 @@ OrderedJson ControlClient::ask(OrderedJson request) {
       throw Error(failure_of(reply.value("error", OrderedJson::object())));
     }
   } catch (const OrderedJson::exception& error) {
-    throw Error(Errc::protocol_error, std::string("the agent answered what is no answer: ") + error.what());
+    throw Error(Errc::protocol_error, std::string("invalid response from the agent: ") + error.what());
   }
 }
 
@@ -133,7 +133,7 @@ OrderedJson ControlClient::next_event() {
     for (;;)
       if (OrderedJson event = receive(); event.contains("event")) return event;
   } catch (const OrderedJson::exception& error) {
-    throw Error(Errc::protocol_error, std::string("the agent sent what is no event: ") + error.what());
+    throw Error(Errc::protocol_error, std::string("invalid event from the agent: ") + error.what());
   }
 }
 

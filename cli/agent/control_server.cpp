@@ -150,8 +150,8 @@ Task<void> ControlServer::State::serve_client(std::shared_ptr<Client> client) {
       co_return;
     }
     if (!has_room)
-      client->session.reject(Failure(
-          Errc::out_of_budget, "this agent serves " + std::to_string(clients_max) + " clients at once, and has them"));
+      client->session.reject(Failure(Errc::out_of_budget, "this agent has reached its limit of " +
+                                                              std::to_string(clients_max) + " concurrent clients"));
     std::function<Task<void>(platform::Scope&)> body = [client, begun, has_room](platform::Scope& scope) -> Task<void> {
       if (has_room) scope.spawn(read_requests(client, begun));
       co_await write_answers(client);

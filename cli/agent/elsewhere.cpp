@@ -27,8 +27,8 @@ void must_answer(ApiClient& client, const std::string& host) {
   const auto age = known.find("known_s_ago");
   if (exact_text(known, "state") == "alive" || age == known.end() || !age->is_number() || *age < silent_most_s) return;
   throw Error(Errc::unreachable, "the agent of " + printable(host) +
-                                     ", which moves the guest, does not answer. The guest runs on; what was on its way "
-                                     "is settled when it is back");
+                                     ", which migrates the guest, does not answer. The guest keeps running; the "
+                                     "migration is resolved when the agent is back");
 }
 
 // Until it has ended. Throws Error(cancelled) when the command was interrupted.
@@ -82,15 +82,15 @@ OrderedJson begin_elsewhere(const std::string& socket, OrderedJson order) {
 ExitCode follow_elsewhere(const std::string& socket, OrderedJson migration, const FollowOptions& options) {
   ApiClient client(socket);
   const std::string vm = printable(exact_text(migration, "guest")), from = printable(exact_text(migration, "from"));
-  if (!options.json && !options.quiet) std::cerr << vm << " runs on " << from << ", which moves it" << std::endl;
+  if (!options.json && !options.quiet) std::cerr << vm << " runs on " << from << ", which migrates it" << std::endl;
   MigrationProgress progress(options.quiet || options.json);
   try {
     migration = end_of(client, std::move(migration), &progress);
   } catch (const Error& error) {
     progress.clear();
     if (error.code() != make_error_code(Errc::cancelled)) throw;
-    std::cerr << "dwcp: the migration of " << vm << " goes on; dwcp status --watch follows it, dwcp cancel " << vm
-              << " calls it off" << std::endl;
+    std::cerr << "dwcp: the migration of " << vm << " continues; dwcp status --watch follows it, dwcp cancel " << vm
+              << " cancels it" << std::endl;
     return ExitCode::aborted;
   }
   progress.clear();

@@ -55,15 +55,15 @@ ExitCode follow_to_the_end(ControlClient& client, OrderedJson job, const FollowO
   } catch (const Error& error) {
     progress.clear();
     if (error.code() == make_error_code(Errc::cancelled)) {
-      std::cerr << "dwcp: the migration of " << vm << " goes on; dwcp status " << vm
-                << " --watch follows it, dwcp cancel " << vm << " calls it off" << std::endl;
+      std::cerr << "dwcp: the migration of " << vm << " continues; dwcp status " << vm
+                << " --watch follows it, dwcp cancel " << vm << " cancels it" << std::endl;
       return ExitCode::aborted;
     }
     if (error.code() == make_error_code(Errc::session_closed))
-      throw Error(Errc::session_closed,
-                  "the agent went away; when it is back, it finishes or rolls back what it finds: "
-                  "dwcp status " +
-                      vm);
+      throw Error(
+          Errc::session_closed,
+          "the agent disconnected; it completes or rolls back the migration when it restarts; check with dwcp status " +
+              vm);
     throw;
   }
 }

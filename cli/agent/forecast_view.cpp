@@ -25,16 +25,16 @@ class ForecastView {
     row("downtime", "downtime_s", shown_time, limit("downtime_max_s"));
     row("on the wire", "bytes_wire", shown_size, "");
     if (const double percent = number_of(f_, "throttle_percent"); percent > 0)
-      line(label("slowed down") + reports::pad_left(std::to_string(static_cast<int>(percent)) + " %", figure_width) +
-           dim("   of its processor time, to come to an end"));
+      line(label("throttled") + reports::pad_left(std::to_string(static_cast<int>(percent)) + " %", figure_width) +
+           dim("   of its CPU time, to converge"));
     line("");
     wrapped(text_of(f_, "text") + ".");
     line("");
     std::string from;
     for (const ForecastJson& source : f_.value("made_of", ForecastJson::array()))
       from += (from.empty() ? "" : " · ") + text_of(source, "what") + ": " + text_of(source, "says");
-    wrapped("known: " + from);
-    if (is_known()) line(dim("nine of ten migrations are within the limits"));
+    wrapped("based on: " + from);
+    if (is_known()) line(dim("nine of ten migrations fall within these ranges"));
     return text_;
   }
 
@@ -46,16 +46,16 @@ class ForecastView {
 
   std::string verdict() const {
     const std::string ends = text_of(f_, "ends"), fits = text_of(f_, "fits");
-    if (ends.empty()) return paint(style_, Ink::bad, "? not known");
-    if (ends == "no") return paint(style_, Ink::bad, "✗ does not come to an end");
+    if (ends.empty()) return paint(style_, Ink::bad, "? unknown");
+    if (ends == "no") return paint(style_, Ink::bad, "✗ does not converge");
     if (fits == "no") return paint(style_, Ink::bad, "✗ takes too long");
-    if (ends == "perhaps" || fits == "perhaps") return paint(style_, Ink::accent, "? perhaps");
-    return paint(style_, Ink::good, "✓ works");
+    if (ends == "perhaps" || fits == "perhaps") return paint(style_, Ink::accent, "? uncertain");
+    return paint(style_, Ink::good, "✓ feasible");
   }
 
   std::string limit(const char* key) const {
     const double most = number_of(f_, key);
-    return most > 0 ? "at most " + to_string(from_seconds(most)) + " wanted" : "";
+    return most > 0 ? "limit " + to_string(from_seconds(most)) : "";
   }
 
   template <class Show>

@@ -7,7 +7,7 @@ namespace dwcp::cli {
 
 OrderedJson object_in(const std::string& response, const std::string& whose) {
   namespace http = boost::beast::http;
-  if (response.empty()) throw Error(Errc::session_closed, "the agent went away");
+  if (response.empty()) throw Error(Errc::session_closed, "the agent disconnected");
   http::response_parser<http::string_body> parser;
   parser.eager(true);
   parser.body_limit(answer_size_max);
@@ -16,8 +16,7 @@ OrderedJson object_in(const std::string& response, const std::string& whose) {
   if (error || !parser.is_done())
     throw Error(Errc::protocol_error, "the agent at " + whose + " is older than this program: it does not speak HTTP");
   const OrderedJson said = OrderedJson::parse(parser.get().body(), nullptr, false);
-  if (!said.is_object())
-    throw Error(Errc::protocol_error, "the agent at " + whose + " answered what is no JSON object");
+  if (!said.is_object()) throw Error(Errc::protocol_error, "the agent at " + whose + " did not return a JSON object");
   if (parser.get().result_int() >= 400) throw Error(failure_of(said));
   return said;
 }

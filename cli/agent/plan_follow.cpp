@@ -38,12 +38,13 @@ std::optional<OrderedJson> look(ApiClient& client, const std::string& at, const 
       if (error.code() == make_error_code(Errc::cancelled)) return {};
       failure = Failure(error.code(), error.detail());
     }
-    const std::string silent = "the agent of " + host + ", which carries the plan out, does not answer";
+    const std::string silent = "the agent of " + host + ", which runs the plan, does not answer";
     if (!plan.value("outlives", false) || waited >= heir_patience)
-      throw Error(Failure(failure.code,
-                          silent + " (" + failure.detail +
-                              "). Guests run on; what was on its way is settled when it is back. Then begin again"));
-    if (waited == Duration(0)) std::cerr << "dwcp: " << silent << "; another one goes on with it soon" << std::endl;
+      throw Error(Failure(failure.code, silent + " (" + failure.detail +
+                                            "). Guests keep running; migrations in progress are resolved when the "
+                                            "agent is back. Then repeat the command"));
+    if (waited == Duration(0))
+      std::cerr << "dwcp: " << silent << "; another agent will resume the plan shortly" << std::endl;
     if (!client.sleep(heir_interval)) return {};
   }
 }
@@ -75,7 +76,7 @@ void try_paths(ApiClient& client, const OrderedJson& plan) {
     const std::string from = move.value("from", std::string()), to = move.value("to", std::string());
     if (!asked.emplace(from, to).second) continue;
     if (!client.ask("GET", forecast_of(move)).value("ends", OrderedJson()).is_null()) continue;
-    std::cerr << "dwcp: trying the path from " << printable(from) << " to " << printable(to) << std::endl;
+    std::cerr << "dwcp: probing the path from " << printable(from) << " to " << printable(to) << std::endl;
     client.ask("POST", forecast_of(move));
   }
 }
@@ -88,7 +89,7 @@ void keep_scenario(ApiClient& client, const PlanOrder& o, const OrderedJson& pla
   live.forecasts = forecasts_of(client, plan);
   live.within_s = within_s;
   write_file(o.keep, scenario_of(live), false);
-  if (!o.json && !o.simulate) std::cout << "  dwcp run " << o.keep << " tries it in the simulator" << std::endl;
+  if (!o.json && !o.simulate) std::cout << "  dwcp run " << o.keep << " runs it in the simulator" << std::endl;
 }
 
 // By this very program, which knows where the simulator is, or says what is missing.
@@ -102,7 +103,7 @@ void keep_scenario(ApiClient& client, const PlanOrder& o, const OrderedJson& pla
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::execv("/proc/self/exe", const_cast<char* const*>(arguments.data()));
-  throw Error(Errc::internal, std::string("'dwcp run' does not start: ") + std::strerror(errno));
+  throw Error(Errc::internal, std::string("cannot start 'dwcp run': ") + std::strerror(errno));
 }
 
 ExitCode follow(ApiClient& client, const PlanOrder& o, OrderedJson plan) {
@@ -119,7 +120,7 @@ ExitCode follow(ApiClient& client, const PlanOrder& o, OrderedJson plan) {
     if (now) plan = std::move(*now);
   }
   if (interrupted) {
-    std::cerr << "dwcp: it goes on; dwcp status --watch follows it, dwcp cancel VM calls one guest's migration off"
+    std::cerr << "dwcp: the plan continues; dwcp status --watch follows it, dwcp cancel VM cancels one migration"
               << std::endl;
     return ExitCode::aborted;
   }
@@ -134,7 +135,7 @@ ExitCode follow(ApiClient& client, const PlanOrder& o, OrderedJson plan) {
 
 ExitCode carry_out(const PlanOrder& o) {
   if (!o.keep.empty() && std::filesystem::exists(o.keep))
-    throw Error(Errc::already_exists, "'" + o.keep + "' is there already; another name would be right");
+    throw Error(Errc::already_exists, "'" + o.keep + "' already exists; choose another name");
   ApiClient client(o.socket);
   OrderedJson wanted = o.wanted;
   double within_s = 0;
@@ -146,8 +147,7 @@ ExitCode carry_out(const PlanOrder& o) {
   if (!o.json) std::cout << render_plan(plan, reports::style_of(STDOUT_FILENO)) << std::flush;
   if (o.dry_run) {
     if (plan.at("moves").empty()) {
-      if (!o.keep.empty())
-        std::cerr << "dwcp: no guest would move: there is nothing to try in the simulator" << std::endl;
+      if (!o.keep.empty()) std::cerr << "dwcp: no guest would move, so there is nothing to simulate" << std::endl;
     } else if (!o.keep.empty()) {
       keep_scenario(client, o, plan, within_s);
       if (o.simulate) run_scenario(o);

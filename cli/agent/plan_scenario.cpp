@@ -125,7 +125,7 @@ class ScenarioText {
   std::string render() {
     const std::string subject = text_at(live_.plan, "subject"), kind = text_at(live_.plan, "kind");
     line("# " + LiveJson(kind + " " + subject).dump(-1, ' ', true, LiveJson::error_handler_t::replace) +
-         " as it was planned at " + text_at(live_.plan, "asked_at") + ". dwcp run shows what comes of it.");
+         " as it was planned at " + text_at(live_.plan, "asked_at") + ". Simulate it with dwcp run.");
     if (const std::string forecast = text_at(live_.plan, "forecast"); !forecast.empty())
       line("# Forecast: " + quoted_text(forecast));
     std::string name = kind;
@@ -194,7 +194,7 @@ class ScenarioText {
                         "], rate: " + rate_text(known ? its.rate_bps * with_headers : assumed_rate_bps) +
                         ", delay: " + time_text((its.rtt_s > 0 ? its.rtt_s : assumed_rtt_s) / parts);
     if (its.loss > 0) words += ", loss: " + std::to_string(100 * its.loss) + "%";
-    line(words + "}" + (known ? "" : "  # nothing was sent there yet: the rate is assumed"));
+    line(words + "}" + (known ? "" : "  # path not measured yet: the rate is assumed"));
   }
 
   void write_topology() {
@@ -272,8 +272,8 @@ class ScenarioText {
                  "}";
       }
       std::string assumed;
-      if (!is_foretold && !last) assumed = "  # nothing like it has moved yet: what it holds is assumed";
-      if (!forecast.value("writes_bps", LiveJson()).is_number()) assumed = "  # what it writes was not measured";
+      if (!is_foretold && !last) assumed = "  # no similar guest has migrated yet: the content is assumed";
+      if (!forecast.value("writes_bps", LiveJson()).is_number()) assumed = "  # the dirty rate was not measured";
       line(words + "}" + (goes(uuid) ? assumed : ""));
     }
   }

@@ -73,8 +73,8 @@ std::string took_line(const PlanJson& plan) {
   if (const PlanJson over = (earlier.empty() ? plan : earlier[0]).value("over_s", PlanJson()); over.is_object())
     text += "; forecast: " + seconds_text(over, "likely") + " (" + seconds_text(over, "least") + " to " +
             seconds_text(over, "most") + ")";
-  if (earlier.size() == 1) text += "; it was planned again once";
-  if (earlier.size() > 1) text += "; it was planned again " + std::to_string(earlier.size()) + " times";
+  if (earlier.size() == 1) text += "; replanned once";
+  if (earlier.size() > 1) text += "; replanned " + std::to_string(earlier.size()) + " times";
   return text + "\n";
 }
 
@@ -104,9 +104,11 @@ std::string outcome_line(const PlanJson& plan) {
   }
   const bool one = emptied.size() == 1;
   if (whole)
-    return names + (one ? " has no guests, and takes none until " : " have no guests, and take none until ") + command +
-           "\n";
-  return names + (one ? " is not empty; it takes no guests until " : " are not all empty; they take no guests until ") +
+    return names + (one ? " is drained, and accepts no guests until " : " are drained, and accept no guests until ") +
+           command + "\n";
+  return names +
+         (one ? " is not fully drained; it accepts no guests until "
+              : " are not fully drained; they accept no guests until ") +
          command + "\n";
 }
 
@@ -128,8 +130,8 @@ std::string render_plan(const PlanJson& plan, const reports::Style& style) {
   for (const PlanJson& guest : stay)
     text += name_cell(guest, width) + paint(style, Ink::bad, "stays") + "  " + text_of(guest, "reason") + "\n";
   if (moves.empty() && stay.empty() && plan.value("earlier", PlanJson::array()).empty())
-    text += text_of(plan, "kind") == "rebalance" ? "  all is as it should be: nobody has to move\n"
-                                                 : "  no guest is there\n";
+    text += text_of(plan, "kind") == "rebalance" ? "  already balanced: no migrations needed\n"
+                                                 : "  no guests to migrate\n";
   return text + forecast_line(plan, style);
 }
 
@@ -140,7 +142,7 @@ std::string PlanNews::of(const PlanJson& plan, const reports::Style& style) {
   std::string text;
   if (const PlanJson earlier = plan.value("earlier", PlanJson::array()); earlier.size() > planned_again_) {
     planned_again_ = earlier.size();
-    text += paint(style, Ink::accent, "planned again after " + seconds_text(earlier.back(), "until_s")) + ": " +
+    text += paint(style, Ink::accent, "replanned after " + seconds_text(earlier.back(), "until_s")) + ": " +
             text_of(earlier.back(), "reason") + "\n" + render_plan(not_over(plan), style);
   }
   for (const PlanJson& move : plan.value("moves", PlanJson::array())) {
@@ -152,10 +154,10 @@ std::string PlanNews::of(const PlanJson& plan, const reports::Style& style) {
     else
       told = std::move(news);
     text += name_cell(move, width) + way(plan, move) + "  ";
-    if (state == "running") text += paint(style, Ink::dim, "is on its way");
-    if (state == "completed") text += paint(style, Ink::good, "✓ runs there");
-    if (state == "cancelled") text += "called off, runs on";
-    if (state == "failed") text += paint(style, Ink::bad, "✗ runs on here") + "  " + text_of(move, "reason");
+    if (state == "running") text += paint(style, Ink::dim, "migrating");
+    if (state == "completed") text += paint(style, Ink::good, "✓ migrated");
+    if (state == "cancelled") text += "cancelled, still on the source";
+    if (state == "failed") text += paint(style, Ink::bad, "✗ still on the source") + "  " + text_of(move, "reason");
     text += "\n";
   }
   return text;

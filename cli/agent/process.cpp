@@ -64,7 +64,7 @@ void stop_on_signals(asio::signal_set& signals, platform::native::NativePlatform
     if (stopped) leave(ExitCode::aborted);
     stopped = true;
     notify_supervisor("STOPPING=1");
-    std::cerr << "dwcp: ending: what can be rolled back is; again to leave at once" << std::endl;
+    std::cerr << "dwcp: shutting down and rolling back where possible; signal again to exit immediately" << std::endl;
     platform.stop();
     stop_on_signals(signals, platform, stopped);
   });

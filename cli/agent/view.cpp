@@ -38,12 +38,12 @@ std::string harmless(std::string words) {
 }
 
 std::string phase_words(const OrderedJson& job) {
-  if (exact_text(job, "state") == "waiting") return "waits its turn";
+  if (exact_text(job, "state") == "waiting") return "queued";
   const OrderedJson& progress = part_of(job, "progress");
   const std::string phase = exact_text(progress, "phase");
   if (phase == "copying") return "round " + std::to_string(whole_of(progress, "round"));
   if (phase == "switching_over") return "switching over";
-  if (phase == "fetching") return "runs there, fetches its pages";
+  if (phase == "fetching") return "post-copy, fetching pages";
   return "starting";
 }
 
@@ -59,7 +59,7 @@ std::vector<std::string> figures(const OrderedJson& job) {
   if (const auto downtime = seconds(p, "downtime_predicted_s"); decides && downtime > Duration(0))
     list.push_back("downtime " + to_string(downtime) + " predicted");
   if (const auto dirty = whole_of(p, "dirty_rate_bps"); decides && dirty > 0)
-    list.push_back("dirties " + to_string(BitRate(dirty)));
+    list.push_back("dirty rate " + to_string(BitRate(dirty)));
   if (const auto throttle = whole_of(p, "throttle_percent"); throttle > 0)
     list.push_back("throttled " + std::to_string(throttle) + " %");
   if (const auto total = whole_of(p, "disk_bytes_total"); total > 0)
@@ -174,11 +174,11 @@ class StatusView {
     line(reports::paint(style_, Ink::bold, harmless(exact_text(s_, "node"))) +
          dim("  cluster " + harmless(exact_text(s_, "cluster")) + " · up " + to_string(seconds(s_, "uptime_s")) +
              " · dwcp " + harmless(exact_text(s_, "version"))));
-    if (!flag(s_, "ready")) line(bad("not ready: settles what its former life left behind"));
+    if (!flag(s_, "ready")) line(bad("not ready: recovering from the previous run"));
     guests();
     for (const OrderedJson& over : part_of(s_, "unsettled")) unsettled(over);
     for (const OrderedJson& guest : part_of(s_, "incoming"))
-      line("↓ " + harmless(exact_text(guest, "vm")) + dim("  is coming in"));
+      line("↓ " + harmless(exact_text(guest, "vm")) + dim("  incoming"));
     migrations();
     paths();
     return text_;
@@ -250,7 +250,7 @@ std::string protection(const OrderedJson& guest, const Style& style) {
   if (!flag(guest, "protected")) return {};
   const std::string tie = harmless(exact_text(guest, "tie"));
   if (tie.empty()) return reports::paint(style, Ink::dim, "  protected");
-  return "  " + reports::paint(style, Ink::bad, "protected, but could not start elsewhere: " + tie);
+  return "  " + reports::paint(style, Ink::bad, "protected, but cannot fail over: " + tie);
 }
 
 std::string render_status(const OrderedJson& status, const Style& style) { return StatusView(status, style).render(); }

@@ -19,30 +19,29 @@ bool has_majority(const OrderedJson& registry) {
 std::string fence_line(const OrderedJson& registry) {
   const std::string program = text_of(registry, "fence");
   return program.empty() ? "no fence is configured: only 'dwcp cluster lost' confirms that a host is dead"
-                         : "hosts that are lost for long are switched off by " + program;
+                         : "unreachable hosts are fenced by " + program;
 }
 
 // By which protocol, and what it bears besides hosts that are off.
 std::string trust_line(const OrderedJson& registry) {
   const std::string protocol = text_of(registry, "protocol");
-  if (protocol == "etcd") return "by an etcd";
+  if (protocol == "etcd") return "by etcd";
   if (protocol == "simplex")
-    return "by Simplex, as the hosts that vote belong to several parties: none need trust another";
-  return "by Raft, as the hosts that vote trust one another: none may lie";
+    return "by Simplex: the voters belong to several parties, and Byzantine faults are tolerated";
+  return "by Raft: the voters trust each other, and Byzantine faults are not tolerated";
 }
 
 // Who decides about its own guests, and how that goes where it is known.
 std::string group_line(const OrderedJson& group) {
   const OrderedJson hosts = group.value("hosts", OrderedJson::array());
   const std::string guests = group.value("guests", OrderedJson(0)).dump();
-  std::string line = text_of(group, "domain") + " decides about " + (guests == "1" ? "1 guest" : guests + " guests") +
-                     " of its own, by " + std::to_string(hosts.size()) + " hosts";
+  std::string line = text_of(group, "domain") + " manages " + (guests == "1" ? "1 guest" : guests + " guests") +
+                     " of its own, with " + std::to_string(hosts.size()) + " hosts";
   if (!group.value("here", false)) return line;
   if (const std::string trouble = text_of(group, "trouble"); !trouble.empty()) return line + "; " + trouble;
   if (!group.value("no_majority_s", OrderedJson()).is_null())
-    return line + "; most of those that vote are away, and these guests stay where they are";
-  return line + "; " +
-         (text_of(group, "leader").empty() ? "it is about to begin" : text_of(group, "leader") + " leads");
+    return line + "; no quorum, so these guests cannot migrate";
+  return line + "; " + (text_of(group, "leader").empty() ? "starting" : text_of(group, "leader") + " leads");
 }
 
 std::string duration_text(const OrderedJson& seconds) { return to_string(from_seconds(seconds.get<double>())); }
@@ -73,28 +72,28 @@ ExitCode answer(const RegistryOrder& order, const OrderedJson& registry, const s
 }  // namespace
 
 std::string registry_line(const OrderedJson& registry) {
-  if (text_of(registry, "part") == "none")
-    return "nobody decides yet: 'dwcp cluster begin' on one host makes a registry of this cluster";
+  if (text_of(registry, "part") == "none") return "no registry yet: run 'dwcp cluster begin' on one host to create it";
   if (!has_majority(registry)) {
-    std::string moves = "and none moves";
+    std::string moves = "and none can migrate";
     for (const OrderedJson& group : registry.value("groups", OrderedJson::array()))
       if (group.value("here", false) && group.value("no_majority_s", OrderedJson()).is_null())
-        moves = "and move inside " + text_of(group, "domain") + " alone";
-    return "no majority for " + duration_text(registry.at("no_majority_s")) +
-           (text_of(registry, "fence").empty() ? ": guests run on, " : ": only unprotected guests run on, ") + moves +
-           ", until enough of those that vote are back";
+        moves = "and migrate within " + text_of(group, "domain") + " only";
+    return "no quorum for " + duration_text(registry.at("no_majority_s")) +
+           (text_of(registry, "fence").empty() ? ": guests keep running, "
+                                               : ": only unprotected guests keep running, ") +
+           moves + ", until enough voters are back";
   }
   const std::size_t voters = voters_of(registry);
   std::string line = std::to_string(voters) + (voters == 1 ? " host votes" : " hosts vote");
   if (text_of(registry, "protocol") == "simplex")
-    line += " by Simplex, and " + registry.value("may_lie", OrderedJson(0)).dump() + " of them may lie";
+    line += " by Simplex, and " + registry.value("may_lie", OrderedJson(0)).dump() + " of them may be Byzantine";
   else
     line += (text_of(registry, "protocol") == "raft" ? " by Raft, " : ", ") + text_of(registry, "leader") + " leads";
   if (const OrderedJson took = registry.value("commit_s", OrderedJson()); !took.is_null())
-    line += "; a decision takes " + duration_text(took);
+    line += "; a commit takes " + duration_text(took);
   for (const OrderedJson& plan : registry.value("plans", OrderedJson::array()))
-    line += "\n  " + text_of(plan, "host") + " carries out a plan for " + text_of(plan, "subject") +
-            "; another host goes on with it when its agent dies";
+    line += "\n  " + text_of(plan, "host") + " runs a plan for " + text_of(plan, "subject") +
+            "; another host resumes it if that agent fails";
   return line;
 }
 
@@ -102,7 +101,7 @@ std::string waiting_lines(const OrderedJson& registry, const reports::Style& sty
   if (!registry.is_object()) return {};
   std::string lines;
   for (const OrderedJson& guest : registry.value("waiting", OrderedJson::array()))
-    lines += "  " + paint(style, reports::Ink::bad, text_of(guest, "name") + " runs nowhere") + ": " +
+    lines += "  " + paint(style, reports::Ink::bad, text_of(guest, "name") + " is down") + ": " +
              text_of(guest, "text") + "\n";
   return lines;
 }
@@ -124,7 +123,7 @@ ExitCode show_registry(const RegistryOrder& order) {
   if (const std::string next = text_of(registry, "passes_on"); !next.empty()) std::cout << "  " << next << "\n";
   std::cout << "  " << trust_line(registry) << "\n  " << registry.value("guests", 0) << " guests, "
             << registry.value("protected", 0) << " of them protected; " << registry.value("decided", 0)
-            << " decisions\n  " << fence_line(registry) << "\n";
+            << " committed entries\n  " << fence_line(registry) << "\n";
   for (const OrderedJson& group : registry.value("groups", OrderedJson::array()))
     std::cout << "  " << group_line(group) << "\n";
   if (const std::string trouble = text_of(registry, "fence_trouble"); !trouble.empty())
@@ -133,7 +132,7 @@ ExitCode show_registry(const RegistryOrder& order) {
   const OrderedJson hosts = registry.value("hosts", OrderedJson::array());
   std::size_t width = 4;
   for (const OrderedJson& host : hosts) width = std::max(width, reports::columns(text_of(host, "name")));
-  if (!hosts.empty()) std::cout << "  " << reports::pad_right("host", width) << "  part    on its disk\n";
+  if (!hosts.empty()) std::cout << "  " << reports::pad_right("host", width) << "  role    log on disk\n";
   for (const OrderedJson& host : hosts) {
     const std::string part = text_of(host, "part");
     const double silent = host.value("silent_s", 0.0);
@@ -151,17 +150,17 @@ ExitCode show_registry(const RegistryOrder& order) {
 
 ExitCode begin_registry(const RegistryOrder& order) {
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/registry/begin");
-  return answer(order, registry, "The registry begins with this host. Others of the cluster find it by themselves.");
+  return answer(order, registry, "Created the registry on this host. The other hosts discover it automatically.");
 }
 
 ExitCode recover_registry(const RegistryOrder& order) {
   if (!order.yes)
     return ask_for_yes(
-        "this goes on with what this host knows. Decisions that only the lost hosts had are forgotten: a guest "
-        "that was just moved may then run twice. Look where each guest runs, and make sure that the lost hosts "
-        "are off; then --yes");
+        "recovery uses only this host's state. Entries that only the lost hosts stored are discarded, so a recently "
+        "migrated guest may run twice (split brain). Check where each guest runs and that the lost hosts are powered "
+        "off, then confirm with --yes");
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/registry/recover");
-  std::string text = "This host decides again; others take part as they come.";
+  std::string text = "Recovered the registry on this host; other hosts rejoin as they return.";
   for (const OrderedJson& line : part_of(registry, "discarded"))
     text += "\n  discarded: " + printable(line.get<std::string>());
   return answer(order, registry, text);
@@ -175,22 +174,21 @@ ExitCode leave_cluster(const RegistryOrder& order) {
   const std::string self = client.ask("GET", "/v1/cluster").value("answered_by", std::string());
   if (running > 0)
     throw Error(Errc::refused, "this host has " + std::to_string(running) + (running == 1 ? " guest" : " guests") +
-                                   " that run; 'dwcp evacuate " + printable(self) + "' moves them away");
+                                   " running; 'dwcp evacuate " + printable(self) + "' drains it");
   const OrderedJson registry = client.ask("POST", "/v1/registry/leave");
   return answer(order, registry,
-                printable(self) +
-                    " has no part in the cluster's decisions any more. Now end its agent:\n  systemctl "
-                    "disable --now dwcp-agent");
+                printable(self) + " has left the cluster. Now stop its agent:\n  systemctl disable --now dwcp-agent");
 }
 
 ExitCode lose_host(const RegistryOrder& order) {
   const std::string name = printable(order.host);
   if (!order.yes)
-    return ask_for_yes("is '" + name +
-                       "' off, so that no guest runs there? Its hand-overs are ended without it, its protected guests "
-                       "start elsewhere, and one that still ran there would run twice. Switch it off; then --yes");
+    return ask_for_yes(
+        "is '" + name +
+        "' powered off? Its hand-overs are resolved without it and its protected guests fail over, so a guest still "
+        "running there would run twice (split brain). Power it off, then confirm with --yes");
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/lost");
-  return answer(order, registry, name + " is taken for dead; nobody waits for its word any more");
+  return answer(order, registry, name + " is marked dead; hand-overs no longer wait for it");
 }
 
 ExitCode remove_host(const RegistryOrder& order) {
@@ -205,7 +203,7 @@ ExitCode remove_host(const RegistryOrder& order) {
 
 ExitCode return_host(const RegistryOrder& order) {
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/back");
-  return answer(order, registry, printable(order.host) + " is a host like any other again");
+  return answer(order, registry, printable(order.host) + " is no longer marked dead");
 }
 
 }  // namespace dwcp::cli

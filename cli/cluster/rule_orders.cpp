@@ -20,7 +20,7 @@ std::string rule_line(const OrderedJson& rule) {
   std::string line =
       reports::pad_left(std::to_string(rule.value("id", 0)), 4) + "  " + printable(rule.value("rule", std::string()));
   if (const std::string broken = printable(rule.value("broken", std::string())); !broken.empty())
-    line += "  " + paint(reports::style_of(STDOUT_FILENO), reports::Ink::bad, "broken: " + broken);
+    line += "  " + paint(reports::style_of(STDOUT_FILENO), reports::Ink::bad, "violated: " + broken);
   return line + "\n";
 }
 
@@ -37,8 +37,8 @@ ExitCode list(ApiClient& client, bool json) {
     text += rule_line(rule);
     is_broken = is_broken || !rule.value("broken", std::string()).empty();
   }
-  if (text.empty()) text = std::string("there are no rules; one is made by\n") + examples;
-  if (is_broken) text += "dwcp rebalance moves guests so that they hold\n";
+  if (text.empty()) text = std::string("there are no rules; add one, for example:\n") + examples;
+  if (is_broken) text += "run dwcp rebalance to fix the violations\n";
   return answer_with(said, json, text);
 }
 
@@ -52,7 +52,7 @@ ExitCode rules(const RuleRequest& request) {
     if (words.size() != 2)
       throw Error(Errc::bad_value, "'remove' takes the number of one rule, as 'dwcp cluster rules' shows it");
     const OrderedJson said = client.ask("DELETE", "/v1/rules/" + segment(words[1]));
-    return answer_with(said, request.json, "taken back: " + printable(said.value("rule", std::string())) + "\n");
+    return answer_with(said, request.json, "removed: " + printable(said.value("rule", std::string())) + "\n");
   }
   std::string text;
   for (const std::string& word : words) text += (text.empty() ? "" : " ") + word;

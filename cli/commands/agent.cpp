@@ -20,16 +20,15 @@ Run setup_agent(CLI::App& app) {
   auto options = std::make_shared<AgentCommand>();
   app.add_option("--config", options->config, "configuration file (docs/reference/agent.md)")->required();
   app.add_flag("--check", options->check, "validate and summarise the configuration, test the fence devices, and exit");
-  app.add_flag("--log-json", options->log_json, "log one JSON object on a line, as log.format: json");
+  app.add_flag("--log-json", options->log_json, "log one JSON object per line (log.format: json)");
   app.add_flag("--witness", options->witness,
-               "vote in the cluster's registry and take no guests, as registry.witness: needs no hypervisor");
+               "vote in the registry but run no guests (registry.witness); needs no hypervisor");
   return [options]() -> ExitCode {
     Settings settings = load_settings(options->config, process_environment()).value();
     if (options->log_json) settings.log.format = LogFormat::json;
     if (options->witness) {
       if (settings.node.registry && settings.node.registry->etcd)
-        throw Error(Errc::bad_configuration,
-                    "--witness: an etcd decides in this cluster (registry.kind), so no host votes");
+        throw Error(Errc::bad_configuration, "--witness: this cluster uses etcd (registry.kind), so it has no voters");
       if (!settings.node.registry) settings.node.registry.emplace();
       settings.node.registry->witness = true;
     }

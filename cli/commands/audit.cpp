@@ -60,9 +60,9 @@ Run setup_audit(CLI::App& app) {
   auto options = std::make_shared<AuditCommand>();
   app.require_subcommand(1);
   CLI::App* check =
-      app.add_subcommand("verify", "whether no entry was changed, left out or put in; exit status 1: one was");
-  check->add_option("--state", options->state, "the agent's state folder")->capture_default_str();
-  check->add_flag("--json", options->json, "print what was found as one object");
+      app.add_subcommand("verify", "check that no entry was changed, removed or inserted; exit status 1 otherwise");
+  check->add_option("--state", options->state, "the agent's state directory")->capture_default_str();
+  check->add_flag("--json", options->json, "print the result as JSON");
   return [options] { return verify(*options); };
 }
 

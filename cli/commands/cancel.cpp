@@ -26,7 +26,7 @@ Ended cancel_here(ControlClient& client, const CancelCommand& o) {
   OrderedJson event;
   do event = client.next_event();
   while (event.value("event", std::string()) != "ended");
-  return {event.value("job", OrderedJson::object()).value("report", OrderedJson::object()), " runs on here"};
+  return {event.value("job", OrderedJson::object()).value("report", OrderedJson::object()), " keeps running here"};
 }
 
 Ended cancel_wherever(const CancelCommand& o) {
@@ -58,9 +58,9 @@ ExitCode cancel(const CancelCommand& o) {
 
 Run setup_cancel(CLI::App& app) {
   auto options = std::make_shared<CancelCommand>();
-  app.add_option("VM", options->vm, "whose migration")->required();
-  app.add_flag("--json", options->json, "print the migration's result, and nothing else");
-  app.add_option("--socket", options->socket, "of the agent")->capture_default_str();
+  app.add_option("VM", options->vm, "the guest whose migration to cancel")->required();
+  app.add_flag("--json", options->json, "print the migration's result as JSON");
+  app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options] { return cancel(*options); };
 }
 

@@ -70,10 +70,10 @@ ExitCode init(const ClusterCommand& o) {
            {"join", join}});
     return ExitCode::passed;
   }
-  std::cout << "Cluster '" << printable(o.cluster) << "' begins with this host, " << printable(node) << ".\n\n"
+  std::cout << "Cluster '" << printable(o.cluster) << "' created on this host, " << printable(node) << ".\n\n"
             << "Start its agent:\n  " << start_line(folder) << "\n\nThen on another host, within an hour:\n  " << join
-            << "\n\n'dwcp cluster invite' makes the line for the next one. Whoever has "
-            << (folder.authority() / "ca.key").string() << " can let hosts in: keep a copy, and keep it closed.\n";
+            << "\n\n'dwcp cluster invite' prints the command for each further host. Anyone with "
+            << (folder.authority() / "ca.key").string() << " can add hosts: back it up and keep it secret.\n";
   return ExitCode::passed;
 }
 
@@ -84,7 +84,7 @@ ExitCode invite(const ClusterCommand& o) {
   if (o.json)
     print({{"join", join}});
   else
-    std::cout << "On the host that is to join, within an hour:\n  " << join << "\n";
+    std::cout << "Run on the new host within an hour:\n  " << join << "\n";
   return ExitCode::passed;
 }
 
@@ -123,7 +123,7 @@ ExitCode join(const ClusterCommand& o) {
            {"configuration", folder.configuration().string()}});
     return ExitCode::passed;
   }
-  std::cout << printable(node) << " belongs to cluster '" << printable(joined.cluster) << "'. Start its agent:\n  "
+  std::cout << printable(node) << " joined cluster '" << printable(joined.cluster) << "'. Start its agent:\n  "
             << start_line(folder) << "\n";
   return ExitCode::passed;
 }
@@ -197,7 +197,7 @@ ExitCode show(const ClusterCommand& o) {
     const std::string state = host.value("state", std::string());
     const OrderedJson guests = host.value("guests", OrderedJson());
     std::string text = printable(host.value("text", std::string()));
-    if (text.empty() && host.value("takes_guests", OrderedJson(true)) == false) text = "takes no guests";
+    if (text.empty() && host.value("takes_guests", OrderedJson(true)) == false) text = "maintenance";
     std::cout << "  " << reports::pad_right(printable(host.value("name", std::string())), width) << "  "
               << paint(style, state == "alive" ? reports::Ink::good : reports::Ink::bad, reports::pad_right(state, 9))
               << "  " << reports::pad_left(guests.is_null() ? "-" : guests.dump(), 6) << "  "
@@ -217,58 +217,59 @@ Run setup_cluster(CLI::App& app) {
   app.require_subcommand(1);
   const auto subcommand = [&](const char* name, const char* about, ExitCode (*function)(const ClusterCommand&)) {
     CLI::App* sub = app.add_subcommand(name, about);
-    sub->add_flag("--json", options->json, "print one object, and nothing else");
+    sub->add_flag("--json", options->json, "print the result as JSON");
     sub->callback([chosen, function] { *chosen = function; });
     return sub;
   };
-  CLI::App* first = subcommand("init", "make a cluster of this host, to which others can join", init);
-  first->add_option("--name", options->cluster, "the cluster's")->capture_default_str();
-  CLI::App* second = subcommand("invite", "make the line by which another host joins, once", invite);
-  CLI::App* voter = subcommand(
-      "key", "tell by what this host's votes are known, for registry.domains where hosts of several parties decide",
-      tell_voter_key);
+  CLI::App* first = subcommand("init", "create a cluster on this host", init);
+  first->add_option("--name", options->cluster, "cluster name")->capture_default_str();
+  CLI::App* second = subcommand("invite", "print a single-use join command for a new host", invite);
+  CLI::App* voter = subcommand("key", "print this host's public voter key, for registry.domains", tell_voter_key);
   for (CLI::App* sub : {second, voter})
-    sub->add_option("--config", options->configuration, "of this host's agent")->capture_default_str();
-  CLI::App* third = subcommand("join", "make this host a member of the cluster that another one belongs to", join);
-  third->add_option("HOST", options->at, "where that host's agent listens; port 4700 when left out")->required();
-  third->add_option("--token", options->token, "from dwcp cluster init or invite")->required();
+    sub->add_option("--config", options->configuration, "configuration file of this host's agent")
+        ->capture_default_str();
+  CLI::App* third = subcommand("join", "add this host to an existing cluster", join);
+  third->add_option("HOST", options->at, "address of the inviting host's agent; default port: 4700")->required();
+  third->add_option("--token", options->token, "token from dwcp cluster init or invite")->required();
   for (CLI::App* sub : {first, third}) {
-    sub->add_option("--node", options->node, "what this host is called; its host name when left out");
+    sub->add_option("--node", options->node, "this host's name in the cluster; default: its host name");
     sub->add_option("--listen", options->listen, "ADDRESS:PORT where other hosts reach this one");
     sub->add_option("--address", options->addresses, "another DNS name or IP address for the certificate; repeatable")
         ->allow_extra_args(false);
-    sub->add_option("--folder", options->folder, "for configuration and certificates")->capture_default_str();
-    sub->add_option("--state", options->state, "folder of the agent's journal")->capture_default_str();
+    sub->add_option("--folder", options->folder, "directory for configuration and certificates")->capture_default_str();
+    sub->add_option("--state", options->state, "directory of the agent's journal")->capture_default_str();
   }
   CLI::App* status =
       subcommand("status", "show the hosts and current errors; exit status 1 if the cluster is unhealthy", show);
-  CLI::App* registry = subcommand("registry", "tell who decides where guests are; exit status 1 without a majority",
-                                  to_registry<show_registry>);
-  CLI::App* begin = subcommand("begin", "make a registry, for a cluster that has none: once, on one host",
+  CLI::App* registry =
+      subcommand("registry", "show the registry's voters, leader and fencing; exit status 1 without quorum",
+                 to_registry<show_registry>);
+  CLI::App* begin = subcommand("begin", "create a registry for a cluster that has none; run once, on one host",
                                to_registry<begin_registry>);
-  CLI::App* lost =
-      subcommand("lost", "say that a host is off for good: nobody waits for its word any more", to_registry<lose_host>);
-  CLI::App* back = subcommand("back", "say that a lost host is there again", to_registry<return_host>);
+  CLI::App* lost = subcommand("lost", "mark a powered-off host as dead, so that its protected guests fail over",
+                              to_registry<lose_host>);
+  CLI::App* back = subcommand("back", "let a host that was marked dead rejoin", to_registry<return_host>);
   CLI::App* leave =
-      subcommand("leave", "take this host, without guests, out of the cluster", to_registry<leave_cluster>);
-  CLI::App* recover = subcommand("recover", "decide again with this host alone, when most of those that vote are lost",
-                                 to_registry<recover_registry>);
-  CLI::App* rule =
-      subcommand("rules", "tell where guests must be, and must not; make a rule, or take one back", to_rules);
+      subcommand("leave", "remove this host from the cluster; drain it first", to_registry<leave_cluster>);
+  CLI::App* recover =
+      subcommand("recover", "recover the registry from this host alone after a permanent loss of quorum",
+                 to_registry<recover_registry>);
+  CLI::App* rule = subcommand("rules", "list, add or remove placement rules (affinity and anti-affinity)", to_rules);
   rule->add_option(
       "RULE", options->words,
-      "apart GUEST..., spread GUEST... over racks|sites [at most N], together GUEST..., near GUEST... (in one "
-      "rack), keep GUEST... in PLACE; or: remove NUMBER. In a GUEST, * stands for any part of a name");
+      "anti-affinity: apart GUEST..., spread GUEST... over racks|sites [at most N]; affinity: together GUEST..., near "
+      "GUEST... (in one rack); location: keep GUEST... in PLACE; or: remove NUMBER. In GUEST, * is a wildcard");
   CLI::App* remove = subcommand("remove", "remove a dead host, and revoke its certificates", to_registry<remove_host>);
   CLI::App* save = subcommand("backup", "save rules, protected guests and revocations", with_backup<back_up>);
   CLI::App* load =
-      subcommand("restore", "add what the cluster lacks of a backup; starts no guest", with_backup<restore>);
+      subcommand("restore", "restore missing entries from a backup; starts no guest", with_backup<restore>);
   for (CLI::App* sub : {save, load}) sub->add_option("FILE", options->at, "the backup, in JSON")->required();
   load->add_flag("--yes", options->yes, "apply the changes; without it they are only shown");
-  for (CLI::App* sub : {lost, back, remove}) sub->add_option("HOST", options->at, "by its name")->required();
-  for (CLI::App* sub : {lost, recover, remove}) sub->add_flag("--yes", options->yes, "it was made sure of");
+  for (CLI::App* sub : {lost, back, remove}) sub->add_option("HOST", options->at, "host name")->required();
+  for (CLI::App* sub : {lost, recover, remove})
+    sub->add_flag("--yes", options->yes, "confirm that the lost hosts are powered off");
   for (CLI::App* sub : {status, registry, begin, lost, back, leave, recover, rule, remove, save, load})
-    sub->add_option("--socket", options->socket, "of this host's agent")->capture_default_str();
+    sub->add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options, chosen] { return (*chosen)(*options); };
 }
 

@@ -42,28 +42,27 @@ ExitCode compare_results(const CompareCommand& command) {
 
 Run setup_compare(CLI::App& app) {
   auto command = std::make_shared<CompareCommand>();
-  app.add_option("A", command->a, "a folder of results at any depth, a result.json, or the JSON of a bench")
+  app.add_option("A", command->a, "a results directory (searched recursively), a result.json, or the JSON of a bench")
       ->required();
-  app.add_option("B", command->b, "what is compared with it, of the same kind")->required();
-  app.add_option("--metric", command->options.metrics, "only metrics of this name; '*' stands for any text")
+  app.add_option("B", command->b, "results to compare with A, of the same kind")->required();
+  app.add_option("--metric", command->options.metrics, "only metrics with this name; '*' is a wildcard")
       ->allow_extra_args(false)
       ->take_all();
   app.add_flag("--all", command->all, "show every metric, not only what differs");
-  app.add_option("--relevant", command->options.relevant, "a smaller change, as a share, is none")
+  app.add_option("--relevant", command->options.relevant, "ignore relative changes below this fraction")
       ->check(CLI::Range(0.0, 1.0))
       ->capture_default_str();
-  app.add_option("--level", command->options.level,
-                 "the share of differences found that may be none (false discovery rate)")
+  app.add_option("--level", command->options.level, "false discovery rate")
       ->check(CLI::Range(0.000001, 0.5))
       ->capture_default_str();
-  app.add_option("--fail-on", command->fail_on, "worse, better or changed: exit with 99 when a metric is")
+  app.add_option("--fail-on", command->fail_on, "exit with 99 if a metric is worse, better or changed")
       ->check(CLI::IsMember({"worse", "better", "changed"}))
       ->delimiter(',')
       ->allow_extra_args(false)
       ->take_all();
   app.add_option("--html", command->html,
-                 "file for the comparison as a page: distributions, and of two single runs the time lines");
-  app.add_flag("--json", command->json, "print the comparison as JSON, and nothing else");
+                 "write an HTML comparison to this file: distributions, and timelines for two single runs");
+  app.add_flag("--json", command->json, "print the comparison as JSON");
   return [command] { return compare_results(*command); };
 }
 

@@ -34,22 +34,23 @@ Run setup_explore(CLI::App& app) {
   scenarios::ExploreOptions& explore = options->explore;
   explore.jobs = std::max(1u, std::thread::hardware_concurrency());
   auto* file = app.add_option("SCENARIO", explore.file, "a scenario file (docs/explore.md)");
-  app.add_option("--suite", explore.suite, "instead of it: every scenario of a suite, each seed with all in turn")
+  app.add_option("--suite", explore.suite,
+                 "explore every scenario of a suite instead, running each seed on all of them")
       ->excludes(file);
-  app.add_option("--scenarios", explore.library, "folder of the suites")->capture_default_str();
-  app.add_option("--seeds", options->seeds, "only the seeds of a range A..B; from 1 without end when left out");
-  app.add_option("--time", options->time, "how long seeds are tried")->capture_default_str();
-  app.add_option("--run-time", options->run_time, "a run that takes longer is a failure: it hangs")
+  app.add_option("--scenarios", explore.library, "directory of the suites")->capture_default_str();
+  app.add_option("--seeds", options->seeds, "seed range A..B; default: from 1, unbounded");
+  app.add_option("--time", options->time, "total time to explore")->capture_default_str();
+  app.add_option("--run-time", options->run_time, "time limit per run; a longer run fails as hung")
       ->capture_default_str();
   app.add_option("--set", explore.overrides, "override a value of the scenario: key=value, such as engine.streams=4")
       ->allow_extra_args(false)
       ->take_all();
-  app.add_option("--jobs", explore.jobs, "runs at once; all processors when left out")
+  app.add_option("--jobs", explore.jobs, "parallel runs; default: the number of CPUs")
       ->check(CLI::Range(1, 1024))
       ->capture_default_str();
-  app.add_option("--out", explore.out, "folder for results")->capture_default_str();
-  app.add_flag("--json", explore.json, "print the findings as JSON, and nothing else");
-  app.add_flag("--quiet", explore.quiet, "no progress");
+  app.add_option("--out", explore.out, "directory for results")->capture_default_str();
+  app.add_flag("--json", explore.json, "print the findings as JSON");
+  app.add_flag("--quiet", explore.quiet, "do not show progress");
   return [options] {
     if (options->explore.file.empty() && options->explore.suite.empty())
       throw Error(Errc::bad_value, "nothing to explore: name a scenario file, or a suite with --suite");

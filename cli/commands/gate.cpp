@@ -96,16 +96,16 @@ ExitCode record(const GateCommand& command, const std::vector<reports::Run>& run
     reports::Baseline baseline;
     if (std::filesystem::exists(file)) baseline = reports::read_baselines(file).value().front();
     const auto updated = reports::update_baseline(baseline, of_file, options).value();
-    std::cout << file.string() << ": " << updated.recorded << " recorded, of them " << updated.added << " new";
-    if (updated.kept > 0) std::cout << "; " << updated.kept << " were not run and stay (--drop-missing)";
+    std::cout << file.string() << ": " << updated.recorded << " recorded, " << updated.added << " new";
+    if (updated.kept > 0) std::cout << "; " << updated.kept << " not run but kept (--drop-missing)";
     if (updated.dropped > 0) std::cout << "; " << updated.dropped << " dropped";
     if (updated.widened > 0) std::cout << "; " << updated.widened << " tolerances widened";
     std::cout << '\n';
     fresh.emplace_back(file, std::move(baseline));
   }
   if (!runs.empty() && runs.front().commit.ends_with("-dirty"))
-    std::cerr << "dwcp: the figures are of " << runs.front().commit
-              << ": of a build with changes that are not committed, which nobody can build again\n";
+    std::cerr << "dwcp: the metrics come from " << runs.front().commit
+              << ", a build with uncommitted changes that cannot be reproduced\n";
   for (const auto& [file, baseline] : fresh) reports::write_baseline(baseline, file);  // all were found good
   return ExitCode::passed;
 }
@@ -117,7 +117,7 @@ std::vector<reports::WallCheck> wall_clock(const GateCommand& command, std::vect
   const Turns turns{command.against, this_program(), std::move(files), command.repeats, make_folder_below(command.out)};
   const auto series = measure_in_turns(turns, [&](std::size_t done, std::size_t total) {
     progress.show([&](const reports::Style&) {
-      return "  in turns with " + command.against.string() + ": " + std::to_string(done) + " of " +
+      return "  alternating with " + command.against.string() + ": " + std::to_string(done) + " of " +
              std::to_string(total) + " runs";
     });
   });
@@ -149,22 +149,21 @@ ExitCode test_itself() {
     good = good && one.ok;
     std::cout << (one.ok ? "  ✓ " : "  ✗ ") << one.name << "  (" << one.detail << ")\n";
   }
-  std::cout << (good ? "the gate finds what it must\n" : "the gate does NOT find what it must\n");
+  std::cout << (good ? "gate self-test passed\n" : "gate self-test FAILED\n");
   return good ? ExitCode::passed : ExitCode::failed;
 }
 
 ExitCode gate(const GateCommand& command) {
   if (command.self_test) return test_itself();
   if (command.baseline.empty() && command.against.empty())
-    throw Error(Errc::bad_value,
-                "gate needs --baseline (figures that follow from seeds), --against (a wall clock), or both");
+    throw Error(Errc::bad_value, "gate needs --baseline (deterministic metrics), --against (wall-clock time), or both");
   const auto files = scenarios_of(command);
   if (command.what.empty() && files.empty())
-    throw Error(Errc::bad_value, "nothing to gate: name a folder of results, scenario files, or a suite with --suite");
+    throw Error(Errc::bad_value, "nothing to gate: name a results directory, scenario files, or a suite with --suite");
   if (command.update && command.update_options.why.empty())
-    throw Error(Errc::bad_value, "--update needs --why: the reason stays in the baseline");
+    throw Error(Errc::bad_value, "--update needs --why: the reason is stored in the baseline");
   if (command.update && command.baseline.empty())
-    throw Error(Errc::bad_value, "--update needs --baseline, the file or folder to record in");
+    throw Error(Errc::bad_value, "--update needs --baseline, the file or directory to record in");
   reports::GateResult result;
   if (!command.baseline.empty()) {
     const auto baselines =
@@ -184,34 +183,36 @@ ExitCode gate(const GateCommand& command) {
 
 Run setup_gate(CLI::App& app) {
   auto command = std::make_shared<GateCommand>();
-  app.add_option("WHAT", command->what, "a folder of results, or scenario files to run (docs/gate.md)");
+  app.add_option("WHAT", command->what, "a directory of results, or scenario files to run (docs/gate.md)");
   app.add_option("--suite", command->suites, "run every scenario of a suite")->allow_extra_args(false)->take_all();
-  app.add_option("--scenarios", command->library, "folder of the suites")->capture_default_str();
-  app.add_option("--baseline", command->baseline, "a baseline's file, or a folder of them");
-  app.add_flag("--partial", command->partial, "what the baseline has and was not run is no error");
-  app.add_flag("--update", command->update, "record the figures in the baseline instead");
-  app.add_option("--why", command->update_options.why, "with --update: the reason, which stays in the file");
-  app.add_flag("--drop-missing", command->update_options.drop_missing, "with --update: forget what was not run");
+  app.add_option("--scenarios", command->library, "directory of the suites")->capture_default_str();
+  app.add_option("--baseline", command->baseline, "a baseline file, or a directory of them");
+  app.add_flag("--partial", command->partial, "allow baseline entries that were not run");
+  app.add_flag("--update", command->update, "record the metrics in the baseline instead of checking them");
+  app.add_option("--why", command->update_options.why, "with --update: the reason, stored in the baseline");
+  app.add_flag("--drop-missing", command->update_options.drop_missing,
+               "with --update: remove entries that were not run");
   app.add_option("--spread", command->neighbours,
-                 "with --update: results under changes that ought not to matter; widens tolerances")
+                 "with --update: results of irrelevant changes, used to widen tolerances")
       ->allow_extra_args(false)
       ->take_all();
-  app.add_option("--against", command->against, "another build of dwcp: compare wall clocks with it, in turns");
-  app.add_option("--repeats", command->repeats, "with --against: runs of each")
+  app.add_option("--against", command->against,
+                 "another dwcp build to compare wall-clock time with, in alternating runs");
+  app.add_option("--repeats", command->repeats, "with --against: runs per build")
       ->check(CLI::Range(5, 1000))
       ->capture_default_str();
-  app.add_option("--wall-limit", command->wall.limit, "with --against: a smaller slowdown, as a share, is none")
+  app.add_option("--wall-limit", command->wall.limit, "with --against: ignore slowdowns below this fraction")
       ->check(CLI::Range(0.0, 10.0))
       ->capture_default_str();
-  app.add_option("--jobs", command->jobs, "runs at once")->check(CLI::Range(1, 1024))->capture_default_str();
-  app.add_option("--out", command->out, "folder for results of scenarios that are run")->capture_default_str();
+  app.add_option("--jobs", command->jobs, "parallel runs")->check(CLI::Range(1, 1024))->capture_default_str();
+  app.add_option("--out", command->out, "directory for results of scenarios that are run")->capture_default_str();
   app.add_option("--junit", command->junit, "also write a JUnit file");
   app.add_flag("--annotations", command->annotations,
-               "also print GitHub's annotations; by itself where GITHUB_ACTIONS is true");
-  app.add_flag("--json", command->json, "print the result as JSON, and nothing else");
-  app.add_flag("--all", command->all, "show every figure, not only what is beyond its limit");
-  app.add_flag("--quiet", command->quiet, "one line where all is well, and no progress");
-  app.add_flag("--self-test", command->self_test, "plant what must be found, and see that it is");
+               "also print GitHub annotations; automatic if GITHUB_ACTIONS is true");
+  app.add_flag("--json", command->json, "print the result as JSON");
+  app.add_flag("--all", command->all, "show every metric, not only those out of tolerance");
+  app.add_flag("--quiet", command->quiet, "print one line on success, and no progress");
+  app.add_flag("--self-test", command->self_test, "inject regressions and check that the gate detects them");
   return [command] { return gate(*command); };
 }
 

@@ -39,14 +39,16 @@ OrderedJson request_of(const MigrateCommand& o) {
 std::string best_place(const MigrateCommand& o) {
   const OrderedJson plan = ApiClient(o.socket).ask("POST", "/v1/plans", {{"place", o.vm}});
   for (const OrderedJson& guest : plan.value("stay", OrderedJson::array()))
-    throw Error(Errc::refused, "VM '" + o.vm + "' has no place to go: " + guest.value("reason", std::string()));
+    throw Error(Errc::refused,
+                "VM '" + o.vm + "' has no eligible destination: " + guest.value("reason", std::string()));
   if (plan.at("moves").size() > 1)
-    throw Error(Errc::refused, "VM '" + o.vm + "' can only go when others move, too: " +
-                                   std::to_string(plan["moves"].size() - 1) + " of them; --to HOST moves it alone");
+    throw Error(Errc::refused, "VM '" + o.vm + "' can only migrate together with other guests: " +
+                                   std::to_string(plan["moves"].size() - 1) +
+                                   " more; use --to HOST to migrate it alone");
   const OrderedJson move = plan.at("moves").at(0);
   const std::string to = move.value("to", std::string());
   if (!o.quiet && !o.json)
-    std::cerr << o.vm << " goes to " << to << ": " << move.value("why", std::string()) << std::endl;
+    std::cerr << o.vm << " will migrate to " << to << ": " << move.value("why", std::string()) << std::endl;
   return to;
 }
 
@@ -114,8 +116,8 @@ ExitCode migrate(MigrateCommand o) {
   if (o.json)
     std::cout << job.dump() << std::endl;
   else
-    std::cout << o.vm << " is on its way to " << o.to << "; dwcp status " << o.vm << " --watch follows it, dwcp cancel "
-              << o.vm << " calls it off" << std::endl;
+    std::cout << o.vm << " is migrating to " << o.to << "; dwcp status " << o.vm << " --watch follows it, dwcp cancel "
+              << o.vm << " cancels it" << std::endl;
   return ExitCode::passed;
 }
 
@@ -123,21 +125,21 @@ ExitCode migrate(MigrateCommand o) {
 
 Run setup_migrate(CLI::App& app) {
   auto options = std::make_shared<MigrateCommand>();
-  app.add_option("VM", options->vm, "a running VM of this host, or of another one of its cluster")->required();
-  app.add_option("--to", options->to, "a host of the cluster, or ADDRESS:PORT; the one with most room when left out");
+  app.add_option("VM", options->vm, "a running VM on any host of the cluster")->required();
+  app.add_option("--to", options->to,
+                 "destination host, or ADDRESS:PORT; default: the host with the most free capacity");
   add_migration_options(app, *options);
-  const auto within =
-      app.add_option("--within", options->within,
-                     "such as 10min: it is to be over by then, and gets what it needs of lines that several share");
-  app.add_option("--by", options->by, "the same as a time of day, such as 22:30")->excludes(within);
-  const auto dry_run =
-      app.add_flag("--dry-run", options->dry_run, "say how long it would take, and whether that fits; move nothing");
-  app.add_flag("--try-path", options->try_path, "send data there for some seconds before, to see what the path carries")
+  const auto within = app.add_option("--within", options->within,
+                                     "deadline, such as 10min; reserves the bandwidth needed on shared links");
+  app.add_option("--by", options->by, "deadline as a time of day, such as 22:30")->excludes(within);
+  const auto dry_run = app.add_flag("--dry-run", options->dry_run,
+                                    "forecast the duration and whether the limits are met; do not migrate");
+  app.add_flag("--try-path", options->try_path, "first measure the path's throughput for a few seconds")
       ->needs(dry_run);
-  app.add_flag("--detach", options->detach, "end when it has begun");
-  app.add_flag("--json", options->json, "print one object with the result, and nothing else");
-  app.add_flag("--quiet", options->quiet, "no progress");
-  app.add_option("--socket", options->socket, "of the agent")->capture_default_str();
+  app.add_flag("--detach", options->detach, "return once the migration has started");
+  app.add_flag("--json", options->json, "print the result as JSON");
+  app.add_flag("--quiet", options->quiet, "do not show progress");
+  app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options] { return migrate(*options); };
 }
 

@@ -16,7 +16,7 @@ struct MigrationOptions {
 
 inline void check_migration_options(const MigrationOptions& o) {
   if (o.on_timeout == "post-copy" && !o.post_copy && o.timeout.empty())
-    throw Error(Errc::bad_value, "--on-timeout post-copy needs --timeout: how long the ordinary way is tried before");
+    throw Error(Errc::bad_value, "--on-timeout post-copy needs --timeout: how long to try pre-copy first");
 }
 
 // As the API takes them.
@@ -46,32 +46,35 @@ inline OrderedJson migration_options_of(const MigrationOptions& o) {
 }
 
 inline void add_migration_options(CLI::App& app, MigrationOptions& options) {
-  const auto post_copy =
-      app.add_flag("--post-copy", options.post_copy, "run it there first, and let it fetch its memory");
+  const auto post_copy = app.add_flag("--post-copy", options.post_copy,
+                                      "resume the guest at the destination first, then fetch its memory");
   const auto carry = app.add_flag("--carry", options.carry,
-                                  "carry the hypervisors' own streams, whatever the path; usually on fast ones only");
-  app.add_flag("--encode", options.encode, "encode its memory, whatever the path; usually on slow ones only")
+                                  "force pass-through of the hypervisor's streams; default: on fast paths only");
+  app.add_flag("--encode", options.encode, "force encoding of guest memory; default: on slow paths only")
       ->excludes(carry)
       ->excludes(post_copy);
   carry->excludes(post_copy);
-  app.add_flag("--copy-storage", options.copy_storage, "disks that the hosts do not share travel with it");
-  app.add_option("--copy-disk", options.copy_disks, "a disk that travels, such as vda; may be given several times")
+  app.add_flag("--copy-storage", options.copy_storage, "also copy disks that are not on shared storage");
+  app.add_option("--copy-disk", options.copy_disks, "a disk to copy, such as vda; repeatable")->allow_extra_args(false);
+  app.add_option("--keep-disk", options.keep_disks,
+                 "a disk not to copy, because the destination has it at the same path")
       ->allow_extra_args(false);
-  app.add_option("--keep-disk", options.keep_disks, "a disk that stays: the destination has it under the same path")
-      ->allow_extra_args(false);
-  app.add_flag("--overwrite", options.overwrite, "write over files that lie at the destination in its disks' places");
-  app.add_flag("--eject", options.eject, "take out media that the destination lacks");
+  app.add_flag("--overwrite", options.overwrite, "overwrite existing disk files at the destination");
+  app.add_flag("--eject", options.eject, "eject media that the destination lacks");
   app.add_flag("--sync-writes", options.sync_writes,
-               "writes to disks that travel wait for the destination, so that their copy catches up");
-  app.add_option("--max-downtime", options.max_downtime, "such as 300ms; the configuration's when left out");
+               "mirror disk writes synchronously, so that the disk copy converges");
+  app.add_option("--max-downtime", options.max_downtime,
+                 "downtime limit, such as 300ms; default: from the configuration");
   app.add_option("--timeout,--max-time", options.timeout,
-                 "how long it may take, such as 10min; the configuration's when left out");
-  app.add_option("--on-timeout", options.on_timeout, "cancel, post-copy, or pause: stop it, and move it so")
+                 "time limit of a migration, such as 10min; default: from the configuration");
+  app.add_option("--on-timeout", options.on_timeout,
+                 "action on timeout: cancel, post-copy, or pause the guest and finish copying")
       ->check(CLI::IsMember({"cancel", "post-copy", "pause"}));
-  app.add_option("--throttle-max", options.throttle_max, "percent of processor time that it may lose")
+  app.add_option("--throttle-max", options.throttle_max, "auto-converge: maximum CPU throttling, in percent")
       ->check(CLI::Range(0, 99));
-  app.add_option("--priority", options.priority, "of its share of such lines, from 0 to 9")->check(CLI::Range(0, 9));
-  app.add_option("--mode", options.mode, "take the path for this, whatever is measured: datacenter, hybrid, internet")
+  app.add_option("--priority", options.priority, "bandwidth priority on shared links, from 0 to 9")
+      ->check(CLI::Range(0, 9));
+  app.add_option("--mode", options.mode, "override the measured path mode: datacenter, hybrid, internet")
       ->check(CLI::IsMember({"auto", "datacenter", "hybrid", "internet"}));
   app.add_option("--max-rounds", options.rounds_max, "pre-copy rounds before --not-converging applies")
       ->check(CLI::Range(2, 1000));

@@ -48,8 +48,8 @@ CredentialFiles files_of(const PageCommand& o) {
   if (!o.authorities.empty()) files.authorities = o.authorities;
   if (!fs::exists(files.certificate, error))
     throw Error(Errc::not_found, "certificate " + files.certificate.string() +
-                                     ", which an agent elsewhere wants to see; dwcp pki issue --role operator NAME "
-                                     "makes a person's, and --certificate names its folder");
+                                     ", which a remote agent requires; create one with dwcp pki issue --role operator "
+                                     "NAME, and pass its directory with --certificate");
   return files;
 }
 
@@ -67,8 +67,8 @@ ExitCode serve_page(const PageCommand& o) {
   const std::string address = server.address();
   std::cout << address << std::endl;
   const bool opened = !o.no_open && open_in_browser(address);
-  std::cerr << "dwcp: " << (opened ? "the page is in the browser" : "open this address in a browser")
-            << "; it works once, for one browser. Ctrl-C ends the page, and nothing else." << std::endl;
+  std::cerr << "dwcp: " << (opened ? "opened the web UI in the browser" : "open this address in a browser")
+            << "; the address works once, for one browser. Ctrl-C stops only the web UI." << std::endl;
   try {
     run_on(platform, server.serve());
   } catch (const Error& error) {
@@ -81,16 +81,16 @@ ExitCode serve_page(const PageCommand& o) {
 
 Run setup_page(CLI::App& app) {
   auto options = std::make_shared<PageCommand>();
-  app.add_option("HOST", options->host, "whose agent is asked, HOST or HOST:PORT; this host's when left out");
-  app.add_option("--socket", options->socket, "of this host's agent")->capture_default_str();
-  app.add_option("--port", options->port, "of the page, on 127.0.0.1; a free one when left out");
-  app.add_flag("--no-open", options->no_open, "print the address, and open no browser");
-  app.add_option(
-      "--certificate", options->certificate,
-      "yours, for HOST: a file, or a folder with node.pem, node.key and ca.pem; when left out that of DWCP_PKI, "
-      "~/.config/dwcp/pki or /etc/dwcp/pki");
-  app.add_option("--key", options->key, "of the certificate; node.key beside it when left out");
-  app.add_option("--authorities", options->authorities, "whom to trust; ca.pem beside the certificate when left out");
+  app.add_option("HOST", options->host, "agent to connect to, HOST or HOST:PORT; default: this host's");
+  app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
+  app.add_option("--port", options->port, "port of the web UI on 127.0.0.1; default: any free port");
+  app.add_flag("--no-open", options->no_open, "print the address without opening a browser");
+  app.add_option("--certificate", options->certificate,
+                 "your client certificate for HOST: a file, or a directory with node.pem, node.key and ca.pem; "
+                 "default: DWCP_PKI, ~/.config/dwcp/pki or /etc/dwcp/pki");
+  app.add_option("--key", options->key, "private key; default: node.key next to the certificate");
+  app.add_option("--authorities", options->authorities,
+                 "trusted CA certificates; default: ca.pem next to the certificate");
   return [options] { return serve_page(*options); };
 }
 

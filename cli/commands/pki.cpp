@@ -56,8 +56,8 @@ void show_one(const fs::path& file, const security::CertificateFacts& facts) {
   const auto left = std::chrono::floor<std::chrono::days>(facts.valid_until - today()).count();
   std::cout << file.string() << "\n  "
             << (facts.authority
-                    ? "authority    " + facts.subject
-                    : "node         " + (facts.name.empty() ? facts.subject + ", no node's name" : facts.name))
+                    ? "CA           " + facts.subject
+                    : "node         " + (facts.name.empty() ? facts.subject + ", not a node name" : facts.name))
             << "\n  issued by    " << facts.issuer << "\n  valid        " << date(facts.valid_from) << " to "
             << date(facts.valid_until)
             << (left < 0 ? ", EXPIRED" : ", " + std::to_string(left) + (left == 1 ? " day left" : " days left"))
@@ -80,20 +80,20 @@ std::vector<fs::path> certificates_at(const fs::path& place) {
 
 ExitCode init(const PkiCommand& o) {
   if (o.cluster.empty() || o.cluster.size() > 255 || o.cluster.find('\n') != std::string::npos)
-    throw Error(Errc::bad_value, "cluster '" + o.cluster + "'; a name of 1 to 255 bytes on one line would be right");
+    throw Error(Errc::bad_value, "cluster '" + o.cluster + "'; expected a single-line name of 1 to 255 bytes");
   const fs::path folder(o.folder);
   make_folder(folder);
   const auto own =
       security::Authority::create(o.cluster, validity_of(o.days ? o.days : authority_days), system_entropy());
-  if (!o.replace) check_free({folder / "ca.key", folder / "ca.pem"}, "--replace writes over it");
+  if (!o.replace) check_free({folder / "ca.key", folder / "ca.pem"}, "use --replace to overwrite it");
   write_file(folder / "ca.key", own.key, true);
   write_file(folder / "ca.pem", own.certificate, false);
   write_file(folder / "cluster", o.cluster + "\n", false);
   if (o.json)
     std::cout << facts_as_json(security::describe(own.certificate).value()).dump(2) << std::endl;
   else
-    std::cout << "authority of cluster '" << o.cluster << "' in " << folder.string()
-              << "\nkeep ca.key to yourself; next: dwcp pki issue --role host NODE...\n";
+    std::cout << "CA of cluster '" << o.cluster << "' in " << folder.string()
+              << "\nkeep ca.key secret; next: dwcp pki issue --role host NODE...\n";
   return ExitCode::passed;
 }
 
@@ -106,23 +106,22 @@ ExitCode issue(const PkiCommand& o) {
   const std::string cluster = first_line(read_text(folder / "cluster").value());
   const security::Role role = security::parse_role(o.role).value_or(security::Role::unsaid);
   if (role == security::Role::unsaid)
-    std::cerr << "dwcp: without --role a certificate is as good as a host's everywhere: --role host is for agents, "
+    std::cerr << "dwcp: without --role a certificate has a host's permissions everywhere: use --role host for agents, "
                  "--role transfer for dwcp send and receive"
               << std::endl;
   if (!o.addresses.empty() && o.nodes.size() > 1)
-    throw Error(Errc::bad_value, "--address is for one host, and " + std::to_string(o.nodes.size()) +
-                                     " are named; a command for each would be right");
+    throw Error(Errc::bad_value, "--address is for one host, but " + std::to_string(o.nodes.size()) +
+                                     " are named; run one command per host");
   Json list = Json::array();
   for (const std::string& node : o.nodes) {
     if (node.empty() || node.size() > 255 || node.find('/') != std::string::npos || node == "." || node == "..")
-      throw Error(Errc::bad_value,
-                  "node '" + node + "'; a name of 1 to 255 bytes, which is a folder's too, would be right");
+      throw Error(Errc::bad_value, "node '" + node + "'; expected a valid directory name of 1 to 255 bytes");
     const fs::path into = (o.into.empty() ? folder : fs::path(o.into)) / node;
     make_folder(into);
     const auto issued = authority.issue(security::PeerName(cluster, NodeId(node)),
                                         validity_of(o.days ? o.days : host_days), system_entropy(), role, o.addresses);
     const CredentialFiles files = files_in(into);
-    if (!o.replace) check_free({files.key, files.certificate}, "--replace writes over it");
+    if (!o.replace) check_free({files.key, files.certificate}, "use --replace to overwrite it");
     write_file(files.key, issued.key, true);
     write_file(files.certificate, issued.certificate, false);
     write_file(files.authorities, own.certificate, false);
@@ -131,7 +130,7 @@ ExitCode issue(const PkiCommand& o) {
       list.push_back(facts_as_json(facts));
     else
       std::cout << facts.name << " until " << date(facts.valid_until) << ": copy " << into.string() << "/* to "
-                << (security::is_persons(role) ? "that person" : default_pki.string() + " of that host") << "\n";
+                << (security::is_persons(role) ? "that user" : default_pki.string() + " on that host") << "\n";
   }
   if (o.json) std::cout << list.dump(2) << std::endl;
   return ExitCode::passed;
@@ -171,32 +170,30 @@ Run setup_pki(CLI::App& app) {
   app.require_subcommand(1);
   const auto subcommand = [&](const char* name, const char* about, ExitCode (*function)(const PkiCommand&)) {
     CLI::App* sub = app.add_subcommand(name, about);
-    sub->add_flag("--json", options->json, "print what was made, or is there, as JSON");
+    sub->add_flag("--json", options->json, "print the result as JSON");
     sub->callback([chosen, function] { *chosen = function; });
     return sub;
   };
-  CLI::App* first = subcommand("init", "make an authority", init);
-  first->add_option("--cluster", options->cluster, "whose nodes it vouches for")->capture_default_str();
-  CLI::App* next = subcommand("issue", "make a certificate and its key for each node", issue);
+  CLI::App* first = subcommand("init", "create a certificate authority (CA)", init);
+  first->add_option("--cluster", options->cluster, "cluster name")->capture_default_str();
+  CLI::App* next = subcommand("issue", "issue a certificate and key for each host or user", issue);
   next->add_option("NODE", options->nodes, "names, as in the agent's configuration")->required();
-  next->add_option(
-          "--role", options->role,
-          "what it is for: host (an agent, and files), transfer (dwcp send and receive), or a person as viewer, "
-          "operator or admin")
+  next->add_option("--role", options->role,
+                   "certificate role: host (agents and file transfers), transfer (dwcp send and receive), or viewer, "
+                   "operator or admin for users")
       ->check(CLI::IsMember({"host", "transfer", "viewer", "operator", "admin"}));
-  next->add_option(
-      "--address", options->addresses,
-      "DNS name or IP address of a host, for clients such as curl that reach its HTTP API there; again for "
-      "another");
-  next->add_option("--into", options->into, "folder for a folder of each node; the authority's when left out");
+  next->add_option("--address", options->addresses,
+                   "DNS name or IP address at which clients such as curl reach the host's HTTP API; repeatable");
+  next->add_option("--into", options->into,
+                   "output directory, with one subdirectory per node; default: the CA directory");
   for (CLI::App* sub : {first, next}) {
-    sub->add_option("--folder", options->folder, "of the authority: ca.pem, ca.key")->capture_default_str();
-    sub->add_option("--days", options->days, "validity; 3650 for an authority and 365 for a node when left out")
+    sub->add_option("--folder", options->folder, "CA directory, with ca.pem and ca.key")->capture_default_str();
+    sub->add_option("--days", options->days, "validity in days; default: 3650 for a CA, 365 for a node")
         ->check(CLI::Range(1U, days_max));
-    sub->add_flag("--replace", options->replace, "write over what is there");
+    sub->add_flag("--replace", options->replace, "overwrite existing files");
   }
-  CLI::App* last = subcommand("show", "tell what certificates say; exit status 1 when one has expired", show_all);
-  last->add_option("FILE", options->file, "a certificate, or a folder of them")->required();
+  CLI::App* last = subcommand("show", "show certificate details; exit status 1 if one has expired", show_all);
+  last->add_option("FILE", options->file, "a certificate, or a directory of them")->required();
   PkiRequest& request = options->request;
   CLI::App* revoke =
       subcommand("revoke", "revoke certificates on all hosts and close their connections, or list the revoked ones",

@@ -29,27 +29,28 @@ inline void add_plan_options(CLI::App& app, PlanCommand& order) {
   app.add_option("--first", order.first, "a guest that gets capacity and starts before the others; repeatable")
       ->allow_extra_args(false);
   app.add_option("--at-once", order.at_once, "maximum number of concurrent migrations")->check(CLI::Range(1, 10000));
-  app.add_option("--at-once-per-host", order.at_once_per_host, "the same for each source host")
+  app.add_option("--at-once-per-host", order.at_once_per_host,
+                 "maximum number of concurrent migrations per source host")
       ->check(CLI::Range(1, 10000));
   add_migration_options(app, order.migration);
   const auto dry_run =
-      app.add_flag("--dry-run", order.dry_run, "say who would go where, who stays, and when it is over; move nobody");
-  const auto keep = app.add_option("--keep", order.keep,
-                                   "a new file for the cluster and the plan as a scenario, which 'dwcp run' takes")
-                        ->needs(dry_run);
+      app.add_flag("--dry-run", order.dry_run, "show the plan and its forecast duration; do not migrate");
+  const auto keep =
+      app.add_option("--keep", order.keep, "save the cluster and the plan to a new scenario file for 'dwcp run'")
+          ->needs(dry_run);
   app.add_flag("--simulate", order.simulate,
-               "run that scenario at once, and show its report; with --json its result instead of the plan")
+               "run the saved scenario and show its report; --json then prints its result instead of the plan")
       ->needs(keep);
   app.add_flag("--try-path", order.try_path,
-               "send data for some seconds over each path of the plan that is not known, to see what it carries")
+               "measure the throughput of each unknown path in the plan for a few seconds")
       ->needs(dry_run);
   const auto within = app.add_option("--within", order.within,
-                                     "such as 10min: all are to have arrived by then, and get what they need for that "
-                                     "of lines that several share; says whether they will");
-  app.add_option("--by", order.by, "the same as a time of day, such as 22:30")->excludes(within);
-  app.add_flag("--detach", order.detach, "end when it has begun");
-  app.add_flag("--json", order.json, "print the plan as one object, and nothing else");
-  app.add_option("--socket", order.socket, "of this host's agent")->capture_default_str();
+                                     "deadline for all migrations, such as 10min; reserves bandwidth on shared links "
+                                     "and reports whether it can be met");
+  app.add_option("--by", order.by, "deadline as a time of day, such as 22:30")->excludes(within);
+  app.add_flag("--detach", order.detach, "return once the plan has started");
+  app.add_flag("--json", order.json, "print the plan as JSON");
+  app.add_option("--socket", order.socket, "control socket of this host's agent")->capture_default_str();
 }
 
 }  // namespace dwcp::cli

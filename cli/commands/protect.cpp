@@ -22,10 +22,11 @@ ExitCode protect(const ProtectCommand& o) {
     std::cout << guest.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
   else if (!o.off && state == "off" && !note.empty())  // its host is lost, or could not start it
     std::cout << printable(o.vm)
-              << " runs nowhere, and all hosts may try again to start it. Until now: " << printable(note) << std::endl;
+              << " is down; all hosts may now retry starting it. Previous status: " << printable(note) << std::endl;
   else
     std::cout << printable(o.vm)
-              << (o.off ? " stays off when its host is lost" : " starts on another host when its own is confirmed dead")
+              << (o.off ? " is unprotected: it stays off if its host fails"
+                        : " is protected: it restarts on another host if its host is confirmed dead")
               << std::endl;
   return ExitCode::passed;
 }
@@ -34,10 +35,10 @@ ExitCode protect(const ProtectCommand& o) {
 
 Run setup_protect(CLI::App& app) {
   auto options = std::make_shared<ProtectCommand>();
-  app.add_option("VM", options->vm, "a guest that runs, on any host: its name or UUID")->required();
-  app.add_flag("--off", options->off, "no longer");
-  app.add_flag("--json", options->json, "print the guest as one object, and nothing else");
-  app.add_option("--socket", options->socket, "of this host's agent")->capture_default_str();
+  app.add_option("VM", options->vm, "name or UUID of a running guest on any host")->required();
+  app.add_flag("--off", options->off, "disable failover for the guest");
+  app.add_flag("--json", options->json, "print the guest as JSON");
+  app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options] { return protect(*options); };
 }
 

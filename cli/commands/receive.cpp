@@ -50,7 +50,7 @@ void print_end(const ReceiveCommand& o, const transfer::Report& report, const Fa
 }
 
 ExitCode receive_files(const ReceiveCommand& o) {
-  if (!std::filesystem::is_directory(o.into)) throw Error(Errc::not_found, "folder " + o.into + " of --into");
+  if (!std::filesystem::is_directory(o.into)) throw Error(Errc::not_found, "directory " + o.into + " of --into");
   platform::native::NativePlatform platform({.process = "receive", .root = std::filesystem::canonical(o.into)});
   ProgressDisplay display(platform, o.quiet || o.json);
   const auto on_file = [&](const transfer::FileReport& file) {
@@ -77,19 +77,19 @@ ExitCode receive_files(const ReceiveCommand& o) {
 
 Run setup_receive(CLI::App& app) {
   auto options = std::make_shared<ReceiveCommand>();
-  app.add_option("--listen", options->listen, "ADDR:PORT; several addresses become several paths")->required();
-  app.add_option("--into", options->into, "folder for the files")->required();
-  app.add_flag("--once", options->once, "end after the first transfer that finished");
+  app.add_option("--listen", options->listen, "ADDR:PORT to listen on; each address adds a path")->required();
+  app.add_option("--into", options->into, "directory for received files")->required();
+  app.add_flag("--once", options->once, "exit after the first completed transfer");
   app.add_flag("--no-replace", options->no_replace, "keep existing files even if the sender says --force");
-  app.add_option("--resume-timeout", options->resume_timeout, "how long a lost connection may come back")
+  app.add_option("--resume-timeout", options->resume_timeout, "how long to wait for a sender to reconnect")
       ->capture_default_str();
   app.add_option("--congestion", options->congestion,
-                 "auto (by round trip and loss), default (the system's), bbr or cubic")
+                 "congestion control: auto (by RTT and loss), default (the system's), bbr or cubic")
       ->capture_default_str();
-  app.add_flag("--no-rdma", options->no_rdma, "TCP, also where both hosts have RDMA");
+  app.add_flag("--no-rdma", options->no_rdma, "use TCP even if both hosts have RDMA");
   add_security_options(app, options->security);
-  app.add_flag("--json", options->json, "print one object for each transfer, and nothing else");
-  app.add_flag("--quiet", options->quiet, "no progress");
+  app.add_flag("--json", options->json, "print one JSON object per transfer");
+  app.add_flag("--quiet", options->quiet, "do not show progress");
   return [options] { return receive_files(*options); };
 }
 

@@ -20,7 +20,7 @@ ExitCode release(const ReleaseCommand& o) {
     if (o.json)
       std::cout << host.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
     else
-      std::cout << name << " takes guests again" << std::endl;
+      std::cout << name << " accepts guests again" << std::endl;
   }
   return ExitCode::passed;
 }
@@ -29,9 +29,9 @@ ExitCode release(const ReleaseCommand& o) {
 
 Run setup_release(CLI::App& app) {
   auto options = std::make_shared<ReleaseCommand>();
-  app.add_option("HOST", options->hosts, "that dwcp evacuate emptied; may be several")->required();
-  app.add_flag("--json", options->json, "print each host as one object on a line, and nothing else");
-  app.add_option("--socket", options->socket, "of this host's agent")->capture_default_str();
+  app.add_option("HOST", options->hosts, "one or more hosts drained by dwcp evacuate")->required();
+  app.add_flag("--json", options->json, "print one line of JSON per host");
+  app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options] { return release(*options); };
 }
 

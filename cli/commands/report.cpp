@@ -23,7 +23,7 @@ struct ReportCommand {
 void open_in_browser(const std::filesystem::path& file) {
   const std::string path = std::filesystem::absolute(file).string();
   const int pid = fork();
-  if (pid < 0) throw Error(Errc::out_of_budget, "no process to open '" + path + "' with");
+  if (pid < 0) throw Error(Errc::out_of_budget, "cannot start a process to open '" + path + "'");
   if (pid == 0) {
     execlp("xdg-open", "xdg-open", path.c_str(), nullptr);
     _exit(127);
@@ -31,7 +31,7 @@ void open_in_browser(const std::filesystem::path& file) {
   int status = 0;
   waitpid(pid, &status, 0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0)
-    throw Error(Errc::not_found, "xdg-open could not open '" + path + "'; the report is there, open it by hand");
+    throw Error(Errc::not_found, "xdg-open could not open '" + path + "'; the report was written, open it manually");
 }
 
 std::filesystem::path default_file(const ReportCommand& options) {
@@ -58,17 +58,16 @@ void make(const ReportCommand& options, const std::filesystem::path& file) {
 
 Run setup_report(CLI::App& app) {
   auto options = std::make_shared<ReportCommand>();
-  app.add_option("DIR", options->folder, "folder of one run, or one with runs below it: the newest of each scenario")
+  app.add_option("DIR", options->folder, "directory of one run, or of many runs (uses the newest of each scenario)")
       ->required();
-  app.add_option("B", options->other,
-                 "a second folder: what is better or worse in it than in DIR, as dwcp compare --html");
+  app.add_option("B", options->other, "a second directory to compare with DIR, like dwcp compare --html");
   app.add_option("--out", options->out, "file to write, instead of DIR/report.html, or B/comparison.html");
   app.add_flag("--open", options->open, "open it in the browser (xdg-open)");
   return [options] {
     for (auto* folder : {&options->folder, &options->other}) {
       *folder = reports::folder_at(*folder);
       if (!folder->empty() && !std::filesystem::is_directory(*folder))
-        throw Error(Errc::not_found, "'" + folder->string() + "' is no folder");
+        throw Error(Errc::not_found, "'" + folder->string() + "' is not a directory");
     }
     const auto file = options->out.empty() ? default_file(*options) : options->out;
     make(*options, file);

@@ -35,27 +35,27 @@ Run setup_run(CLI::App& app) {
   app.add_option("--suite", run.suites, "every scenario of a suite, such as internet (dwcp scenario list)")
       ->allow_extra_args(false)
       ->take_all();
-  app.add_option("--scenarios", run.library, "folder of the suites")->capture_default_str();
+  app.add_option("--scenarios", run.library, "directory of the suites")->capture_default_str();
   auto* seed = app.add_option("--seed", run.seed, "run with this seed instead of the scenario's");
   auto* seeds = app.add_option("--seeds", options->seeds, "run once with each seed of a range A..B")->excludes(seed);
-  app.add_option("--repeat", run.repeat, "run so often, with successive seeds")
+  app.add_option("--repeat", run.repeat, "number of runs, with successive seeds")
       ->check(CLI::Range(1, 1'000'000))
       ->excludes(seeds);
   app.add_option("--set", run.overrides, "override a value of the scenario: key=value, such as engine.streams=4")
       ->allow_extra_args(false)
       ->take_all();
-  app.add_option("--jobs", run.jobs, "runs at once, of seeds and of simulated scenarios")
+  app.add_option("--jobs", run.jobs, "parallel runs, across seeds and simulated scenarios")
       ->check(CLI::Range(1, 1024))
       ->capture_default_str();
-  app.add_option("--out", run.out, "folder for results")->capture_default_str();
-  app.add_flag("--json", run.json, "print result.json, and nothing else");
-  app.add_flag("--quiet", run.quiet, "no progress");
-  app.add_flag("!--no-report", run.report, "no report.html: neither of each run, nor of several together");
+  app.add_option("--out", run.out, "directory for results")->capture_default_str();
+  app.add_flag("--json", run.json, "print result.json");
+  app.add_flag("--quiet", run.quiet, "do not show progress");
+  app.add_flag("!--no-report", run.report, "do not write any report.html");
   app.add_flag("--netns", run.network_namespaces, "live worlds: a network namespace for each host (needs root)");
-  app.add_option("--trace", run.trace, "of one run: a trace for Perfetto (ui.perfetto.dev), in virtual time");
-  app.add_option("--pcap", run.captures, "of one simulated run: a folder for what each link carried, for Wireshark");
+  app.add_option("--trace", run.trace, "single run: write a trace for Perfetto (ui.perfetto.dev), in virtual time");
+  app.add_option("--pcap", run.captures, "single simulated run: directory for per-link packet captures, for Wireshark");
   app.add_option("--forecaster", run.forecaster,
-                 "a UNIX socket at which a model of your own says what paths will carry (docs/forecasts.md)");
+                 "UNIX socket of your own bandwidth forecasting model (docs/forecasts.md)");
   return [options] {
     if (options->run.files.empty() && options->run.suites.empty())
       throw Error(Errc::bad_value, "nothing to run: name scenario files, or a suite with --suite");

@@ -79,7 +79,7 @@ ExitCode show_scenario(const ScenarioCommand& options) {
 ExitCode begin_scenario(const ScenarioCommand& options) {
   const std::string text = scenarios::new_scenario(options.name).value();
   const auto file = options.out.empty() ? options.library / (options.name + ".yaml") : options.out;
-  if (std::filesystem::exists(file)) throw Error(Errc::bad_value, "'" + file.string() + "' is there already");
+  if (std::filesystem::exists(file)) throw Error(Errc::bad_value, "'" + file.string() + "' already exists");
   if (file.has_parent_path()) std::filesystem::create_directories(file.parent_path());
   std::ofstream(file) << text;
   if (!std::filesystem::exists(file)) throw Error(Errc::storage_failed, "'" + file.string() + "' could not be written");
@@ -97,19 +97,19 @@ Run setup_scenario(CLI::App& app) {
         ->allow_extra_args(false)
         ->take_all();
   };
-  CLI::App* checks = app.add_subcommand("check", "say what is wrong with files, or that they are valid");
+  CLI::App* checks = app.add_subcommand("check", "validate scenario files");
   checks->add_option("FILE", options->files, "scenario files")->required();
-  CLI::App* lists = app.add_subcommand("list", "name the scenarios of the suites");
-  lists->add_option("SUITE", options->suites, "only these");
+  CLI::App* lists = app.add_subcommand("list", "list the scenarios of the suites");
+  lists->add_option("SUITE", options->suites, "list only these suites");
   CLI::App* shows = app.add_subcommand("show", "print a scenario as it runs: includes and overrides merged");
   shows->add_option("FILE", options->files, "the scenario file")->required()->expected(1);
-  CLI::App* creates = app.add_subcommand("new", "write a small scenario to begin with");
+  CLI::App* creates = app.add_subcommand("new", "create a starter scenario");
   creates->add_option("NAME", options->name, "suite/name")->required();
-  creates->add_option("--out", options->out, "the file; by name in the folder of the suites when left out");
+  creates->add_option("--out", options->out, "output file; default: named after the scenario, in the suites directory");
   for (CLI::App* sub : {checks, shows}) overrides_of(sub);
   for (CLI::App* sub : {lists, creates})
-    sub->add_option("--scenarios", options->library, "folder of the suites")->capture_default_str();
-  for (CLI::App* sub : {checks, lists, shows}) sub->add_flag("--json", options->json, "as JSON");
+    sub->add_option("--scenarios", options->library, "directory of the suites")->capture_default_str();
+  for (CLI::App* sub : {checks, lists, shows}) sub->add_flag("--json", options->json, "print JSON");
   return [options, checks, lists, shows] {
     if (checks->parsed()) return check_files(*options);
     if (lists->parsed()) return list_suites(*options);

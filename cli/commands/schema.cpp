@@ -23,7 +23,7 @@ void write_all() {
                                                        {"docs/reference/agent.md", agent_reference()}};
   for (const auto& [name, text] : files)
     if (!std::filesystem::exists(name))
-      throw Error(Errc::not_found, std::string("'") + name + "' is not here; --write belongs into a checkout of dwcp");
+      throw Error(Errc::not_found, std::string("'") + name + "' does not exist; run --write in a checkout of dwcp");
   for (const auto& [name, text] : files) {
     std::ofstream out(name, std::ios::binary | std::ios::trunc);
     out << text;
@@ -37,10 +37,10 @@ void write_all() {
 
 Run setup_schema(CLI::App& app) {
   auto options = std::make_shared<SchemaCommand>();
-  app.add_flag("--agent", options->agent, "of the agent's configuration file instead of scenarios");
+  app.add_flag("--agent", options->agent, "describe the agent's configuration file instead of scenarios");
   app.add_flag("--markdown", options->markdown,
-               "the reference for people (docs/reference/scenario.md, docs/reference/agent.md)");
-  app.add_flag("--write", options->write, "renew the files of a checkout that are made of these");
+               "print the Markdown reference (docs/reference/scenario.md, docs/reference/agent.md)");
+  app.add_flag("--write", options->write, "regenerate the schemas and references in a checkout");
   return [options] {
     if (options->write)
       write_all();

@@ -29,7 +29,7 @@ transfer::SourceFile source_of(const std::string& argument) {
   const fs::path path = fs::canonical(argument, error);
   if (error) throw Error(Errc::not_found, "file " + argument + ": " + error.message());
   if (!fs::is_regular_file(path) && !fs::is_block_file(path))
-    throw Error(Errc::bad_value, argument + " is neither a file nor a block device; folders are not sent");
+    throw Error(Errc::bad_value, argument + " is neither a file nor a block device; directories cannot be sent");
   // The storage's root is "/". The name is that which the user wrote, not that of a link's target.
   return {path.relative_path().string(), fs::path(argument).filename().string()};
 }
@@ -49,8 +49,9 @@ transfer::SendOptions send_options(const SendCommand& o) {
   if (o.codec != "auto") {
     out.codec = hde::parse_codec(o.codec);
     if (!out.codec)
-      throw Error(Errc::bad_value,
-                  "codec '" + o.codec + "'; possible: auto, none, lz4, zstd1, zstd3, zstd6, zstd9, zstd16, zstd18");
+      throw Error(
+          Errc::bad_value,
+          "codec '" + o.codec + "'; expected one of: auto, none, lz4, zstd1, zstd3, zstd6, zstd9, zstd16, zstd18");
   }
   return out;
 }
@@ -102,26 +103,29 @@ struct Usage : CLI::Formatter {
 Run setup_send(CLI::App& app) {
   auto options = std::make_shared<SendCommand>();
   app.formatter(std::make_shared<Usage>());
-  app.add_option("FILE", options->arguments, "files, and last ADDR:PORT, where dwcp receive listens")->required();
+  app.add_option("FILE", options->arguments, "files to send, followed by the ADDR:PORT of dwcp receive")->required();
   app.add_flag("--force", options->force, "replace files that exist at the receiver");
-  app.add_option("--streams", options->streams, "connections that carry data")
+  app.add_option("--streams", options->streams, "number of data connections")
       ->check(CLI::Range(1, 64))
       ->capture_default_str();
-  app.add_option("--streams-min", options->streams_min,
-                 "as many as measure to carry the most, from so many up to --streams; always --streams when left out")
+  app.add_option(
+         "--streams-min", options->streams_min,
+         "tune the number of connections for throughput, from this minimum up to --streams; default: always --streams")
       ->check(CLI::Range(1, 64));
   app.add_option("--congestion", options->congestion,
-                 "auto (by round trip and loss), default (the system's), bbr or cubic")
+                 "congestion control: auto (by RTT and loss), default (the system's), bbr or cubic")
       ->capture_default_str();
-  app.add_flag("--no-rdma", options->no_rdma, "TCP, also where both hosts have RDMA");
-  app.add_option("--rate", options->rate, "send at most so fast, such as 200Mbit/s; 0bit/s: as fast as it goes");
+  app.add_flag("--no-rdma", options->no_rdma, "use TCP even if both hosts have RDMA");
+  app.add_option("--rate", options->rate, "bandwidth limit, such as 200Mbit/s; 0bit/s is unlimited");
   app.add_option("--codec", options->codec, "auto, none, lz4, zstd1, zstd3, zstd6, zstd9, zstd16 or zstd18")
       ->capture_default_str();
-  app.add_option("--patience", options->patience, "wait so long for a receiver that went away")->capture_default_str();
-  app.add_option("--connect-timeout", options->connect_timeout, "for the first connection")->capture_default_str();
+  app.add_option("--patience", options->patience, "how long to wait for a disconnected receiver")
+      ->capture_default_str();
+  app.add_option("--connect-timeout", options->connect_timeout, "timeout of the first connection")
+      ->capture_default_str();
   add_security_options(app, options->security);
-  app.add_flag("--json", options->json, "print one object with the result, and nothing else");
-  app.add_flag("--quiet", options->quiet, "no progress");
+  app.add_flag("--json", options->json, "print the result as JSON");
+  app.add_flag("--quiet", options->quiet, "do not show progress");
   return [options] { return send_files(*options); };
 }
 

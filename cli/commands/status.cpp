@@ -127,13 +127,14 @@ bool wants_cluster(const StatusCommand& o) {
 
 Run setup_status(CLI::App& app) {
   auto options = std::make_shared<StatusCommand>();
-  app.add_option("VM", options->vm, "only this one");
-  app.add_flag("--json", options->json, "print one object on a line: this host's, with --cluster the cluster's");
-  app.add_flag("--watch", options->watch, "again every second, until Ctrl-C");
-  CLI::Option* const here = app.add_flag("--here", options->here, "this host alone, and all that it waits for");
-  app.add_flag("--cluster", options->cluster, "the whole cluster, also where no terminal is written to")
+  app.add_option("VM", options->vm, "show only this guest");
+  app.add_flag("--json", options->json, "print one line of JSON for this host, or for the cluster with --cluster");
+  app.add_flag("--watch", options->watch, "refresh every second, until Ctrl-C");
+  CLI::Option* const here =
+      app.add_flag("--here", options->here, "show only this host, including its pending operations");
+  app.add_flag("--cluster", options->cluster, "show the whole cluster, even if the output is not a terminal")
       ->excludes(here);
-  app.add_option("--socket", options->socket, "of the agent")->capture_default_str();
+  app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options] { return wants_cluster(*options) ? show_cluster(*options) : show_host(*options); };
 }
 

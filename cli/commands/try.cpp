@@ -10,27 +10,26 @@ namespace dwcp::cli {
 
 Run setup_try(CLI::App& app) {
   auto options = std::make_shared<TryOptions>();
-  app.add_option("--hosts", options->hosts, "hosts, each with an agent")
+  app.add_option("--hosts", options->hosts, "number of hosts, each with an agent")
       ->check(CLI::Range(2U, try_hosts_max))
       ->capture_default_str();
-  app.add_option("--guests", options->guests, "modelled guests of each host")
+  app.add_option("--guests", options->guests, "modelled guests per host")
       ->check(CLI::Range(0U, try_guests_max))
       ->capture_default_str();
   app.add_option("--memory", options->memory,
-                 "of each guest, such as 64MiB; by its kind when left out: 256 MiB to 2 GiB");
-  app.add_option(
-         "--link", options->links,
-         "RATE,DELAY[,LOSS] of the links between hosts, one way (1Gbit/s,10ms); HOST:HOST=RATE,DELAY[,LOSS] of one")
+                 "memory per guest, such as 64MiB; default: 256 MiB to 2 GiB, by guest type");
+  app.add_option("--link", options->links,
+                 "one-way RATE,DELAY[,LOSS] of all links (1Gbit/s,10ms), or HOST:HOST=RATE,DELAY[,LOSS] for one link")
       ->allow_extra_args(false);
-  app.add_option("--folder", options->folder, "where everything lies, and stays; a temporary one when left out");
+  app.add_option("--folder", options->folder, "working directory, kept on exit; default: a temporary one");
   app.add_flag("--json", options->json,
-               "when all agents are ready, print one object with their sockets, addresses and certificates");
-  app.add_flag("--no-page", options->no_page, "without the page in the browser");
+               "when all agents are ready, print their sockets, addresses and certificates as JSON");
+  app.add_flag("--no-page", options->no_page, "do not start the web UI");
   app.footer(
       "Examples:\n"
       "  dwcp try                              four hosts with three guests each, until Ctrl-C\n"
       "  dwcp try --hosts 8 --guests 10\n"
-      "  dwcp try --link 100Mbit/s,40ms,0.1%   everything is far away\n"
+      "  dwcp try --link 100Mbit/s,40ms,0.1%   WAN links between all hosts\n"
       "  dwcp try --link host-a:host-d=50Mbit/s,80ms\n"
       "  dwcp try --folder tried               configuration, logs and journals stay in ./tried");
   return [options] { return try_cluster(*options); };

@@ -26,7 +26,7 @@ int wait_for(pid_t pid, rusage& usage) {
   int status = 0;
   while (wait4(pid, &status, 0, &usage) < 0)
     if (errno != EINTR)
-      throw Error(Errc::internal, std::string("a run's process cannot be waited for: ") + std::strerror(errno));
+      throw Error(Errc::internal, std::string("cannot wait for a run's process: ") + std::strerror(errno));
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
@@ -52,11 +52,11 @@ ChildRun run_as_child(const std::filesystem::path& program, const std::vector<st
   const int status = wait_for(pid, usage);
   const auto is = [&](ExitCode code) { return status == static_cast<int>(code); };
   if (is(ExitCode::invalid_scenario)) throw Error(Errc::bad_scenario, "see above");
-  if (is(ExitCode::usage)) throw Error(Errc::bad_value, "'" + program.string() + " run' refused what it was given");
+  if (is(ExitCode::usage)) throw Error(Errc::bad_value, "'" + program.string() + " run' rejected its arguments");
   auto runs = reports::read_runs(folder);
   if (!runs)
     throw Error(is(ExitCode::aborted) ? Errc::cancelled : Errc::internal,
-                "'" + program.string() + " run' ended with status " + std::to_string(status) + " and left no result");
+                "'" + program.string() + " run' exited with status " + std::to_string(status) + " and left no result");
   // A run that was interrupted has results of what came before only.
   if (is(ExitCode::aborted) && std::ranges::all_of(*runs, &reports::Run::passed))
     throw Error(Errc::cancelled, "the runs were interrupted");
@@ -77,7 +77,8 @@ std::filesystem::path make_folder_below(const std::filesystem::path& parent) {
     const auto folder = parent / (attempt == 1 ? std::string(time) : std::string(time) + "-" + std::to_string(attempt));
     if (std::filesystem::create_directory(folder, error)) return folder;
   }
-  throw Error(Errc::storage_failed, "no folder for results in '" + parent.string() + "': " + error.message());
+  throw Error(Errc::storage_failed,
+              "cannot create a results directory in '" + parent.string() + "': " + error.message());
 }
 
 }  // namespace dwcp::cli

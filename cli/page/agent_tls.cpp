@@ -99,7 +99,7 @@ Task<std::shared_ptr<TlsWay>> reach(RemoteAgent agent) {
   auto way = std::make_shared<TlsWay>(
       std::move(socket), security::TlsChannel(agent.credentials, security::Side::dialing, today(), options));
   co_await way->shake_hands();
-  if (!way->speaks_http()) throw Error(Errc::version_mismatch, "it has no API, which a newer dwcp has");
+  if (!way->speaks_http()) throw Error(Errc::version_mismatch, "it has no HTTP API; upgrade dwcp on that host");
   co_return way;
 }
 

@@ -22,7 +22,7 @@ AgentWay way_by_socket(std::filesystem::path socket) {
         Errc::unreachable,
         "no agent answers at " + path.string() + ": " + error.message() +
             (forbidden ? "; members of the socket's group may use it (control.group of the agent's configuration)"
-                       : "; dwcp agent starts one, and dwcp page --socket names its socket"));
+                       : "; start one with dwcp agent, or name its socket with dwcp page --socket"));
   };
 }
 

@@ -71,10 +71,9 @@ api::Response Door::page(bool known, const api::Request& request) {
   const auto token = request.query.find("token");
   if (known) return whole_page();
   if (token == request.query.end() || !same_secret(token->second, token_))
-    return plain_text(403, "This page is for whoever started it: open the address that dwcp page printed.\n");
+    return plain_text(403, "Access denied: open the address that dwcp page printed.\n");
   if (std::exchange(used_, true))
-    return plain_text(
-        403, "This address has been opened already, and works once. End dwcp page and start it again for another.\n");
+    return plain_text(403, "This address works once and has already been used. Restart dwcp page to get a new one.\n");
   api::Response response = whole_page();
   response.headers.emplace_back("Set-Cookie", cookie_ + "=" + session_ + "; Path=/; HttpOnly; SameSite=Strict");
   return response;
@@ -82,19 +81,18 @@ api::Response Door::page(bool known, const api::Request& request) {
 
 std::optional<api::Response> Door::answer(const api::Request& request) {
   const std::string host(api::find(request.headers, "Host")), origin(api::find(request.headers, "Origin"));
-  if (!is_own_host(host))
-    return api::problem(403, "dwcp page is at 127.0.0.1 and localhost, and not at '" + host + "'");
+  if (!is_own_host(host)) return api::problem(403, "dwcp page serves only 127.0.0.1 and localhost, not '" + host + "'");
   const bool reads = request.method == "GET";
   // Browsers name the origin of everything that may change something.
   if (origin.empty() ? !reads : origin != "http://" + host)
-    return api::problem(403, "this was asked by a page of " + (origin.empty() ? "unknown origin" : "'" + origin + "'") +
-                                 "; only dwcp page's own may ask");
+    return api::problem(403, "request from " + (origin.empty() ? "unknown origin" : "'" + origin + "'") +
+                                 "; only same-origin requests are allowed");
   const bool known = is_known(request);
   if (request.path.empty() && reads) return page(known, request);
   if (request.path.empty() || request.path.front() != "v1")
-    return api::problem(404, "there is the page at /, and the agent's API below /v1/");
+    return api::problem(404, "the web UI is at /, and the agent's API under /v1/");
   if (!known)
-    return api::problem(403, "this browser is not let in (any more); open the address that dwcp page printed last");
+    return api::problem(403, "this browser has no valid session; open the address that dwcp page printed last");
   return {};
 }
 

@@ -75,7 +75,7 @@ Task<void> pass_on(AgentWay way, Tcp::socket& browser, const api::Request& reque
     failure = api::problem(502, error.detail(), error.code().value());
     agent = nullptr;
   } catch (const boost::system::system_error& error) {
-    failure = api::problem(502, std::string("the agent went away: ") + error.what());
+    failure = api::problem(502, std::string("the agent disconnected: ") + error.what());
     agent = nullptr;
   }
   if (!agent) co_return co_await send(browser, failure, false);
@@ -85,7 +85,7 @@ Task<void> pass_on(AgentWay way, Tcp::socket& browser, const api::Request& reque
     const auto first = co_await (next_piece(*agent, buffer) || browser.async_wait(Tcp::socket::wait_read, no_throw));
     const std::size_t count = first.index() == 0 ? std::get<0>(first) : 0;
     if (count == 0 && !begun && first.index() == 0)
-      co_return co_await send(browser, api::problem(502, "the agent went away before it answered"), false);
+      co_return co_await send(browser, api::problem(502, "the agent disconnected before it answered"), false);
     if (count == 0) co_return;
     co_await asio::async_write(browser, asio::buffer(buffer.data(), count), asio::use_awaitable);
   }
@@ -115,7 +115,7 @@ void PageServer::State::listen(std::uint16_t port) {
   if (!error) acceptor.listen(asio::socket_base::max_listen_connections, error);
   if (error)
     throw Error(Errc::out_of_budget, "port " + std::to_string(port) + " of 127.0.0.1: " + error.message() +
-                                         "; without --port a free one is taken");
+                                         "; omit --port to use any free port");
   door.emplace(token, secret(), acceptor.local_endpoint().port());
 }
 

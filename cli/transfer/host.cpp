@@ -22,7 +22,8 @@ void run_on(platform::native::NativePlatform& platform, Task<void> main) {
   try {
     platform.run(std::move(main));
   } catch (const boost::system::system_error& error) {
-    if (stopped && error.code() == asio::error::operation_aborted) throw Error(Errc::cancelled, "stopped by its user");
+    if (stopped && error.code() == asio::error::operation_aborted)
+      throw Error(Errc::cancelled, "interrupted by the user");
     throw;
   }
 }
@@ -34,7 +35,7 @@ Result<amst::CongestionControl> parse_congestion(const std::string& text) {
   if (text == "default") return amst::CongestionControl::platform_default;
   if (text == "bbr") return amst::CongestionControl::bbr;
   if (text == "cubic") return amst::CongestionControl::cubic;
-  return Failure(Errc::bad_value, "congestion control '" + text + "'; possible: auto, default, bbr, cubic");
+  return Failure(Errc::bad_value, "congestion control '" + text + "'; expected one of: auto, default, bbr, cubic");
 }
 
 }  // namespace dwcp::cli

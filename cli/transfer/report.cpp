@@ -45,7 +45,7 @@ std::string describe(const transfer::FileReport& file) {
   std::string line(transfer::to_string(file.outcome));
   line.resize(11, ' ');
   line += transfer::in_quotes(file.name) + "  " + to_string(file.size);
-  if (file.outcome == transfer::FileOutcome::completed) line += ", " + to_string(file.reused) + " of it were there";
+  if (file.outcome == transfer::FileOutcome::completed) line += ", " + to_string(file.reused) + " reused";
   if (file.outcome == transfer::FileOutcome::failed) line += ": " + file.failure.message();
   return line;
 }
@@ -53,8 +53,8 @@ std::string describe(const transfer::FileReport& file) {
 std::string summary(const transfer::Report& report) {
   std::string line = to_string(report.carried + report.reused) + " in " + to_string(report.time) + " (" +
                      to_string(per_second(report.carried + report.reused, report.time)) +
-                     "/s): " + to_string(report.carried) + " carried as " + to_string(report.wire) + " on the wire";
-  if (report.reused > Bytes(0)) line += ", " + to_string(report.reused) + " were there before";
+                     "/s): " + to_string(report.carried) + " transferred as " + to_string(report.wire) + " on the wire";
+  if (report.reused > Bytes(0)) line += ", " + to_string(report.reused) + " reused";
   if (report.reconnects > 0) line += ", " + std::to_string(report.reconnects) + " reconnects";
   return line;
 }

@@ -20,7 +20,7 @@ constexpr std::size_t below_max = 24;
 fs::path make_temporary() {
   std::error_code error;
   const fs::path place = fs::temp_directory_path(error);
-  if (error) throw Error(Errc::storage_failed, "the folder for temporary files (TMPDIR): " + error.message());
+  if (error) throw Error(Errc::storage_failed, "the directory for temporary files (TMPDIR): " + error.message());
   std::string name = (place / "dwcp-try-XXXXXX").string();
   if (::mkdtemp(name.data()) == nullptr) throw Error(Errc::storage_failed, name + ": " + std::strerror(errno));
   return name;
@@ -30,12 +30,11 @@ fs::path make_named(const fs::path& wanted) {
   std::error_code error;
   const fs::path path = fs::absolute(wanted, error).lexically_normal();
   if (fs::exists(path, error) && !(fs::is_directory(path, error) && fs::is_empty(path, error)))
-    throw Error(Errc::already_exists, "folder " + path.string() +
-                                          " has something in it; a new one would be right, or none: then it is a "
-                                          "temporary one");
+    throw Error(Errc::already_exists, "directory " + path.string() +
+                                          " is not empty; name a new one, or omit --folder to use a temporary one");
   fs::create_directories(path, error);
   if (!error && ::chmod(path.c_str(), 0700) != 0) error = {errno, std::generic_category()};
-  if (error) throw Error(Errc::storage_failed, "folder " + path.string() + ": " + error.message());
+  if (error) throw Error(Errc::storage_failed, "directory " + path.string() + ": " + error.message());
   return path;
 }
 
@@ -46,9 +45,8 @@ TryFolder::TryFolder(const fs::path& wanted) : stays_(!wanted.empty()) {
   std::error_code ignored;
   const fs::path place = stays_ ? fs::absolute(wanted, ignored) : fs::temp_directory_path(ignored) / "dwcp-try-XXXXXX";
   if (place.string().size() > path_max)
-    throw Error(Errc::bad_value, "folder " + place.string() + " is too long for the sockets in it; at most " +
-                                     std::to_string(path_max) +
-                                     " bytes would be right, such as --folder /tmp/dwcp-try");
+    throw Error(Errc::bad_value, "directory " + place.string() + " is too long for socket paths; expected at most " +
+                                     std::to_string(path_max) + " bytes, such as --folder /tmp/dwcp-try");
   path_ = stays_ ? make_named(wanted) : make_temporary();
 }
 

@@ -18,7 +18,7 @@ Result<TryLinks> parse_links(const std::vector<std::string>& texts, const std::v
     TryLinks::One one{text.substr(0, colon), colon < equals ? text.substr(colon + 1, equals - colon - 1) : "", *link};
     const auto known = [&](const std::string& name) { return std::ranges::find(hosts, name) != hosts.end(); };
     if (!known(one.host) || !known(one.other) || one.host == one.other)
-      return Failure(Errc::bad_value, "link '" + text + "': two hosts would be right, of " + hosts.front() + " to " +
+      return Failure(Errc::bad_value, "link '" + text + "': expected two hosts from " + hosts.front() + " to " +
                                           hosts.back() + ": " + hosts.front() + ":" + hosts.back() + "=" +
                                           text.substr(equals + 1));
     links.others.push_back(std::move(one));

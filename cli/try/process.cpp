@@ -88,10 +88,10 @@ class TryProcess {
 
   void host_failed(std::size_t host, const Failure& failure) {
     const std::string& name = cluster_.layout.hosts[host].name;
-    const Failure why(failure.code, "the agent of " + name + " ended: " + failure.detail);
+    const Failure why(failure.code, "the agent of " + name + " exited: " + failure.detail);
     if (all_were_ready()) {
       hosts_[host]->kill();
-      std::cerr << "dwcp: " << why.message() << "; 'start " << name << "' begins another" << std::endl;
+      std::cerr << "dwcp: " << why.message() << "; 'start " << name << "' restarts it" << std::endl;
       return;
     }
     failure_ = why;
@@ -104,15 +104,15 @@ class TryProcess {
     const auto& hosts = cluster_.layout.hosts;
     const auto found = std::ranges::find(hosts, name, &TryHostLayout::name);
     if ((what != "kill" && what != "start") || found == hosts.end()) {
-      std::cerr << "dwcp: '" << order << "'; 'kill HOST' or 'start HOST' would be right, of " << hosts.front().name
-                << " to " << hosts.back().name << std::endl;
+      std::cerr << "dwcp: '" << order << "'; expected 'kill HOST' or 'start HOST', with a host from "
+                << hosts.front().name << " to " << hosts.back().name << std::endl;
       return;
     }
     const auto host = static_cast<std::size_t>(found - hosts.begin());
     if (what == "start" && !hosts_[host]->lives()) start_again(host);
     if (what == "kill" && hosts_[host]->lives()) {
       hosts_[host]->kill();
-      tell("killed", host, "'s agent is dead; its guests run on. 'start " + name + "' begins another");
+      tell("killed", host, "'s agent was killed; its guests keep running. 'start " + name + "' restarts it");
     }
   }
 

@@ -56,16 +56,16 @@ std::string first_screen(const TriedCluster& cluster, const std::string& program
   }
   const auto socket = [&](std::size_t i) { return " --socket " + hosts[i].settings.socket.string(); };
   if (!cluster.page.empty())
-    text += "\n  Its page, for one browser: " + reports::paint(style, Ink::bold, cluster.page) + "\n";
+    text += "\n  Web UI, for one browser: " + reports::paint(style, Ink::bold, cluster.page) + "\n";
   text += "\n  Try in another terminal:\n\n";
   text += "  " + program + " status" + socket(0) + "\n";
   if (!cluster.guests[0].empty())
     text += "  " + program + " migrate " + cluster.guests[0][0] + " --to " + hosts[1].name + socket(0) + "\n";
   text += "  " + program + " status --watch" + socket(1) + "\n\n";
-  text += "  And here: kill " + hosts[1].name + " ends its agent, as a crash does; start " + hosts[1].name +
-          " begins another.\n  ";
-  text += cluster.folder_stays ? "Ctrl-C ends it; " + cluster.folder.string() + " stays, with logs and journals."
-                               : "Ctrl-C ends it, and takes " + cluster.folder.string() + " away.";
+  text += "  Or type here: kill " + hosts[1].name + " crashes its agent; start " + hosts[1].name + " restarts it.\n  ";
+  text += cluster.folder_stays
+              ? "Ctrl-C stops the cluster; " + cluster.folder.string() + " is kept, with logs and journals."
+              : "Ctrl-C stops the cluster and removes " + cluster.folder.string() + ".";
   return text + "\n\n";
 }
 

@@ -10,7 +10,7 @@ fuzz_targets() {
 
 # 90s, 60min, 2h as seconds.
 seconds_of() {
-  [[ $1 =~ ^([1-9][0-9]{0,5})(s|min|h)$ ]] || fail "a time of '$1'; it is a number and s, min or h: 90s, 60min"
+  [[ $1 =~ ^([1-9][0-9]{0,5})(s|min|h)$ ]] || fail "invalid time '$1'; expected a number and s, min or h: 90s, 60min"
   local unit=1
   case ${BASH_REMATCH[2]} in
     min) unit=60 ;;
@@ -118,15 +118,15 @@ run_fuzz() {
         [[ $1 == --time ]] && time=$2 || jobs=$2
         shift
         ;;
-      -*) fail "fuzz has no option '$1'; it has --time and --jobs" ;;
+      -*) fail "fuzz has no option '$1'; expected --time or --jobs" ;;
       *)
-        printf '%s\n' "${known[@]}" | grep -qxF -- "$1" || fail "there is no fuzz target '$1'; there are: ${known[*]}"
+        printf '%s\n' "${known[@]}" | grep -qxF -- "$1" || fail "there is no fuzz target '$1'; expected one of: ${known[*]}"
         targets+=("$1")
         ;;
     esac
     shift
   done
-  [[ $jobs =~ ^[1-9][0-9]?$ ]] || fail "--jobs '$jobs': a number of processes, 1..99"
+  [[ $jobs =~ ^[1-9][0-9]?$ ]] || fail "--jobs '$jobs': expected a number of processes, 1..99"
   local seconds
   seconds=$(seconds_of "$time")
   [[ ${#targets[@]} -gt 0 ]] || targets=("${known[@]}")

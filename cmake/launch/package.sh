@@ -2,12 +2,12 @@
 # ./dwcp package: Debian packages in build/packages (packaging/README.md).
 
 run_package() {
-  has_apt || fail "packages are made on Debian and Ubuntu only, whose dpkg knows what they depend on"
+  has_apt || fail "packages can only be built on Debian and Ubuntu, because dpkg computes their dependencies"
   lock_build
   ensure_packages program python package
   configure release DWCP_BUILD_PYTHON=ON
   grep -q 'dwcp._native is left out' "$release/configure.log" &&
-    fail "the module's extension cannot be built; build/release/configure.log says what CMake missed"
+    fail "the module's extension cannot be built; build/release/configure.log lists the missing dependencies"
   touch "$release/.building"
   build release dwcp_packages
   mv "$release/.building" "$release/.built"
@@ -19,7 +19,7 @@ run_package() {
   rm -rf "$root/build/packages"
   (cd "$release" && cpack -G DEB -R "$version") >"$release/package.log" 2>&1 || {
     tail -n 20 "$release/package.log" >&2
-    fail "packing failed; the log is build/release/package.log"
+    fail "packaging failed; the log is build/release/package.log"
   }
   rm -rf "$root/build/packages/_CPack_Packages"
   # Its file's name begins as the others' do, so that `apt install ./dwcp*.deb` takes all of them.

@@ -6,7 +6,7 @@ extension_folder=$release/python
 python_interpreter() {
   local found=${DWCP_PYTHON-}
   [[ -n $found ]] || found=$([[ -x /usr/bin/python3 ]] && echo /usr/bin/python3 || command -v python3) ||
-    fail "there is no python3 here; it is needed for ./dwcp python"
+    fail "python3 not found; it is needed for ./dwcp python"
   command -v "$found" >/dev/null || fail "DWCP_PYTHON names '$found', which cannot be run"
   echo "$found"
 }

@@ -17,7 +17,7 @@ tests:
           - exp_labels: {severity: critical, job: dwcp, instance: host-a}
             exp_annotations:
               summary: The agent of host-a does not answer
-              description: Guests there run on, but none can be moved from or to it.
+              description: Its guests keep running, but none can migrate from or to this host.
 
   - name: an agent that does not become ready, and one that needs a minute
     interval: 1m
@@ -31,8 +31,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: host-a}
             exp_annotations:
-              summary: The agent of host-a takes no migrations
-              description: It settles what its former life left behind; dwcp status there says for what it waits.
+              summary: The agent of host-a accepts no migrations
+              description: The agent is recovering from its previous run. Run dwcp status there to see what it waits for.
 
   - name: an agent that begins again and again
     interval: 5m
@@ -46,8 +46,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: dwcp, instance: host-a}
             exp_annotations:
-              summary: The agent of host-a began anew 3 times in half an hour
-              description: journalctl -u dwcp-agent there says why.
+              summary: The agent of host-a restarted 3 times in half an hour
+              description: Run journalctl -u dwcp-agent there for the cause.
 
   - name: a dead host, of which one agent does not know yet
     interval: 1m
@@ -61,7 +61,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: "Hosts of the cluster that are taken for dead: 1"
+              summary: "Hosts considered dead: 1"
               description: dwcp status on any host names them.
 
   - name: a cluster in two parts
@@ -76,8 +76,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: Agents disagree about who is alive
-              description: "Some agents reach 1 more than others do: a part of the network may be cut off."
+              summary: Agents disagree about which hosts are alive
+              description: "Some agents reach 1 more than others do: the network may be partitioned."
 
   - name: a hand-over that waits, and one that is settled soon
     interval: 1m
@@ -90,8 +90,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: host-a}
             exp_annotations:
-              summary: 2 guests of host-a wait for another host's word
-              description: They belong to exactly one host. dwcp status there says for whom each waits; bring that host back.
+              summary: 2 guests of host-a have a hand-over in doubt
+              description: They belong to exactly one host. dwcp status there shows which host each waits for; bring that host back.
 
   - name: half of the migrations fail
     interval: 10m
@@ -106,7 +106,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 12 migrations of the last hour did not succeed
-              description: Their guests run on where they were; each migration's reason stands in dwcp status of its source.
+              description: The guests keep running on their source hosts, where dwcp status shows the reasons.
 
   - name: four fail of a hundred
     interval: 10m
@@ -130,8 +130,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: host-a, guest: web-1}
             exp_annotations:
-              summary: web-1 is on its way from host-a, and nothing arrives
-              description: The path may be cut. The guest runs on, and dwcp cancel calls the migration off.
+              summary: web-1 is migrating from host-a, but the transfer has stalled
+              description: The path may be down. The guest keeps running; dwcp cancel cancels the migration.
 
   - name: guests stand still for long
     interval: 10m
@@ -145,8 +145,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: One guest in twenty stands still for 4.8s or more when it moves
-              description: Guests write faster than paths carry; migration.max_downtime and on_timeout say what is done then.
+              summary: The 95th percentile of migration downtime is 4.8s
+              description: Dirty rates exceed path throughput. Check migration.max_downtime and on_timeout.
 
   - name: guests stand still for a moment
     interval: 10m
@@ -170,7 +170,7 @@ tests:
             exp_annotations:
               summary: The path from host-a to host-b loses 5%
 
-  - name: a certificate that ends in three days, and one that lasts
+  - name: a certificate that expires in three days, and one that lasts
     interval: 1m
     input_series:
       - {series: 'dwcp_certificate_expiry_timestamp_seconds{instance="host-a"}', values: "259200x3"}
@@ -181,8 +181,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: host-a}
             exp_annotations:
-              summary: The certificate of host-a ends in 3d 0h 0m 0s
-              description: dwcp pki issue makes a new one; written over the old one it is taken without a restart.
+              summary: The certificate of host-a expires in 3d 0h 0m 0s
+              description: Replace it using dwcp pki issue. The agent reloads it without a restart.
 
   - name: a short-lived certificate that is renewed in time
     interval: 1m

@@ -8,29 +8,29 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The agent of {{ $labels.instance }} does not answer
-          description: Guests there run on, but none can be moved from or to it.
+          description: Its guests keep running, but none can migrate from or to this host.
 
       - alert: DwcpAgentNotReady
         expr: dwcp_ready == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The agent of {{ $labels.instance }} takes no migrations
-          description: It settles what its former life left behind; dwcp status there says for what it waits.
+          summary: The agent of {{ $labels.instance }} accepts no migrations
+          description: The agent is recovering from its previous run. Run dwcp status there to see what it waits for.
 
       - alert: DwcpAgentRestarts
         expr: changes(process_start_time_seconds{job="dwcp"}[30m]) > 2
         labels: {severity: warning}
         annotations:
-          summary: The agent of {{ $labels.instance }} began anew {{ $value }} times in half an hour
-          description: journalctl -u dwcp-agent there says why.
+          summary: The agent of {{ $labels.instance }} restarted {{ $value }} times in half an hour
+          description: Run journalctl -u dwcp-agent there for the cause.
 
       - alert: DwcpHostDead
         expr: max(dwcp_hosts{state="dead"}) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Hosts of the cluster that are taken for dead: {{ $value }}"
+          summary: "Hosts considered dead: {{ $value }}"
           description: dwcp status on any host names them.
 
       - alert: DwcpClusterSplit
@@ -38,16 +38,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Agents disagree about who is alive
-          description: "Some agents reach {{ $value }} more than others do: a part of the network may be cut off."
+          summary: Agents disagree about which hosts are alive
+          description: "Some agents reach {{ $value }} more than others do: the network may be partitioned."
 
       - alert: DwcpHandOverUnsettled
         expr: dwcp_hand_overs_unsettled > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} guests of {{ $labels.instance }} wait for another host's word"
-          description: They belong to exactly one host. dwcp status there says for whom each waits; bring that host back.
+          summary: "{{ $value }} guests of {{ $labels.instance }} have a hand-over in doubt"
+          description: They belong to exactly one host. dwcp status there shows which host each waits for; bring that host back.
 
       - alert: DwcpMigrationsFail
         expr: |
@@ -57,23 +57,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | printf \"%.0f\" }} migrations of the last hour did not succeed"
-          description: Their guests run on where they were; each migration's reason stands in dwcp status of its source.
+          description: The guests keep running on their source hosts, where dwcp status shows the reasons.
 
       - alert: DwcpMigrationStandsStill
         expr: dwcp_migration_goodput_bits_per_second == 0 and dwcp_migration_remaining_bytes > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.guest }} is on its way from {{ $labels.instance }}, and nothing arrives"
-          description: The path may be cut. The guest runs on, and dwcp cancel calls the migration off.
+          summary: "{{ $labels.guest }} is migrating from {{ $labels.instance }}, but the transfer has stalled"
+          description: The path may be down. The guest keeps running; dwcp cancel cancels the migration.
 
       - alert: DwcpDowntimeLong
         expr: histogram_quantile(0.95, sum by (le) (rate(dwcp_migration_downtime_seconds_bucket[1h]))) > 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: One guest in twenty stands still for {{ $value | humanizeDuration }} or more when it moves
-          description: Guests write faster than paths carry; migration.max_downtime and on_timeout say what is done then.
+          summary: The 95th percentile of migration downtime is {{ $value | humanizeDuration }}
+          description: Dirty rates exceed path throughput. Check migration.max_downtime and on_timeout.
 
       - alert: DwcpPathLossy
         expr: dwcp_path_loss_ratio > 0.02
@@ -88,8 +88,8 @@ groups:
             or (dwcp_certificate_expiry_timestamp_seconds - time() < 7 * 86400 unless dwcp_certificate_lifetime_left_ratio)
         labels: {severity: warning}
         annotations:
-          summary: The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}
-          description: dwcp pki issue makes a new one; written over the old one it is taken without a restart.
+          summary: The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
+          description: Replace it using dwcp pki issue. The agent reloads it without a restart.
 
       - alert: DwcpSplitBrain
         expr: max by (instance) (dwcp_health_findings{check=~"split_brain", severity="error"}) > 0

@@ -186,7 +186,7 @@ class Cluster(unittest.TestCase):
         self.find("#plan .main").click()
         self.wait("!document.getElementById('plan').open && !cluster.host.get(arguments[0]).takes_guests", "it was not begun", host)
         self.wait("cluster.guestsOf(arguments[0]).size === 0", "not all guests left", host)
-        self.wait("document.getElementById('moves').innerText.includes(`${arguments[0]} is empty`)", "nobody says that it is empty", host)
+        self.wait("document.getElementById('moves').innerText.includes(`${arguments[0]} is drained`)", "nobody says that it is empty", host)
         self.shot("emptied")
         self.find(button).click()
         self.wait("cluster.host.get(arguments[0]).takes_guests", "it was not released", host)
@@ -200,26 +200,26 @@ class Cluster(unittest.TestCase):
         self.driver.execute_async_script(DRAWN)
         self.shot("planned-again")
         self.assertEqual(self.find(".emptying .note").text,
-                         "Planned again 2 times: web-2 was to be at host-b after 21 s; the rest takes 40 s (35 to 52 s)")
+                         "Replanned 2 times: web-2 was to be at host-b after 21 s; the rest takes 40 s (35 to 52 s)")
         self.check_quiet()
 
     def test_plans_for_a_rack_and_for_all_say_why(self):
         self.find(".host[data-host='host-a'] .act").click()
         self.wait("document.getElementById('plan').open", "no plan was shown")
         self.find("#plan .buttons button:nth-child(2)").click()
-        self.wait("document.getElementById('plan-title').textContent === 'Empty rack r1'", "no plan for its rack was shown")
+        self.wait("document.getElementById('plan-title').textContent === 'Drain rack r1'", "no plan for its rack was shown")
         for size in SIZES:
             self.resize(size)
             self.shot(f"rack-{size}")
             self.assertLessEqual(self.ask("document.documentElement.scrollWidth"), self.ask("window.innerWidth"))
             self.assertEqual(self.driver.execute_script(TOO_FAINT), [])
         text = self.find("#plan").text
-        self.assertIn("host-a, host-b take no others until they are released", text)
+        self.assertIn("host-a, host-b accept no guests until they are released", text)
         self.assertIn("Elsewhere: host-", text)
         self.find("#plan .buttons button:last-child").click()
         self.find("#even").click()
         self.wait("document.getElementById('plan').open", "no plan was shown")
-        self.assertEqual(self.find("#plan h2").text, "Even out the cluster")
+        self.assertEqual(self.find("#plan h2").text, "Rebalance the cluster")
         self.shot("even")
         self.keys(Keys.ESCAPE)
         self.check_quiet()
@@ -266,7 +266,7 @@ class Cluster(unittest.TestCase):
     def test_says_that_it_lost_its_agent(self):
         self.end(self.page)
         self.wait("!document.getElementById('lost').hidden", "nothing was said")
-        self.assertIn("No word from the agent", self.find("#lost").text)
+        self.assertIn("No response from the agent", self.find("#lost").text)
         self.shot("lost")
 
     def test_the_address_works_once(self):

@@ -111,7 +111,7 @@ def a_port_turns_slow(short):
             command = a.command("evacuate", "A")
             said = "".join(command.communicate(timeout=240))
             places = {guest.name: guest.host().name for guest in guests}
-            if command.returncode != 0 or set(places.values()) != {"C"} or "planned again" not in said:
+            if command.returncode != 0 or set(places.values()) != {"C"} or "replanned" not in said:
                 raise Failed(f"exit {command.returncode}; they run on {places}\n{said}")
             if harmed := [health for guest in guests if not (health := guest.check()).whole]:
                 raise Failed(f"a guest took harm: {harmed}")

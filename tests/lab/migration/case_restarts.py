@@ -152,7 +152,7 @@ def virtlockd(short):
         confirm_lost(c, "A")
         said = told(c, "is locked")
         out, err = c.command("status", "web", "--cluster").communicate(timeout=60)
-        if "runs nowhere" not in out:
+        if "down:" not in out:
             raise Failed(f"dwcp status web: {out} {err}")
         if (states := scene.guest.states())["A"] != "running" or "running" in (states["B"], states["C"]) or not scene.guest.check().whole:
             raise Failed(f"{states}\n{scene.logs()}")

@@ -34,7 +34,7 @@ TEST(Softdog, CountsWhileItIsOpenAndStopsInOrder) {
     second->start(20s);
     ADD_FAILURE() << "two have it";
   } catch (const Error& error) {
-    EXPECT_THAT(error.detail(), testing::HasSubstr("/dev/watchdog belongs to another program"));
+    EXPECT_THAT(error.detail(), testing::HasSubstr("/dev/watchdog is in use by another program"));
   }
   EXPECT_TRUE(device->stop());
   EXPECT_EQ(said("state"), "inactive");

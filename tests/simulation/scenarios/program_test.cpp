@@ -155,7 +155,7 @@ TEST_F(Program, ReportsOfAFolderTakeTheNewestRuns) {
   EXPECT_THAT(content_of(out_ / "all.html"), HasSubstr("\"report\":\"test/small/"));
   const Ended none = call("report " + out_.string() + "/test/small/latest/nothing");
   EXPECT_EQ(none.status, 2);
-  EXPECT_THAT(none.diagnostics, HasSubstr("nothing' is no folder"));
+  EXPECT_THAT(none.diagnostics, HasSubstr("nothing' is not a directory"));
 }
 
 }  // namespace

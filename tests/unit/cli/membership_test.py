@@ -32,7 +32,7 @@ class Membership(ProgramCase):
 
     def test_the_first_host_is_told_how_to_go_on(self) -> None:
         said = self.output(f"{INIT} --name prod --node a --listen {self.address}")
-        self.assertEqual(TOKEN.sub("TOKEN", said), f"""Cluster 'prod' begins with this host, a.
+        self.assertEqual(TOKEN.sub("TOKEN", said), f"""Cluster 'prod' created on this host, a.
 
 Start its agent:
   dwcp agent --config etc/agent.yaml
@@ -40,7 +40,7 @@ Start its agent:
 Then on another host, within an hour:
   dwcp cluster join {self.address} --token TOKEN
 
-'dwcp cluster invite' makes the line for the next one. Whoever has etc/authority/ca.key can let hosts in: keep a copy, and keep it closed.
+'dwcp cluster invite' prints the command for each further host. Anyone with etc/authority/ca.key can add hosts: back it up and keep it secret.
 """)
         self.assertEqual(self.text_of("etc/agent.yaml"), f"""# Every key: dwcp schema --agent --markdown
 listen: ["{self.address}"]
@@ -79,20 +79,20 @@ security:
         first = self.json_of(f"{INIT} --node a --listen {self.address}")["join"]
         second, third = self.output("cluster invite --config etc/agent.yaml"), self.output("cluster invite --config etc/agent.yaml --json")
         line = f"dwcp cluster join {self.address} --token TOKEN"
-        self.assertEqual(TOKEN.sub("TOKEN", second + third), f'On the host that is to join, within an hour:\n  {line}\n{{"join":"{line}"}}\n')
+        self.assertEqual(TOKEN.sub("TOKEN", second + third), f'Run on the new host within an hour:\n  {line}\n{{"join":"{line}"}}\n')
         kept = [self.text_of(f"state/invitations/{name}").split()[1] for name in self.names_in("state/invitations")]
         self.assertCountEqual(TOKEN.findall(first + second + third), kept)
 
     def test_a_host_joins_and_knows_whom_it_asked(self) -> None:
         line = self.begin()
         self.assertEqual(self.output(f"{line} --node b --listen 10.0.0.2 --folder b --state of-b"),
-                         "b belongs to cluster 'prod'. Start its agent:\n  dwcp agent --config b/agent.yaml\n")
+                         "b joined cluster 'prod'. Start its agent:\n  dwcp agent --config b/agent.yaml\n")
         self.assertIn(f'listen: ["10.0.0.2:4700"]\npeers:\n  "a": ["{self.address}"]\nstate: "{self.folder}/of-b"\n', self.text_of("b/agent.yaml"))
         self.assertEqual(self.text_of("b/pki/ca.pem"), self.text_of("etc/authority/ca.pem"))
         self.assertEqual(self.json_of("cluster key --config b/agent.yaml")["node"], "b", "key and certificate belong together")
         self.refuses(f"{line} --node c --folder c --state of-c", FAILED,
-                     f"not trusted: the agent at {self.address} does not know this token: it works once, for an hour, and at the host where "
-                     "it was made; 'dwcp cluster invite' there makes another")
+                     f"not trusted: the agent at {self.address} does not know this token: a token is valid once, for an hour, on the host "
+                     "that issued it; run 'dwcp cluster invite' there for a new one")
         self.assertFalse((self.folder / "c").exists())
 
     def test_one_that_joins_has_its_hosts_name_and_the_address_that_it_came_from(self) -> None:
@@ -152,10 +152,10 @@ class ListenAddress(ProgramCase):
         self.assertEqual(self.chosen("address add fd00::1/64 dev north nodad", "address add fe80::1/64 dev north nodad"), "[fd00::1]:4700")
 
     def test_is_asked_for_where_that_does_not_tell(self) -> None:
-        question = "dwcp: bad value: where shall other hosts reach this one? "
-        self.assertEqual(self.chosen(), question + "It has no address but loopback's; --listen ADDRESS:PORT would be right\n")
+        question = "dwcp: bad value: cannot choose a listen address: "
+        self.assertEqual(self.chosen(), question + "this host has only loopback addresses; pass --listen ADDRESS:PORT\n")
         self.assertEqual(self.chosen("address add 10.1.0.1/24 dev north", "address add 10.2.0.1/24 dev east"),
-                         question + "--listen with one of 10.1.0.1:4700, 10.2.0.1:4700 would be right\n")
+                         question + "pass --listen with one of 10.1.0.1:4700, 10.2.0.1:4700\n")
 
 
 class Audit(ProgramCase):

@@ -67,11 +67,11 @@ class Orders(unittest.TestCase):
             ("evacuate --site s --within 10min --dry-run", PASSED, "g0", [(begin, {"evacuate_site": "s", "within_s": 600})], {}),
             ("evacuate b --dry-run", FAILED, "too long", [(begin, {"evacuate": "b"})],
              {begin: plan("planned", ("planned",), keeps="no", forecast="too long")}),
-            ("evacuate", USAGE, "it is not said what is to be emptied", [], {}),
-            ("evacuate b --rack r", USAGE, "one at a time", [], {}),
-            ("evacuate --rack r --site s", USAGE, "one at a time", [], {}),
-            ("evacuate b", FAILED, "b is not empty", None, {run: plan(moves=("completed", "cancelled"))}),
-            ("evacuate b", FAILED, "b is not empty", None, {run: plan(stay=[{"uuid": "9", "guest": "g9", "reason": "no room"}])}),
+            ("evacuate", USAGE, "nothing to evacuate", [], {}),
+            ("evacuate b --rack r", USAGE, "conflicting targets", [], {}),
+            ("evacuate --rack r --site s", USAGE, "conflicting targets", [], {}),
+            ("evacuate b", FAILED, "b is not fully drained", None, {run: plan(moves=("completed", "cancelled"))}),
+            ("evacuate b", FAILED, "b is not fully drained", None, {run: plan(stay=[{"uuid": "9", "guest": "g9", "reason": "no room"}])}),
             ("rebalance", PASSED, "1 of 1 guests moved", [(begin, {"rebalance": True}), run, look, look],
              {run: going, look: [going, plan(kind="rebalance")]}),
             ("rebalance --json", FAILED, '"failed"', [(begin, {"rebalance": True}), run, look], {run: going, look: plan(moves=("failed",))}),
@@ -85,7 +85,7 @@ class Orders(unittest.TestCase):
         self.assertIn("no guest would move", done.stderr)
         self.assertFalse(kept.exists())
         kept.write_text("precious")
-        self.order(f"evacuate b --dry-run --keep {kept}", USAGE, "is there already", [], {"POST /v1/plans": plan("planned", ())})
+        self.order(f"evacuate b --dry-run --keep {kept}", USAGE, "' already exists", [], {"POST /v1/plans": plan("planned", ())})
         self.assertEqual(kept.read_text(), "precious")
 
     def test_of_an_address_without_a_port(self) -> None:
@@ -112,20 +112,20 @@ class Orders(unittest.TestCase):
         here, who = "GET /v1/guests?here", "GET /v1/cluster"
         guests = [{"name": "g", "state": "off"}]
         for words, status, says, asked, answers in (
-            ("release b c", PASSED, "c takes guests again", ["POST /v1/hosts/b/release", "POST /v1/hosts/c/release"], {}),
+            ("release b c", PASSED, "c accepts guests again", ["POST /v1/hosts/b/release", "POST /v1/hosts/c/release"], {}),
             ("cluster status", PASSED, "prod", None, cluster("alive", "alive")),
             ("cluster status", FAILED, "silent", None, cluster("alive", "silent")),
             ("cluster status --json", PASSED, "prod", None, cluster("alive")),
             ("cluster status --json", FAILED, "silent", None, cluster("silent", "alive")),
             ("cluster status --json", PASSED, "h2499", None, cluster(*["alive"] * 2500)),
-            ("cluster begin", PASSED, "begins with this host", ["POST /v1/registry/begin"], {}),
+            ("cluster begin", PASSED, "Created the registry", ["POST /v1/registry/begin"], {}),
             ("cluster lost b", FAILED, "--yes", [], {}),
-            ("cluster lost b --yes", PASSED, "taken for dead", ["POST /v1/hosts/b/lost"], {}),
-            ("cluster back b", PASSED, "like any other", ["POST /v1/hosts/b/back"], {}),
+            ("cluster lost b --yes", PASSED, "is marked dead", ["POST /v1/hosts/b/lost"], {}),
+            ("cluster back b", PASSED, "no longer marked dead", ["POST /v1/hosts/b/back"], {}),
             *((f"cluster {order} --json", PASSED, "{", None, {}) for order in ("begin", "lost b --yes", "back b", "recover --yes")),
             ("cluster recover", FAILED, "--yes", [], {}),
-            ("cluster recover --yes", PASSED, "decides again", ["POST /v1/registry/recover"], {}),
-            ("cluster leave", PASSED, "b has no part", [here, who, "POST /v1/registry/leave"], {here: {"guests": guests}}),
+            ("cluster recover --yes", PASSED, "Recovered", ["POST /v1/registry/recover"], {}),
+            ("cluster leave", PASSED, "b has left", [here, who, "POST /v1/registry/leave"], {here: {"guests": guests}}),
             ("cluster leave", FAILED, "1 guest that run", [here, who], {here: {"guests": [*guests, {"name": "h", "state": "running"}]}}),
         ):
             self.order(words, status, says, asked, {who: {"answered_by": "b"}} | answers)
@@ -134,8 +134,8 @@ class Orders(unittest.TestCase):
         voters = {"hosts": [{"name": "a", "part": "votes"}], "leader": "a", "part": "votes"}
         for status, says, registry in (
             (PASSED, "1 host votes, a leads", voters),
-            (FAILED, "no majority for 7 s", voters | {"no_majority_s": 7}),
-            (FAILED, "nobody decides yet", {"part": "none"}),
+            (FAILED, "no quorum for 7 s", voters | {"no_majority_s": 7}),
+            (FAILED, "no registry yet", {"part": "none"}),
         ):
             self.order("cluster registry", status, says, ["GET /v1/registry"], {"GET /v1/registry": registry})
             self.order("cluster registry --json", status, "part", None, {"GET /v1/registry": registry})
@@ -144,9 +144,9 @@ class Orders(unittest.TestCase):
         rules = "/v1/rules"
         rule = {"id": 3, "rule": "apart a b", "broken": "both on c"}
         for words, status, says, asked, answers in (
-            ("cluster rules", PASSED, "broken: both on c", [f"GET {rules}"], {f"GET {rules}": {"rules": [rule]}}),
+            ("cluster rules", PASSED, "violated: both on c", [f"GET {rules}"], {f"GET {rules}": {"rules": [rule]}}),
             ("cluster rules apart a b", PASSED, "3  apart a b", [(f"POST {rules}", {"rule": "apart a b"})], {f"POST {rules}": rule}),
-            ("cluster rules remove 3", PASSED, "taken back: apart a b", [f"DELETE {rules}/3"], {f"DELETE {rules}/3": rule}),
+            ("cluster rules remove 3", PASSED, "removed: apart a b", [f"DELETE {rules}/3"], {f"DELETE {rules}/3": rule}),
             ("cluster rules remove 3 4", USAGE, "the number of one rule", [], {}),
         ):
             self.order(words, status, says, asked, answers)
@@ -157,7 +157,7 @@ class Orders(unittest.TestCase):
         two = {"moves": [*place["moves"], {"guest": "h", "to": "b"}]}
         state = {"GET /v1/state": {"guests": [{"name": "g", "uuid": "1", "state": "running", "host": "b"}], "migrations": []}}
         for words, status, says, asked, answers in (
-            ("protect g", PASSED, "starts on another host", [f"POST {protection}"], {}),
+            ("protect g", PASSED, "restarts on another host", [f"POST {protection}"], {}),
             ("protect g --off", PASSED, "stays off", [f"DELETE {protection}"], {}),
             ("status --here", PASSED, "", [{"do": "status"}], {}),
             ("status g", PASSED, "", [{"do": "status", "vm": "g"}], {}),
@@ -171,11 +171,11 @@ class Orders(unittest.TestCase):
             ("migrate g --to c --dry-run --try-path --encode --throttle-max 0 --priority 0 --within 5min --keep-disk vda --keep-disk vdb",
              PASSED, "", [f"POST {ahead}?to=c&encode=true&keep_disks=vda,vdb&priority=0&throttle_max_percent=0&within_s=300.0"],
              {f"POST {ahead}?to=c&encode=true&keep_disks=vda,vdb&priority=0&throttle_max_percent=0&within_s=300.0": {"fits": "yes"}}),
-            ("migrate g --detach --carry --mode internet --throttle-max 0 --priority 0", PASSED, "on its way to c",
+            ("migrate g --detach --carry --mode internet --throttle-max 0 --priority 0", PASSED, "migrating to c",
              [(plans, {"place": "g"}), {"do": "migrate", "vm": "g", "to": "c", "follow": False, "carry": True, "mode": "internet",
                                         "priority": 0, "throttle_max_percent": 0}], {plans: place}),
-            ("migrate g", FAILED, "no place to go: full", [(plans, {"place": "g"})], {plans: {"moves": [], "stay": [{"reason": "full"}]}}),
-            ("migrate g", FAILED, "when others move, too", [(plans, {"place": "g"})], {plans: two}),
+            ("migrate g", FAILED, "no eligible destination: full", [(plans, {"place": "g"})], {plans: {"moves": [], "stay": [{"reason": "full"}]}}),
+            ("migrate g", FAILED, "together with other guests", [(plans, {"place": "g"})], {plans: two}),
         ):
             self.order(words, status, says, asked, answers)
 
@@ -200,7 +200,7 @@ class Orders(unittest.TestCase):
         full = there | {"POST /v1/migrations": (409, {"code": REFUSED, "detail": "d is full"})}
         self.assertEqual(json.loads(self.order("migrate g --to d --json", FAILED, "d is full", None, full).stdout)["outcome"], "failed")
         gone = there | {"GET /v1/migrations/7": moving, "GET /v1/hosts/c": {"name": "c", "state": "suspect", "known_s_ago": 11}}
-        self.order("migrate g --to d", FAILED, "the agent of c, which moves the guest, does not answer", None, gone)
+        self.order("migrate g --to d", FAILED, "the agent of c, which migrates the guest, does not answer", None, gone)
 
     def test_of_what_an_agent_tells(self) -> None:
         """All of it is shown to people."""
@@ -209,12 +209,12 @@ class Orders(unittest.TestCase):
             ({}, "starting"),
             (copying, "round 3"),
             ({"phase": "switching_over"}, "switching over"),
-            ({"phase": "fetching"}, "runs there, fetches its pages"),
+            ({"phase": "fetching"}, "post-copy, fetching pages"),
             ({"silent_for_s": 7}, "c has not answered for 7 s"),
             ({"goodput_bps": 412_000_000}, "412 Mbit/s"),
             ({"eta_s": 12}, "12 s left"),
             (copying | {"downtime_predicted_s": 0.084}, "downtime 84 ms predicted"),
-            (copying | {"dirty_rate_bps": 40_000_000}, "dirties 40 Mbit/s"),
+            (copying | {"dirty_rate_bps": 40_000_000}, "dirty rate 40 Mbit/s"),
             ({"throttle_percent": 20}, "throttled 20 %"),
             ({"disk_bytes_total": 2 << 20, "disk_bytes_copied": 1 << 20}, "disks 1 MiB of 2 MiB"),
         )
@@ -234,15 +234,15 @@ class Orders(unittest.TestCase):
         lines = text.splitlines()
         for i, (_, says) in enumerate(shown):
             self.assertIn(says, next(line for line in lines if f"g{i} → c" in line))
-        for says in ("not ready: settles what its former life left behind", "✓ h → c  completed  in 3 s, downtime 40 ms, 5 s ago",
-                     "↺ i → c  rolled_back", "c said no", "cancelling", "waits its turn", "and 4 more", "decided: belongs to c",
-                     "protected, but could not start elsewhere: its disk is here"):
+        for says in ("not ready: recovering from the previous run", "✓ h → c  completed  in 3 s, downtime 40 ms, 5 s ago",
+                     "↺ i → c  rolled_back", "c said no", "cancelling", "queued", "and 4 more", "decided: belongs to c",
+                     "protected, but cannot fail over: its disk is here"):
             self.assertIn(says, text)
 
     def test_of_news_that_are_none(self) -> None:
         moving = {"job": {"id": 7, "vm": "g", "to": "c", "state": "running"}}
         for news in ('{"event": ', "no event"):
-            self.order("migrate g --to c", FAILED, "the agent sent what is no event", None, {"migrate": moving | {"then": news}})
+            self.order("migrate g --to c", FAILED, "invalid event", None, {"migrate": moving | {"then": news}})
 
     def test_of_a_refusal(self) -> None:
         """Whatever is ordered, a refusal is no success, its reason is said, and nothing is printed as if it were a result."""
@@ -270,8 +270,8 @@ class Orders(unittest.TestCase):
             (USAGE, "b said so", (404, {"code": NOT_FOUND, "detail": "b said so"})),
             (ABORTED, "b said so", (409, {"code": CANCELLED, "detail": "b said so"})),
             (FAILED, "the agent refused", (500, {})),
-            (FAILED, "the agent went away", (200, None)),
-            (FAILED, "no JSON object", (200, [])),
+            (FAILED, "the agent disconnected", (200, None)),
+            (FAILED, "not return a JSON object", (200, [])),
         ):
             self.order("release b", status, says, None, {"POST /v1/hosts/b/release": answer})
 

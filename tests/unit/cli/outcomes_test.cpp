@@ -170,8 +170,8 @@ TEST_F(Outcomes, EvacuateSucceedsOnlyWhenNobodyIsLeft) {
   } cases[] = {
       {"all have gone", plan("completed", ""), 0, "host-a has no guests"},
       {"one has no place to go", plan("completed", R"({"uuid":"2","guest":"db-1","reason":"no room"})"), 1,
-       "is not empty"},
-      {"one came back", plan("failed", ""), 1, "is not empty"},
+       "is not fully drained"},
+      {"one came back", plan("failed", ""), 1, "is not fully drained"},
   };
   for (const auto& c : cases) {
     EXPECT_EQ(status_of({"evacuate", "host-a"}, {c.plan, c.plan}, ControlScript::Speech::http), c.status)

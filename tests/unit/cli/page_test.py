@@ -15,7 +15,7 @@ import unittest
 from program_case import PASSED, PATIENCE, USAGE, ProgramCase
 
 ANSWER = b"HTTP/1.1 200 OK\r\n\r\nwhat the agent says"
-ONCE = "; it works once, for one browser. Ctrl-C ends the page, and nothing else.\n"
+ONCE = "; the address works once, for one browser. Ctrl-C stops only the web UI.\n"
 
 
 def all_of(connection: socket.socket) -> bytes:
@@ -83,12 +83,12 @@ class Here(Browser):
         answers = all_of(browser).decode()
         self.assertEqual(re.findall(r"^HTTP/1.1 (\d+)", answers, re.M), ["404", "404", "502"])
         self.assertEqual(answers.count("Connection: close"), 1)
-        self.assertIn('"detail":"no agent answers at s: No such file or directory; dwcp agent starts one, and dwcp page --socket names its socket"',
+        self.assertIn('"detail":"no agent answers at s: No such file or directory; start one with dwcp agent, or name its socket with dwcp page --socket"',
                       answers)
         for origin, told in (("", "unknown origin"), ("Origin: http://other\r\n", "'http://other'")):
             browser = self.connect()
             browser.sendall(f"POST /v1/plans HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n{origin}\r\n".encode())
-            self.assertEqual(self.problem_in(browser), (403, 0, f"this was asked by a page of {told}; only dwcp page's own may ask"))
+            self.assertEqual(self.problem_in(browser), (403, 0, f"request from {told}; only same-origin requests are allowed"))
 
     def test_what_cannot_be_read_gets_the_status_of_its_fault(self) -> None:
         self.open("--socket s")
@@ -136,7 +136,7 @@ class Here(Browser):
         for words, folder, display, opens in (("", "bin", "DISPLAY", True), ("", "bin", "WAYLAND_DISPLAY", True), ("", "bin", "OTHER", False),
                                               ("--no-open", "bin", "DISPLAY", False), ("", "bare", "DISPLAY", False)):
             page = self.open(f"--socket s {words}", PATH=str(self.folder / folder), **{display: "of-the-test"})
-            self.assertEqual(page.stderr.readline(), f"dwcp: {'the page is in the browser' if opens else 'open this address in a browser'}{ONCE}")
+            self.assertEqual(page.stderr.readline(), f"dwcp: {'opened the web UI in the browser' if opens else 'open this address in a browser'}{ONCE}")
             if opens:
                 self.assertEqual(self.text_of("opened"), self.address)
 
@@ -196,7 +196,7 @@ class Elsewhere(Browser):
             self.accept(protocol=None)
         except OSError:  # the page has gone by the time that the handshake ends
             pass
-        self.assertEqual(self.problem_in(browser), (502, 201, agent + "it has no API, which a newer dwcp has"))
+        self.assertEqual(self.problem_in(browser), (502, 201, agent + "it has no HTTP API; upgrade dwcp on that host"))
 
         self.output("pki init --folder strange")
         self.output("pki issue --folder strange --role host a")
@@ -221,8 +221,8 @@ class Elsewhere(Browser):
             ("[::1]", {"DWCP_PKI": ""}, f"{self.folder}/.config/dwcp/pki/node.pem"),
             (self.host, {}, f"{self.folder}/.config/dwcp/pki/node.pem"),
         ):
-            self.refuses(f"page {words}", USAGE, f"not found: certificate {file}, which an agent elsewhere wants to see; dwcp pki issue --role "
-                                                 "operator NAME makes a person's, and --certificate names its folder", **variables)
+            self.refuses(f"page {words}", USAGE, f"not found: certificate {file}, which a remote agent requires; create one with dwcp pki "
+                                                 "issue --role operator NAME, and pass its directory with --certificate", **variables)
 
 
 if __name__ == "__main__":

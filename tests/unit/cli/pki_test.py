@@ -40,12 +40,12 @@ class Pki(ProgramCase):
 
     def test_an_authority_is_replaced_only_when_that_is_said(self) -> None:
         self.assertEqual(self.output("pki init --cluster prod --folder ca"),
-                         "authority of cluster 'prod' in ca\nkeep ca.key to yourself; next: dwcp pki issue --role host NODE...\n")
+                         "CA of cluster 'prod' in ca\nkeep ca.key secret; next: dwcp pki issue --role host NODE...\n")
         self.assertEqual(self.modes_in("ca"), {"ca.key": 0o600, "ca.pem": 0o644, "cluster": 0o644})
         self.assertEqual(self.text_of("ca/cluster"), "prod\n")
-        self.refuses("pki init --folder ca", USAGE, "already exists: ca/ca.key; --replace writes over it")
+        self.refuses("pki init --folder ca", USAGE, "already exists: ca/ca.key; use --replace to overwrite it")
         (self.folder / "ca/ca.key").unlink()
-        self.refuses("pki init --folder ca", USAGE, "already exists: ca/ca.pem; --replace writes over it")
+        self.refuses("pki init --folder ca", USAGE, "already exists: ca/ca.pem; use --replace to overwrite it")
         facts = self.json_of("pki init --folder ca --replace --days 30")
         self.lasts(facts, 30)
         self.assertEqual((facts["subject"], facts["authority"], facts["fingerprint_sha256"]),
@@ -55,29 +55,29 @@ class Pki(ProgramCase):
         for name in ("", "x" * 256, "a\nb"):
             status, output, said = self.dwcp(f"pki init --cluster '{name}'")
             self.assertEqual((status, output), (USAGE, ""))
-            self.assertRegex(said, r"^dwcp: bad value: cluster '.*'; a name of 1 to 255 bytes on one line would be right\n$")
+            self.assertRegex(said, r"^dwcp: bad value: cluster '.*'; expected a single-line name of 1 to 255 bytes\n$")
         self.assertEqual(self.names_in("."), [])
         self.lasts(self.json_of(f"pki init --cluster {'x' * 255}"), 3650)
 
     def test_each_node_gets_a_folder_and_is_told_where_it_belongs(self) -> None:
         self.output("pki init --cluster prod --folder ca")
         said = self.output("pki issue --folder ca --role host a b") + self.output("pki issue --folder ca --role viewer --into people ann")
-        self.assertEqual(re.sub(r"\d{4}-\d\d-\d\d", "DAY", said), "dwcp://prod/host/a until DAY: copy ca/a/* to /etc/dwcp/pki of that host\n"
-                                                                  "dwcp://prod/host/b until DAY: copy ca/b/* to /etc/dwcp/pki of that host\n"
-                                                                  "dwcp://prod/viewer/ann until DAY: copy people/ann/* to that person\n")
+        self.assertEqual(re.sub(r"\d{4}-\d\d-\d\d", "DAY", said), "dwcp://prod/host/a until DAY: copy ca/a/* to /etc/dwcp/pki on that host\n"
+                                                                  "dwcp://prod/host/b until DAY: copy ca/b/* to /etc/dwcp/pki on that host\n"
+                                                                  "dwcp://prod/viewer/ann until DAY: copy people/ann/* to that user\n")
         self.assertGreater(date.fromisoformat(said.split()[2][:-1]), date.today() + timedelta(360))
         for folder in ("ca/b", "people/ann"):
             self.assertEqual(self.modes_in(folder), {"node.key": 0o600, "node.pem": 0o644, "ca.pem": 0o644})
             self.assertEqual(self.text_of(f"{folder}/ca.pem"), self.text_of("ca/ca.pem"))
         for kept, gone in (("a/node.key", "a/node.pem"), ("b/node.pem", "b/node.key")):
             (self.folder / "ca" / gone).unlink()
-            self.refuses(f"pki issue --folder ca --role host {kept[0]}", USAGE, f"already exists: ca/{kept}; --replace writes over it")
+            self.refuses(f"pki issue --folder ca --role host {kept[0]}", USAGE, f"already exists: ca/{kept}; use --replace to overwrite it")
 
     def test_what_was_issued_is_told_to_programs(self) -> None:
         self.output("pki init --cluster prod")
         status, output, said = self.dwcp("pki issue a --address a.example --json")
-        self.assertEqual((status, said), (PASSED, "dwcp: without --role a certificate is as good as a host's everywhere: --role host is for "
-                                                  "agents, --role transfer for dwcp send and receive\n"))
+        self.assertEqual((status, said), (PASSED, "dwcp: without --role a certificate has a host's permissions everywhere: use --role host "
+                                                  "for agents, --role transfer for dwcp send and receive\n"))
         (facts,) = json.loads(output)
         self.lasts(facts, 365)
         pem = self.text_of("dwcp-pki/a/node.pem")
@@ -92,9 +92,9 @@ class Pki(ProgramCase):
         self.output("pki init")
         for name in ("", ".", "..", "a/b", "x" * 256):
             self.refuses(f"pki issue --role host '{name}'", USAGE,
-                         f"bad value: node '{name}'; a name of 1 to 255 bytes, which is a folder's too, would be right")
+                         f"bad value: node '{name}'; expected a valid directory name of 1 to 255 bytes")
         self.refuses("pki issue --role host a b --address a.example", USAGE,
-                     "bad value: --address is for one host, and 2 are named; a command for each would be right")
+                     "bad value: --address is for one host, but 2 are named; run one command per host")
         self.assertEqual(self.names_in("dwcp-pki"), ["ca.key", "ca.pem", "cluster"])
         self.output(f"pki issue --role host {'x' * 255}")
 
@@ -109,7 +109,7 @@ class Pki(ProgramCase):
             ("shown/c.pem", node, of_node, 12, "0 days left"),
             ("shown/a.pem", node, of_node, -1, "EXPIRED"),
             ("shown/d.pem", node, of_node, 36, "1 day left"),
-            ("shown/b/ca.pem", authority, ("authority    CN=dwcp authority of prod", ""), 60, "2 days left"),
+            ("shown/b/ca.pem", authority, ("CA           CN=dwcp authority of prod", ""), 60, "2 days left"),
         ):
             ends = now + timedelta(hours=hours)
             text = self.file(name, dated(pem, "201009120000", ends)).read_text()
@@ -125,7 +125,7 @@ class Pki(ProgramCase):
         self.output("pki init")
         self.output("pki issue --role host a")
         self.file("other.pem", pem_of(der_of(self.text_of("dwcp-pki/a/node.pem")).replace(b"dwcp://", b"http://")))
-        self.assertEqual(self.output("pki show other.pem").splitlines()[1], "  node         CN=a, no node's name")
+        self.assertEqual(self.output("pki show other.pem").splitlines()[1], "  node         CN=a, not a node name")
 
     def test_what_is_no_certificate_is_named(self) -> None:
         self.file("some/notes.txt", "no certificate")

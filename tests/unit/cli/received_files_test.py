@@ -86,7 +86,7 @@ class ReceivedFiles(unittest.TestCase):
         self.assertIn("dwcp pki issue --role transfer old --replace", old.stderr)
         person = self.send("a", by="ann")
         self.assertEqual(person.returncode, 2)
-        self.assertIn("dwcp://default/admin/ann is a person's", person.stderr)
+        self.assertIn("dwcp://default/admin/ann is a user certificate", person.stderr)
 
 
 if __name__ == "__main__":

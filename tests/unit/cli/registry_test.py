@@ -14,7 +14,7 @@ HOSTS = {"GET /v1/cluster": {"cluster": "prod", "hosts": 1, "guests": 2, "answer
          "GET /v1/hosts": {"hosts": [{"name": "a", "state": "alive", "guests": 2, "takes_guests": False, "text": "is emptied"}]}}
 TABLE = "\n  prod  2 guests on 1 hosts\n\n  host  state      guests  memory free\n  a     alive           2            -  is emptied\n"
 RAFT = {"part": "votes", "protocol": "raft", "leader": "a", "hosts": [{"name": "a", "part": "votes", "durable": 9, "silent_s": 5}]}
-BY_RAFT = ("  by Raft, as the hosts that vote trust one another: none may lie\n  0 guests, 0 of them protected; 0 decisions\n"
+BY_RAFT = ("  by Raft: the voters trust each other, and Byzantine faults are not tolerated\n  0 guests, 0 of them protected; 0 committed entries\n"
            "  no fence is configured: only 'dwcp cluster lost' confirms that a host is dead\n")
 
 
@@ -35,13 +35,13 @@ class Registry(ProgramCase):
         self.assertEqual(self.output("cluster registry --socket s"), f"""
   1 host votes by Raft, a leads
 {BY_RAFT}\
-  far decides about 1 guest of its own, by 2 hosts
-  led decides about 2 guests of its own, by 3 hosts; b leads
-  new decides about 2 guests of its own, by 3 hosts; it is about to begin
-  few decides about 2 guests of its own, by 3 hosts; most of those that vote are away, and these guests stay where they are
-  ill decides about 2 guests of its own, by 3 hosts; its disk is full
+  far manages 1 guest of its own, with 2 hosts
+  led manages 2 guests of its own, with 3 hosts; b leads
+  new manages 2 guests of its own, with 3 hosts; starting
+  few manages 2 guests of its own, with 3 hosts; no quorum, so these guests cannot migrate
+  ill manages 2 guests of its own, with 3 hosts; its disk is full
 
-  host  part    on its disk
+  host  role    log on disk
   a     votes             9
 
 """)
@@ -49,17 +49,17 @@ class Registry(ProgramCase):
     def test_without_a_majority_guests_move_where_their_own_group_has_one(self) -> None:
         others = [{"domain": "far"}, {"domain": "few", "here": True, "no_majority_s": 3}]
         self.agent({REGISTRY: [RAFT | {"no_majority_s": 4, "groups": groups} for groups in (others, [{"domain": "own", "here": True}, *others])]})
-        for moves in ("and none moves", "and move inside own alone"):
+        for moves in ("and none can migrate", "and migrate within own only"):
             self.assertEqual(self.output("cluster registry --socket s", FAILED).splitlines()[1],
-                             f"  no majority for 4 s: guests run on, {moves}, until enough of those that vote are back")
+                             f"  no quorum for 4 s: guests keep running, {moves}, until enough voters are back")
 
     def test_the_table_is_as_wide_as_its_names_and_not_there_without_hosts(self) -> None:
         self.agent({REGISTRY: [{"part": "none"}, RAFT | {"protocol": "etcd", "hosts": [{"name": "longer", "part": "asks", "silent_s": 6}]}]})
         self.assertEqual(self.output("cluster registry --socket s", FAILED),
-                         f"\n  nobody decides yet: 'dwcp cluster begin' on one host makes a registry of this cluster\n{BY_RAFT}\n\n")
+                         f"\n  no registry yet: run 'dwcp cluster begin' on one host to create it\n{BY_RAFT}\n\n")
         lines = self.output("cluster registry --socket s").splitlines()
         self.assertEqual([lines[1], *lines[-3:]],
-                         ["  0 hosts vote, a leads", "  host    part    on its disk", "  longer  asks              -  silent for 6 s", ""])
+                         ["  0 hosts vote, a leads", "  host    role    log on disk", "  longer  asks              -  silent for 6 s", ""])
 
     def test_hosts_are_shown_also_where_nobody_decides(self) -> None:
         refused, unknown, broken = ((status, {"code": code, "detail": "no"}) for status, code in ((409, 202), (404, 104), (500, 500)))
@@ -87,14 +87,14 @@ class Registry(ProgramCase):
     def test_a_host_leaves_when_no_guest_runs_there(self) -> None:
         guests = [{"guests": [{"state": state} for state in states.split()]} for states in ("running off paused", "off")]
         self.agent(HOSTS | {"GET /v1/guests?here": guests})
-        self.refuses("cluster leave --socket s", FAILED, "refused by the peer: this host has 2 guests that run; 'dwcp evacuate a' moves them away")
-        self.assertEqual(self.output("cluster leave --socket s"), "a has no part in the cluster's decisions any more. Now end its agent:\n"
-                                                                  "  systemctl disable --now dwcp-agent\n")
+        self.refuses("cluster leave --socket s", FAILED, "refused by the peer: this host has 2 guests running; 'dwcp evacuate a' drains it")
+        self.assertEqual(self.output("cluster leave --socket s"), "a has left the cluster. Now stop its agent:\n  systemctl disable --now "
+                                                                  "dwcp-agent\n")
 
     def test_names_travel_as_one_part_of_a_path(self) -> None:
         agent = self.agent({})
-        self.assertEqual(self.output("cluster lost a/b --yes --socket s"), "a/b is taken for dead; nobody waits for its word any more\n")
-        self.assertEqual(self.output("cluster back a/b --socket s"), "a/b is a host like any other again\n")
+        self.assertEqual(self.output("cluster lost a/b --yes --socket s"), "a/b is marked dead; hand-overs no longer wait for it\n")
+        self.assertEqual(self.output("cluster back a/b --socket s"), "a/b is no longer marked dead\n")
         self.output("cluster rules remove 1/2 --socket s")
         self.assertEqual(agent.asked, ["POST /v1/hosts/a%2Fb/lost", "POST /v1/hosts/a%2Fb/back", "DELETE /v1/rules/1%2F2"])
 

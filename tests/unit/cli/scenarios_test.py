@@ -74,7 +74,7 @@ class Schema(ProgramCase):
     def test_what_is_written_is_told_and_so_is_what_is_not(self) -> None:
         for kept in self.KEPT[:2]:
             self.file(kept, "of before")
-        self.refuses("schema --write", USAGE, "not found: 'docs/reference/agent.md' is not here; --write belongs into a checkout of dwcp")
+        self.refuses("schema --write", USAGE, "not found: 'docs/reference/agent.md' does not exist; run --write in a checkout of dwcp")
         self.assertEqual(self.text_of(self.KEPT[0]), "of before")
         (self.folder / self.KEPT[2]).mkdir()
         self.assertEqual(self.dwcp("schema --write"), (FAILED, "wrote scenarios/schema.json\nwrote docs/reference/scenario.md\n",
@@ -137,7 +137,7 @@ class Report(ProgramCase):
         ):
             self.assertEqual(self.output(f"report {words}"), f"{file}\n")
             self.assertEqual(self.kind_of(file), kind)
-        self.refuses("report runs page.html", USAGE, "not found: 'page.html' is no folder")
+        self.refuses("report runs page.html", USAGE, "not found: 'page.html' is not a directory")
 
     def test_is_opened_only_when_that_is_asked_for(self) -> None:
         path = {"PATH": str(self.folder / "bin")}
@@ -149,7 +149,7 @@ class Report(ProgramCase):
             self.script("bin/xdg-open", does)
             self.assertEqual(self.dwcp("report runs --open", **path), (
                 USAGE, "runs/report.html\n",
-                f"dwcp: not found: xdg-open could not open '{self.folder}/runs/report.html'; the report is there, open it by hand\n"))
+                f"dwcp: not found: xdg-open could not open '{self.folder}/runs/report.html'; the report was written, open it manually\n"))
 
 
 class Compare(ProgramCase):

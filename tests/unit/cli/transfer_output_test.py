@@ -13,7 +13,7 @@ import unittest
 from program_case import FAILED, PASSED, PATIENCE, USAGE, ProgramCase
 
 RECEIVE = "receive --listen 127.0.0.1:0 --into into --plain-text --once"
-SUMMARY = r"1 KiB in .+ \(.+/s\): \d+ KiB carried as .+ on the wire\n"
+SUMMARY = r"1 KiB in .+ \(.+/s\): \d+ KiB transferred as .+ on the wire\n"
 WIPE = "\r\x1b[K"
 
 
@@ -85,7 +85,7 @@ class TransferOutput(ProgramCase):
 
     def test_in_plain_text_each_says_who_it_is(self) -> None:
         self.refuses(f"{RECEIVE.replace('--plain-text', '--pki none')} --cluster prod", USAGE,
-                     "bad value: --node and --cluster go with --plain-text; else the certificate says who this is")
+                     "bad value: --node and --cluster require --plain-text; otherwise the certificate sets both")
         peer = self.held_port()
         peer.listen()
         peer.settimeout(PATIENCE)

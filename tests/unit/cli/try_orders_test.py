@@ -36,20 +36,20 @@ class TryOrders(ProgramCase):
         cluster = self.start(f"{SMALL} --link 50Mbit/s,1ms", self.with_a_browser())
         screen = self.first_screen(cluster)
         self.assertIn("2 hosts, 2 modelled guests, links of 50 Mbit/s, 1 ms\n", screen)
-        self.assertIn(f"Its page, for one browser: {self.text_of('opened')}", screen)
+        self.assertIn(f"Web UI, for one browser: {self.text_of('opened')}", screen)
         self.order(cluster, "start host-a", "kill host-b", "kill host-b", "start host-b")
-        self.assertEqual(cluster.stdout.readline(), "  host-b's agent is dead; its guests run on. 'start host-b' begins another\n")
+        self.assertEqual(cluster.stdout.readline(), "  host-b's agent was killed; its guests keep running. 'start host-b' restarts it\n")
         self.assertEqual(cluster.stdout.readline(), "  host-b is back, and has found its guests running\n")
         wrong = ("kill", "kill host-c", "stop host-a", "host-a")
         self.order(cluster, *wrong)
         for order in wrong:
-            self.assertEqual(cluster.stderr.readline(), f"dwcp: '{order}'; 'kill HOST' or 'start HOST' would be right, of host-a to host-b\n")
+            self.assertEqual(cluster.stderr.readline(), f"dwcp: '{order}'; expected 'kill HOST' or 'start HOST', with a host from host-a to host-b\n")
         cluster.send_signal(signal.SIGHUP)
         self.assertEqual(self.end_of(cluster), (PASSED, "", ""))
 
     def test_programs_get_no_browser_and_people_none_without_a_page(self) -> None:
         self.script("bin/sh", ": >opened")  # by which a browser is opened, before any order is heard
-        for words, killed in (("--json", '"killed"'), ("--no-page", "is dead")):
+        for words, killed in (("--json", '"killed"'), ("--no-page", "was killed")):
             cluster = self.start(f"{SMALL} {words}", {"PATH": str(self.folder / "bin"), "DISPLAY": "of-the-test"})
             self.order(cluster, "kill host-a")
             self.assertTrue(any(killed in line for line in cluster.stdout))
@@ -72,7 +72,7 @@ class TryOrders(ProgramCase):
         self.file("tried/host-b/agent.yaml", right.replace(mistake[0].format(**host), mistake[1]))
         self.order(cluster, "kill host-b", "start host-b")
         self.assertEqual(json.loads(cluster.stdout.readline()), {"killed": "host-b"})
-        self.assertRegex(cluster.stderr.readline(), f"^dwcp: {told}; 'start host-b' begins another\n$")
+        self.assertRegex(cluster.stderr.readline(), f"^dwcp: {told}; 'start host-b' restarts it\n$")
         self.file("tried/host-b/agent.yaml", right)
         self.order(cluster, "start host-b")
         self.assertEqual(json.loads(cluster.stdout.readline()), {"ready": "host-b"})
@@ -81,10 +81,10 @@ class TryOrders(ProgramCase):
         taken = self.held_port()
         taken.listen()
         self.comes_back_once_it_is_mended(("{endpoint}", f"127.0.0.1:{taken.getsockname()[1]}"),
-                                          r"Address already in use: the agent of host-b ended: listening on 127\.0\.0\.1:\d+")
+                                          r"Address already in use: the agent of host-b exited: listening on 127\.0\.0\.1:\d+")
 
     def test_a_mistake_in_its_file_leaves_the_cluster_running(self) -> None:
-        self.comes_back_once_it_is_mended(("place:", "plaice:"), "bad configuration: the agent of host-b ended: .*plaice: unknown key.*")
+        self.comes_back_once_it_is_mended(("place:", "plaice:"), "bad configuration: the agent of host-b exited: .*plaice: unknown key.*")
 
 
 if __name__ == "__main__":

@@ -33,7 +33,7 @@ TEST(Document, RejectsWhatIsNoDocument) {
   EXPECT_THAT(failure_of("- a\n"), HasSubstr("test.yaml:1:1"));
   EXPECT_THAT(failure_of(""), HasSubstr("test.yaml:1:1"));
   EXPECT_THAT(failure_of("a: [1\nb: 2\n"), HasSubstr("bad configuration: test.yaml:"));
-  EXPECT_THAT(failure_of("a: 1\nb: 2\na: 3\n"), HasSubstr("test.yaml:3:1: 'a' is there twice; first at line 1"));
+  EXPECT_THAT(failure_of("a: 1\nb: 2\na: 3\n"), HasSubstr("test.yaml:3:1: 'a' is a duplicate key; first at line 1"));
   EXPECT_THAT(failure_of("[a]: 1\n"), HasSubstr("a key must be a plain word"));
 }
 
@@ -67,7 +67,7 @@ TEST(Overrides, ThatCannotBeAreErrors) {
   auto d = parsed("links: [{name: north}]\n");
   EXPECT_THAT(apply_override(d, "links.east.rate=1").error().message(), HasSubstr("has no item 'east'"));
   EXPECT_THAT(apply_override(d, "links.7.rate=1").error().message(), HasSubstr("has no item '7'"));
-  EXPECT_THAT(apply_override(d, "links").error().message(), HasSubstr("write key=value"));
+  EXPECT_THAT(apply_override(d, "links").error().message(), HasSubstr("expected key=value"));
   EXPECT_THAT(apply_override(d, "a=[").error().message(), HasSubstr("not YAML"));
 }
 
@@ -117,7 +117,7 @@ TEST(Document, WhatIsNotUtf8IsRefusedWithItsPlace) {
     const auto document = parse_document(std::string("name: a\nabout: x") + wrong + "\n", "f.yaml");
     ASSERT_FALSE(document) << wrong;
     EXPECT_EQ(document.error().code, make_error_code(Errc::bad_configuration));
-    EXPECT_NE(document.error().message().find("f.yaml:2:9: a byte that is no UTF-8"), std::string::npos)
+    EXPECT_NE(document.error().message().find("f.yaml:2:9: invalid byte; expected UTF-8"), std::string::npos)
         << document.error().message();
   }
   EXPECT_EQ(parse_document("about: 80 ± 10 ms, \xf0\x9f\x9a\x80\n", "f.yaml").value().root["about"],

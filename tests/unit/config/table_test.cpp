@@ -129,7 +129,7 @@ TEST(Table, IsExplained) {
   const std::string text = reference_sections(toys().shape());
   EXPECT_THAT(text, HasSubstr("| `spin` | duration, `40ms` | `7s` | How long. |"));
   EXPECT_THAT(text, HasSubstr("| `turns` | integer, 1 to 10 | `3` | How many. |"));
-  EXPECT_THAT(text, HasSubstr("Exactly one of `paint`, `dent` is there."));
+  EXPECT_THAT(text, HasSubstr("Exactly one of `paint`, `dent` is required."));
 }
 
 }  // namespace

@@ -63,9 +63,9 @@ TEST(TypedText, MarksWithinATextStay) {
 }
 
 TEST(TypedText, WhatTheParserCannotReadIsToldWithItsCause) {
-  EXPECT_THAT(told_of_typed("  hosts", "\thosts"), HasSubstr("line 4 begins with a tab; YAML is indented with blanks"));
-  EXPECT_THAT(told_of_typed("    - {", "    – {"), HasSubstr("line 6 begins with a mark that looks like '-'"));
-  EXPECT_THAT(told_of_typed("name", "```yaml\nname"), HasSubstr("line 1 is Markdown's, and has to go"));
+  EXPECT_THAT(told_of_typed("  hosts", "\thosts"), HasSubstr("line 4 begins with a tab; indent YAML with spaces"));
+  EXPECT_THAT(told_of_typed("    - {", "    – {"), HasSubstr("line 6 begins with a character that looks like '-'"));
+  EXPECT_THAT(told_of_typed("name", "```yaml\nname"), HasSubstr("line 1 is a Markdown code fence; remove it"));
   EXPECT_THAT(told_of_typed("topology:", "---\ntopology:"), HasSubstr(".yaml:3:1: a second document begins here"));
   EXPECT_TRUE(load_typed("# mine\n---\n" + typed_office + "...\n"));
 }

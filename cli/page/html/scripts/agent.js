@@ -2,18 +2,18 @@
 'use strict';
 (() => {
   const quiet_max = 40e3, again_first = 1e3, again_max = 10e3;  // ms; the agent says something every 15 s
-  const gone = 'dwcp page does not answer; it may have been ended. Start it again, and open the address that it prints';
+  const gone = 'dwcp page does not answer; it may have exited. Restart it, and open the address that it prints';
 
   async function call(path, options) {
     let answer;
     try {
       answer = await fetch(path, {credentials: 'same-origin', cache: 'no-store', ...options});
     } catch (error) {
-      throw new Error(error.name === 'AbortError' ? 'the agent has said nothing for 40 s' : gone);
+      throw new Error(error.name === 'AbortError' ? 'the agent has not responded for 40 s' : gone);
     }
     if (answer.ok) return answer;
     const problem = await answer.json().catch(() => ({}));
-    throw new Error(problem.detail || problem.title || `the answer was ${answer.status} ${answer.statusText}`);
+    throw new Error(problem.detail || problem.title || `HTTP ${answer.status} ${answer.statusText}`);
   }
   cluster.ask = async (method, path, body) => {
     const answer = await call(`/v1/${path}`, body === undefined ? {method}
@@ -36,7 +36,7 @@
       let rest = '', event = '', data = [];
       for (;;) {
         const {done, value} = await reader.read().catch(() => ({done: true}));
-        if (done) throw new Error(stop.signal.aborted ? 'the agent has said nothing for 40 s' : 'the agent went away');
+        if (done) throw new Error(stop.signal.aborted ? 'the agent has not responded for 40 s' : 'the agent disconnected');
         awake();
         const lines = (rest + value).split('\n');
         rest = lines.pop();

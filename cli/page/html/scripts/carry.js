@@ -12,7 +12,7 @@
     const guest = cluster.guest.get(uuid);
     if (!guest || cluster.carrying) return false;
     if (!cluster.mayAct()) {
-      cluster.note(guest.host, guest.name, cluster.live ? 'Your certificate lets you look, and not move: it is a viewer\u2019s.' : 'There is no agent that could move it.');
+      cluster.note(guest.host, guest.name, cluster.live ? 'Your certificate has the viewer role, which cannot migrate guests.' : 'Cannot migrate: no agent is connected.');
       return false;
     }
     const move = cluster.movingOf(guest);
@@ -24,17 +24,17 @@
     from = document.querySelector(`button.guest[data-guest="${CSS.escape(uuid)}"]`);
     found = find.value;  // every host shall be there to drop it on
     find.value = '';
-    find.placeholder = 'Find a host to drop it on';
+    find.placeholder = 'Find a destination host';
     document.body.classList.add('carrying');
     from.classList.add('lifted');
     how = cluster.moveOptions(() => aim(targets()[0]));
     bar.replaceChildren(element('div', {}, element('b', {}, guest.name),
-      element('span', {class: 'muted'}, `${cluster.size(guest.memory_bytes)}, ${many(guest.vcpus, 'processor')}, ${guest.state} on ${guest.host}${guest.note ? `; ${guest.note}` : ''}`)),
-      element('p', {class: 'hint'}, element('span', {class: 'keys'}, 'Drop it on a host: click one, or choose with the arrow keys and Enter. O has options.'),
-        element('span', {class: 'tap'}, 'Tap the host that it shall go to.')),
+      element('span', {class: 'muted'}, `${cluster.size(guest.memory_bytes)}, ${many(guest.vcpus, 'vCPU')}, ${guest.state} on ${guest.host}${guest.note ? `; ${guest.note}` : ''}`)),
+      element('p', {class: 'hint'}, element('span', {class: 'keys'}, 'Drop it on a host: click one, or choose with the arrow keys and Enter. O opens options.'),
+        element('span', {class: 'tap'}, 'Tap the destination host.')),
       element('div', {class: 'buttons'},
         element('button', {type: 'button', class: 'main', onclick: () => cluster.drop(null)}, 'Let the cluster choose'),
-        element('button', {type: 'button', onclick: () => lay_back(), 'aria-keyshortcuts': 'Escape'}, 'Lay back')),
+        element('button', {type: 'button', onclick: () => lay_back(), 'aria-keyshortcuts': 'Escape'}, 'Cancel')),
       how.node);
     bar.hidden = false;
     cluster.drawHosts();
@@ -61,7 +61,7 @@
   const ours = new Set();  // migrations that were begun here: their end is said
   cluster.heard((kind, now) => {
     if (kind !== 'migration' || !now || now.state !== 'ended' || !ours.delete(now.id)) return;
-    say(now.outcome === 'completed' ? `${now.guest} runs on ${now.to}` : `${now.guest} did not move: ${now.reason}`);
+    say(now.outcome === 'completed' ? `${now.guest} runs on ${now.to}` : `${now.guest} did not migrate: ${now.reason}`);
   });
 
   // On the host of this name; null: on the best one.
@@ -73,7 +73,7 @@
     if (!options) return;
     let_go();
     const title = `${guest.name} \u2192 ${host || 'the best host'}`;
-    say(`${guest.name} goes to ${host || 'the best host'}`);
+    say(`${guest.name} is migrating to ${host || 'the best host'}`);
     try {
       const asked = await cluster.ask('POST', 'migrations', {guest: guest.uuid, ...host && {to: host}, ...options});
       ours.add(asked.id);
@@ -136,7 +136,7 @@
     if (!guest || cluster.carrying) return;
     event.stopPropagation();
     if (!lift(guest.dataset.guest)) return;
-    say(`${cluster.carrying.name} is picked up. Arrow keys choose a host, Enter drops it there, O has options, Escape lays it back.`);
+    say(`${cluster.carrying.name} is picked up. Arrow keys choose a host, Enter drops it there, O opens options, Escape cancels.`);
     if (event.detail === 0) aim(targets()[0]);  // it was a key
   }, true);
 

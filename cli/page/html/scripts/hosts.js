@@ -20,7 +20,7 @@
   const width = (share) => `${(Math.max(0, Math.min(1, share)) * 100).toFixed(1)}%`;
 
   function make(name) {
-    const card = {name, guests: new Map(), ghosts: new Map(), doubles: new Map(), all: false, memory: meter('memory'), processors: meter('processors')};
+    const card = {name, guests: new Map(), ghosts: new Map(), doubles: new Map(), all: false, memory: meter('memory'), processors: meter('CPUs')};
     card.title = element('h3', {}, name);
     card.state = element('span', {class: 'chip'});
     card.sub = element('p', {class: 'sub'});
@@ -71,8 +71,8 @@
     put(more, move ? `\u2192 ${move.to}` : guest.state === 'running' ? cluster.size(guest.memory_bytes) : guest.state);
     node.className = `guest ${guest.state}${move ? ' leaving' : ''}`;
     done.style.width = move ? width(cluster.done(move)) : '0';
-    node.title = `${guest.name}\n${guest.state}, ${cluster.size(guest.memory_bytes)}, ${many(guest.vcpus, 'processor')}\n${guest.uuid}${guest.note ? `\n${guest.note}` : ''}`;
-    node.setAttribute('aria-label', `${guest.name}, ${guest.state}, ${cluster.size(guest.memory_bytes)}${move ? `, on its way to ${move.to}` : ''}`);
+    node.title = `${guest.name}\n${guest.state}, ${cluster.size(guest.memory_bytes)}, ${many(guest.vcpus, 'vCPU')}\n${guest.uuid}${guest.note ? `\n${guest.note}` : ''}`;
+    node.setAttribute('aria-label', `${guest.name}, ${guest.state}, ${cluster.size(guest.memory_bytes)}${move ? `, migrating to ${move.to}` : ''}`);
   }
 
   // Nodes for `wanted` [key, draw] in this order, taken from `have` where they are there.
@@ -108,13 +108,13 @@
     const answers = host.state === 'alive';
     card.node.classList.toggle('away', !answers);
     card.node.classList.toggle('closed', !host.takes_guests);
-    const word = !answers ? host.state : host.ready === false ? 'not ready yet' : host.takes_guests ? 'alive' : 'takes no guests';
+    const word = !answers ? host.state : host.ready === false ? 'not ready yet' : host.takes_guests ? 'alive' : 'maintenance';
     put(card.state, word);
     card.state.title = host.text || '';
     card.state.className = `chip ${word === 'alive' ? 'unseen' : host.state === 'dead' ? 'failed' : answers ? 'neutral' : 'aborted'}`;
-    card.title.title = [card.name, host.version && `dwcp ${host.version}`, host.uptime_s && `for ${units.text(host.uptime_s, 's')}`, ...host.endpoints || []].filter(Boolean).join('\n');
-    put(card.act, host.takes_guests ? 'Empty\u2026' : 'Release');
-    card.act.setAttribute('aria-label', host.takes_guests ? `Empty ${card.name}` : `Release ${card.name}: it takes guests again`);
+    card.title.title = [card.name, host.version && `dwcp ${host.version}`, host.uptime_s && `up ${units.text(host.uptime_s, 's')}`, ...host.endpoints || []].filter(Boolean).join('\n');
+    put(card.act, host.takes_guests ? 'Drain\u2026' : 'Release');
+    card.act.setAttribute('aria-label', host.takes_guests ? `Drain ${card.name}` : `Release ${card.name} from maintenance mode`);
     card.act.disabled = !cluster.mayAct();
     draw_room(card, host);
     const doubles = all.filter((guest) => guest.duplicates?.length);
@@ -164,8 +164,8 @@
     put(card.processors.figure, host.processors ? `${(host.processors_used || 0).toFixed(1)} of ${host.processors} busy` : '');
     card.processors.node.hidden = !host.processors;
     const path = guest && !here ? cluster.pathWords(cluster.pathBetween(guest.host, card.name)) : '';
-    put(card.sub, host.state !== 'alive' ? host.text || 'has not been heard of' : here ? 'it is here' : path || many(host.guests || 0, 'guest')
-      + (host.hand_overs_unsettled ? `, ${many(host.hand_overs_unsettled, 'hand-over')} unsettled` : ''));
+    put(card.sub, host.state !== 'alive' ? host.text || 'never seen' : here ? 'current host' : path || many(host.guests || 0, 'guest')
+      + (host.hand_overs_unsettled ? `, ${many(host.hand_overs_unsettled, 'hand-over')} in doubt` : ''));
     card.sub.title = card.sub.textContent;
     card.node.classList.toggle('here', Boolean(here));
     card.drop.disabled = Boolean(here);

@@ -19,21 +19,21 @@
     const was = before ? before.state : null;
     if (!now || now.state === was) return;
     if (now.state !== 'ended') {
-      if (!was) tell('plain', now.asked_at || Date.now(), strong(now.guest), ` leaves ${now.from} for ${now.to}`);
+      if (!was) tell('plain', now.asked_at || Date.now(), strong(now.guest), ` is migrating from ${now.from} to ${now.to}`);
       return;
     }
     const r = now.report || {}, at = now.ended_at || Date.now();
     if (now.outcome === 'completed')
-      tell('good', at, strong(now.guest), ` runs on ${now.to}${r.total_time_s ? `, after ${units.text(r.total_time_s, 's')}` : ''}${r.downtime_s ? `; it stood still for ${units.text(r.downtime_s, 's')}` : ''}`);
+      tell('good', at, strong(now.guest), ` runs on ${now.to}${r.total_time_s ? `, after ${units.text(r.total_time_s, 's')}` : ''}${r.downtime_s ? `; downtime ${units.text(r.downtime_s, 's')}` : ''}`);
     else
-      tell(now.outcome === 'cancelled' ? 'plain' : 'bad', at, strong(now.guest), ` ${now.outcome === 'undecided' ? `: who runs it is not decided between ${now.from} and ${now.to}` : `stays on ${now.from}`}${now.reason ? `: ${now.reason}` : ''}`);
+      tell(now.outcome === 'cancelled' ? 'plain' : 'bad', at, strong(now.guest), ` ${now.outcome === 'undecided' ? `: ownership is in doubt between ${now.from} and ${now.to}` : `stays on ${now.from}`}${now.reason ? `: ${now.reason}` : ''}`);
   }
   const of_kind = {
     migration,
     host(now, before) {
-      if (!now || !before) return cluster.about.cluster && cluster.seen && tell('plain', Date.now(), strong((now || before).name), now ? ' is in the cluster' : ' left the cluster');
-      if (now.state !== before.state) tell(now.state === 'alive' ? 'good' : 'warn', Date.now(), strong(now.name), now.state === 'alive' ? ' answers again' : ` is ${now.state}${now.text ? `: ${now.text}` : ''}`);
-      if (now.takes_guests && !before.takes_guests) tell('plain', Date.now(), strong(now.name), ' takes guests again');
+      if (!now || !before) return cluster.about.cluster && cluster.seen && tell('plain', Date.now(), strong((now || before).name), now ? ' joined the cluster' : ' left the cluster');
+      if (now.state !== before.state) tell(now.state === 'alive' ? 'good' : 'warn', Date.now(), strong(now.name), now.state === 'alive' ? ' is reachable again' : ` is ${now.state}${now.text ? `: ${now.text}` : ''}`);
+      if (now.takes_guests && !before.takes_guests) tell('plain', Date.now(), strong(now.name), ' accepts guests again');
     },
     guest(now, before) {
       if (!cluster.seen) return;
@@ -41,11 +41,11 @@
       if (now.state !== before.state && !now.migration && !before.migration) tell('plain', Date.now(), strong(now.name), ` is ${now.state}`);
     },
     path(now, before) {
-      if (now && before && now.mode !== before.mode) tell('plain', Date.now(), strong(`${now.from} \u2192 ${now.to}`), ` ${now.text || now.mode || 'is not known any more'}`);
+      if (now && before && now.mode !== before.mode) tell('plain', Date.now(), strong(`${now.from} \u2192 ${now.to}`), ` ${now.text || now.mode || 'is no longer known'}`);
     },
     plan(now, before) {
       if (!now || !before || now.state === before.state) return;
-      if (now.state === 'running') tell('plain', Date.now(), strong(now.subject || now.host || 'A plan'), now.kind === 'rebalance' ? ' is being evened out' : ' is being emptied');
+      if (now.state === 'running') tell('plain', Date.now(), strong(now.subject || now.host || 'A plan'), now.kind === 'rebalance' ? ' is being rebalanced' : ' is being drained');
     },
   };
   // Of the first snapshot only migrations are told, which say when they were.

@@ -23,11 +23,11 @@
   };
   function make(id) {
     const one = {title: element('b'), way: element('span', {class: 'way'}), phase: element('span', {class: 'muted'}), done: element('i'), percent: element('span', {class: 'percent'}),
-      rate: figure('rate'), left: figure('left'), downtime: figure('downtime now'), line: svg('path', {class: 'line'}), area: svg('path', {class: 'area'}), note: element('p', {class: 'note'})};
-    one.downtime.node.title = 'How long it would stand still if it switched over at this moment. It does when that is short enough.';
-    one.off = element('button', {type: 'button', onclick: () => call_off(id, one)}, 'Call off');
+      rate: figure('rate'), left: figure('time left'), downtime: figure('downtime now'), line: svg('path', {class: 'line'}), area: svg('path', {class: 'area'}), note: element('p', {class: 'note'})};
+    one.downtime.node.title = 'Predicted downtime of a switchover now. Switchover starts once this is within the limit.';
+    one.off = element('button', {type: 'button', onclick: () => call_off(id, one)}, 'Cancel');
     one.problem = element('p', {class: 'bad', role: 'alert', hidden: true});
-    one.progress = element('div', {class: 'progress', role: 'progressbar', 'aria-label': 'Moved'}, element('span', {class: 'bar'}, one.done), one.percent);
+    one.progress = element('div', {class: 'progress', role: 'progressbar', 'aria-label': 'Progress'}, element('span', {class: 'bar'}, one.done), one.percent);
     one.node = element('article', {class: 'move'},
       element('header', {}, element('div', {}, one.title, one.way), one.off),
       one.progress,
@@ -64,10 +64,10 @@
     put(one.left.value, p.eta_s ? units.text(Math.max(1, Math.round(p.eta_s)), 's') : '\u2013');
     put(one.downtime.value, copies && p.downtime_predicted_s ? `~ ${units.text(p.downtime_predicted_s, 's')}` : '\u2013');
     const more = [cluster.phase(move)];
-    if (copies && p.dirty_rate_bps) more.push(`writes ${units.text(p.dirty_rate_bps, 'bit/s')}`);
+    if (copies && p.dirty_rate_bps) more.push(`dirty rate ${units.text(p.dirty_rate_bps, 'bit/s')}`);
     if (p.throttle_percent) more.push(`throttled ${p.throttle_percent} %`);
     if (p.silent_for_s) more.push(`${move.to} has not answered for ${units.text(p.silent_for_s, 's')}`);
-    if (move.asked_by) more.push(`asked for by ${move.asked_by}`);
+    if (move.asked_by) more.push(`requested by ${move.asked_by}`);
     put(one.phase, more.join(' \u00b7 '));
     put(one.note, p.note || '');
     one.off.disabled = move.cancel_asked || !cluster.mayAct();
@@ -75,7 +75,7 @@
     if (list.length > 1) draw_rates(one, list);
   }
 
-  const empty = element('p', {class: 'note'}, 'Nothing. Pick up a guest, and drop it on another host: it goes on running.');
+  const empty = element('p', {class: 'note'}, 'None in progress. Drag a guest to another host to live-migrate it.');
   const migrations = element('div'), plans = element('div'), shown = new Map(), shown_plans = new Map();
   const rest = element('p', {class: 'note'});
   box.append(plans, migrations, rest, empty);

@@ -4,7 +4,7 @@
 (() => {
   const {element} = report;
   const longest = 604800;  // seconds
-  const ways = {cancel: 'cancel: it runs on here', pause: 'pause: it stands still as long as the rest takes', 'post-copy': 'post-copy: it runs there first'};
+  const ways = {cancel: 'cancel: stay on the source', pause: 'pause: finish with the guest paused', 'post-copy': 'post-copy: resume at the destination'};
 
   const tick = (key, name, about) => element('label', {class: 'tick'}, element('input', {type: 'checkbox', name: key}),
     element('span', {}, element('b', {}, name), element('span', {class: 'muted'}, about)));
@@ -15,11 +15,11 @@
   cluster.moveOptions = (done) => {
     const chosen = element('span', {class: 'muted'});
     const form = element('form', {},
-      tick('post_copy', 'Post-copy', 'It runs at the destination first, and fetches its memory.'),
-      tick('copy_storage', 'Copy storage', 'Disks that the hosts do not share travel with it.'),
-      seconds('downtime_max_s', 'Downtime', 'How long it may stand still.'),
-      seconds('timeout_s', 'Timeout', 'How long it may take; 0: as long as it takes.'),
-      element('label', {}, element('b', {}, 'On timeout'), element('span', {class: 'muted'}, 'What is done then.'),
+      tick('post_copy', 'Post-copy', 'Resume at the destination first, then fetch memory.'),
+      tick('copy_storage', 'Copy storage', 'Also copy disks that are not on shared storage.'),
+      seconds('downtime_max_s', 'Downtime', 'Maximum pause at switchover.'),
+      seconds('timeout_s', 'Timeout', 'Maximum duration; 0 is unlimited.'),
+      element('label', {}, element('b', {}, 'On timeout'), element('span', {class: 'muted'}, 'Action when the timeout expires.'),
         element('select', {name: 'on_timeout'}, element('option', {value: ''}, 'as configured'),
           Object.entries(ways).map(([value, text]) => element('option', {value}, text)))));
     const node = element('details', {class: 'options'}, element('summary', {'aria-keyshortcuts': 'o'}, 'Options', chosen), form);

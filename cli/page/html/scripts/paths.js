@@ -21,7 +21,7 @@
     one.node.title = path ? path.text : '';
     put(one.rate, !path ? '\u2013' : path.rate_bps ? `${path.rate_is_least ? '\u2265 ' : ''}${units.text(path.rate_bps, 'bit/s')}` : 'not measured');
     put(one.more, !path ? '' : [path.mode || 'not known yet', path.rtt_s ? units.text(path.rtt_s, 's') : null,
-      path.loss ? `${units.text(path.loss, 'share')} lost` : null].filter(Boolean).join(' \u00b7 '));
+      path.loss ? `${units.text(path.loss, 'share')} loss` : null].filter(Boolean).join(' \u00b7 '));
   }
 
   function matrix(hosts) {
@@ -36,14 +36,14 @@
     choice.value = from;
     const known = hosts.filter((to) => cluster.pathBetween(from, to));
     return [element('p', {class: 'from'}, 'from ', choice), known.length ? element('table', {class: 'ways'}, element('tbody', {}, known.map((to) =>
-      element('tr', {}, element('th', {scope: 'row'}, to), cell(from, to))))) : element('p', {class: 'note'}, `${from} has measured none yet.`)];
+      element('tr', {}, element('th', {scope: 'row'}, to), cell(from, to))))) : element('p', {class: 'note'}, `${from} has measured no paths yet.`)];
   }
   function lay_out() {
     const hosts = [...cluster.host.values()].sort(cluster.byName).map((host) => host.name);
     const focused = document.activeElement === choice;
     cells.clear();
     section.hidden = hosts.length < 2;
-    if (!cluster.path.size) box.replaceChildren(element('p', {class: 'note'}, 'None is measured yet: what goes from host to host measures its path.'));
+    if (!cluster.path.size) box.replaceChildren(element('p', {class: 'note'}, 'No measurements yet. Paths are measured when hosts exchange data.'));
     else if (!section.hidden) box.replaceChildren(...(section.clientWidth >= column * (hosts.length + 1) ? matrix(hosts) : list(hosts)));
     if (focused) choice.focus();
   }

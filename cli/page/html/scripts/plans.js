@@ -14,20 +14,20 @@
 
   function moves_of(plan) {
     const several = new Set(plan.moves.map((move) => move.from)).size > 1, waves = new Set(plan.moves.map((move) => move.wave)).size > 1;
-    return table(['Guest', 'Goes to', 'Why there'], plan.moves.map((move) => row(
-      [element('b', {}, move.guest), ` ${cluster.size(move.memory_bytes)}`, several && ` of ${move.from}`],
+    return table(['Guest', 'Destination', 'Reason'], plan.moves.map((move) => row(
+      [element('b', {}, move.guest), ` ${cluster.size(move.memory_bytes)}`, several && ` from ${move.from}`],
       [move.to, waves && element('span', {class: 'muted'}, move.wave === 1 ? ' first' : ` after wave ${move.wave - 1}`)],
       [move.why, move.elsewhere && element('div', {class: 'elsewhere'}, `Elsewhere: ${move.elsewhere}`)])));
   }
   function words_for(plan) {
     if (plan.kind === 'rebalance') {
-      return {title: 'Even out the cluster', about: plan.moves.length ? 'Guests go on running while they move, from full hosts to emptier ones, and to where rules want them.'
-        : 'All rules hold, and no host is much fuller than the others: nobody has to move.', none: ''};
+      return {title: 'Rebalance the cluster', about: plan.moves.length ? 'Guests are live-migrated to balance load and satisfy placement rules.'
+        : 'All rules are satisfied and the load is balanced: no migrations needed.', none: ''};
     }
     const one = emptied(plan).length === 1;
-    return {title: `Empty ${subject(plan)}`, about: plan.moves.length || plan.stay.length
-      ? `Guests go on running while they move. ${one ? 'The host takes' : `${emptied(plan).join(', ')} take`} no others until ${one ? 'it is' : 'they are'} released.`
-      : 'It has no guests. It will take none until it is released.', none: 'Keep it empty'};
+    return {title: `Drain ${subject(plan)}`, about: plan.moves.length || plan.stay.length
+      ? `Guests keep running while they migrate. ${one ? 'The host accepts' : `${emptied(plan).join(', ')} accept`} no guests until ${one ? 'it is' : 'they are'} released.`
+      : 'No guests to migrate. None are accepted until you release it.', none: 'Enter maintenance mode'};
   }
 
   // `also`: more buttons.
@@ -43,14 +43,14 @@
         problem.hidden = false;
         go.disabled = false;
       }
-    }}, plan.moves.length ? `Move ${many(plan.moves.length, 'guest')}` : words.none);
-    const leave = element('button', {type: 'button', onclick: () => dialog.close()}, 'Leave it as it is');
+    }}, plan.moves.length ? `Migrate ${many(plan.moves.length, 'guest')}` : words.none);
+    const leave = element('button', {type: 'button', onclick: () => dialog.close()}, 'Close');
     dialog.replaceChildren(element('div', {},
       element('h2', {id: 'plan-title'}, words.title),
       element('p', {class: 'about'}, words.about),
       plan.moves.length > 0 && moves_of(plan),
-      plan.stay.length > 0 && element('h3', {}, `${many(plan.stay.length, 'guest')} cannot go`),
-      plan.stay.length > 0 && table(['Guest', 'Stays on', 'Why'], plan.stay.map((stay) => row(element('b', {}, stay.guest), stay.host || plan.host, stay.reason))),
+      plan.stay.length > 0 && element('h3', {}, `${many(plan.stay.length, 'guest')} cannot migrate`),
+      plan.stay.length > 0 && table(['Guest', 'Stays on', 'Reason'], plan.stay.map((stay) => row(element('b', {}, stay.guest), stay.host || plan.host, stay.reason))),
       problem,
       element('div', {class: 'buttons'}, go.textContent && go, also, leave)));
     if (!dialog.open) dialog.showModal();
@@ -67,9 +67,9 @@
         show(await cluster.ask('POST', 'plans', {evacuate_rack: site ? `${site}/${rack}` : rack}));
       } catch (error) {
         dialog.close();
-        cluster.note(host, `Empty ${rack}`, error.message);
+        cluster.note(host, `Drain ${rack}`, error.message);
       }
-    }}, `Empty all of ${rack}\u2026`);
+    }}, `Drain all of ${rack}\u2026`);
     return button;
   }
   cluster.evacuate = async (host, button) => {
@@ -77,7 +77,7 @@
     try {
       show(await cluster.ask('POST', 'plans', {evacuate: host}), whole_rack(host));
     } catch (error) {
-      cluster.note(host, `Empty ${host}`, error.message);
+      cluster.note(host, `Drain ${host}`, error.message);
     }
     button.disabled = false;
   };
@@ -87,7 +87,7 @@
     try {
       show(await cluster.ask('POST', 'plans', {rebalance: true}));
     } catch (error) {
-      cluster.note([...cluster.host.keys()][0], 'Even out the cluster', error.message);
+      cluster.note([...cluster.host.keys()][0], 'Rebalance the cluster', error.message);
     }
     even.disabled = false;
   });
@@ -128,15 +128,15 @@
     const gone = plan.moves.filter((move) => move.state === 'completed').length;
     const left = [...plan.moves.filter((move) => move.reason && move.state !== 'completed'), ...plan.stay];
     const running = plan.state === 'running';
-    const what = subject(plan), doing = plan.kind === 'rebalance' ? 'Evening out' : plan.kind === 'place' ? 'Moving' : 'Emptying';
-    put(one.title, running ? `${doing} ${what}` : plan.state === 'cancelled' ? `${doing} ${what} was called off`
-      : left.length ? `${what} is emptied, ${many(left.length, 'guest')} stay${left.length === 1 ? 's' : ''}` : `${what} is empty`);
-    put(one.sum, `${gone} of ${many(plan.moves.length, 'guest')} moved`);
+    const what = subject(plan), doing = plan.kind === 'rebalance' ? 'Rebalancing' : plan.kind === 'place' ? 'Migrating' : 'Draining';
+    put(one.title, running ? `${doing} ${what}` : plan.state === 'cancelled' ? `${doing} ${what} was cancelled`
+      : left.length ? `${what} is partly drained, ${many(left.length, 'guest')} stay${left.length === 1 ? 's' : ''}` : `${what} is drained`);
+    put(one.sum, `${gone} of ${many(plan.moves.length, 'guest')} migrated`);
     one.done.style.width = `${plan.moves.length ? gone / plan.moves.length * 100 : 100}%`;
     put(one.percent, `${gone}/${plan.moves.length}`);
     const earlier = plan.earlier || [];
-    put(one.again, earlier.length ? `Planned again${earlier.length > 1 ? ` ${earlier.length} times` : ''}: ${earlier.at(-1).reason}${running && plan.forecast ? `; ${plan.forecast}` : ''}` : '');
-    put(one.act, running ? 'Call off' : 'Release');
+    put(one.again, earlier.length ? `Replanned${earlier.length > 1 ? ` ${earlier.length} times` : ''}: ${earlier.at(-1).reason}${running && plan.forecast ? `; ${plan.forecast}` : ''}` : '');
+    put(one.act, running ? 'Cancel' : 'Release');
     one.act.disabled = !cluster.mayAct();
     one.list.replaceChildren(...left.map((stay) => element('li', {}, element('b', {}, stay.guest), ` ${stay.reason}`)));
   };

@@ -20,12 +20,12 @@
     const moving = [...cluster.migration.values()].filter((move) => move.state !== 'ended').length;
     const away = [...cluster.host.values()].filter((host) => host.state !== 'alive').length;
     put(by_id('name'), cluster.about.cluster || 'dwcp');
-    put(by_id('sum'), [many(cluster.host.size, 'host') + (away ? `, ${away} not answering` : ''), many(cluster.guest.size, 'guest'), moving ? `${moving} on the move` : null].filter(Boolean).join(' \u00b7 '));
+    put(by_id('sum'), [many(cluster.host.size, 'host') + (away ? `, ${away} not answering` : ''), many(cluster.guest.size, 'guest'), moving ? `${moving} migrating` : null].filter(Boolean).join(' \u00b7 '));
     document.title = `${moving ? `(${moving}) ` : ''}${cluster.about.cluster || 'dwcp'} \u00b7 dwcp`;
   });
 
   const lost = by_id('lost'), title = element('b'), reason = element('span');
-  lost.append(element('div', {}, title, reason), element('button', {type: 'button', onclick: () => cluster.tryNow()}, 'Try now'));
+  lost.append(element('div', {}, title, reason), element('button', {type: 'button', onclick: () => cluster.tryNow()}, 'Retry now'));
   cluster.listen(({live, why, since}) => {
     const {answered_by: by, you} = cluster.about;
     document.body.classList.toggle('stale', !live);
@@ -33,8 +33,8 @@
     put(by_id('link'), live ? `live from ${by}${you ? ` \u00b7 ${you.name}, ${you.role}` : ''}` : 'no agent');
     lost.hidden = live;
     if (!live) {
-      put(title, cluster.host.size ? `No word from the agent since ${cluster.clock(since)}. What you see is from then.` : 'No agent answers.');
-      put(reason, `${why}. The page goes on trying.`);
+      put(title, cluster.host.size ? `No response from the agent since ${cluster.clock(since)}. The data shown may be stale.` : 'No agent answers.');
+      put(reason, `${why}. Reconnecting automatically.`);
     }
     cluster.seen = cluster.seen || live;
     cluster.touchAll();

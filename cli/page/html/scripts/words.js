@@ -20,16 +20,16 @@
   };
   cluster.phase = (move) => {
     const p = move.progress || {};
-    if (move.cancel_asked) return 'is being called off';
-    if (move.state === 'waiting') return 'waits its turn';
+    if (move.cancel_asked) return 'cancelling';
+    if (move.state === 'waiting') return 'queued';
     if (p.phase === 'copying') return `round ${p.round}`;
-    if (p.phase === 'switching_over') return 'stands still to switch over';
-    if (p.phase === 'fetching') return 'runs there, fetches its pages';
-    return 'starts';
+    if (p.phase === 'switching_over') return 'paused for switchover';
+    if (p.phase === 'fetching') return 'post-copy, fetching pages';
+    return 'starting';
   };
   cluster.pathWords = (path) => {
     if (!path) return 'path not measured yet';
-    const parts = [path.mode || 'kind not known yet'];
+    const parts = [path.mode || 'mode not known yet'];
     if (path.rate_bps) parts.push(`${path.rate_is_least ? '\u2265 ' : ''}${units.text(path.rate_bps, 'bit/s')}`);
     if (path.rtt_s) parts.push(units.text(path.rtt_s, 's'));
     return parts.join(' \u00b7 ');

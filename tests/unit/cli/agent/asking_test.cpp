@@ -44,8 +44,8 @@ TEST_F(Asking, OnlyAWholeObjectBelowStatus400IsAnAnswer) {
       {response(400, R"({"code":101,"detail":"too many"})"), "bad value: too many"},
       {response(500, R"({"code":9999,"detail":"of a later agent"})"), "refused by the peer: of a later agent"},
       {response(500, "{}"), "refused by the peer: the agent refused"},
-      {response(200, "{"), "protocol error: the agent at S answered what is no JSON object"},
-      {"", "session closed: the agent went away"},
+      {response(200, "{"), "protocol error: the agent at S did not return a JSON object"},
+      {"", "session closed: the agent disconnected"},
       {"{\"dwcp\":1,\"ok\":false}\n", older},
       {"HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\n{}", older},
   };
@@ -59,7 +59,7 @@ TEST_F(Asking, AClusterMayBeLargerThanTheParsersOwnLimit) {
 TEST_F(Asking, AnAnswerWithoutEndIsGivenUp) {
   const ControlScript agent(socket_, {std::string(answer_size_max, ' ')}, ControlScript::Speech::http);
   EXPECT_EQ(thrown_by([&] { ApiClient(socket_).ask("GET", "/"); }),
-            "protocol error: the agent's answer is longer than 64 MiB");
+            "protocol error: the agent's response is longer than 64 MiB");
 }
 
 TEST_F(Asking, RequestsAreNumberedAndNewsAreNoAnswers) {
@@ -70,13 +70,13 @@ TEST_F(Asking, RequestsAreNumberedAndNewsAreNoAnswers) {
   EXPECT_THAT(thrown_by([&] {
                 client.ask({{"do", "b"}});
               }),
-              HasSubstr("protocol error: the agent answered what is no answer: "));
+              HasSubstr("protocol error: invalid response from the agent: "));
   EXPECT_EQ(client.ask({{"do", "c"}}).value("n", 0), 3);
   EXPECT_EQ(client.next_event().dump(), R"({"event":"ended"})");
   EXPECT_THAT(agent.asked(), ElementsAre(R"({"do":"a","dwcp":1,"id":1})", R"({"do":"b","dwcp":1,"id":2})",
                                          R"({"do":"c","dwcp":1,"id":3})"));
-  EXPECT_EQ(thrown_by([&] { client.next_event(); }), "session closed: the agent went away");
-  EXPECT_EQ(thrown_by([&] { client.ask({{"do", "d"}}); }), "session closed: the agent went away");
+  EXPECT_EQ(thrown_by([&] { client.next_event(); }), "session closed: the agent disconnected");
+  EXPECT_EQ(thrown_by([&] { client.ask({{"do", "d"}}); }), "session closed: the agent disconnected");
 }
 
 TEST_F(Asking, WhereNoAgentCanBeItIsSaidWhatToDo) {

@@ -63,7 +63,7 @@ TEST_F(Claim, ALivingAgentsSocketIsRefusedAndADeadOnesReplaced) {
 
 TEST_F(Claim, WhatIsNoSocketIsLeftAlone) {
   std::ofstream(path()) << "precious";
-  EXPECT_THAT(refusal([&] { claim_socket_path(path()); }), HasSubstr("is there, and is no socket"));
+  EXPECT_THAT(refusal([&] { claim_socket_path(path()); }), HasSubstr("exists and is not a socket"));
   EXPECT_TRUE(std::filesystem::exists(path()));
 }
 
@@ -73,12 +73,12 @@ TEST_F(Claim, APathThatIsTooLongIsSaidToBe) {
   for (const std::string& wrong : {longest + "x", std::string()})
     EXPECT_EQ(thrown_by([&] { claim_socket_path(wrong); }), "bad configuration: socket path '" + wrong + "' has " +
                                                                 std::to_string(wrong.size()) +
-                                                                " bytes; 1 to 107 would be right");
+                                                                " bytes; expected 1 to 107");
 }
 
 TEST_F(Claim, TheLockNamesItsHolderAndNoFormerOne) {
   const auto file = folder_.path() / "agent.lock";
-  const std::string in_use = "state folder " + folder_.path().string() + " is in use by an agent with process id ";
+  const std::string in_use = "state directory " + folder_.path().string() + " is in use by an agent with process id ";
   std::ofstream(file) << "123456789012\n";
   const FolderLock first(folder_.path());
   const auto descriptors = open_descriptors();

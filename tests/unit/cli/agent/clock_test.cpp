@@ -53,7 +53,7 @@ TEST_F(Clock, WhatIsNoTimeOrIsOverIsRefused) {
   const std::time_t now = at("2026-12-21 21:00:00");
   for (const char* text : {"", "22", "25:00", "22:30 ", "10min", "2027-06-31 10:00", "tomorrow"})
     EXPECT_EQ(time_until(text, now).error().code, make_error_code(Errc::bad_value)) << text;
-  EXPECT_NE(time_until("2026-12-20 10:00", now).error().detail.find("is over"), std::string::npos);
+  EXPECT_NE(time_until("2026-12-20 10:00", now).error().detail.find("in the past"), std::string::npos);
 }
 
 TEST_F(Clock, ThisVeryMinuteIsTomorrowsUnlessItsDayIsNamed) {
@@ -61,9 +61,9 @@ TEST_F(Clock, ThisVeryMinuteIsTomorrowsUnlessItsDayIsNamed) {
   EXPECT_EQ(time_until("21:00", now).value(), 24h);
   EXPECT_EQ(time_until("21:00", now - 1).value(), 1s);
   EXPECT_EQ(time_until("2026-12-31 21:00", now).error().detail,
-            "'2026-12-31 21:00' is over; a time that is still to come would be right");
+            "'2026-12-31 21:00' is in the past; expected a future time");
   EXPECT_EQ(time_until("soon", now).error().detail,
-            "'soon' is no time of day; 22:30 or '2026-12-21 22:30' would be right");
+            "'soon' is not a time of day; expected a time such as 22:30 or '2026-12-21 22:30'");
 }
 
 TEST_F(Clock, ADayMayBeLonger) {

@@ -69,7 +69,7 @@ TEST(ClusterView, ShowsHostsWithTheirGuests) {
   OrderedJson state = cluster_of(2, 2);
   state["guests"][3]["state"] = "off";
   const std::string text = render_cluster(state, terminal);
-  EXPECT_THAT(text, HasSubstr("office  4 guests on 2 hosts  as host-0 knows it"));
+  EXPECT_THAT(text, HasSubstr("office  4 guests on 2 hosts  as seen by host-0"));
   EXPECT_THAT(text, HasSubstr("host-0       2     42.0 GiB        3.2 of 16\n    web-0-0        web-0-1"));
   EXPECT_THAT(text, HasSubstr("web-1-1 (off)"));
   fits(text, 10);
@@ -83,9 +83,9 @@ TEST(ClusterView, AHostThatDoesNotAnswerIsSeenAtOnce) {
   state["migrations"] = {{{"guest", "web-1-0"}, {"from", "host-1"}, {"to", "host-0"}, {"state", "running"}}};
   const std::string text = render_cluster(state, terminal);
   EXPECT_THAT(text, HasSubstr("2 do not answer"));
-  EXPECT_THAT(text, HasSubstr("! web-1-0  host-1 → host-0  no word of it: host-1 does not answer"));
+  EXPECT_THAT(text, HasSubstr("! web-1-0  host-1 → host-0  status unknown: host-1 does not answer"));
   EXPECT_THAT(text, HasSubstr("dead 3"));
-  EXPECT_THAT(text, HasSubstr("never heard"));
+  EXPECT_THAT(text, HasSubstr("never seen"));
   fits(text, 12);
 }
 
@@ -163,7 +163,7 @@ TEST(ClusterView, TellsWhyAGuestRunsNowhere) {
   state = with_waiting(state, {{"waiting", {waits("web-1-0"), waits("db")}}});
   ASSERT_EQ(state["guests"].size(), 3u);
   const std::string all = render_cluster(state, terminal);
-  EXPECT_THAT(all, HasSubstr("! web-1-0: runs nowhere: no bridge\n  ! db: runs nowhere: no bridge"));
+  EXPECT_THAT(all, HasSubstr("! web-1-0: down: no bridge\n  ! db: down: no bridge"));
   EXPECT_THAT(all, Not(HasSubstr("web-1-0 (off)"))) << "on no host";
   EXPECT_THAT(render_guests(only_guest(state, "db"), terminal), HasSubstr("  db  off  protected\n"));
   EXPECT_EQ(with_waiting(state, OrderedJson::object()), state);

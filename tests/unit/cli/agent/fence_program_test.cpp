@@ -57,15 +57,15 @@ TEST_F(FenceProgram, ReadsWhatFenceAgentsRead) {
 TEST_F(FenceProgram, ItsStatusSaysWhetherTheHostIsOff) {
   EXPECT_EQ(run_for(script("exit 0"), "host-b"), "");
   EXPECT_THAT(run_for(script("echo cannot log in >&2; exit 1"), "host-b"),
-              HasSubstr("ended with status 1: cannot log in"));
-  EXPECT_THAT(run_for(script("kill -9 $$"), "host-b"), HasSubstr("was ended by signal 9"));
+              HasSubstr("exited with status 1: cannot log in"));
+  EXPECT_THAT(run_for(script("kill -9 $$"), "host-b"), HasSubstr("was killed by signal 9"));
   EXPECT_THAT(run_for({.program = "/nowhere/fence"}, "host-b"), HasSubstr("'/nowhere/fence' cannot be run"));
 }
 
 TEST_F(FenceProgram, IsEndedWithAllThatItStartedWhenItTakesTooLong) {
   FenceSection wanted = script("sleep 600 & echo $! > child; wait");
   wanted.timeout = std::chrono::milliseconds(500);
-  EXPECT_THAT(run_for(wanted, "host-b"), HasSubstr("was not done after 500 ms"));
+  EXPECT_THAT(run_for(wanted, "host-b"), HasSubstr("did not finish within 500 ms"));
   const std::string state = "/proc/" + std::to_string(std::stoi(read("child"))) + "/stat";
   const auto is_gone = [&state] {
     std::ifstream stat(state);
@@ -88,17 +88,17 @@ TEST_F(FenceProgram, MayBeARealFenceAgent) {
   EXPECT_EQ(read("status"), "off");
   wanted.parameters["type"] = {"fail"};
   wanted.parameters["power_timeout"] = {"1"};
-  EXPECT_THAT(run_for(wanted, "host-a"), HasSubstr("ended with status 1"));
+  EXPECT_THAT(run_for(wanted, "host-a"), HasSubstr("exited with status 1"));
 }
 
 TEST_F(FenceProgram, IsRefusedWhereItCannotWork) {
-  EXPECT_THAT(fence_objection({.program = "fence_ipmilan"}), HasSubstr("is no absolute path"));
+  EXPECT_THAT(fence_objection({.program = "fence_ipmilan"}), HasSubstr("not an absolute path"));
   EXPECT_THAT(fence_objection({.program = "/nowhere/fence"}), HasSubstr("cannot be run here"));
   FenceSection wanted = script("");
   wanted.parameters = {{"two words", {"x"}}};
-  EXPECT_THAT(fence_objection(wanted), HasSubstr("'two words' is no parameter's name"));
+  EXPECT_THAT(fence_objection(wanted), HasSubstr("'two words' is not a valid parameter name"));
   wanted.parameters = {{"password", {"a\nb"}}};
-  EXPECT_THAT(fence_objection(wanted), HasSubstr(".parameters.password: a value on one line"));
+  EXPECT_THAT(fence_objection(wanted), HasSubstr(".parameters.password: expected a single-line value"));
   wanted.parameters.clear();
   wanted.hosts = {{"host-b", {{"ip", {std::string(40'000, '1')}}}}};
   EXPECT_THAT(fence_objection(wanted), HasSubstr(".hosts.host-b: more than 32 KiB"));
@@ -108,11 +108,12 @@ TEST_F(FenceProgram, HasParametersThatAreEachOneLine) {
   FenceSection wanted = script("");
   for (const std::string key : {"", "a=b", "#a", "a\tb"}) {
     wanted.hosts = {{"b", {{key, {"x"}}}}};
-    EXPECT_THAT(fence_objection(wanted), testing::MatchesRegex("\\.hosts\\.b: '.*' is no parameter's name.*")) << key;
+    EXPECT_THAT(fence_objection(wanted), testing::MatchesRegex("\\.hosts\\.b: '.*' is not a valid parameter name.*"))
+        << key;
   }
   for (const std::string value : {"null", "a\rb"}) {
     wanted.hosts = {{"b", {{"ip", {value}}}}};
-    EXPECT_EQ(fence_objection(wanted), ".hosts.b.ip: a value on one line would be right");
+    EXPECT_EQ(fence_objection(wanted), ".hosts.b.ip: expected a single-line value");
   }
 }
 
@@ -123,12 +124,12 @@ TEST_F(FenceProgram, GetsNoMoreThanAPipeHoldsAndAtLeastASecond) {
   value.assign(32 * 1024 - fence_input(wanted, "").size(), 'x');
   EXPECT_EQ(fence_objection(wanted), "");
   value += "x";
-  EXPECT_EQ(fence_objection(wanted), ".parameters: more than 32 KiB of them");
+  EXPECT_EQ(fence_objection(wanted), ".parameters: more than 32 KiB of parameters");
   value.resize(value.size() - 3);
   wanted.hosts = {{"b", {}}};
   EXPECT_EQ(fence_objection(wanted), "");
   wanted.timeout = std::chrono::milliseconds(999);
-  EXPECT_EQ(fence_objection(wanted), ".timeout: at least 1s would be right");
+  EXPECT_EQ(fence_objection(wanted), ".timeout: expected at least 1s");
 }
 
 TEST_F(FenceProgram, ReadsNothingThatIsMeantForAnotherHost) {
@@ -139,7 +140,7 @@ TEST_F(FenceProgram, ReadsNothingThatIsMeantForAnotherHost) {
 }
 
 TEST_F(FenceProgram, ItsLastWordsAreTold) {
-  const std::string ended = "'" + script("").program + "' ended with status ";
+  const std::string ended = "'" + script("").program + "' exited with status ";
   EXPECT_EQ(run_for(script("exit 2"), "b"), ended + "2");
   const auto descriptors = open_descriptors();
   EXPECT_EQ(run_for(script("echo; exit 2"), "b"), ended + "2");
@@ -157,7 +158,7 @@ TEST_F(FenceProgram, MaySayMoreThanAPipeHoldsAndItsEndIsStillTold) {
 
 TEST_F(FenceProgram, HasSignalsAsProgramsExpectThem) {
   const auto before = std::signal(SIGUSR1, SIG_IGN);
-  EXPECT_THAT(run_for(script("kill -USR1 $$"), "b"), HasSubstr("was ended by signal " + std::to_string(SIGUSR1)));
+  EXPECT_THAT(run_for(script("kill -USR1 $$"), "b"), HasSubstr("was killed by signal " + std::to_string(SIGUSR1)));
   std::signal(SIGUSR1, before);
   // The file that is not there makes it fail, so that its words are told.
   const FenceSection look{.program = "/bin/grep", .arguments = {"-sh", "SigBlk", "/proc/self/status", "/nowhere"}};

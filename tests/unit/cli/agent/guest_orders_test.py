@@ -27,13 +27,13 @@ def progress(**way) -> dict:
 class Migrate(CommandTest):
     def test_says_which_place_it_chose_unless_told_not_to(self) -> None:
         answers = PLACE | {"migrate": {"job": JOB}}
-        begun = "g is on its way to c; dwcp status g --watch follows it, dwcp cancel g calls it off\n"
-        self.assertEqual(self.command("migrate g --detach", answers), (PASSED, begun, "g goes to c: most room\n"))
+        begun = "g is migrating to c; dwcp status g --watch follows it, dwcp cancel g cancels it\n"
+        self.assertEqual(self.command("migrate g --detach", answers), (PASSED, begun, "g will migrate to c: most room\n"))
         self.assertEqual(self.command("migrate g --detach --quiet", answers), (PASSED, begun, ""))
         self.assertEqual(self.command("migrate g --detach --json", answers), (PASSED, line_of(JOB), ""))
 
     def test_counts_who_else_would_have_to_move(self) -> None:
-        why = "refused by the peer: VM 'g' can only go when others move, too: 2 of them; --to HOST moves it alone"
+        why = "refused by the peer: VM 'g' can only migrate together with other guests: 2 more; use --to HOST to migrate it alone"
         self.assertEqual(self.command("migrate g --json", {"POST /v1/plans": {"moves": [{}, {}, {}]}}),
                          (FAILED, line_of({"schema": 1, "vm": "g", "to": "", "outcome": "failed", "reason": why}), f"dwcp: {why}\n"))
 
@@ -68,15 +68,15 @@ class Migrate(CommandTest):
         status, shown = self.on_terminal("migrate g --to c", {"migrate": {"job": JOB, "then": progress(phase="fetching", note="slowed")}})
         line = "  g → c  ····················    0 %  "
         self.assertEqual((status, shown.split(WIPE)), (FAILED, [
-            "", line + "starting", "dwcp: g: slowed\n", line + "runs there, fetches its pages",
-            "dwcp: session closed: the agent went away; when it is back, it finishes or rolls back what it finds: dwcp status g\n"]))
+            "", line + "starting", "dwcp: g: slowed\n", line + "post-copy, fetching pages",
+            "dwcp: session closed: the agent disconnected; it completes or rolls back the migration when it restarts; check with dwcp status g\n"]))
 
     def test_says_at_ctrl_c_that_the_migration_goes_on(self) -> None:
         self.start("migrate g --to c", {"migrate": {"job": JOB, "stays": True}})
         self.assertEqual(self.process.stderr.readline(), "dwcp: g → c: starting, 0 %\n")
         self.ctrl_c()
         self.assertEqual(self.end(),
-                         (ABORTED, "", "dwcp: the migration of g goes on; dwcp status g --watch follows it, dwcp cancel g calls it off\n"))
+                         (ABORTED, "", "dwcp: the migration of g continues; dwcp status g --watch follows it, dwcp cancel g cancels it\n"))
 
 
 class Elsewhere(CommandTest):
@@ -125,16 +125,16 @@ class Elsewhere(CommandTest):
 
 class Others(CommandTest):
     def test_cancel_waits_for_the_end(self) -> None:
-        for outcome, status, says in (("rolled_back", PASSED, "g runs on here\n"), ("completed", FAILED, "g: too late, the migration ended as completed\n")):
+        for outcome, status, says in (("rolled_back", PASSED, "g keeps running here\n"), ("completed", FAILED, "g: too late, the migration ended as completed\n")):
             answers = {"cancel": {"stays": True}, "follow": {"then": [progress(), ended(outcome)]}}
             self.assertEqual(self.command("cancel g", answers), (status, says, ""))
             self.assertEqual(self.asked, [{"do": "cancel", "vm": "g"}, {"do": "follow", "vm": "g"}])
             self.assertEqual(self.command("cancel g --json", answers), (status, line_of({"vm": "g", "outcome": outcome}), ""))
 
     def test_protect_tells_of_a_note_only_where_the_guest_runs_nowhere(self) -> None:
-        starts, off = "g starts on another host when its own is confirmed dead\n", {"state": "off", "note": "no bridge"}
+        starts, off = "g is protected: it restarts on another host if its host is confirmed dead\n", {"state": "off", "note": "no bridge"}
         for words, guest, says in (("", off | {"note": ""}, starts), ("", off | {"state": "running"}, starts), ("--json", off, line_of(off)),
-                                   ("--off", off, "g stays off when its host is lost\n")):
+                                   ("--off", off, "g is unprotected: it stays off if its host fails\n")):
             answers = {f"{method} /v1/guests/g/protection": guest for method in ("POST", "DELETE")}
             self.assertEqual(self.command(f"protect g {words}", answers), (PASSED, says, ""))
 

@@ -49,10 +49,10 @@ TEST_F(Peers, ANameThatIsNotKnownIsAWarning) {
   const auto settings = load("  host-b: ['no-such-host.invalid:4700']\n  host-c: ['10.0.0.3:4700']\n");
   ASSERT_TRUE(settings) << settings.error().detail;
   EXPECT_THAT(settings->warnings, ElementsAre(AllOf(HasSubstr("agent.yaml:4:"), HasSubstr("peers.host-b"),
-                                                    HasSubstr("'no-such-host.invalid'"), HasSubstr("again"))));
+                                                    HasSubstr("'no-such-host.invalid'"), HasSubstr("retried"))));
   EXPECT_TRUE(settings->node.peers.at("host-b").empty());
   EXPECT_EQ(settings->node.peers.at("host-c").size(), 1u);
-  EXPECT_THAT(describe(*settings), HasSubstr("host-b, not found now"));
+  EXPECT_THAT(describe(*settings), HasSubstr("host-b, currently unresolved"));
 }
 
 TEST_F(Peers, WhatCannotBeAnAddressIsAnError) {
@@ -106,9 +106,10 @@ TEST_F(Peers, ANameServiceThatHangsIsWaitedForOnce) {
   const Settings settings = load(peers).value();
   EXPECT_THAT(names_.asked, ElementsAre("a.test", "b.test"));
   EXPECT_THAT(describe(settings), HasSubstr("b at 10.0.0.1:1, 10.0.0.4:1\n"));
-  EXPECT_THAT(settings.warnings,
-              ElementsAre(HasSubstr(":4:19: peers.b: host 'b.test'"),
-                          HasSubstr(":4:31: peers.b: c.test:1: the name service does not answer; it is looked up")));
+  EXPECT_THAT(
+      settings.warnings,
+      ElementsAre(HasSubstr(":4:19: peers.b: host 'b.test'"),
+                  HasSubstr(":4:31: peers.b: c.test:1: the name service does not answer; the lookup is retried")));
 }
 
 TEST_F(Peers, TheOwnAddressMustBeFoundAtOnce) {

@@ -33,13 +33,13 @@ class Plans(CommandTest):
     def test_each_unknown_path_is_tried_once_and_then_it_is_planned_anew(self) -> None:
         answers = {PLANS: [plan("ab", "ab", "ac", "db"), plan("ac")], forecast(2, "c"): {"ends": "yes"}, forecast(3, "b"): {"ends": None}}
         self.assertEqual(self.command("evacuate a --dry-run --try-path --json", answers),
-                         (PASSED, line_of(plan("ac")), "dwcp: trying the path from a to b\ndwcp: trying the path from d to b\n"))
+                         (PASSED, line_of(plan("ac")), "dwcp: probing the path from a to b\ndwcp: probing the path from d to b\n"))
         wanted = (PLANS, {"evacuate": "a"})
         self.assertEqual(self.asked, [wanted, forecast(0, "b"), forecast(0, "b", "POST"), forecast(2, "c"), forecast(3, "b"),
                                       forecast(3, "b", "POST"), wanted])
 
     def test_a_dry_run_without_moves_says_only_that(self) -> None:
-        self.assertEqual(self.command("evacuate a --dry-run", {PLANS: plan()}), (PASSED, "  no guest is there\n", ""))
+        self.assertEqual(self.command("evacuate a --dry-run", {PLANS: plan()}), (PASSED, "  no guests to migrate\n", ""))
 
     def test_who_detaches_gets_the_plan_as_it_has_begun(self) -> None:
         answers = {PLANS: plan("ab"), RUN: plan("ab") | {"state": "running"}}
@@ -48,7 +48,7 @@ class Plans(CommandTest):
 
     def test_ctrl_c_while_the_agent_is_asked_leaves_the_plan_running(self) -> None:
         status, shown, beside = self.command("rebalance --json", {PLANS: plan("ab"), RUN: plan("ab") | {"state": "running"}, LOOK: self.ctrl_c})
-        self.assertEqual((status, shown, beside[:16]), (ABORTED, "", "dwcp: it goes on"))
+        self.assertEqual((status, shown, beside[:24]), (ABORTED, "", "dwcp: the plan continues"))
 
     def test_a_plan_is_kept_without_a_forecast_but_not_after_ctrl_c(self) -> None:
         words, kept = "evacuate a --dry-run --keep plan.yaml --json", self.folder / "plan.yaml"
@@ -62,7 +62,7 @@ class Plans(CommandTest):
         status, shown, beside = self.command("evacuate a --dry-run --keep plan.yaml --simulate", cluster(MIB))
         self.assertEqual(status, PASSED, beside)
         self.assertRegex(shown, r"^  g0  → b.*\n  g1  → b(.|\n)*live/evacuate")
-        self.assertNotIn("tries it in the simulator", shown)
+        self.assertNotIn("runs it in the simulator", shown)
         self.assertNotIn('"live/evacuate"', shown)
         status, shown, beside = self.command("evacuate a --dry-run --keep other.yaml --simulate --json", cluster(MIB))
         self.assertEqual(status, PASSED, beside)

@@ -100,8 +100,8 @@ TEST(PlanScenario, DoesNotBlameALineForWhatAFullQueueLost) {
 
 TEST(PlanScenario, SaysWhatIsAssumed) {
   const std::string text = scenario_of(two_sites());
-  EXPECT_THAT(text, HasSubstr("nothing was sent there yet: the rate is assumed"));
-  EXPECT_THAT(text, HasSubstr("what it writes was not measured"));
+  EXPECT_THAT(text, HasSubstr("the rate is assumed"));
+  EXPECT_THAT(text, HasSubstr("dirty rate was not measured"));
 }
 
 TEST(PlanView, SaysWhenItIsOverAndWhoIsLate) {
@@ -127,12 +127,12 @@ TEST(PlanView, TellsOnceThatItWasPlannedAgainAndAtTheEndWhatWasForecastAtFirst) 
   plan["took_s"] = 35;
   EXPECT_THAT(render_end(plan), HasSubstr("it took 35 s; forecast: 30 s (20 s to 40 s)\n"));
   PlanNews news;
-  EXPECT_THAT(news.of(plan, plain), Not(HasSubstr("planned again")));
+  EXPECT_THAT(news.of(plan, plain), Not(HasSubstr("replanned")));
   plan["earlier"] = {
       {{"until_s", 12}, {"reason", "web was late"}, {"over_s", {{"least", 4}, {"likely", 5}, {"most", 9}}}}};
-  EXPECT_THAT(news.of(plan, plain), HasSubstr("planned again after 12 s: web was late\n"));
+  EXPECT_THAT(news.of(plan, plain), HasSubstr("replanned after 12 s: web was late\n"));
   EXPECT_EQ(news.of(plan, plain), "");
-  EXPECT_THAT(render_end(plan), HasSubstr("it took 35 s; forecast: 5 s (4 s to 9 s); it was planned again once\n"));
+  EXPECT_THAT(render_end(plan), HasSubstr("it took 35 s; forecast: 5 s (4 s to 9 s); replanned once\n"));
 }
 
 }  // namespace

@@ -50,24 +50,24 @@ TEST_F(SettingsOfAFile, MayGoUpToTheirLimits) {
 }
 
 TEST_F(SettingsOfAFile, AreRefusedBeyondTheirLimits) {
-  const std::string name(256, 'n'), too_long = ": a name of 1 to 255 bytes would be right, got '";
+  const std::string name(256, 'n'), too_long = ": expected a name of 1 to 255 bytes, got '";
   const std::pair<std::string, std::string> cases[] = {
       {"node: " + name, "1:1: node" + too_long + name + "'"},
       {"cluster: " + name, "1:1: cluster" + too_long + name + "'"},
       {"peers: {'': ['127.0.0.2:1']}", "peers." + too_long + "'"},
       {"security: {plain_text: true, offers_from: ['']}", "1:30: security.offers_from" + too_long + "'"},
-      {"peers: {b: " + addresses(17) + "}", "1:9: peers.b: 17 addresses; at most 16 would be right"},
+      {"peers: {b: " + addresses(17) + "}", "1:9: peers.b: 17 addresses; expected at most 16"},
       {"peers: {b: ['127.0.0.2:1', '127.0.0.2']}", "1:28: peers.b: "},
-      {"place: {rack: " + name + "}", "1:9: place.rack: '" + name + "'; one word"},
+      {"place: {rack: " + name + "}", "1:9: place.rack: '" + name + "'; expected one word"},
       {"place: {has: [gpu, \"a\\tb\"]}", "1:9: place.has: 'a"},
       {"session: {chunk: 524287B}", "a migration needs at least 512 KiB"},
       {"encoding: {delta_cache: 68719476737B}", "other nodes keep at most 64 GiB"},
       {"encoding: {match_window: 4294967297B}", "other nodes keep at most 4 GiB"},
-      {"registry: {kind: hosts, lease: 14999ms, fence: {program: /bin/true}}", "at least 15 s would be right"},
-      {"registry: {kind: etcd, witness: true}", "1:24: registry.witness: no host votes"},
-      {"registry: {kind: hosts, etcd: {endpoints: [x]}}", "1:25: registry.etcd: nobody asks it"},
-      {"registry: {fence: {watchdog: /dev/null}}", "1:12: registry.fence: nothing is decided"},
-      {"registry: {kind: etcd, domains: {a: {}, b: {}}}", "1:24: registry.domains: no host votes; 'kind: hosts'"},
+      {"registry: {kind: hosts, lease: 14999ms, fence: {program: /bin/true}}", "expected at least 15 s"},
+      {"registry: {kind: etcd, witness: true}", "1:24: registry.witness: requires voters"},
+      {"registry: {kind: hosts, etcd: {endpoints: [x]}}", "1:25: registry.etcd: unused"},
+      {"registry: {fence: {watchdog: /dev/null}}", "1:12: registry.fence: fencing requires a registry"},
+      {"registry: {kind: etcd, domains: {a: {}, b: {}}}", "1:24: registry.domains: requires voters; set 'kind: hosts'"},
       {"registry: {kind: etcd, domains: {a: {}, b: {}}, groups: {a: [x]}}", "1:49: registry.groups: hosts decide"},
       {"registry: {kind: hosts, domains: {a: {}}, groups: {a: [x]}}", "1:43: registry.groups: hosts decide"},
   };
@@ -76,17 +76,17 @@ TEST_F(SettingsOfAFile, AreRefusedBeyondTheirLimits) {
 
 TEST_F(SettingsOfAFile, OneMistakeIsNotToldAsTwo) {
   EXPECT_EQ(objections("registry: {kind: hosts, domains: {a: {}, b: {}}, groups: {a: [x]}}"),
-            "1:25: registry.domains: with plain_text nobody proves who he is; certificates would be right");
+            "1:25: registry.domains: plain_text does not authenticate hosts; use certificates");
   EXPECT_THAT(objections("peers: {b: ['127.0.0.2:1']}\n"
                          "security: {plain_text: true, named_peers_only: true, offers_from: [b]}"),
-              Not(HasSubstr("is none of peers")));
+              Not(HasSubstr("is not in peers")));
 }
 
 TEST_F(SettingsOfAFile, AVotersKeyThatIsNoneMattersOnlyWhereSomethingIsDecided) {
   std::ofstream(state_ + "/voter.key") << "half a key\n";
   EXPECT_FALSE(load("").value().node.registry);
   EXPECT_THAT(objections("registry: {kind: hosts}"),
-              HasSubstr("registry.domains: '" + state_ + "/voter.key' is no voter's key"));
+              HasSubstr("registry.domains: '" + state_ + "/voter.key' is not a voter key"));
 }
 
 TEST_F(SettingsOfAFile, WhatIsLeftOutIsNotMade) {
@@ -110,8 +110,8 @@ TEST_F(SettingsOfAFile, AWatchdogAloneIsAFence) {
   EXPECT_EQ(registry.fence->program, "their own watchdogs");
   EXPECT_EQ(registry.fence->after, 3min);
   EXPECT_FALSE(registry.fence->switch_off);
-  EXPECT_THAT(describe(settings), HasSubstr("for 20 s protected guests end here, and nothing else\n"
-                                            "fence    the watchdog starts this host anew 40 s later"));
+  EXPECT_THAT(describe(settings), HasSubstr("for 20 s, this host powers off only its protected guests\n"
+                                            "fence    the watchdog resets this host 40 s later"));
 }
 
 TEST_F(SettingsOfAFile, EachModeIsItsOwn) {

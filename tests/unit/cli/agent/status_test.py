@@ -57,7 +57,7 @@ class Status(CommandTest):
         looks[1].pop("stays")
         shown = OF_THE_HOST.replace("1.2", "1.2 (gcc 12)")
         self.assertEqual(self.command("status --watch", {"status": looks}),
-                         (FAILED, shown + shown.replace("5 s", "6 s"), "dwcp: session closed: the agent went away\n"))
+                         (FAILED, shown + shown.replace("5 s", "6 s"), "dwcp: session closed: the agent disconnected\n"))
 
     def test_json_is_not_drawn_over(self) -> None:
         self.assertEqual(self.on_terminal("status --watch --json", {"status": [ANSWERS["status"], self.ctrl_c]}), (PASSED, line_of(HOST)))

@@ -23,14 +23,14 @@ TEST(View, AProgressLineFitsTheTerminal) {
 
 TEST(View, TheSameInWords) {
   EXPECT_EQ(progress_words(job),
-            "web-1 → host-b: round 2, 50.0 %, 412 Mbit/s, 12 s left, downtime 84 ms predicted, dirties 40 Mbit/s");
+            "web-1 → host-b: round 2, 50.0 %, 412 Mbit/s, 12 s left, downtime 84 ms predicted, dirty rate 40 Mbit/s");
   OrderedJson waiting = job;
   waiting["state"] = "waiting";
   waiting.erase("progress");
-  EXPECT_EQ(progress_words(waiting), "web-1 → host-b: waits its turn");
+  EXPECT_EQ(progress_words(waiting), "web-1 → host-b: queued");
   OrderedJson fetching = job;
   fetching["progress"]["phase"] = "fetching";
-  EXPECT_THAT(progress_words(fetching), HasSubstr("runs there, fetches its pages"));
+  EXPECT_THAT(progress_words(fetching), HasSubstr("post-copy, fetching pages"));
   EXPECT_THAT(progress_words(fetching), Not(HasSubstr("downtime")));
 }
 
@@ -52,7 +52,7 @@ TEST(View, StatusSaysWhoOwnsWhatIsNotPlain) {
   EXPECT_THAT(text, HasSubstr("host-a  cluster default · up 1 min"));
   EXPECT_THAT(text, HasSubstr("web-1                   paused         1 GiB       2  decided: belongs to host-b"));
   EXPECT_THAT(text, HasSubstr("! web-1  decided: belongs to host-b, waiting for its word that it runs  epoch 3"));
-  EXPECT_THAT(text, HasSubstr("↓ db-1  is coming in"));
+  EXPECT_THAT(text, HasSubstr("↓ db-1  incoming"));
   EXPECT_THAT(text, HasSubstr("path to host-b  datacenter: 200 us, 9.40 Gbit/s, no loss"));
 }
 

@@ -56,7 +56,7 @@ class Waiting : public ::testing::Test {
   const std::string moving_ = R"({"id":"7","guest":"g","from":"c","to":"d","state":"running"})";
   const std::string moved_ = R"({"id":"7","state":"ended","outcome":"completed"})";
   const std::string look_ = "GET /v1/migrations/7", no_answer_ = "[]";
-  const std::string silent_ = "the agent of b, which carries the plan out, does not answer";
+  const std::string silent_ = "the agent of b, which runs the plan, does not answer";
   OwnTime time_;
   std::string shown_, said_;
   Texts asked_;
@@ -71,15 +71,15 @@ TEST_F(Waiting, AfterTenLooksWithoutNewsWhoMovesTheGuestIsLookedAt) {
     EXPECT_EQ(time_.waits_ms, std::vector<int>(21, 300));
   }
   EXPECT_EQ(end_of_move(in_turn({{10, moving_}, {1, R"({"state":"suspect","known_s_ago":10})"}, {1, moved_}})),
-            "unreachable: the agent of c, which moves the guest, does not answer. The guest runs on; what was on its "
-            "way is settled when it is back");
+            "unreachable: the agent of c, which migrates the guest, does not answer. The guest keeps running; the "
+            "migration is resolved when the agent is back");
 }
 
 TEST_F(Waiting, NewsOfAMigrationShowThatItsHostAnswers) {
   const std::string further = R"({"id":"7","guest":"g","from":"c","to":"d","state":"running","progress":{}})";
   EXPECT_EQ(end_of_move(in_turn({{9, moving_}, {10, further}, {1, moved_}})), "0");
   EXPECT_THAT(asked_, Each(look_));
-  EXPECT_EQ(said_, "g runs on c, which moves it\ndwcp: g → d: starting, 0 %\n");
+  EXPECT_EQ(said_, "g runs on c, which migrates it\ndwcp: g → d: starting, 0 %\n");
 }
 
 TEST_F(Waiting, CtrlCLeavesAnotherHostsMigrationRunning) {
@@ -87,14 +87,14 @@ TEST_F(Waiting, CtrlCLeavesAnotherHostsMigrationRunning) {
   EXPECT_EQ(end_of_move({moving_, moved_}), "105");
   EXPECT_THAT(asked_, ElementsAre(look_));
   EXPECT_EQ(said_,
-            "g runs on c, which moves it\n"
-            "dwcp: the migration of g goes on; dwcp status --watch follows it, dwcp cancel g calls it off\n");
+            "g runs on c, which migrates it\n"
+            "dwcp: the migration of g continues; dwcp status --watch follows it, dwcp cancel g cancels it\n");
   EXPECT_EQ(shown_, "");
 }
 
 TEST_F(Waiting, APlanThatOutlivesItsAgentIsWaitedFor) {
   EXPECT_EQ(end_of_plan(in_turn({{2, plan("running")}, {60, no_answer_}, {1, plan("ended")}})), "0");
-  EXPECT_EQ(said_, "dwcp: " + silent_ + "; another one goes on with it soon\n");
+  EXPECT_EQ(said_, "dwcp: " + silent_ + "; another agent will resume the plan shortly\n");
   std::vector<int> waits(61, 1000);
   waits.front() = 300;
   EXPECT_EQ(time_.waits_ms, waits);
@@ -102,8 +102,8 @@ TEST_F(Waiting, APlanThatOutlivesItsAgentIsWaitedFor) {
 
 TEST_F(Waiting, APlanIsGivenUpAfterAMinuteOrAtOnceWhereNobodyTakesItOver) {
   const std::string lost = "protocol error: " + silent_ + " (the agent at " + socket_ +
-                           " answered what is no JSON object). Guests run on; what was on its way is settled when it "
-                           "is back. Then begin again";
+                           " did not return a JSON object). Guests keep running; migrations in progress are "
+                           "resolved when the agent is back. Then repeat the command";
   EXPECT_EQ(end_of_plan(in_turn({{2, plan("running")}, {61, no_answer_}, {1, plan("ended")}})), lost);
   EXPECT_EQ(end_of_plan(in_turn({{2, plan("running", false)}, {1, no_answer_}, {1, plan("ended")}})), lost);
   EXPECT_EQ(said_, "");
@@ -114,8 +114,8 @@ TEST_F(Waiting, CtrlCLeavesAPlanRunning) {
     time_.interrupted_at = wait;
     EXPECT_EQ(end_of_plan(in_turn({{2, plan("running")}, {1, no_answer_}, {1, plan("ended")}})), "105");
     EXPECT_EQ(asked_.size(), 1 + wait);
-    EXPECT_THAT(said_, HasSubstr("dwcp: it goes on; dwcp status --watch follows it, dwcp cancel VM calls one guest's "
-                                 "migration off\n"));
+    EXPECT_THAT(said_, HasSubstr("dwcp: the plan continues; dwcp status --watch follows it, dwcp cancel VM cancels "
+                                 "one migration\n"));
   }
 }
 
@@ -138,7 +138,7 @@ TEST_F(Waiting, ALogHearsOfAPhaseAtOnceOfTheWayEverySecondAndElseEveryTen) {
     const char* note;
     const char* told;
   } steps[] = {
-      {0ms, "waiting", "", 0, "", "dwcp: g → b: waits its turn\n"},
+      {0ms, "waiting", "", 0, "", "dwcp: g → b: queued\n"},
       {0ms, "running", "", 0, "", "dwcp: g → b: starting, 0 %\n"},
       {0ms, "running", "copying", 1, "", "dwcp: g → b: round 0, 1.0 %\n"},
       {9999ms, "running", "copying", 8, "", ""},

@@ -26,13 +26,13 @@ TEST(WatchdogDevice, IsRefusedWhereThereIsNone) {
     EXPECT_THAT(watchdog_objection(wanted), IsEmpty());
   }
   wanted.watchdog_timeout = 9s;
-  EXPECT_EQ(watchdog_objection(wanted), ".watchdog_timeout: 9 s; 10 s to 1 h would be right");
+  EXPECT_EQ(watchdog_objection(wanted), ".watchdog_timeout: 9 s; 10 s to 1 h is the valid range");
   wanted.watchdog_timeout = 1h + 1s;
-  EXPECT_THAT(watchdog_objection(wanted), HasSubstr("; 10 s to 1 h would be right"));
+  EXPECT_THAT(watchdog_objection(wanted), HasSubstr("; 10 s to 1 h is the valid range"));
   wanted.watchdog = "/dev/no-such-watchdog";
   EXPECT_THAT(watchdog_objection(wanted), HasSubstr("'modprobe softdog'"));
   wanted.watchdog = "/";
-  EXPECT_EQ(watchdog_objection(wanted), ".watchdog: '/' is no device; '/dev/watchdog' would be one");
+  EXPECT_EQ(watchdog_objection(wanted), ".watchdog: '/' is not a device; expected one such as '/dev/watchdog'");
 }
 
 // The device is a file, which keeps what was written to it.
@@ -106,13 +106,13 @@ TEST_F(WatchdogDriver, MayHaveOneTimeOnly) {
   }
   errors_["set"] = EIO;
   EXPECT_EQ(failure_to_start(),
-            "storage failed: the watchdog " + path_ + " does not count to 1 min: Input/output error");
+            "storage failed: the watchdog " + path_ + " rejects a timeout of 1 min: Input/output error");
 }
 
 TEST_F(WatchdogDriver, ThatDoesNotSayItsTimeIsStoppedAgain) {
   errors_ = {{"get", ENOTTY}, {"disable", EIO}};
-  EXPECT_EQ(failure_to_start(), "storage failed: the watchdog " + path_ +
-                                    " does not say to how much it counts: Inappropriate ioctl for device");
+  EXPECT_EQ(failure_to_start(),
+            "storage failed: the watchdog " + path_ + " does not report its timeout: Inappropriate ioctl for device");
   EXPECT_EQ(heard(), "open, enable, set 60, get, disable");
   EXPECT_EQ(written(), "V");
   EXPECT_FALSE(is_open());
@@ -120,7 +120,7 @@ TEST_F(WatchdogDriver, ThatDoesNotSayItsTimeIsStoppedAgain) {
 
 TEST_F(WatchdogDriver, ThatCannotBeOpenedSaysWhy) {
   errors_["open"] = EBUSY;
-  EXPECT_THAT(failure_to_start(), HasSubstr("refused by the peer: " + path_ + " belongs to another program"));
+  EXPECT_THAT(failure_to_start(), HasSubstr("refused by the peer: " + path_ + " is in use by another program"));
   errors_["open"] = EACCES;
   EXPECT_EQ(failure_to_start(), "storage failed: the watchdog " + path_ + " cannot be opened: Permission denied");
   EXPECT_EQ(heard(), "open, open");
@@ -147,7 +147,7 @@ TEST_F(WatchdogDriver, ThatIsNotFedSaysSo) {
   device_->start(1min);
   errors_["feed"] = EIO;
   EXPECT_EQ(thrown_by([&] { device_->feed(); }),
-            "storage failed: the watchdog " + path_ + " was not fed: Input/output error");
+            "storage failed: the watchdog " + path_ + " keepalive failed: Input/output error");
 }
 
 }  // namespace

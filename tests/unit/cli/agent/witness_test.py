@@ -16,7 +16,7 @@ from pathlib import Path
 from commands import ABORTED, PASSED, PATIENCE_S, PROGRAM, USAGE, CommandTest
 
 STATUS = b'{"dwcp":1,"id":4,"do":"status"}\n'
-ENDING = "dwcp: ending: what can be rolled back is; again to leave at once\n"
+ENDING = "dwcp: shutting down and rolling back where possible; signal again to exit immediately\n"
 UNKNOWN_PEER = "peers: {b: ['no..name:1']}"  # no name service is asked for what is no name
 
 
@@ -74,7 +74,7 @@ class Witness(CommandTest):
             self.assertEqual(self.end(), (PASSED, "", ENDING))
 
     def test_what_may_be_mended_later_is_said_first(self) -> None:
-        warning = r"^dwcp: agent.yaml:\S+ peers.b: host 'no..name'.* looked up again"
+        warning = r"^dwcp: agent.yaml:\S+ peers.b: host 'no..name'.* lookup is retried"
         self.launch(UNKNOWN_PEER, "--check")
         status, _, beside = self.end()
         self.assertEqual(status, PASSED)
@@ -83,9 +83,9 @@ class Witness(CommandTest):
 
     def test_the_flag_keeps_the_registry_of_the_file(self) -> None:
         self.launch("registry: {kind: hosts, lease: 20s, fence: {program: /bin/true}}", "--witness --check")
-        self.assertIn("without a majority for 20 s", self.end()[1])
+        self.assertIn("losing quorum for 20 s", self.end()[1])
         self.launch("registry: {kind: etcd, etcd: {endpoints: ['https://127.0.0.1:1']}}", "--witness --check")
-        self.assertEqual(self.end(), (USAGE, "", "dwcp: bad configuration: --witness: an etcd decides in this cluster (registry.kind), so no host votes\n"))
+        self.assertEqual(self.end(), (USAGE, "", "dwcp: bad configuration: --witness: this cluster uses etcd (registry.kind), so it has no voters\n"))
 
     def test_a_voter_that_is_no_witness_needs_a_hypervisor(self) -> None:
         self.launch("registry: {kind: hosts}", "")
@@ -153,12 +153,12 @@ class Witness(CommandTest):
         slow = self.client(b"")
         for _ in range(63):
             self.assertTrue(self.answer(self.client(STATUS))["ok"])
-        self.assertIn("serves 64 clients at once", self.all_heard(self.client(b"")))
+        self.assertIn("64 concurrent clients", self.all_heard(self.client(b"")))
         self.process.send_signal(signal.SIGSTOP)  # so that their words are there when they are let in
         request = b"GET /v1/cluster HTTP/1.1\r\nHost: dwcp\r\n\r\n"
         control, http = self.client(STATUS), self.client(request)
         self.process.send_signal(signal.SIGCONT)
-        self.assertIn("serves 64 clients at once", json.loads(self.all_heard(control))["error"]["detail"])
+        self.assertIn("64 concurrent clients", json.loads(self.all_heard(control))["error"]["detail"])
         slow.sendall(request)  # it came while there was room, and may take its time
         self.assertEqual([client.recv(12) for client in (http, slow)], [b"HTTP/1.1 200"] * 2)
 

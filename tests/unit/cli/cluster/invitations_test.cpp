@@ -49,7 +49,8 @@ TEST_F(Invited, AHundredAtMostAndThoseThatEndedMakeRoom) {
   invitations.add(noon - 1s);
   for (int i = 1; i < 100; ++i) invitations.add(noon);
   EXPECT_EQ(thrown_by([&] { invitations.add(noon + 1h - 2s); }),
-            "out of budget: 100 invitations are open, the most; each ends after an hour, or when its file in " +
+            "out of budget: 100 invitations are open, which is the maximum; each expires after an hour, or when its "
+            "file in " +
                 named("state/invitations") + " is removed");
   EXPECT_EQ(files(), 100);
   invitations.add(noon + 1h - 1s);
@@ -86,8 +87,8 @@ TEST_F(Invited, HostsAreLetInOnlyWhereTheWholeAuthorityIs) {
   const security::Invitation made = invitations.add(noon);
   const api::Admit admit = admission(at(""), invitations, "prod");
   const api::Newcomer who{"b", security::make_signing_request("b", system_entropy()).request, {"b.example"}, made.id};
-  const std::string refusal = "refused by the peer: this host has no key of the cluster's authority in " + named("") +
-                              " (security.authority); join at the host where 'dwcp cluster init' made it";
+  const std::string refusal = "refused by the peer: this host has no CA key in " + named("") +
+                              " (security.authority); join through the host where 'dwcp cluster init' ran";
   write_file(at("ca.key"), own.key, true);
   EXPECT_EQ(thrown_by([&] { admit(who); }), refusal);
   write_file(at("ca.pem"), own.certificate, false);

@@ -187,7 +187,8 @@ TEST(PageServer, SaysWhatToDoWhereNoAgentAnswers) {
     }
   });
   context.run();
-  EXPECT_THAT(told, HasSubstr("no agent answers at /nobody/here: No such file or directory; dwcp agent starts one"));
+  EXPECT_THAT(told,
+              HasSubstr("no agent answers at /nobody/here: No such file or directory; start one with dwcp agent"));
 }
 
 TEST(PageServer, SaysThatAPortIsTaken) {

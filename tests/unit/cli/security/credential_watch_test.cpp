@@ -78,10 +78,9 @@ TEST_F(CredentialWatch, DoesNotWarnOfANewShortLivedOne) {
 TEST_F(CredentialWatch, SaysOnceThatARoleIsMissing) {
   issue("a", 30 * 24h, security::Role::unsaid);
   watch(1min);
-  EXPECT_THAT(said,
-              ElementsAre("0 s security.no_role advice=the certificate dwcp://prod/a does not say what it is for, "
-                          "and is as good as a host's everywhere; 'dwcp pki issue --role host a --replace' makes "
-                          "one for this alone"));
+  EXPECT_THAT(said, ElementsAre("0 s security.no_role advice=the certificate dwcp://prod/a has no role, so it has a "
+                                "host's permissions everywhere; 'dwcp pki issue --role host a --replace' "
+                                "issues a restricted one"));
 }
 
 TEST_F(CredentialWatch, TakesANewOneAndTellsHowLongItLasts) {
@@ -95,8 +94,8 @@ TEST_F(CredentialWatch, KeepsItsOwnAndSaysOnceWhatIsWrongWithAnother) {
   issue("a", 30 * 24h);
   watch(1min, {{10s, [&] { issue("b", 90 * 24h); }}, {40s, [&] { std::filesystem::remove(files.key); }}});
   EXPECT_THAT(said,
-              ElementsAre("10 s security.not_renewed reason=bad configuration: the certificate is that of "
-                          "dwcp://prod/b, and this node is dwcp://prod/a",
+              ElementsAre("10 s security.not_renewed reason=bad configuration: the certificate belongs to "
+                          "dwcp://prod/b, but this node is dwcp://prod/a",
                           testing::StartsWith("40 s security.not_renewed reason=not found: " + named("node.key"))));
   EXPECT_TRUE(store->current()->valid_until() == lasting(30 * 24h).until);
 }

@@ -68,7 +68,7 @@ TEST_F(KeyFiles, AreReadUpToAMebibyte) {
   std::ofstream(at("long"), std::ios::app) << 'x';
   EXPECT_THAT(failure_in(read_text(at("long"))),
               testing::AllOf(testing::StartsWith("bad value: " + named("long") + " has 1"),
-                             testing::EndsWith(" MiB; no certificate is so long")));
+                             testing::EndsWith(" MiB; too large for a certificate")));
   // The kernel says that it is empty, and then has something to tell.
   EXPECT_EQ(failure_in(read_text("/proc/self/stat")), "storage failed: /proc/self/stat cannot be read");
 }
@@ -79,7 +79,7 @@ TEST_F(KeyFiles, TheOneThatIsMissingIsNamed) {
     std::filesystem::remove(at(name));
     EXPECT_EQ(failure_in(load(files, today())),
               "not found: " + named(name) +
-                  ": No such file or directory; dwcp pki makes certificates, and plain text must be asked for");
+                  ": No such file or directory; create certificates with dwcp pki, or enable plain text explicitly");
   }
 }
 
@@ -90,7 +90,7 @@ TEST_F(KeyFiles, AKeyMayBeOpenToAGroupAndNotToEverybody) {
   for (const mode_t mode : {0604U, 0602U, 0601U}) {
     ::chmod(files.key.c_str(), mode);
     EXPECT_EQ(failure_in(load(files, today())),
-              "bad configuration: " + named("node.key") + " is open to everybody; chmod 600 would be right");
+              "bad configuration: " + named("node.key") + " is accessible to all users; run chmod 600 on it");
   }
 }
 
@@ -101,7 +101,7 @@ TEST_F(KeyFiles, OfAnAgentAreAHostsAndValid) {
     EXPECT_EQ(failure_in(load(issued(role), today())),
               "bad configuration: " + named("node.pem") + ": the certificate dwcp://prod/" +
                   std::string(security::name_of(role)) +
-                  "/a is no host's; dwcp pki issue --role host makes one that is");
+                  "/a is not a host certificate; create one with dwcp pki issue --role host");
   EXPECT_THAT(failure_in(load(issued(Role::host), today() + std::chrono::days(2))),
               testing::StartsWith("bad configuration: " + named("node.pem") + ": "));
 }
@@ -122,12 +122,13 @@ TEST_F(VotersKey, ThatCannotBeReadIsNotReplaced) {
   const auto kept = [&] { return thrown_by([&] { keep_voter_secret(at("")); }); };
   const std::string file = "'" + named("voter.key") + "'";
   write_file(at("voter.key"), "damaged\n", true);
-  EXPECT_EQ(kept(), "bad value: " + file + " is no voter's key; remove it, and 'dwcp cluster key' makes another one");
+  EXPECT_EQ(kept(),
+            "bad value: " + file + " is not a voter key; remove it and run 'dwcp cluster key' to create a new one");
   write_file(at("voter.key"), "", true);
-  EXPECT_EQ(kept(), "storage failed: " + file + " cannot be read; the agent's own user may");
+  EXPECT_EQ(kept(), "storage failed: " + file + " cannot be read; run this as the agent's user");
   std::filesystem::remove(at("voter.key"));
   std::filesystem::create_symlink("voter.key", at("voter.key"));  // not even whether it is there can be told
-  EXPECT_EQ(kept(), "storage failed: " + file + " cannot be read; the agent's own user may");
+  EXPECT_EQ(kept(), "storage failed: " + file + " cannot be read; run this as the agent's user");
 }
 
 }  // namespace

@@ -60,7 +60,7 @@ TEST(ThisHost, CongestionControlsAreKnownByTheirNames) {
   EXPECT_EQ(parse_congestion("bbr").value(), amst::CongestionControl::bbr);
   EXPECT_EQ(parse_congestion("cubic").value(), amst::CongestionControl::cubic);
   EXPECT_EQ(parse_congestion("reno").error().message(),
-            "bad value: congestion control 'reno'; possible: auto, default, bbr, cubic");
+            "bad value: congestion control 'reno'; expected one of: auto, default, bbr, cubic");
 }
 
 }  // namespace

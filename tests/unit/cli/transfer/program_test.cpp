@@ -133,7 +133,7 @@ TEST_F(TransferPrograms, WhoIsThereIsToldAndPlainTextMustBeAskedFor) {
   const auto nobody = std::make_unique<Process>(
       folder_, "nobody", std::vector<std::string>{DWCP_PROGRAM, "send", a, "127.0.0.1:1", "--pki", pki("nobody")});
   EXPECT_EQ(nobody->wait(), 2);
-  EXPECT_NE(nobody->diagnostics().find("dwcp pki makes certificates"), std::string::npos) << nobody->diagnostics();
+  EXPECT_NE(nobody->diagnostics().find("certificates with dwcp pki"), std::string::npos) << nobody->diagnostics();
   const auto sending = sender("send", {a}, {"--json"});
   EXPECT_EQ(sending->wait(), 0) << sending->diagnostics();
   EXPECT_EQ(json_of(*sending)["security"].get<std::string>().rfind("TLSv1.3, X25519", 0), 0u) << sending->output();
@@ -151,7 +151,7 @@ TEST_F(TransferPrograms, CertificatesAreShown) {
   EXPECT_GE(list[1]["days_left"], 364);
   Process again(folder_, "again", {DWCP_PROGRAM, "pki", "issue", "sender", "--folder", pki("")});
   EXPECT_EQ(again.wait(), 2);
-  EXPECT_NE(again.diagnostics().find("--replace writes over it"), std::string::npos) << again.diagnostics();
+  EXPECT_NE(again.diagnostics().find("use --replace to overwrite it"), std::string::npos) << again.diagnostics();
   EXPECT_EQ(std::filesystem::status(pki("sender") + "/node.key").permissions(),
             std::filesystem::perms::owner_read | std::filesystem::perms::owner_write);
 }

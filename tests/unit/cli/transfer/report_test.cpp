@@ -32,19 +32,19 @@ TEST(TransferReport, OfAFileIsOneLine) {
   };
   EXPECT_EQ(line(FileOutcome::stored), "stored     'a.img'  2 GiB");
   EXPECT_EQ(line(FileOutcome::same), "same       'a.img'  2 GiB");
-  EXPECT_EQ(line(FileOutcome::completed), "completed  'a.img'  2 GiB, 5 MiB of it were there");
+  EXPECT_EQ(line(FileOutcome::completed), "completed  'a.img'  2 GiB, 5 MiB reused");
   EXPECT_EQ(line(FileOutcome::failed), "failed     'a.img'  2 GiB: storage full: no room");
 }
 
 TEST(TransferReport, TheSummaryTellsOnlyWhatHappened) {
   transfer::Report report = a_transfer();
   EXPECT_EQ(summary(report),
-            "10 MiB in 2 s (5 MiB/s): 8 MiB carried as 3 MiB on the wire, 2 MiB were there before, 6 reconnects");
+            "10 MiB in 2 s (5 MiB/s): 8 MiB transferred as 3 MiB on the wire, 2 MiB reused, 6 reconnects");
   report.reconnects = 1;
   EXPECT_NE(summary(report).find(", 1 reconnect"), std::string::npos);
   report.reused = Bytes(0);
   report.reconnects = 0;
-  EXPECT_EQ(summary(report), "8 MiB in 2 s (4 MiB/s): 8 MiB carried as 3 MiB on the wire");
+  EXPECT_EQ(summary(report), "8 MiB in 2 s (4 MiB/s): 8 MiB transferred as 3 MiB on the wire");
 }
 
 nlohmann::json without_process(const std::string& text) {

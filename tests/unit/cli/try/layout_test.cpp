@@ -43,12 +43,11 @@ TEST_F(TriedFolder, ThatCannotBeIsNamed) {
   };
   std::ofstream(at("file")).close();
   for (const char* taken : {"file", ""})
-    EXPECT_EQ(made(at(taken)),
-              "already exists: folder " + named(taken) +
-                  " has something in it; a new one would be right, or none: then it is a temporary one");
+    EXPECT_EQ(made(at(taken)), "already exists: folder " + named(taken) +
+                                   " is not empty; name a new one, or omit --folder to use a temporary one");
   EXPECT_EQ(made(at("file/below")), "storage failed: folder " + named("file/below") + ": Not a directory");
   const Variable place("TMPDIR", named("none"));
-  EXPECT_EQ(made({}), "storage failed: the folder for temporary files (TMPDIR): No such file or directory");
+  EXPECT_EQ(made({}), "storage failed: the directory for temporary files (TMPDIR): No such file or directory");
 }
 
 TEST_F(TriedFolder, LeavesRoomForTheNamesOfSockets) {
@@ -56,7 +55,7 @@ TEST_F(TriedFolder, LeavesRoomForTheNamesOfSockets) {
   const std::string longest = named("") + std::string(83 - named("").size(), 'x');
   EXPECT_EQ(TryFolder(longest).path(), longest);
   const std::string refusal =
-      " is too long for the sockets in it; at most 83 bytes would be right, such as --folder /tmp/dwcp-try";
+      " is too long for socket paths; expected at most 83 bytes, such as --folder /tmp/dwcp-try";
   EXPECT_EQ(thrown_by([&] { const TryFolder folder(longest + "x"); }), "bad value: folder " + longest + "x" + refusal);
   const Variable place("TMPDIR", longest);
   EXPECT_EQ(thrown_by([&] { const TryFolder folder({}); }),
@@ -109,7 +108,8 @@ TEST_F(TriedLayout, CertificatesSayWhoTheirsIsAndWhere) {
 
 TEST_F(TriedLayout, AFileThatCannotBeWrittenIsNamed) {
   std::filesystem::create_directories(at("host-b/agent.yaml"));
-  EXPECT_THAT(thrown_by([&] { lay_out(at(""), ports); }), testing::StartsWith("already exists: " + named("host-b/agent.yaml")));
+  EXPECT_THAT(thrown_by([&] { lay_out(at(""), ports); }),
+              testing::StartsWith("already exists: " + named("host-b/agent.yaml")));
 }
 
 TEST_F(TriedLayout, APortIsHeldForItsAgentAlone) {
@@ -158,7 +158,7 @@ TEST(TriedLinks, AreBetweenTwoHostsThatThereAre) {
     const auto links = parse_links({ends + "=1Gbit/s,1ms"}, try_host_names(3));
     ASSERT_FALSE(links) << ends;
     EXPECT_EQ(links.error().message(), "bad value: link '" + ends +
-                                           "=1Gbit/s,1ms': two hosts would be right, of host-a to host-c: "
+                                           "=1Gbit/s,1ms': expected two hosts from host-a to host-c: "
                                            "host-a:host-c=1Gbit/s,1ms");
   }
   EXPECT_FALSE(parse_links({"host-a:host-b=fast"}, try_host_names(3)));

@@ -32,7 +32,7 @@ TEST(TriedScreen, TellsWhatRunsAndWhatToTry) {
   host-a  127.0.0.1:4001   web-1 db-1
   host-b  127.0.0.1:4002   web-2
 
-  Its page, for one browser: http://127.0.0.1:4003/?token=x
+  Web UI, for one browser: http://127.0.0.1:4003/?token=x
 
   Try in another terminal:
 
@@ -40,8 +40,8 @@ TEST(TriedScreen, TellsWhatRunsAndWhatToTry) {
   ./dwcp migrate web-1 --to host-b --socket /t/host-a/s
   ./dwcp status --watch --socket /t/host-b/s
 
-  And here: kill host-b ends its agent, as a crash does; start host-b begins another.
-  Ctrl-C ends it, and takes /t away.
+  Or type here: kill host-b crashes its agent; start host-b restarts it.
+  Ctrl-C stops the cluster and removes /t.
 
 )");
 }
@@ -58,8 +58,8 @@ TEST(TriedScreen, OffersNothingThatIsNotThereAndFitsTheTerminal) {
             "  Try in another terminal:\n\n"
             "  dwcp status --socket /t/host-a/s\n"
             "  dwcp status --watch --socket /t/host-b/s\n\n"
-            "  And here: kill host-b ends its agent, as a crash does; start host-b begins another.\n"
-            "  Ctrl-C ends it; /t stays, with logs and journals.\n\n");
+            "  Or type here: kill host-b crashes its agent; start host-b restarts it.\n"
+            "  Ctrl-C stops the cluster; /t is kept, with logs and journals.\n\n");
 }
 
 TEST(TriedScreen, ProgramsGetOneLine) {
