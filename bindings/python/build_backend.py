@@ -47,8 +47,8 @@ def _with_extension() -> bool:
 def _build_extension() -> Path:
     if not (ROOT / "CMakeLists.txt").is_file():
         raise SystemExit(
-            f"{ROOT} is not dwcp's repository, whose engine the extension is made of; "
-            "DWCP_PYTHON_NATIVE=0 makes a wheel without it"
+            f"{ROOT} is not dwcp's repository, which is needed to build the extension; "
+            "DWCP_PYTHON_NATIVE=0 builds a wheel without it"
         )
     configured = os.environ.get("DWCP_PYTHON_BUILD")
     folder = Path(configured) if configured else ROOT / "build" / "wheel"

@@ -172,11 +172,12 @@ Failure Acceptor::Core::objection(const Transport& transport, const wire::Hello&
   if (Failure failure = objection_to(transport, hello.terms); failure.code) return failure;
   const bool opens = hello.session == SessionId{};
   if (!opens) return {};
-  if (hello.role != wire::Role::control) return {Errc::protocol_error, "a data stream of no session"};
+  if (hello.role != wire::Role::control) return {Errc::protocol_error, "a data stream without a session"};
   if (sessions.size() >= Limits::sessions_max)
-    return {Errc::out_of_budget, "this node has " + std::to_string(sessions.size()) + " sessions, its most"};
+    return {Errc::out_of_budget, "this node has reached its limit of " + std::to_string(sessions.size()) + " sessions"};
   if (ready.size() >= Limits::sessions_unaccepted_max)
-    return {Errc::out_of_budget, std::to_string(ready.size()) + " sessions wait to be accepted, the most"};
+    return {Errc::out_of_budget,
+            std::to_string(ready.size()) + " sessions are waiting to be accepted, which is the limit"};
   return {};
 }
 
@@ -257,7 +258,7 @@ Task<void> Acceptor::Core::join(std::shared_ptr<Transport> transport, wire::Hell
     co_return;
   }
   if (hello.role == wire::Role::data_by_rdma && (agreement.peer.features & wire::feature_rdma) == 0) {
-    co_await refuse(transport, {Errc::protocol_error, "a stream by RDMA, which was not agreed"});
+    co_await refuse(transport, {Errc::protocol_error, "an RDMA stream, but RDMA was not negotiated"});
     co_return;
   }
   note_peer(hello.session, *transport);

@@ -19,7 +19,7 @@ class Reservation {
  public:
   Reservation(ReceiveBudget& budget, Bytes amount) : budget_(&budget), amount_(amount) {
     if (!budget.try_reserve(amount))
-      throw Error(Errc::protocol_error, "the peer sends more than the receive window that it was told");
+      throw Error(Errc::protocol_error, "the peer exceeded the advertised receive window");
   }
   Reservation(const Reservation&) = delete;
   Reservation& operator=(const Reservation&) = delete;

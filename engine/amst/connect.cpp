@@ -48,8 +48,8 @@ Task<FirstContact> first_contact(platform::Platform& platform, const std::vector
       last = platform::to_string(to) + ": " + error.what();
       if (error.code() == Errc::timed_out && *reached)
         last +=
-            "; it is connected, and nothing comes back: something else than an agent listens there, or packets of full "
-            "size are lost on the way (look for an MTU that is too large: ping -M do -s 1472 " +
+            "; connected, but received no reply: either the listener is not an agent, or full-size packets are dropped "
+            "(check for an MTU that is too large: ping -M do -s 1472 " +
             to.address.to_string() + ")";
     }
     const Duration pause = std::min(backoff.next(random), std::max(Duration(0), until - platform.now()));
@@ -61,8 +61,8 @@ Task<FirstContact> first_contact(platform::Platform& platform, const std::vector
 
 Failure check_paths(const std::vector<Endpoint>& paths, const char* what) {
   if (!paths.empty() && paths.size() <= Limits::endpoints_max) return {};
-  return {Errc::bad_configuration, std::string(what) + ": " + std::to_string(paths.size()) + " endpoints; 1 to " +
-                                       std::to_string(Limits::endpoints_max) + " would be right"};
+  return {Errc::bad_configuration, std::string(what) + ": " + std::to_string(paths.size()) +
+                                       " endpoints; expected 1 to " + std::to_string(Limits::endpoints_max)};
 }
 
 }  // namespace

@@ -44,7 +44,7 @@ ControlChannel::ControlChannel(SessionLife& life, Sending& sending, Receiving& r
 
 Task<void> ControlChannel::send_message(ByteVector message) {
   if (message.size() > Limits::message_size_max)
-    throw Error(Errc::frame_too_large, "a message of " + std::to_string(message.size()) + " bytes; the most is " +
+    throw Error(Errc::frame_too_large, "a message of " + std::to_string(message.size()) + " bytes; the maximum is " +
                                            std::to_string(Limits::message_size_max));
   for (;;) {
     life_.throw_if_closing();

@@ -145,7 +145,7 @@ void DataStreams::lose(const Stream& stream, const Failure& reason) {
                           {{"peer", life_.peer()},
                            {"index", stream->index},
                            {"connection", stream->id.value},
-                           {"reason", retired ? "another has taken its place" : reason.message()}});
+                           {"reason", retired ? "replaced by another stream" : reason.message()}});
   }
   const auto self = life_.keep(*this);
   asio::post(stream->transport->executor(), [self, stream] {
@@ -176,7 +176,7 @@ void DataStreams::peer_ended(ConnectionId id) {
 
 void DataStreams::peer_ended(const Stream& stream) {
   stream->peer_ended = true;
-  lose(stream, {Errc::unreachable, "given up by the peer"});
+  lose(stream, {Errc::unreachable, "abandoned by the peer"});
   settle(stream);
 }
 
@@ -234,7 +234,7 @@ void DataStreams::finish_spare() {
     } else if (out.contains(stream->id)) {
       continue;
     } else if (stream->input_over) {
-      lose(stream, {Errc::unreachable, "ended in order"});
+      lose(stream, {Errc::unreachable, "ended normally"});
     } else if (paths_.dialing() && !stream->finishing_since) {
       stream->finishing_since = life_.now();
       asio::post(stream->transport->executor(), [stream] { stream->transport->shutdown_send(); });

@@ -159,7 +159,7 @@ Task<void> Dialer::keep_control() {
     }
     if (failure.code == Errc::session_lost) life_.end(failure, Farewell::none);
     if (failure.code == asio::error::connection_refused && control_.only_goodbye_left())
-      life_.end({Errc::session_lost, "nobody listens at the peer any more"}, Farewell::none);
+      life_.end({Errc::session_lost, "the peer is no longer listening"}, Farewell::none);
     life_.note_trouble(failure);
     paths_.failed(control_path_);
     failed.insert(control_path_);

@@ -39,8 +39,8 @@ Task<Greeted> dial(platform::Platform& platform, Endpoint to, CongestionControl 
   const Identity& peer = welcome->terms.identity;
   if (Failure failure = objection_to(*result.transport, welcome->terms); failure.code) throw Error(failure);
   if (expected && peer.node != *expected)
-    throw Error(Errc::untrusted, "node '" + peer.node.text + "' is at " + platform::to_string(to) + ", where '" +
-                                     expected->text + "' should be");
+    throw Error(Errc::untrusted, "node '" + peer.node.text + "' is at " + platform::to_string(to) + "; expected '" +
+                                     expected->text + "'");
   result.welcome = std::move(*welcome);
   co_return result;
 }

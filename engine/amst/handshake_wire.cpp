@@ -38,14 +38,14 @@ Result<std::size_t> parse_prefix(const PrefixBytes& prefix, std::string_view mag
     return broken("the peer does not speak this protocol (its first bytes are not '" + std::string(magic) + "')");
   const auto length = load_le<std::uint32_t>(&prefix[at_length]);
   if (length < sizeof(std::uint32_t) || length > handshake_body_max)
-    return broken("a handshake of " + std::to_string(length) + " bytes; the most is " +
+    return broken("a handshake of " + std::to_string(length) + " bytes; the maximum is " +
                   std::to_string(handshake_body_max));
   return length;
 }
 
 // The body without its checksum.
 Result<ByteSpan> checked_body(ByteSpan whole) {
-  if (whole.size() < prefix_size + sizeof(std::uint32_t)) return broken("a handshake that is cut off");
+  if (whole.size() < prefix_size + sizeof(std::uint32_t)) return broken("a truncated handshake");
   const ByteSpan covered = whole.first(whole.size() - sizeof(std::uint32_t));
   if (load_le<std::uint32_t>(whole.data() + covered.size()) != crc32c(covered))
     return Failure(Errc::checksum_mismatch, "of a handshake");
@@ -95,16 +95,16 @@ Result<std::uint16_t> common_version(const VersionRange& ours, const VersionRang
 Failure check(const Terms& terms) {
   const auto bad = [](const std::string& what) { return Failure(Errc::bad_value, what); };
   if (terms.chunk_max < Bytes(1) || terms.chunk_max > Limits::chunk_max)
-    return bad("a chunk_max of " + std::to_string(terms.chunk_max.value) + " B; 1 B to " +
-               to_string(Limits::chunk_max) + " would be right");
+    return bad("a chunk_max of " + std::to_string(terms.chunk_max.value) + " B; expected 1 B to " +
+               to_string(Limits::chunk_max));
   if (terms.receive_window / 2 < terms.chunk_max)
-    return bad("a receive window of " + to_string(terms.receive_window) + "; at least two chunks would be right");
-  if (terms.heartbeat < heartbeat_min || terms.heartbeat > time_max) return bad("a heartbeat out of 1 ms to 24 h");
+    return bad("a receive window of " + to_string(terms.receive_window) + "; expected at least two chunks");
+  if (terms.heartbeat < heartbeat_min || terms.heartbeat > time_max) return bad("a heartbeat outside 1 ms to 24 h");
   if (terms.resume_timeout < Duration(0) || terms.resume_timeout > time_max)
-    return bad("a resume timeout out of 0 to 24 h");
+    return bad("a resume timeout outside 0 to 24 h");
   const auto named = [](const std::string& s) { return !s.empty() && s.size() <= identity_max; };
   if (!named(terms.identity.cluster) || !named(terms.identity.node.text))
-    return bad("names of cluster and node have 1 to 255 bytes");
+    return bad("cluster and node names must have 1 to 255 bytes");
   return {};
 }
 
@@ -170,8 +170,8 @@ Result<Hello> parse_hello(ByteSpan whole) {
   hello.role = static_cast<Role>(role);
   if (hello.connection == 0) return broken("connection ids start from 1");
   if (hello.role == Role::control ? hello.index != 0 : hello.index >= Limits::streams_max)
-    return broken("stream index " + std::to_string(hello.index) + "; 0 to " + std::to_string(Limits::streams_max - 1) +
-                  " would be right");
+    return broken("stream index " + std::to_string(hello.index) + "; expected 0 to " +
+                  std::to_string(Limits::streams_max - 1));
   if (Failure failure = check(hello.terms); failure.code) return failure;
   return hello;
 }
@@ -222,7 +222,7 @@ Result<QueuePairOffer> parse_queue_pair(ByteSpan whole) {
   if (!within(offer.slots, QueuePairOffer::slots_min, QueuePairOffer::slots_max) ||
       !within(offer.slot_size, QueuePairOffer::slot_min, QueuePairOffer::slot_max))
     return broken("a queue pair with " + std::to_string(offer.slots) + " slots of " + std::to_string(offer.slot_size) +
-                  " bytes; 4 to 1,024 of 4 KiB to 1 MiB would be right");
+                  " bytes; expected 4 to 1,024 slots of 4 KiB to 1 MiB");
   return offer;
 }
 

@@ -27,30 +27,31 @@ DWCP_TABLE(amst::SessionConfig) {
   using Session = amst::SessionConfig;
   static const auto table =
       ObjectTable<Session>("session", "How this agent's migrations use the network.", usual_session())
-          .optional("streams", &Session::streams, "Data streams of one migration.", Range{1, streams_max})
+          .optional("streams", &Session::streams, "Data streams per migration.", Range{1, streams_max})
           .optional("streams_min", &Session::streams_min,
-                    "As many connections on each path as measure to carry the most, from so many up to `streams`; 0: "
-                    "always `streams`.",
+                    "Minimum connections per path. The count adapts to measured throughput, up to `streams`. 0: always "
+                    "use `streams`.",
                     Range{0, streams_max})
-          .optional("congestion", &Session::congestion,
-                    "Congestion control of the streams. `auto` takes `bbr`, which copes with loss, on paths of 2 ms "
-                    "round trip and more where the kernel offers it, else the system's own (`cubic` in place of "
-                    "`bbr`), and tries the other one "
-                    "where the path loses; `default` the system's own; what is asked for by name must be there.")
-          .optional("rdma", &Session::rdma,
-                    "Whether data goes by RDMA where both hosts can; TCP carries on where that fails.")
-          .optional("rate_limit", &Session::rate_limit, "One rate that all streams of a migration share; 0bit/s: none.")
           .optional(
-              "courtesy", &Session::courtesy,
-              "Whether room is left on the path for others that want it; `false` where the line is for migrations "
-              "alone.")
-          .optional("chunk", &Session::chunk_max, "Largest piece that travels on one stream at once.")
+              "congestion", &Session::congestion,
+              "TCP congestion control. `auto` uses the loss-tolerant `bbr`, if available, on paths with an RTT of at "
+              "least 2 ms, otherwise the system default (`cubic` if that is `bbr`), and tries the alternative on lossy "
+              "paths. `default` uses the system default. A named algorithm must be available.")
+          .optional("rdma", &Session::rdma,
+                    "Whether to use RDMA if both hosts support it. Falls back to TCP on failure.")
+          .optional("rate_limit", &Session::rate_limit,
+                    "Bandwidth limit shared by all streams of a migration. 0bit/s: no limit.")
+          .optional("courtesy", &Session::courtesy,
+                    "Whether to back off to leave bandwidth for other traffic. Set to `false` on links dedicated to "
+                    "migrations.")
+          .optional("chunk", &Session::chunk_max, "Maximum size of a chunk, the unit sent on one stream.")
           .optional("window", &Session::send_window,
-                    "Data under way at most, in each direction; at least the bandwidth-delay product of the path, and "
-                    "twice `chunk`.")
+                    "Maximum data in flight in each direction. Use at least the path's bandwidth-delay product, and at "
+                    "least twice `chunk`.")
           .optional("resume_timeout", &Session::resume_timeout,
-                    "How long a migration whose path is cut waits for it to come back. The smaller of both hosts'.")
-          .optional("connect_timeout", &Session::connect_timeout, "For the first connection to a peer.")
+                    "How long a migration waits for an interrupted path to recover. The smaller of the two hosts' "
+                    "values applies.")
+          .optional("connect_timeout", &Session::connect_timeout, "Timeout for the first connection to a peer.")
           .afterwards([](Session& session) { session.receive_window = session.send_window; });
   return table;
 }

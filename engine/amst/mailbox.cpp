@@ -27,8 +27,8 @@ Failure Outbox::acknowledge(std::uint64_t received, std::uint64_t taken) {
 Result<bool> Inbox::arrived(Letter letter) {
   if (letter.number <= received_) return false;
   if (letter.number != received_ + 1)
-    return Failure(Errc::protocol_error, "message " + std::to_string(letter.number) + " came where " +
-                                             std::to_string(received_ + 1) + " was due");
+    return Failure(Errc::protocol_error,
+                   "received message " + std::to_string(letter.number) + "; expected " + std::to_string(received_ + 1));
   if (closed_) return Failure(Errc::protocol_error, "a message came after the peer had closed");
   if (!letter.closing && waiting_.size() >= outstanding_max_)
     return Failure(Errc::protocol_error, "more than " + std::to_string(outstanding_max_) + " messages outstanding");

@@ -9,27 +9,25 @@ Failure bad(const std::string& text) { return {Errc::bad_configuration, "amst." 
 
 Failure check_time(const char* name, Duration value) {
   if (value > Duration(0) && value <= std::chrono::hours(24)) return {};
-  return bad(std::string(name) + " is " + to_string(value) + "; more than 0 and at most 24 h would be right");
+  return bad(std::string(name) + " is " + to_string(value) + "; expected more than 0 and at most 24 h");
 }
 
 Failure check_window(const char* name, Bytes window, Bytes chunk_max) {
   if (window / 2 >= chunk_max) return {};
-  return bad(std::string(name) + " is " + to_string(window) + "; at least twice chunk_max (" + to_string(chunk_max) +
-             ") would be right");
+  return bad(std::string(name) + " is " + to_string(window) + "; expected at least twice chunk_max (" +
+             to_string(chunk_max) + ")");
 }
 
 }  // namespace
 
 Failure check(const SessionConfig& c) {
   if (c.streams_min > c.streams)
-    return bad("streams_min is " + std::to_string(c.streams_min) + "; 0 to streams (" + std::to_string(c.streams) +
-               ") would be right");
+    return bad("streams_min is " + std::to_string(c.streams_min) + "; expected 0 to streams (" +
+               std::to_string(c.streams) + ")");
   if (c.streams < 1 || c.streams > Limits::streams_max)
-    return bad("streams is " + std::to_string(c.streams) + "; 1 to " + std::to_string(Limits::streams_max) +
-               " would be right");
+    return bad("streams is " + std::to_string(c.streams) + "; expected 1 to " + std::to_string(Limits::streams_max));
   if (c.chunk_max < Bytes(1) || c.chunk_max > Limits::chunk_max)
-    return bad("chunk_max is " + to_string(c.chunk_max) + "; 1 B to " + to_string(Limits::chunk_max) +
-               " would be right");
+    return bad("chunk_max is " + to_string(c.chunk_max) + "; expected 1 B to " + to_string(Limits::chunk_max));
   if (Failure f = check_window("send_window", c.send_window, c.chunk_max); f.code) return f;
   if (Failure f = check_window("receive_window", c.receive_window, c.chunk_max); f.code) return f;
   const std::pair<const char*, Duration> times[] = {
@@ -48,8 +46,8 @@ Failure check(const SessionConfig& c) {
   for (const auto& [name, value] : times)
     if (Failure f = check_time(name, value); f.code) return f;
   if (c.silence_limit < 2 * c.heartbeat)
-    return bad("silence_limit is " + to_string(c.silence_limit) + "; at least two heartbeats (" +
-               to_string(c.heartbeat) + ") would be right");
+    return bad("silence_limit is " + to_string(c.silence_limit) + "; expected at least two heartbeats (" +
+               to_string(c.heartbeat) + ")");
   if (c.redial_max < c.redial_min) return bad("redial_max is less than redial_min");
   return {};
 }
@@ -59,7 +57,7 @@ Failure check(const Self& self) {
   const security::PeerName proved = self.credentials->current()->name();
   const security::PeerName said(self.identity.cluster, self.identity.node);
   if (proved == said) return {};
-  return bad("the certificate is that of " + security::to_uri(proved) + ", and this node is " + security::to_uri(said));
+  return bad("the certificate belongs to " + security::to_uri(proved) + ", but this node is " + security::to_uri(said));
 }
 
 std::string security_of(const PeerInfo& peer) {

@@ -29,7 +29,7 @@ SendRing::Written SendRing::written(TimePoint at) {
 
 Failure SendRing::given_back(std::uint32_t count) {
   if (count == 0 || count > in_peer_)
-    return {Errc::protocol_error, "the peer gives back " + std::to_string(count) + " slots of its memory; " +
+    return {Errc::protocol_error, "the peer releases " + std::to_string(count) + " slots of its memory; " +
                                       std::to_string(in_peer_) + " are in use"};
   in_peer_ -= count;
   return {};
@@ -37,11 +37,10 @@ Failure SendRing::given_back(std::uint32_t count) {
 
 Failure ReceiveRing::arrived(std::uint32_t length) {
   if (length <= tag_size_ || length > slot_size_)
-    return {Errc::protocol_error, "an RDMA message of " + std::to_string(length) + " bytes; " +
-                                      std::to_string(tag_size_ + 1) + " to " + std::to_string(slot_size_) +
-                                      " would be right"};
+    return {Errc::protocol_error, "an RDMA message of " + std::to_string(length) + " bytes; expected " +
+                                      std::to_string(tag_size_ + 1) + " to " + std::to_string(slot_size_)};
   if (waiting_.size() + free_ >= slots_)
-    return {Errc::protocol_error, "the peer has written into memory that was not given back"};
+    return {Errc::protocol_error, "the peer wrote to memory that was not released"};
   waiting_.push_back(length);
   return {};
 }

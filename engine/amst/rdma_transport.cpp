@@ -55,7 +55,7 @@ Task<void> RdmaTransport::probe() {
 
 // Nothing more is said over TCP: what comes there is its end.
 Task<void> RdmaTransport::watch(std::weak_ptr<RdmaTransport> weak, std::shared_ptr<Transport> tcp) {
-  std::string how = "the peer says something over the TCP connection of a queue pair";
+  std::string how = "unexpected data on the TCP connection of a queue pair";
   try {
     std::array<std::byte, 1> byte{};
     const platform::ReadBuffers into(asio::buffer(byte.data(), byte.size()));
@@ -92,7 +92,7 @@ void RdmaTransport::arrived(std::uint32_t immediate) {
   // Who has ended its own direction still gives back what comes in the other.
   const bool in_turn = (kind != MessageKind::probe) == probed_ && (!peer_ended_ || kind == MessageKind::credits);
   if (!in_turn) {
-    wrong = {Errc::protocol_error, "an RDMA message out of its turn"};
+    wrong = {Errc::protocol_error, "an RDMA message out of order"};
   } else if (kind == MessageKind::data) {
     wrong = receiving_.arrived(number);
   } else if (kind == MessageKind::credits) {

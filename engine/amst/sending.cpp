@@ -29,10 +29,10 @@ Task<Sequence> Sending::send(ChunkOptions options, std::vector<Slice> payload) {
   if (platform::Liar* const liar = life_.platform.liar()) payload = lied_payload(*liar, payload, most);
   Bytes length{0};
   for (const Slice& slice : payload) length += Bytes(slice.size());
-  if (length == Bytes(0)) throw Error(Errc::bad_value, "an empty chunk; at least 1 byte would be right");
+  if (length == Bytes(0)) throw Error(Errc::bad_value, "an empty chunk; expected at least 1 byte");
   if (length > most)
     throw Error(Errc::frame_too_large,
-                "a chunk of " + to_string(length) + "; the most that both sides take is " + to_string(most));
+                "a chunk of " + to_string(length) + "; the negotiated maximum is " + to_string(most));
   for (;;) {
     life_.throw_if_closing();
     if (queue_.has_room(options.priority, length)) break;

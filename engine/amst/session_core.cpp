@@ -116,10 +116,11 @@ void SessionCore::judge() {
   pace.look();
   if (const Failure unclaimed = receiving.look(); unclaimed.code) abort(unclaimed);
   if (control.silent()) may_dial.notify_all();
-  update_state("no sign of life from the peer");
+  update_state("no heartbeat from the peer");
   if (state_ == State::suspended && now() - state_since_ > patience_)
-    end({Errc::session_lost, "no connection to '" + peer() + "' for " + dwcp::to_string(patience_) + "; the last one " +
-                                 (last_trouble_.code ? "ended with: " + last_trouble_.message() : "fell silent")},
+    end({Errc::session_lost,
+         "no connection to '" + peer() + "' for " + dwcp::to_string(patience_) + "; the last one " +
+             (last_trouble_.code ? "ended with: " + last_trouble_.message() : "stopped responding")},
         Farewell::none);
 }
 
@@ -165,7 +166,7 @@ Task<void> SessionCore::close() {
   }
   if (failure.code == Errc::timed_out && !ended_.code) {
     if ((!control.connected() || control.silent()) && control.only_goodbye_left())
-      end({Errc::session_lost, "the peer has not come back"}, Farewell::none);
+      end({Errc::session_lost, "the peer did not reconnect"}, Farewell::none);
     else
       abort(failure);
   }
@@ -178,7 +179,7 @@ Task<void> SessionCore::close() {
 Task<void> SessionCore::finish_in_order() {
   co_await sending.drained();
   co_await control.say_goodbye();
-  end({Errc::session_closed, "closed in order"}, Farewell::none);
+  end({Errc::session_closed, "closed normally"}, Farewell::none);
 }
 
 void SessionCore::abort(Failure reason) {
@@ -190,7 +191,7 @@ void SessionCore::abort(Failure reason) {
 // Without a record: it is called also where the whole process is being destroyed.
 void SessionCore::drop() {
   if (ended_.code) return;
-  ended_ = {Errc::session_closed, "let go without being closed"};
+  ended_ = {Errc::session_closed, "released without being closed"};
   wake_everyone();
   tear_down();
 }
@@ -202,7 +203,7 @@ void SessionCore::end(Failure reason, Farewell farewell) {
   if (ended_.code == Errc::session_lost && control.peer_closed()) ended_ = {Errc::session_closed, "closed by the peer"};
   // The peer has applied everything, and has most likely read the closing too, and gone.
   if (ended_.code == Errc::session_lost && control.only_goodbye_left())
-    ended_ = {Errc::session_closed, "the peer went away while this side was closing"};
+    ended_ = {Errc::session_closed, "the peer disconnected while this side was closing"};
   // A part that failed has told nobody (SessionLife::guard).
   if (ended_.code == Errc::internal && farewell == Farewell::told) control.send_abort(ended_);
   const Stats figures = stats();

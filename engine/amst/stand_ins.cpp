@@ -118,9 +118,9 @@ StandIns::Held StandIns::weigh_each(const std::map<ConnectionId, SendQueue::Out>
     const auto found = out.find(stream.id);
     const SendQueue::Out its = found == out.end() ? SendQueue::Out{} : found->second;
     if (its.urgent) {
-      give_up(stream.id, "it holds what is urgent, and does not move while the path works");
+      give_up(stream.id, "stalled with urgent data while the path works");
     } else if (paths_.dialing() && !stream.superseded && !may_stand_in(stream.index)) {
-      give_up(stream.id, "it does not move while the path works, and no stand-in is left");
+      give_up(stream.id, "stalled while the path works, and no spare stream is left");
     } else {
       held.by.emplace_back(its, stream.id);
       held.sum += its.bytes;
@@ -139,15 +139,16 @@ void StandIns::weigh() {
   const ConnectionId least =
       std::ranges::min_element(held.by, [](auto& a, auto& b) { return a.first.bytes < b.first.bytes; })->second;
   // Only the dialing side can bring up a stand-in, and it does not know what we wait for: it replaces what is lost.
-  if (!paths_.dialing() && !held.some_usable) return give_up(least, "no stream has moved since the path is back");
+  if (!paths_.dialing() && !held.some_usable)
+    return give_up(least, "no stream has made progress since the path recovered");
   if (held.sum == Bytes(0) || queue_.ready()) return;
   const bool nothing_else = held.sum == all;
   const bool receiver_waits = queue_.unreleased() > all;
   if (nothing_else && (sender_pauses() || receiver_waits)) {
     for (const auto& [its, id] : held.by)
-      if (worth_sending_again(id, its)) give_up(id, "nothing but what it holds is left to do");
+      if (worth_sending_again(id, its)) give_up(id, "it holds the only remaining data");
   } else if (!sender_pauses() && (nothing_else || held.sum > most_of(queue_.unreleased()))) {
-    give_up(least, "what it holds takes the others' room");
+    give_up(least, "its data fills the window and blocks other streams");
   }
 }
 

@@ -96,7 +96,8 @@ Task<void> TlsTransport::shake_hands() {
       ended = true;
     }
     if (ended)
-      throw Error(Errc::unreachable, "the peer ended the connection within the TLS handshake; it may speak plain text");
+      throw Error(Errc::unreachable,
+                  "the peer closed the connection during the TLS handshake; it may be using plain text");
   }
 }
 
@@ -127,15 +128,15 @@ Task<std::shared_ptr<Transport>> secure(platform::Platform& platform, platform::
   const auto transport = std::make_shared<TlsTransport>(std::move(stream), std::move(channel), self->credentials);
   co_await transport->shake_hands();
   if (const auto& peer = transport->agreement()->peer; peer.cluster != self->identity.cluster)
-    throw Error(Errc::untrusted,
-                "the peer is " + security::to_uri(peer) + ", of another cluster than '" + self->identity.cluster + "'");
+    throw Error(Errc::untrusted, "the peer is " + security::to_uri(peer) + ", of another cluster; expected '" +
+                                     self->identity.cluster + "'");
   co_return transport;
 }
 
 Failure check_identity(const Transport& transport, const Identity& claimed) {
   const security::TlsAgreement* agreement = transport.agreement();
   if (!agreement || agreement->peer == security::PeerName(claimed.cluster, claimed.node)) return {};
-  return {Errc::untrusted, "the peer says it is node '" + claimed.node.text + "', and its certificate is that of " +
+  return {Errc::untrusted, "the peer claims to be node '" + claimed.node.text + "', but its certificate belongs to " +
                                security::to_uri(agreement->peer)};
 }
 

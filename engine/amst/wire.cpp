@@ -35,7 +35,7 @@ Failure check_place(const FrameHeader& header, const FrameRules& rules) {
                   std::to_string(static_cast<int>(header.type)));
   if (header.length > rules.length_max)
     return {Errc::frame_too_large,
-            std::to_string(header.length) + " bytes; the most is " + std::to_string(rules.length_max)};
+            std::to_string(header.length) + " bytes; the maximum is " + std::to_string(rules.length_max)};
   if (header.type == FrameType::chunk && header.length == 0) return broken("an empty chunk");
   if (header.type == FrameType::probe && header.length > 0) return broken("a probe with a body");
   return {};

@@ -24,7 +24,7 @@ bool is_like(const std::byte* content, const std::byte* base) {
 
 void check_input(const Slice& input, std::span<const PageIn> pages) {
   if (pages.empty() || pages.size() > max_batch_pages)
-    throw Error(Errc::bad_value, "a batch of " + std::to_string(pages.size()) + " pages, possible: 1.." +
+    throw Error(Errc::bad_value, "a batch of " + std::to_string(pages.size()) + " pages, expected 1.." +
                                      std::to_string(max_batch_pages));
   const std::byte* const begin = input.bytes().data();
   for (const PageIn& page : pages) {
@@ -33,7 +33,7 @@ void check_input(const Slice& input, std::span<const PageIn> pages) {
                   describe(page.key) + ": the index is at most " + std::to_string(max_page_index.value));
     if (page.version.value < 1 || page.version > max_version)
       throw Error(Errc::bad_value, describe(page.key) + ": version " + std::to_string(page.version.value) +
-                                       ", possible: 1.." + std::to_string(max_version.value));
+                                       ", expected 1.." + std::to_string(max_version.value));
     if (page.content.empty()) continue;
     if (page.content.size() != page_bytes || page.content.data() < begin ||
         page.content.data() + page_bytes > begin + input.size())
@@ -159,7 +159,7 @@ void Encoder::State::classify_tracked(Record& record, Plan::Contents::Source& so
   SentState& state = table_.at(record.key);
   if (record.version <= state.version)
     throw Error(Errc::bad_value, describe(record.key) + ": version " + std::to_string(record.version) + " after " +
-                                     std::to_string(state.version) + ", it must grow");
+                                     std::to_string(state.version) + ", it must increase");
   sent.worth = state.version == 0 ? PageWorth::sent_once : PageWorth::sent_again;
   const Link link = state.link();
   // A content in the cache has served its time either way: it becomes the base of this delta, or goes back when the

@@ -96,7 +96,7 @@ Result<void> read_versions(Column& column, std::vector<Record>& records) {
     if (!read_run(column, records.size() - done, step, count)) return bad_batch("a run of versions that does not fit");
     const std::uint64_t version = previous + static_cast<std::uint64_t>(unzigzag(step));
     if (version < 1 || version > max_version.value)
-      return bad_batch("version " + std::to_string(version) + ", possible: 1.." + std::to_string(max_version.value));
+      return bad_batch("version " + std::to_string(version) + ", expected 1.." + std::to_string(max_version.value));
     for (std::size_t i = 0; i < count; ++i) records[done + i].version = static_cast<std::uint32_t>(version);
     previous = version;
     done += count;
@@ -143,10 +143,10 @@ Result<void> check_packed(const BatchHead& head, const KindCounts& counts) {
                        std::to_string(counts.windowed) + " pages");
     size += window.literals;
   } else if ((counts.packed > 0) == stored) {
-    return bad_batch("packed pages and their codec do not go together");
+    return bad_batch("packed pages and their codec are inconsistent");
   }
   if (stored ? head.packed_stored != size : size == 0)
-    return bad_batch("packed pages, their codec and their length do not go together");
+    return bad_batch("packed pages, their codec and their length are inconsistent");
   return {};
 }
 
@@ -156,7 +156,7 @@ Result<void> check_sections(const ParsedHead& parsed) {
   const auto known = [](WireCodec codec) { return codec <= WireCodec::zstd; };
   if (!known(head.packed_codec) || !known(head.delta_codec)) return bad_batch("an unknown codec, known: 0..2");
   if ((counts.windowed > 0) != head.window.has_value())
-    return bad_batch("windowed pages and the head do not go together");
+    return bad_batch("windowed pages and the header are inconsistent");
   if (auto checked = check_packed(head, counts); !checked) return checked;
   if (counts.delta == 0 && (head.delta_codec != WireCodec::stored || head.delta_stored > 0 || head.delta_size > 0))
     return bad_batch("lengths or a codec of deltas without deltas");
@@ -177,7 +177,7 @@ Result<void> read_fields(ByteSpan payload, ParsedHead& parsed, ByteSpan& directo
   const auto format = std::to_integer<unsigned>(payload[0]);
   if (format != batch_format)
     return Failure(Errc::version_mismatch,
-                   "page batch format " + std::to_string(format) + ", read here: " + std::to_string(batch_format));
+                   "page batch format " + std::to_string(format) + ", supported: " + std::to_string(batch_format));
   BatchHead& head = parsed.head;
   const auto codecs = std::to_integer<unsigned>(payload[1]);
   head.packed_codec = static_cast<WireCodec>(codecs & 3);
@@ -211,7 +211,7 @@ Result<void> read_fields(ByteSpan payload, ParsedHead& parsed, ByteSpan& directo
   }
   if (!fields.ok() || directory_size > fields.rest().size()) return bad_batch("the directory is cut off");
   if (pages < 1 || pages > max_batch_pages)
-    return bad_batch(std::to_string(pages) + " pages, possible: 1.." + std::to_string(max_batch_pages));
+    return bad_batch(std::to_string(pages) + " pages, expected 1.." + std::to_string(max_batch_pages));
   // So that their sum cannot overflow.
   if (head.delta_stored > payload.size() || head.packed_stored > payload.size() ||
       (head.window && head.window->matches_stored > payload.size()))

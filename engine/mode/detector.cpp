@@ -176,7 +176,7 @@ std::string Detector::reason(TimePoint now, std::optional<WallTime> calendar, st
   if (!wanted) wanted = wanted_;
   const auto kind = wanted ? wanted : measured_;
   std::string text = kind ? std::string(name_of(*kind)) + ": " : "not known yet: ";
-  if (wanted) text += "as asked for";
+  if (wanted) text += "as configured";
   if (rtt_ == Duration(0)) return text + (wanted ? "" : "nothing was measured");
   if (wanted) text += "; measured ";
   text += to_string(rtt_);
@@ -188,7 +188,7 @@ std::string Detector::loss_text(TimePoint now, std::optional<WallTime> calendar)
   if (const double lost = loss_.share(); lost > 0) {
     const double left = left_to_cubic();
     return percent(lost) + " lost" +
-           (left < cubic_share_least ? ", which leaves CUBIC " + percent(left) + " of the line" : "");
+           (left < cubic_share_least ? ", which limits CUBIC to " + percent(left) + " of the link" : "");
   }
   if (!any_loss_) return "no loss";
   const Duration since = now - lost_at_;

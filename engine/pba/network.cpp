@@ -40,16 +40,16 @@ double sigmoid(double x) { return 1 / (1 + std::exp(-x)); }
 
 Result<Network> Network::read(std::string_view text) {
   const auto wrong = [](const std::string& what) {
-    return Failure(Errc::bad_value, "a network of forecasts " + what +
-                                        "; a file that bench/peers/prediction/train wrote would be right");
+    return Failure(Errc::bad_value,
+                   "the forecast network " + what + "; expected a file written by bench/peers/prediction/train");
   };
-  if (!text.starts_with(network_mark)) return wrong("begins with '" + std::string(network_mark) + "'");
+  if (!text.starts_with(network_mark)) return wrong("does not begin with '" + std::string(network_mark) + "'");
   Weights weights(text.substr(network_mark.size()));
-  if (weights.next() != network_version) return wrong("of another version");
-  if (weights.next() != double{models}) return wrong("for other models than there are");
+  if (weights.next() != network_version) return wrong("has an unsupported version");
+  if (weights.next() != double{models}) return wrong("was trained for different models");
   const double hidden = weights.next().value_or(0);
   if (!(hidden >= 1 && hidden <= double{hidden_max}) || hidden != std::floor(hidden))
-    return wrong("has 1 to " + std::to_string(hidden_max) + " cells");
+    return wrong("must have 1 to " + std::to_string(hidden_max) + " cells");
   Network network;
   network.hidden_ = static_cast<std::size_t>(hidden);
   const std::size_t gates = 4 * network.hidden_;
@@ -59,10 +59,10 @@ Result<Network> Network::read(std::string_view text) {
         std::pair(&network.out_bias_, outputs)})
     for (std::size_t i = 0; i < size; ++i) {
       const auto value = weights.next();
-      if (!value) return wrong("is cut off, or has a weight that is no number");
+      if (!value) return wrong("is truncated or has a non-numeric weight");
       part->push_back(*value);
     }
-  if (!weights.at_end()) return wrong("has more weights than it should");
+  if (!weights.at_end()) return wrong("has too many weights");
   return network;
 }
 

@@ -14,7 +14,7 @@ std::uint32_t checksum(ByteSpan record) { return crc32c(record, 0x4c4e524a); }
 
 void frame(ByteVector& log, ByteSpan record) {
   if (record.size() > Journal::record_size_max)
-    throw Error(Errc::out_of_budget, "journal record of " + std::to_string(record.size()) + " bytes; the most is " +
+    throw Error(Errc::out_of_budget, "journal record of " + std::to_string(record.size()) + " bytes; the maximum is " +
                                          std::to_string(Journal::record_size_max));
   FieldWriter header;
   header.put(static_cast<std::uint32_t>(record.size())).put(checksum(record));

@@ -90,8 +90,8 @@ Result<void> Reader::on_header(ByteSpan token) {
   const auto version = load_be<std::uint32_t>(token.data() + 4);
   if (magic == multifd_magic)
     return unsupported("a multifd channel; switch the capability multifd off (libvirt: no PARALLEL)");
-  if (magic != stream_magic) return bad("the magic is " + hex(magic) + " where 0x5145564d (QEVM) belongs");
-  if (version != stream_version) return unsupported("stream version " + std::to_string(version) + ", read is 3");
+  if (magic != stream_magic) return bad("the magic is " + hex(magic) + "; expected 0x5145564d (QEVM)");
+  if (version != stream_version) return unsupported("stream version " + std::to_string(version) + "; expected 3");
   opaque(token);
   expect_mark();
   return {};
@@ -124,7 +124,7 @@ Result<void> Reader::on_mark(ByteSpan token) {
     case Mark::end_of_stream:
       return bad("the stream's end mark before RAM's last section");
     default:
-      return bad("a mark " + hex(std::to_integer<unsigned>(token[0])) + " where a section or command belongs");
+      return bad("a mark " + hex(std::to_integer<unsigned>(token[0])) + "; expected a section or command");
   }
 }
 
@@ -135,7 +135,7 @@ Result<void> Reader::begin_section(Mark mark, ByteSpan token) {
     expect(4, &Reader::on_section_id);
     return {};
   }
-  if (!ram_started_) return bad("a section goes on that was not started");
+  if (!ram_started_) return bad("continuation of a section that was not started");
   expect(4, &Reader::on_ram_section_id);
   return {};
 }
@@ -143,7 +143,7 @@ Result<void> Reader::begin_section(Mark mark, ByteSpan token) {
 Result<void> Reader::on_ram_section_id(ByteSpan token) {
   section_id_ = load_be<std::uint32_t>(token.data());
   if (section_id_ != layout_.section_id)
-    return bad("section " + std::to_string(section_id_) + " goes on that was not started; RAM is " +
+    return bad("continuation of section " + std::to_string(section_id_) + ", which was not started; RAM is " +
                std::to_string(layout_.section_id));
   expect(8, &Reader::on_record);
   return {};

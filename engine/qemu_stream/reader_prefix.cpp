@@ -19,7 +19,7 @@ bool is_printable(std::string_view name) {
 Result<void> Reader::on_machine_length(ByteSpan token) {
   const auto length = load_be<std::uint32_t>(token.data());
   if (length == 0 || length > machine_name_max)
-    return bad("a machine type's name of " + std::to_string(length) + " bytes; 1 to 1024 would be right");
+    return bad("a machine type's name of " + std::to_string(length) + " bytes; expected 1 to 1024");
   opaque(token);
   in_configuration_ = true;
   expect_mark();
@@ -57,7 +57,7 @@ Result<void> Reader::on_subsection_name(ByteSpan token) {
 Result<void> Reader::on_capability_count(ByteSpan token) {
   names_left_ = load_be<std::uint32_t>(token.data());
   if (names_left_ > capabilities_max)
-    return bad("a list of " + std::to_string(names_left_) + " capabilities; at most 256 would be right");
+    return bad("a list of " + std::to_string(names_left_) + " capabilities; expected at most 256");
   opaque(token);
   return next_capability();
 }
@@ -141,7 +141,7 @@ Result<void> Reader::unreadable(ByteSpan name) {
 Result<void> Reader::on_instance(ByteSpan token) {
   const auto version = load_be<std::uint32_t>(token.data() + 4);
   if (version != ram_section_version)
-    return unsupported("RAM section version " + std::to_string(version) + ", read is 4");
+    return unsupported("RAM section version " + std::to_string(version) + "; expected 4");
   opaque(token);
   expect(8, &Reader::on_total);
   return {};

@@ -99,7 +99,7 @@ Result<BlockContent> decode_block(const BlockHeader& header, Bytes file_size, Sl
   if (!report) return report.error();
   // Damage, missing pages, and pages of other blocks look alike; a page that came twice changes the digest.
   if (!report->rejected.empty() || collector.pages() != expected || block_hash(decoder.digest()) != header.hash)
-    return Failure(Errc::checksum_mismatch, name + " was damaged on its way");
+    return Failure(Errc::checksum_mismatch, name + " was damaged in transit");
   BlockContent content = collector.take();
   content.memory = std::move(report->contents);
   content.work = std::move(work);

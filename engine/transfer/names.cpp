@@ -13,14 +13,14 @@ bool is_control(char c) {
 
 const char* problem_with(std::string_view name) {
   if (name.empty()) return "is empty";
-  if (name == "." || name == "..") return "is a folder";
+  if (name == "." || name == "..") return "is a directory";
   if (name.size() > Limits::name_length_max) return "is longer than 239 bytes";
   for (const char c : name) {
-    if (c == '/') return "has a '/': files land in one folder only";
+    if (c == '/') return "has a '/': all files are stored in one directory";
     if (is_control(c)) return "has a control character";
   }
   for (const std::string_view ours : {".partial", ".partial-blocks"})
-    if (name.ends_with(ours)) return "ends as the receiver's own unfinished files do";
+    if (name.ends_with(ours)) return "has a suffix reserved for the receiver's partial files";
   return nullptr;
 }
 

@@ -67,7 +67,7 @@ Task<void> ReceiveSession::ask_again(std::shared_ptr<IncomingFile> file, BlockIn
   if (file->asked_again(block) > resends_max)
     throw Error(Errc::checksum_mismatch,
                 "block " + std::to_string(block.value) + " of " + in_quotes(file->entry().name) + " was damaged " +
-                    std::to_string(resends_max + 1) + " times; the network, the storage or a memory is broken");
+                    std::to_string(resends_max + 1) + " times; check the network, storage and RAM");
   report_.resent += block_size;
   const Message message = Resend{file->entry().index, block};
   co_await say(message);

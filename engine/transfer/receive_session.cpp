@@ -224,7 +224,7 @@ Task<void> ReceiveSession::scan(std::shared_ptr<IncomingFile> file) {
 void ReceiveSession::handle(const FileEnd& end) {
   const auto it = live_.find(end.index.value);
   if (it == live_.end() || it->second->end)
-    sender_violated("ended file " + std::to_string(end.index.value) + ", which is not in work");
+    sender_violated("ended file " + std::to_string(end.index.value) + ", which is not in progress");
   it->second->end = end;
   finish_if_ready(it->second);
 }

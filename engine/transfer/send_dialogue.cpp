@@ -35,7 +35,8 @@ Task<void> SendSession::read_messages() {
 
 SendSession::Outgoing& SendSession::outgoing(FileIndex index) {
   const auto it = live_.find(index.value);
-  if (it == live_.end()) receiver_violated("speaks of file " + std::to_string(index.value) + ", which is not in work");
+  if (it == live_.end())
+    receiver_violated("refers to file " + std::to_string(index.value) + ", which is not in progress");
   return *it->second;
 }
 

@@ -17,9 +17,9 @@ class TableBudget {
   // Error(out_of_budget) when it would exceed the limit; then nothing is taken.
   void take(Bytes more) {
     if (more > limit_ - taken_)
-      throw Error(Errc::out_of_budget, "the receiver has " + to_string(limit_) +
-                                           " for the tables of files under way, and they are full; send again when "
-                                           "others are done: what arrived is kept");
+      throw Error(Errc::out_of_budget, "the receiver's " + to_string(limit_) +
+                                           " for the tables of files in progress is used up; retry when other "
+                                           "transfers finish (received data is kept)");
     taken_ += more;
   }
   void give_back(Bytes some) { taken_ -= some; }

@@ -81,7 +81,7 @@ class Parser {
   }
   std::uint64_t get_at_most(std::uint64_t value, std::uint64_t most, const char* field) {
     if (value > most && problem_.empty())
-      problem_ = std::string(field) + " is " + std::to_string(value) + ", the most is " + std::to_string(most);
+      problem_ = std::string(field) + " is " + std::to_string(value) + ", the maximum is " + std::to_string(most);
     return std::min(value, most);
   }
   FileIndex get_index() {

@@ -41,7 +41,7 @@ class Explore(FolderCase):
 
     def test_wrong_arguments(self) -> None:
         for arguments, says in (
-            ({"seeds": range(0)}, "range"), ({"seeds": range(0, 9, 2)}, "range"), ({"jobs": 1, "client": 1}, "exclude")
+            ({"seeds": range(0)}, "range"), ({"seeds": range(0, 9, 2)}, "range"), ({"jobs": 1, "client": 1}, "exclusive")
         ):
             with self.assertRaisesRegex(ValueError, says):
                 dwcp.explore(SLOW, **arguments)

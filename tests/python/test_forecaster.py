@@ -48,7 +48,7 @@ class Forecaster(FolderCase):
 
     def test_what_is_no_rate_is_named(self) -> None:
         for wrong in ("fast", -1, float("nan"), (3e6, 2e6, 1e6), (1e6, 2e6)):
-            with self.subTest(wrong), self.assertRaisesRegex(ValueError, "the forecaster returned .* would be right"):
+            with self.subTest(wrong), self.assertRaisesRegex(ValueError, "the forecaster returned .*; expected"):
                 simulate(lambda path, wrong=wrong: wrong)
         with self.assertRaisesRegex(TypeError, "forecaster=7"):
             simulate(7)

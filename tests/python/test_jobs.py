@@ -53,7 +53,7 @@ class Jobs(FolderCase):
             store = _store.Store(stage)
             store.place(job).mkdir(parents=True)
             (store.place(job) / "job.json").write_text('{"key": "another"}')
-            with self.assertRaisesRegex(dwcp.Error, "of another job, another"):
+            with self.assertRaisesRegex(dwcp.Error, "another job, another"):
                 store.find(job)
 
 
@@ -105,7 +105,7 @@ class Sweep(FolderCase):
         self.assertFalse(out.exists())
         for arguments, says in (({"over": {"engine.streams": []}}, "empty"), ({"jobs": 0}, "jobs=0"),
                                 ({"over": {"engine.streams": range(1, 33)}, "seeds": range(50_000)}, "1600000 runs"),
-                                ({"jobs": 1, "client": object()}, "exclude")):
+                                ({"jobs": 1, "client": object()}, "exclusive")):
             with self.assertRaisesRegex(ValueError, says):
                 dwcp.sweep(tiny(), **arguments)
 
@@ -156,7 +156,7 @@ class Arrays(FolderCase):
         done = self.element(script, "0")
         self.assertEqual(done.returncode, 1)
         self.assertIn("jobs.jsonl:1: the key", done.stderr)
-        with self.assertRaisesRegex(dwcp.Error, "is there already"):
+        with self.assertRaisesRegex(dwcp.Error, "already exists"):
             dwcp.write_job_array(tiny(), self.folder / "array")
 
 

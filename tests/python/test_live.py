@@ -59,7 +59,7 @@ class Live(TrialCase):
             with self.subTest("pictures"):
                 axes = result.plot().axes[0]
                 self.assertEqual(axes.get_xlabel(), "time (s)")
-                self.assertIn(f"{guest} is stopped", axes.get_legend_handles_labels()[1])
+                self.assertIn(f"{guest} is paused", axes.get_legend_handles_labels()[1])
                 self.assertEqual(migration.plot().axes[0].get_title(loc="left"), f"{guest}: ended")
 
     def look_at_frames(self, cluster: dwcp.Cluster, guest: str, to: str) -> None:
@@ -77,7 +77,7 @@ class Live(TrialCase):
         host = cluster.snapshot()["guests"][0]["host"]
         plan = cluster.evacuate(host, dry_run=True)
         self.assertEqual(plan.state, "planned")
-        with self.assertRaisesRegex(dwcp.Error, "run\\(\\) begins it"):
+        with self.assertRaisesRegex(dwcp.Error, "run\\(\\) starts it"):
             plan.wait()
         moves = [step for step in plan.run() if step.state == "completed"]
         self.assertEqual(len(moves), len(plan.data["moves"]))
@@ -149,7 +149,7 @@ class Live(TrialCase):
         pki = self.folder / "pki"
         for command in (["init", "--cluster", "try"], ["issue", "--role", "operator", "eve"]):
             subprocess.run([program, "pki", *command, "--folder", pki], check=True, stdout=subprocess.DEVNULL)
-        with self.assertRaisesRegex(dwcp.Unreachable, "certificate is of no authority that ours knows"):
+        with self.assertRaisesRegex(dwcp.Unreachable, "trusted CA"):
             dwcp.connect(self.where["hosts"][0]["endpoint"], certificate=pki / "eve")
         with self.assertRaisesRegex(dwcp.Unreachable, "refuses our certificate"):
             dwcp.connect(self.where["hosts"][0]["endpoint"], certificate=pki / "eve", authorities=self.where["admin"]["authorities"])
@@ -163,7 +163,7 @@ class Live(TrialCase):
         self.assertEqual((str(again), again.status), (str(raised.exception), 404))
         with self.assertRaises(dwcp.NotFound):
             cluster.migration("host-a.0.1")
-        with self.assertRaisesRegex(dwcp.Unreachable, "no agent answers at .*; 'dwcp agent --config FILE' starts one"):
+        with self.assertRaisesRegex(dwcp.Unreachable, "no agent answers at .*'dwcp agent --config FILE'"):
             dwcp.connect(socket=self.folder / "nobody.sock")
 
     def test_an_interrupt_detaches_and_another_program_follows(self) -> None:

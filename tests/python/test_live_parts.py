@@ -85,7 +85,7 @@ class Events(unittest.TestCase):
             self.assertEqual(parser.last_id, "9")
 
     def test_one_that_is_no_json(self) -> None:
-        with self.assertRaisesRegex(dwcp.ClusterError, "event 'guest' that is no JSON"):
+        with self.assertRaisesRegex(dwcp.ClusterError, "event 'guest' that is not JSON"):
             list(_events.Parser().feed(b"event: guest\ndata: {\n\n"))
 
 
@@ -133,13 +133,13 @@ class Lines(unittest.TestCase):
         self.assertEqual(len(world.opened), 2)
         world.said["a"] = b""
         line.close()
-        with self.assertRaisesRegex(dwcp.Unreachable, "ended within an answer"):
+        with self.assertRaisesRegex(dwcp.Unreachable, "closed during a response"):
             _world.run(line.ask("POST", "/v1/migrations", {}))
         self.assertEqual(len(world.opened), 3)
 
     def test_an_agent_without_the_api(self) -> None:
         old = b'{"dwcp":1,"id":null,"ok":false,"error":{"code":1}}\n'
-        with self.assertRaisesRegex(dwcp.Unreachable, "speaks the control protocol alone; a newer dwcp has the API"):
+        with self.assertRaisesRegex(dwcp.Unreachable, "only the control protocol"):
             _world.run(self.line(World(a=old)).get("/v1/cluster"))
 
     def test_refusals(self) -> None:
@@ -160,7 +160,7 @@ class Agents(FolderCase):
         self.assertEqual(str(place("[fe80::1]:4701")), "[fe80::1]:4701")
         self.assertEqual(place("::1"), ("::1", 4700, ""))
         for wrong in ("", "a:b", "http://a", "a:0", "a:65536", "a b", "[::1"):
-            with self.subTest(wrong), self.assertRaisesRegex(ValueError, "would be right"):
+            with self.subTest(wrong), self.assertRaisesRegex(ValueError, "; expected "):
                 place(wrong)
 
     def test_only_a_host_of_the_cluster_is_believed(self) -> None:
@@ -178,11 +178,11 @@ class Agents(FolderCase):
         peer("dwcp://prod/host/host-a", "10.0.0.1")
         peer("dwcp://prod/host/host-a", "agents.example.org", dns=["agents.example.org"])
         for uri, place, words, more in (
-            ("dwcp://prod/operator/host-a", "host-a", "that of operator 'host-a', and no host's", {}),
-            ("dwcp://prod/transfer/host-a", "host-a", "and no host's", {}),
-            ("https://host-a", "host-a", "nobody's of a cluster", {}),
-            ("dwcp://test/host/host-a", "host-a", "of cluster 'test', not of 'prod'", {}),
-            ("dwcp://prod/host/host-b", "host-a", "host 'host-b' is there, where 'host-a' should be", {}),
+            ("dwcp://prod/operator/host-a", "host-a", "that of operator 'host-a', expected an agent's host certificate", {}),
+            ("dwcp://prod/transfer/host-a", "host-a", "expected an agent's host certificate", {}),
+            ("https://host-a", "host-a", "not a cluster identity", {}),
+            ("dwcp://test/host/host-a", "host-a", "cluster 'test', not 'prod'", {}),
+            ("dwcp://prod/host/host-b", "host-a", "host 'host-b'; expected 'host-a'", {}),
             ("dwcp://prod/host/host-a", "host-a", "has no API", {"alpn": None}),
         ):  # fmt: skip
             with self.subTest(words), self.assertRaisesRegex(dwcp.Unreachable, words):
@@ -190,7 +190,7 @@ class Agents(FolderCase):
 
     def test_where_certificates_are_looked_for(self) -> None:
         with mock.patch.dict(os.environ, {"DWCP_PKI": str(self.folder)}):
-            with self.assertRaisesRegex(dwcp.Error, f"none to be read in {self.folder}.*'dwcp pki issue"):
+            with self.assertRaisesRegex(dwcp.Error, f"none is readable in {self.folder}.*'dwcp pki issue"):
                 dwcp.connect("host-a")
             for name in _agents.FILES:
                 self.write(name, "")

@@ -23,7 +23,7 @@ class Pictures(FolderCase):
         self.assertEqual(labels.count("repair"), repairs)
         self.assertEqual(labels.count("fault"), len(faults) - repairs)
         self.assertIn("goodput of guest", labels)
-        self.assertIn("guest is stopped", labels)
+        self.assertIn("guest is paused", labels)
         rates = [e["goodput_bps"] / 1e6 for e in result.event_list if e["event"] == "migration.progress"]
         line = next(line for line in axes.get_lines() if line.get_label() == "goodput of guest")
         self.assertEqual(list(line.get_ydata()), rates)

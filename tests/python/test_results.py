@@ -76,13 +76,13 @@ class Load(Base):
         (self.folder / "empty").mkdir()
         for name, text, says in (
             ("no", "[]", "schema None"), ("new", '{"schema": 2}', "schema 2; this dwcp package reads schema 1"),
-            ("half", '{"schema": 1,', "it is no result.json"),
+            ("half", '{"schema": 1,', "expected a result.json"),
         ):
             (self.folder / name).mkdir()
             self.write(f"{name}/result.json", text)
             with self.subTest(name), self.assertRaisesRegex(dwcp.Error, says):
                 dwcp.load(self.folder / name)
-        for path, says in (("empty", "holds no result.json"), ("none", "is not there")):
+        for path, says in (("empty", "holds no result.json"), ("none", "does not exist")):
             with self.assertRaisesRegex(dwcp.Error, says):
                 dwcp.load(self.folder / path)
 
@@ -127,7 +127,7 @@ class Values(Base):
 
     def test_a_missing_timeline_says_what_writes_one(self) -> None:
         folder = self.copy_of("old")
-        with self.assertRaisesRegex(dwcp.Error, r"timeline.json is not there: .*version 0\.1\.0, commit .*dwcp run"):
+        with self.assertRaisesRegex(dwcp.Error, r"timeline.json does not exist: .*version 0\.1\.0, commit .*dwcp run"):
             dwcp.Result(folder).timeline
 
     def test_pickles(self) -> None:

@@ -1,5 +1,5 @@
 """dwcp for notebooks and scripts: simulated live migrations and live clusters, their results as data frames, and the engine's
-parts alone.
+standalone components.
 
 >>> import dwcp
 >>> result = dwcp.simulate("scenarios/internet/first-migration.yaml", seed=1)  # doctest: +SKIP

@@ -1,4 +1,4 @@
-"""python -m dwcp: what the program cannot do by itself, because it speaks no Dask and writes no job arrays."""
+"""python -m dwcp: commands for Dask and job arrays, which the dwcp program does not support."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ PASSED, FAILED, USAGE, THRESHOLD_FAILED, INVALID_SCENARIO, ABORTED = 0, 1, 2, 99
 def _pair(text: str) -> tuple[str, str]:
     key, equals, value = text.partition("=")
     if not key or not equals:
-        raise argparse.ArgumentTypeError(f"'{text}'; KEY=VALUE would be right")
+        raise argparse.ArgumentTypeError(f"'{text}'; expected KEY=VALUE")
     return key, value
 
 
@@ -35,7 +35,7 @@ def _list(text: str) -> tuple[str, list[str]]:
 def _seeds(text: str) -> range:
     first, dots, last = text.partition("..")
     if not dots or not first.isdecimal() or not last.isdecimal() or int(last) < int(first):
-        raise argparse.ArgumentTypeError(f"'{text}'; a range such as 1..100 would be right")
+        raise argparse.ArgumentTypeError(f"'{text}'; expected a range such as 1..100")
     return range(int(first), int(last) + 1)
 
 
@@ -54,22 +54,22 @@ def _parser() -> argparse.ArgumentParser:
         made.add_argument("--seeds", type=_seeds, metavar="A..B", help="only the seeds of a range")
         made.add_argument("--set", type=_pair, action="append", default=[], metavar="KEY=VALUE",
                           help="override a value of the scenario")
-        made.add_argument("--jobs", type=int, help="runs at once here; all processors when left out")
-        made.add_argument("--dask", metavar="ADDRESS", help="of a Dask scheduler: its workers run them")
-        made.add_argument("--json", action="store_true", help="print JSON, and nothing else")
+        made.add_argument("--jobs", type=int, help="parallel runs here; all CPUs by default")
+        made.add_argument("--dask", metavar="ADDRESS", help="address of a Dask scheduler to run on")
+        made.add_argument("--json", action="store_true", help="print only JSON")
         return made
 
     sweep = of_scenario("sweep", "run a scenario with several values of some keys")
     sweep.add_argument("--over", type=_list, action="append", default=[], metavar="KEY=A,B,C",
-                       help="run with each of these values; several of these: with each combination")
-    sweep.add_argument("--array", metavar="FOLDER", help="run nothing: write a job array for a batch system there")
-    exploring = of_scenario("explore", "try seeds until time is up, and make what fails as small as it can be")
+                       help="run with each of these values; repeat to run every combination")
+    sweep.add_argument("--array", metavar="FOLDER", help="write a batch job array there instead of running")
+    exploring = of_scenario("explore", "try seeds until time is up, and minimise each failure")
     exploring.add_argument("--time", default="10min", help="how long seeds are tried (%(default)s)")
-    exploring.add_argument("--run-time", default="2min", help="a run that takes longer hangs (%(default)s)")
+    exploring.add_argument("--run-time", default="2min", help="a longer run counts as hung (%(default)s)")
     job = command("job", "run an element of a job array")
     job.add_argument("file", type=Path, metavar="FILE", help="jobs.jsonl of the array")
     job.add_argument("--element", type=int, required=True, help="from 0")
-    job.add_argument("--of", type=int, required=True, help="how many elements there are")
+    job.add_argument("--of", type=int, required=True, help="number of elements")
     return parser
 
 
@@ -139,7 +139,7 @@ def _job(options: argparse.Namespace) -> int:
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """The exit status is the program's: 0 passed, 1 failed, 2 usage, 99 a threshold failed, 104 invalid scenario, 105
-    aborted. Elements of job arrays end with 0 when their results are there, whatever these say."""
+    aborted. Elements of job arrays exit with 0 once their results are written, whatever the verdicts."""
     options = _parser().parse_args(arguments)
     try:
         return {"sweep": _sweep, "explore": _explore, "job": _job}[options.command](options)

@@ -37,7 +37,7 @@ def find_certificate(certificate: PathLike | None, key: PathLike | None, authori
     """The files that were named; what was not is beside the certificate, or all three in DWCP_PKI or one of FOLDERS."""
     if certificate is None:
         if key is not None or authorities is not None:
-            raise ValueError("key and authorities belong to a certificate; certificate= names its file, or the folder of all three")
+            raise ValueError("key and authorities require certificate=: a certificate file, or the directory of all three")
         certificate = _usual_folder()
     path = Path(certificate).expanduser()
     folder = path if path.is_dir() else path.parent
@@ -55,8 +55,8 @@ def _usual_folder() -> Path:
         if (folder / FILES[0]).is_file() and os.access(folder / FILES[1], os.R_OK):
             return folder
     raise Error(
-        f"agents on other hosts want a certificate, and there is none to be read in {' or '.join(map(str, folders))}. "
-        "'dwcp pki issue --role operator NAME' makes a person's; certificate= or DWCP_PKI names its folder"
+        f"remote agents require a certificate, and none is readable in {' or '.join(map(str, folders))}. "
+        "'dwcp pki issue --role operator NAME' issues one; certificate= or DWCP_PKI names its directory"
     )
 
 
@@ -68,8 +68,8 @@ def tls_context(files: Certificate) -> ssl.SSLContext:
     context.set_alpn_protocols(["http/1.1"])
     for file in files:
         if not os.access(file, os.R_OK):
-            raise Error(f"{file} {'may not be read' if file.exists() else 'is not there'}; "
-                        "'dwcp pki issue' writes node.pem, node.key and ca.pem into one folder")  # fmt: skip
+            raise Error(f"{file} {'is not readable' if file.exists() else 'does not exist'}; "
+                        "'dwcp pki issue' writes node.pem, node.key and ca.pem into one directory")  # fmt: skip
     try:
         context.load_verify_locations(files.authorities)
         # A key with a password would have OpenSSL ask for it on the terminal.
@@ -92,10 +92,10 @@ def place_of(address: str) -> Place:
         try:
             return Place(str(ipaddress.IPv6Address(address)), PORT)
         except ValueError:
-            raise ValueError(f"'{address}' is no agent's address; HOST or HOST:PORT would be right") from None
+            raise ValueError(f"'{address}' is not a valid agent address; expected HOST or HOST:PORT") from None
     port = int(match["port6"] or match["port"] or PORT)
     if not 0 < port < 65536:
-        raise ValueError(f"'{address}' has port {port}; one from 1 to 65535 would be right")
+        raise ValueError(f"'{address}' has port {port}; expected 1 to 65535")
     return Place(match["v6"] or match["host"], port)
 
 
@@ -122,14 +122,14 @@ def check_peer(stream: Stream, place: Place, cluster: str | None, by_name: bool)
         return None
     name = name_in(stream.tls.getpeercert() or {})
     if name is None or name.role != "host":
-        whose = "nobody's of a cluster" if name is None else f"that of {name.role} '{name.node}'"
-        raise Unreachable(f"{place}: the certificate there is {whose}, and no host's; an agent was expected")
+        whose = "not a cluster identity" if name is None else f"that of {name.role} '{name.node}'"
+        raise Unreachable(f"{place}: the certificate is {whose}; expected an agent's host certificate")
     if cluster is not None and name.cluster != cluster:
-        raise Unreachable(f"{place}: host '{name.node}' is of cluster '{name.cluster}', not of '{cluster}'")
+        raise Unreachable(f"{place}: host '{name.node}' belongs to cluster '{name.cluster}', not '{cluster}'")
     if by_name and not _is_called(place.host, name, stream.tls.getpeercert() or {}):
-        raise Unreachable(f"{place}: host '{name.node}' is there, where '{place.host}' should be")
+        raise Unreachable(f"{place}: found host '{name.node}'; expected '{place.host}'")
     if stream.tls.selected_alpn_protocol() != "http/1.1":
-        raise Unreachable(f"{place}: the agent there has no API; a newer dwcp has one")
+        raise Unreachable(f"{place}: the agent has no API; upgrade it")
     return name
 
 

@@ -45,14 +45,14 @@ def write_job_array(
     """Writes a sweep as a job array: FOLDER/jobs.jsonl and FOLDER/array.sh, for ``sbatch`` (and ``qsub``).
 
     Returns the script. Nothing is run. Results land in FOLDER/results, which :func:`dwcp.load` reads. The arguments are those of
-    :func:`dwcp.sweep`. Raises Error when the folder has jobs already.
+    :func:`dwcp.sweep`. Raises Error when the directory has jobs already.
     """
     jobs = plan(scenario, over, seeds, set, find_program(program))
     target = Path(folder)
     target.mkdir(parents=True, exist_ok=True)
     file = target / "jobs.jsonl"
     if file.exists():
-        raise Error(f"{file} is there already; choose another folder")
+        raise Error(f"{file} already exists; choose another directory")
     with file.open("x", encoding="utf-8") as lines:
         for job in jobs:
             lines.write(json.dumps({**json.loads(job.to_json()), "text": job.text}, ensure_ascii=False) + "\n")
@@ -84,7 +84,7 @@ def read_jobs(file: Path) -> list[Job]:
             data["scenario"], data["text"], data["seed"], tuple(data["overrides"]), data["build"], data["parameters"]
         )
         if job.key != data["key"]:
-            raise Error(f"{file}:{number}: the key {data['key']} is not that of this job, {job.key}: the file was changed")
+            raise Error(f"{file}:{number}: the key {data['key']} does not match this job, {job.key}: the file was changed")
         jobs.append(job)
     return jobs
 
@@ -94,7 +94,7 @@ def run_element(
 ) -> list[Path]:
     """Runs each `of`th job from the number `element` on, one after the other, but for those whose results are in `out`."""
     if not 0 <= element < of:
-        raise ValueError(f"element {element} of {of}; 0 to {of - 1} would be right")
+        raise ValueError(f"element {element} of {of}; expected 0 to {of - 1}")
     found = find_program(program)
     folders = []
     with Stage(out) as stage:

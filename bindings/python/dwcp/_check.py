@@ -85,7 +85,7 @@ def written(value: object) -> Any:
         return value
     given = plain(value)
     if given is value:
-        raise TypeError(f"{value!r} is no value of a scenario; numbers, text, lists and mappings are")
+        raise TypeError(f"{value!r} is not a scenario value; expected a number, string, list or mapping")
     return written(given)
 
 

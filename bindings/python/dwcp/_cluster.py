@@ -43,16 +43,16 @@ def connect(
     address: str | None = None, *, socket: PathLike | None = None, certificate: PathLike | None = None,
     key: PathLike | None = None, authorities: PathLike | None = None,
 ) -> Cluster:
-    """Connects to a live cluster by one of its agents, which answers for all.
+    """Connects to a live cluster through any of its agents.
 
-    :param address: `HOST` or `HOST:PORT` of any agent (port 4700 when left out); without it, this machine's agent by its socket.
-    :param socket: the UNIX socket of an agent of this machine that is not the usual one.
-    :param certificate: a person's certificate, or the folder that `dwcp pki issue --role operator NAME` wrote, with its key and
-        `ca.pem`. When left out: the folder DWCP_PKI, `~/.config/dwcp/pki` or `/etc/dwcp/pki`.
-    :param key: the certificate's key; `node.key` beside it when left out.
-    :param authorities: whom agents' certificates must be of; `ca.pem` beside the certificate when left out.
+    :param address: `HOST` or `HOST:PORT` of any agent (port 4700 by default); without it, this machine's agent by its socket.
+    :param socket: the UNIX socket of a local agent, if not the default.
+    :param certificate: a user certificate, or the directory that `dwcp pki issue --role operator NAME` wrote, with its key and
+        `ca.pem`. Default: the directory DWCP_PKI, `~/.config/dwcp/pki` or `/etc/dwcp/pki`.
+    :param key: the certificate's key; `node.key` beside it by default.
+    :param authorities: the CA certificates used to verify agents; `ca.pem` beside the certificate by default.
 
-    Raises Unreachable when no agent answers there, Error where a file is not right.
+    Raises Unreachable when no agent answers there, Error if a file is invalid.
     """
     return run(_connect(BLOCKING, address, socket, certificate, key, authorities))
 
@@ -72,10 +72,10 @@ async def _connect(
 ) -> Cluster:
     if address is None:
         if certificate is not None or key is not None or authorities is not None:
-            raise ValueError("a UNIX socket wants no certificate; an address does, such as connect('host-a', certificate=...)")
+            raise ValueError("a UNIX socket takes no certificate; use an address, such as connect('host-a', certificate=...)")
         agents = Agents(Place(socket=os.fspath(SOCKET if socket is None else socket)), None)
     elif socket is not None:
-        raise ValueError(f"address={address!r} and socket={socket!r} exclude one another")
+        raise ValueError(f"address={address!r} and socket={socket!r} are mutually exclusive")
     else:
         agents = Agents(place_of(address), tls_context(find_certificate(certificate, key, authorities)))
     line = Line(agents, world)
@@ -92,15 +92,15 @@ async def _connect(
 
 
 class Cluster:
-    """A live cluster. Made by :func:`dwcp.connect`.
+    """A live cluster. Created by :func:`dwcp.connect`.
 
-    Frames are asked for anew each time, and need pandas; `snapshot()` has the same without. Methods that end in `_async` are for
-    asyncio. Whatever it begins goes on when this program ends.
+    Frames are fetched on each access and need pandas; `snapshot()` returns the same data without it. Methods that end in `_async`
+    are for asyncio. Migrations and plans continue after this program exits.
     """
 
     def __init__(self, agents: Agents, data: Mapping[str, Any], clock_ahead_s: float = 0.0) -> None:
         self.data: dict[str, Any] = dict(data)
-        """What the agent said when this connected: cluster, answered_by, version, you, ..."""
+        """The agent's response at connection time: cluster, answered_by, version, you, ..."""
         agents.cluster = self.name
         self._agents, self._ahead_s = agents, clock_ahead_s
         self._line = Line(agents, BLOCKING)
@@ -109,12 +109,12 @@ class Cluster:
 
     @property
     def name(self) -> str:
-        """Of the cluster."""
+        """The cluster's name."""
         return str(self.data["cluster"])
 
     @property
     def role(self) -> str:
-        """What one may do: "viewer", "operator" or "admin"; whoever may open an agent's socket is an "admin"."""
+        """Your role: "viewer", "operator" or "admin"; anyone with access to an agent's socket is an "admin"."""
         return str((self.data.get("you") or {"role": "admin"})["role"])
 
     @property
@@ -124,34 +124,34 @@ class Cluster:
 
     @property
     def hosts(self) -> pandas.DataFrame:
-        """One row a host: name, state, guests, processors, memory_free_bytes, takes_guests, ..."""
+        """One row per host: name, state, guests, processors, memory_free_bytes, takes_guests, ..."""
         return self._frame("hosts")
 
     @property
     def guests(self) -> pandas.DataFrame:
-        """One row a guest: name, host, state, memory_bytes, vcpus, migration, ..."""
+        """One row per guest: name, host, state, memory_bytes, vcpus, migration, ..."""
         return self._frame("guests")
 
     @property
     def paths(self) -> pandas.DataFrame:
-        """One row a path from a host to another: from, to, mode, rtt_s, rate_bps, loss, ..."""
+        """One row per path from a host to another: from, to, mode, rtt_s, rate_bps, loss, ..."""
         return self._frame("paths")
 
     @property
     def migrations(self) -> pandas.DataFrame:
-        """One row a migration, newest first: id, guest, from, to, state, outcome, total_time_s, downtime_s, ..., times of day."""
+        """One row per migration, newest first: id, guest, from, to, state, outcome, total_time_s, downtime_s, ..., times of day."""
         return self._frame("migrations")
 
     @property
     def plans(self) -> pandas.DataFrame:
-        """One row a plan: id, kind, host, state, ... `plan(id)` has its moves."""
+        """One row per plan: id, kind, host, state, ... `plan(id)` has its moves."""
         return self._frame("plans")
 
     def _frame(self, what: str) -> pandas.DataFrame:
         return frame(what, self._ask("GET", f"/v1/{what}")[what])
 
     def snapshot(self) -> dict[str, Any]:
-        """All that is, at one moment, as the API has it: cluster, and lists of hosts, guests, paths, migrations and plans."""
+        """The current state from the API: cluster, and lists of hosts, guests, paths, migrations and plans."""
         return run(self._snapshot(BLOCKING))
 
     async def snapshot_async(self) -> dict[str, Any]:
@@ -168,8 +168,8 @@ class Cluster:
             feed.close()
 
     def events(self) -> Events:
-        """What happens, for ever: `for event in cluster.events()`, or `async for`. The first is a snapshot; where the connection broke,
-        it goes on with what was missed, or with a new snapshot."""
+        """An endless event stream: `for event in cluster.events()`, or `async for`. The first event is a snapshot. After a
+        reconnect, the stream continues with the missed events or a new snapshot."""
         return Events(self._agents)
 
     def migrate(
@@ -181,31 +181,31 @@ class Cluster:
         within_s: float | None = None, priority: int | None = None, sync_writes: bool | None = None,
         rounds_max: int | None = None, not_converging: str | None = None, switchover_timeout_s: float | None = None,
     ) -> Migration:
-        """Begins to move a running guest, and returns at once: `cluster.migrate("web-1", to="host-b").wait()`.
+        """Starts a live migration and returns immediately: `cluster.migrate("web-1", to="host-b").wait()`.
 
         :param guest: its name, or its UUID where several hosts have one of that name.
-        :param to: a host; the cluster chooses one when left out.
-        :param post_copy: whether it may run there before all of its memory has arrived.
-        :param carry: whether the hypervisor's own stream is carried as it is.
-        :param encode: whether memory is encoded, whatever the path is like.
-        :param mode: what the path is taken for: "auto", "datacenter", "hybrid" or "internet".
+        :param to: a host; the cluster chooses one by default.
+        :param post_copy: whether the guest may resume on the destination before all of its memory has arrived.
+        :param carry: whether to pass the hypervisor's stream through without encoding.
+        :param encode: whether memory is encoded, regardless of the path.
+        :param mode: the path's class: "auto", "datacenter", "hybrid" or "internet".
         :param copy_storage: whether disks that the hosts do not share are copied.
-        :param copy_disks: which are copied, such as ["vda"].
-        :param keep_disks: which are there already.
-        :param overwrite: whether disks of those names there may be written over.
-        :param eject: whether removable media are taken out.
-        :param sync_writes: whether writes to disks that travel wait for the destination, so that their copy catches up.
-        :param downtime_max_s: how long the guest may stand still.
-        :param timeout_s: how long it may take until the guest stops.
-        :param on_timeout: what is done then: "cancel", "pause" or "post-copy".
-        :param throttle_max_percent: of its processor time that a guest may lose which writes faster than the path carries.
-        :param within_s: it is to be over so soon, and gets what it needs for that of lines that migrations share.
-        :param priority: of its share of such lines, from 0 to 9.
+        :param copy_disks: disks to copy, such as ["vda"].
+        :param keep_disks: disks that the destination already has.
+        :param overwrite: whether existing disks on the destination may be overwritten.
+        :param eject: whether removable media are ejected.
+        :param sync_writes: whether writes to copied disks wait for the destination, so that their copy catches up.
+        :param downtime_max_s: the downtime limit.
+        :param timeout_s: the time limit until the guest is paused.
+        :param on_timeout: the action on timeout: "cancel", "pause" or "post-copy".
+        :param throttle_max_percent: auto-converge limit: the CPU time that a guest may lose if it dirties memory too fast.
+        :param within_s: a deadline; the migration gets the bandwidth on shared links that it needs to meet it.
+        :param priority: its priority on shared links, from 0 to 9.
         :param rounds_max: the number of pre-copy rounds before `not_converging` applies.
         :param not_converging: "stop-guest", "cancel" or "go-on".
         :param switchover_timeout_s: a paused guest resumes at the source if the destination is not ready by then.
 
-        What is left out is as the source's agent is configured. Raises NotFound, Conflict where it moves already or its name is
+        Defaults come from the source agent's configuration. Raises NotFound, Conflict if the guest is already migrating or its name is
         ambiguous, NotAllowed for a viewer.
         """
         order = {key: value for key, value in locals().items() if key != "self" and value is not None}
@@ -227,21 +227,21 @@ class Cluster:
         plan = await self._ask_in(world, "POST", "/v1/plans", {"place": guest})
         if not plan["moves"]:
             reasons = "; ".join(str(one["reason"]) for one in plan["stay"])
-            raise Conflict(f"'{guest}' has no place to go" + (f": {reasons}" if reasons else ""))
+            raise Conflict(f"'{guest}' has no eligible destination" + (f": {reasons}" if reasons else ""))
         if len(plan["moves"]) > 1:
-            raise Conflict(f"'{guest}' can only go when others move, too: place('{guest}') moves all, to=... this one alone")
+            raise Conflict(f"'{guest}' fits only if other guests move: place('{guest}') moves all, to=... only this one")
         return str(plan["moves"][0]["to"])
 
     def forecast(self, guest: str, to: str | None = None, *, try_path: bool = False, **options: Any) -> Forecast:
-        """What `migrate` with the same options would take, and whether that fits; nothing moves.
+        """Forecasts `migrate` with the same options, and whether it meets its limits; nothing is migrated.
 
         :param guest: its name, or its UUID where several hosts have one of that name.
-        :param to: a host; the cluster chooses one when left out.
-        :param try_path: sends data there for some seconds before, to see what the path carries. For operators.
-        :param options: as `migrate` has them, such as `downtime_max_s=0.1, timeout_s=600`.
+        :param to: a host; the cluster chooses one by default.
+        :param try_path: first measure the path's throughput for a few seconds. Requires the operator role.
+        :param options: as for `migrate`, such as `downtime_max_s=0.1, timeout_s=600`.
 
-        Takes a second where it was not looked at of late how much the guest writes. What is not known is None, and `unknown` says
-        what would make it known. Raises as `migrate` does.
+        Takes a second if the dirty rate was not measured recently. Unknown values are None, and `unknown` says how to obtain
+        them. Raises as `migrate` does.
         """
         return run(self._forecast(BLOCKING, guest, to, try_path, options))
 
@@ -257,7 +257,7 @@ class Cluster:
         return Migration(self._agents, data, Heard(self._ahead_s), str(self.data["version"]))
 
     def migration(self, which: str) -> Migration:
-        """One that somebody began, by its id, or the newest of a guest: to follow it, call it off, or have its result."""
+        """Finds a migration by id, or a guest's latest migration, to follow it, cancel it or get its result."""
         try:
             return self._migration(self._ask("GET", _path("migrations", which)))
         except NotFound:
@@ -270,14 +270,14 @@ class Cluster:
         self, host: str | Iterable[str] | None = None, *, rack: str | None = None, site: str | None = None, dry_run: bool = False,
         within_s: float | None = None, **options: Any,
     ) -> Plan:
-        """Empties a host, or all of a rack or a site. They take no guests from then on, until `release`.
+        """Drains a host, rack or site. The hosts stay in maintenance mode until `release`.
 
         :param host: a name, or a list of names.
         :param rack: in place of a host: "RACK", or "SITE/RACK" where several sites have one of that name.
         :param site: likewise.
-        :param dry_run: only plans: look at `moves` and `stay`, then `run()`. Else it has begun when this returns.
-        :param within_s: all are to have arrived so soon, and get what they need for that of lines that migrations share; the plan's
-            `keeps` and `forecast` say whether they will.
+        :param dry_run: only plans: inspect `moves` and `stay`, then `run()`. Otherwise the plan is running when this returns.
+        :param within_s: a deadline for all migrations, which get the bandwidth on shared links that they need; the plan's
+            `keeps` and `forecast` say whether it will be met.
         :param options: `to` (allowed destinations), `first` (guests that move first), `at_once`, `at_once_per_host`, and the
             options of :meth:`migrate`, which apply to every migration.
         """
@@ -291,7 +291,7 @@ class Cluster:
         return await self._plan(LOOP, evacuation(host, rack, site) | plan_options(options), dry_run, within_s)
 
     def rebalance(self, *, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
-        """Keeps rules again that are broken, and has full hosts give guests to emptier ones. Options: as :meth:`evacuate`."""
+        """Fixes rule violations and moves guests from full hosts to emptier ones. Options: as :meth:`evacuate`."""
         return run(self._plan(BLOCKING, {"rebalance": True, **plan_options(options)}, dry_run, within_s))
 
     async def rebalance_async(self, *, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
@@ -300,19 +300,19 @@ class Cluster:
 
     @property
     def rules(self) -> pandas.DataFrame:
-        """One row a rule for guests: id, rule in words, and who breaks it now."""
+        """One row per placement rule: id, rule text, and current violations."""
         return self._frame("rules")
 
     def add_rule(self, rule: str) -> int:
-        """Makes a rule that plans keep from now on, such as "spread db-* over racks", and returns its number."""
+        """Adds a placement rule for future plans, such as "spread db-* over racks", and returns its number."""
         return int(run(self._ask_in(BLOCKING, "POST", "/v1/rules", {"rule": rule}))["id"])
 
     def remove_rule(self, number: int) -> None:
-        """Takes a rule back."""
+        """Removes a placement rule."""
         self._ask("DELETE", _path("rules", str(number)))
 
     def place(self, guest: str, *, dry_run: bool = False) -> Plan:
-        """Moves a guest to the best place, or with `dry_run` says which that is, and why."""
+        """Migrates a guest to the best host, or with `dry_run` reports that host and the reason."""
         return run(self._plan(BLOCKING, {"place": guest}, dry_run))
 
     async def _plan(self, world: World, wanted: Mapping[str, Any], dry_run: bool, within_s: float | None = None) -> Plan:
@@ -326,11 +326,11 @@ class Cluster:
         return Plan(self._agents, data, Heard(self._ahead_s), str(self.data["version"]))
 
     def plan(self, which: str) -> Plan:
-        """One that somebody made, by its id."""
+        """Finds a plan by id."""
         return self._plan_of(self._ask("GET", _path("plans", which)))
 
     def release(self, host: str) -> None:
-        """Has a host take guests again that was emptied."""
+        """Takes a drained host out of maintenance mode."""
         self._ask("POST", _path("hosts", host) + "/release")
 
     async def release_async(self, host: str) -> None:
@@ -349,7 +349,7 @@ class Cluster:
             line.close()
 
     def close(self) -> None:
-        """Hangs up; the next question connects again. What was begun goes on."""
+        """Closes the connection; the next request reconnects. Migrations and plans continue."""
         self._line.close()
 
     def __enter__(self) -> Cluster:

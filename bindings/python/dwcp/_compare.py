@@ -50,7 +50,7 @@ def _ask(command: _process.Command, known: Iterable[int]) -> dict[str, Any]:
 
 
 class Comparison:
-    """What differs between two sets of results, and whether that is chance: what `dwcp compare --json` says."""
+    """Differences between two sets of results and their significance, as from `dwcp compare --json`."""
 
     def __init__(self, data: Mapping[str, Any]) -> None:
         self.data = dict(data)
@@ -88,11 +88,11 @@ def compare(
     level: float | None = None,
     program: str | os.PathLike[str] | None = None,
 ) -> Comparison:
-    """Compares results with others, metric by metric; folders of them will do.
+    """Compares results with others, metric by metric; also accepts result directories.
 
     :param metrics: only these; `*` stands for any text.
-    :param relevant: a smaller change, as a share, is none (the program's own: 1 %).
-    :param level: the share of differences found that may be chance (the program's own: 5 %).
+    :param relevant: ignore relative changes below this (default: 1 %).
+    :param level: the false discovery rate (default: 5 %).
 
     Raises RunFailed where they have nothing in common.
     """
@@ -107,7 +107,7 @@ def compare(
 
 
 class Gate:
-    """Whether results are as good as a baseline: what `dwcp gate --json` says."""
+    """Results checked against a baseline, as from `dwcp gate --json`."""
 
     def __init__(self, data: Mapping[str, Any]) -> None:
         self.data = dict(data)
@@ -141,11 +141,11 @@ def gate(
     program: str | os.PathLike[str] | None = None,
     update: str | None = None,
 ) -> Gate:
-    """Holds results against a baseline: a file, or a folder of them.
+    """Checks results against a baseline: a file, or a directory of them.
 
-    :param partial: what the baseline has besides is no matter.
-    :param update: the reason why these figures are right from now on: they are recorded in the baseline first, which is
-        made where there is none, as `dwcp gate --update --why` does.
+    :param partial: ignore baseline entries that have no result.
+    :param update: the reason for accepting these figures: they are first recorded in the baseline, which is
+        created if missing, as `dwcp gate --update --why` does.
     """
     with _folder_of(results) as folder:
         if update is not None:

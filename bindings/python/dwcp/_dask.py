@@ -48,7 +48,7 @@ class DaskRunner:
     def __init__(self, client: Any, run_time_s: float | None = None) -> None:
         self._distributed = require("distributed", "a Dask cluster", "python3-distributed")
         if not isinstance(client, self._distributed.Client) or client.asynchronous:
-            raise TypeError(f"client={client!r}; a distributed.Client that is not asynchronous would be right")
+            raise TypeError(f"client={client!r}; expected a distributed.Client that is not asynchronous")
         self._client = client
         self._run_time_s = run_time_s
         self._jobs: dict[Any, Job] = {}
@@ -84,7 +84,7 @@ class DaskRunner:
                 return job, future.result()
             except self._distributed.scheduler.KilledWorker as error:
                 if self._attempts[job.key] >= ATTEMPTS_MAX:
-                    raise Error(f"{job.scenario}, seed {job.seed}: workers died over it again and again: {error}") from None
+                    raise Error(f"{job.scenario}, seed {job.seed}: workers died repeatedly running it: {error}") from None
                 self.give(job)
             finally:
                 future.release()

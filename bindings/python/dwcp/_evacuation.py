@@ -35,20 +35,20 @@ MOVE_COLUMNS = [
 
 @dataclass(frozen=True)
 class Move:
-    """One guest of a plan, when its state changed."""
+    """A state change of one guest in a plan."""
 
     guest: str
     source: str
-    """The host that it leaves."""
+    """The source host."""
     to: str
     state: str
     """"planned", "running", "completed", "failed" or "cancelled"."""
     reason: str
     """Why it failed."""
     number: int
-    """How many of the plan's guests were done with then."""
+    """Number of the plan's guests that had finished at that time."""
     of: int
-    """How many it moves."""
+    """Number of guests in the plan."""
 
     def __str__(self) -> str:
         why = f": {self.reason}" if self.reason else ""
@@ -56,48 +56,48 @@ class Move:
 
 
 class Plan(UnderWay[Move]):
-    """Which guests go where, and why. Nothing moves before `run()`; its steps are :class:`Move`, one when a guest begins to move and
-    one when it has."""
+    """Which guests go where, and why. Nothing moves before `run()`; its steps are :class:`Move`, one at the start and one at the
+    end of each migration."""
 
     @property
     def ended(self) -> bool:
-        """Whether it was over when it was asked last. One that was called off is, when no guest is on its way any more."""
+        """Whether it had ended at the last update. A cancelled plan ends when no migration is in progress."""
         return self.state in ("ended", "cancelled") and not any(move["state"] == "running" for move in self.data["moves"])
 
     @property
     def moves(self) -> pandas.DataFrame:
-        """One row a guest that moves: guest, from, to, memory_bytes, why, state, ..., and when it is over, in seconds since the plan's
-        beginning, as forecast: over_s.least, over_s.likely, over_s.most; arrives, doubt; and when it was: took_s."""
+        """One row per guest that moves: guest, from, to, memory_bytes, why, state, ..., and the forecast end in seconds since the
+        plan started: over_s.least, over_s.likely, over_s.most; arrives, doubt; and the actual end: took_s."""
         rows = (_frames.flat({key: value for key, value in move.items() if value is not None or key != "over_s"})
                 for move in self.data["moves"])  # fmt: skip
         return _frames.frame_of(rows, MOVE_COLUMNS)
 
     @property
     def over_s(self) -> Range | None:
-        """When all of it will be over, in seconds since its beginning; None: not known."""
+        """Forecast end of the plan, in seconds since its start; None if unknown."""
         over = self.data.get("over_s")
         return None if over is None else Range(over["least"], over["likely"], over["most"])
 
     @property
     def keeps(self) -> str | None:
-        """Whether it keeps to its deadline: "yes", "no" or "perhaps"; None: not known, or it has none."""
+        """Whether the plan meets its deadline: "yes", "no" or "perhaps"; None if unknown or without a deadline."""
         keeps: str | None = self.data.get("keeps")
         return keeps
 
     @property
     def forecast(self) -> str:
-        """The same in a sentence, with who does not make it and what would help."""
+        """The forecast as a sentence, with the guests that will be late and possible remedies."""
         return str(self.data.get("forecast") or "")
 
     @property
     def took_s(self) -> float | None:
-        """From its beginning until it was over; None: it is not."""
+        """The plan's duration; None until it has ended."""
         took: float | None = self.data.get("took_s")
         return took
 
     @property
     def earlier(self) -> pandas.DataFrame:
-        """One row each time that it took longer than forecast, and was planned again: until_s, reason, and what was forecast until then:
+        """One row per replanning after the forecast was exceeded: until_s, reason, and the previous forecast:
         forecast, over_s.least, over_s.likely, over_s.most."""
         rows = (_frames.flat({key: value for key, value in one.items() if value is not None and key != "moves"})
                 for one in self.data.get("earlier") or [])  # fmt: skip
@@ -105,16 +105,16 @@ class Plan(UnderWay[Move]):
 
     @property
     def stay(self) -> pandas.DataFrame:
-        """One row a guest that cannot go: guest, reason, uuid."""
+        """One row per guest that cannot be migrated: guest, reason, uuid."""
         return _frames.frame_of(self.data.get("stay") or [], ["guest", "reason", "uuid"])
 
     def run(self) -> Plan:
-        """Begins it, where it has not begun, and returns itself: `for step in plan.run()`, `plan.run().wait()`."""
+        """Starts the plan if necessary and returns it: `for step in plan.run()`, `plan.run().wait()`."""
         run(self._run(BLOCKING))
         return self
 
     async def run_async(self) -> Result:
-        """Begins it, where it has not begun, and waits for its end. A task that is cancelled leaves the moves alone."""
+        """Starts the plan if necessary and waits for it to end. Cancelling the task does not cancel the migrations."""
         await self._run(LOOP)
         return await self.wait_async()
 
@@ -172,7 +172,7 @@ class Plan(UnderWay[Move]):
         elif kind == "evacuate":
             whole = subject.split(" ", 1)
             command = ["dwcp", "evacuate", *(["--" + whole[0], whole[1]] if len(whole) == 2 else [subject])]
-        about = f"{kind} {what}" + (f", asked for by {self.data['asked_by']}" if self.data.get("asked_by") else "")
+        about = f"{kind} {what}" + (f", requested by {self.data['asked_by']}" if self.data.get("asked_by") else "")
         return Asked(f"{kind}-{what}", about, command)
 
     def _done(self) -> int:
@@ -189,7 +189,7 @@ class Plan(UnderWay[Move]):
 
     def _news(self, told: dict[str, Any]) -> list[Move]:
         if self.state == "planned":
-            raise Error(f"{printable(self._asked().name)} has not begun; run() begins it")
+            raise Error(f"{printable(self._asked().name)} has not started; run() starts it")
         steps, of = [], len(self.data["moves"])
         hops: Counter[str] = Counter()  # a move's place in the list changes when the plan is made again
         for move in self.data["moves"]:

@@ -21,12 +21,12 @@ PAUSE_LEAST_S, PAUSE_MOST_S = 0.25, 10.0
 
 
 class Event(NamedTuple):
-    """Something of a cluster that changed."""
+    """A change in a cluster."""
 
     kind: str
-    """"host", "guest", "path", "migration" or "plan"; "gone"; "snapshot" with everything, first, and where too much was missed."""
+    """"host", "guest", "path", "migration" or "plan"; "gone"; "snapshot" (full state) first and after too many missed events."""
     data: dict[str, Any]
-    """The whole new object as the API has it; of what is gone its `kind` and `key`."""
+    """The complete new API object; for a removed object, its `kind` and `key`."""
 
     def __str__(self) -> str:
         return printable(self._words())
@@ -88,7 +88,7 @@ class Parser:
         try:
             content = json.loads(data)
         except ValueError:
-            raise ClusterError(f"the agent sent an event '{kind}' that is no JSON") from None
+            raise ClusterError(f"the agent sent an event '{kind}' that is not JSON") from None
         return Event(kind, content) if isinstance(content, dict) else None
 
 
@@ -155,7 +155,7 @@ def _json_or_none(content: bytes) -> Any:
 
 
 class Events:
-    """What happens in a cluster, for ever: `for event in cluster.events()`, or `async for`. First comes everything that is."""
+    """A cluster's endless event stream: `for event in cluster.events()`, or `async for`. Starts with a snapshot."""
 
     def __init__(self, agents: Agents) -> None:
         self._agents = agents

@@ -42,24 +42,24 @@ def explore(
     progress: bool | None = None,
     program: str | os.PathLike[str] | None = None,
 ) -> Findings:
-    """Tries seeds of a scenario until time is up, and makes what fails as small as it can be (docs/explore.md).
+    """Tries seeds of a scenario until time is up, and minimises each failure (docs/explore.md).
 
-    :param seeds: only these, one after the other: ``range(1, 101)``; from 1 without end when left out.
+    :param seeds: only these, one after the other: ``range(1, 101)``; from 1 without end by default.
     :param time: how long seeds are tried, such as "10min".
-    :param run_time: a run that takes longer is a failure: it hangs.
+    :param run_time: a run that takes longer fails as hung.
     :param set: values that override the scenario's, by key.
-    :param jobs: runs at once on this machine; all processors when left out. Not with `client`.
-    :param out: the folder for what is found; a temporary one, which lives as long as the findings, when left out.
-    :param client: a `distributed.Client`: its workers try the seeds, as in :func:`dwcp.sweep`; what was found is made
-        smaller here, by the program.
+    :param jobs: parallel runs on this machine; all CPUs by default. Not with `client`.
+    :param out: the directory for findings; a temporary one, which lives as long as the findings, by default.
+    :param client: a `distributed.Client`: its workers try the seeds, as in :func:`dwcp.sweep`; failures are minimised
+        locally.
 
-    A failure is no exception: see :attr:`dwcp.Findings.passed`. Raises ScenarioError for a scenario that is not valid,
-    Aborted when somebody else interrupted the program; KeyboardInterrupt ends its processes in order.
+    A failure raises no exception: see :attr:`dwcp.Findings.passed`. Raises ScenarioError for a scenario that is not
+    valid, Aborted when the program was interrupted externally; KeyboardInterrupt ends its processes cleanly.
     """
     if seeds is not None and (len(seeds) == 0 or seeds.step != 1 or seeds.start < 0):
-        raise ValueError(f"seeds={seeds!r}; a range such as range(1, 101) would be right")
+        raise ValueError(f"seeds={seeds!r}; expected a range such as range(1, 101)")
     if jobs is not None and client is not None:
-        raise ValueError("jobs and client exclude one another: a cluster's workers say how much they run at once")
+        raise ValueError("jobs and client are mutually exclusive: Dask workers set their own concurrency")
     found = find_program(program)
     stage = Stage(None) if out is None else None
     folder = (stage.folder if stage is not None else Path(os.fspath(out or "."))).absolute()
@@ -104,7 +104,7 @@ def _by_program(
 def _seconds(name: str, written: str) -> float:
     axis = _quantity.axis_of([written])
     if axis.numbers is None or axis.unit != "s" or axis.numbers[0] <= 0:
-        raise ValueError(f"{name}={written!r}; a duration such as '10min' would be right")
+        raise ValueError(f"{name}={written!r}; expected a duration such as '10min'")
     return axis.numbers[0]
 
 
@@ -125,7 +125,7 @@ def _by_cluster(
     wall = _process.monotonic() - began
     failures = []
     for number, (kind, failed, detail) in enumerate(tally.failures()):
-        shown.show(f"{first[0].scenario}  makes {kind} smaller")
+        shown.show(f"{first[0].scenario}  minimising {kind}")
         small = None
         if number < MINIMISED_MAX:
             seed = failed[0]

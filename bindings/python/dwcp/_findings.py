@@ -18,7 +18,7 @@ SEEDS_SHOWN = 10
 
 
 class Findings:
-    """What `dwcp explore` found: kinds of failures, with the seeds that show them and the least scenarios that do."""
+    """What `dwcp explore` found: kinds of failures, with the seeds that show them and the minimal scenarios."""
 
     def __init__(self, data: Mapping[str, Any], scratch: Scratch | None = None) -> None:
         self.data: dict[str, Any] = dict(data)
@@ -43,7 +43,7 @@ class Findings:
 
     @functools.cached_property
     def frame(self) -> pandas.DataFrame:
-        """One row a kind of failure. Needs pandas."""
+        """One row per kind of failure. Needs pandas."""
         pandas: Any = require("pandas", "a data frame", "python3-pandas")
         columns = ["kind", "count", "seeds", "detail", "reproduce", "folder", "minimised"]
         rows = [{**failure, "minimised": (failure["minimised"] or {}).get("file")} for failure in self.failures]
@@ -64,7 +64,7 @@ class Findings:
             rows.append((escape(failure["kind"]), str(failure["count"]), escape(", ".join(map(str, failure["seeds"]))),
                          escape(failure["detail"]), f"<code>{escape(replay)}</code>"))
         if rows:
-            parts.append(_html.table(("kind", "failed", "first seeds", "detail", "least that fails so"), rows))
+            parts.append(_html.table(("kind", "failed", "first seeds", "detail", "minimal scenario"), rows))
         return "".join(parts)
 
 
@@ -78,7 +78,7 @@ def failure_of(data: Mapping[str, Any]) -> tuple[str, str] | None:
         return "aborted", data.get("reason", "")
     wrong = next(threshold for threshold in data["thresholds"] if not threshold["ok"])
     value = wrong["value"]
-    return wrong["expr"], "the run yielded no such figure" if value is None else f"got {value:.6g}"
+    return wrong["expr"], "the run has no such metric" if value is None else f"got {value:.6g}"
 
 
 class Tally:

@@ -13,7 +13,7 @@ _SIGNS = {"yes": ("✓", "works", "#007a5a"), "perhaps": ("?", "perhaps", "#6b4f
 
 
 class Range(NamedTuple):
-    """Nine of ten truths lie between `least` and `most`; `likely` is the forecast itself."""
+    """A 90 % prediction interval from `least` to `most`; `likely` is the point forecast."""
 
     least: float
     likely: float
@@ -21,21 +21,21 @@ class Range(NamedTuple):
 
 
 class Forecast:
-    """What a migration would take. Made by :meth:`Cluster.forecast`; a notebook shows it as a table."""
+    """The forecast of a migration. Created by :meth:`Cluster.forecast`; a notebook shows it as a table."""
 
     def __init__(self, data: Mapping[str, Any]) -> None:
         self.data: dict[str, Any] = dict(data)
-        """As the API has it: guest, from, to, movement, remedies, made_of, ..."""
+        """The API object: guest, from, to, movement, remedies, made_of, ..."""
 
     @property
     def ends(self) -> str | None:
-        """Whether it comes to an end: "yes", "no" or "perhaps"; None: not known."""
+        """Whether the migration converges: "yes", "no" or "perhaps"; None if unknown."""
         ends: str | None = self.data["ends"]
         return ends
 
     @property
     def fits(self) -> str | None:
-        """Whether it comes to an end within the time and the downtime that are allowed, likewise."""
+        """Whether the migration meets its time and downtime limits; values as for `ends`."""
         fits: str | None = self.data["fits"]
         return fits
 
@@ -45,27 +45,27 @@ class Forecast:
 
     @property
     def total_time_s(self) -> Range | None:
-        """Until it runs there."""
+        """Time until the guest runs on the destination."""
         return self._range("total_time_s")
 
     @property
     def downtime_s(self) -> Range | None:
-        """How long it stands still."""
+        """How long the guest is paused."""
         return self._range("downtime_s")
 
     @property
     def bytes_wire(self) -> Range | None:
-        """What travels."""
+        """Bytes sent over the network."""
         return self._range("bytes_wire")
 
     @property
     def remedies(self) -> list[str]:
-        """Options of `dwcp migrate` with which it would fit, or more surely; the best first."""
+        """Options of `dwcp migrate` that help it meet its limits, best first."""
         return [str(one["option"]) for one in self.data["remedies"]]
 
     @property
     def unknown(self) -> list[str]:
-        """What is not known, and what would make it known."""
+        """Missing inputs, and how to obtain them."""
         return [str(one) for one in self.data["unknown"]]
 
     def __str__(self) -> str:
@@ -91,7 +91,7 @@ class Forecast:
             if said is not None
         ]
         made_of = "; ".join(f"{one['what']}: {one['says']}" for one in self.data["made_of"])
-        table = _html.table(("", "likely", "nine of ten within"), rows) if rows else ""
+        table = _html.table(("", "likely", "90 % interval"), rows) if rows else ""
         return f"{head}{table}<p><small>{escape(made_of)}</small></p>"
 
 

@@ -17,18 +17,18 @@ from ._forecast import Range
 
 
 class PathSample(NamedTuple):
-    """What a host knew of a path at a moment of virtual time."""
+    """A host's measurement of a path at a point in virtual time."""
 
     time_s: float
     rate_bps: float
     rate_is_least: bool
-    """Nobody had filled the path: it may carry more."""
+    """The path was not saturated, so the rate is a lower bound."""
     rtt_s: float
     loss: float
 
 
 class PathSeen(NamedTuple):
-    """What a forecaster is asked about: the path of a migration that begins."""
+    """A forecaster's input: the path of a migration that is starting."""
 
     source: str
     destination: str
@@ -36,7 +36,7 @@ class PathSeen(NamedTuple):
     seen: list[PathSample]
     """The oldest first."""
     rate_bps: Range
-    """What dwcp itself expects the migration to get."""
+    """dwcp's own throughput forecast."""
 
 
 Forecaster = Callable[[PathSeen], float | tuple[float, float, float] | None]
@@ -55,7 +55,7 @@ def _answer(forecaster: Forecaster, question: dict[str, Any]) -> dict[str, float
         least, likely, most = map(float, rates)
         if 1 <= least <= likely <= most < math.inf:
             return {"least": least, "likely": likely, "most": most}
-    raise ValueError(f"the forecaster returned {said!r}; bit/s above 0, (least, likely, most) of them, or None would be right")
+    raise ValueError(f"the forecaster returned {said!r}; expected bit/s above 0, (least, likely, most) of them, or None")
 
 
 @contextlib.contextmanager
@@ -65,7 +65,7 @@ def serving(forecaster: Forecaster | None) -> Iterator[Path | None]:
         yield None
         return
     if not callable(forecaster):
-        raise TypeError(f"forecaster={forecaster!r}; a function of a dwcp.PathSeen would be right")
+        raise TypeError(f"forecaster={forecaster!r}; expected a function of a dwcp.PathSeen")
     model, alone = forecaster, threading.Lock()
     raised: list[Exception] = []
 

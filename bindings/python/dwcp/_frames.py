@@ -47,7 +47,7 @@ def migration_rows(data: Mapping[str, Any]) -> Iterable[dict[str, Any]]:
 
 
 def migrations(data: Mapping[str, Any]) -> pandas.DataFrame:
-    """One row a migration."""
+    """One row per migration."""
     return frame_of(migration_rows(data), MIGRATION_COLUMNS)
 
 
@@ -78,7 +78,7 @@ def event_list(folder: Path) -> list[dict[str, Any]]:
     """The lines of events.jsonl, each with `time_s` in seconds of virtual time."""
     file = folder / "events.jsonl"
     if not file.is_file():
-        raise Error(f"{file} is not there: this result was kept without its events")
+        raise Error(f"{file} does not exist: this result was kept without its events")
     found = []
     with file.open(encoding="utf-8") as lines:
         for number, line in enumerate(lines, 1):
@@ -101,7 +101,7 @@ def timeline_series(folder: Path, data: Mapping[str, Any]) -> list[dict[str, Any
     if not file.is_file():
         version, commit = data.get("versions", {}).get("dwcp", "unknown"), data.get("commit", "unknown")
         raise Error(
-            f"{file} is not there: the dwcp that ran this (version {version}, commit {commit}) wrote no timelines. "
+            f"{file} does not exist: the dwcp that ran this (version {version}, commit {commit}) wrote no timelines. "
             f"Versions that have `dwcp report` write one with every run; run it again with one of these: "
             f"{data.get('reproduce', 'dwcp run')}"
         )

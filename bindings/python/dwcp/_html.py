@@ -82,7 +82,7 @@ def result(one: Result) -> str:
         parts.append(_left_out(len(data["migrations"])))
     judged = [
         (verdict("passed" if t["ok"] else "failed"), escape(t["expr"]),
-         "no such figure" if t["value"] is None else f"{t['value']:.6g}")
+         "no such metric" if t["value"] is None else f"{t['value']:.6g}")
         for t in data["thresholds"]
     ]
     if judged:

@@ -63,7 +63,7 @@ class Connection:
     async def _more(self, wait_s: float) -> None:
         got = await self.stream.read(wait_s)
         if not got:
-            raise NoHttp("the connection ended within an answer", bytes(self._got[:64]))
+            raise NoHttp("the connection closed during a response", bytes(self._got[:64]))
         self._got += got
 
     async def _until(self, end: bytes, size_max: int, wait_s: float) -> bytes:
@@ -71,7 +71,7 @@ class Connection:
         while (at := self._got.find(end, looked)) < 0:
             looked = max(0, len(self._got) - len(end) + 1)
             if len(self._got) > size_max:
-                raise NoHttp(f"an answer's head, or a line of it, is longer than {size_max} bytes", bytes(self._got[:64]))
+                raise NoHttp(f"a response header or line is longer than {size_max} bytes", bytes(self._got[:64]))
             await self._more(wait_s)
         taken = bytes(self._got[:at])
         del self._got[: at + len(end)]
@@ -82,12 +82,12 @@ class Connection:
             while len(self._got) < len(_BEGINNING):
                 await self._more(wait_s)
             if not self._got.startswith(_BEGINNING):
-                raise NoHttp("the answer is not HTTP", bytes(self._got[:64]))
+                raise NoHttp("the response is not HTTP", bytes(self._got[:64]))
             first, *lines = (await self._until(b"\r\n\r\n", HEAD_MAX, wait_s)).decode("latin-1").split("\r\n")
             version, _, rest = first.partition(" ")
             status = rest[:3]
             if not (status.isascii() and status.isdigit()):
-                raise NoHttp("the answer has no status", first[:64].encode())
+                raise NoHttp("the response has no status", first[:64].encode())
             if not status.startswith("1"):  # 100 and its like come before the answer
                 break
         headers = {name.strip().lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
@@ -100,7 +100,7 @@ class Connection:
         elif length.isascii() and length.isdigit():
             self._left = int(length)
         else:
-            raise NoHttp(f"an answer's length is {length!r}")
+            raise NoHttp(f"invalid response length {length!r}")
         self._last = version != "HTTP/1.1" or headers.get("connection", "").lower() == "close" or self._left is None
         if not self._chunked and self._left == 0:
             self.kept = not self._last
@@ -113,7 +113,7 @@ class Connection:
             try:
                 self._left = int(size, 16)
             except ValueError:
-                raise NoHttp(f"a part's length is {size[:20]!r}") from None
+                raise NoHttp(f"invalid chunk length {size[:20]!r}") from None
             if self._left == 0:
                 while await self._until(b"\r\n", _LINE_MAX, wait_s):
                     pass  # what may follow the last part is of no interest
@@ -127,7 +127,7 @@ class Connection:
                 self._left = 0
                 return b""
             if not got:
-                raise NoHttp("the connection ended within an answer")
+                raise NoHttp("the connection closed during a response")
             self._got += got
         return await self._take(wait_s)
 
@@ -148,7 +148,7 @@ class Connection:
         while part := await self.part(wait_s):
             body += part
             if len(body) > BODY_MAX:
-                raise NoHttp(f"an answer is longer than {BODY_MAX} bytes")
+                raise NoHttp(f"a response is longer than {BODY_MAX} bytes")
         return bytes(body)
 
     def close(self) -> None:

@@ -47,7 +47,7 @@ class Line:
             answer = json.loads(content) if content else None
         except ValueError:
             if head.status < 400:
-                raise ClusterError(f"{self.place}: {method} {target} was answered by what is no JSON", head.status) from None
+                raise ClusterError(f"{self.place}: the response to {method} {target} is not JSON", head.status) from None
             answer = None
         if head.status >= 400:
             raise refusal(head.status, answer)
@@ -93,7 +93,7 @@ class Line:
     def _broken(self, error: OSError | NoHttp) -> str:
         if isinstance(error, NoHttp):
             if error.begun.startswith(b'{"dwcp"'):
-                return f"{self.place}: the agent there speaks the control protocol alone; a newer dwcp has the API"
+                return f"{self.place}: the agent supports only the control protocol; upgrade it to use the API"
             return f"{self.place}: {error}" + (f": {printable(error.begun.decode('latin-1'))}" if error.begun else "")
         if isinstance(error, ssl.SSLError) and "ALERT" in (error.reason or ""):
             return f"{self.place}: the agent refuses our certificate: {said_by(error)}"
@@ -144,14 +144,14 @@ def _not_connected(place: Place, error: OSError) -> str:
     if isinstance(error, TimeoutError):
         return f"{place}: no agent answers"
     if isinstance(error, ssl.SSLCertVerificationError):
-        return f"{place}: the agent's certificate is of no authority that ours knows: {error.verify_message}"
+        return f"{place}: the agent's certificate is not signed by a trusted CA: {error.verify_message}"
     if isinstance(error, ssl.SSLError) and "NO_APPLICATION_PROTOCOL" in (error.reason or ""):
-        return f"{place}: the agent there has no API; a newer dwcp has one"
+        return f"{place}: the agent has no API; upgrade it"
     if isinstance(error, ssl.SSLError):
-        return f"{place}: no TLS with what answers there: {said_by(error)}"
+        return f"{place}: TLS handshake failed: {said_by(error)}"
     text = f"no agent answers at {place}: {said_by(error)}"
     if isinstance(error, PermissionError):
         return text + "; members of the socket's group may use it (control.group of the agent's configuration)"
     if place.socket:
-        return text + "; 'dwcp agent --config FILE' starts one, socket= names another's, and a host's name one elsewhere"
+        return text + "; start one with 'dwcp agent --config FILE', or pass socket= or a remote host's name"
     return text

@@ -12,11 +12,11 @@ from .errors import Error
 
 
 def load(path: str | os.PathLike[str]) -> Result | Results:
-    """One run's folder, or its result.json, as a Result; a folder above such folders as Results, by their paths.
+    """One run's directory, or its result.json, as a Result; a directory above such directories as Results, by their paths.
 
     Where several builds of the program made them, `build` is one of their parameters: a column of the frame, and a line of its own
-    in a plot. Symbolic links below the folder (`latest`) are not followed, and hidden folders are passed over. Needs neither the
-    program nor other packages. Raises Error when there is no result.
+    in a plot. Symbolic links below the directory (`latest`) are not followed, and hidden directories are skipped. Needs neither
+    the program nor other packages. Raises Error when there is no result.
     """
     top = Path(path)
     if top.is_file():
@@ -24,14 +24,14 @@ def load(path: str | os.PathLike[str]) -> Result | Results:
     if (top / "result.json").is_file():
         return Result(top)
     if not top.is_dir():
-        raise Error(f"{top} is not there; dwcp.load wants a folder that dwcp run wrote, or one above it")
+        raise Error(f"{top} does not exist; dwcp.load expects a directory that dwcp run wrote, or one above it")
     folders = []
     for folder, below, files in os.walk(top):
         below[:] = sorted(name for name in below if not name.startswith("."))
         if "result.json" in files:
             folders.append(folder)
     if not folders:
-        raise Error(f"{top} holds no result.json, nor does any folder below it")
+        raise Error(f"{top} holds no result.json, nor does any directory below it")
     return Results(_told_apart([Result(folder) for folder in sorted(folders, key=_natural)]))
 
 

@@ -16,39 +16,39 @@ from ._progress import bar
 from ._result import Result
 from ._under_way import UnderWay
 
-_PHASES = {"starting": "starting", "switching_over": "switching over", "fetching": "runs there, fetches its pages"}
+_PHASES = {"starting": "starting", "switching_over": "switching over", "fetching": "post-copy: fetching pages"}
 
 
 @dataclass(frozen=True)
 class Progress:
-    """Where a migration is. Figures are of its memory and disks; 0 what is not known yet."""
+    """A migration's progress. Figures cover memory and disks, and are 0 while unknown."""
 
     guest: str
     source: str
-    """The host that it leaves."""
+    """The source host."""
     to: str
     state: str
     """"waiting" for its turn, "running" or "ended"."""
     phase: str
-    """Of a running one: "starting", "copying", "switching_over", or "fetching" with post-copy."""
+    """While running: "starting", "copying", "switching_over", or "fetching" with post-copy."""
     outcome: str
-    """Of an ended one: "completed", "rolled_back", "cancelled", "undecided", "guest_ended" or "failed"."""
+    """Once ended: "completed", "rolled_back", "cancelled", "undecided", "guest_ended" or "failed"."""
     share: float
-    """Of the way, from 0 to 1. It may shrink: the guest goes on writing."""
+    """Fraction completed, from 0 to 1. May decrease as the guest dirties memory."""
     round: int
     bytes_sent: int
     bytes_remaining: int
     goodput_bps: float
     dirty_rate_bps: float
-    """What the guest writes."""
+    """The guest's dirty rate."""
     downtime_predicted_s: float
     eta_s: float | None
-    """None: not known."""
+    """None if unknown."""
     throttle_percent: float
     silent_for_s: float
     """How long the destination has not answered."""
     note: str
-    """What was decided for the guest's sake, and why."""
+    """Policy decisions made for the guest, with their reasons."""
 
     def __str__(self) -> str:
         return printable(f"{self.guest} → {self.to}: " + ", ".join(self.words()))
@@ -56,7 +56,7 @@ class Progress:
     def words(self) -> list[str]:
         """The most important first."""
         if self.state != "running":
-            return [self.outcome.replace("_", " ") if self.state == "ended" else "waits its turn"]
+            return [self.outcome.replace("_", " ") if self.state == "ended" else "queued"]
         words = [f"{100 * self.share:.0f} %"]
         words.append(f"round {self.round}" if self.phase == "copying" else _PHASES.get(self.phase, self.phase))
         if self.silent_for_s > 0:
@@ -89,8 +89,7 @@ def progress_of(migration: Mapping[str, Any]) -> Progress:
 
 
 class Migration(UnderWay[Progress]):
-    """A guest on its way from one host to another. Its steps are :class:`Progress`, at most two a second; the last one says how it
-    ended."""
+    """A live migration. Its steps are :class:`Progress`, at most two per second; the last one has the outcome."""
 
     def __init__(self, agents: Agents, data: Mapping[str, Any], heard: Heard, version: str) -> None:
         super().__init__(agents, data, heard, version)
@@ -98,23 +97,23 @@ class Migration(UnderWay[Progress]):
 
     @property
     def guest(self) -> str:
-        """Its name."""
+        """The guest's name."""
         return str(self.data["guest"])
 
     @property
     def progress(self) -> Progress:
-        """Where it was when it was asked last."""
+        """Progress at the last update."""
         return progress_of(self.data)
 
     @property
     def outcome(self) -> str | None:
-        """None while it is under way; "completed" when it runs there."""
+        """None while in progress; "completed" once the guest runs on the destination."""
         outcome: str | None = self.data.get("outcome")
         return outcome
 
     @property
     def ended(self) -> bool:
-        """Whether it was over when it was asked last."""
+        """Whether it had ended at the last update."""
         return self.state == "ended"
 
     def _target(self) -> str:
@@ -124,7 +123,7 @@ class Migration(UnderWay[Progress]):
         source, to = self.data.get("from") or "", self.data.get("to") or ""
         about = f"{self.guest} from {source} to {to}"
         if self.data.get("asked_by"):
-            about += f", asked for by {self.data['asked_by']}"
+            about += f", requested by {self.data['asked_by']}"
         return Asked(self.guest, about, ["dwcp", "migrate", self.guest, "--to", to])
 
     def _take(self, data: Mapping[str, Any]) -> None:

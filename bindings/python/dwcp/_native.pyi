@@ -28,47 +28,47 @@ class ClassTotals:
         """Pages of the class."""
     @property
     def bytes_in(self) -> int:
-        """4096 a page."""
+        """Input bytes: 4096 per page."""
     @property
     def bytes_out(self) -> int:
-        """Their share of the batch, without the directory."""
+        """Encoded bytes, excluding the batch directory."""
 
 class Batch:
-    """An encoded batch of pages. Its buffer is what travels; bytes(batch) copies it."""
+    """An encoded batch of pages. Its buffer is the wire payload; bytes(batch) copies it."""
 
     def __buffer__(self, flags: int, /) -> memoryview: ...
     def __bytes__(self) -> bytes: ...
     def __len__(self) -> int: ...
     @property
     def payload(self) -> memoryview:
-        """What travels, read-only and not copied."""
+        """The wire payload, as a read-only view."""
     @property
     def id(self) -> int:
-        """Its number among the encoder's batches, from 1."""
+        """Sequence number within the encoder, starting at 1."""
     @property
     def codec(self) -> str:
-        """What it was encoded with."""
+        """The codec used."""
     @property
     def pages(self) -> int:
-        """How many pages it carries."""
+        """Number of pages."""
     @property
     def size(self) -> int:
-        """Bytes that travel."""
+        """Payload size in bytes."""
     @property
     def classes(self) -> dict[str, ClassTotals]:
-        """How the pages travel, by class, in the order of PAGE_CLASSES."""
+        """How the pages were encoded, by class, in the order of PAGE_CLASSES."""
     @property
     def overhead(self) -> int:
         """Bytes of the header, the directory and the checksums."""
     @property
     def matched(self) -> int:
-        """Bytes of content that were copied from what earlier batches carried."""
+        """Bytes of content matched in earlier batches."""
 
 class Encoder:
     """The sending side: classifies pages against what the receiver acknowledged, and packs them."""
 
     def __init__(self, *, deltas: int = ..., retention: int = ..., window: int = ...) -> None:
-        """Budgets in bytes: contents that deltas refer to, batches under way, contents that later batches copy from."""
+        """Budgets in bytes: delta bases, batches in flight, and the match window."""
     def encode(
         self,
         content: BufferLike,
@@ -79,38 +79,38 @@ class Encoder:
         codec: str = ...,
         windowed: bool = ...,
     ) -> Batch:
-        """Encodes 1 to 1000 pages, which lie one after the other in `content`, as pages first, first + 1... of `block`."""
+        """Encodes 1 to 1000 consecutive pages from `content`, as pages first, first + 1... of `block`."""
     def acknowledge(self, batch: int) -> None:
         """The receiver has applied the batch of this id."""
     @property
     def digest(self) -> str:
-        """Of the newest contents of all pages: 32 hexadecimal digits."""
+        """Digest of the latest content of all pages: 32 hexadecimal digits."""
     @property
     def cached(self) -> int:
-        """Bytes of contents that are held for deltas."""
+        """Bytes held as delta bases."""
     @property
     def under_way(self) -> int:
-        """Batches that were not acknowledged."""
+        """Number of unacknowledged batches."""
 
 class Rejected:
     """A page that was not applied; the sender must be asked for it."""
 
     @property
     def index(self) -> int:
-        """Of the page in its block."""
+        """Index of the page in its block."""
     @property
     def version(self) -> int:
-        """Of the page."""
+        """Version of the page."""
     @property
     def reason(self) -> str:
         """ "missing_base" or "checksum"."""
 
 class Report:
-    """What became of a batch."""
+    """The result of applying a batch."""
 
     @property
     def batch(self) -> int:
-        """Its id, for Encoder.acknowledge()."""
+        """The batch id, for Encoder.acknowledge()."""
     @property
     def applied(self) -> int:
         """Pages that were written, or were unchanged."""
@@ -151,7 +151,7 @@ class RamBlock:
         """Pages of 4096 bytes."""
 
 class Page:
-    """A page as the stream carried it. Its buffer is its content, also of a page of zeroes."""
+    """A page from the stream. Its buffer holds the content, even for a zero page."""
 
     def __buffer__(self, flags: int, /) -> memoryview: ...
     def __bytes__(self) -> bytes: ...
@@ -164,41 +164,41 @@ class Page:
         """Position of its block in StreamReader.blocks."""
     @property
     def index(self) -> int:
-        """Of the page in its block."""
+        """Index of the page in its block."""
     @property
     def zero(self) -> bool:
-        """Whether the stream said that it holds zeroes only."""
+        """Whether the stream marked it as a zero page."""
 
 class StreamReader:
-    """Takes QEMU's migration stream apart (RAM, versions 7.2 to 10), in pieces of any size."""
+    """Parses QEMU's migration stream (RAM, versions 7.2 to 10), in pieces of any size."""
 
     def __init__(self, huge_page_blocks: Iterable[str] = ...) -> None:
         """`huge_page_blocks`: names of blocks on huge pages, where post-copy is on."""
     def feed(self, data: BufferLike) -> list[Page]:
-        """Takes all of `data`, and returns the pages that ended in it, in the stream's order."""
+        """Consumes `data` and returns the pages that it completes, in the stream's order."""
     def finish(self) -> None:
-        """The stream is over. Raises EngineError when it ended too soon."""
+        """Signals the end of the stream. Raises EngineError if it is truncated."""
     @property
     def blocks(self) -> list[RamBlock]:
-        """The RAM blocks, in their order; empty before the stream told them."""
+        """The RAM blocks in stream order; empty until the block list has been read."""
     @property
     def opaque(self) -> dict[str, int]:
-        """Bytes that are no pages, by part: prefix, between, tail."""
+        """Non-page bytes, by part: prefix, between, tail."""
     @property
     def position(self) -> int:
-        """Bytes taken so far."""
+        """Bytes consumed so far."""
     @property
     def sections(self) -> int:
-        """RAM's sections that have ended, but for the last one."""
+        """Completed RAM sections, excluding the final one."""
     @property
     def ram_ended(self) -> bool:
-        """Whether all pages have come."""
+        """Whether all pages have been read."""
     @property
     def unreadable(self) -> str | None:
-        """The section that made the rest unreadable; None as a rule."""
+        """The section that made the rest unreadable; normally None."""
 
 def compressed_size(data: BufferLike, codec: str) -> int:
-    """Bytes that a codec makes of a buffer, or the buffer's own size when it does not shrink."""
+    """Compressed size of a buffer in bytes, or the buffer's own size when it does not shrink."""
 
 def digest(memory: BufferLike, *, block: int = ..., first: int = ...) -> str:
     """The digest of a memory (a multiple of 4096 bytes), as Encoder and Decoder have it for the same pages."""

@@ -32,13 +32,13 @@ def plan(
     lists = {key: list(values) for key, values in {**document.pop("sweep", {}), **dict(over or {})}.items()}
     for key, values in lists.items():
         if not values:
-            raise ValueError(f"over[{key!r}] is empty; at least one value would be right")
+            raise ValueError(f"over[{key!r}] is empty; expected at least one value")
     repeat = document.pop("repeat", 1)
     first = document.get("seed", 1)
     numbers = list(range(first, first + repeat)) if seeds is None else seeds_of(seeds)
     count = math.prod(len(values) for values in lists.values()) * len(numbers)
     if count > RUNS_MAX:
-        raise ValueError(f"{count} runs; at most {RUNS_MAX} in one sweep would be right")
+        raise ValueError(f"{count} runs; expected at most {RUNS_MAX} in one sweep")
     name = document["name"]
     if lists:
         _check_all({**document, "sweep": {k: [_check.text_of(v) for v in vs] for k, vs in lists.items()}}, program)

@@ -155,7 +155,7 @@ def _rounds(axes: Axes, events: list[dict[str, Any]], vm: str, sampled: Mapping[
     _bands(axes, starts, began, stopped if stopped is not None else end, vm)
     if stopped is not None:
         axes.axvspan(stopped, resumed if resumed is not None else end, facecolor=DOWNTIME, alpha=0.35, hatch="///",
-                     edgecolor=DOWNTIME, linewidth=0, label=f"{vm} is stopped", zorder=0.5)
+                     edgecolor=DOWNTIME, linewidth=0, label=f"{vm} is paused", zorder=0.5)
 
 
 def _bands(axes: Axes, starts: Mapping[int, float], began: float, end: float, vm: str) -> None:

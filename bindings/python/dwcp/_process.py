@@ -124,7 +124,7 @@ def _listen(
         if cancel is not None and cancel.is_set():
             raise Cancelled
         if deadline is not None and monotonic() > deadline:
-            raise TimedOut("the simulation was not over in time, and was ended")
+            raise TimedOut("the simulation timed out and was terminated")
         for ready in select.select(list(ends), [], [], _LOOK_S)[0]:
             got = _read(ready)
             ends[ready] += got

@@ -16,9 +16,9 @@ _VERSION = re.compile(r"^dwcp (?P<version>\S+) \(commit (?P<commit>[^,)]+)")
 
 def find_program(program: str | os.PathLike[str] | None = None) -> Path:
     """The program to run, in this order: `program`, the environment's DWCP_PROGRAM, a file `dwcp` beside this package's
-    modules, the repository that this package stands in (its launcher sets up and builds first where needed), the PATH.
+    modules, the repository that contains this package (its launcher sets up and builds first where needed), the PATH.
 
-    Raises ProgramNotFound with all that was tried. What is named explicitly is not replaced by something else.
+    Raises ProgramNotFound with all that was tried. An explicitly named program has no fallback.
     """
     for name, given in (("the argument program", program), ("DWCP_PROGRAM", os.environ.get("DWCP_PROGRAM"))):
         if given:
@@ -36,7 +36,7 @@ def find_program(program: str | os.PathLike[str] | None = None) -> Path:
     on_path = shutil.which("dwcp")
     if on_path is not None:
         return Path(on_path).absolute()
-    of_repository = "this package stands in none" if launcher is None else f"{launcher}: no such program"
+    of_repository = "this package is not in a repository" if launcher is None else f"{launcher}: no such program"
     raise ProgramNotFound(
         (
             "DWCP_PROGRAM: not set",
@@ -67,7 +67,7 @@ def _described(program: Path, changed_ns: int) -> tuple[str, str]:
     done = subprocess.run([program, "--version"], stdin=subprocess.DEVNULL, capture_output=True, text=True)
     match = _VERSION.match(done.stdout)
     if done.returncode != 0 or match is None:
-        raise Error(f"{program} --version said '{done.stdout.strip()}', which is not what dwcp says")
+        raise Error(f"{program} --version printed '{done.stdout.strip()}', which is not a dwcp version")
     return match["version"], match["commit"]
 
 

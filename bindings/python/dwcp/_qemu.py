@@ -25,8 +25,8 @@ class QemuStream:
     >>> for page in QemuStream("guest.migration"):  # doctest: +SKIP
     ...     print(page.block, page.index, page.zero)
 
-    Raises EngineError while reading: "bad_stream" for what no QEMU sends, "unsupported_stream" for a feature that is not
-    read; OSError for a file that cannot be read.
+    Raises EngineError while reading: "bad_stream" for a malformed stream, "unsupported_stream" for an unsupported
+    feature; OSError for a file that cannot be read.
     """
 
     def __init__(
@@ -70,7 +70,7 @@ class QemuStream:
 
     @property
     def blocks(self) -> list[RamBlock]:
-        """The RAM blocks. They stand at the stream's beginning, which is read for them."""
+        """The RAM blocks. Reads the start of the stream if necessary."""
         while not self._reader.blocks and self._reader.unreadable is None and self._read_on():
             pass
         return self._reader.blocks
@@ -82,22 +82,22 @@ class QemuStream:
 
     @property
     def zero_pages(self) -> int:
-        """Those of them that the stream said are zero."""
+        """How many of those pages the stream marked as zero."""
         return self._zero_pages
 
     @property
     def sections(self) -> int:
-        """RAM's sections that were read so far, but for the last one. QEMU ends one about every 50 ms."""
+        """RAM sections read so far, excluding the final one. QEMU ends one about every 50 ms."""
         return self._reader.sections
 
     @property
     def opaque(self) -> dict[str, int]:
-        """Bytes read so far that are no pages: of the prefix, between RAM's sections, and of the tail (devices)."""
+        """Non-page bytes read so far: in the prefix, between RAM sections, and in the tail (device state)."""
         return self._reader.opaque
 
     @property
     def unreadable(self) -> str | None:
-        """The section that made the rest unreadable, pages and all; None as a rule."""
+        """The section after which the stream, including its pages, could not be parsed; normally None."""
         return self._reader.unreadable
 
     def memory(self, block: str) -> bytearray:

@@ -39,10 +39,10 @@ _of_this_process: weakref.WeakValueDictionary[Path, Scratch] = weakref.WeakValue
 
 
 class Result:
-    """One run's result: what result.json holds, and the other files of its folder. Migrations and plans of a live cluster have such
-    results, too.
+    """One run's result: what result.json holds, and the other files of its directory. Migrations and plans of a live cluster have
+    such results, too.
 
-    Frames need pandas, pictures matplotlib; everything else needs neither.
+    Frames need pandas, plots matplotlib; everything else needs neither.
     """
 
     def __init__(
@@ -50,11 +50,11 @@ class Result:
         scratch: Scratch | None = None,
     ) -> None:
         self.folder = Path(folder)
-        """Where its files are. A temporary folder, which lives as long as the result, when no `out` was given."""
+        """Where its files are. A temporary directory, which lives as long as the result, when no `out` was given."""
         self.data: dict[str, Any] = _read(self.folder / "result.json")
-        """result.json as it is."""
+        """The contents of result.json."""
         self.parameters: dict[str, Any] = dict(parameters) if parameters is not None else self._own_parameters()
-        """What a sweep gave this run, by key."""
+        """This run's sweep parameters, by key."""
         self._scratch = scratch
 
     def __getstate__(self) -> dict[str, Any]:
@@ -91,12 +91,12 @@ class Result:
 
     @property
     def simulated(self) -> bool:
-        """False of what a live cluster did."""
+        """False for results from a live cluster."""
         return bool(self.data.get("world") != "cluster")
 
     @property
     def name(self) -> str:
-        """The scenario's, with the seed where there is one."""
+        """The scenario's name, with the seed if there is one."""
         return f"{self.scenario}, seed {self.seed}" if self.simulated else self.scenario
 
     @property
@@ -106,7 +106,7 @@ class Result:
 
     @property
     def build(self) -> str:
-        """What ran it: the program's commit; of a build with further changes, where it is known, also what the program was."""
+        """The program's commit; for a build with uncommitted changes, also the program's identity if known."""
         job = self.folder / "job.json"
         if job.is_file():
             return str(json.loads(job.read_text(encoding="utf-8")).get("build", self.data["commit"]))
@@ -114,7 +114,7 @@ class Result:
 
     @property
     def passed(self) -> bool:
-        """Whether every threshold held, all that was asked for happened, and nothing that must not."""
+        """Whether every threshold held, every request was met and no invariant was violated."""
         return self.verdict == "passed"
 
     @property
@@ -133,7 +133,7 @@ class Result:
         raise KeyError(f"{name}: this run has no such metric; it has: {', '.join(metrics)}")
 
     def check(self) -> Result:
-        """Itself, when it passed. Raises ThresholdFailed, InvariantViolated or Aborted, each with the result."""
+        """Returns self if it passed. Raises ThresholdFailed, InvariantViolated or Aborted, each with the result."""
         if self.data["violations"]:
             raise InvariantViolated(self)
         if self.verdict == "aborted":
@@ -144,27 +144,27 @@ class Result:
 
     @functools.cached_property
     def migrations(self) -> pandas.DataFrame:
-        """One row a migration: vm, from, to, outcome, times in seconds, bytes, classes.zstd.bytes_in and such."""
+        """One row per migration: vm, from, to, outcome, times in seconds, bytes, classes.zstd.bytes_in and such."""
         return _frames.migrations(self.data)
 
     @functools.cached_property
     def metrics(self) -> pandas.DataFrame:
-        """One row a metric, indexed by name: value, or p50, p90, p99 and max of a distribution."""
+        """One row per metric, indexed by name: value, or p50, p90, p99 and max of a distribution."""
         return _frames.metrics(self.data)
 
     @functools.cached_property
     def thresholds(self) -> pandas.DataFrame:
-        """One row a threshold: expr, value, ok."""
+        """One row per threshold: expr, value, ok."""
         return _frames.thresholds(self.data)
 
     @functools.cached_property
     def unmet(self) -> pandas.DataFrame:
-        """One row for each thing that was asked for and did not happen: what, vm, time_s, detail, expected."""
+        """One row per unmet request: what, vm, time_s, detail, expected."""
         return _frames.unmet(self.data)
 
     @functools.cached_property
     def violations(self) -> pandas.DataFrame:
-        """One row for each time that something happened that must never: checker, time_s, detail."""
+        """One row per invariant violation: checker, time_s, detail."""
         return _frames.violations(self.data)
 
     @functools.cached_property
@@ -174,12 +174,12 @@ class Result:
 
     @functools.cached_property
     def events(self) -> pandas.DataFrame:
-        """One row an event: time_s, time_ns, source, event, and a column for each key that any event has."""
+        """One row per event: time_s, time_ns, source, event, and a column for each key that any event has."""
         return _frames.events(self.folder)
 
     @functools.cached_property
     def timeline(self) -> pandas.DataFrame:
-        """One row a sample: t_s, metric, unit, value, and a column for each label, such as link and direction.
+        """One row per sample: t_s, metric, unit, value, and a column for each label, such as link and direction.
 
         Raises Error where the program that ran this wrote no timeline.
         """
@@ -188,8 +188,8 @@ class Result:
     def plot(self, *, vm: str | None = None, axes: Axes | None = None) -> Figure:
         """The rate over time, rounds and the downtime as bands, and faults as marks.
 
-        With a timeline of links: what each direction of each carried; without: the goodput that migrations reported. `vm`:
-        whose rounds are shown, where several moved; the first one's when left out. Needs matplotlib.
+        With a timeline of links: throughput per link and direction; without: the goodput that migrations reported. `vm`:
+        whose rounds are shown, where several moved; the first one's by default. Needs matplotlib.
         """
         from ._plot import plot_result
 
@@ -206,9 +206,9 @@ def _read(file: Path) -> dict[str, Any]:
     try:
         data = json.loads(file.read_text(encoding="utf-8"))
     except FileNotFoundError:
-        raise Error(f"{file} is not there; dwcp.load wants a folder that dwcp run wrote, or one above it") from None
+        raise Error(f"{file} does not exist; dwcp.load expects a directory that dwcp run wrote, or one above it") from None
     except (json.JSONDecodeError, UnicodeDecodeError) as error:
-        raise Error(f"{file}: {error}; it is no result.json of dwcp run") from None
+        raise Error(f"{file}: {error}; expected a result.json from dwcp run") from None
     if not isinstance(data, dict) or data.get("schema") != SCHEMA:
         schema = data.get("schema") if isinstance(data, dict) else None
         raise Error(f"{file} has schema {schema!r}; this dwcp package reads schema {SCHEMA}")

@@ -53,14 +53,14 @@ class Results(Sequence[Result]):
         return tuple(dict.fromkeys(key for result in self for key in result.parameters))
 
     def check(self) -> Results:
-        """Itself, when all passed; else raises what the first that did not pass raises."""
+        """Returns self if all runs passed; otherwise raises the error of the first run that did not."""
         for result in self:
             result.check()
         return self
 
     @functools.cached_property
     def frame(self) -> pandas.DataFrame:
-        """Tidy, one row a run: scenario, each parameter, seed, verdict, and each metric. A distribution's figures are
+        """Tidy, one row per run: scenario, each parameter, seed, verdict, and each metric. A distribution's figures are
         columns "NAME.p50" and such. Needs pandas."""
         pandas: Any = require("pandas", "a data frame", "python3-pandas")
         rows = []
@@ -79,7 +79,7 @@ class Results(Sequence[Result]):
 
     @functools.cached_property
     def migrations(self) -> pandas.DataFrame:
-        """One row a migration, of all runs: scenario, each parameter, seed, and what `Result.migrations` has."""
+        """One row per migration, of all runs: scenario, each parameter, seed, and what `Result.migrations` has."""
         first = ["scenario", *self.parameter_names, "seed"]
         rows = [
             {"scenario": result.scenario, **result.parameters, "seed": result.seed, **migration}

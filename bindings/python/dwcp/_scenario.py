@@ -35,14 +35,14 @@ class Scenario:
 
     @classmethod
     def from_dict(cls, document: Mapping[str, Any]) -> Scenario:
-        """A scenario of a mapping that is laid out like a file. The mapping is copied."""
+        """Creates a scenario from a mapping that is laid out like a file. The mapping is copied."""
         scenario = cls("")
         scenario._document = copy.deepcopy(dict(document))
         return scenario
 
     @classmethod
     def from_file(cls, file: str | os.PathLike[str], *, program: str | os.PathLike[str] | None = None) -> Scenario:
-        """A scenario of a file, with what it includes merged into it. Raises ScenarioError when it is not valid."""
+        """Loads a scenario from a file and merges its includes. Raises ScenarioError when it is not valid."""
         path = Path(file)
         return cls.from_dict(_check.resolve(find_program(program), _check.Source(path, os.fspath(path))))
 
@@ -60,7 +60,7 @@ class Scenario:
         return json.dumps(_check.written(self._document), indent=2, ensure_ascii=False) + "\n"
 
     def save(self, file: str | os.PathLike[str]) -> Path:
-        """Writes it to a file that `dwcp run` takes, over one that is there. Returns the path."""
+        """Writes it to a file for `dwcp run`, overwriting any existing one. Returns the path."""
         path = Path(file)
         path.write_text(self.to_text(), encoding="utf-8")
         return path
@@ -105,7 +105,7 @@ class Scenario:
         return self
 
     def migrate(self, vm: str, *, to: str, at: str, policy: Mapping[str, Any] | None = None) -> Scenario:
-        """Adds the event that a VM is moved."""
+        """Adds a migration event."""
         migrate: dict[str, Any] = {"vm": vm, "to": to}
         if policy is not None:
             migrate["policy"] = dict(policy)
@@ -125,7 +125,7 @@ class Scenario:
         return self
 
     def check(self, *, program: str | os.PathLike[str] | None = None) -> Scenario:
-        """Raises ScenarioError with all that is wrong; its lines are those of :meth:`to_text`."""
+        """Raises ScenarioError with all problems; line numbers refer to :meth:`to_text`."""
         with as_source(self) as source:
             _check.check(find_program(program), source)
         return self
@@ -168,6 +168,6 @@ def check_scenario(
     set: Mapping[str, object] | None = None,
     program: str | os.PathLike[str] | None = None,
 ) -> None:
-    """Raises ScenarioError with all that is wrong with a scenario, its overrides included; nothing is run."""
+    """Raises ScenarioError with all problems of a scenario, its overrides included; nothing is run."""
     with as_source(scenario) as source:
         _check.check(find_program(program), source, _check.overrides_of(set))

@@ -62,32 +62,32 @@ def simulate(
 
     Each simulation is a process of its own, the program `dwcp run`, because the simulator has global state. The program
     is that of `program`, else DWCP_PROGRAM, else one beside this package, else the repository's, else the PATH's. The same
-    scenario, seed and commit give the same result, but for what says how long it took.
+    scenario, seed and commit give the same result, except for wall-clock timings.
 
     :param seed: instead of the scenario's.
     :param seeds: one run with each; the result is then a :class:`dwcp.Results` in their order.
     :param set: values that override the scenario's, by key: ``{"engine.streams": 4}``; a row of a data frame will do.
-    :param jobs: runs at once, at least 1, with `seeds`.
-    :param out: the folder for results, ``OUT/<scenario>/<time>-<seed>``; each appears when it is complete. Without it they
-        are in a temporary folder, which lives as long as the results.
-    :param check: raise ThresholdFailed, InvariantViolated or Aborted when a run did not pass. Else the result says so.
-    :param progress: whether to show where it is; by itself on a terminal and in a notebook.
+    :param jobs: parallel runs, at least 1, with `seeds`.
+    :param out: the directory for results, ``OUT/<scenario>/<time>-<seed>``; each appears when it is complete. Without it
+        they are in a temporary directory, which lives as long as the results.
+    :param check: raise ThresholdFailed, InvariantViolated or Aborted when a run did not pass. Otherwise inspect the result.
+    :param progress: whether to show progress; by default only on a terminal and in a notebook.
     :param report: whether each result gets its report.html.
-    :param timeout: seconds for all of it; then the processes are ended and TimedOut is raised.
+    :param timeout: total seconds; then the processes are terminated and TimedOut is raised.
     :param forecaster: your own model of paths. Whenever a migration is forecast it is called with a :class:`dwcp.PathSeen`,
         and returns the bit/s that the migration will get, or ``(least, likely, most)``, or None for dwcp's own forecast.
-        What it raises is raised here.
+        Its exceptions propagate.
 
     Raises ScenarioError, before anything runs, when the scenario is not valid; ValueError for one that is several runs
     by itself (`repeat`, `sweep`: :func:`dwcp.sweep` is for them); RunFailed when a run gave no result; Aborted when
-    somebody else interrupted the program. KeyboardInterrupt ends the processes in order.
+    the program was interrupted externally. KeyboardInterrupt ends the processes cleanly.
     """
     if seed is not None and seeds is not None:
-        raise ValueError(f"seed={seed!r} and seeds={seeds!r} exclude one another")
+        raise ValueError(f"seed={seed!r} and seeds={seeds!r} are mutually exclusive")
     if timeout is not None and not timeout > 0:
-        raise ValueError(f"timeout={timeout!r}; seconds above 0 would be right")
+        raise ValueError(f"timeout={timeout!r}; expected seconds above 0")
     if jobs < 1:
-        raise ValueError(f"jobs={jobs!r}; at least 1 run at once would be right")
+        raise ValueError(f"jobs={jobs!r}; expected at least 1")
     wanted: Sequence[int | None] = [seed]
     if seeds is not None:
         wanted = seeds_of(seeds)
@@ -148,11 +148,11 @@ def seeds_of(seeds: Iterable[int]) -> list[int]:
     numbers = [int(seed) for seed in seeds]
     for number in numbers:
         if not 0 <= number <= SEED_MAX:
-            raise ValueError(f"seed {number}; a whole number from 0 to {SEED_MAX} would be right")
+            raise ValueError(f"seed {number}; expected a whole number from 0 to {SEED_MAX}")
     if len(numbers) > RUNS_MAX:
-        raise ValueError(f"seeds has {len(numbers)} seeds; at most {RUNS_MAX} would be right")
+        raise ValueError(f"seeds has {len(numbers)} seeds; expected at most {RUNS_MAX}")
     if not numbers:
-        raise ValueError("seeds is empty; at least one seed would be right")
+        raise ValueError("seeds is empty; expected at least one seed")
     if len(numbers) != len(frozenset(numbers)):
         raise ValueError("seeds has the same seed twice; both runs would give the same result")
     return numbers

@@ -34,7 +34,7 @@ class Store:
             return None
         key = json.loads((place / JOB_FILE).read_text(encoding="utf-8")).get("key")
         if key != job.key:
-            raise Error(f"{place} is of another job, {key}, than {job.key}; choose another folder for results")
+            raise Error(f"{place} belongs to another job, {key}, not {job.key}; choose another directory for results")
         return place
 
     def part(self) -> Path:
@@ -48,7 +48,7 @@ class Store:
         place = self.place(job)
         place.parent.mkdir(parents=True, exist_ok=True)
         if not move_new(folder, place) and self.find(job) is None:
-            raise Error(f"{place} is there and is no result of a job; choose another folder for results")
+            raise Error(f"{place} exists and is not a job result; choose another directory for results")
         return place
 
     def publish_packed(self, job: Job, files: Mapping[str, bytes]) -> Path:

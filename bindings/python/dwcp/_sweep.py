@@ -46,23 +46,23 @@ def sweep(
     ... )  # doctest: +SKIP
 
     :param over: lists of values by key, as in the scenario's own `sweep`, whose lists it adds to or replaces.
-    :param seeds: the scenario's own when left out.
+    :param seeds: the scenario's own by default.
     :param set: values that hold for all runs.
-    :param jobs: runs at once on this machine, at least 1; all processors when left out. Not with `client`.
-    :param out: the folder for results: each is moved there whole, as soon as it has finished. A run whose result is
-        there already (the same scenario, seed, values and build) is not run again, so a sweep that was interrupted goes on.
+    :param jobs: parallel runs on this machine, at least 1; all CPUs by default. Not with `client`.
+    :param out: the directory for results: each is moved there whole, as soon as it has finished. A run whose result is
+        there already (the same scenario, seed, values and build) is not run again, so a sweep that was interrupted resumes.
     :param client: a `distributed.Client`: the cluster's workers run them. They need this package and a program of the same
-        build. What a lost worker was doing is done by another one; results come back as they finish.
+        build. A lost worker's runs are retried on another; results come back as they finish.
     :param report: whether each result gets its report.html.
     :param check: raise for the first run that did not pass, when all have finished.
 
-    The results are in the order of the values, then of the seeds, whatever ended first. Images of VMs (`image`) must be at
-    the same path everywhere. Raises ScenarioError, before anything runs, when any combination is not valid.
+    The results are in the order of the values, then of the seeds, regardless of completion order. Images of VMs (`image`)
+    must be at the same path everywhere. Raises ScenarioError, before anything runs, when any combination is not valid.
     """
     if jobs is not None and jobs < 1:
-        raise ValueError(f"jobs={jobs!r}; at least 1 run at once would be right")
+        raise ValueError(f"jobs={jobs!r}; expected at least 1")
     if jobs is not None and client is not None:
-        raise ValueError("jobs and client exclude one another: a cluster's workers say how much they run at once")
+        raise ValueError("jobs and client are mutually exclusive: Dask workers set their own concurrency")
     found = find_program(program)
     planned = [dataclasses.replace(job, report=report) for job in plan(scenario, over, seeds, set, found)]
     with Stage(out) as stage, Progress(progress) as shown:

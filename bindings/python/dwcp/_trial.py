@@ -18,18 +18,18 @@ from .errors import RunFailed
 class TrialCluster(Cluster):
     """A cluster on this machine that ends with `close()`, with the `with` block, or with this program.
 
-    Its guests are modelled; agents, certificates and what travels between them are real.
+    Its guests are modelled; agents, certificates and the traffic between them are real.
     """
 
     def __init__(self, process: subprocess.Popen[str], where: dict[str, Any], connected: Cluster) -> None:
         super().__init__(connected._agents, connected.data, connected._ahead_s)
         self.where = where
-        """Its folder, the `endpoint` and `socket` of each host, and the files of a person's certificate, as `dwcp try --json` prints
+        """Its directory, the `endpoint` and `socket` of each host, and the files of a user certificate, as `dwcp try --json` prints
         them: `dwcp.connect(cluster.where["hosts"][1]["endpoint"], **cluster.where["admin"])`."""
         self._end = weakref.finalize(self, _end, process)
 
     def close(self) -> None:
-        """Ends it, with all its guests."""
+        """Stops the cluster and all its guests."""
         super().close()
         self._end()
 
@@ -46,14 +46,14 @@ def try_cluster(
 ) -> TrialCluster:
     """A cluster on this machine, by the program `dwcp try`: `with dwcp.try_cluster() as cluster`.
 
-    :param hosts: each with an agent of its own.
-    :param guests: of each host.
-    :param memory: of each guest, such as "64MiB". Different ones when left out.
-    :param link: between any two of them, as RATE,DELAY[,LOSS]: "100Mbit/s,40ms,0.1%". As fast as this machine when left out.
-    :param options: more of the program's, as `dwcp try --help` tells them.
-    :param program: looked for as :func:`dwcp.simulate` does when left out.
+    :param hosts: number of hosts, each with an agent of its own.
+    :param guests: guests per host.
+    :param memory: memory per guest, such as "64MiB". Different ones by default.
+    :param link: between any two hosts, as RATE,DELAY[,LOSS]: "100Mbit/s,40ms,0.1%". As fast as this machine by default.
+    :param options: further options from `dwcp try --help`.
+    :param program: looked for as :func:`dwcp.simulate` does by default.
 
-    Raises RunFailed when it does not come to life.
+    Raises RunFailed when it does not start.
     """
     command = [os.fspath(find_program(program)), "try", "--hosts", str(hosts), "--guests", str(guests), "--json"]
     for name, value in (("--memory", memory), ("--link", link)):
@@ -65,7 +65,7 @@ def try_cluster(
         assert process.stdout is not None
         said = process.stdout.readline()
         if not said:
-            raise RunFailed(_process.quoted(command), process.wait(), "standard error says why")
+            raise RunFailed(_process.quoted(command), process.wait(), "see standard error")
         where = json.loads(said)
         return TrialCluster(process, where, connect(where["hosts"][0]["endpoint"], **where["admin"]))
     except BaseException:

@@ -30,32 +30,32 @@ PATIENCE_S = 60.0
 
 
 class UnderWay(abc.ABC, Generic[Step]):
-    """A migration or a plan, which agents carry out whether anybody follows it or not.
+    """A migration or a plan, which agents run whether or not a client follows it.
 
     `for step in it` and `async for` give each step as it comes, `wait()` and `await it` the result. Ctrl-C, a notebook's stop
-    button, a closed notebook, a loop that is left and a task that is cancelled end the following, never the move:
-    only `cancel()` does.
+    button, a closed notebook, a loop that is left and a task that is cancelled only stop following it:
+    use `cancel()` to cancel it.
     """
 
     def __init__(self, agents: Agents, data: Mapping[str, Any], heard: Heard, version: str) -> None:
         self.data: dict[str, Any] = dict(data)
-        """As the API has it, as far as it was heard."""
+        """The API object at the last update."""
         self._agents, self._heard, self._version = agents, heard, version
 
     @property
     def id(self) -> str:
-        """By which the cluster knows it: `cluster.migration(id)` and `cluster.plan(id)` find it again, in other programs too."""
+        """The cluster-wide id: `cluster.migration(id)` and `cluster.plan(id)` find it again, in other programs too."""
         return str(self.data["id"])
 
     @property
     def state(self) -> str:
-        """As it was when it was asked last."""
+        """The state at the last update."""
         return str(self.data["state"])
 
     @property
     @abc.abstractmethod
     def ended(self) -> bool:
-        """Whether it was over when it was asked last."""
+        """Whether it had ended at the last update."""
 
     def __iter__(self) -> Iterator[Step]:
         following = _Following(self, BLOCKING)
@@ -78,15 +78,15 @@ class UnderWay(abc.ABC, Generic[Step]):
         self, *, timeout: float | None = None, check: bool = False, progress: bool | None = None, plot: bool = False,
         out: str | os.PathLike[str] | None = None,
     ) -> Result:
-        """Waits for its end. The result is of the class that simulated runs have, with the same frames and pictures.
+        """Waits for its end. The result is of the class that simulated runs have, with the same frames and plots.
 
-        :param timeout: seconds; then TimedOut is raised, and the move goes on.
-        :param check: raise ThresholdFailed or Aborted where not everything moved. Else the result says so.
-        :param progress: whether to show where it is; by itself on a terminal and in a notebook.
-        :param plot: whether a notebook shows a picture that grows meanwhile.
-        :param out: the folder for the result; without it, it lies in a temporary one that lives as long as the result.
+        :param timeout: seconds; then TimedOut is raised, and the migration continues.
+        :param check: raise ThresholdFailed or Aborted where not everything moved. Otherwise inspect the result.
+        :param progress: whether to show progress; by default only on a terminal and in a notebook.
+        :param plot: whether a notebook shows a live plot.
+        :param out: the directory for the result; without it, a temporary one that lives as long as the result.
 
-        Raises Unreachable when no agent has answered for a minute. KeyboardInterrupt leaves the move alone.
+        Raises Unreachable when no agent has answered for a minute. KeyboardInterrupt does not cancel the migration.
         """
         return run(self._wait(BLOCKING, timeout, check, progress, plot, out))
 
@@ -94,7 +94,7 @@ class UnderWay(abc.ABC, Generic[Step]):
         self, *, timeout: float | None = None, check: bool = False, progress: bool | None = False, plot: bool = False,
         out: str | os.PathLike[str] | None = None,
     ) -> Result:
-        """:meth:`wait` for asyncio. A task that is cancelled leaves the move alone."""
+        """:meth:`wait` for asyncio. Cancelling the task does not cancel the migration."""
         return await self._wait(LOOP, timeout, check, progress, plot, out)
 
     def __await__(self) -> Generator[Any, None, Result]:
@@ -105,7 +105,7 @@ class UnderWay(abc.ABC, Generic[Step]):
         out: str | os.PathLike[str] | None,
     ) -> Result:
         if timeout is not None and not timeout > 0:
-            raise ValueError(f"timeout={timeout!r}; seconds above 0 would be right")
+            raise ValueError(f"timeout={timeout!r}; expected seconds above 0")
         deadline = None if timeout is None else _process.monotonic() + timeout
         following = _Following(self, world, deadline)
         picture = _progress.Picture(self.plot) if plot else None
@@ -129,27 +129,27 @@ class UnderWay(abc.ABC, Generic[Step]):
 
     def _left_alone(self) -> str:
         name = printable(self._asked().name)
-        return f"{name} goes on without this program; wait() follows it again, cancel() calls it off"
+        return f"{name} continues in the background; wait() follows it again, cancel() cancels it"
 
     @functools.cached_property
     def result(self) -> Result:
-        """What came of it. Raises Error while it is under way."""
+        """The result. Raises Error while still in progress."""
         if not self.ended:
-            raise Error(f"{printable(self._asked().name)} is under way ({self.state}); wait() gives its result")
+            raise Error(f"{printable(self._asked().name)} is in progress ({self.state}); wait() returns its result")
         return self._result(None)
 
     @abc.abstractmethod
     def _result(self, out: str | os.PathLike[str] | None) -> Result: ...
 
     def plot(self, *, vm: str | None = None, axes: Axes | None = None) -> Figure:
-        """What was heard of it until now, as :meth:`Result.plot` draws it. Needs matplotlib."""
+        """The progress so far, as :meth:`Result.plot` draws it. Needs matplotlib."""
         from ._plot import plot_events
 
         title = f"{self._asked().name}: {self.state}"
         return plot_events(self._heard.events(), None, vm, axes, title, "time (s)")
 
     def cancel(self) -> None:
-        """Calls it off: guests that are on their way stay where they are. Raises Conflict where it is too late."""
+        """Cancels it: migrating guests stay on their source hosts. Raises Conflict if it is too late."""
         run(self._cancel(BLOCKING))
 
     async def cancel_async(self) -> None:
@@ -213,12 +213,12 @@ class _Following(Generic[Step]):
                 if _process.monotonic() - self._heard_at > PATIENCE_S:
                     error.add_note(self._what._left_alone())
                     raise
-                self.on_silence(f"{error}; asks again")
+                self.on_silence(f"{error}; retrying")
 
     async def _pause(self) -> None:
         left = ASK_MOST_S if self._deadline is None else self._deadline - _process.monotonic()
         if left <= 0:
-            raise TimedOut(f"it was not over in time: {self._what._left_alone()}")
+            raise TimedOut(f"timed out: {self._what._left_alone()}")
         await self._line.world.sleep(min(left, self._pause_s))
         self._pause_s = min(ASK_MOST_S, max(ASK_LEAST_S, 1.5 * self._pause_s))
 

@@ -1,6 +1,6 @@
-"""What this package raises. All of it is a :class:`dwcp.Error`.
+"""The package's exceptions. All derive from :class:`dwcp.Error`.
 
-Every class can be pickled, so that an error of a worker reaches whoever asked.
+Every class can be pickled, so that a worker's error reaches the caller.
 """
 
 from __future__ import annotations
@@ -14,11 +14,11 @@ if TYPE_CHECKING:
 
 
 class Error(Exception):
-    """The root of all errors of this package."""
+    """Base class of this package's exceptions."""
 
 
 class MissingPackage(Error):
-    """Something was asked for that needs another Python package, which is not installed."""
+    """The operation requires a Python package that is not installed."""
 
     def __init__(self, package: str, purpose: str, debian: str) -> None:
         super().__init__(package, purpose, debian)
@@ -30,7 +30,7 @@ class MissingPackage(Error):
 
 
 class ProgramNotFound(Error):
-    """The program `dwcp` is nowhere; `tried` names every place that was looked at."""
+    """The `dwcp` program was not found; `tried` lists the locations searched."""
 
     def __init__(self, tried: tuple[str, ...]) -> None:
         super().__init__(tried)
@@ -38,11 +38,11 @@ class ProgramNotFound(Error):
 
     def __str__(self) -> str:
         places = "".join(f"\n  {place}" for place in self.tried)
-        return f"the program dwcp was not found; set DWCP_PROGRAM to its path. Looked at:{places}"
+        return f"the program dwcp was not found; set DWCP_PROGRAM to its path. Searched:{places}"
 
 
 class Problem(NamedTuple):
-    """One thing that is wrong with a scenario."""
+    """One validation error in a scenario."""
 
     file: str
     """The file, or the override (`--set KEY=VALUE`) that is wrong; empty when no place was named."""
@@ -93,12 +93,12 @@ class RunFailed(Error):
         self.said = said
 
     def __str__(self) -> str:
-        how = f"signal {-self.status} ended it" if self.status < 0 else f"exit status {self.status}"
+        how = f"killed by signal {-self.status}" if self.status < 0 else f"exit status {self.status}"
         return f"'{self.command}' gave no result ({how})" + (f": {self.said}" if self.said else "")
 
 
 class TimedOut(Error, TimeoutError):
-    """What was to be over within `timeout` was not. Processes of a simulation have ended; what a live cluster does goes on."""
+    """`timeout` expired. Simulation processes have been terminated; operations on a live cluster continue."""
 
 
 class _Judged(Error):
@@ -124,7 +124,7 @@ class ThresholdFailed(_Judged):
 
 
 class InvariantViolated(_Judged):
-    """A checker saw what must never happen, or the run's process crashed. Raised with `check=True` only."""
+    """A checker detected an invariant violation, or the run's process crashed. Raised with `check=True` only."""
 
     def __str__(self) -> str:
         shown = "; ".join(
@@ -134,10 +134,10 @@ class InvariantViolated(_Judged):
 
 
 class Aborted(Error):
-    """A run that was ended before its end.
+    """A run that was stopped early.
 
-    With `check=True`: by its duration, or a threshold with `abort`; `result` then holds what there is. Without, only when
-    somebody else interrupted the program; `result` is None then.
+    With `check=True`: by its duration, or a threshold with `abort`; `result` then holds the partial result. Without, only when
+    the program was interrupted externally; `result` is None then.
     """
 
     def __init__(self, message: str, result: Result | None = None) -> None:
@@ -149,14 +149,14 @@ class Aborted(Error):
 
 
 class ClusterError(Error):
-    """An agent of a live cluster refused what it was asked, or could not do it; the words are its own."""
+    """An agent of a live cluster refused or failed a request. The message is the agent's."""
 
     def __init__(self, detail: str, status: int | None = None, title: str = "", code: int | None = None) -> None:
         super().__init__(detail)
         self.detail = detail
-        """A sentence that says what is wrong, and what would be right."""
+        """A description of the problem and its remedy."""
         self.status = status
-        """HTTP's status, such as 409; None where no answer came."""
+        """The HTTP status, such as 409; None if there was no response."""
         self.title = title
         """What the status means, such as "Conflict"."""
         self.code = code
@@ -174,20 +174,19 @@ class NotFound(ClusterError, LookupError):
 
 
 class NotAllowed(ClusterError, PermissionError):
-    """The role of one's certificate does not suffice: a viewer looks, an operator moves guests."""
+    """The certificate's role is insufficient: a viewer can read, an operator can migrate guests."""
 
 
 class Conflict(ClusterError):
-    """Not as things are: the guest moves already, or several hosts have one of that name."""
+    """The request conflicts with the current state: the guest is already migrating, or its name is ambiguous."""
 
 
 class Unreachable(ClusterError, ConnectionError):
-    """No agent answers, or the one that would have to act does not, or has too much to do. What the cluster does goes on without
-    this program."""
+    """No agent responds, or the responsible agent is unreachable or overloaded. Cluster operations continue."""
 
 
 def refusal(status: int, problem: Any) -> ClusterError:
-    """What an agent's answer with this status and body is raised as."""
+    """The exception for an agent's response with this status and body."""
     told = problem if isinstance(problem, dict) else {}
     title, detail, code = told.get("title"), told.get("detail"), told.get("code")
     kind = {401: NotAllowed, 403: NotAllowed, 404: NotFound, 409: Conflict}.get(status, ClusterError)

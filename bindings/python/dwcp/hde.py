@@ -33,7 +33,7 @@ PAGE_SIZE = _native.PAGE_SIZE
 CODECS = _native.CODECS
 """What whole pages and deltas may be compressed with, the quickest first."""
 PAGE_CLASSES = _native.PAGE_CLASSES
-"""How a page can travel, the cheapest first."""
+"""The page encodings, cheapest first."""
 BATCH_PAGES = 256
 """Pages of a batch, as the engine sends them. A batch may have up to 1000."""
 
@@ -44,29 +44,29 @@ _PAGE_COST = 256
 
 
 class Encoded:
-    """What :func:`encode` made: batches, and how the pages travel in them."""
+    """The result of :func:`encode`: batches and their statistics."""
 
     def __init__(self, batches: tuple[Batch, ...], digest: str, batch_pages: int) -> None:
         self.batches = batches
         """In the order in which they are sent."""
         self.digest = digest
-        """Of the pages, as :func:`dwcp.hde.digest` has it."""
+        """The pages' digest, as computed by :func:`dwcp.hde.digest`."""
         self.batch_pages = batch_pages
-        """Pages of each batch, but for the last one."""
+        """Pages per batch, except in the last one."""
 
     @property
     def pages(self) -> int:
-        """All of them, zero pages included."""
+        """Number of pages, including zero pages."""
         return sum(batch.pages for batch in self.batches)
 
     @property
     def size(self) -> int:
-        """Bytes that travel."""
+        """Encoded size in bytes."""
         return sum(batch.size for batch in self.batches)
 
     @property
     def ratio(self) -> float:
-        """Bytes of the pages, divided by the bytes that travel."""
+        """Compression ratio: input bytes divided by encoded bytes."""
         return self.pages * PAGE_SIZE / self.size
 
     @property
@@ -76,7 +76,7 @@ class Encoded:
 
     @property
     def matched(self) -> int:
-        """Bytes of content that were copied from what earlier batches carried."""
+        """Bytes of content matched in earlier batches."""
         return sum(batch.matched for batch in self.batches)
 
     @property
@@ -103,10 +103,10 @@ class Encoded:
 
 def _chunks(memory: BufferLike, batch_pages: int) -> list[tuple[int, memoryview]]:
     if not 1 <= batch_pages <= 1000:
-        raise ValueError(f"batch_pages={batch_pages!r}; 1 to 1000 pages would be right")
+        raise ValueError(f"batch_pages={batch_pages!r}; expected 1 to 1000 pages")
     view = memoryview(memory).cast("B")  # type: ignore[arg-type]
     if view.nbytes == 0 or view.nbytes % PAGE_SIZE:
-        raise ValueError(f"pages of {view.nbytes} bytes; a multiple of {PAGE_SIZE} above 0 would be right")
+        raise ValueError(f"pages of {view.nbytes} bytes; expected a multiple of {PAGE_SIZE} above 0")
     step = batch_pages * PAGE_SIZE
     return [(at // PAGE_SIZE, view[at : at + step]) for at in range(0, view.nbytes, step)]
 
@@ -119,15 +119,16 @@ def encode(
     batch_pages: int = BATCH_PAGES,
     windowed: bool = False,
 ) -> Encoded:
-    """Encodes a memory: a buffer of whole pages (4096 bytes each), of any number.
+    """Encodes memory: a buffer of whole pages (4096 bytes each), of any number.
 
-    :param previous: what the receiver holds and has acknowledged, as many bytes: pages become unchanged ones and deltas.
+    :param previous: what the receiver holds and has acknowledged, of the same size: pages become unchanged ones and
+        deltas.
     :param codec: one of CODECS, for whole pages and deltas; pages that a sample says it would not shrink are left raw.
     :param batch_pages: 1 to 1000.
     :param windowed: content that earlier batches carried is copied from there instead of being sent again.
 
-    Needs about twice the memory of `previous`. The interpreter is free for other threads meanwhile. Raises ValueError for
-    sizes that cannot be, EngineValueError for a codec that is not there.
+    Needs about twice the memory of `previous`. Releases the GIL. Raises ValueError for
+    invalid sizes, EngineValueError for an unknown codec.
     """
     chunks = _chunks(pages, batch_pages)
     encoder = _encoder_for(chunks, previous, batch_pages)
@@ -156,15 +157,15 @@ def _batches_before(
     before = _chunks(previous, batch_pages)
     held = sum(chunk.nbytes for _, chunk in before)
     if held != size:
-        raise ValueError(f"previous has {held} bytes and the pages have {size}; as many would be right")
+        raise ValueError(f"previous has {held} bytes and the pages have {size}; expected equal sizes")
     return [encoder.encode(chunk, first=first, version=1, codec="none") for first, chunk in before]
 
 
 def decode(encoded: Encoded, previous: BufferLike | None = None) -> bytes:
     """The pages that :func:`encode` was given, with the same `previous`.
 
-    Every page's checksum and the digest of all are verified. Raises EngineError: "bad_encoding" for bytes that are no
-    batch, "missing_base" or "checksum_mismatch" when pages do not decode, which is so with another `previous`.
+    Every page's checksum and the digest of all are verified. Raises EngineError: "bad_encoding" for an invalid batch,
+    "missing_base" or "checksum_mismatch" when pages do not decode, as with a different `previous`.
     """
     size = encoded.pages * PAGE_SIZE
     decoder = Decoder(encoded.pages)

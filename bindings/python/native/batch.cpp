@@ -44,7 +44,7 @@ hde::Codec codec_of(std::string_view name) {
   std::string known;
   for (std::size_t i = 0; i < hde::codec_count; ++i)
     known += (i == 0 ? "" : ", ") + std::string(to_string(static_cast<hde::Codec>(i)));
-  throw Error(Errc::bad_value, "codec '" + std::string(name) + "'; there are: " + known);
+  throw Error(Errc::bad_value, "codec '" + std::string(name) + "'; expected one of: " + known);
 }
 
 void bind_batch(py::module_& module) {
@@ -68,35 +68,35 @@ void bind_batch(py::module_& module) {
           py::is_operator())
       .def_readonly("pages", &ClassTotals::pages, "Pages of the class.")
       .def_property_readonly(
-          "bytes_in", [](const ClassTotals& t) { return t.in.value; }, "4096 a page.")
+          "bytes_in", [](const ClassTotals& t) { return t.in.value; }, "Input bytes: 4096 per page.")
       .def_property_readonly(
           "bytes_out", [](const ClassTotals& t) { return t.out.value; },
-          "Their share of the batch, without the directory.")
+          "Encoded bytes, excluding the batch directory.")
       .def("__repr__", &describe_totals);
 
   py::class_<Batch>(module, "Batch", py::buffer_protocol(),
-                    "An encoded batch of pages. Its buffer is what travels; bytes(batch) copies it.")
+                    "An encoded batch of pages. Its buffer is the wire payload; bytes(batch) copies it.")
       .def_buffer([](const Batch& batch) {
         return py::buffer_info(reinterpret_cast<const unsigned char*>(batch.payload.bytes().data()),
                                static_cast<py::ssize_t>(batch.payload.size()));
       })
-      .def_property_readonly("payload", &view_of, "What travels, read-only and not copied.")
+      .def_property_readonly("payload", &view_of, "The wire payload, as a read-only view.")
       .def_property_readonly(
-          "id", [](const Batch& batch) { return batch.id.value; }, "Its number among the encoder's batches, from 1.")
+          "id", [](const Batch& batch) { return batch.id.value; }, "Sequence number within the encoder, starting at 1.")
       .def_property_readonly(
-          "codec", [](const Batch& batch) { return std::string(to_string(batch.codec)); }, "What it was encoded with.")
+          "codec", [](const Batch& batch) { return std::string(to_string(batch.codec)); }, "The codec used.")
       .def_property_readonly(
-          "pages", [](const Batch& batch) { return batch.stats.pages(); }, "How many pages it carries.")
+          "pages", [](const Batch& batch) { return batch.stats.pages(); }, "Number of pages.")
       .def_property_readonly(
-          "size", [](const Batch& batch) { return batch.payload.size(); }, "Bytes that travel.")
+          "size", [](const Batch& batch) { return batch.payload.size(); }, "Payload size in bytes.")
       .def_property_readonly("classes", &classes_of,
-                             "How the pages travel: ClassTotals by class, in the order of PAGE_CLASSES.")
+                             "How the pages were encoded: ClassTotals by class, in the order of PAGE_CLASSES.")
       .def_property_readonly(
           "overhead", [](const Batch& batch) { return batch.stats.overhead.value; },
           "Bytes of the header, the directory and the checksums.")
       .def_property_readonly(
           "matched", [](const Batch& batch) { return batch.stats.matched.value; },
-          "Bytes of content that were copied from what earlier batches carried.")
+          "Bytes of content matched in earlier batches.")
       .def("__len__", [](const Batch& batch) { return batch.payload.size(); })
       .def("__repr__", &describe);
 }

@@ -51,7 +51,7 @@ struct DecodedBatch {
 std::uint64_t checked_pages(std::uint64_t pages) {
   if (pages >= 1 && pages <= decoder_pages_max) return pages;
   throw Error(Errc::bad_value,
-              "pages " + std::to_string(pages) + "; 1 to " + std::to_string(decoder_pages_max) + " would be right");
+              "pages " + std::to_string(pages) + "; expected 1 to " + std::to_string(decoder_pages_max));
 }
 
 // One block's decoder, which any thread of Python's may call; its locks are taken as the encoder's are.
@@ -98,13 +98,14 @@ class PythonDecoder {
 
 void bind_decoder(py::module_& module) {
   py::class_<RejectedPage>(module, "Rejected", "A page that was not applied; the sender must be asked for it.")
-      .def_readonly("index", &RejectedPage::index, "Of the page in its block.")
-      .def_readonly("version", &RejectedPage::version, "Of the page.")
+      .def_readonly("index", &RejectedPage::index, "Index of the page in its block.")
+      .def_readonly("version", &RejectedPage::version, "Version of the page.")
       .def_readonly("reason", &RejectedPage::reason,
-                    "\"missing_base\": what it refers to is not held here; \"checksum\": it is not what was sent.");
+                    "\"missing_base\": the decoder lacks the referenced content; \"checksum\": the decoded page "
+                    "differs from the original.");
 
-  py::class_<DecodedBatch>(module, "Report", "What became of a batch.")
-      .def_readonly("batch", &DecodedBatch::batch, "Its id, for Encoder.acknowledge().")
+  py::class_<DecodedBatch>(module, "Report", "The result of applying a batch.")
+      .def_readonly("batch", &DecodedBatch::batch, "The batch id, for Encoder.acknowledge().")
       .def_readonly("applied", &DecodedBatch::applied, "Pages that were written, or were unchanged.")
       .def_readonly("superseded", &DecodedBatch::superseded,
                     "Pages that were dropped: the same or a newer version had been applied.")
@@ -119,18 +120,17 @@ void bind_decoder(py::module_& module) {
 
   const hde::DecoderConfig standard;
   py::class_<PythonDecoder>(module, "Decoder", py::buffer_protocol(),
-                            "The receiving side of one block of `pages` pages (up to 2**28), all zero at first.\n\n"
-                            "`window` is the encoder's. Its buffer is the memory. Any thread may call it.")
+                            "Decodes one block of `pages` pages (up to 2**28), initially all zero.\n\n`window` must "
+                            "match the encoder's. The decoder's buffer is the decoded memory. Thread-safe.")
       .def(py::init<std::uint64_t, std::uint32_t, std::uint64_t>(), py::arg("pages"), py::kw_only(),
            py::arg("block") = 0, py::arg("window") = standard.window_budget.value)
       .def_buffer([](const PythonDecoder& decoder) {
         return py::buffer_info(reinterpret_cast<const unsigned char*>(decoder.memory().data()),
                                static_cast<py::ssize_t>(decoder.memory().size()));
       })
-      .def(
-          "decode", &PythonDecoder::decode, py::arg("batch"),
-          "Verifies a batch and writes its pages. Batches may come in any order and more than once. Raises EngineError "
-          "(bad_encoding, version_mismatch) for bytes that are none; nothing was applied then.")
+      .def("decode", &PythonDecoder::decode, py::arg("batch"),
+           "Verifies a batch and writes its pages. Batches may arrive in any order and more than once. For an invalid "
+           "batch, raises EngineError (bad_encoding, version_mismatch) and applies nothing.")
       .def_property_readonly("memory", &view_of,
                              "The block's bytes, read-only and not copied; they change with the next batch.")
       .def_property_readonly("digest", &PythonDecoder::digest,

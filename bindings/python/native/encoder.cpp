@@ -27,7 +27,7 @@ class PythonEncoder {
     const std::size_t count = input.size() / page_size.value;
     if (count == 0 || count > hde::max_batch_pages || input.size() % page_size.value != 0)
       throw Error(Errc::bad_value, "content of " + std::to_string(input.size()) +
-                                       " bytes; 1 to 1000 whole pages of 4096 bytes would be right");
+                                       " bytes; expected 1 to 1000 whole pages of 4096 bytes");
     return joined(hde::Encoder::encode(plan(input, count, block, first, version, windowed), codec), codec);
   }
 
@@ -78,43 +78,40 @@ void bind_encoder(py::module_& module) {
   const hde::EncoderConfig standard;
   py::class_<PythonEncoder>(
       module, "Encoder",
-      "The sending side: classifies pages against what the receiver acknowledged, and packs them.\n\n"
-      "Its budgets are bytes of memory: `deltas` for contents that deltas refer to (0: no deltas), "
-      "`retention` for batches under way, `window` for contents that later batches copy from (0: "
-      "none do). Any thread may call it; encoding goes on in several at once.")
+      "The sending side: classifies pages against the acknowledged state and encodes them.\n\nMemory budgets, in "
+      "bytes: `deltas` for delta bases (0 disables deltas), `retention` for batches in flight, `window` for content "
+      "that later batches can reference (0 disables matching). Thread-safe; threads encode in parallel.")
       .def(py::init(&make_encoder), py::kw_only(), py::arg("deltas") = standard.delta_cache_budget.value,
            py::arg("retention") = standard.retention_budget.value, py::arg("window") = standard.window_budget.value)
       .def("encode", &PythonEncoder::encode, py::arg("content"), py::kw_only(), py::arg("block") = 0,
            py::arg("first") = 0, py::arg("version") = py::none(), py::arg("codec") = "zstd3",
            py::arg("windowed") = false,
-           "Encodes 1 to 1000 pages, which lie one after the other in `content`, as pages first, first + 1... of "
-           "`block`.\n\n"
-           "`version` is in 1..2**32-1 and greater than any earlier one of the same page; by itself one more than the "
-           "last call's. `bytes` are kept as they are while the encoder needs them, other buffers are copied. Raises "
-           "EngineValueError for a size, a version or a codec that cannot be, EngineError (out_of_budget) with 65536 "
-           "batches under way.")
+           "Encodes 1 to 1000 consecutive pages from `content` as pages first, first + 1... of `block`.\n\n`version` "
+           "must be in 1..2**32-1 and greater than any earlier version of the same page; the default is the previous "
+           "call's plus one. `bytes` objects are referenced while the encoder needs them; other buffers are copied. "
+           "Raises EngineValueError for an invalid size, version or codec, and EngineError (out_of_budget) with 65536 "
+           "batches in flight.")
       .def("acknowledge", &PythonEncoder::acknowledge, py::arg("batch"),
-           "The receiver has applied the batch of this id: its pages become what later ones are compared with. An id "
-           "that "
-           "is not under way is ignored.")
+           "Marks a batch as applied by the receiver, so that its pages become delta bases. An id that is not in "
+           "flight is ignored.")
       .def_property_readonly(
           "digest",
           [](const PythonEncoder& e) {
             return e.ask<std::string>([](const hde::Encoder& encoder) { return encoder.digest().to_string(); });
           },
-          "Of the newest contents of all pages, in whatever order they came: 32 hexadecimal digits.")
+          "Order-independent digest of the latest content of all pages: 32 hexadecimal digits.")
       .def_property_readonly(
           "cached",
           [](const PythonEncoder& e) {
             return e.ask<std::uint64_t>([](const hde::Encoder& encoder) { return encoder.cached().value; });
           },
-          "Bytes of contents that are held for deltas.")
+          "Bytes held as delta bases.")
       .def_property_readonly(
           "under_way",
           [](const PythonEncoder& e) {
             return e.ask<std::size_t>([](const hde::Encoder& encoder) { return encoder.batches_under_way(); });
           },
-          "Batches that were not acknowledged.");
+          "Number of unacknowledged batches.");
 }
 
 }  // namespace dwcp::python

@@ -37,7 +37,7 @@ std::string digest_of(const py::object& memory, std::uint32_t block, std::uint64
   const py::gil_scoped_release unlocked;
   if (buffer.bytes().size() % page_size.value != 0)
     throw Error(Errc::bad_value,
-                "memory of " + std::to_string(buffer.bytes().size()) + " bytes; a multiple of 4096 would be right");
+                "memory of " + std::to_string(buffer.bytes().size()) + " bytes; expected a multiple of 4096");
   hde::Digest digest;
   hde::add_memory(digest, block, PageIndex(first), buffer.bytes());
   return digest.to_string();
@@ -61,10 +61,9 @@ PYBIND11_MODULE(_native, module) {
   bind_decoder(module);
   bind_stream(module);
   module.def("compressed_size", &size_compressed, py::arg("data"), py::arg("codec"),
-             "Bytes that a codec makes of a buffer, or the buffer's own size when it does not shrink. Raises "
+             "Compressed size of a buffer in bytes, or its original size if it does not shrink. Raises "
              "EngineValueError for a codec that is not in CODECS.");
-  module.def(
-      "digest", &digest_of, py::arg("memory"), py::kw_only(), py::arg("block") = 0, py::arg("first") = 0,
-      "The digest of a memory (a multiple of 4096 bytes) as pages first, first + 1... of `block`: what Encoder and "
-      "Decoder have for the same pages.");
+  module.def("digest", &digest_of, py::arg("memory"), py::kw_only(), py::arg("block") = 0, py::arg("first") = 0,
+             "The digest of a buffer (a multiple of 4096 bytes) as pages first, first + 1... of `block`. Equals the "
+             "Encoder and Decoder digests of the same pages.");
 }

@@ -110,10 +110,9 @@ py::dict opaque_of(const PythonStreamReader& reader) {
 }
 
 void bind_reader(py::module_& module) {
-  py::class_<PythonStreamReader>(
-      module, "StreamReader",
-      "Takes QEMU's migration stream apart (RAM, versions 7.2 to 10), in pieces of any size.\n\n"
-      "`huge_page_blocks`: names of blocks on huge pages, where post-copy is on.")
+  py::class_<PythonStreamReader>(module, "StreamReader",
+                                 "Parses the RAM sections of a migration stream (QEMU 7.2 to 10), fed in pieces of any "
+                                 "size.\n\n`huge_page_blocks`: names of blocks on huge pages, if post-copy is enabled.")
       .def(py::init([](const py::iterable& names) {
              std::vector<std::string> texts;
              for (const auto& name : names) texts.push_back(name.cast<std::string>());
@@ -121,40 +120,38 @@ void bind_reader(py::module_& module) {
            }),
            py::arg("huge_page_blocks") = py::tuple())
       .def("feed", &pages_as_list, py::arg("data"),
-           "Takes all of `data`, and returns the pages that ended in it, in the stream's order. Raises EngineError: "
-           "bad_stream for what no QEMU sends, unsupported_stream for a feature that is not read. After an error it "
-           "gives "
-           "the same error again.")
+           "Consumes `data` and returns the pages that it completes, in stream order. Raises EngineError: bad_stream "
+           "for a malformed stream, unsupported_stream for an unsupported feature. Later calls raise the same error.")
       .def("finish", &PythonStreamReader::finish,
-           "The stream is over. Raises EngineError (bad_stream) when it ended too soon.")
-      .def_property_readonly("blocks", &blocks_of, "The RAM blocks, in their order; empty before the stream told them.")
-      .def_property_readonly("opaque", &opaque_of,
-                             "Bytes that are no pages, by part: prefix, between (RAM's sections), tail.")
+           "Signals the end of the stream. Raises EngineError (bad_stream) if it is truncated.")
+      .def_property_readonly("blocks", &blocks_of,
+                             "The RAM blocks in stream order; empty until the block list has been read.")
+      .def_property_readonly("opaque", &opaque_of, "Non-page bytes, by part: prefix, between (RAM sections), tail.")
       .def_property_readonly(
           "position",
           [](const PythonStreamReader& r) {
             return r.ask<std::uint64_t>([](const qemu_stream::Reader& read, const Notes&) { return read.position(); });
           },
-          "Bytes taken so far.")
+          "Bytes consumed so far.")
       .def_property_readonly(
           "sections",
           [](const PythonStreamReader& r) {
             return r.ask<std::uint64_t>([](const qemu_stream::Reader&, const Notes& notes) { return notes.sections; });
           },
-          "RAM's sections that have ended, but for the last one. QEMU ends one about every 50 ms.")
+          "Completed RAM sections, excluding the final one. QEMU ends one about every 50 ms.")
       .def_property_readonly(
           "ram_ended",
           [](const PythonStreamReader& r) {
             return r.ask<bool>([](const qemu_stream::Reader&, const Notes& notes) { return notes.ram_ended; });
           },
-          "Whether all pages have come.")
+          "Whether all pages have been read.")
       .def_property_readonly(
           "unreadable",
           [](const PythonStreamReader& r) {
             return r.ask<std::optional<std::string>>(
                 [](const qemu_stream::Reader&, const Notes& notes) { return notes.unreadable; });
           },
-          "The section that made the rest unreadable, pages and all; None as a rule.");
+          "The section after which the stream, including its pages, could not be parsed; normally None.");
 }
 
 }  // namespace
@@ -170,15 +167,15 @@ void bind_stream(py::module_& module) {
       });
 
   py::class_<StreamPage>(module, "Page", py::buffer_protocol(),
-                         "A page as the stream carried it. Its buffer is its content, also of a page of zeroes.")
+                         "A page from the stream. Its buffer holds the content, even for a zero page.")
       .def_buffer([](const StreamPage& page) {
         return py::buffer_info(reinterpret_cast<const unsigned char*>(page.bytes()),
                                static_cast<py::ssize_t>(page_size.value));
       })
       .def_property_readonly("content", &view_of, "4096 bytes, read-only and not copied.")
       .def_readonly("block", &StreamPage::block, "Position of its block in StreamReader.blocks.")
-      .def_readonly("index", &StreamPage::index, "Of the page in its block.")
-      .def_readonly("zero", &StreamPage::zero, "Whether the stream said that it holds zeroes only.")
+      .def_readonly("index", &StreamPage::index, "Index of the page in its block.")
+      .def_readonly("zero", &StreamPage::zero, "Whether the stream marked it as a zero page.")
       .def("__len__", [](const StreamPage&) { return page_size.value; });
   bind_reader(module);
 }

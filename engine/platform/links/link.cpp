@@ -26,7 +26,7 @@ Result<double> parse_loss(std::string_view text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), percent);
   if (error != std::errc() || std::string_view(end, text.data() + text.size()) != "%" ||
       !(percent >= 0 && percent < 100))
-    return Failure(Errc::bad_value, "loss '" + std::string(text) + "'; 0% to less than 100% would be right");
+    return Failure(Errc::bad_value, "loss '" + std::string(text) + "'; expected 0% to less than 100%");
   return percent / 100;
 }
 
@@ -35,18 +35,18 @@ Result<double> parse_loss(std::string_view text) {
 Result<LinkOptions> parse_link(std::string_view text) {
   const auto parts = parts_of(text);
   if (parts.size() < 2 || parts.size() > 3)
-    return Failure(Errc::bad_value,
-                   "link '" + std::string(text) + "'; RATE,DELAY or RATE,DELAY,LOSS would be right: 1Gbit/s,10ms,0.1%");
+    return Failure(Errc::bad_value, "link '" + std::string(text) +
+                                        "'; expected RATE,DELAY or RATE,DELAY,LOSS, such as 1Gbit/s,10ms,0.1%");
   const auto rate = parse_bit_rate(parts[0]);
   if (!rate) return rate.error();
   const auto delay = parse_duration(parts[1]);
   if (!delay) return delay.error();
   if (*rate < rate_least)
-    return Failure(Errc::bad_value, "a link's rate of " + dwcp::to_string(*rate) + "; at least " +
-                                        dwcp::to_string(rate_least) + " would be right");
+    return Failure(Errc::bad_value,
+                   "a link's rate of " + dwcp::to_string(*rate) + "; expected at least " + dwcp::to_string(rate_least));
   if (*delay > delay_most)
-    return Failure(Errc::bad_value, "a link's delay of " + dwcp::to_string(*delay) + "; at most " +
-                                        dwcp::to_string(delay_most) + " would be right");
+    return Failure(Errc::bad_value, "a link's delay of " + dwcp::to_string(*delay) + "; expected at most " +
+                                        dwcp::to_string(delay_most));
   LinkOptions options{.rate = *rate, .delay = *delay};
   if (parts.size() == 2) return options;
   const auto loss = parse_loss(parts[2]);

@@ -46,9 +46,9 @@ class Descriptor {
 
 void sync_folder(const path& folder) {
   const Descriptor fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!fd.valid()) fail("opening folder", folder, errno);
+  if (!fd.valid()) fail("opening directory", folder, errno);
   // Some file systems cannot sync a folder and say so; there is nothing to be gained there.
-  if (::fsync(fd.get()) != 0 && errno != EINVAL) fail("syncing folder", folder, errno);
+  if (::fsync(fd.get()) != 0 && errno != EINVAL) fail("syncing directory", folder, errno);
 }
 
 // Makes `folder` and its parents. A new folder's entry must be as durable as the file that is going to lie in it.
@@ -58,7 +58,7 @@ void make_folders(const path& folder) {
   if (::mkdir(folder.c_str(), 0777) == 0)
     sync_folder(folder.parent_path().empty() ? path(".") : folder.parent_path());
   else if (errno != EEXIST)
-    fail("making folder", folder, errno);
+    fail("creating directory", folder, errno);
 }
 
 class HostFile final : public File, public DurableWriter {
@@ -68,7 +68,7 @@ class HostFile final : public File, public DurableWriter {
 
   Task<Bytes> size() override {
     struct stat status {};
-    if (::fstat(fd_.get(), &status) != 0) fail("asking the size of", path_, errno);
+    if (::fstat(fd_.get(), &status) != 0) fail("reading the size of", path_, errno);
     co_return Bytes(static_cast<std::uint64_t>(status.st_size));
   }
   Task<std::size_t> read_at(std::uint64_t offset, MutableByteSpan into) override {
@@ -137,18 +137,18 @@ void guard(const Descriptor& fd, const path& name, bool writing) {
     throw Error(Errc::storage_failed, "opening " + name.string() + ": it " + why);
   };
   struct stat file {};
-  if (::fstat(fd.get(), &file) != 0) fail("looking at", name, errno);
-  if (!S_ISREG(file.st_mode) && !(S_ISBLK(file.st_mode) && !writing)) refuse("is no regular file");
+  if (::fstat(fd.get(), &file) != 0) fail("inspecting", name, errno);
+  if (!S_ISREG(file.st_mode) && !(S_ISBLK(file.st_mode) && !writing)) refuse("is not a regular file");
   if (!writing) return;
   struct stat folder {};
   const path parent = name.parent_path().empty() ? path(".") : name.parent_path();
-  if (::stat(parent.c_str(), &folder) != 0) fail("looking at", parent, errno);
+  if (::stat(parent.c_str(), &folder) != 0) fail("inspecting", parent, errno);
   const bool others_write = folder.st_uid != ::geteuid() || (folder.st_mode & (S_IWGRP | S_IWOTH)) != 0;
-  if (others_write && file.st_nlink > 1) refuse("has another name, under which it would change as well");
+  if (others_write && file.st_nlink > 1) refuse("has another hard link, which would also be modified");
   // Some network file systems give every file to one owner, and the folder too.
-  if (others_write && file.st_uid != ::geteuid() && file.st_uid != folder.st_uid) refuse("belongs to somebody else");
+  if (others_write && file.st_uid != ::geteuid() && file.st_uid != folder.st_uid) refuse("belongs to another user");
   const bool shut = (file.st_mode & (S_IRWXG | S_IRWXO)) == 0 || ::fchmod(fd.get(), file.st_mode & S_IRWXU) == 0;
-  if (!shut && errno != EPERM && errno != ENOTSUP) fail("closing to others", name, errno);  // FAT has no modes
+  if (!shut && errno != EPERM && errno != ENOTSUP) fail("restricting access to", name, errno);  // FAT has no modes
 }
 
 std::shared_ptr<File> open_now(const path& name, OpenMode mode, Workers& workers) {
@@ -165,7 +165,7 @@ std::shared_ptr<File> open_now(const path& name, OpenMode mode, Workers& workers
   }
   if (!fd.valid() && writing && errno == ELOOP)
     throw Error(Errc::storage_failed,
-                "opening " + name.string() + ": it is a link, and nothing is written through one");
+                "opening " + name.string() + ": it is a symbolic link, which is not followed for writing");
   if (!fd.valid()) fail("opening", name, errno);
   guard(fd, name, writing);
   return std::make_shared<HostFile>(name, std::move(fd), fresh, workers);
@@ -182,7 +182,7 @@ path FolderStorage::path_of(const std::string& name) const {
   if (name.find('\0') != std::string::npos) bad("holds a zero byte");
   if (name.front() == '/') bad("is absolute");
   for (const path& part : path(name))
-    if (part == "..") bad("leaves its folder");
+    if (part == "..") bad("escapes its directory");
   return root_ / name;
 }
 

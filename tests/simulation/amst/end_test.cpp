@@ -68,7 +68,7 @@ TEST(End, WhoWaitsForASessionThatIsLetGoIsTold) {
   for (int what = 0; what < 3; ++what)
     nodes.left_program->spawn([&, what](Platform&) -> Task<void> { return wait(nodes.left_session.get(), what); });
   nodes.finish(20s);
-  EXPECT_EQ(told, std::vector<std::string>(3, "let go without being closed"));
+  EXPECT_EQ(told, std::vector<std::string>(3, "released without being closed"));
 }
 
 // The new control connection, which replaces the silent one, must not be taken for the peer's leaving.

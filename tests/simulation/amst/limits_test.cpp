@@ -61,7 +61,7 @@ TEST_F(SessionLimits, OfThoseThatLive) {
     Sessions sessions;
     const std::string told = co_await fill(p, sessions, Limits::sessions_max);
     EXPECT_EQ(sessions.size(), Limits::sessions_max);
-    EXPECT_THAT(told, ::testing::HasSubstr("256 sessions, its most"));
+    EXPECT_THAT(told, ::testing::HasSubstr("limit of 256 sessions"));
     co_await sessions.back()->close();
     sessions.pop_back();
     const std::string afterwards = co_await open(p, sessions);
@@ -75,7 +75,7 @@ TEST_F(SessionLimits, OfThoseThatNobodyTakes) {
     Sessions sessions;
     const std::string told = co_await fill(p, sessions, Limits::sessions_unaccepted_max);
     EXPECT_EQ(sessions.size(), Limits::sessions_unaccepted_max);
-    EXPECT_THAT(told, ::testing::HasSubstr("16 sessions wait to be accepted"));
+    EXPECT_THAT(told, ::testing::HasSubstr("16 sessions are waiting"));
   });
 }
 

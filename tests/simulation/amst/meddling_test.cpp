@@ -201,7 +201,7 @@ TEST(Mischief, AControlFrameThatIsTooLongEndsItsConnection) {
   });
   way.world.run_until([&] { return receiver.finished(); }, way.world.now() + 60s);
   EXPECT_GE(meddler.done().at(Mischief::too_long), 1u);
-  EXPECT_NE(end.detail.find("65537 bytes; the most is 65536"), std::string::npos) << end.message();
+  EXPECT_NE(end.detail.find("65537 bytes; the maximum is 65536"), std::string::npos) << end.message();
 }
 
 // Whoever reads along in plain text can repeat a stream's hello, with its proof. It opens nothing, and disturbs nobody.

@@ -132,7 +132,7 @@ TEST(Security, AnotherClusterIsRefused) {
   const Refusal r = refusal(Self(Identity(NodeId("left"), "other"), cluster.node("left", "other")),
                             cluster.node("right"), cluster.node("friend"));
   EXPECT_EQ(r.failure.code, Errc::untrusted);
-  EXPECT_THAT(r.failure.detail, HasSubstr("dwcp://test/right, of another cluster than 'other'"));
+  EXPECT_THAT(r.failure.detail, HasSubstr("dwcp://test/right, of another cluster; expected 'other'"));
 }
 
 TEST(Security, AnotherNodeThanTheOneThatIsMeantIsRefused) {
@@ -140,7 +140,7 @@ TEST(Security, AnotherNodeThanTheOneThatIsMeantIsRefused) {
   const Refusal r = refusal(Self(Identity(NodeId("left"), "test"), cluster.node("left")), cluster.node("right"),
                             cluster.node("friend"), NodeId("host-z"));
   EXPECT_EQ(r.failure.code, Errc::untrusted);
-  EXPECT_THAT(r.failure.detail, AllOf(HasSubstr("node 'right' is at"), HasSubstr("where 'host-z' should be")));
+  EXPECT_THAT(r.failure.detail, AllOf(HasSubstr("node 'right' is at"), HasSubstr("expected 'host-z'")));
 }
 
 TEST(Security, WhoeverDoesWithoutIsRefusedByWhoeverDoesNot) {
@@ -150,7 +150,7 @@ TEST(Security, WhoeverDoesWithoutIsRefusedByWhoeverDoesNot) {
   EXPECT_GE(plain.refused, 1u);
   const Refusal tls = refusal(Self(Identity(NodeId("left"), "test"), cluster.node("left")), nullptr, nullptr);
   EXPECT_EQ(tls.failure.code, Errc::unreachable);
-  EXPECT_THAT(tls.failure.detail, HasSubstr("it may speak plain text"));
+  EXPECT_THAT(tls.failure.detail, HasSubstr("using plain text"));
   EXPECT_GE(tls.refused, 1u);
 }
 
@@ -159,7 +159,7 @@ TEST(Security, CredentialsOfAnotherNodeAreRefusedAtOnce) {
   const Refusal r = refusal(Self(Identity(NodeId("left"), "test"), cluster.node("right")), cluster.node("right"),
                             cluster.node("friend"));
   EXPECT_EQ(r.failure.code, Errc::bad_configuration);
-  EXPECT_THAT(r.failure.detail, HasSubstr("the certificate is that of dwcp://test/right, and this node is"));
+  EXPECT_THAT(r.failure.detail, HasSubstr("the certificate belongs to dwcp://test/right, but this node is"));
 }
 
 TEST(Security, AnAcceptorBeginsWithWhatIsRightOnly) {
@@ -178,7 +178,7 @@ TEST(Security, AnAcceptorBeginsWithWhatIsRightOnly) {
   auto& program = world.start(world.add_host("right-host"), "right", [&](Platform& p) -> Task<void> {
     EXPECT_EQ(begin(p, here, right, {}), "");
     const Self other(Identity(NodeId("right"), "test"), cluster.node("left"));
-    EXPECT_THAT(begin(p, here, other, {}), HasSubstr("the certificate is that of dwcp://test/left"));
+    EXPECT_THAT(begin(p, here, other, {}), HasSubstr("the certificate belongs to dwcp://test/left"));
     const Self nameless(Identity(NodeId(""), "test"));
     EXPECT_THAT(begin(p, here, nameless, {}), HasSubstr("have 1 to 255 bytes"));
     EXPECT_THAT(begin(p, here, right, SessionConfig{.streams = 65}), HasSubstr("64"));
@@ -225,7 +225,7 @@ TEST(Security, ALieInTheHelloIsRefused) {
   nodes.right(sink.body());
   nodes.finish();
   EXPECT_EQ(failures["name"].code, Errc::untrusted);
-  EXPECT_THAT(failures["name"].detail, HasSubstr("says it is node 'somebody', and its certificate is that of"));
+  EXPECT_THAT(failures["name"].detail, HasSubstr("claims to be node 'somebody'"));
   EXPECT_EQ(failures["session"].code, Errc::session_lost);
   EXPECT_EQ(sink.seen.size(), 16u);
   EXPECT_EQ(nodes.count("amst.stream_lost"), 0u);

@@ -39,7 +39,7 @@ TEST(PathOfAMigration, IsWhatTheConfigurationInsistsOn) {
   stage.agent.mode.usual = mode::Mode::internet;
   const Report report = moved_over(line(BitRate(1'000'000'000), 100us), MiB(64), stage);
   EXPECT_EQ(report.mode, mode::Mode::internet);
-  EXPECT_THAT(report.path, testing::StartsWith("internet: as asked for; measured "));
+  EXPECT_THAT(report.path, testing::StartsWith("internet: as configured; measured "));
 }
 
 class Probing : public Peers {

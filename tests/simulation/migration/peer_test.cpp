@@ -84,7 +84,7 @@ TEST_F(Peers, WhoAcceptsAndSaysNothingIsToldFromWhoIsNotThere) {
     accepting.cancel();
   });
   ASSERT_TRUE(report);
-  EXPECT_THAT(report->reason, ::testing::HasSubstr("nothing comes back"));
+  EXPECT_THAT(report->reason, ::testing::HasSubstr("received no reply"));
   EXPECT_THAT(report->reason, ::testing::HasSubstr("MTU"));
 }
 

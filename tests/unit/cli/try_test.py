@@ -115,7 +115,7 @@ class Try(unittest.TestCase):
         for says, arguments in (
             ("--hosts", ("--hosts", "1")),
             ("a multiple of 4096", ("--memory", "1kB")),
-            ("RATE,DELAY or RATE,DELAY,LOSS would be right", ("--link", "1Gbit/s")),
+            ("RATE,DELAY or RATE,DELAY,LOSS", ("--link", "1Gbit/s")),
             ("of host-a to host-c: host-a:host-c=1Gbit/s,1ms", ("--hosts", "3", "--link", "host-a:host-d=1Gbit/s,1ms")),
         ):
             refused = subprocess.run([PROGRAM, "try", *arguments], capture_output=True, text=True, timeout=60, check=False)

@@ -57,7 +57,7 @@ MemoryPool::Block MemoryPool::take(Bytes size, Access access) {
   };
   const std::string used = to_string(registered_ - kept_bytes_);
   if (size > registered_max || whole_pages(size) > registered_max - (registered_ - kept_bytes_))
-    throw refused(used + " are in use, and " + to_string(registered_max) + " are the most");
+    throw refused(used + " are in use, and the limit is " + to_string(registered_max));
   const Bytes wanted = whole_pages(size);
   // The smallest that holds it, unless more than half would be wasted.
   auto best = kept_.end();

@@ -111,7 +111,7 @@ void PairCore::prepare() {
   };
   check(to_init(pair, place_), "to initialise a queue pair");
   check(post_receives(options_.arrivals_max), "receives");
-  check(ibv_req_notify_cq(resources_->completions.get(), 0), "to tell of completions");
+  check(ibv_req_notify_cq(resources_->completions.get(), 0), "to report completions");
   resources_->device->watch(pair, place_.port, [lane = executor_, core = weak_from_this()](const Failure& failure) {
     asio::post(lane, [core, failure] {
       if (const auto self = core.lock()) self->fail(failure);
@@ -198,7 +198,8 @@ void PairCore::take_event(ErrorCode error) {
   ibv_ack_cq_events(resources_->completions.get(), count);
   // Asked for before the queue is emptied: what comes in between is told of.
   if (const int refused = ibv_req_notify_cq(resources_->completions.get(), 0))
-    return fail({Errc::internal, "RDMA device " + name() + ": telling of completions: " + std::strerror(refused)});
+    return fail(
+        {Errc::internal, "RDMA device " + name() + ": requesting completion events: " + std::strerror(refused)});
   drain();
 }
 

@@ -31,7 +31,7 @@ void check_options(const Device& device, const QueuePairOptions& options) {
   at_least_one("writes_max", options.writes_max);
   at_least_one("arrivals_max", options.arrivals_max);
   ibv_device_attr limits{};
-  if (ibv_query_device(device.context(), &limits) != 0) throw device_refuses(device, "to tell its limits");
+  if (ibv_query_device(device.context(), &limits) != 0) throw device_refuses(device, "to report its limits");
   at_most(device, "outstanding writes", options.writes_max, limits.max_qp_wr);
   at_most(device, "outstanding arrivals", options.arrivals_max, limits.max_qp_wr);
   at_most(device, "outstanding writes and arrivals", std::uint64_t{options.writes_max} + options.arrivals_max,

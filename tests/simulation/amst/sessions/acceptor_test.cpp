@@ -79,14 +79,14 @@ TEST_F(Accepting, WhoIsRefusedHearsWhyAndTheLogSaysWho) {
       {[](auto& h) { h.terms.identity.cluster = "other"; }, "refused by the peer",
        "this node belongs to cluster 'test', not 'other'"},
       {[](auto& h) { h.terms.features = 0; }, "bad value", "chunk checksums are required without TLS"},
-      {[](auto& h) { h.session = {}; }, "protocol error", "a data stream of no session"},
+      {[](auto& h) { h.session = {}; }, "protocol error", "a data stream without a session"},
       {[](auto& h) { h.session[15] ^= std::byte{1}; }, "session lost",
        "this node does not know the session: it has ended, or the node restarted"},
       {[](auto& h) { h.proof[31] ^= std::byte{1}; }, "refused by the peer", unproven},
       {[](auto& h) { h.terms.identity.node = NodeId("third"); }, "refused by the peer", unproven},
       {[this](auto& h) { h = hello(Role::data, 1); }, "refused by the peer", unproven},
       {[this](auto& h) { h = hello(Role::data_by_rdma, 4); }, "protocol error",
-       "a stream by RDMA, which was not agreed"},
+       "an RDMA stream, but RDMA was not negotiated"},
   };
   for (const auto& c : cases) {
     wire::Hello said = hello(Role::data, 3);
@@ -155,10 +155,10 @@ TEST_F(Accepting, ADialerThatBeginsWronglyHearsWhyBeforeItsConnectionIsClosed) {
   control_ = &greet(first_hello());
   heard();
   say_message(2, "b");
-  EXPECT_EQ(heard(), "abort (protocol error: the peer says: message 2 came where 1 was due); end");
+  EXPECT_EQ(heard(), "abort (protocol error: the peer says: received message 2; expected 1); end");
   hang_up(*control_);
   EXPECT_EQ(heard(), "closed");
-  EXPECT_THAT(told("amst.refused"), ElementsAre(HasSubstr("reason=message 2 came where 1 was due")));
+  EXPECT_THAT(told("amst.refused"), ElementsAre(HasSubstr("reason=received message 2; expected 1")));
   EXPECT_EQ(accepting.state(), "waits");
 }
 

@@ -26,9 +26,9 @@ wire::Hello some_hello() { return {{}, Role::data, 63, 1, {}, {}, some_terms()};
 wire::Welcome some_welcome() { return {1, {}, {}, some_terms()}; }
 
 TEST(Bounds, OfTerms) {
-  const std::string chunks = " B; 1 B to 64 MiB would be right", beat = "a heartbeat out of 1 ms to 24 h",
-                    patience = "a resume timeout out of 0 to 24 h",
-                    names = "names of cluster and node have 1 to 255 bytes";
+  const std::string chunks = " B; expected 1 B to 64 MiB", beat = "a heartbeat outside 1 ms to 24 h",
+                    patience = "a resume timeout outside 0 to 24 h",
+                    names = "cluster and node names must have 1 to 255 bytes";
   using Terms = wire::Terms;
   const struct {
     void (*set)(Terms&, int beyond);
@@ -38,7 +38,7 @@ TEST(Bounds, OfTerms) {
       {[](Terms& t, int n) { t.chunk_max = MiB(64) + Bytes(n ? 1 : 0), t.receive_window = GiB(1); },
        "a chunk_max of 67108865" + chunks},
       {[](Terms& t, int n) { t.receive_window = Bytes(n ? 199 : 200); },
-       "a receive window of 199 B; at least two chunks would be right"},
+       "a receive window of 199 B; expected at least two chunks"},
       {[](Terms& t, int n) { t.heartbeat = 1ms - Duration(n); }, beat},
       {[](Terms& t, int n) { t.heartbeat = 24h + Duration(n); }, beat},
       {[](Terms& t, int n) { t.resume_timeout = Duration(-n); }, patience},
@@ -83,11 +83,11 @@ TEST(Bounds, OfTheLengthOfAHandshake) {
     store_le(&prefix[12], length);
     return verdict(wire::parse_reply_prefix(prefix));
   };
-  EXPECT_EQ(of_length(3), "protocol error: a handshake of 3 bytes; the most is 4096");
+  EXPECT_EQ(of_length(3), "protocol error: a handshake of 3 bytes; the maximum is 4096");
   EXPECT_EQ(of_length(4), "taken");
   EXPECT_EQ(of_length(4096), "taken");
-  EXPECT_EQ(of_length(4097), "protocol error: a handshake of 4097 bytes; the most is 4096");
-  EXPECT_EQ(verdict(wire::parse_reply(ByteVector(19))), "protocol error: a handshake that is cut off");
+  EXPECT_EQ(of_length(4097), "protocol error: a handshake of 4097 bytes; the maximum is 4096");
+  EXPECT_EQ(verdict(wire::parse_reply(ByteVector(19))), "protocol error: a truncated handshake");
   EXPECT_EQ(verdict(wire::parse_reply(ByteVector(20))), "checksum mismatch: of a handshake");
   const Failure reason(Errc::refused, "no");
   for (const int more : {-1, 1}) {
@@ -108,8 +108,7 @@ TEST(Bounds, OfRolesAndIndexes) {
   EXPECT_EQ(verdict(wire::parse_hello(with_byte(good, 16, 2))), "taken");
   EXPECT_EQ(verdict(wire::parse_hello(with_byte(good, 16, 3))), unknown);
   EXPECT_EQ(verdict(wire::parse_hello(with_byte(good, 17, 1))), unknown);
-  EXPECT_EQ(verdict(wire::parse_hello(with_byte(good, 18, 64))),
-            "protocol error: stream index 64; 0 to 63 would be right");
+  EXPECT_EQ(verdict(wire::parse_hello(with_byte(good, 18, 64))), "protocol error: stream index 64; expected 0 to 63");
   EXPECT_THAT(verdict(wire::parse_hello(with_byte(good, 16, 0))), StartsWith("protocol error: stream index 63"));
 }
 
@@ -120,7 +119,7 @@ TEST(Bounds, OfQueuePairs) {
   EXPECT_EQ(offer(4, 4096), "taken");
   EXPECT_EQ(offer(1024, 1 << 20, 128), "taken");
   EXPECT_EQ(offer(1025, 4096),
-            "protocol error: a queue pair with 1025 slots of 4096 bytes; 4 to 1,024 of 4 KiB to 1 MiB would be right");
+            "protocol error: a queue pair with 1025 slots of 4096 bytes; expected 4 to 1,024 slots of 4 KiB to 1 MiB");
   EXPECT_NE(offer(4, 4095), "taken");
   EXPECT_NE(offer(4, (1 << 20) + 1), "taken");
 }
@@ -131,7 +130,7 @@ TEST(Bounds, OfFrameHeaders) {
     return verdict(wire::parse_header(wire::write_header({type, {}, length, sequence, 7}), rules));
   };
   EXPECT_EQ(of(FrameType::chunk, sequence_max, 100), "taken");
-  EXPECT_EQ(of(FrameType::chunk, 1, 101), "frame too large: 101 bytes; the most is 100");
+  EXPECT_EQ(of(FrameType::chunk, 1, 101), "frame too large: 101 bytes; the maximum is 100");
   EXPECT_EQ(of(FrameType::chunk, 1, 0), "protocol error: an empty chunk");
   EXPECT_EQ(of(FrameType::chunk, 0, 1), "protocol error: sequence 0 in a frame of type 1");
   EXPECT_EQ(of(FrameType::message, sequence_max + 1, 1),

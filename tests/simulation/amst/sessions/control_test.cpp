@@ -113,7 +113,7 @@ TEST_F(Control, WhatIsMoreThanOneFrameIsToldBeforeTheListAndWithoutAPause) {
 TEST_F(Control, AMessageHas64KiBAtMostInBothDirections) {
   accept_session();
   const std::string largest(65536, 'm');
-  EXPECT_EQ(send_message(largest + "m").state(), "frame too large: a message of 65537 bytes; the most is 65536");
+  EXPECT_EQ(send_message(largest + "m").state(), "frame too large: a message of 65537 bytes; the maximum is 65536");
   EXPECT_EQ(send_message(largest).state(), "done");
   EXPECT_EQ(heard(), "message 1 of 65536");
   const auto receiving = start(session_->receive_message());
@@ -338,7 +338,7 @@ TEST_F(Control, ADisagreementEndsTheSessionAndThePeerHearsWhy) {
     std::uint64_t sequence;
     std::string why;
   } cases[] = {
-      {FrameType::message, {}, 2, "message 2 came where 1 was due"},
+      {FrameType::message, {}, 2, "received message 2; expected 1"},
       {FrameType::closing, ByteVector(1), 1, "a closing frame with a body"},
       {FrameType::acknowledge, ByteVector(3), 0, "an acknowledgement of wrong length"},
       {FrameType::acknowledge, wire::write(wire::Acknowledge{2, 1, {}, {}}), 0,
@@ -370,7 +370,7 @@ TEST_F(Control, ADamagedOrBrokenConnectionEndsAloneAndIsNamedWhenNoOtherComes) {
       {[&] { damaged_at(4); }, "checksum mismatch: of a frame header"},
       {[&] { damaged_at(25); }, "checksum mismatch: of a control frame"},
       {[&] { say(*control_, chunk(1)); }, "protocol error: frame type 1 on the wrong kind of connection"},
-      {[&] { say_message(1, std::string(65537, 'm')); }, "frame too large: 65537 bytes; the most is 65536"},
+      {[&] { say_message(1, std::string(65537, 'm')); }, "frame too large: 65537 bytes; the maximum is 65536"},
       {[&] { hang_up(*control_); }, "End of file: reading from the control connection"},
       {[&] {
          control_->write_fails = asio::error::broken_pipe;

@@ -48,15 +48,15 @@ class Dialing : public PlayedPeer {
 
 TEST_F(Dialing, WhatCannotWorkIsRefusedBeforeAnythingIsDialed) {
   paths_.clear();
-  EXPECT_EQ(start_connecting().state(), "bad configuration: paths to the peer: 0 endpoints; 1 to 16 would be right");
+  EXPECT_EQ(start_connecting().state(), "bad configuration: paths to the peer: 0 endpoints; expected 1 to 16");
   paths_.assign(17, near_);
-  EXPECT_EQ(start_connecting().state(), "bad configuration: paths to the peer: 17 endpoints; 1 to 16 would be right");
+  EXPECT_EQ(start_connecting().state(), "bad configuration: paths to the peer: 17 endpoints; expected 1 to 16");
   paths_.pop_back();
   config_.streams = 0;
-  EXPECT_EQ(start_connecting().state(), "bad configuration: amst.streams is 0; 1 to 64 would be right");
+  EXPECT_EQ(start_connecting().state(), "bad configuration: amst.streams is 0; expected 1 to 64");
   config_.streams = 1;
   self_.identity.cluster = "";
-  EXPECT_EQ(start_connecting().state(), "bad value: names of cluster and node have 1 to 255 bytes");
+  EXPECT_EQ(start_connecting().state(), "bad value: cluster and node names must have 1 to 255 bytes");
   EXPECT_EQ(host_.dials.size(), 0u);
   self_.identity.cluster = "test";
   EXPECT_EQ(start_connecting().state(), "waits");
@@ -137,8 +137,8 @@ TEST_F(Dialing, OnlyAConnectionThatStaysSilentPointsAtTheMtu) {
   const auto silent = start_connecting();
   pass(20ms);
   EXPECT_THAT(silent.state(),
-              EndsWith("; it is connected, and nothing comes back: something else than an agent listens there, or "
-                       "packets of full size are lost on the way (look for an MTU that is too large: ping -M do -s "
+              EndsWith("; connected, but received no reply: either the listener is not an agent, or "
+                       "full-size packets are dropped (check for an MTU that is too large: ping -M do -s "
                        "1472 10.0.0.2)"));
   const auto hung_up = start_connecting();
   hang_up(last_dialed());
@@ -246,7 +246,7 @@ TEST_F(Dialing, AWelcomeOfAnotherSessionOrNodeIsNone) {
   of_another_node.terms.identity.node = NodeId("third");
   const std::pair<ByteVector, std::string> cases[] = {
       {wire::write(of_another_session), "protocol error: the peer welcomed another session"},
-      {wire::write(of_another_node), "not trusted: node 'third' is at 10.0.0.2:4700, where 'there' should be"},
+      {wire::write(of_another_node), "not trusted: node 'third' is at 10.0.0.2:4700; expected 'there'"},
       {{}, "End of file: dialing"}};
   for (const auto& [answer, why] : cases) {
     dial_session();

@@ -52,7 +52,7 @@ TEST_F(Life, EachSuspensionIsToldWithItsCauseAndItsLength) {
   pass(500ms);
   greet(hello(Role::data, 4));
   EXPECT_THAT(told("amst.suspended"),
-              ElementsAre("peer=there cause=no sign of life from the peer", "peer=there cause=control connection lost",
+              ElementsAre("peer=there cause=no heartbeat from the peer", "peer=there cause=control connection lost",
                           "peer=there cause=no data stream left"));
   EXPECT_THAT(told("amst.resumed"),
               ElementsAre("peer=there suspended_ns=100000000", "peer=there suspended_ns=300000000",
@@ -117,7 +117,7 @@ TEST_F(Life, HoldingOnMakesItsPatienceLongerAndNeverShorter) {
   EXPECT_EQ(ended(), "");
   heard();
   pass(250ms);
-  EXPECT_EQ(ended(), "session lost: no connection to 'there' for 5 s; the last one fell silent");
+  EXPECT_EQ(ended(), "session lost: no connection to 'there' for 5 s; the last one stopped responding");
   EXPECT_THAT(heard(), AllOf(EndsWith("closed"), Not(HasSubstr("end"))));
   EXPECT_EQ(heard(*data_), "closed");
 }
@@ -153,7 +153,7 @@ TEST_F(Life, ItClosesBehindItsLastChunkAndTellsItsFigures) {
   EXPECT_EQ(heard(*data_), "chunk 1 of 100; chunk 2 of 20; closed");
   EXPECT_THAT(told("amst.session_ended"),
               ElementsAre("peer=there session=" + text_of(id_) +
-                          " reason=session closed: closed in order sent_bytes=120 acknowledged_bytes=120 "
+                          " reason=session closed: closed normally sent_bytes=120 acknowledged_bytes=120 "
                           "received_bytes=21 resent_bytes=0 chunks_sent=2 chunks_received=3 duplicates_dropped=1"));
   EXPECT_EQ(start(session_->close()).state(), "done");
 }
@@ -198,7 +198,7 @@ TEST_F(Life, ClosingTowardsAPeerThatIsAwayFailsOnlyWhereMoreThanTheGoodbyeIsMiss
       pass(3s);
       const bool well = missing == "the goodbye";
       EXPECT_EQ(closing.state(), well ? "done" : too_long_);
-      EXPECT_EQ(ended(), well ? "session closed: the peer went away while this side was closing" : too_long_);
+      EXPECT_EQ(ended(), well ? "session closed: the peer disconnected while this side was closing" : too_long_);
     }
 }
 

@@ -118,7 +118,7 @@ TEST_F(ByRdma, JoiningEndsWithWhatGoesWrongBeforeTheProbe) {
   EXPECT_EQ(failing.state(), "unreachable: no answer");
   const auto hasty = start_joining(offer(4, 4096));
   arrives(0, "data");
-  EXPECT_EQ(hasty.state(), "protocol error: an RDMA message out of its turn");
+  EXPECT_EQ(hasty.state(), "protocol error: an RDMA message out of order");
 }
 
 TEST_F(ByRdma, ADialerWithoutAQueuePairGoesOnByTcpOnTheSameConnection) {
@@ -262,7 +262,7 @@ TEST_F(ByRdma, EachDirectionEndsByItself) {
 }
 
 TEST_F(ByRdma, WhatBreaksTheRulesOrTheTcpConnectionEndsTheStream) {
-  const std::string out_of_turn = "protocol error: an RDMA message out of its turn";
+  const std::string out_of_turn = "protocol error: an RDMA message out of order";
   const std::pair<std::function<void()>, std::string> cases[] = {
       {[&] { arrives(MessageKind::probe); }, out_of_turn},
       {[&] {
@@ -270,12 +270,10 @@ TEST_F(ByRdma, WhatBreaksTheRulesOrTheTcpConnectionEndsTheStream) {
          arrives(0, "more");
        },
        out_of_turn},
-      {[&] { arrives(MessageKind::data, 4097); },
-       "protocol error: an RDMA message of 4097 bytes; 1 to 4096 would be right"},
+      {[&] { arrives(MessageKind::data, 4097); }, "protocol error: an RDMA message of 4097 bytes; expected 1 to 4096"},
       {[&] { arrives(MessageKind::credits, 5); },
-       "protocol error: the peer gives back 5 slots of its memory; 4 are in use"},
-      {[&] { say(*tcp_, as_bytes("x")); },
-       "unreachable: the peer says something over the TCP connection of a queue pair"},
+       "protocol error: the peer releases 5 slots of its memory; 4 are in use"},
+      {[&] { say(*tcp_, as_bytes("x")); }, "unreachable: unexpected data on the TCP connection of a queue pair"},
       {[&] { hang_up(*tcp_); }, "unreachable: the peer's end of the queue pair's TCP connection: End of file"},
   };
   for (const auto& [happen, why] : cases) {

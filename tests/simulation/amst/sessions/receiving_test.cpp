@@ -22,7 +22,7 @@ class Chunks : public PlayedPeer {
     return std::ranges::equal(delivery.payload.bytes(), pattern(size));
   }
 
-  const std::string beyond_ = "protocol error: the peer sends more than the receive window that it was told";
+  const std::string beyond_ = "protocol error: the peer exceeded the advertised receive window";
   std::uint32_t next_connection_ = 3;
 };
 
@@ -85,7 +85,7 @@ TEST_F(Chunks, ThatAreDamagedCutOffOrRepeatedGiveTheirRoomBack) {
   EXPECT_EQ(damaged_at(3), "checksum mismatch: of a frame header");
   EXPECT_EQ(damaged_at(60), "checksum mismatch: of chunk 7");
   say_chunk(7, 16385);
-  EXPECT_EQ(loss(), "frame too large: 16385 bytes; the most is 16384");
+  EXPECT_EQ(loss(), "frame too large: 16385 bytes; the maximum is 16384");
   say(*data_, ByteSpan(chunk(7, 100)).first(50));
   hang_up(*data_, asio::error::connection_reset);
   EXPECT_THAT(loss(), StartsWith("Connection reset by peer"));

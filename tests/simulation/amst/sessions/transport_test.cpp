@@ -170,12 +170,12 @@ TEST_F(Carrying, RdmaUnderTlsIsSealedWithTheKeyOfItsDirection) {
   EXPECT_EQ(start(read_all(*by_rdma, opened, counter_)).state(), "done");
   EXPECT_EQ(opened, pattern(5));
   EXPECT_EQ(start(read_all(*by_rdma, opened, counter_)).state(),
-            "protocol error: an RDMA message of 16 bytes; 17 to 4096 would be right");
+            "protocol error: an RDMA message of 16 bytes; expected 17 to 4096");
 }
 
 TEST_F(Carrying, AHandshakeThatThePeerEndsPointsAtPlainText) {
   const std::string hint =
-      "unreachable: the peer ended the connection within the TLS handshake; it may speak plain text";
+      "unreachable: the peer closed the connection during the TLS handshake; it may be using plain text";
   const ErrorCode other = asio::error::host_unreachable;
   const std::pair<ErrorCode, std::string> cases[] = {
       {asio::error::eof, hint}, {asio::error::connection_reset, hint}, {other, other.message()}};

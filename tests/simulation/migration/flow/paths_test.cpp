@@ -107,10 +107,10 @@ TEST(InPassing, AReportSaysWhatWasAskedForThoughNothingWasMeasured) {
   EXPECT_EQ(std::tuple(report.mode.has_value(), report.path), std::tuple(false, ""));
   moves.request.mode = mode::Mode::internet;
   tell_path(*moves.source, moves.request, node_b, report);
-  EXPECT_EQ(std::tuple(report.mode.value(), report.path), std::tuple(mode::Mode::internet, "internet: as asked for"));
+  EXPECT_EQ(std::tuple(report.mode.value(), report.path), std::tuple(mode::Mode::internet, "internet: as configured"));
   moves.know_path(Mbit(8), 20ms);
   tell_path(*moves.source, moves.request, node_b, report);
-  EXPECT_EQ(report.path, "internet: as asked for; measured 20 ms, 8 Mbit/s, no loss");
+  EXPECT_EQ(report.path, "internet: as configured; measured 20 ms, 8 Mbit/s, no loss");
 }
 
 bool probe(Dialed& ends, Bytes most) {

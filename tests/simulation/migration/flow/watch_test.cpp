@@ -330,7 +330,7 @@ TEST(Watching, ReportsThePathTheLargestWindowAndWhatWasSentAgain) {
   EXPECT_GT(report.bytes_resent, Bytes(0));
   EXPECT_EQ(report.bytes_resent, session->stats().bytes_resent);
   EXPECT_NEAR(number(report.bytes_wire), number(session->stats().bytes_wire), 200) << "but for the last word";
-  EXPECT_THAT(report.path, testing::StartsWith("internet: as asked for; measured "));
+  EXPECT_THAT(report.path, testing::StartsWith("internet: as configured; measured "));
 }
 
 TEST(Watching, TrustsAcknowledgementsOfBatchesNoFurtherThanWhatThePathIsKnownToCarry) {

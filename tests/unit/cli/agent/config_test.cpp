@@ -232,7 +232,7 @@ TEST_F(AgentCredentials, WhatDoesNotFitIsNamed) {
   EXPECT_THAT(error_of("listen: ['127.0.0.1:4700']\nsecurity: {certificate: /no/such}\n"),
               AllOf(HasSubstr("agent.yaml:2:1: security: /no/such: No such file"), HasSubstr("dwcp pki makes")));
   EXPECT_THAT(error_of(yaml("", "node: host-b\n")),
-              HasSubstr("the certificate is that of dwcp://prod/host-a, and this node is dwcp://prod/host-b"));
+              HasSubstr("the certificate belongs to dwcp://prod/host-a, but this node is dwcp://prod/host-b"));
   EXPECT_THAT(error_of(yaml("", "cluster: other\n")), HasSubstr("and this node is dwcp://other/host-a"));
   std::filesystem::permissions(path("node.key"), std::filesystem::perms(0644));
   EXPECT_THAT(error_of(yaml()), HasSubstr("node.key is open to everybody; chmod 600 would be right"));

@@ -169,7 +169,7 @@ TEST(StreamsEnd, ThePeerIsToldOnlyWhenAllThatWasReadHasBeenHandedOver) {
   Line& line = rig.join(2, 0);
   line.reader_lingers = true;
   rig.peer_ends(2);
-  EXPECT_EQ(rig.told("stream_lost"), "stream_lost index=0 connection=2 reason='unreachable: given up by the peer'\n");
+  EXPECT_EQ(rig.told("stream_lost"), "stream_lost index=0 connection=2 reason='unreachable: abandoned by the peer'\n");
   EXPECT_FALSE(rig.is_settled(2));
   EXPECT_FALSE(rig->streams.some_are_gone());
   EXPECT_EQ(rig->streams.still_read(), std::vector<std::uint32_t>{2});
@@ -234,7 +234,7 @@ TEST(StreamsRetire, TheDialingSideEndsItsDirectionOnceWhenNothingIsOutOnIt) {
     rig.told();
     spare.end_input();
     rig.run();
-    EXPECT_EQ(rig.told(), "stream_retired index=0 connection=2 reason='another has taken its place'\n");
+    EXPECT_EQ(rig.told(), "stream_retired index=0 connection=2 reason='replaced by another stream'\n");
     EXPECT_EQ(rig.stats().streams_lost, 0u);
     EXPECT_EQ(rig->trouble(), "");
   }
@@ -266,7 +266,7 @@ TEST(StreamsRetire, TheAcceptingSideAnswersWhenNothingOfItsOwnIsOut) {
   rig.peer_has({1, 1});
   finish_spare(rig);
   EXPECT_TRUE(line.closed);
-  EXPECT_EQ(rig.told(), "stream_retired index=0 connection=3 reason='another has taken its place'\n");
+  EXPECT_EQ(rig.told(), "stream_retired index=0 connection=3 reason='replaced by another stream'\n");
   EXPECT_EQ(rig->streams.take_gone(), Ids{3});
 }
 

@@ -84,15 +84,14 @@ TEST(Options, TheLargestValuesWork) {
 }
 
 TEST(Options, ARefusalSaysTheValueAndWhatWouldBeRight) {
-  EXPECT_EQ(check(SessionConfig{.streams_min = 9}).detail, "amst.streams_min is 9; 0 to streams (8) would be right");
-  EXPECT_EQ(check(SessionConfig{.chunk_max = MiB(65)}).detail,
-            "amst.chunk_max is 65 MiB; 1 B to 64 MiB would be right");
+  EXPECT_EQ(check(SessionConfig{.streams_min = 9}).detail, "amst.streams_min is 9; expected 0 to streams (8)");
+  EXPECT_EQ(check(SessionConfig{.chunk_max = MiB(65)}).detail, "amst.chunk_max is 65 MiB; expected 1 B to 64 MiB");
   EXPECT_EQ(check(SessionConfig{.receive_window = MiB(7)}).detail,
-            "amst.receive_window is 7 MiB; at least twice chunk_max (4 MiB) would be right");
+            "amst.receive_window is 7 MiB; expected at least twice chunk_max (4 MiB)");
   EXPECT_EQ(check(SessionConfig{.heartbeat = seconds(3)}).detail,
-            "amst.silence_limit is 2 s; at least two heartbeats (3 s) would be right");
+            "amst.silence_limit is 2 s; expected at least two heartbeats (3 s)");
   EXPECT_EQ(check(SessionConfig{.close_timeout = hours(25)}).detail,
-            "amst.close_timeout is 25 h; more than 0 and at most 24 h would be right");
+            "amst.close_timeout is 25 h; expected more than 0 and at most 24 h");
 }
 
 TEST(Options, StatesHaveTheirNames) {

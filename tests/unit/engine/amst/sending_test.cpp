@@ -14,11 +14,11 @@ Side small_window() {
 
 TEST(Sending, TakesChunksFromOneByteToTheMostOfBothSides) {
   Rig rig(small_window());
-  EXPECT_EQ(*rig.send(Bytes(0)), "bad value: an empty chunk; at least 1 byte would be right");
+  EXPECT_EQ(*rig.send(Bytes(0)), "bad value: an empty chunk; expected at least 1 byte");
   EXPECT_EQ(*rig.send(Bytes(1)), "done");
   EXPECT_EQ(*rig.send(Bytes(1000)), "done");
   EXPECT_EQ(*rig.send(Bytes(1001)), "frame too large: a chunk of " + to_string(Bytes(1001)) +
-                                        "; the most that both sides take is " + to_string(Bytes(1000)));
+                                        "; the negotiated maximum is " + to_string(Bytes(1000)));
   EXPECT_EQ(rig.stats().queued, Bytes(1001));
 }
 

@@ -46,8 +46,8 @@ struct Stalling : Rig {
   }
 };
 
-const std::string all_that_is_left = " timed out: nothing but what it holds is left to do\n";
-const std::string takes_room = " timed out: what it holds takes the others' room\n";
+const std::string all_that_is_left = " timed out: it holds the only remaining data\n";
+const std::string takes_room = " timed out: its data fills the window and blocks other streams\n";
 
 TEST(StandIns, NothingIsJudgedWhileThePathIsSilent) {
   Stalling rig;
@@ -111,7 +111,7 @@ TEST(StandIns, WhatIsUrgentDoesNotWait) {
   rig.stuck(2, 1000, Priority::requested);
   rig.stuck(3, 1000);
   rig.moving(4, 1000, Priority::requested);
-  EXPECT_EQ(rig.after_an_outage(), "2 timed out: it holds what is urgent, and does not move while the path works\n");
+  EXPECT_EQ(rig.after_an_outage(), "2 timed out: stalled with urgent data while the path works\n");
 }
 
 TEST(StandIns, TheDialingSideGivesUpOneForWhichNoStandInIsLeft) {
@@ -125,7 +125,7 @@ TEST(StandIns, TheDialingSideGivesUpOneForWhichNoStandInIsLeft) {
     if (replaced) rig.join(5, 1);
     return rig.after_an_outage();
   };
-  EXPECT_EQ(lost(1, false), "3 timed out: it does not move while the path works, and no stand-in is left\n");
+  EXPECT_EQ(lost(1, false), "3 timed out: stalled while the path works, and no spare stream is left\n");
   EXPECT_EQ(lost(1, true), "");
   EXPECT_EQ(lost(0, false), "");
 }
@@ -140,7 +140,7 @@ TEST(StandIns, TheAcceptingSideGetsANewStreamByGivingUpTheOneThatHoldsLeast) {
     rig.send(Bytes(100));
     return rig.after_an_outage();
   };
-  EXPECT_EQ(lost(0, false), "4 timed out: no stream has moved since the path is back\n");
+  EXPECT_EQ(lost(0, false), "4 timed out: no stream has made progress since the path recovered\n");
   EXPECT_EQ(lost(0, true), "");
   EXPECT_EQ(lost(1, false), "") << "stand-ins will take what waits";
 }
@@ -202,7 +202,7 @@ TEST(StandIns, BeforeAPauseToStandStillForTheGraceAndTwoRoundTripsIsEnough) {
     rig.measure_round_trip(round_trip);
     rig.stuck(2, 1000, Priority::requested);
     EXPECT_EQ(rig.after(patience), "");
-    EXPECT_EQ(rig.after(1ns), "2 timed out: it holds what is urgent, and does not move while the path works\n");
+    EXPECT_EQ(rig.after(1ns), "2 timed out: stalled with urgent data while the path works\n");
   }
 }
 

@@ -100,7 +100,7 @@ TEST_F(DecoderTest, ErrorsNameTheThingAndTheValue) {
   const Slice batch = batch_of(encoder_, memory_, 0, 8, Version(1));
   const Failure format = decode(damaged(batch, 0, std::byte{8})).error();
   EXPECT_EQ(format.code, make_error_code(Errc::version_mismatch));
-  EXPECT_EQ(format.detail, "page batch format 12, read here: 4");
+  EXPECT_EQ(format.detail, "page batch format 12, supported: 4");
 
   Decoder narrow{DecoderConfig{}};
   ASSERT_TRUE(narrow.declare_block(0, 5));

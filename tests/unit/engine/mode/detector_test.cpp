@@ -57,7 +57,7 @@ TEST_F(DetectorTest, LossThatCostsCubicMoreThanHalfIsTheInternets) {
   lossy.repeated = lossy.segments / 100;
   see(lossy, 3s);
   EXPECT_EQ(detector_.mode(), Mode::internet);
-  EXPECT_NE(detector_.reason(now_).find("which leaves CUBIC"), std::string::npos) << detector_.reason(now_);
+  EXPECT_NE(detector_.reason(now_).find("limits CUBIC"), std::string::npos) << detector_.reason(now_);
 }
 
 TEST_F(DetectorTest, OneBurstOfLossIsNoKindOfPath) {
@@ -148,7 +148,7 @@ TEST_F(DetectorTest, WhatIsInsistedOnStays) {
   see(sample(20ms, Mbit(100)), 10s);
   EXPECT_EQ(detector_.mode(), Mode::internet);
   EXPECT_EQ(detector_.epoch(), 2U);
-  EXPECT_EQ(detector_.reason(now_), "internet: as asked for; measured 20 ms, 100 Mbit/s, no loss");
+  EXPECT_EQ(detector_.reason(now_), "internet: as configured; measured 20 ms, 100 Mbit/s, no loss");
   detector_.insist_on({});
   EXPECT_EQ(detector_.mode(), Mode::hybrid);
   EXPECT_EQ(detector_.epoch(), 3U);

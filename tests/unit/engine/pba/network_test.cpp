@@ -47,13 +47,13 @@ TEST(Network, what_is_no_network_is_refused) {
     return network ? "none" : network.error().detail;
   };
   EXPECT_EQ(refusal(good), "none");
-  EXPECT_THAT(refusal(""), testing::HasSubstr("begins with 'dwcp-network'"));
-  EXPECT_THAT(refusal("dwcp-network 2 10 3"), testing::HasSubstr("of another version"));
-  EXPECT_THAT(refusal("dwcp-network 1 9 3"), testing::HasSubstr("for other models"));
+  EXPECT_THAT(refusal(""), testing::HasSubstr("begin with 'dwcp-network'"));
+  EXPECT_THAT(refusal("dwcp-network 2 10 3"), testing::HasSubstr("unsupported version"));
+  EXPECT_THAT(refusal("dwcp-network 1 9 3"), testing::HasSubstr("different models"));
   EXPECT_THAT(refusal("dwcp-network 1 10 4000000000"), testing::HasSubstr("1 to 64 cells"));
-  EXPECT_THAT(refusal(good.substr(0, good.size() / 2)), testing::HasSubstr("cut off"));
-  EXPECT_THAT(refusal(good + "1"), testing::HasSubstr("more weights"));
-  EXPECT_THAT(refusal("dwcp-network 1 10 3 nan"), testing::HasSubstr("no number"));
+  EXPECT_THAT(refusal(good.substr(0, good.size() / 2)), testing::HasSubstr("truncated"));
+  EXPECT_THAT(refusal(good + "1"), testing::HasSubstr("too many weights"));
+  EXPECT_THAT(refusal("dwcp-network 1 10 3 nan"), testing::HasSubstr("non-numeric"));
 }
 
 // One with any weights says nonsense, which the others make good.

@@ -38,14 +38,14 @@ TEST(Link, IsReadFromText) {
 
 TEST(Link, TextThatIsNoneIsRefusedWithWhatWouldBeRight) {
   const auto why = [](const char* text) { return parse_link(text).error().message(); };
-  EXPECT_THAT(why("1Gbit/s"), HasSubstr("RATE,DELAY or RATE,DELAY,LOSS would be right"));
-  EXPECT_THAT(why("1Gbit/s,1ms,1%,2"), HasSubstr("RATE,DELAY or RATE,DELAY,LOSS would be right"));
+  EXPECT_THAT(why("1Gbit/s"), HasSubstr("RATE,DELAY or RATE,DELAY,LOSS"));
+  EXPECT_THAT(why("1Gbit/s,1ms,1%,2"), HasSubstr("RATE,DELAY or RATE,DELAY,LOSS"));
   EXPECT_THAT(why("1,1ms"), HasSubstr("no unit"));
   EXPECT_THAT(why("1Gbit/s,1"), HasSubstr("no unit"));
-  EXPECT_THAT(why("1bit/s,1ms"), HasSubstr("at least 8 kbit/s would be right"));
-  EXPECT_THAT(why("1Gbit/s,1h"), HasSubstr("at most 10 s would be right"));
+  EXPECT_THAT(why("1bit/s,1ms"), HasSubstr("at least 8 kbit/s"));
+  EXPECT_THAT(why("1Gbit/s,1h"), HasSubstr("at most 10 s"));
   for (const char* loss : {"0.1", "100%", "-1%", "x%", "nan%", ""})
-    EXPECT_THAT(why((std::string("1Gbit/s,1ms,") + loss).c_str()), HasSubstr("0% to less than 100% would be right"));
+    EXPECT_THAT(why((std::string("1Gbit/s,1ms,") + loss).c_str()), HasSubstr("0% to less than 100%"));
 }
 
 }  // namespace

@@ -97,7 +97,7 @@ TEST_F(RdmaMemoryPool, KeepsNoMoreThanItsBound) {
 
 TEST_F(RdmaMemoryPool, RefusesMoreThanItsBoundByName) {
   EXPECT_THAT(refusal(MemoryPool::registered_max + Bytes(1)), HasSubstr("rxe9"));
-  EXPECT_THAT(refusal(Bytes(~std::uint64_t{0})), HasSubstr("1 GiB are the most"));
+  EXPECT_THAT(refusal(Bytes(~std::uint64_t{0})), HasSubstr("the limit is 1 GiB"));
   const auto most = pool_.take(MemoryPool::registered_max - page_size, Access::local);
   const auto rest = pool_.take(Bytes(1), Access::local);
   EXPECT_THAT(refusal(Bytes(1)), HasSubstr("1 GiB are in use"));
