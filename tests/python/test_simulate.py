@@ -157,7 +157,7 @@ class Simulate(FolderCase):
         grid = pandas.DataFrame({"engine.streams": [2.0], "topology.links.path.delay": [pandas.Timedelta("3ms")]})
         for _, row in grid.iterrows():
             self.assertTrue(dwcp.simulate(tiny(), set=row).passed)
-        with self.assertRaisesRegex(TypeError, "no value of a scenario"):
+        with self.assertRaisesRegex(TypeError, "not a scenario value"):
             dwcp.simulate(tiny(), set={"engine.streams": object()})
 
     # A day of churn takes minutes.
@@ -185,7 +185,7 @@ class Simulate(FolderCase):
 
     def test_what_cannot_be_is_refused(self) -> None:
         for arguments, says in (
-            ({"seed": 1, "seeds": [1]}, "exclude"),
+            ({"seed": 1, "seeds": [1]}, "exclusive"),
             ({"jobs": 0}, "jobs=0"),
             ({"seeds": []}, "empty"),
             ({"seeds": [1, 1]}, "twice"),
@@ -243,7 +243,7 @@ class Program(FolderCase):
             self.assertTrue(dwcp.simulate(SMALL, program=fake).passed)
         count.write_text("")
         with mock.patch.dict(os.environ, REAL=str(dwcp.find_program()), ENOUGH="9"):
-            with self.assertRaisesRegex(dwcp.RunFailed, "signal 9 ended it"):
+            with self.assertRaisesRegex(dwcp.RunFailed, "signal 9"):
                 dwcp.simulate(SMALL, program=fake)
         self.assertEqual(len(count.read_text()), 3)
 

@@ -57,7 +57,7 @@ class GateProgram : public testing::Test {
     ran(std::string(small) + " --out {}/before");
     const Ended update = dwcp("gate --baseline {}/baseline.json {}/before --update --why 'the first'");
     ASSERT_EQ(update.status, 0) << update.diagnostics;
-    EXPECT_THAT(update.output, HasSubstr("1 recorded, of them 1 new"));
+    EXPECT_THAT(update.output, HasSubstr("1 recorded, 1 new"));
   }
 
   const fs::path folder_ =

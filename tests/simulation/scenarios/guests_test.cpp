@@ -76,7 +76,7 @@ TEST_F(Guests, SurviveAHypervisorThatIsRestarted) {
 TEST_F(Guests, OneThatSomebodyEndedIsNotJudged) {
   EXPECT_EQ(run_with({"faults=[{at: 30ms, destroy: guest}]", "expect=[vms.doubled == 0]"}), "passed");
   ASSERT_EQ(result().unjudged.size(), 1u);
-  EXPECT_EQ(result().unjudged[0].why, "ended by somebody");
+  EXPECT_EQ(result().unjudged[0].why, "forcibly powered off");
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ class Gate(ProgramCase):
         days = {datetime.now(timezone.utc).date().isoformat()}
         for folder in ("new", "there.json"):
             self.assertEqual(self.output(f"gate runs --baseline {folder} {UPDATE}"),
-                             f"{folder}/north.json: 2 recorded, of them 2 new\n{folder}/south.json: 1 recorded, of them 1 new\n")
+                             f"{folder}/north.json: 2 recorded, 2 new\n{folder}/south.json: 1 recorded, 1 new\n")
             self.assertEqual(self.names_in(folder), ["north.json", "south.json"])
         days.add(datetime.now(timezone.utc).date().isoformat())
         (entry,) = json.loads(self.text_of("new/south.json"))["history"]
@@ -36,9 +36,9 @@ class Gate(ProgramCase):
         self.recorded()
         self.file("other/result.json", result(seed=2))
         for words, told in (
-            ("other", "1 recorded, of them 1 new; 1 were not run and stay (--drop-missing)"),
-            ("good --drop-missing", "1 recorded, of them 0 new; 1 dropped"),
-            ("good --spread other --spread bad", "1 recorded, of them 0 new; 1 tolerances widened"),
+            ("other", "1 recorded, 1 new; 1 not run but kept (--drop-missing)"),
+            ("good --drop-missing", "1 recorded, 0 new; 1 dropped"),
+            ("good --spread other --spread bad", "1 recorded, 0 new; 1 tolerances widened"),
         ):
             self.assertEqual(self.output(f"gate {words} --baseline base.json {UPDATE}"), f"base.json: {told}\n")
         self.output("gate bad --baseline base.json")
@@ -49,8 +49,8 @@ class Gate(ProgramCase):
         self.assertEqual(self.dwcp(f"gate runs --baseline base {UPDATE}")[0], USAGE)
         self.assertEqual(self.names_in("."), ["runs"])
         self.assertEqual(self.dwcp(f"gate runs/1 --baseline base {UPDATE}"), (
-            PASSED, "base/north.json: 1 recorded, of them 1 new\n",
-            "dwcp: the figures are of abc-dirty: of a build with changes that are not committed, which nobody can build again\n"))
+            PASSED, "base/north.json: 1 recorded, 1 new\n",
+            "dwcp: the metrics come from abc-dirty, a build with uncommitted changes that cannot be reproduced\n"))
 
     def test_quiet_is_one_line_only_where_all_is_well(self) -> None:
         self.recorded()
@@ -77,10 +77,10 @@ class Gate(ProgramCase):
 
     def test_what_is_missing_of_its_command_line_is_named(self) -> None:
         for words, message in (
-            ("runs", "gate needs --baseline (figures that follow from seeds), --against (a wall clock), or both"),
-            ("--baseline base.json", "nothing to gate: name a folder of results, scenario files, or a suite with --suite"),
-            ("runs --baseline base.json --update", "--update needs --why: the reason stays in the baseline"),
-            (f"runs --against ./other {UPDATE}", "--update needs --baseline, the file or folder to record in"),
+            ("runs", "gate needs --baseline (deterministic metrics), --against (wall-clock time), or both"),
+            ("--baseline base.json", "nothing to gate: name a results directory, scenario files, or a suite with --suite"),
+            ("runs --baseline base.json --update", "--update needs --why: the reason is stored in the baseline"),
+            (f"runs --against ./other {UPDATE}", "--update needs --baseline, the file or directory to record in"),
             ("runs --against ./other", "--against needs scenarios to run: name files, or a suite with --suite"),
         ):
             self.refuses(f"gate {words}", USAGE, f"bad value: {message}")
@@ -92,13 +92,13 @@ class Gate(ProgramCase):
         status, output, said = self.dwcp(f"gate b.yml elsewhere --suite suite --scenarios library --baseline base.json --out a/b --quiet {UPDATE}")
         if "has no simulator" in said:
             self.skipTest("a build without a simulator")
-        self.assertEqual((status, output), (PASSED, "base.json: 3 recorded, of them 3 new\n"), said)
+        self.assertEqual((status, output), (PASSED, "base.json: 3 recorded, 3 new\n"), said)
         self.assertEqual(len(list(self.folder.glob("a/b/*/suite/*/latest"))), 2)
         self.assertRegex(self.output("gate --suite suite --scenarios library --baseline base.json --out a/b --quiet"), "limits, 1 run\n$")
 
     def test_the_self_test_tells_each_case(self) -> None:
         *cases, last = self.output("gate --self-test").splitlines()
-        self.assertEqual(last, "the gate finds what it must")
+        self.assertEqual(last, "gate self-test passed")
         self.assertGreater(len(cases), 10)
         for case in cases:
             self.assertRegex(case, r"^  ✓ \w.*  \(.+\)$")
@@ -114,10 +114,10 @@ class Against(ProgramCase):
         self.refuses(self.GATE, USAGE, "not found: './other' cannot be run: No such file or directory")
         for does, status, message in (
             ("exit 104", INVALID, "bad scenario: see above"),
-            ("exit 2", USAGE, "bad value: './other run' refused what it was given"),
-            ("echo nobody hears this; exit 3", FAILED, "internal error: './other run' ended with status 3 and left no result"),
-            ("kill -9 $$", FAILED, "internal error: './other run' ended with status 137 and left no result"),
-            ("exit 105", ABORTED, "cancelled: './other run' ended with status 105 and left no result"),
+            ("exit 2", USAGE, "bad value: './other run' rejected its arguments"),
+            ("echo nobody hears this; exit 3", FAILED, "internal error: './other run' exited with status 3 and left no result"),
+            ("kill -9 $$", FAILED, "internal error: './other run' exited with status 137 and left no result"),
+            ("exit 105", ABORTED, "cancelled: './other run' exited with status 105 and left no result"),
         ):
             self.script("other", does)
             self.refuses(self.GATE, status, message)
@@ -133,7 +133,7 @@ class Against(ProgramCase):
         status, _, said = self.dwcp(self.GATE)
         self.assertEqual(status, USAGE)
         self.assertRegex(said, "^dwcp: bad value: suite/a did not pass: .*time is up")
-        self.refuses("gate a.yaml --against ./other --out other/out", FAILED, "storage failed: no folder for results in 'other/out': Not a directory")
+        self.refuses("gate a.yaml --against ./other --out other/out", FAILED, "storage failed: cannot create a results directory in 'other/out': Not a directory")
 
     def test_the_two_take_turns_in_beginning_and_the_slower_is_found(self) -> None:
         self.file("a.yaml", SCENARIO)

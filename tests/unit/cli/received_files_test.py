@@ -61,7 +61,7 @@ class ReceivedFiles(unittest.TestCase):
         os.mkfifo(self.into / "b")
         done = self.send("a", "b", "c")
         self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stdout, r"failed +'b'.*it is no regular file")
+        self.assertRegex(done.stdout, r"failed +'b'.*it is not a regular file")
         self.assertRegex(done.stdout, r"stored +'c'")
         self.assertEqual(precious.read_text(), "precious")
 

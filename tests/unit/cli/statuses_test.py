@@ -87,7 +87,7 @@ class Statuses(unittest.TestCase):
         mine = self.folder / "mine.yaml"
         self.ends(PASSED, "", "scenario", "new", "suite/x", "--out", str(mine))
         mine.write_text("mine")
-        self.ends(USAGE, "is there already", "scenario", "new", "suite/x", "--out", str(mine))
+        self.ends(USAGE, "' already exists", "scenario", "new", "suite/x", "--out", str(mine))
         self.assertEqual(mine.read_text(), "mine")
         if "simulator" in self.ends(PASSED, "", "run", "a.yaml", "--no-report").stderr:
             self.skipTest("a build without a simulator")
@@ -169,15 +169,15 @@ class Statuses(unittest.TestCase):
             (USAGE, "rate '10' has no unit", f"file {NOBODY} --rate 10"),
             (USAGE, "duration '5' has no unit", f"file {NOBODY} --patience 5"),
             (USAGE, "duration '6' has no unit", f"file {NOBODY} --connect-timeout 6"),
-            (USAGE, "codec 'x'; possible: auto", f"file {NOBODY} --codec x"),
-            (USAGE, "congestion control 'x'; possible: auto", f"file {NOBODY} --congestion x"),
+            (USAGE, "codec 'x'; expected one of: auto", f"file {NOBODY} --codec x"),
+            (USAGE, "congestion control 'x'; expected one of: auto", f"file {NOBODY} --congestion x"),
             (USAGE, "--streams", f"file {NOBODY} --streams 65"),
             (USAGE, "streams_min is 5", f"file {NOBODY} --streams 2 --streams-min 5"),
-            (USAGE, "--plain-text for none", f"file {NOBODY} --key-agreement X25519"),
+            (USAGE, "requires TLS", f"file {NOBODY} --key-agreement X25519"),
             (FAILED, f"last attempt at {NOBODY}", f"file {NOBODY} --connect-timeout 200ms"),
         ):
             self.ends(status, says, "send", *arguments.split(), "--plain-text")
-        self.ends(USAGE, "go with --plain-text", "send", "file", NOBODY, "--node", "x")
+        self.ends(USAGE, "require --plain-text", "send", "file", NOBODY, "--node", "x")
         self.ends(USAGE, "none/node.pem", "send", "file", NOBODY, "--pki", "none")
 
     def test_of_receive_before_it_listens(self) -> None:
@@ -198,11 +198,11 @@ class Statuses(unittest.TestCase):
     def test_of_certificates(self) -> None:
         self.ends(USAGE, "ca.pem", "pki", "issue", "a")
         self.ends(PASSED, "", "pki", "init", "--cluster", "prod")
-        self.ends(USAGE, "--replace writes over it", "pki", "init")
+        self.ends(USAGE, "use --replace to overwrite it", "pki", "init")
         self.ends(USAGE, "--role", "pki", "issue", "--role", "root", "a")
         self.ends(USAGE, "node 'a/b'", "pki", "issue", "a/b")
         self.ends(PASSED, "", "pki", "issue", "--role", "transfer", "--days", "5", "a")
-        self.ends(USAGE, "--replace writes over it", "pki", "issue", "a")
+        self.ends(USAGE, "use --replace to overwrite it", "pki", "issue", "a")
         shown = json.loads(self.ends(PASSED, "", "pki", "show", "dwcp-pki/a/node.pem", "--json").stdout)[0]
         self.assertEqual((shown["name"], shown["role"]), ("dwcp://prod/transfer/a", "transfer"))
         self.assertIn(shown["days_left"], (4, 5))
@@ -218,7 +218,7 @@ class Statuses(unittest.TestCase):
                          {"a": "host", **{role: role for role in ("host", "transfer", "viewer", "operator", "admin")}})
 
     def test_of_what_a_checkout_keeps(self) -> None:
-        self.ends(USAGE, "belongs into a checkout", "schema", "--write")
+        self.ends(USAGE, "in a checkout", "schema", "--write")
         files = [Path(name) for name in ("scenarios/schema.json", "docs/reference/scenario.md", "docs/reference/agent.md")]
         for file in files:
             (self.folder / file.parent).mkdir(parents=True, exist_ok=True)
@@ -243,8 +243,8 @@ security:
 """
         for status, says, change in (
             (PASSED, "", ("", "")),
-            (USAGE, "a.yaml:9:3: security.offers_from: 'host-c' is none of peers", ("true", "true\n  offers_from: [host-c]")),
-            (USAGE, "is no host's; dwcp pki issue --role host", ("host-a/", "files/")),
+            (USAGE, "a.yaml:9:3: security.offers_from: 'host-c' is not in peers", ("true", "true\n  offers_from: [host-c]")),
+            (USAGE, "not a host certificate; create one with dwcp pki issue --role host", ("host-a/", "files/")),
             (USAGE, "did you mean 'named_peers_only'?", ("named_peers", "named_peer")),
         ):
             (self.folder / "a.yaml").write_text(text.replace(*change))

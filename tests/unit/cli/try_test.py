@@ -84,7 +84,7 @@ class Try(unittest.TestCase):
         while json.loads(self.ask(first, "status", "--cluster", "--json"))["cluster"]["guests"] < 2:
             time.sleep(0.05)
         seen = self.at_terminal(first, "status")
-        self.assertIn("2 guests on 2 hosts  as host-a knows it", seen)
+        self.assertIn("2 guests on 2 hosts  as seen by host-a", seen)
         self.assertIn("web-2", seen)
         self.assertIn("web-2  running on host-b", self.at_terminal(first, "status", "web-2"))
         for alone in (self.ask(first, "status"), self.at_terminal(first, "status", "--here")):
@@ -130,7 +130,7 @@ class Try(unittest.TestCase):
         self.assertIn("agent.ready", (folder / "host-a/agent.log").read_text())
         checked = subprocess.run([PROGRAM, "agent", "--config", folder / "host-b/agent.yaml", "--check"], capture_output=True, check=False)
         self.assertEqual(checked.returncode, 0, checked.stderr)
-        for wrong, says in ((folder, "has something in it; a new one would be right"), (self.place / ("x" * 90), "too long for the sockets")):
+        for wrong, says in ((folder, "is not empty"), (self.place / ("x" * 90), "too long for socket paths")):
             refused = subprocess.run([PROGRAM, "try", "--folder", wrong], capture_output=True, text=True, timeout=60, check=False)
             self.assertEqual(refused.returncode, USAGE)
             self.assertIn(says, refused.stderr)

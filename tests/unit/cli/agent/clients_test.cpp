@@ -53,13 +53,13 @@ TEST_F(Clients, CtrlCLeavesTheMigrationRunningAndCancelCallsItOff) {
   ASSERT_TRUE(migrate->says("round")) << migrate->diagnostics();
   migrate->signal(SIGINT);
   EXPECT_EQ(migrate->wait(), 105);
-  EXPECT_THAT(migrate->diagnostics(), HasSubstr("the migration of web-1 goes on; dwcp status web-1 --watch"));
+  EXPECT_THAT(migrate->diagnostics(), HasSubstr("the migration of web-1 continues; dwcp status web-1 --watch"));
   const auto status = program("status", {"status", "web-1", "--json"});
   EXPECT_EQ(status->wait(), 0);
   EXPECT_EQ(Json::parse(status->output())["migrations"][0]["state"], "running");
   const auto cancel = program("cancel", {"cancel", "web-1"});
   EXPECT_EQ(cancel->wait(), 0) << cancel->diagnostics();
-  EXPECT_EQ(cancel->output(), "web-1 runs on here\n");
+  EXPECT_EQ(cancel->output(), "web-1 keeps running here\n");
   EXPECT_EQ(a_.state(vm()), GuestState::running);
 }
 
@@ -73,7 +73,7 @@ TEST_F(Clients, WhoFollowsHearsOfTheCancellation) {
   EXPECT_THAT(migrate->output(), HasSubstr("cancelled, still on the source"));
   const auto again = program("again", {"cancel", "web-1"});
   EXPECT_EQ(again->wait(), 2);
-  EXPECT_THAT(again->diagnostics(), HasSubstr("no migration under way"));
+  EXPECT_THAT(again->diagnostics(), HasSubstr("no migration in progress"));
 }
 
 TEST_F(Clients, AnOrderlyEndOfTheAgentIsToldToWhoFollows) {
@@ -93,7 +93,7 @@ TEST_F(Clients, DetachEndsAtOnce) {
   start();
   const auto migrate = program("migrate", {"migrate", "web-1", "--to", "host-b", "--detach"});
   EXPECT_EQ(migrate->wait(), 0) << migrate->diagnostics();
-  EXPECT_THAT(migrate->output(), HasSubstr("web-1 is on its way to host-b; dwcp status web-1 --watch follows it"));
+  EXPECT_THAT(migrate->output(), HasSubstr("web-1 is migrating to host-b; dwcp status web-1 --watch follows it"));
   const auto second = program("second", {"migrate", "web-1", "--to", "host-b"});
   EXPECT_EQ(second->wait(), 1);
   EXPECT_THAT(second->diagnostics(), HasSubstr("ownership conflict"));

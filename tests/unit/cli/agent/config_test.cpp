@@ -183,7 +183,7 @@ TEST_F(AgentConfig, TheEnvironmentStandsAboveTheFile) {
       error_of("listen: ['127.0.0.1:4700']\n", {{"DWCP_SESSION_STREAMS", "0"}}),
       HasSubstr("DWCP_SESSION_STREAMS (environment): session.streams: expected a whole number from 1 to 64, got 0"));
   EXPECT_THAT(error_of("listen: ['127.0.0.1:4700']\n", {{"DWCP_SESSION_STREAM", "1"}}),
-              HasSubstr("DWCP_SESSION_STREAM sets no key; did you mean DWCP_SESSION_STREAMS?"));
+              HasSubstr("DWCP_SESSION_STREAM matches no key; did you mean DWCP_SESSION_STREAMS?"));
 }
 
 TEST_F(AgentConfig, AFileThatIsNotThereIsNamed) {
@@ -225,17 +225,17 @@ TEST_F(AgentCredentials, SayWhoTheNodeIs) {
   EXPECT_EQ(settings->node.agent.node, NodeId("host-a"));
   EXPECT_EQ(settings->node.agent.cluster, "prod");
   EXPECT_EQ(settings->node.agent.tls.group_required, "X25519");
-  EXPECT_THAT(describe(*settings), HasSubstr("proves   dwcp://prod/host-a by "));
+  EXPECT_THAT(describe(*settings), HasSubstr("identity dwcp://prod/host-a from "));
 }
 
 TEST_F(AgentCredentials, WhatDoesNotFitIsNamed) {
   EXPECT_THAT(error_of("listen: ['127.0.0.1:4700']\nsecurity: {certificate: /no/such}\n"),
-              AllOf(HasSubstr("agent.yaml:2:1: security: /no/such: No such file"), HasSubstr("dwcp pki makes")));
+              AllOf(HasSubstr("agent.yaml:2:1: security: /no/such: No such file"), HasSubstr("dwcp pki")));
   EXPECT_THAT(error_of(yaml("", "node: host-b\n")),
               HasSubstr("the certificate belongs to dwcp://prod/host-a, but this node is dwcp://prod/host-b"));
   EXPECT_THAT(error_of(yaml("", "cluster: other\n")), HasSubstr("and this node is dwcp://other/host-a"));
   std::filesystem::permissions(path("node.key"), std::filesystem::perms(0644));
-  EXPECT_THAT(error_of(yaml()), HasSubstr("node.key is open to everybody; chmod 600 would be right"));
+  EXPECT_THAT(error_of(yaml()), HasSubstr("node.key is accessible to all users; run chmod 600 on it"));
 }
 
 TEST_F(AgentCredentials, SomeHostsAreTrustedAndOthersNot) {
@@ -255,9 +255,9 @@ TEST_F(AgentCredentials, SomeHostsAreTrustedAndOthersNot) {
   EXPECT_THAT(describe(*load(yaml(", offers_from: []", peers))), HasSubstr("guests   from nobody\n"));
 
   EXPECT_THAT(error_of(yaml(", named_peers_only: true, offers_from: [host-d]", peers)),
-              AllOf(HasSubstr("agent.yaml:3:"), HasSubstr("'host-d' is none of peers"), HasSubstr("name it there")));
+              AllOf(HasSubstr("agent.yaml:3:"), HasSubstr("'host-d' is not in peers"), HasSubstr("add it to peers")));
   EXPECT_THAT(error_of("listen: ['127.0.0.1:1']\nsecurity: {plain_text: true, offers_from: [host-b]}\n"),
-              HasSubstr("security.offers_from: with plain_text nobody proves a name"));
+              HasSubstr("security.offers_from: plain_text does not authenticate"));
 }
 
 // Trust says who decides: hosts of one party by Raft, those of several by a protocol that bears one that lies.
@@ -279,12 +279,11 @@ TEST_F(AgentCredentials, PartiesDecideWhereSeveralAreNamed) {
   EXPECT_FALSE(load(yaml("", with("a")))->node.registry->parties);
 
   EXPECT_THAT(error_of(yaml("", with("abc"))),
-              AllOf(HasSubstr("agent.yaml:2:"), HasSubstr("3 domains are named, and it takes four")));
+              AllOf(HasSubstr("agent.yaml:2:"), HasSubstr("3 domains are configured")));
   EXPECT_THAT(error_of(yaml("", with("abcx"))), HasSubstr("the key of 'host-x' is 'xxxx"));
   EXPECT_THAT(error_of(with("abcd") + "listen: ['127.0.0.1:1']\nsecurity: {plain_text: true}\n"),
-              HasSubstr("with plain_text nobody proves who he is"));
-  EXPECT_THAT(error_of(yaml("", with("abcd", ", fence: {program: /bin/true}"))),
-              HasSubstr("no single host's fence confirms"));
+              HasSubstr("plain_text does not authenticate"));
+  EXPECT_THAT(error_of(yaml("", with("abcd", ", fence: {program: /bin/true}"))), HasSubstr("remove registry.fence"));
 
   // And where the hosts of one decide about their own guests.
   const auto group = load(yaml("", with("abcd", ", groups: {party-a: [host-a, host-e, host-f]}")));
@@ -293,9 +292,9 @@ TEST_F(AgentCredentials, PartiesDecideWhereSeveralAreNamed) {
   EXPECT_THAT(error_of(yaml("", with("abcd", ", groups: {party-x: [host-a]}"))),
               AllOf(HasSubstr("agent.yaml:2:"), HasSubstr("registry.domains names no domain 'party-x'")));
   EXPECT_THAT(error_of(yaml("", with("abcd", ", groups: {party-a: [host-e], party-b: [host-e]}"))),
-              HasSubstr("host 'host-e' is named for 'party-a' and for 'party-b'"));
+              HasSubstr("host 'host-e' is listed in 'party-a' and in 'party-b'"));
   EXPECT_THAT(error_of(yaml("", "registry: {kind: hosts, groups: {party-a: [host-a]}}\n")),
-              HasSubstr("name these in registry.domains"));
+              HasSubstr("list them in registry.domains"));
 }
 
 TEST_F(AgentCredentials, AnExpiredOneIsShownAsSuch) {

@@ -23,8 +23,8 @@ const ForecastText known =
 TEST(ForecastView, ShowsTheFiguresWithTheirIntervals) {
   const std::string text = render_forecast(known, {.colour = false, .width = 80});
   for (const char* part :
-       {"web-1  host-a → host-b  ✗ takes too long", "14 min   11 min to 19 min", "at most 10 min wanted",
-        "40 ms to 250 ms", "1 GiB to 3 GiB", "20 %", "too little.", "memory: 4 GiB · path: 20 Mbit/s"})
+       {"web-1  host-a → host-b  ✗ takes too long", "14 min   11 min to 19 min", "limit 10 min", "40 ms to 250 ms",
+        "1 GiB to 3 GiB", "20 %", "too little.", "memory: 4 GiB · path: 20 Mbit/s"})
     EXPECT_THAT(text, HasSubstr(part));
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) EXPECT_LE(reports::columns(line), 80u) << line;
@@ -35,7 +35,7 @@ TEST(ForecastView, SaysWhatIsNotKnownAndOutlivesOtherAnswers) {
   for (const char* key : {"ends", "fits", "total_time_s", "downtime_s", "bytes_wire"}) unknown[key] = nullptr;
   unknown["text"] = "not known: the path";
   const std::string text = render_forecast(unknown, {});
-  EXPECT_THAT(text, HasSubstr("? not known"));
+  EXPECT_THAT(text, HasSubstr("? unknown"));
   EXPECT_THAT(text, HasSubstr("not known: the path."));
   EXPECT_NE(render_forecast(ForecastText::parse(R"({"ends":7,"total_time_s":"x"})"), {}), "");
 }

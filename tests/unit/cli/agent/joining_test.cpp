@@ -81,7 +81,7 @@ TEST_F(Joining, OfTwoHostsWithOneInvitationOneBecomesAMember) {
     return admit({name, security::make_signing_request(name, system_entropy()).request, {}, invitation.id}).certificate;
   };
   EXPECT_THAT(member("host-c"), HasSubstr("BEGIN CERTIFICATE"));
-  EXPECT_THAT([&] { member("host-d"); }, ThrowsMessage<Error>(HasSubstr("used up")));
+  EXPECT_THAT([&] { member("host-d"); }, ThrowsMessage<Error>(HasSubstr("just been used")));
 }
 
 TEST_F(Joining, LetsNobodyLookOrTakeAName) {
@@ -119,7 +119,7 @@ TEST_F(Joining, DoesNotWaitForEverForWhoSaysNothing) {
   const asio::ip::tcp::acceptor silent(context, {asio::ip::address_v4::loopback(), 0});
   const platform::Endpoint at{asio::ip::address_v4::loopback(), silent.local_endpoint().port()};
   EXPECT_THAT([&] { send_with_token(at, invitations_.add(today()), "GET /livez HTTP/1.1\r\n\r\n"); },
-              ThrowsMessage<Error>(HasSubstr("nothing comes back for 10 s")));
+              ThrowsMessage<Error>(HasSubstr("no response for 10 s")));
 }
 
 TEST_F(Joining, WritesWhatAnAgentStartsWith) {

@@ -56,7 +56,7 @@ TEST_F(OperatorsFiles, SayWhoMaySendGuestsAndWhereTheyGo) {
   const auto a = agent("host-a", "  named_peers_only: true\n", "libvirt: {uri: 'model:///web-1'}\n");
   auto b = agent("host-b", "  offers_from: [host-c]\n");
   EXPECT_EQ(migrate("127.0.0.1:" + b_), 2);
-  EXPECT_THAT(said_, HasSubstr("moves guests only to peers that its configuration names"));
+  EXPECT_THAT(said_, HasSubstr("only to configured peers"));
   EXPECT_EQ(migrate("host-b"), 1);
   EXPECT_THAT(said_, HasSubstr("node 'host-b' does not accept guests from node 'host-a'"));
   EXPECT_EQ(b->end(SIGTERM), 0) << b->log();

@@ -105,7 +105,7 @@ TEST_F(ControlSocket, HasRoomForSoManyClientsAndTellsTheNext) {
     ASSERT_TRUE(Json::parse(clients.back()->line())["ok"]);
   }
   const auto more = connect();
-  EXPECT_THAT(more->line(), HasSubstr("64 clients at once"));
+  EXPECT_THAT(more->line(), HasSubstr("64 concurrent clients"));
   EXPECT_EQ(more->line(), "");
 }
 

@@ -53,7 +53,7 @@ TEST_F(NodeTest, TakesThePathForWhatIsAskedFor) {
   request["mode"] = "internet";
   const Json job = end_of(request);
   EXPECT_EQ(job["report"]["outcome"], "completed") << job;
-  EXPECT_TRUE(job["report"]["path"].get<std::string>().starts_with("internet: as asked for")) << job;
+  EXPECT_TRUE(job["report"]["path"].get<std::string>().starts_with("internet: as configured")) << job;
   EXPECT_TRUE(Client(a_).status()["paths"].is_array());
 }
 

@@ -93,7 +93,7 @@ TEST_F(NodeRecovery, ADecidedHandOverIsToldUntilItsDestinationHasSpoken) {
   EXPECT_EQ(status["unsettled"][0]["vm"], "web-1");
   EXPECT_EQ(status["unsettled"][0]["peer"], "host-b");
   EXPECT_TRUE(status["unsettled"][0]["decided"]);
-  EXPECT_EQ(status["unsettled"][0]["text"], "decided: belongs to host-b, waiting for its word that it runs");
+  EXPECT_EQ(status["unsettled"][0]["text"], "committed: belongs to host-b, waiting for confirmation that it runs");
   const Json refused = client.ask(migrate());
   EXPECT_FALSE(refused["ok"]);
   EXPECT_THAT(refused.dump(), HasSubstr("belongs to host-b"));
@@ -110,7 +110,7 @@ TEST_F(NodeRecovery, APreparedGuestWaitsForItsSource) {
   const Json status = client.status();
   ASSERT_EQ(status["unsettled"].size(), 1u) << status;
   EXPECT_EQ(status["unsettled"][0]["direction"], "incoming");
-  EXPECT_EQ(status["unsettled"][0]["text"], "complete here, waiting for the source's word to let it run");
+  EXPECT_EQ(status["unsettled"][0]["text"], "received, waiting for the source to commit");
 }
 
 }  // namespace

@@ -138,7 +138,7 @@ TEST(Load, UnknownKeysSuggestTheNearest) {
               AllOf(HasSubstr("test.yaml:2:1: topolgy: unknown key; did you mean 'topology'?"),
                     HasSubstr("'topology' is missing")));
   EXPECT_THAT(with("engine.strems=3"), HasSubstr("did you mean 'streams'?"));
-  EXPECT_THAT(with("engine.xyzzy=3"), HasSubstr("unknown key; known here: streams,"));
+  EXPECT_THAT(with("engine.xyzzy=3"), HasSubstr("unknown key; valid keys: streams,"));
   EXPECT_THAT(
       refused(std::string(minimal) + "mode: intrenet\n"),
       HasSubstr("test.yaml:11:1: mode: expected one of auto, datacenter, internet, hybrid, got 'intrenet'; did you "
