@@ -7,6 +7,7 @@
 #include "agent/native/peers.hpp"
 #include "engine/acp/domain/domain.hpp"
 #include "engine/base/build_info.hpp"
+#include "engine/migration/name_map.hpp"
 #include "engine/node/control/control_request.hpp"
 
 namespace dwcp::agent {
@@ -53,6 +54,11 @@ class Maker {
     restrict_peers(out.node);
     out.warnings = std::move(warnings_);
     out.libvirt = file_.libvirt;
+    try {
+      static_cast<void>(migration::NameMap(out.libvirt.map));
+    } catch (const Error& error) {
+      problem("/libvirt/map", "libvirt.map: " + error.detail());
+    }
     out.libvirt.state = (std::filesystem::path(file_.state) / "disks").string();
     out.state = file_.state;
     out.authority = file_.security.authority;

@@ -21,6 +21,10 @@ class ForecastView {
   std::string render() {
     line(paint(style_, Ink::bold, text_of(f_, "guest")) + "  " + text_of(f_, "from") + " → " + text_of(f_, "to") +
          "  " + verdict());
+    if (const std::string refusal = text_of(f_, "refusal"); !refusal.empty()) {
+      wrapped(refusal);
+      return text_;
+    }
     row("total time", "total_time_s", shown_time, limit("time_max_s"));
     row("downtime", "downtime_s", shown_time, limit("downtime_max_s"));
     row("on the wire", "bytes_wire", shown_size, "");
@@ -29,6 +33,8 @@ class ForecastView {
            dim("   of its CPU time, to converge"));
     line("");
     wrapped(text_of(f_, "text") + ".");
+    if (const std::string why = text_of(f_, "unchecked"); !why.empty())
+      wrapped("The destination was not checked: " + why + ".");
     line("");
     std::string from;
     for (const ForecastJson& source : f_.value("made_of", ForecastJson::array()))
@@ -46,6 +52,7 @@ class ForecastView {
 
   std::string verdict() const {
     const std::string ends = text_of(f_, "ends"), fits = text_of(f_, "fits");
+    if (!text_of(f_, "refusal").empty()) return paint(style_, Ink::bad, "✗ would be refused");
     if (ends.empty()) return paint(style_, Ink::bad, "? unknown");
     if (ends == "no") return paint(style_, Ink::bad, "✗ does not converge");
     if (fits == "no") return paint(style_, Ink::bad, "✗ takes too long");

@@ -15,6 +15,7 @@
 #include "cli/agent/api_client.hpp"
 #include "cli/agent_names.hpp"
 #include "cli/cluster/backup.hpp"
+#include "cli/cluster/cpu_baseline.hpp"
 #include "cli/cluster/health_view.hpp"
 #include "cli/cluster/registry_orders.hpp"
 #include "cli/cluster/rule_orders.hpp"
@@ -260,6 +261,8 @@ Run setup_cluster(CLI::App& app) {
       "anti-affinity: apart GUEST..., spread GUEST... over racks|sites [at most N]; affinity: together GUEST..., near "
       "GUEST... (in one rack); location: keep GUEST... in PLACE; or: remove NUMBER. In GUEST, * is a wildcard");
   CLI::App* remove = subcommand("remove", "remove a dead host, and revoke its certificates", to_registry<remove_host>);
+  CLI::App* cpu = subcommand("cpu-baseline", "print the best CPU model that all hosts can run",
+                             [](const ClusterCommand& o) { return show_cpu_baseline(o.socket, o.json); });
   CLI::App* save = subcommand("backup", "save rules, protected guests and revocations", with_backup<back_up>);
   CLI::App* load =
       subcommand("restore", "restore missing entries from a backup; starts no guest", with_backup<restore>);
@@ -268,7 +271,7 @@ Run setup_cluster(CLI::App& app) {
   for (CLI::App* sub : {lost, back, remove}) sub->add_option("HOST", options->at, "host name")->required();
   for (CLI::App* sub : {lost, recover, remove})
     sub->add_flag("--yes", options->yes, "confirm that the lost hosts are powered off");
-  for (CLI::App* sub : {status, registry, begin, lost, back, leave, recover, rule, remove, save, load})
+  for (CLI::App* sub : {status, registry, begin, lost, back, leave, recover, rule, remove, save, load, cpu})
     sub->add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options, chosen] { return (*chosen)(*options); };
 }

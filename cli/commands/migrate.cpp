@@ -37,7 +37,9 @@ OrderedJson request_of(const MigrateCommand& o) {
 
 // The place that the agent would choose.
 std::string best_place(const MigrateCommand& o) {
-  const OrderedJson plan = ApiClient(o.socket).ask("POST", "/v1/plans", {{"place", o.vm}});
+  OrderedJson wanted{{"place", o.vm}};
+  if (o.offline || !o.map.empty()) wanted["migration"] = migration_options_of(o);
+  const OrderedJson plan = ApiClient(o.socket).ask("POST", "/v1/plans", wanted);
   for (const OrderedJson& guest : plan.value("stay", OrderedJson::array()))
     throw Error(Errc::refused,
                 "VM '" + o.vm + "' has no eligible destination: " + guest.value("reason", std::string()));

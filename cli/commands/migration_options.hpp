@@ -10,9 +10,15 @@ struct MigrationOptions {
   std::string max_downtime, timeout, on_timeout, mode, not_converging, switchover_timeout;
   std::vector<std::string> copy_disks, keep_disks;
   bool post_copy = false, carry = false, encode = false, copy_storage = false, overwrite = false, eject = false;
-  bool sync_writes = false;
+  bool sync_writes = false, allow_post_copy = false, offline = false;
+  std::string escalate, bandwidth;
+  std::vector<std::string> map;
   std::optional<unsigned> throttle_max, priority, rounds_max;
 };
+
+inline std::uint64_t bandwidth_limit(const std::string& text) {
+  return text == "0" ? 0 : parse_bit_rate(text).value().value;
+}
 
 inline void check_migration_options(const MigrationOptions& o) {
   if (o.on_timeout == "post-copy" && !o.post_copy && o.timeout.empty())
@@ -42,6 +48,11 @@ inline OrderedJson migration_options_of(const MigrationOptions& o) {
   if (!o.not_converging.empty()) request["not_converging"] = o.not_converging;
   if (!o.switchover_timeout.empty())
     request["switchover_timeout_s"] = to_seconds(parse_duration(o.switchover_timeout).value());
+  if (!o.escalate.empty()) request["escalate_s"] = to_seconds(parse_duration(o.escalate).value());
+  if (!o.bandwidth.empty()) request["bandwidth_max_bps"] = bandwidth_limit(o.bandwidth);
+  if (o.allow_post_copy) request["allow_post_copy"] = true;
+  if (o.offline) request["offline"] = true;
+  if (!o.map.empty()) request["map"] = o.map;
   return request;
 }
 
@@ -82,7 +93,20 @@ inline void add_migration_options(CLI::App& app, MigrationOptions& options) {
                  "if pre-copy does not converge: cancel, go-on, or stop-guest and exceed the downtime limit")
       ->check(CLI::IsMember({"cancel", "go-on", "stop-guest"}));
   app.add_option("--switchover-timeout", options.switchover_timeout,
-                 "resume the guest at the source if the destination is not ready by then; default 30s");
+                 "resume the guest at the source after this pause, without a retry; by default a pause of 4 times the "
+                 "downtime limit is retried");
+  app.add_option("--escalate", options.escalate,
+                 "if throttling is not enough, raise the downtime limit up to this cap, such as 5s");
+  app.add_flag("--allow-post-copy", options.allow_post_copy, "let --escalate or dwcp tune switch to post-copy")
+      ->excludes(post_copy)
+      ->excludes(carry)
+      ->excludes("--encode");
+  app.add_option("--bandwidth", options.bandwidth, "bandwidth limit of each migration, such as 500Mbit/s");
+  app.add_flag("--offline", options.offline, "also move guests that are shut off; they stay shut off");
+  app.add_option(
+         "--map", options.map,
+         "a name at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO or path:/FROM=/TO; repeatable")
+      ->allow_extra_args(false);
 }
 
 }  // namespace dwcp::cli

@@ -30,6 +30,7 @@ nav:
           - Runbooks: docs/runbooks.md
           - Web UI: docs/page.md
           - Prepare hosts: docs/real-hosts.md
+          - Supported guests: docs/guest-support.md
           - Security: docs/security.md
           - RDMA: docs/rdma.md
           - Monitoring: docs/monitoring.md

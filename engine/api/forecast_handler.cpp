@@ -72,6 +72,8 @@ Json json_of(const node::Foretold& said) {
                                 {"fits", fits_text(one.fits)},
                                 {"total_time_s", range_json(one.said.total_time)},
                                 {"downtime_s", range_json(one.said.downtime)}});
+  json["refusal"] = said.precheck.refusal.empty() ? Json() : Json(said.precheck.refusal);
+  json["unchecked"] = said.precheck.skipped.empty() ? Json() : Json(said.precheck.skipped);
   json["unknown"] = said.unknown;
   json["made_of"] = Json::array();
   for (const auto& [what, says] : said.made_of) json["made_of"].push_back({{"what", what}, {"says", says}});

@@ -168,6 +168,14 @@ Task<Response> delete_migration(Service& service, const Call& call) {
   co_return migration_response(migration);
 }
 
+Task<Response> tune_migration(Service& service, const Call& call) {
+  const std::string& id = call.names.at("id");
+  const migration::Tuning tuning = node::parse_tuning(call.request.body);
+  if (const std::string host = node::host_in(id); !host.empty() && !is_here(service, call, host))
+    co_return co_await pass_on(service, call, host);
+  co_return migration_response(service.cluster.tune_here(id, tuning));
+}
+
 Task<Response> get_events(Service&, const Call&) {
   Response response;
   response.type = "text/event-stream";

@@ -41,6 +41,8 @@ Task<Response> get_migrations(Service& service, const Call& call);
 Task<Response> get_migration(Service& service, const Call& call);
 Task<Response> post_migration(Service& service, const Call& call);
 Task<Response> delete_migration(Service& service, const Call& call);
+Task<Response> tune_migration(Service& service, const Call& call);
+Task<Response> get_cpu_baseline(Service& service, const Call& call);
 Task<Response> get_plans(Service& service, const Call& call);
 Task<Response> get_plan(Service& service, const Call& call);
 Task<Response> post_plan(Service& service, const Call& call);

@@ -100,10 +100,29 @@ std::vector<Schema> backup_schemas() {
        {{"restored", Kind::texts, "What was added."}, {"skipped", Kind::texts, "What was not, and why."}}}};
 }
 
+std::vector<Schema> migration_schemas() {
+  return {{"Tuning",
+           "Changes to a queued or running migration.",
+           {{"bandwidth_max_bps", Kind::number, "Bandwidth limit; 0: none."},
+            {"downtime_max_s", Kind::number, "Downtime limit."},
+            {"post_copy", Kind::flag,
+             "Switch to post-copy now. The migration must have been started with allow_post_copy."}},
+           true},
+          {"CpuBaseline",
+           "The best CPU model that all hosts can run.",
+           {{"model", Kind::text, "Its name; empty if no host reports a CPU."},
+            {"definition", Kind::text, "A <cpu> element for the domain XML."},
+            {"hosts", Kind::objects, "The hosts that can run it.", "HostCpu"},
+            {"missing", Kind::texts, "Hosts that did not answer, with the reason."}}},
+          {"HostCpu",
+           "A host's own best CPU model.",
+           {{"host", Kind::text, "Host name."}, {"model", Kind::text, "Model name."}}}};
+}
+
 }  // namespace
 
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
-  for (const std::vector<Schema>& more : {health_schemas(), pki_schemas(), backup_schemas()})
+  for (const std::vector<Schema>& more : {health_schemas(), pki_schemas(), backup_schemas(), migration_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

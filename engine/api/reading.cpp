@@ -239,6 +239,7 @@ node::Foretold read_forecast(std::string_view text) {
     said.movement = text_in(json, "movement");
     said.unknown = texts_in(json, "unknown");
     said.fits = fits_in(json, "fits");
+    if (has(json, "refusal")) said.precheck.refusal = text_in(json, "refusal");
     said.text = text_in(json, "text");
     if (has(json, "remedies"))
       for (const Json& one : json["remedies"])

@@ -327,6 +327,8 @@ Schema forecast() {
        {"bytes_wire", Kind::object, "Bytes sent.", "Range", null},
        {"throttle_percent", Kind::whole, "Expected CPU throttling.", "", null},
        {"downtime_max_s", Kind::number, "Downtime limit."},
+       {"refusal", Kind::text, "Why the source or the destination would refuse the migration.", "", null},
+       {"unchecked", Kind::text, "Why the destination did not run its checks.", "", null},
        {"time_max_s", Kind::number, "Time limit; null if none.", "", null},
        {"fits", Kind::text, "Whether the migration meets both limits; null if unknown.", "yes|no|perhaps", null},
        {"remedies", Kind::objects, "Options that make it more likely to meet the limits.", "Remedy"},

@@ -85,11 +85,22 @@ Task<Report> Agent::migrate(Request request) {
     state->outgoing.erase(request.vm);
     throw;
   }
-  if (guest.state != GuestState::running) {
+  // A guest that a hand-over has paused is not this host's to give away.
+  const bool in_hand_over =
+      state->deferred.contains(request.vm) || std::ranges::any_of(state->ledger->latest(), [&](const Entry& entry) {
+        return entry.vm == request.vm && entry.role == Role::destination &&
+               (!is_settled(entry) || entry.step == Step::owned);
+      });
+  const bool allowed = guest.state == GuestState::paused ? request.paused : request.offline && !guest.uuid.empty();
+  if (guest.state != GuestState::running && request.movement == Movement::post_copy)
+    request.movement = Movement::pre_copy;
+  if (guest.state != GuestState::running && (in_hand_over || !allowed)) {
     state->outgoing.erase(request.vm);
     throw Error(Errc::not_found,
                 "VM '" + request.vm.text + "' is not running on node '" + state->config.node.text + "'");
   }
+  request.paused = guest.state == GuestState::paused;
+  request.offline = guest.state == GuestState::absent;
   co_return co_await move_out(state, std::move(request));
 }
 
@@ -140,6 +151,13 @@ void Agent::State::on_task_failure(std::exception_ptr thrown) {
 bool Agent::cancel(const VmId& vm) {
   const auto it = state_->outgoing.find(vm);
   return it != state_->outgoing.end() && it->second();
+}
+
+void Agent::tune(const VmId& vm, const Tuning& tuning) {
+  const auto tuner = state_->tuners.find(vm);
+  if (tuner == state_->tuners.end())
+    throw Error(Errc::ownership_conflict, "the migration of VM '" + vm.text + "' has not started yet; try again");
+  tuner->second(tuning);
 }
 
 std::vector<VmId> Agent::incoming() const {

@@ -59,7 +59,9 @@ struct Request {
   std::optional<NodeId> destination_node = {};  // who must be there; none: any node of the cluster
   DiskChoice disks = {};
   Encoding encoding = Encoding::engine;
-  std::optional<mode::Mode> mode = {};  // what the path is taken for; none: as configured, or else as measured
+  std::optional<mode::Mode> mode = {};   // what the path is taken for; none: as configured, or else as measured
+  bool paused = false, offline = false;  // a guest in that state moves, too, and keeps the state
+  std::vector<std::string> map = {};     // MoveOptions::map
 };
 
 // As results and status call it.
@@ -96,6 +98,8 @@ struct Report {
   std::string path = {};                   // why: mode::Detector::reason()
   Duration deciding{0};                    // of the downtime: until the cluster had decided
   Bytes memory{0};                         // of the guest
+  unsigned switchovers_abandoned = 0;      // if any, `downtime` is the longest pause of all attempts
+  Duration downtime_limit{0};              // at the end, after tuning and escalation
 };
 
 enum class Phase { starting, copying, switching_over, fetching };
@@ -140,6 +144,12 @@ struct SwitchoverTakes {
   Duration setup{0};     // of the hypervisors, before the guest's first page and after its downtime
 };
 
+// The result of a dry run. Both are empty if source and destination would accept the migration.
+struct Precheck {
+  std::string refusal = {};
+  std::string skipped = {};  // why the destination did not run its checks
+};
+
 class Agent {
  public:
   // References outlive the agent.
@@ -158,6 +168,10 @@ class Agent {
 
   // Asks a running migrate() to roll back; false when it is too late, or there is none.
   bool cancel(const VmId& vm);
+  // Throws Error(ownership_conflict) before the transfer has been set up, and once the guest is paused.
+  void tune(const VmId& vm, const Tuning& tuning);
+  // Runs the checks of both hosts, and moves nothing.
+  Task<Precheck> check(Request request);
   void on_progress(std::function<void(const Progress&)> callback);
   // Before run(): who takes connections from others that speak HTTP. Nobody: there are none.
   void on_http(amst::TakeHttp callback);

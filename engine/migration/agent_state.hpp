@@ -132,8 +132,11 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   Task<void> serve(std::shared_ptr<amst::Session> session, ByteVector first);
   // ---- others.cpp: serves it, or hands it to whoever else it is for.
   Task<void> sort(std::shared_ptr<amst::Session> session);
+  // ---- precheck.cpp
+  Task<void> answer_check(std::shared_ptr<amst::Session> session, Offer offer);
   // Refuses, by throwing, what cannot be taken.
   void check_speech(const Message& first) const;
+  void check_access(const NodeId& from) const;
   Task<void> admit(const Offer& offer, const NodeId& from);
   Task<void> take_in(std::shared_ptr<Arrival> arrival, Offer offer);
   Task<void> load(std::shared_ptr<Arrival> arrival, Offer offer, Entry& entry);
@@ -182,6 +185,8 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   bool ready = false;
 
   std::map<VmId, std::function<bool()>> outgoing;  // how to cancel each
+  std::map<VmId, std::function<void(const Tuning&)>> tuners;
+  std::multiset<VmId> deferred;  // guests for which at_once_or_later() is still retrying
   struct Coming {
     VmId vm;
     Epoch epoch;
@@ -204,7 +209,7 @@ Task<Message> receive(amst::Session& session);
 // `message` is a variable, never made within the co_await expression: g++ 12 destroys such an aggregate twice.
 Task<void> send(amst::Session& session, Message message);
 
-// One migration as its source (outgoing.cpp).
+// One migration as its source (retries.cpp).
 Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request);
 
 }  // namespace dwcp::migration

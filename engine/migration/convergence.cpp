@@ -1,4 +1,5 @@
 #include "engine/migration/convergence.hpp"
+#include "engine/migration/pause_rules.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -47,12 +48,27 @@ Convergence::Recent Convergence::recent(const Measurement& now) const {
   const auto ratio = [](Bytes wire, Bytes guest) {
     return guest.value == 0 ? 1.0 : static_cast<double>(wire.value) / static_cast<double>(guest.value);
   };
-  const Bytes guest = now.guest_bytes_read - old.guest_bytes_read;
   // Too few bytes in the window say nothing of the ratio: take the whole migration's.
-  const double wire_per_guest =
-      guest < MiB(1) ? ratio(now.wire_bytes_made, now.guest_bytes_read)
-                     : ratio(now.wire_bytes_made - std::min(now.wire_bytes_made, old.wire_bytes_made), guest);
-  return {rate_of(now.wire_bytes_acked - old.wire_bytes_acked, now.time - old.time), std::max(wire_per_guest, 1e-4)};
+  const auto lately = [&](Bytes total, Bytes earlier) {
+    const Bytes guest = total - std::min(total, earlier);
+    return guest < MiB(1) ? ratio(now.wire_bytes_made, total)
+                          : ratio(now.wire_bytes_made - std::min(now.wire_bytes_made, old.wire_bytes_made), guest);
+  };
+  const double unsent = std::max(lately(now.guest_bytes_read, old.guest_bytes_read), 1e-4);
+  // Pages that the guest writes are not like the run of zero or identical pages with which a first round may end.
+  const auto content = [](const Measurement& m) { return m.guest_bytes_read - m.zero_bytes_read; };
+  double dirty = lately(content(now), content(old));
+  if (old.rounds <= 1) dirty = std::max(dirty, ratio(now.wire_bytes_made, content(now)));
+  dirty = std::max(std::min(dirty, 1.0), unsent);
+  return {rate_of(now.wire_bytes_acked - old.wire_bytes_acked, now.time - old.time), dirty,
+          now.rounds <= 1 ? unsent : dirty};
+}
+
+void Convergence::set_downtime(Duration limit) {
+  policy_.downtime_max = limit;
+  rounds_excused_ = round_seen_;
+  rounds_without_progress_ = 0;
+  told_of_latency_ = false;
 }
 
 const Measurement& Convergence::before(Duration age) const {
@@ -122,7 +138,7 @@ Decision Convergence::decide(const Measurement& now) {
   const double bytes_per_second = static_cast<double>(path.value) / 8;
   // A hypervisor stops its guest by itself when a round leaves next to nothing, however far the disks are behind.
   const bool bulk_goes_on =
-      now.rounds <= 1 && static_cast<double>(now.remaining.value) * r.wire_per_guest > bulk_end * bytes_per_second;
+      now.rounds <= 1 && static_cast<double>(now.remaining.value) * r.wire_per_unsent > bulk_end * bytes_per_second;
   decision.disks_first = !bulk_goes_on && now.disks_take > std::max(policy_.downtime_max / 2, disks_lag_anyway);
   const double way_and_back = to_seconds(decision.way_and_back);
   // What is on its way does not wait; only the rest of what is unacknowledged does, at the rate at which it now gets
@@ -135,21 +151,23 @@ Decision Convergence::decide(const Measurement& now) {
     line = under_way(now) / pace - way_and_back;
   }
   const double disks = to_seconds(now.disks_take);
-  const double remaining_on_wire = static_cast<double>(now.remaining.value) * r.wire_per_guest;
+  const double remaining_on_wire = static_cast<double>(now.remaining.value) * r.wire_per_unsent;
   // The way of the last page, of the destination's promise, and of the commit; the guest then runs. A round trip more
   // when some of the last pages need a second try.
   const double fixed = to_seconds(fixed_cost_) + 1.5 * way_and_back +
                        way_and_back * chance_of_repeat(under_way(now) + remaining_on_wire);
   decision.downtime_predicted = seconds(fixed + line + disks + remaining_on_wire / bytes_per_second);
 
+  decision.downtime_fixed = seconds(fixed);
   if (fixed > to_seconds(policy_.downtime_max) && !std::exchange(told_of_latency_, true))
     decision.reason = "the downtime cannot stay within " + to_string(policy_.downtime_max) +
-                      ": this path's round trips and the hypervisors alone take " + to_string(seconds(fixed));
+                      ": this path's round trips and the hypervisors alone take " + to_string(seconds(fixed)) + "; " +
+                      downtime_option(seconds(fixed * 4 / 3)) + " can be met";
   // Where the path's own round trips take it all no throttling helps: the guest is stopped with as little as can be.
   // Hosts whose hypervisors take long are slow in all else, and their rounds are no shorter.
   const double time_for_pages =
       std::max(to_seconds(policy_.downtime_max) - fixed, to_seconds(std::max(time_for_pages_least, fixed_cost_ / 3)));
-  const double pages_that_fit = time_for_pages * bytes_per_second / r.wire_per_guest;
+  const double pages_that_fit = time_for_pages * bytes_per_second / r.wire_per_guest / caution_;
   const unsigned rounds_begun = now.rounds - std::min(now.rounds, std::exchange(round_seen_, now.rounds));
   // Also when the line has run empty: a guest that has fallen quiet begins no further round.
   if ((rounds_begun > 0 || under_way(now) == 0) && now.rounds > 1) {
@@ -160,7 +178,7 @@ Decision Convergence::decide(const Measurement& now) {
   }
   decision.room_for_hot = std::min(hot_most_, Bytes(static_cast<std::uint64_t>(share_for_hot_ * pages_that_fit)));
   const bool aims_lower = decision.room_for_hot > Bytes(0) && now.throttle_percent < policy_.throttle_max;
-  const double aim = aims_lower ? share_aimed_at : 1;
+  const double aim = (aims_lower ? share_aimed_at : 1) / caution_;
   // To wait for a line that empties costs the guest nothing.
   const bool bulk_travels = bulk_is_under_way(now, bytes_per_second, r.wire_per_guest, pages_that_fit);
   const bool wait = bulk_travels || (line > line_worth_waiting_for && line_empties());
@@ -172,7 +190,7 @@ Decision Convergence::decide(const Measurement& now) {
   const bool fits = line + disks + remaining_on_wire / bytes_per_second <= time_for_pages;
   const double line_then = (fits ? line : std::max(line, seconds_in_line_then)) + std::min(disks, time_for_pages / 2);
   decision.downtime_at_limit = seconds(fixed + line_then + allowed_on_wire / bytes_per_second);
-  const double net = bytes_per_second / r.wire_per_guest - static_cast<double>(now.dirty_rate.value) / 8;
+  const double net = bytes_per_second / r.wire_per_unsent - static_cast<double>(now.dirty_rate.value) / 8;
   if (net > 0) decision.eta = seconds(static_cast<double>(now.remaining.value) / net);
   // When what is left would fit, only the line has to empty: then the rounds say nothing of convergence.
   // Nor do they while memory waits for disks.
@@ -189,6 +207,17 @@ Decision Convergence::decide(const Measurement& now) {
   else if (rounds_begun > 2)
     rounds_excused_ += rounds_begun - 1;
   return when_dirtying_wins(now, std::move(decision));
+}
+
+bool Convergence::escalate(Decision& decision) {
+  const Duration limit = escalated(policy_, decision.downtime_predicted);
+  if (limit == policy_.downtime_max) return false;
+  escalating_ = true;
+  decision.kind = Decision::Kind::raise_downtime;
+  decision.downtime_max = limit;
+  decision.reason = "throttling is not enough; raising the downtime limit to " + to_string(limit);
+  set_downtime(limit);
+  return true;
 }
 
 Decision Convergence::when_dirtying_wins(const Measurement& now, Decision decision) {
@@ -209,7 +238,16 @@ Decision Convergence::when_dirtying_wins(const Measurement& now, Decision decisi
   round_judged_ = now.rounds;
   if (now.remaining <= decision.switchover_limit) return decision;
 
-  if (rounds_without_progress_ >= patience_rounds && throttle_left) {
+  const bool stuck = rounds_without_progress_ >= patience_rounds;
+  const bool exhausted = now.rounds >= policy_.rounds_max + rounds_excused_ || (stuck && !throttle_left);
+  // An overloaded host misses the limit although the guest writes little. The hypervisor does not throttle it then.
+  const bool unthrottled = throttle_asked_ && now.time - throttle_asked_->at >= throttle_comes_within;
+  if ((exhausted || (stuck && (escalating_ || unthrottled))) && escalate(decision)) return decision;
+  if (exhausted && policy_.downtime_cap > Duration(0) && policy_.post_copy_on_demand) {
+    decision.kind = Decision::Kind::post_copy;
+    decision.reason =
+        "pre-copy does not converge within " + to_string(policy_.downtime_max) + "; switching to post-copy";
+  } else if (stuck && throttle_left) {
     rounds_without_progress_ = 0;
     remaining_to_beat_ = now.remaining;
     const unsigned next = now.throttle_percent == 0 ? throttle_first : now.throttle_percent + throttle_step;
@@ -217,18 +255,17 @@ Decision Convergence::when_dirtying_wins(const Measurement& now, Decision decisi
     decision.kind = Decision::Kind::throttle;
     decision.throttle_percent = std::min(next, policy_.throttle_max);
     decision.reason = "round " + std::to_string(now.rounds) + " left " + to_string(now.remaining) +
-                      " dirty, hardly less than those before; the guest keeps " +
+                      " dirty, hardly less than earlier rounds; the guest keeps " +
                       std::to_string(100 - decision.throttle_percent) + " % of its vCPU time";
-  } else if (policy_.when_not_converging != WhenNotConverging::go_on &&
-             (now.rounds >= policy_.rounds_max + rounds_excused_ ||
-              (rounds_without_progress_ >= patience_rounds && !throttle_left))) {
+  } else if (policy_.when_not_converging != WhenNotConverging::go_on && exhausted) {
     const bool stop = policy_.when_not_converging == WhenNotConverging::stop_guest;
     gave_up_ = stop;
     decision.kind = stop ? Decision::Kind::stop_guest : Decision::Kind::cancel;
     decision.reason = "after " + std::to_string(now.rounds) + " rounds the guest still dirties " +
-                      to_string(now.dirty_rate) + " and " + to_string(now.remaining) + " are left; by policy it is " +
-                      (stop ? "stopped, with a predicted downtime of " : "left at the source; to stop it would take ") +
-                      to_string(decision.downtime_predicted);
+                      to_string(now.dirty_rate) + " and " + to_string(now.remaining) + " remain; " +
+                      (stop ? "pausing it as configured, with a predicted downtime of "
+                            : "it stays at the source, because the downtime would be ") +
+                      to_string(decision.downtime_predicted) + (stop ? "" : "; see --escalate and --post-copy");
     if (stop) decision.switchover_limit = Bytes(~std::uint64_t{0});
   }
   return decision;

@@ -26,10 +26,11 @@ struct Measurement {
   Duration rtt_min{0};            // without; 0: unknown
   std::uint64_t retransmits = 0;  // segments that the transport had to repeat, since the start
   Duration disks_take{0};         // for what has not arrived of disks that travel
+  Bytes zero_bytes_read{0};       // of guest_bytes_read
 };
 
 struct Decision {
-  enum class Kind { go_on, throttle, stop_guest, cancel };
+  enum class Kind { go_on, throttle, stop_guest, cancel, raise_downtime, post_copy };
   Kind kind = Kind::go_on;
   Bytes switchover_limit{0};       // dirty memory whose transfer fits into the downtime; 0: not yet
   unsigned throttle_percent = 0;   // for throttle
@@ -41,6 +42,8 @@ struct Decision {
   std::string reason;              // said aloud when not empty
   Bytes room_for_hot{0};           // memory that may wait for the guest's stop, of what it writes most often
   bool disks_first = false;        // memory is to wait until they have caught up
+  Duration downtime_fixed{0};      // without any dirty page
+  Duration downtime_max{0};        // for raise_downtime
 };
 
 class Convergence {
@@ -52,11 +55,16 @@ class Convergence {
   // journal. `hot_most`: of the pages that may wait for the guest's stop.
   Convergence(Policy policy, Duration fixed_cost, Bytes hot_most = Bytes(0));
   Decision decide(const Measurement& now);
+  // A new limit gets a new allowance of rounds.
+  void set_downtime(Duration limit);
+  // Divides the switchover limit, after an attempt that overran.
+  void set_caution(unsigned divisor) { caution_ = divisor; }
 
  private:
   struct Recent {
-    BitRate goodput;        // acknowledged wire bytes
-    double wire_per_guest;  // what one byte of dirty memory costs on the wire
+    BitRate goodput;         // acknowledged wire bytes
+    double wire_per_guest;   // what one byte of dirty memory costs on the wire
+    double wire_per_unsent;  // the same for the rest of this round, which may have zero pages
   };
   Recent recent(const Measurement& now) const;
   // The newest measurement that is at least so old; the oldest when none is.
@@ -65,6 +73,7 @@ class Convergence {
   bool line_empties() const;
   bool guest_fills_line(BitRate path) const;
   bool bulk_is_under_way(const Measurement& now, double bytes_per_second, double wire_per_guest, double pages_that_fit);
+  bool escalate(Decision& decision);
   Decision when_dirtying_wins(const Measurement& now, Decision decision);
 
   Policy policy_;
@@ -82,6 +91,8 @@ class Convergence {
   std::optional<Asked> throttle_asked_;  // and not yet in force
   std::optional<double> bulk_ends_;      // bytes on the wire, from the start
   double share_for_hot_ = 0;             // of what fits; 0 until a round has not
+  unsigned caution_ = 1;
+  bool escalating_ = false;
   bool gave_up_ = false;
   bool told_of_latency_ = false;
 };

@@ -32,4 +32,7 @@ struct EncodingConfig {
 // The least session.chunk_max of both sides that a migration works with: what travels in one chunk is cut to fit.
 constexpr Bytes chunk_least = KiB(512);
 
+// What an agent needs for its per-page tables while it encodes or decodes a guest: 8 GiB per TiB.
+constexpr Bytes index_memory(Bytes guest) { return Bytes(guest.value / 128); }
+
 }  // namespace dwcp::migration

@@ -61,7 +61,10 @@ Task<void> Agent::State::at_once_or_later(VmId vm, std::string what, Act act) {
   } catch (const Error& error) {
     if (!may_be_mended(error)) throw;
   }
-  scope.spawn(until_done(std::move(vm), std::move(what), std::move(act)));
+  const auto pending = std::shared_ptr<void>(
+      nullptr, [self = shared_from_this(), entry = deferred.insert(vm)](void*) { self->deferred.erase(entry); });
+  Act tracked = [act = std::move(act), pending] { return act(); };
+  scope.spawn(until_done(std::move(vm), std::move(what), std::move(tracked)));
 }
 
 Task<void> Agent::State::until_done(VmId vm, std::string what, Act act) {

@@ -82,6 +82,10 @@ struct MoveOptions {
   // Of carried, at the source: the path is slower than processors compress. Hypervisors that both can do that to their
   // streams do; else it is left to the pipes.
   bool compress = false;
+  // A guest that is shut off may move, too. describe() starts it paused, and resume() shuts it off again on either
+  // host.
+  bool offline = false;
+  std::vector<std::string> map = {};  // names at the destination (name_map.hpp)
 };
 
 // What the destination needs to know to judge whether it can take the guest.
@@ -104,6 +108,9 @@ struct OutgoingStatus {
   // The hypervisor compresses its streams (MoveOptions::compress), and has written so much less to the pipes by it.
   bool compresses = false;
   Bytes spared{0};
+  Bytes sent{0};  // memory in the stream so far, zero pages included; 0: unknown
+  // An operator has paused the guest, before or during the migration. resume() leaves it paused on either host.
+  bool held = false;
 };
 
 // One ordered byte stream between the two hypervisors of one migration. It is carried by the migration's session and,
@@ -164,6 +171,8 @@ class OutgoingGuest {
   // Whether every disk that it writes to travels, or it has none: then the copy that stays here is whole, whatever the
   // guest does at the destination.
   virtual bool shares_no_disk() const { return false; }
+  // Changes MoveOptions::downtime.
+  virtual void set_downtime(Duration /*time_for_pages*/) {}
 };
 
 // One guest on its way in. Destroying it before finish() returned discards it.
@@ -184,6 +193,18 @@ class IncomingGuest {
   virtual bool begins_blank(const std::string& /*block*/) const { return false; }
   // As OutgoingGuest::shares_no_disk(): what came is whole, whatever the guest does at its source.
   virtual bool shares_no_disk() const { return false; }
+};
+
+// An offer for a dry run. It is valid while `lease` exists.
+struct Preview {
+  GuestOffer offer;
+  std::shared_ptr<void> lease = {};
+};
+
+// A CPU that guests can use on one host, or on several.
+struct CpuModel {
+  std::string name;
+  std::string definition;  // for a guest's configuration, with features
 };
 
 class Hypervisor {
@@ -228,6 +249,13 @@ class Hypervisor {
   // What the hypervisors of both hosts typically take before a guest's first page leaves and after it runs there,
   // before any migration was seen.
   virtual Duration setup_typical() const { return Duration(0); }
+  // For dry runs: these throw what describe() and start_incoming() would throw, and change no guest.
+  virtual Task<std::optional<Preview>> preview(VmId /*vm*/, MoveOptions /*options*/) { co_return std::nullopt; }
+  virtual Task<void> check_incoming(VmId /*vm*/, GuestOffer /*offer*/) { co_return; }
+  // The best migratable CPU that all `definitions` have in common; of none, this host's. None: not supported.
+  virtual Task<std::optional<CpuModel>> cpu_baseline(std::vector<std::string> /*definitions*/) {
+    co_return std::nullopt;
+  }
 };
 
 }  // namespace dwcp::migration

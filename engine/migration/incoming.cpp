@@ -139,6 +139,8 @@ Task<void> Agent::State::serve(std::shared_ptr<amst::Session> session, ByteVecto
       co_await take_rest(arrival, *offer);
     else if (offer)
       co_await take_in(arrival, *offer);
+    else if (const auto* check = std::get_if<Check>(&first))
+      co_await answer_check(session, check->offer);
     else
       co_await answer(*this, *session, first);
     co_await answer_all(*this, *session);
@@ -163,11 +165,7 @@ void Agent::State::check_speech(const Message& first) const {
 
 Task<void> Agent::State::admit(const Offer& offer, const NodeId& from) {
   const std::string who = "VM '" + offer.vm.text + "'";
-  if (config.offers_from && !config.offers_from->contains(from))
-    throw Error(Errc::refused, "node '" + config.node.text + "' does not accept guests from node '" + from.text +
-                                   "'; add that node to security.offers_from in the destination's configuration, or to "
-                                   "peers if security.named_peers_only is set");
-  if (const std::string why = config.closed ? config.closed() : ""; !why.empty()) throw Error(Errc::refused, why);
+  check_access(from);
   const auto check_room = [this] {
     if (incoming.size() >= config.incoming_max)
       throw Error(Errc::refused, "node '" + config.node.text + "' has reached its limit of " +

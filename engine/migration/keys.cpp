@@ -76,6 +76,12 @@ DWCP_TABLE(migration::Policy) {
           .optional("within", &Policy::within,
                     "Deadline, measured from the request. The migration gets the bandwidth on shared links that it "
                     "needs to meet it, and continues if it is late. 0ns: no deadline.")
+          .optional("escalate", &Policy::downtime_cap,
+                    "If throttling is not enough, the downtime limit rises up to this cap; 0ns: it never rises.")
+          .optional("allow_post_copy", &Policy::post_copy_on_demand,
+                    "Escalation or a `tune` event may switch to post-copy.")
+          .optional("bandwidth", &Policy::bandwidth_max,
+                    "Bandwidth limit while the guest runs at the source; 0bit/s: none.")
           .optional("priority", &Policy::priority,
                     "The migration's weight on shared links is 1 + `priority`. If two migrations cannot both meet "
                     "their deadlines, the higher priority wins.",
@@ -95,6 +101,12 @@ DWCP_TABLE(migration::UsualPolicy) {
                     "`cancel`: leave the guest on the source; `pause`: pause and migrate it, accepting the downtime; "
                     "`post-copy`: switch over immediately and fetch the remaining memory (post-copy migrations only; "
                     "others are cancelled).")
+          .optional("overrun_factor", &migration::UsualPolicy::overrun_factor,
+                    "A switchover that takes this many times `max_downtime`, and at least 1s, is abandoned: the guest "
+                    "resumes and the migration is retried. 0: only the switchover timeout of 30s applies.",
+                    Range{0, 100})
+          .optional("escalate", &migration::UsualPolicy::downtime_cap,
+                    "If throttling is not enough, the downtime limit rises up to this cap; 0ns: it never rises.")
           .optional("throttle_max", &migration::UsualPolicy::throttle_max,
                     "Auto-converge limit: percentage of CPU time that a guest may lose when its dirty rate exceeds the "
                     "path's throughput.",

@@ -9,8 +9,8 @@ constexpr std::size_t text_max = 4096;
 
 // The kind on the wire is the index in Message plus one: the order of the alternatives is part of the format.
 constexpr std::array<std::string_view, std::variant_size_v<Message>> names{
-    "Offer",  "Accept",  "Refuse",    "Missing", "StreamEnd", "Prepared",
-    "Commit", "Running", "CannotRun", "Abort",   "Aborted",   "Asking"};
+    "Offer",   "Accept",    "Refuse", "Missing", "StreamEnd", "Prepared", "Commit",
+    "Running", "CannotRun", "Abort",  "Aborted", "Asking",    "Check"};
 
 std::string_view clipped(const std::string& text) { return std::string_view(text).substr(0, text_max); }
 
@@ -42,6 +42,7 @@ struct Put {
   void operator()(const CannotRun& m) const { out.put(m.epoch.value).put_text(clipped(m.reason)); }
   void operator()(const Abort& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
   void operator()(const Aborted& m) const { out.put(m.epoch.value); }
+  void operator()(const Check& m) const { (*this)(m.offer); }
   void operator()(const Asking& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
 };
 
@@ -165,8 +166,13 @@ Result<Message> get(std::size_t index, FieldReader& in) {
       return Message(with_vm<Abort>(in));
     case 10:
       return Message(Aborted{epoch(in)});
-    default:
+    case 11:
       return Message(with_vm<Asking>(in));
+    default: {
+      auto offer = get_offer(in);
+      if (!offer) return offer;
+      return Message(Check{std::get<Offer>(std::move(*offer))});
+    }
   }
 }
 

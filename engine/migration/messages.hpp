@@ -102,8 +102,13 @@ struct Asking {
   Epoch epoch;
 };
 
+// Source → destination, as the first message: a dry run. The answer is Accept or Refuse. Older agents end the session.
+struct Check {
+  Offer offer;
+};
+
 using Message = std::variant<Offer, Accept, Refuse, Missing, StreamEnd, Prepared, Commit, Running, CannotRun, Abort,
-                             Aborted, Asking>;
+                             Aborted, Asking, Check>;
 
 ByteVector encode(const Message&);
 Result<Message> decode(ByteSpan);

@@ -1,7 +1,8 @@
-// How a guest travels, where its owner does not say it: on a path that carries more than encoding is worth, by the
-// hypervisors' own streams, else encoded. And what becomes of a choice that proves wrong.
-#include "engine/migration/outgoing.hpp"
+#include "engine/migration/outgoing_choice.hpp"
+
 #include "engine/migration/path_probe.hpp"
+#include "engine/platform/deadline.hpp"
+#include "engine/platform/memory_budget.hpp"
 
 namespace dwcp::migration {
 namespace {
@@ -51,89 +52,77 @@ bool proves_fast(const mode::Detector* path) {
 
 }  // namespace
 
-bool Outgoing::may_choose() const { return is_left_open(*agent_, request_); }
+bool Strategy::may_choose() const { return !pass_through_only_ && is_left_open(*attempt_.agent, attempt_.request); }
 
-bool Outgoing::path_is_fast() const { return is_fast(*agent_, request_, entry_.partner); }
+bool Strategy::path_is_fast() const { return is_fast(*attempt_.agent, attempt_.request, attempt_.entry.partner); }
+
+bool Strategy::line_limits() const {
+  const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner);
+  return path && (!path->rate_is_least() || probe_filled_line_);
+}
+
+// Where processors were what limited, compressing would only take them longer.
+std::optional<BitRate> Strategy::rate_worth_compressing() const {
+  const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner);
+  if (!path_is_fast() || !is_outrun(*attempt_.agent, path) || !line_limits()) return {};
+  return path->rate();
+}
+
+Task<void> Strategy::choose() {
+  check_index_memory();
+  if (!may_choose() && attempt_.movement != Movement::carried) co_return;
+  const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner);
+  const bool in_doubt = path_is_fast() && is_outrun(*attempt_.agent, path) && path->rate_is_least();
+  if (!attempt_.request.mode && (in_doubt || !attempt_.agent->paths.mode(attempt_.entry.partner)))
+    probe_filled_line_ = co_await probe_path(*attempt_.agent, *attempt_.session, attempt_.memory / probe_share);
+  const bool encoding_pays = line_limits() && encoding_keeps_up(*attempt_.agent, attempt_.request,
+                                                                attempt_.agent->paths.find(attempt_.entry.partner));
+  if (path_is_fast() && !encoding_pays) attempt_.movement = Movement::carried;
+}
+
+// A path that carries far less than it did, as after a failure of the better one.
+void Strategy::leave_slow_path(const Measurement& now) {
+  if (attempt_.guest->status().disk_copied > Bytes(0)) disks_begun_ = true;
+  if (attempt_.movement != Movement::carried || !may_choose() || attempt_.stopped || disks_begun_ ||
+      now.link == BitRate(0))
+    return;
+  if (path_is_fast() || proves_fast(attempt_.agent->paths.find(attempt_.entry.partner))) return;
+  if (bytes_in(worth_beginning_anew, now.link) > now.remaining) return;
+  too_slow_ = true;
+  throw Error(Errc::not_converging, "the path has become too slow for pass-through");
+}
+
+// While the guest ran on, and no disk had begun to travel, nothing is lost but what was sent.
+bool Strategy::begins_anew(ErrorCode failure) const {
+  return attempt_.movement == Movement::carried && may_choose() && !attempt_.cancelled && !attempt_.stopped &&
+         !disks_begun_ && attempt_.report.outcome == Outcome::rolled_back &&
+         (too_slow_ || failure == Errc::session_lost);
+}
+
+// Whether a hypervisor was built with its codec shows only when it is told to begin.
+bool Strategy::compression_failed(ErrorCode failure) const {
+  return compressed_ && attempt_.report.rounds == 0 && !attempt_.cancelled && !attempt_.stopped && !disks_begun_ &&
+         attempt_.report.outcome == Outcome::rolled_back &&
+         (failure == Errc::hypervisor_failed || failure == Errc::refused);
+}
+
+// Encoding needs an index of all pages. Pass-through needs none.
+void Strategy::check_index_memory() {
+  const Bytes needed = index_memory(attempt_.memory), available = attempt_.agent->platform.memory_available();
+  if (attempt_.movement != Movement::pre_copy || needed <= std::max(available, platform::memory_reserve)) return;
+  const std::string shortage =
+      "encoding this guest needs " + to_string(needed) + " of memory, and the source has " + to_string(available);
+  if (!may_choose()) throw Error(Errc::out_of_budget, shortage + "; use --carry");
+  attempt_.tell(shortage + "; using pass-through");
+  attempt_.movement = Movement::carried;
+  pass_through_only_ = true;
+}
 
 Movement Agent::movement_to(const NodeId& node, const Request& request) const {
   // A lower bound will be probed again, and is the best guess until then.
   const bool carried = is_left_open(*state_, request) && is_fast(*state_, request, node) &&
                        !encoding_keeps_up(*state_, request, state_->paths.find(node));
   return carried ? Movement::carried : request.movement;
-}
-
-bool Outgoing::line_limits() const {
-  const mode::Detector* path = agent_->paths.find(entry_.partner);
-  return path && (!path->rate_is_least() || probe_filled_line_);
-}
-
-// Where processors were what limited, compressing would only take them longer.
-std::optional<BitRate> Outgoing::rate_worth_compressing() const {
-  const mode::Detector* path = agent_->paths.find(entry_.partner);
-  if (!path_is_fast() || !is_outrun(*agent_, path) || !line_limits()) return {};
-  return path->rate();
-}
-
-Task<void> Outgoing::choose() {
-  if (!may_choose() && movement_ != Movement::carried) co_return;
-  const mode::Detector* path = agent_->paths.find(entry_.partner);
-  const bool in_doubt = path_is_fast() && is_outrun(*agent_, path) && path->rate_is_least();
-  if (!request_.mode && (in_doubt || !agent_->paths.mode(entry_.partner)))
-    probe_filled_line_ = co_await probe_path(*agent_, *session_, memory_ / probe_share);
-  const bool encoding_pays = line_limits() && encoding_keeps_up(*agent_, request_, agent_->paths.find(entry_.partner));
-  if (path_is_fast() && !encoding_pays) movement_ = Movement::carried;
-}
-
-// A path that carries far less than it did, as after a failure of the better one.
-void Outgoing::leave_slow_path(const Measurement& now) {
-  if (guest_->status().disk_copied > Bytes(0)) disks_begun_ = true;
-  if (movement_ != Movement::carried || !may_choose() || stopped_ || disks_begun_ || now.link == BitRate(0)) return;
-  if (path_is_fast() || proves_fast(agent_->paths.find(entry_.partner))) return;
-  if (bytes_in(worth_beginning_anew, now.link) > now.remaining) return;
-  too_slow_ = true;
-  throw Error(Errc::not_converging, "the path has become too slow for streams that are not encoded");
-}
-
-// While the guest ran on, and no disk had begun to travel, nothing is lost but what was sent.
-bool Outgoing::begins_anew() const {
-  return movement_ == Movement::carried && may_choose() && !cancelled_ && !stopped_ && !disks_begun_ &&
-         report_.outcome == Outcome::rolled_back && (too_slow_ || failure_ == Errc::session_lost);
-}
-
-// Whether a hypervisor was built with its codec shows only when it is told to begin.
-bool Outgoing::compression_failed() const {
-  return compressed_ && report_.rounds == 0 && !cancelled_ && !stopped_ && !disks_begun_ &&
-         report_.outcome == Outcome::rolled_back && (failure_ == Errc::hypervisor_failed || failure_ == Errc::refused);
-}
-
-Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
-  const VmId vm = request.vm;
-  platform::Platform& platform = agent->platform;
-  const TimePoint began = platform.now();
-  const auto leave = std::shared_ptr<void>(nullptr, [agent, vm](void*) {
-    agent->outgoing.erase(vm);
-    agent->shares.leave(vm);
-    agent->leave_line(vm);
-  });
-  Report former;
-  for (bool first = true;; first = false) {
-    const auto outgoing = std::make_shared<Outgoing>(agent, request, first);
-    agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
-    const auto over = std::shared_ptr<void>(nullptr, [outgoing](void*) { outgoing->leave(); });
-    Report report = co_await outgoing->run();
-    report.total_time = platform.now() - began;
-    report.bytes_wire += former.bytes_wire;
-    report.bytes_resent += former.bytes_resent;
-    const Duration left = request.policy.timeout - report.total_time;
-    const bool again = outgoing->begins_anew() || outgoing->compression_failed();
-    if (!again || (request.policy.timeout > Duration(0) && left <= Duration(0))) co_return report;
-    platform.record("migration.begins_anew", {{"vm", vm.text}, {"reason", report.reason}});
-    if (request.policy.timeout > Duration(0)) request.policy.timeout = left;
-    if (request.policy.within > Duration(0))
-      request.policy.within = std::max(request.policy.within - report.total_time, Duration(1));
-    if (outgoing->begins_anew()) request.encoding = Encoding::engine;
-    former = std::move(report);
-  }
 }
 
 }  // namespace dwcp::migration

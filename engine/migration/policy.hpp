@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 
 #include "engine/base/units.hpp"
 
@@ -32,12 +33,30 @@ struct Policy {
   // goes on when it is late. 0: no matter.
   Duration within{0};
   unsigned priority = 0;  // 0..9: its share of such lines has the weight 1 + priority
+  // A switchover that takes this many times `downtime_max` is abandoned, and the migration is retried. 0: never.
+  unsigned overrun_factor = 0;
+  // Escalation: if throttling is not enough, `downtime_max` rises up to this cap. 0: no escalation.
+  Duration downtime_cap{0};
+  // With Movement::post_copy: pre-copy continues until escalation is exhausted, or Tuning::post_copy asks for the
+  // switch.
+  bool post_copy_on_demand = false;
+  BitRate bandwidth_max{0};  // while the guest runs at the source; 0: no limit
 };
 
 // What a host wants of migrations whose order says nothing else. Nobody's guest stands still for longer than its owner
 // allows, unless he asks for it (OnTimeout::stop_guest).
 struct UsualPolicy : Policy {
-  UsualPolicy() { when_not_converging = WhenNotConverging::cancel; }
+  UsualPolicy() {
+    when_not_converging = WhenNotConverging::cancel;
+    overrun_factor = 4;
+  }
+};
+
+// Changes to a running migration.
+struct Tuning {
+  std::optional<BitRate> bandwidth_max = {};
+  std::optional<Duration> downtime_max = {};
+  bool post_copy = false;  // switch now; needs Movement::post_copy
 };
 
 }  // namespace dwcp::migration

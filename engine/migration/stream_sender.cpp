@@ -10,33 +10,12 @@
 #include "engine/migration/opaque_cutter.hpp"
 #include "engine/migration/path_estimate.hpp"
 #include "engine/migration/read_ahead.hpp"
+#include "engine/migration/sender_limits.hpp"
 #include "engine/migration/stream_intake.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::migration {
-namespace {
-
-constexpr std::size_t batches_waiting_max = 3;                  // between reading and planning
-constexpr unsigned encodings_per_core = 2;                      // at once
-constexpr Duration stale_after = std::chrono::milliseconds(5);  // pages do not wait longer for a full batch
-constexpr Duration look_at_line_every = std::chrono::milliseconds(5);
-constexpr Duration look_at_bulk_line_every = std::chrono::milliseconds(25);  // a twentieth of it
-constexpr Bytes bulk_batch = MiB(1);
-// What waits in line was encoded for the path as it was, is downtime when the guest stops of itself, and what the guest
-// dirties meanwhile goes in full: no version of it is known to have arrived. Enough for no stream to run dry.
-constexpr Bytes bulk_line_least = MiB(3);  // also of a path that is not known yet
-constexpr Duration bulk_line = std::chrono::milliseconds(500);
-constexpr int bulk_line_round_trips = 2;  // on top: what a stream is late with while it repairs a loss, others take
-constexpr Bytes short_line_least = KiB(256);
-// Streams that have just begun send twice as much with each round trip, and are seen to do so late.
-constexpr int growth_round_trips = 4;
-constexpr Duration growth_time = std::chrono::milliseconds(150);
-// A codec that takes a quarter of a second for a batch holds up all behind it, so it is for paths that have been as
-// slow for a while, not for those that are only beginning.
-constexpr hde::Codec quick_enough = hde::Codec::zstd9;
-
-}  // namespace
 
 struct StreamSender::State : std::enable_shared_from_this<State> {
   State(platform::Platform& p, std::shared_ptr<amst::Session> s, EncodingConfig c, hde::KeptWindow window)
@@ -69,7 +48,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   Bytes dirty_that_fits() const;
 
   void line_up();
-  void on_acknowledged(hde::BatchId batch);
+  void on_acknowledged(Bytes size);
   void tell_encoder();
   void observe_link();
   Duration lanes_time() const;
@@ -95,6 +74,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   std::deque<hde::PageVersion> missing;  // asked for, not yet looked at
   std::deque<hde::Plan> repairs;
   OpaqueCutter cutter;
+  std::uint64_t opaque_tickets = 0, opaque_turn = 0;
   bool input_ended = false;
   bool planning = false;
   unsigned encoding = 0;
@@ -118,6 +98,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
 void StreamSender::State::line_up() {
   for (auto& batch : intake.take_batches()) {
     counters.guest_read += page_size * batch.pages.size();
+    counters.zero_read += page_size * batch.pages.size() - batch.content();
     ahead.read(batch.content());
     waiting.push_back(std::move(batch));
   }
@@ -185,8 +166,10 @@ Task<void> StreamSender::State::flush_stale() {
 
 Task<void> StreamSender::State::send_opaque() {
   const std::vector<PageCollector::Opaque> collected = collector.take_opaque();
-  // Offsets are given before anything is awaited: two callers may be here.
+  if (collected.empty()) co_return;
+  // Two callers may be here. Barriers are delivered in sending order, so that must be the order of the offsets.
   const std::vector<OpaquePiece> pieces = cutter.cut(collected, collector.ram_ended());
+  for (const std::uint64_t ticket = opaque_tickets++; opaque_turn != ticket;) co_await changed.wait();
   const bool may_pack = config.compress && (session->peer().features & amst::feature_packed_pieces) != 0;
   for (const OpaquePiece& piece : pieces) {
     const bool tail = piece.part == qemu_stream::Part::tail;
@@ -194,11 +177,20 @@ Task<void> StreamSender::State::send_opaque() {
     const Slice chunk = co_await packed_chunk(platform, piece, codec);
     // The barrier holds the tail back at the destination until everything sent before it has been applied there.
     while (tail && !idle()) co_await changed.wait();
-    const amst::ChunkOptions options{
-        .channel = opaque_channel, .priority = amst::Priority::switchover, .barrier = tail};
+    amst::ChunkOptions options{.channel = opaque_channel, .priority = amst::Priority::switchover, .barrier = tail};
+    if (tail && !piece.ram_ended) {  // it holds memory, which is measured and paced like pages
+      const Bytes size(chunk.size());
+      options.tag = size.value;
+      counters.guest_read += Bytes(piece.bytes.size());
+      counters.wire_made += size;
+      co_await wait_for_room(size);
+      unacknowledged += size;
+    }
     std::vector<Slice> payload(1, chunk);
     co_await session->send(options, std::move(payload));
   }
+  ++opaque_turn;
+  if (opaque_turn != opaque_tickets) changed.notify_all();
 }
 
 Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
@@ -318,12 +310,10 @@ Task<void> StreamSender::State::wait_for_room(Bytes size) {
   }
 }
 
-void StreamSender::State::on_acknowledged(hde::BatchId batch) {
-  const Bytes size = in_flight.extract(batch).mapped();
+void StreamSender::State::on_acknowledged(Bytes size) {
   unacknowledged -= size;
   counters.wire_acked += size;
   path_estimate.acknowledged(size, session->stats().queued > Bytes(0));
-  acknowledged.push_back(batch);
   line_moved.notify_all();
   changed.notify_all();
 }
@@ -371,7 +361,13 @@ StreamSender::StreamSender(platform::Platform& platform, std::shared_ptr<amst::S
                                      "; a migration needs " + to_string(chunk_least) + " on both sides");
   state_ = std::make_shared<State>(platform, std::move(session), config, std::move(window));
   state_->session->on_acknowledged(pages_channel, [weak = std::weak_ptr(state_)](std::uint64_t batch) {
-    if (auto state = weak.lock()) state->on_acknowledged(hde::BatchId(batch));
+    const auto state = weak.lock();
+    if (!state) return;
+    state->acknowledged.emplace_back(batch);
+    state->on_acknowledged(state->in_flight.extract(hde::BatchId(batch)).mapped());
+  });
+  state_->session->on_acknowledged(opaque_channel, [weak = std::weak_ptr(state_)](std::uint64_t size) {
+    if (auto state = weak.lock(); state && size > 0) state->on_acknowledged(Bytes(size));
   });
 }
 

@@ -26,6 +26,7 @@ struct SenderCounters {
   BitRate link{0};      // what the path carries, as measured while it was the bottleneck; 0: not known yet
   hde::ClassStats classes;
   HotSet hot = {};
+  Bytes zero_read{0};  // of guest_read
 };
 
 class StreamSender {

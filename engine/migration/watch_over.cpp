@@ -22,7 +22,7 @@ Task<void> watch_over(std::shared_ptr<Agent::State> agent, Entry entry, std::sha
     } catch (const Error&) {
       continue;  // a hypervisor that says nothing shows nothing
     }
-    if (state != GuestState::paused) {
+    if (state != GuestState::paused || migration->held) {
       still_since.reset();
       continue;
     }

@@ -10,6 +10,7 @@ namespace dwcp::migration {
 struct Watched {
   Duration may_stand{0};                // how long the guest may stand still
   bool pages_follow = false;            // post-copy has begun: it can run at its destination only
+  bool held = false;                    // an operator has paused it
   bool over = false;                    // nobody needs to look any more
   std::optional<Failure> rescued = {};  // it stood for longer, and runs here again
   std::function<void()> on_rescue = {};

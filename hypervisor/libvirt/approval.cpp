@@ -97,7 +97,9 @@ std::optional<Failure> objection(const Approval& approval, const Parameter& para
     if (!load_untrusted(given, parameter.text)) return refused("a guest whose description cannot be read");
     if (given.child("domain").child_value("name") != approval.vm)
       return refused("a guest named '" + std::string(given.child("domain").child_value("name")) + "'");
-    const std::string more = first_beyond(named_resources(parameter.text), named_resources(approval.xml));
+    std::set<std::string> allowed = named_resources(approval.xml);
+    if (name == "persistent_xml") allowed.merge(named_resources(approval.pending_xml));
+    const std::string more = first_beyond(named_resources(parameter.text), allowed);
     if (!more.empty()) return refused("a guest with '" + more + "'");
     return std::nullopt;
   }

@@ -80,6 +80,13 @@ void check_networks(virConnectPtr connection, const DomainFacts& facts, const st
   }
 }
 
+// The generic driver has no migration support. About any other, libvirt asks QEMU.
+bool may_migrate(const std::string& device) {
+  std::error_code missing;
+  const auto driver = std::filesystem::read_symlink("/sys/bus/" + device + "/driver", missing);
+  return !missing && driver.filename() != "vfio-pci";
+}
+
 void check_pending(virConnectPtr connection, const VmId& vm, const std::string& pending_xml) {
   if (pending_xml.empty()) return;
   const DomainFacts pending = read_domain(pending_xml).value();
@@ -116,7 +123,8 @@ void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts
     throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' cannot be migrated: " + why);
   };
   if (const auto objection = emulation_objection(facts.virt_type, qemu); !objection.empty()) stays(objection);
-  if (!facts.immobile.empty()) stays("it uses " + facts.immobile.front());
+  if (std::ssize(facts.immobile) > std::ranges::count_if(facts.vfio, may_migrate))
+    stays("it uses " + facts.immobile.front());
   const Domain domain = must_find(connection, vm);
   if (const int count = virDomainSnapshotNum(domain.get(), 0); count > 0)
     stays("it has " + std::to_string(count) +
@@ -130,8 +138,8 @@ void check_landing(virConnectPtr connection, const std::string& host_uuid, const
   if (!facts) throw Error(facts.error());
   const unsigned long qemu = qemu_version(connection);
   if (const auto objection = emulation_objection(facts->virt_type, qemu); !objection.empty()) refuse(objection);
-  if (qemu / 1'000'000 < offered.qemu_version / 1'000'000)
-    refuse("its QEMU " + version_text(qemu) + " is older than the source's " + version_text(offered.qemu_version));
+  for (const std::string& device : facts->vfio)
+    if (!may_migrate(device)) refuse("device " + device + " is missing here, or its driver cannot migrate");
   if (!offered.host_uuid.empty() && offered.host_uuid == host_uuid)
     refuse("both hosts have the host UUID " + offered.host_uuid +
            ", so libvirt treats them as the same host; set host_uuid " +
@@ -147,7 +155,7 @@ void check_surroundings(virConnectPtr connection, const VmId& vm, const DomainFa
   if (const auto objection = display_objection(facts.displays, addresses_of_this_host()); !objection.empty())
     refuse(objection);
   check_machine(connection, facts);
-  check_networks(connection, facts, "");
+  check_networks(connection, facts, "; create it, or use another one (--map)");
 }
 
 }  // namespace dwcp::libvirt

@@ -21,6 +21,8 @@ struct Config {
   std::filesystem::path state = {};
   // Disks are taken that may grow beyond the room that is left.
   bool overcommit = false;
+  // Applied to every incoming guest (engine/migration/name_map.hpp).
+  std::vector<std::string> map = {};
 };
 
 }  // namespace dwcp::libvirt

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "engine/migration/name_map.hpp"
 #include "hypervisor/libvirt/shared_marks.hpp"
 
 namespace dwcp::libvirt {
@@ -12,7 +13,7 @@ using Json = nlohmann::json;
 
 constexpr int description_format = 1;
 constexpr std::size_t token_size = 16;
-constexpr std::size_t disks_max = 256;
+constexpr std::size_t disks_max = 256, checkpoints_max = 1024;
 
 bool is_token(const std::string& text) {
   return text.size() == token_size &&
@@ -151,6 +152,9 @@ std::string to_text(const Description& d) {
     json["pending"] = {{"xml", d.pending_xml}, {"disks", Json::array()}};
     for (const Disk& disk : d.pending_disks) json["pending"]["disks"].push_back(disk_to_json(disk, true));
   }
+  if (d.can_map) json["map"] = d.map;
+  if (!d.checkpoints.empty()) json["checkpoints"] = d.checkpoints;
+  if (d.was_off) json["was_off"] = true;
   return json.dump();
 }
 
@@ -172,6 +176,10 @@ Result<Description> parse_description(const std::string& text) {
     if (json.at("disks").size() > disks_max) return bad("names more than " + std::to_string(disks_max) + " disks");
     for (const Json& one : json.at("disks")) d.disks.push_back(disk_from_json(one));
     add_encryption(d);
+    d.can_map = json.contains("map");
+    d.map = texts(json, "map", migration::NameMap::rules_max);
+    d.checkpoints = texts(json, "checkpoints", checkpoints_max);
+    d.was_off = json.value("was_off", false);
     if (json.contains("pending")) read_pending(json.at("pending"), d);
     const auto decides = json.find("destination_decides");
     if (decides == json.end()) return d;

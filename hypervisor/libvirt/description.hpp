@@ -26,6 +26,10 @@ struct Description {
   // Changes for the next start (next_definition.hpp), and their disks. Older agents neither send nor read them.
   std::string pending_xml = {};
   std::vector<Disk> pending_disks = {};
+  // Nor do they know the following.
+  bool can_map = false;  // the source applies Agreement::map
+  std::vector<std::string> map = {}, checkpoints = {};
+  bool was_off = false;
 };
 
 std::string to_text(const Description&);

@@ -123,8 +123,9 @@ Verdict judge_of_old_source(const Disk& disk, const Sight& sight) {
 }
 
 std::string to_text(const Agreement& a) {
-  return Json{{"format", answer_format}, {"copy", a.copy}, {"eject", a.eject}, {"sync_writes", true}, {"zstd", a.zstd}}
-      .dump();
+  Json json{{"format", answer_format}, {"copy", a.copy}, {"eject", a.eject}, {"sync_writes", true}, {"zstd", a.zstd}};
+  if (a.keeps_state) json["map"] = a.map;
+  return json.dump();
 }
 
 bool lets_writes_wait(const std::string& answer) {
@@ -143,6 +144,8 @@ Result<Agreement> parse_agreement(const std::string& text) {
     a.copy = json.at("copy").get<std::vector<std::string>>();
     a.eject = json.at("eject").get<std::vector<std::string>>();
     a.zstd = json.value("zstd", false);  // older agents do not say it
+    a.keeps_state = json.contains("map");
+    a.map = json.value("map", a.map);
     if (a.copy.size() > answer_disks_max || a.eject.size() > answer_disks_max)
       return bad("names more than " + std::to_string(answer_disks_max) + " disks");
     return a;

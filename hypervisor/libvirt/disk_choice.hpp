@@ -36,6 +36,8 @@ Verdict judge_of_old_source(const Disk& disk, const Sight& sight);
 struct Agreement {
   std::vector<std::string> copy = {}, eject = {};  // targets: "vda"
   bool zstd = false;                               // its libvirt lets QEMU's parallel streams be compressed so
+  bool keeps_state = false;           // it supports mappings, checkpoints, and guests that are paused or off
+  std::vector<std::string> map = {};  // the rules of the request, then the destination's own
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

@@ -1,6 +1,7 @@
 #include "hypervisor/libvirt/domain_xml.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <pugixml.hpp>
 
 namespace dwcp::libvirt {
@@ -86,10 +87,26 @@ bool leaves_by_itself(const pugi::xml_node& device) {
 void read_network(const pugi::xml_node& devices, DomainFacts& facts) {
   for (const auto& node : devices.children("interface")) {
     const auto source = node.child("source");
-    if (const std::string bridge = source.attribute("bridge").value(); !bridge.empty()) facts.bridges.push_back(bridge);
+    if (const std::string bridge = source.attribute("bridge").value(); !bridge.empty() && !source.attribute("network"))
+      facts.bridges.push_back(bridge);
     if (const std::string net = source.attribute("network").value(); !net.empty()) facts.networks.push_back(net);
     if (has_value(node.attribute("type"), "hostdev") && !leaves_by_itself(node))
       facts.immobile.emplace_back("a network device of the host");
+  }
+}
+
+void read_vfio(const pugi::xml_node& devices, DomainFacts& facts) {
+  for (const auto& node : devices.children()) {
+    const auto type = node.attribute("type");
+    const auto address = node.child("source").child("address");
+    if (!address || leaves_by_itself(node)) continue;
+    if (has_value(type, "mdev")) facts.vfio.push_back(std::string("mdev/devices/") + address.attribute("uuid").value());
+    if (!has_value(type, "pci") && !has_value(type, "hostdev")) continue;
+    const auto part = [&](const char* name) { return address.attribute(name).as_uint(); };
+    char path[64];
+    std::snprintf(path, sizeof path, "pci/devices/%04x:%02x:%02x.%x", part("domain"), part("bus"), part("slot"),
+                  part("function"));
+    facts.vfio.emplace_back(path);
   }
 }
 
@@ -174,6 +191,7 @@ Result<DomainFacts> read_domain(const std::string& xml) {
   read_displays(devices, facts);
   read_memory(domain, facts);
   read_network(devices, facts);
+  read_vfio(devices, facts);
   for (const auto& node : devices.children("hostdev"))
     if (!has_value(node.attribute("type"), "usb") && !leaves_by_itself(node))
       facts.immobile.push_back(std::string("a ") + node.attribute("type").as_string("host") + " device of the host");

@@ -25,10 +25,11 @@ struct DomainFacts {
   std::vector<RemoteDisk> remote_disks = {};
   std::vector<Display> displays = {};
   bool huge_pages = false;
-  Bytes huge_page{0};            // 0: the host's default
-  bool memory_in_files = false;  // which may have held something before
-  bool memory_plugged = false;   // some of it is in devices, at addresses of their own
-  Bytes memory_unplugged{0};     // of virtio-mem devices: part of <memory>, but not backed by the host
+  Bytes huge_page{0};                  // 0: the host's default
+  bool memory_in_files = false;        // which may have held something before
+  bool memory_plugged = false;         // some of it is in devices, at addresses of their own
+  Bytes memory_unplugged{0};           // of virtio-mem devices: part of <memory>, but not backed by the host
+  std::vector<std::string> vfio = {};  // those of `immobile` whose driver may support migration; paths below /sys/bus
 };
 Result<DomainFacts> read_domain(const std::string& xml);
 

@@ -68,7 +68,13 @@ Task<void> Failover::cut_off(VmId vm) {
 Task<std::optional<migration::HostSurvey>> Failover::survey() {
   return calls().run([this](virConnectPtr connection) -> std::optional<migration::HostSurvey> {
     const std::lock_guard lock(observing_);
-    return migration::HostSurvey{history_.update(domain_statuses(connection)), host_is_shutting_down()};
+    std::vector<DomainStatus> domains = domain_statuses(connection);
+    for (DomainStatus& domain : domains) {
+      if (domain.state != VIR_DOMAIN_PAUSED || !held_.is_off(VmId(domain.name))) continue;
+      domain.state = VIR_DOMAIN_SHUTOFF;  // a failover must not start it
+      domain.reason = VIR_DOMAIN_SHUTOFF_SHUTDOWN;
+    }
+    return migration::HostSurvey{history_.update(domains), host_is_shutting_down()};
   });
 }
 

@@ -3,13 +3,14 @@
 
 #include "hypervisor/libvirt/calls.hpp"
 #include "hypervisor/libvirt/guest_history.hpp"
+#include "hypervisor/libvirt/held_guests.hpp"
 
 namespace dwcp::libvirt {
 
 class Failover : public migration::Restarting {
  public:
   Failover(platform::Platform& platform, const std::filesystem::path& runtime)
-      : host_(platform), history_(runtime / "guests") {}
+      : host_(platform), history_(runtime / "guests"), held_(runtime / "held") {}
 
   Task<std::string> definition(VmId vm) override;
   Task<void> start(VmId vm, std::string definition) override;
@@ -21,12 +22,14 @@ class Failover : public migration::Restarting {
  protected:
   virtual Calls& calls() = 0;
   GuestHistory& history() { return history_; }
+  const HeldGuests& held() const { return held_; }
   // Blocking. Does nothing if the guest is off.
   void mark_active(virConnectPtr connection, const VmId& vm, GuestHistory::Mark mark);
 
  private:
   platform::Platform& host_;
   GuestHistory history_;
+  HeldGuests held_;
   std::mutex observing_;  // a survey that began before a quarantine must not overwrite its mark
 };
 

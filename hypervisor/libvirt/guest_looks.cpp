@@ -6,6 +6,7 @@
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/device_names.hpp"
 #include "hypervisor/libvirt/domain_xml.hpp"
+#include "hypervisor/libvirt/pool_volumes.hpp"
 #include "hypervisor/libvirt/shared_marks.hpp"
 
 namespace dwcp::libvirt {
@@ -47,7 +48,8 @@ Looked result_of_look(virConnectPtr connection, const VmId& vm) {
 
 std::vector<migration::HeldDisk> held_disks(virConnectPtr connection, const VmId& vm) {
   const Domain domain = must_find(connection, vm);
-  const DomainFacts facts = read_domain(text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_MIGRATABLE))).value();
+  DomainFacts facts = read_domain(text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_MIGRATABLE))).value();
+  find_volumes(connection, facts);
   std::vector<migration::HeldDisk> all;
   for (const Disk& disk : facts.disks) {
     if (disk.use != DiskUse::own) continue;  // never travels

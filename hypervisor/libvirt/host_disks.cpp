@@ -277,8 +277,8 @@ std::string HostDisks::approve_pending(virConnectPtr connection, const Descripti
   return without_disks(offered.pending_xml, unconfirmed);
 }
 
-Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Description& offered, bool copies_all) {
-  const std::lock_guard one_after_another(taking_in_);
+Agreement HostDisks::check(virConnectPtr connection, const VmId& vm, const Description& offered,
+                           bool copies_all) const {
   const DomainFacts facts = read_domain(offered.xml).value();
   if (!is_uuid(facts.uuid)) refuse("guest '" + vm.text + "' was offered without a UUID");
   if (!offered.destination_decides && copies_all) check_remote_disks(facts);
@@ -287,6 +287,9 @@ Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Des
   Agreement agreed;
   std::vector<Disk> coming;
   for (const Disk& disk : offered.disks) {
+    if (std::ranges::count(offered.disks, disk.target, &Disk::target) > 1) refuse(name_of(disk) + " is offered twice");
+    if (std::ranges::count(coming, disk.path, &Disk::path) > 0)
+      refuse(name_of(disk) + " has the path of another disk; change the mapping");
     if (!disk.volume.empty())
       if (const std::string objection = volume_objection(connection, disk); !objection.empty()) refuse(objection);
     const Sight sight = look(disk);
@@ -305,7 +308,16 @@ Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Des
     coming.push_back(disk);
   }
   check_room(coming);
-  DiskRecord record{.vm = vm.text, .uuid = facts.uuid, .step = DiskStep::arriving, .boot = boot_};
+  return agreed;
+}
+
+Agreement HostDisks::take_in(virConnectPtr connection, const VmId& vm, const Description& offered, bool copies_all) {
+  const std::lock_guard one_after_another(taking_in_);
+  const Agreement agreed = check(connection, vm, offered, copies_all);
+  std::vector<Disk> coming = offered.disks;
+  std::erase_if(coming, [&](const Disk& disk) { return std::ranges::count(agreed.copy, disk.target) == 0; });
+  DiskRecord record{
+      .vm = vm.text, .uuid = read_domain(offered.xml).value().uuid, .step = DiskStep::arriving, .boot = boot_};
   std::vector<Claim> claims;
   for (const Disk& disk : coming) {
     if (!disk.file) continue;

@@ -40,6 +40,8 @@ class HostDisks {
   // Decides which of the guest's disks travel, and makes their files. `copies_all`: MoveOptions::copy_disks of a source
   // that does not do as agreed. Throws Error(refused) naming the disk, what is wrong, and what would help.
   Agreement take_in(virConnectPtr connection, const VmId& vm, const Description& offered, bool copies_all);
+  // The same decision, without creating anything.
+  Agreement check(virConnectPtr connection, const VmId& vm, const Description& offered, bool copies_all) const;
   // The guest is about to run here for the first time: whatever happens to this agent, its files are its own.
   void arrives(const VmId& vm);
 

@@ -10,18 +10,16 @@
 
 #include "engine/base/hex.hpp"
 #include "engine/platform/deadline.hpp"
+#include "hypervisor/libvirt/checkpoints.hpp"
 #include "hypervisor/libvirt/checks.hpp"
 #include "hypervisor/libvirt/failover.hpp"
 #include "hypervisor/libvirt/guest_clock.hpp"
-#include "hypervisor/libvirt/guest_looks.hpp"
-#include "hypervisor/libvirt/guests.hpp"
-#include "hypervisor/libvirt/host_disks.hpp"
+#include "hypervisor/libvirt/host_queries.hpp"
 #include "hypervisor/libvirt/host_start.hpp"
 #include "hypervisor/libvirt/incoming.hpp"
 #include "hypervisor/libvirt/objections.hpp"
+#include "hypervisor/libvirt/offers.hpp"
 #include "hypervisor/libvirt/outgoing.hpp"
-#include "hypervisor/libvirt/processors.hpp"
-#include "hypervisor/libvirt/qemu_process.hpp"
 #include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
@@ -37,11 +35,6 @@ constexpr Duration vanish_patience = std::chrono::seconds(20);
 constexpr Duration look_again = std::chrono::milliseconds(50);
 constexpr Duration last_page_patience = std::chrono::hours(24);
 constexpr Duration break_patience = std::chrono::seconds(30);
-// A first estimate, which every migration corrects: of the 0.2 s that guests stood still between the lab's hosts on a
-// link without delay, what pages do not explain.
-constexpr Duration switchover_of_qemu = std::chrono::milliseconds(150);
-// Likewise: most of it is the start of the destination's QEMU, and the end of the source's.
-constexpr Duration setup_of_qemu = std::chrono::milliseconds(800);
 
 std::string token(platform::Platform& platform) {
   std::array<std::byte, 8> random{};
@@ -49,10 +42,11 @@ std::string token(platform::Platform& platform) {
   return to_hex(random);
 }
 
-class LibvirtHypervisor final : public migration::Hypervisor, public Failover {
+class LibvirtHypervisor final : public HostQueries, public Failover {
  public:
   LibvirtHypervisor(platform::native::NativePlatform& platform, Config config)
-      : Failover(platform, config.runtime),
+      : HostQueries(platform),
+        Failover(platform, config.runtime),
         platform_(platform),
         config_(std::move(config)),
         daemon_(daemon_socket(config_)),
@@ -67,14 +61,14 @@ class LibvirtHypervisor final : public migration::Hypervisor, public Failover {
     const Connection connection = open_connection(calls_.uri());
     check_versions(connection.get());
     calls_.capabilities(connection.get());  // before a guest waits for them
+    held().recover(connection.get());
+    for (const VmId& vm : checkpoints_.guests()) scope_.spawn(alone(platform_, "checkpoints", define_checkpoints(vm)));
     for (const std::string& failure : disks_.recover(connection.get()))
       platform_.record("libvirt.not_settled", {{"reason", failure}});
     for (const std::string& failure : host_start_.recover(connection.get()))
       platform_.record("libvirt.not_settled", {{"reason", failure}});
   }
 
-  Task<std::vector<VmId>> list() override;
-  Task<GuestInfo> find(VmId vm) override;
   Task<GuestOffer> describe(VmId vm, migration::MoveOptions options) override;
   Task<std::unique_ptr<migration::OutgoingGuest>> start_outgoing(VmId vm, migration::MoveOptions options,
                                                                  migration::Pipes& pipes) override;
@@ -83,18 +77,9 @@ class LibvirtHypervisor final : public migration::Hypervisor, public Failover {
   Task<void> resume(VmId vm) override;
   Task<void> discard(VmId vm) override;
   Task<void> switch_off(VmId vm) override;
-  Duration switchover_typical() const override { return switchover_of_qemu; }
-  bool carries() const override { return true; }
-  Task<std::vector<VmId>> list_off() override;
-  Task<migration::HostResources> resources() override;
-  Task<std::optional<migration::GuestWrites>> writes(VmId vm, Duration lasts) override {
-    return look_at_writes(platform_, calls_, std::move(vm), lasts);
-  }
-  Task<std::vector<migration::HeldDisk>> disks(VmId vm) override { return look_at_disks(calls_, std::move(vm)); }
-  Task<migration::MemorySample> sample(VmId vm, Duration apart) override {
-    return look_at_memory(platform_, calls_, std::move(vm), apart);
-  }
-  Duration setup_typical() const override { return setup_of_qemu; }
+
+  Task<std::optional<migration::Preview>> preview(VmId vm, MoveOptions options) override;
+  Task<void> check_incoming(VmId vm, GuestOffer offer) override;
 
  private:
   Calls& calls() override { return calls_; }
@@ -104,6 +89,14 @@ class LibvirtHypervisor final : public migration::Hypervisor, public Failover {
   Task<void> settle_in(VmId vm, std::shared_ptr<Landing> landing);
   Task<void> resume_left(VmId vm, std::shared_ptr<Departure> departure);
   Task<void> go_on(VmId vm);
+  Task<Leaving> inspect(VmId vm, MoveOptions options) {
+    return calls_.run([=, this, secret = token(platform_), mark = token(platform_)](virConnectPtr connection) {
+      return describe_guest(connection, calls_, disks_, vm, options, secret, mark);
+    });
+  }
+  Task<void> define_checkpoints(VmId vm) {
+    return calls_.insist(platform_, [vm, this](virConnectPtr connection) { checkpoints_.settle(connection, vm); });
+  }
   Task<void> take_away(VmId vm);
   Task<void> remove(VmId vm);
   Task<void> wait_until_broken(VmId vm);
@@ -114,76 +107,45 @@ class LibvirtHypervisor final : public migration::Hypervisor, public Failover {
   std::filesystem::path daemon_;
   HostDisks disks_;
   HostStart host_start_;
-  Calls calls_;  // which use both
-  // Of a guest that was described and is about to leave.
-  struct Leaving {
-    Description description;
-    std::shared_ptr<SharedMarks> marks;
-    std::optional<QemuProcess> qemu;
-  };
+  PendingCheckpoints checkpoints_{state() / "checkpoints"};
+  Calls calls_;  // which use them
+
   std::map<VmId, Leaving> leaving_;
   std::map<VmId, std::shared_ptr<Departure>> departures_;
   std::map<VmId, std::shared_ptr<Landing>> landings_;  // of guests that come
-  std::optional<ProcessorTimes> processors_;           // when resources() was asked before
-  std::set<VmId> refused_;                             // nothing of them is here, whatever has their name
-  platform::Scope scope_;                              // last: ends first
+
+  std::set<VmId> refused_;  // nothing of them is here, whatever has their name
+  platform::Scope scope_;   // last: ends first
 };
 
-Task<std::vector<VmId>> LibvirtHypervisor::list() { co_return co_await calls_.run(active_guests); }
-
-Task<std::vector<VmId>> LibvirtHypervisor::list_off() { co_return co_await calls_.run(inactive_guests); }
-
-Task<migration::HostResources> LibvirtHypervisor::resources() {
-  const HostMemory memory = read_host_memory();
-  const ProcessorTimes now = co_await calls_.run(processor_times);
-  migration::HostResources all;
-  all.memory = memory.total;
-  all.memory_free = free_for_guests(memory);
-  all.processors = now.processors;
-  if (processors_) all.processors_used = processors_used(*processors_, now);
-  processors_ = now;
-  co_return all;
-}
-
-// Decisions hang on what it says: a daemon that is being restarted is waited for.
-Task<GuestInfo> LibvirtHypervisor::find(VmId vm) {
-  const auto ask = [vm](virConnectPtr connection) { return info_of(connection, vm); };
-  co_return co_await calls_.insist(platform_, ask);
-}
-
 Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
-  const std::string secret = token(platform_), mark = token(platform_);
-  const auto ask = [vm, options, secret, mark, this](virConnectPtr connection) {
-    const Domain domain = must_find(connection, vm);
-    Description description;
-    description.token = secret;
-    description.xml = text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_MIGRATABLE));
-    if (description.xml.empty()) throw_last(Errc::hypervisor_failed, "guest '" + vm.text + "'");
-    description.qemu_version = qemu_version_of(connection, vm);
-    const auto qemu = [&] {
-      const auto process = process_of(vm);
-      return process ? process : user_of_qemu(calls_.capabilities(connection), description.xml);
-    };
-    if (options.recover) return Leaving{description, nullptr, qemu()};  // it was checked when it left
-    const DomainFacts facts = read_domain(description.xml).value();
-    check_departure(connection, vm, facts, description.qemu_version);
-    int autostart = 0;
-    description.autostart = virDomainGetAutostart(domain.get(), &autostart) == 0 && autostart != 0;
-    description.host_uuid = calls_.capabilities(connection).host_uuid;
-    std::shared_ptr<SharedMarks> marks = disks_.describe(domain.get(), facts, options, mark, description);
-    return Leaving{std::move(description), std::move(marks), qemu()};
+  const auto hold = [vm, offline = options.offline, this](virConnectPtr connection) {
+    hold_state(connection, held(), vm, offline);
   };
+  if (!options.recover) co_await calls_.insist(platform_, hold);
   const GuestInfo guest = co_await find(vm);
-  Leaving leaving = co_await calls_.run(ask);
-  std::string text = to_text(leaving.description);
-  if (text.size() > GuestOffer::description_max)
-    throw Error(Errc::hypervisor_failed, "the description of guest '" + vm.text + "' has " +
-                                             std::to_string(text.size()) + " bytes; the maximum is " +
-                                             std::to_string(GuestOffer::description_max));
+  Leaving leaving = co_await inspect(vm, options);
+  leaving.description.was_off = held().is_off(vm);
+  std::string text = offer_text(vm, leaving.description);
   leaving_[vm] = std::move(leaving);
   refused_.erase(vm);  // the one that is here leaves
   GuestOffer offer{guest, options, std::move(text)};
   co_return offer;
+}
+
+Task<std::optional<migration::Preview>> LibvirtHypervisor::preview(VmId vm, MoveOptions options) {
+  const GuestInfo guest = co_await find(vm);
+  const Leaving leaving = co_await inspect(vm, options);
+  migration::Preview result{{guest, options, offer_text(vm, leaving.description)}, leaving.marks};
+  co_return result;
+}
+
+Task<void> LibvirtHypervisor::check_incoming(VmId vm, GuestOffer offer) {
+  return calls_.run([vm, offer, this](virConnectPtr connection) {
+    const Description description = admit_guest(connection, calls_, vm, offer, config_.map);
+    disks_.approve_pending(connection, description);
+    disks_.check(connection, vm, description, offer.options.copy_disks);
+  });
 }
 
 Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoing(VmId vm, MoveOptions options,
@@ -209,6 +171,9 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     agreed.zstd = agreed.zstd && options.compress && knows_zstd(connection);
     if (options.disks.sync_writes && !agreed.copy.empty() && !lets_writes_wait(options.agreed))
       throw Error(Errc::refused, "the destination's agent is too old for --sync-writes; upgrade it, or omit the flag");
+    if (!agreed.keeps_state && (!options.map.empty() || held().of(vm) != Hold::none))
+      refuse("the destination's agent is too old for --map, and for guests that are paused or shut off; upgrade it");
+    if (held().is_off(vm)) held().set(vm, Hold::off);
     disks_.leaves(connection, vm, leaving.description.disks, agreed);
     host_start_.suspend(connection, vm);  // while it moves libvirt changes nothing of it
     leaving.marks->remove();
@@ -216,6 +181,13 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   };
   const Agreement agreed = co_await calls_.run(agree);
   options.compress = agreed.zstd;
+  const auto rename = [vm, rules = agreed.map](virConnectPtr connection) {
+    return mapped_definitions(connection, vm, rules);
+  };
+  const auto definitions = co_await calls_.run(rename);
+  if (!agreed.keeps_state && !described.mapped().description.checkpoints.empty())
+    platform_.record("libvirt.checkpoints_dropped",
+                     {{"vm", vm.text}, {"reason", "the destination's agent is too old"}});
   if (const ThrottleSteps steps = throttle_steps(options.throttle_max); steps.first > 0)
     platform_.record("libvirt.throttle",
                      {{"vm", vm.text},
@@ -224,8 +196,8 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
                        "libvirt cannot cap QEMU's auto-converge: throttling starts at the limit when the dirty rate "
                        "exceeds the path's throughput, and may rise by 1 % for every two rounds without progress"}});
   auto departure =
-      std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths, described.mapped().qemu);
-  departure->start(scope_, pipes);
+      std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths, described.mapped().qemu, held());
+  departure->start(scope_, pipes, definitions);
   departures_[vm] = departure;
   history().set_migrating(vm, true);
   const bool whole =
@@ -235,25 +207,28 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
 
 Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incoming(VmId vm, GuestOffer offer,
                                                                                   migration::Pipes& pipes) {
-  const Description description = parse_description(offer.description).value();
   if (!offer.options.recover) refused_.insert(vm);
-  const auto check = [vm, description, offer, this](virConnectPtr connection) {
+  const auto check = [vm, offer, this](virConnectPtr connection) {
+    const Description description = admit_guest(connection, calls_, vm, offer, config_.map);
     const Capabilities host = calls_.capabilities(connection);
     Agreement agreed;
     Approval checked;
     if (!offer.options.recover) {
       const bool zstd = knows_zstd(connection);
-      check_landing(connection, host.host_uuid, vm, description, offer.guest.memory);
+      held().set(vm, Hold::none);
       checked.pending_xml = disks_.approve_pending(connection, description);
       agreed = disks_.take_in(connection, vm, description, offer.options.copy_disks);
       agreed.zstd = zstd;
+      agreed.keeps_state = true;
+      agreed.map = description.map;
+      checkpoints_.expect(vm, read_domain(description.xml).value().uuid, description.checkpoints);
       host_start_.expect(vm, read_domain(description.xml).value().uuid, description.autostart);
     }
     const QemuProcess user = user_of_qemu(host, description.xml).value_or(QemuProcess{0, geteuid(), getegid()});
-    return std::tuple(user, agreed, checked);
+    return std::tuple(user, agreed, checked, description);
   };
   if (offer.options.recover) co_await wait_until_broken(vm);
-  auto [qemu, agreed, approval] = co_await calls_.run(check);
+  auto [qemu, agreed, approval, description] = co_await calls_.run(check);
   refused_.erase(vm);
   const Paths paths(config_.runtime, description.token);
   approval.vm = vm.text;
@@ -266,6 +241,7 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   std::ranges::copy_if(description.disks, std::back_inserter(coming),
                        [&copied = agreed.copy](const Disk& disk) { return std::ranges::count(copied, disk.target); });
   landing->expect_disks(std::move(coming));
+  landing->keep_state(held(), description.was_off);
   landing->start(scope_, pipes);
   // One that runs here already is never let run, or discarded, for what becomes of its last pages.
   if (!offer.options.recover) landings_[vm] = landing;
@@ -315,7 +291,7 @@ Task<void> LibvirtHypervisor::go_on(VmId vm) {
   if (history().is_quarantined(vm)) co_return;
   // After a restart of the agent, by the word of its journal. One that is defined and off has run: a guest that came is
   // let run once its journal says that it belongs here, and this is only called then. It has ended since.
-  const auto begin = [vm](virConnectPtr connection) { return let_run(connection, vm); };
+  const auto begin = [vm, this](virConnectPtr connection) { return held().restore(connection, vm); };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot)
     throw Error(Errc::hypervisor_failed, "resuming guest '" + vm.text + "': " + start.why);
@@ -335,16 +311,21 @@ Task<void> LibvirtHypervisor::resume_landed(VmId vm, std::shared_ptr<Landing> la
 // now.
 Task<void> LibvirtHypervisor::settle_in(VmId vm, std::shared_ptr<Landing> landing) {
   if (landing) co_await landing->quiet(last_page_patience);
+  scope_.spawn(alone(platform_, "checkpoints", define_checkpoints(vm)));
   const auto start_with_host = [vm, this](virConnectPtr connection) { host_start_.settle(connection, vm); };
   co_await calls_.insist(platform_, start_with_host);
-  if (landing && config_.set_clock) co_await set_guest_clock(platform_, calls_, vm);
+  if (landing && config_.set_clock && held().of(vm) == Hold::none) co_await set_guest_clock(platform_, calls_, vm);
 }
 
 Task<void> LibvirtHypervisor::resume_left(VmId vm, std::shared_ptr<Departure> departure) {
   co_await departure->call_off();
   if (const auto now = departures_.find(vm); now != departures_.end() && now->second == departure)
     departures_.erase(now);
-  const auto begin = [vm](virConnectPtr connection) { return let_run(connection, vm); };
+  const auto begin = [vm, paused = departure->is_held(), this](virConnectPtr connection) {
+    // libvirt's rollback resumes a guest that was running when the migration began.
+    if (const Domain domain = paused ? look_up(connection, vm) : nullptr) virDomainSuspend(domain.get());
+    return held().restore(connection, vm);
+  };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot)
     throw Error(Errc::hypervisor_failed, "resuming guest '" + vm.text + "': " + start.why);
@@ -368,6 +349,8 @@ Task<void> LibvirtHypervisor::discard(VmId vm) {
     if (never_came) return disks_.never_came(connection, vm);
     host_start_.forget(vm);
     history().forget(vm);
+    held().set(vm, Hold::none);
+    checkpoints_.forget(vm);
     disks_.is_gone(connection, vm);
   };
   co_await calls_.run(is_gone);

@@ -5,6 +5,7 @@
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/domain_xml.hpp"
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/selinux.hpp"
 #include "hypervisor/libvirt/sparse_pipe.hpp"
 
 namespace dwcp::libvirt {
@@ -40,6 +41,7 @@ Landing::Landing(platform::Platform& platform, Calls& calls, VmId vm, const migr
   approval_.stream_uri = "unix://" + paths_.stream().string();
   approval_.disks_uri = "unix://" + paths_.disks().string();
   paths_.make_for(qemu);
+  label_for_qemu(paths_.folder);
 }
 
 Landing::~Landing() { paths_.remove(); }
@@ -198,6 +200,7 @@ Task<void> Landing::finish() {
   const migration::GuestState state = co_await calls_.insist(platform_, look);
   if (!recovers_ && state != migration::GuestState::paused)
     throw Error(Errc::hypervisor_failed, "QEMU could not load guest '" + vm_.text + "'");
+  if (held_ && !recovers_ && tunnel_->stays_paused()) held_->set(vm_, was_off_ ? Hold::off : Hold::paused);
   finished_ = true;
 }
 
@@ -205,7 +208,9 @@ Task<std::string> Landing::let_run() { return post_copy() ? start_in_post_copy()
 
 // The source's libvirt hears that its part succeeded when the guest runs: it then discards its own.
 Task<std::string> Landing::start_paused() {
-  const auto begin = [vm = vm_](virConnectPtr connection) { return libvirt::let_run(connection, vm); };
+  const auto begin = [vm = vm_, held = held_](virConnectPtr connection) {
+    return held ? held->restore(connection, vm) : libvirt::let_run(connection, vm);
+  };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot) co_return start.why;
   if (start.outcome == Start::Outcome::never) co_return "its QEMU exited before guest '" + vm_.text + "' ran";
@@ -226,6 +231,7 @@ Task<std::string> Landing::start_in_post_copy() {
     if (state == migration::GuestState::running) break;
     if (answered) {
       const auto& answer = tunnel_->answer();
+      if (answer && !answer->failed && tunnel_->stays_paused()) break;
       co_return answer && answer->failed ? answer->message : "libvirt could not resume guest '" + vm_.text + "'";
     }
     co_await platform::sleep_for(platform_, state_again);

@@ -5,6 +5,7 @@
 #include "hypervisor/libvirt/calls.hpp"
 #include "hypervisor/libvirt/disk.hpp"
 #include "hypervisor/libvirt/domain_xml.hpp"
+#include "hypervisor/libvirt/held_guests.hpp"
 #include "hypervisor/libvirt/paths.hpp"
 #include "hypervisor/libvirt/rpc_tunnel.hpp"
 
@@ -20,6 +21,11 @@ class Landing : public std::enable_shared_from_this<Landing> {
 
   // Those that the source is to copy. It may have been told otherwise, or not have listened.
   void expect_disks(std::vector<Disk> disks) { disks_expected_ = std::move(disks); }
+  // `held` outlives the landing. `was_off`: a guest that arrives paused is to be shut off.
+  void keep_state(const HeldGuests& held, bool was_off) {
+    held_ = &held;
+    was_off_ = was_off;
+  }
   void start(platform::Scope& scope, migration::Pipes& pipes);
 
   // ---- as migration::IncomingGuest
@@ -69,6 +75,8 @@ class Landing : public std::enable_shared_from_this<Landing> {
   bool stream_closed_ = false;  // by QEMU, which has read all of it, or died
   bool finished_ = false, dropped_ = false, main_connected_ = false;
   std::string failure_;
+  const HeldGuests* held_ = nullptr;
+  bool was_off_ = false;
   std::vector<Disk> disks_expected_;
   std::size_t disks_served_ = 0;
 };

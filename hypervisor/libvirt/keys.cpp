@@ -20,6 +20,9 @@ DWCP_TABLE(libvirt::Config) {
           .optional("set_clock", &Config::set_clock,
                     "Set a migrated guest's clock through its guest agent, because the clock lags by the downtime. Has "
                     "no effect without a guest agent.")
+          .optional("map", &Config::map,
+                    "This host's names for the resources of incoming guests, as in `--map`: `bridge:br0=br1`, "
+                    "`network:a=b`, `pool:a=b`, `path:/from=/to`. Give all hosts of a site the same list.")
           .optional("overcommit", &Config::overcommit,
                     "Accept guests whose disks may outgrow the free disk space. If space runs out, guests on this host "
                     "stop with I/O errors.");

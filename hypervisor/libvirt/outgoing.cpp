@@ -4,6 +4,7 @@
 
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/rpc_frames.hpp"
 #include "hypervisor/libvirt/stream_order.hpp"
 #include "hypervisor/libvirt/uris.hpp"
 
@@ -18,9 +19,11 @@ constexpr Duration stream_end_patience = std::chrono::seconds(10);
 }  // namespace
 
 Departure::Departure(platform::Platform& platform, Calls& calls, VmId vm, migration::MoveOptions options,
-                     std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu)
+                     std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu,
+                     const HeldGuests& held)
     : platform_(platform),
       calls_(calls),
+      held_(held),
       vm_(std::move(vm)),
       options_(std::move(options)),
       disks_(std::move(disks)),
@@ -30,20 +33,25 @@ Departure::Departure(platform::Platform& platform, Calls& calls, VmId vm, migrat
       changed_(platform, platform.control()),
       call_(platform.control(), [this] { changed_.notify_all(); }) {
   if (!disks_.empty()) disk_listener_.emplace(platform, paths_.disks(), qemu);
+  status_.held = held.of(vm_) != Hold::none;
   if (!options_.recover) return;
   // It runs at the destination, and has long stood still here.
   at_rest_ = true;
   stop_.seen_stopped(platform.now());
 }
 
-void Departure::start(platform::Scope& scope, migration::Pipes& pipes) {
+void Departure::start(platform::Scope& scope, migration::Pipes& pipes,
+                      const std::vector<std::pair<std::string, std::string>>& parameters) {
   scope_ = &scope;
   pipes_ = &pipes;
   scope.spawn(alone(platform_, "libvirt", accept_rpc()));
   scope.spawn(alone(platform_, "stream", accept_streams()));
   if (disk_listener_) scope.spawn(alone(platform_, "disks", accept_disks()));
   scope.spawn(alone(platform_, "watch", watch()));
-  call_.start(calls_.uri(), uri_through(calls_.uri(), paths_.rpc().string()), vm_, terms_of(options_, disks_, paths_));
+  scope.spawn(alone(platform_, "state", watch_state()));
+  MigrationTerms terms = terms_of(options_, disks_, paths_);
+  terms.texts.insert(terms.texts.end(), parameters.begin(), parameters.end());
+  call_.start(calls_.uri(), uri_through(calls_.uri(), paths_.rpc().string()), vm_, std::move(terms));
 }
 
 Task<void> Departure::accept_rpc() {
@@ -63,7 +71,7 @@ Task<void> Departure::carry_rpc(std::shared_ptr<Socket> client) {
   try {
     co_await announce(*pipe);
     std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
-      scope.spawn(socket_to_pipe(platform_, client, pipe));
+      scope.spawn(forward_calls(client, pipe));
       ByteVector buffer(KiB(64).value);
       while (const std::size_t count = co_await pipe->read_some(buffer))
         co_await write_all(*client, ByteSpan(buffer).first(count));
@@ -79,6 +87,24 @@ Task<void> Departure::carry_rpc(std::shared_ptr<Socket> client) {
   if (at_rest()) co_return;
   ErrorCode ignored;
   client->close(ignored);
+}
+
+// Finish tells the destination whether the guest stays paused. libvirt only knows of a pause before the migration.
+Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_ptr<migration::Pipe> pipe) {
+  RpcSplitter splitter;
+  ByteVector buffer(KiB(64).value);
+  while (const std::size_t count = co_await read_some(*client, buffer)) {
+    splitter.feed(ByteSpan(buffer).first(count));
+    while (auto frame = splitter.next().value()) {
+      if (!options_.recover && judge_client_frame(*frame) == RpcVerdict::finish) {
+        if (leaves_paused(*frame)) set_held(true);
+        if (status_.held) leave_paused(*frame);
+        stop_.seen_stopped(platform_.now());
+      }
+      co_await pipe->write(*frame);
+    }
+  }
+  co_await pipe->end();
 }
 
 // No memory travels, and so no guest, while the destination lacks a write that QEMU takes for done.
@@ -186,6 +212,7 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
                   "QEMU closed the stream of guest '" + vm_.text + "', which is still running");
     co_await changed_.wait_until(platform_.now() + look_every);
   }
+  stop_.seen_stopped(platform_.now());
   at_rest_ = true;
   co_return 0;
 }
@@ -199,6 +226,20 @@ Task<void> Departure::watch() {
       platform_.record("libvirt.look_failed", {{"vm", vm_.text}, {"reason", error.what()}});
     }
     co_await changed_.wait_until(platform_.now() + look_every);
+  }
+}
+
+// QEMU answers no query during its last round, but libvirt knows that the guest is paused.
+Task<void> Departure::watch_state() {
+  const auto self = shared_from_this();
+  const auto ask = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).state; };
+  while (!call_.ended() && !called_off_ && !stop_.when()) {
+    co_await changed_.wait_until(platform_.now() + look_every);
+    const TimePoint begun = platform_.now();
+    if (!has_stats_ || status_.held || begun - looked_ < 3 * look_every) continue;
+    const migration::GuestState state = co_await calls_.insist(platform_, ask);
+    if (state == migration::GuestState::running) stop_.seen_running(begun);
+    if (state == migration::GuestState::paused && !status_.held) stop_.seen_stopped(begun);
   }
 }
 
@@ -270,7 +311,8 @@ Task<void> Departure::call_off() {
   };
   // A QEMU that waits for the greeting of a disk's server answers nothing, and libvirt aborts no job meanwhile.
   close_disks();
-  if (!call_.ended() && !at_rest()) co_await calls_.insist(platform_, abort);
+  // Nor does one that is blocked in its last round.
+  if (!call_.ended() && !at_rest() && !stop_.when()) co_await calls_.insist(platform_, abort);
   close_sockets();
   const bool ended = co_await has_ended_by(platform_.now() + call_off_patience);
   if (!ended) throw Error(Errc::hypervisor_failed, "libvirt did not end the migration of guest '" + vm_.text + "'");

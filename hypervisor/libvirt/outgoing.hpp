@@ -4,6 +4,7 @@
 #include "engine/migration/compressing.hpp"
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/calls.hpp"
+#include "hypervisor/libvirt/held_guests.hpp"
 #include "hypervisor/libvirt/migration_call.hpp"
 #include "hypervisor/libvirt/paths.hpp"
 #include "hypervisor/libvirt/relay.hpp"
@@ -18,10 +19,11 @@ class Departure : public std::enable_shared_from_this<Departure> {
  public:
   // `disks`: the targets of those that travel ("vda"); `qemu`: who runs the guest, and may use its sockets.
   Departure(platform::Platform& platform, Calls& calls, VmId vm, migration::MoveOptions options,
-            std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu);
+            std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu, const HeldGuests& held);
 
   // Begins the migration. `scope` carries what runs beside it.
-  void start(platform::Scope& scope, migration::Pipes& pipes);
+  void start(platform::Scope& scope, migration::Pipes& pipes,
+             const std::vector<std::pair<std::string, std::string>>& parameters);
 
   // ---- as migration::OutgoingGuest
   Task<std::size_t> read_stream(MutableByteSpan into);
@@ -29,6 +31,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   void allow_switchover(Bytes limit);
   Task<void> switch_to_post_copy();
   Task<void> emptied();
+  void set_downtime(Duration time) { options_.downtime = time; }
+  bool is_held() const { return status_.held; }
 
   // The stream was read to its end, or post-copy began: only the owner's journal may decide what becomes of the guest.
   // One whose stream is carried as it is, and read by nobody here, is at rest as soon as it stands still.
@@ -54,6 +58,9 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> accept_disks();
   Task<void> write_behind(std::shared_ptr<WriteBehindPipe> disk);
   Task<void> watch();
+  Task<void> watch_state();
+  Task<void> forward_calls(std::shared_ptr<Socket> client, std::shared_ptr<migration::Pipe> pipe);
+  void set_held(bool held);
   Task<bool> look();  // whether the guest stands still
   Task<void> suspend();
   Task<bool> has_ended_by(TimePoint deadline);
@@ -64,6 +71,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
 
   platform::Platform& platform_;
   Calls& calls_;
+  const HeldGuests& held_;
   VmId vm_;
   migration::MoveOptions options_;
   std::vector<std::string> disks_;
@@ -86,6 +94,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Rounds rounds_;
   std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
   bool has_stats_ = false;
+  TimePoint looked_{};  // when look() last returned
   bool at_rest_ = false, called_off_ = false;
 
   MigrationCall call_;
@@ -107,6 +116,7 @@ class Outgoing final : public migration::OutgoingGuest {
   Task<void> throttle(unsigned) override { co_return; }
   Task<void> switch_to_post_copy() override { return departure_->switch_to_post_copy(); }
   Task<void> emptied() override { return departure_->emptied(); }
+  void set_downtime(Duration time) override { departure_->set_downtime(time); }
   bool shares_no_disk() const override { return shares_no_disk_; }
 
  private:

@@ -32,8 +32,17 @@ struct JobStats {
 struct JobSight {
   bool copying = false, running = false, stopped = false;
   migration::OutgoingStatus status;
-  Bytes sent{0};  // memory, zero pages included
+  Bytes sent{0};    // memory, zero pages included
+  BitRate rate{0};  // of the stream, lately
 };
+
+// During a migration, libvirt gives the same reason for `virsh suspend` as for QEMU's own stop. But QEMU stops a guest
+// only after a second bitmap sync, and only if the rest fits into its downtime limit.
+bool is_too_early_for_qemu(const JobSight& sight, std::int64_t limit_ms) {
+  constexpr std::int64_t qemu_default_ms = 300;
+  const Bytes fits = bytes_in(std::chrono::milliseconds(limit_ms > 0 ? limit_ms : qemu_default_ms), sight.rate);
+  return sight.copying && sight.status.remaining > (sight.status.rounds == 1 ? Bytes(0) : fits * 4 + MiB(4));
+}
 
 // The migration's own figures of disks stand still once memory travels. Those of a disk's block job go on: its
 // end moves with what the guest writes.
@@ -66,6 +75,7 @@ JobSight see(virConnectPtr connection, const VmId& vm, const std::vector<std::st
   sight.status.remaining = Bytes(stats[VIR_DOMAIN_JOB_MEMORY_REMAINING]);
   const std::uint64_t page = std::max(stats[VIR_DOMAIN_JOB_MEMORY_PAGE_SIZE], page_size.value);
   sight.sent = Bytes((stats[VIR_DOMAIN_JOB_MEMORY_NORMAL] + stats[VIR_DOMAIN_JOB_MEMORY_CONSTANT]) * page);
+  sight.rate = BitRate(stats[VIR_DOMAIN_JOB_MEMORY_BPS] * 8);
   const Bytes whole(stats[VIR_DOMAIN_JOB_MEMORY_NORMAL] * page);
   sight.status.spared = whole - std::min(whole, Bytes(stats[VIR_DOMAIN_JOB_MEMORY_PROCESSED]));
   sight.status.dirty_rate = BitRate(stats[VIR_DOMAIN_JOB_MEMORY_DIRTY_RATE] * page * 8);
@@ -96,6 +106,12 @@ bool Departure::stops_by_itself() const {
          std::ranges::none_of(stream_pipes_, &migration::Compressing::compresses);
 }
 
+void Departure::set_held(bool held) {
+  if (status_.held == held) return;
+  held_.set(vm_, held ? Hold::paused : Hold::none);
+  status_.held = held;
+}
+
 Task<bool> Departure::look() {
   const auto by_itself = std::chrono::duration_cast<std::chrono::milliseconds>(options_.downtime).count();
   const std::int64_t downtime_ms = stops_by_itself()
@@ -107,12 +123,18 @@ Task<bool> Departure::look() {
   };
   const TimePoint begun = platform_.now();
   const JobSight sight = co_await calls_.run(ask);
+  looked_ = platform_.now();
+  if (sight.stopped && !stop_.is_asked() && !at_rest_ && !called_off_ &&
+      (streams_.empty() || is_too_early_for_qemu(sight, downtime_set_ms_)))
+    set_held(true);
+  if (sight.running && !called_off_ && !has_stats_) set_held(false);  // resumed before libvirt's job began
   status_.disk_total = sight.status.disk_total;
   status_.disk_copied = sight.status.disk_copied;
   if (sight.copying) {
     downtime_set_ms_ = downtime_ms;
     has_stats_ = true;
     status_.rounds = sight.status.rounds;
+    status_.sent = sight.sent;
     status_.remaining = sight.status.remaining;
     status_.dirty_rate = sight.status.dirty_rate;
     status_.throttle_percent = sight.status.throttle_percent;
@@ -120,7 +142,7 @@ Task<bool> Departure::look() {
     rounds_.see(sight.status.rounds, sight.sent, sight.status.remaining, platform_.now());
   }
   if (sight.running) stop_.seen_running(begun);
-  if (sight.stopped && !stop_.when()) {
+  if (sight.stopped && !stop_.when() && !status_.held) {
     stop_.seen_stopped(begun);
     changed_.notify_all();
   }
@@ -138,7 +160,7 @@ void Departure::allow_switchover(Bytes limit) {
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
   const bool ours = !stops_by_itself() || (options_.compress && status_.rounds > compressed_rounds_left_to_qemu);
   const bool fits = ours && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
-  if (stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
+  if (status_.held || stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   stop_.asked(platform_.now());
   scope_->spawn(alone(platform_, "stop", suspend()));
 }

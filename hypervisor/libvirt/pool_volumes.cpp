@@ -69,4 +69,11 @@ void refresh_pool(virConnectPtr connection, const std::string& pool) {
   if (!found || virStoragePoolRefresh(found.get(), 0) < 0) throw_last(Errc::hypervisor_failed, "pool " + pool);
 }
 
+void locate_volume(virConnectPtr connection, Disk& disk) {
+  const Pool pool = disk.volume.empty() ? nullptr : look_up_pool(connection, disk.pool);
+  if (!pool || !disk.path.starts_with('/')) return;
+  disk.path = volume_path(connection, disk.pool, disk.volume);
+  if (disk.path.empty()) disk.path = folder_of(pool.get()) + "/" + disk.volume;
+}
+
 }  // namespace dwcp::libvirt

@@ -20,4 +20,7 @@ std::string volume_objection(virConnectPtr connection, const Disk& disk);
 // libvirt is told of a file that was made in a pool's folder.
 void refresh_pool(virConnectPtr connection, const std::string& pool);
 
+// Sets the path that the volume has, or will have, on this host.
+void locate_volume(virConnectPtr connection, Disk& disk);
+
 }  // namespace dwcp::libvirt

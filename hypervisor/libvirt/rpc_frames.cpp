@@ -16,8 +16,9 @@ constexpr std::size_t message_max = 1000;         // bytes of a daemon's words t
 // The procedures that a client of virDomainMigrate3 was seen to call at the destination's daemon (`libvirt.call` in the
 // agent's detailed log shows them). Everything else a peer may not do here: the daemon's full interface is root's.
 constexpr std::uint32_t connect_open = 1, connect_close = 2, connect_supports_feature = 60, auth_list = 66,
-                        migrate_prepare3_params = 303, migrate_finish3_params = 306;
-constexpr std::array passed{connect_open, connect_close, connect_supports_feature, auth_list, migrate_prepare3_params};
+                        auth_polkit = 70, migrate_prepare3_params = 303, migrate_finish3_params = 306;
+constexpr std::array passed{connect_open, connect_close, connect_supports_feature,
+                            auth_list,    auth_polkit,   migrate_prepare3_params};
 
 }  // namespace
 
@@ -82,6 +83,10 @@ bool is_reply(ByteSpan frame) {
 void leave_paused(ByteVector& frame) {
   std::byte* flags = frame.data() + frame.size() - 8;
   store_be(flags, load_be<std::uint32_t>(flags) | migrate_paused);
+}
+
+bool leaves_paused(ByteSpan frame) {
+  return (load_be<std::uint32_t>(frame.data() + frame.size() - 8) & migrate_paused) != 0;
 }
 
 RpcAnswer answer_in(ByteSpan frame) {

@@ -51,6 +51,7 @@ bool is_reply(ByteSpan frame);
 
 // Makes a Finish leave the guest paused (VIR_MIGRATE_PAUSED). Precondition: RpcVerdict::finish.
 void leave_paused(ByteVector& frame);
+bool leaves_paused(ByteSpan frame);
 
 struct RpcAnswer {
   bool failed = false;

@@ -81,6 +81,7 @@ Task<void> RpcTunnel::carry_calls() {
         if (verdict == RpcVerdict::finish) {
           if (finish_serial_) throw Error(Errc::protocol_error, "the source's libvirt ends its migration twice");
           finish_serial_ = header_of(*frame).serial;
+          stays_paused_ = leaves_paused(*frame);
           if (finish_ == FinishCall::pauses) leave_paused(*frame);
           if (finish_ == FinishCall::waits) {
             held_call_ = std::move(frame);

@@ -48,6 +48,8 @@ class RpcTunnel : public std::enable_shared_from_this<RpcTunnel> {
 
   // Nothing: not yet.
   const std::optional<RpcAnswer>& answer() const { return answer_; }
+  // The source asked in Finish that the guest stays paused.
+  bool stays_paused() const { return stays_paused_; }
   bool ended() const { return ended_; }
   // The connection to the daemon ends, as soon as no call is under way there: the daemon does not forget those.
   void give_up();
@@ -81,6 +83,7 @@ class RpcTunnel : public std::enable_shared_from_this<RpcTunnel> {
   std::optional<RpcAnswer> answer_;             // of Finish
   std::optional<ByteVector> held_answer_;
   bool answer_free_;
+  bool stays_paused_ = false;
   bool given_up_ = false, pipe_broken_ = false, ended_ = false;
   std::string why_ended_, refused_, in_vain_;
 };

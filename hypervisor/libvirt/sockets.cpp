@@ -8,6 +8,7 @@
 #include <boost/asio/redirect_error.hpp>
 
 #include "engine/platform/deadline.hpp"
+#include "hypervisor/libvirt/selinux.hpp"
 #include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
@@ -47,11 +48,13 @@ SocketListener::SocketListener(platform::Platform& platform, std::filesystem::pa
   std::error_code ignored;
   std::filesystem::remove(path_, ignored);
   try {
+    const SocketContext context(guest_ ? guest_->id : 0);
     acceptor_.open(asio::local::stream_protocol());
     acceptor_.bind(asio::local::stream_protocol::endpoint(path_.string()));
     std::filesystem::permissions(path_, std::filesystem::perms(0600));
     if (guest_ && guest_->user != geteuid() && chown(path_.c_str(), guest_->user, guest_->group) != 0)
       throw std::system_error(errno, std::generic_category(), "changing its owner to QEMU's user");
+    if (guest_) label_for_qemu(path_);
     acceptor_.listen(backlog);
   } catch (const std::exception& error) {
     throw Error(Errc::hypervisor_failed, "the socket " + path_.string() + ": " + error.what());

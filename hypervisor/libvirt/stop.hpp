@@ -1,6 +1,7 @@
 // When a guest stopped, as looks and answers tell it that take time and come in any order. Pure.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 
 #include "engine/base/units.hpp"
@@ -16,7 +17,7 @@ class Stop {
   // It was not stopped by that.
   void refused() { asked_.reset(); }
   // A look that began at `begun` found the guest running, or stopped.
-  void seen_running(TimePoint begun) { running_ = begun; }
+  void seen_running(TimePoint begun) { running_ = std::max(running_.value_or(begun), begun); }
   void seen_stopped(TimePoint begun) {
     if (!when_) when_ = asked_ ? asked_ : running_ ? running_ : begun;
   }

@@ -29,6 +29,30 @@ void GuestHost::destroy(const VmId& vm) {
   if (state_->find_listed(vm)) state_->end(state_->name_of(vm), migration::StopCause::shut_down);
 }
 
+bool GuestHost::suspend(const VmId& vm) {
+  if (!is_running(vm)) return false;
+  State::Resident& resident = state_->resident(state_->name_of(vm));
+  if (resident.outgoing || resident.giving || (resident.late && resident.late->missing() > 0)) return false;
+  resident.hold = State::Hold::paused;
+  resident.guest->pause(state_->now());
+  state_->tell(vm);
+  return true;
+}
+
+bool GuestHost::resume(const VmId& vm) {
+  if (!state_->find_listed(vm)) return false;
+  State::Resident& resident = state_->resident(state_->name_of(vm));
+  if (resident.hold != State::Hold::paused || resident.outgoing || resident.giving || resident.runs == 0) return false;
+  resident.hold = State::Hold::none;
+  state_->run(resident);
+  return true;
+}
+
+bool GuestHost::is_shut_off(const VmId& vm) const {
+  const auto off = state_->defined.find(state_->name_of(vm));
+  return off != state_->defined.end() && off->second.listed == vm;
+}
+
 void GuestHost::crash(const VmId& vm) {
   if (state_->find_listed(vm)) state_->end(state_->name_of(vm), migration::StopCause::crashed);
 }
@@ -63,6 +87,10 @@ void GuestHost::migrate_directly(const VmId& vm, GuestHost& destination) {
 }
 
 void GuestHost::agent_died() {
+  for (const VmId& vm : guests())
+    if (const auto* one = state_->find_listed(vm);
+        one->hold == State::Hold::off && !one->came && !one->outgoing && !one->giving)
+      destroy(vm);
   state_->end_migrations();
   for (auto& [name, resident] : state_->residents) {
     if (resident.giving) resident.giving->served = false;

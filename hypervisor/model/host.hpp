@@ -70,6 +70,11 @@ class GuestHost {
   void boot(const VmId& vm);
   // Somebody ends a guest, whatever it is doing. Absence is no error.
   void destroy(const VmId& vm);
+  // `virsh suspend` and `virsh resume`. Observers see a suspended guest as absent. Both return false unless the guest
+  // is here, in the other state, and not migrating.
+  bool suspend(const VmId& vm);
+  bool resume(const VmId& vm);
+  bool is_shut_off(const VmId& vm) const;
   // Its QEMU dies. Absence is no error.
   void crash(const VmId& vm);
   // The host shuts its guests down, and reports that it is shutting down until power_off().

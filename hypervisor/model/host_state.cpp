@@ -79,7 +79,8 @@ GuestState GuestHost::State::state_of(const VmId& name) const {
 }
 
 void GuestHost::State::tell(const VmId& listed) {
-  if (observer) observer(listed, find_listed(listed) ? state_of(name_of(listed)) : GuestState::absent);
+  const Resident* found = find_listed(listed);
+  if (observer) observer(listed, found && found->hold == Hold::none ? state_of(name_of(listed)) : GuestState::absent);
 }
 
 void GuestHost::State::run(Resident& resident) {
@@ -90,6 +91,7 @@ void GuestHost::State::run(Resident& resident) {
     resident.guest->stop_tracking();
     resident.guest->throttle(now(), 0);
   }
+  if (resident.hold != Hold::none) return;
   resident.guest->run(now());
   ++resident.runs;
   tell(resident.listed);
@@ -137,7 +139,8 @@ void GuestHost::State::end(const VmId& name, migration::StopCause cause) {
   const VmId listed = found->second.listed;
   found->second.guest->pause(now());
   const bool leaves = found->second.outgoing || found->second.giving;
-  Off off{listed, found->second.came && found->second.runs > 0 && !leaves, {}, cause};
+  if (found->second.hold == Hold::off) cause = migration::StopCause::shut_down;
+  Off off{listed, found->second.came && found->second.runs > 0 && !leaves, {}, cause, found->second.hold == Hold::off};
   for (const GuestDisk& disk : found->second.guest->disks()) off.images.push_back(disk.image());
   defined[name] = std::move(off);
   residents.erase(found);

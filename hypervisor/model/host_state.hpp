@@ -20,6 +20,9 @@ struct GuestHost::State {
     bool served = false;   // an agent sends what is missing
   };
 
+  // The state to which a guest returns after a migration, instead of running.
+  enum class Hold { none, paused, off };
+
   struct Resident {
     VmId listed;  // its name in the catalogue
     std::shared_ptr<Guest> guest;
@@ -32,6 +35,7 @@ struct GuestHost::State {
     bool quarantined = false;
     std::uint64_t runs = 0;
     std::vector<Frame> wrong_pages;  // ascending
+    Hold hold = Hold::none;
   };
 
   // Of a guest on its way in.
@@ -42,6 +46,7 @@ struct GuestHost::State {
     std::vector<std::shared_ptr<DiskImage>> images;  // of its disks
     std::set<std::size_t> travelling;                // of them
     bool disks_here = false;                         // those that travel
+    Hold hold = Hold::none;
   };
 
   // One that was ended here, by somebody or for want of power.
@@ -50,6 +55,7 @@ struct GuestHost::State {
     bool was_let_run = false;  // since it came from another host, and it was not about to leave
     std::vector<std::shared_ptr<DiskImage>> images;
     migration::StopCause cause = migration::StopCause::unknown;
+    bool was_held = false;  // it was off before its last migration, too
   };
 
   Catalogue catalogue;

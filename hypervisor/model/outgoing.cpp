@@ -14,6 +14,7 @@ using qemu_stream::Part;
 // A section of the stream has at most so many pages with contents, and so many of both kinds.
 constexpr std::size_t batch_contents_max = 32, batch_pages_max = 1024;
 constexpr Duration rate_period = std::chrono::milliseconds(200);
+constexpr Duration periodic_sync = std::chrono::seconds(5);  // of QEMU's auto-converge, after the first pass
 constexpr Bytes forced{~std::uint64_t{0}};
 
 bool is_zero_page(ByteSpan page) {
@@ -57,6 +58,7 @@ std::size_t OutgoingStream::read(MutableByteSpan into, TimePoint now) {
 
 // Appends the next section to out_, or sets wake_at_.
 void OutgoingStream::produce(TimePoint now) {
+  if (phase_ == Phase::pages && rounds_ > 1 && guest_.dirty_frames() > 0 && now - synced_ >= periodic_sync) sync(now);
   if (phase_ == Phase::pages && !stop_if_allowed(now) && guest_.dirty_frames() == 0) {
     if (!guest_.writes() || !guest_.running()) return;  // nothing to send until the switchover is allowed
     if (now - synced_ >= sync_interval) sync(now);
@@ -125,6 +127,7 @@ void OutgoingStream::write_batch(bool last) {
     contents += !zero;
     batch_.push_back({block, page, zero ? ByteSpan() : ByteSpan(bytes)});
   }
+  sent_ += page_size * batch_.size();
   if (last)
     writer_.finish_ram(batch_, out_).value();
   else
@@ -137,7 +140,8 @@ migration::OutgoingStatus OutgoingStream::status() const {
           .dirty_rate = dirty_rate_,
           .throttle_percent = guest_.throttle_percent(),
           .guest_stopped = phase_ != Phase::pages,
-          .stopped_at = stopped_at_};
+          .stopped_at = stopped_at_,
+          .sent = sent_};
 }
 
 void OutgoingStream::cancel(TimePoint now) {

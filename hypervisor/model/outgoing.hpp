@@ -51,6 +51,7 @@ class OutgoingStream {
   TimePoint wake_at_ = TimePoint::max();
   TimePoint synced_, rate_since_, stopped_at_{};
   unsigned rounds_ = 1;
+  Bytes sent_{0};
   std::uint64_t dirtied_since_ = 0;  // frames, since rate_since_
   BitRate dirty_rate_{0};
 };

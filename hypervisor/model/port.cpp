@@ -73,16 +73,20 @@ GuestInfo GuestHost::State::look_up(const VmId& vm) const {
 }
 
 Task<migration::GuestOffer> GuestHost::Port::describe(VmId vm, migration::MoveOptions options) {
+  if (options.offline && !state_->residents.contains(vm))
+    if (auto off = state_->defined.extract(vm))
+      state_->add(off.mapped().listed, off.mapped().images).hold = State::Hold::off;
   const State::Resident& resident = state_->resident(vm);
   const std::vector<DiskConfig>& disks = resident.guest->blueprint().config().disks;
   const GuestInfo guest = look_up(vm);
   migration::GuestOffer offer{guest, options, {}};
+  if (resident.hold != State::Hold::none) offer.description = resident.hold == State::Hold::off ? "!off" : "!paused";
   if (disks.empty() && !state_->has_names) co_return offer;
   Papers papers{guest.uuid, {}};
   for (const GuestDisk& disk : resident.guest->disks())
     papers.disks.push_back(state_->is_shared(resident.listed, disk) ? DiskPlace::shared : DiskPlace::local);
   apply(options.disks, disks, papers);
-  offer.description = to_text(papers, disks);
+  offer.description.insert(0, to_text(papers, disks));
   co_return offer;
 }
 
@@ -163,7 +167,37 @@ void GuestHost::Port::place_disks(State::Arrival& arrival, const migration::Gues
                                    : std::make_shared<DiskImage>(disks[i].blocks()));
     if (!stays) arrival.travelling.insert(i);
   }
-  for (const std::size_t i : arrival.travelling) state_->storage[{papers.uuid, disks[i].name}] = arrival.images[i];
+}
+
+std::shared_ptr<GuestHost::State::Arrival> GuestHost::Port::admit(const VmId& vm, migration::GuestOffer offer) const {
+  const State::Hold hold = offer.description.ends_with("!off")      ? State::Hold::off
+                           : offer.description.ends_with("!paused") ? State::Hold::paused
+                                                                    : State::Hold::none;
+  if (hold != State::Hold::none) offer.description.erase(offer.description.rfind('!'));
+  const std::string said = offer.guest.uuid.empty() ? uuid_of_papers(offer.description) : offer.guest.uuid;
+  const VmId listed = state_->listed(vm, said);
+  state_->check_room(listed);
+  const auto& blueprint = state_->blueprint(listed);
+  if (offer.guest.memory != blueprint->memory())
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is offered with " + to_string(offer.guest.memory) +
+                                             " of memory; expected " + to_string(blueprint->memory()));
+  auto arrival = std::make_shared<State::Arrival>();
+  arrival->listed = listed;
+  place_disks(*arrival, offer);
+  arrival->hold = hold;
+  return arrival;
+}
+
+Task<void> GuestHost::Port::check_incoming(VmId vm, migration::GuestOffer offer) {
+  admit(vm, std::move(offer));
+  co_return;
+}
+
+Task<std::optional<migration::Preview>> GuestHost::Port::preview(VmId vm, migration::MoveOptions options) {
+  if (!state_->residents.contains(vm)) co_return std::nullopt;
+  migration::Preview result;
+  result.offer = co_await describe(vm, options);
+  co_return result;
 }
 
 Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(VmId vm, migration::GuestOffer offer,
@@ -177,15 +211,10 @@ Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(
     spawn(vm, take_pipes(vm, nullptr, taker, 2, pipes));
     co_return std::make_unique<Recovery>(state_, vm, std::move(taker));
   }
-  const VmId listed = state_->listed(vm, said);
-  state_->check_room(listed);
-  const auto& blueprint = state_->blueprint(listed);
-  if (offer.guest.memory != blueprint->memory())
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is offered with " + to_string(offer.guest.memory) +
-                                             " of memory; expected " + to_string(blueprint->memory()));
-  auto arrival = std::make_shared<State::Arrival>();
-  arrival->listed = listed;
-  place_disks(*arrival, offer);
+  const auto arrival = admit(vm, offer);
+  const auto& blueprint = state_->blueprint(arrival->listed);
+  for (const std::size_t i : arrival->travelling)
+    state_->storage[{state_->uuid(arrival->listed), blueprint->config().disks[i].name}] = arrival->images[i];
   std::shared_ptr<Taker> taker;
   if (offer.options.movement != Movement::pre_copy) {
     arrival->late = std::make_shared<LateMemory>(blueprint);
@@ -227,7 +256,9 @@ Task<void> GuestHost::Port::resume(VmId vm) {
 
 void GuestHost::Port::let_run(const VmId& vm) {
   // It has run here, and somebody ended it, or the power failed: whoever gave it away must not let it run again.
-  if (const auto off = state_->defined.find(vm); off != state_->defined.end() && off->second.was_let_run) return;
+  if (const auto off = state_->defined.find(vm);
+      off != state_->defined.end() && (off->second.was_let_run || off->second.was_held))
+    return;
   State::Resident& resident = state_->resident(vm);
   if (resident.outgoing && !resident.outgoing->ended() && !resident.guest->running())
     throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is in switchover and its stream has not ended");
@@ -238,6 +269,8 @@ void GuestHost::Port::let_run(const VmId& vm) {
     throw Error(Errc::not_found, "guest '" + vm.text + "' never ran here, and its source has stopped sending pages");
   }
   state_->run(resident);
+  if (resident.hold != State::Hold::none) ++resident.runs;  // it is this host's
+  if (resident.hold == State::Hold::off) state_->end(vm);
 }
 
 Task<void> GuestHost::Port::discard(VmId vm) {

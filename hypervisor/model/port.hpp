@@ -43,6 +43,8 @@ class GuestHost::Port final : public migration::Hypervisor, public migration::Re
                                                                  migration::Pipes& pipes) override;
   Task<std::unique_ptr<migration::IncomingGuest>> start_incoming(VmId vm, migration::GuestOffer offer,
                                                                  migration::Pipes& pipes) override;
+  Task<std::optional<migration::Preview>> preview(VmId vm, migration::MoveOptions options) override;
+  Task<void> check_incoming(VmId vm, migration::GuestOffer offer) override;
   Task<void> resume(VmId vm) override;
   Task<void> discard(VmId vm) override;
   Task<void> switch_off(VmId vm) override;
@@ -64,6 +66,7 @@ class GuestHost::Port final : public migration::Hypervisor, public migration::Re
   void start_now(const VmId& vm, const std::string& definition);
   std::string start_objection(const VmId& listed) const;
   void let_run(const VmId& vm);
+  std::shared_ptr<State::Arrival> admit(const VmId& vm, migration::GuestOffer offer) const;
   // Places of the disks that the guest takes along.
   std::set<std::size_t> leaving_disks(State::Resident& resident, const migration::MoveOptions& options) const;
   void place_disks(State::Arrival& arrival, const migration::GuestOffer& offer) const;

@@ -52,6 +52,7 @@ Task<migration::MemorySample> GuestHost::Port::sample(VmId vm, Duration apart) {
 }
 
 Task<std::vector<migration::HeldDisk>> GuestHost::Port::disks(VmId vm) {
+  if (state_->defined.contains(vm) && !state_->residents.contains(vm)) co_return std::vector<migration::HeldDisk>();
   co_return state_->disks_of(state_->resident(vm));
 }
 

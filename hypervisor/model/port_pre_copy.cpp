@@ -21,9 +21,10 @@ GuestHost::State::Resident& GuestHost::Outgoing::resident() {
 Task<std::size_t> GuestHost::Outgoing::read_some(MutableByteSpan into) {
   if (mirror_) co_await mirror_->in_step();
   for (;;) {
-    const bool ran = resident().guest->running();
+    resident();
+    const bool ran = !stream_->status().guest_stopped;
     const std::size_t count = stream_->read(into, state_->now());
-    if (ran && !resident().guest->running()) {
+    if (ran && stream_->status().guest_stopped) {
       state_->tell(resident().listed);
       // The devices, which come last, are not to arrive before what the guest wrote to its disks.
       if (mirror_) co_await mirror_->handed_over();
@@ -123,6 +124,7 @@ Task<void> GuestHost::Incoming::finish() {
     resident.guest->disks()[i].load(std::move(loaded.state.disks[i]));
   resident.wrong_pages = std::move(loaded.wrong_pages);
   resident.came = true;
+  resident.hold = arrival_->hold;
   resident.late = arrival_->late;
   resident.taker = taker_.get();
   state_->tell(arrival_->listed);

@@ -72,13 +72,18 @@ Task<std::optional<migration::HostSurvey>> GuestHost::Port::survey() {
   co_await trouble_.before();
   migration::HostSurvey survey{{}, state_->shutting_down};
   for (const auto& [vm, resident] : state_->residents)
-    survey.guests.push_back({vm,
-                             state_->uuid(resident.listed),
-                             state_->state_of(vm),
-                             {},
-                             true,
-                             resident.quarantined,
-                             !resident.guest->running() && !resident.quarantined && !resident.stalled});
+    if (resident.hold == State::Hold::off)
+      survey.guests.push_back({vm, state_->uuid(resident.listed), GuestState::absent, migration::StopCause::shut_down});
+    else
+      survey.guests.push_back(
+          {vm,
+           state_->uuid(resident.listed),
+           state_->state_of(vm),
+           {},
+           true,
+           resident.quarantined,
+           !resident.guest->running() && !resident.quarantined && !resident.stalled &&
+               (resident.hold == State::Hold::none || resident.runs == 0 || resident.outgoing || resident.giving)});
   for (const auto& [vm, off] : state_->defined)
     if (!state_->residents.contains(vm))
       survey.guests.push_back({vm, state_->uuid(off.listed), GuestState::absent, off.cause});

@@ -42,6 +42,7 @@ ObjectTable<T> with_migration_keys(ObjectTable<T> table) {
       .optional("overwrite", &T::overwrite, "Overwrite disk images at the destination.")
       .optional("eject", &T::eject, "Eject media that the destination lacks.")
       .optional("sync_writes", &T::sync_writes, "Writes to copied disks wait for the destination.")
+      .optional("offline", &T::offline, "Also move VMs that are shut off.")
       .optional("mode", &T::mode, "Overrides the detected kind of path.");
 }
 
@@ -109,6 +110,16 @@ DWCP_TABLE(CancelEvent) {
       ObjectTable<CancelEvent>("cancel", "Asks a running migration to roll back.")
           .required("vm", &CancelEvent::vm, "The VM whose migration is cancelled.", StandsFor{a_vm})
           .shorthand("vm");
+  return table;
+}
+
+DWCP_TABLE(TuneEvent) {
+  static const auto table =
+      ObjectTable<TuneEvent>("tune", "Changes a running migration, as `dwcp tune` does.")
+          .required("vm", &TuneEvent::vm, "The migrating VM.", StandsFor{a_vm})
+          .optional("bandwidth", &TuneEvent::bandwidth, "Bandwidth limit; 0bit/s: none.")
+          .optional("downtime", &TuneEvent::downtime, "Downtime limit.")
+          .optional("post_copy", &TuneEvent::post_copy, "Switch to post-copy now; needs `policy.allow_post_copy`.");
   return table;
 }
 
@@ -233,7 +244,8 @@ DWCP_TABLE(Event) {
                   "rotate_ca", "`dwcp pki rotate` on the host, then `--finish`. Later `join` events need it as `via`."},
               Case<BackupEvent>{"backup", "`dwcp cluster backup` on the host."},
               Case<RestoreEvent>{"restore", "`dwcp cluster restore` of the last backup, on the host."},
-              Case<DoctorEvent>{"doctor", "`dwcp doctor` on the host. Each finding is logged as `scenario.finding`."});
+              Case<DoctorEvent>{"doctor", "`dwcp doctor` on the host. Each finding is logged as `scenario.finding`."},
+              Case<TuneEvent>{"tune", "Changes a running migration."});
   return table;
 }
 

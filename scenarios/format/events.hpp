@@ -31,6 +31,7 @@ struct MigrationKeys {
   std::vector<std::string> only_disks = {}, keep_disks = {};
   bool overwrite = false, eject = false, sync_writes = false;
   Mode mode = Mode::automatic;
+  bool offline = false;
 };
 
 struct MigrateEvent : MigrationKeys {
@@ -38,6 +39,12 @@ struct MigrateEvent : MigrationKeys {
 };
 struct CancelEvent {
   std::string vm;
+};
+struct TuneEvent {
+  std::string vm;
+  std::optional<BitRate> bandwidth;
+  std::optional<Duration> downtime;
+  bool post_copy = false;
 };
 // Every VM of a host, or of all hosts of a site or a rack, to others.
 struct EvacuateEvent : MigrationKeys {
@@ -115,7 +122,7 @@ struct Event {
   std::variant<MigrateEvent, CancelEvent, EvacuateEvent, ChurnEvent, RecallEvent, RebalanceEvent, PlanEvent,
                TryPathEvent, CloseEvent, ReleaseEvent, LostEvent, BackEvent, JoinEvent, LeaveEvent, RecoverEvent,
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
-               BackupEvent, RestoreEvent, DoctorEvent>
+               BackupEvent, RestoreEvent, DoctorEvent, TuneEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

@@ -130,7 +130,7 @@ struct FenceFault {
 struct QemuCrashFault {
   std::string vm;
 };
-enum class VirshCommand { start, shutdown, migrate };
+enum class VirshCommand { start, shutdown, migrate, suspend, resume };
 struct VirshFault {
   VirshCommand command = VirshCommand::start;
   std::string vm, host;
@@ -192,7 +192,7 @@ struct Choices<scenarios::RandomKind> {
 };
 template <>
 struct Choices<scenarios::VirshCommand> {
-  static constexpr std::array<std::string_view, 3> names{"start", "shutdown", "migrate"};
+  static constexpr std::array<std::string_view, 5> names{"start", "shutdown", "migrate", "suspend", "resume"};
 };
 template <>
 struct Choices<scenarios::Answers> {

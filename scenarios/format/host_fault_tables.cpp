@@ -73,7 +73,7 @@ DWCP_TABLE(VirshFault) {
                     "The destination of `migrate`, or the host of `start`. By default `start` uses the last host, if "
                     "the VM is off.",
                     StandsFor{a_host})
-          .optional("for", &VirshFault::lasting, "With `shutdown`: the time until the VM is started again.");
+          .optional("for", &VirshFault::lasting, "With `shutdown` or `suspend`: the time until the VM runs again.");
   return table;
 }
 

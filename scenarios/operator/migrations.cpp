@@ -67,6 +67,28 @@ void MigrationEvents::play(const CancelEvent& event, const std::string& via, con
                });
 }
 
+void MigrationEvents::play(const TuneEvent& event, const std::string& via, const Done& done) {
+  Json changes{{"post_copy", event.post_copy}};
+  if (event.bandwidth) changes["bandwidth_max_bps"] = event.bandwidth->value;
+  if (event.downtime) changes["downtime_max_s"] = to_seconds(*event.downtime);
+  const auto refused = [this, done, vm = event.vm](const std::string& why) {
+    stage_.experiment.requests().refused(stage_.world.now(), "tune " + vm + ": " + why);
+    done();
+  };
+  const Client::Target target = client_.host_of(via, event.vm);
+  client_.send(
+      target, {"GET", "/v1/guests/" + stage_.ids.uuid.at(event.vm) + (via.empty() ? "?here" : "")},
+      Client::Retry::never, [=, this](const Reply& guest) {
+        const Json id = guest.body.value("migration", Json());
+        if (!id.is_string()) return refused("it has no migration in progress");
+        const Call call{"POST", "/v1/migrations/" + percent_encoded(id.get<std::string>()) + "/tune", changes.dump()};
+        client_.send(target, call, Client::Retry::never, [done, refused](const Reply& reply) {
+          if (!reply.ok()) return refused(reply.body.value("detail", "the agent ended"));
+          done();
+        });
+      });
+}
+
 void MigrationEvents::play(const TryPathEvent& event, const std::string&, const Done& done) {
   if (stage_.world.is_ready(event.from))
     return stage_.world.call(event.from, {"", event.to, "", Call::Kind::try_path}, [done](const Reply&) { done(); });

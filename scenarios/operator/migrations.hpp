@@ -14,6 +14,7 @@ class MigrationEvents {
   void play(const MigrateEvent& event, const std::string& via, const Done& done);
   void play(const RecallEvent& event, const std::string& via, const Done& done);
   void play(const CancelEvent& event, const std::string& via, const Done& done);
+  void play(const TuneEvent& event, const std::string& via, const Done& done);
   void play(const ChurnEvent& event, const std::string& via, const Done& done) { churn(event, via, done, false); }
   void play(const TryPathEvent& event, const std::string& via, const Done& done);
 

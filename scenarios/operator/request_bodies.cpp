@@ -31,6 +31,10 @@ Json migration_options(const Scenario& scenario, const MigrationKeys& keys) {
   order.on_timeout = if_given("on_timeout", policy.on_timeout);
   order.within = if_given("within", policy.within);
   order.priority = if_given("priority", policy.priority);
+  order.downtime_cap = if_given("escalate", policy.downtime_cap);
+  order.bandwidth_max = if_given("bandwidth", policy.bandwidth_max);
+  order.allow_post_copy = policy.post_copy_on_demand;
+  order.offline = keys.offline;
   // The scenario format defines these two differently from the agent's defaults.
   order.not_converging = policy.when_not_converging;
   if (order.on_timeout == migration::OnTimeout::post_copy && !keys.post_copy)

@@ -274,7 +274,10 @@ class Planner {
   void plan(Duration at, const QemuCrashFault& fault) { act(at, fault); }
   void plan(Duration at, const VirshFault& fault) {
     act(at, fault);
-    if (fault.lasting) act(at + *fault.lasting, VirshFault{VirshCommand::start, fault.vm, "", {}});
+    if (fault.lasting)
+      act(at + *fault.lasting,
+          VirshFault{
+              fault.command == VirshCommand::suspend ? VirshCommand::resume : VirshCommand::start, fault.vm, "", {}});
   }
   void plan(Duration, const RareFault&) {}     // all the time: it has no action
   void plan(Duration, const RandomFaults&) {}  // others have been drawn in its place

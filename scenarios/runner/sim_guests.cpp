@@ -75,6 +75,20 @@ void SimGuests::virsh(const VirshFault& command, Duration now) {
     return found.guests();
   };
   const std::string source = experiment_.host_of(command.vm);
+  for (const auto& [name, host] : hosts_) {
+    if (command.command == VirshCommand::resume && host->guests().resume(vm)) return;
+    // After an offline migration.
+    if (const auto off = shut_down_.find(command.vm); off != shut_down_.end() && !off->second.empty() &&
+                                                      host->guests().is_shut_off(vm) &&
+                                                      !hosts_.at(off->second)->guests().is_shut_off(vm))
+      off->second = name;
+  }
+  if (command.command == VirshCommand::resume)
+    throw Error(Errc::refused, "the guest is not suspended, or is migrating");
+  if (command.command == VirshCommand::suspend) {
+    if (!hypervisor(source).suspend(vm)) throw Error(Errc::refused, "the guest is migrating");
+    return experiment_.owners().shut_down(command.vm);
+  }
   if (command.command == VirshCommand::migrate) {
     model::GuestHost& guests = hypervisor(source);
     if (!reach(source, command.host)) throw Error(Errc::unreachable, "host '" + command.host + "' is unreachable");

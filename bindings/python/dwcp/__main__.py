@@ -45,7 +45,7 @@ def _parser() -> argparse.ArgumentParser:
 
     def command(name: str, about: str) -> argparse.ArgumentParser:
         made = commands.add_parser(name, help=about, description=about)
-        made.add_argument("--out", default="results", help="folder for results (%(default)s)")
+        made.add_argument("--out", default="results", help="directory for results (%(default)s)")
         return made
 
     def of_scenario(name: str, about: str) -> argparse.ArgumentParser:

@@ -25,6 +25,10 @@ class Administration:
         """As `dwcp doctor`: `healthy`, and `findings` with a remedy for each."""
         return self._request("GET", "health")
 
+    def cpu_baseline(self) -> dict[str, Any]:
+        """The best CPU `model` that all `hosts` can run, its `definition`, and the hosts that are `missing`."""
+        return self._request("GET", "cpu-baseline")
+
     def protect(self, guest: str, *, off: bool = False) -> dict[str, Any]:
         """Enables or disables failover for a guest."""
         return self._request("DELETE" if off else "POST", "guests", guest, "protection")

@@ -180,6 +180,8 @@ class Cluster:
         on_timeout: str | None = None, throttle_max_percent: int | None = None,
         within_s: float | None = None, priority: int | None = None, sync_writes: bool | None = None,
         rounds_max: int | None = None, not_converging: str | None = None, switchover_timeout_s: float | None = None,
+        escalate_s: float | None = None, allow_post_copy: bool | None = None, bandwidth_max_bps: float | None = None,
+        offline: bool | None = None, map: Iterable[str] | None = None,
     ) -> Migration:
         """Starts a live migration and returns immediately: `cluster.migrate("web-1", to="host-b").wait()`.
 
@@ -204,6 +206,11 @@ class Cluster:
         :param rounds_max: the number of pre-copy rounds before `not_converging` applies.
         :param not_converging: "stop-guest", "cancel" or "go-on".
         :param switchover_timeout_s: a paused guest resumes at the source if the destination is not ready by then.
+        :param escalate_s: if throttling is not enough, the downtime limit rises up to this cap.
+        :param allow_post_copy: whether escalation or :meth:`Migration.tune` may switch to post-copy.
+        :param bandwidth_max_bps: the bandwidth limit while the guest runs at the source.
+        :param offline: whether a guest that is shut off moves, too.
+        :param map: names at the destination, such as ["bridge:br0=br1", "path:/data=/srv"].
 
         Defaults come from the source agent's configuration. Raises NotFound, Conflict if the guest is already migrating or its name is
         ambiguous, NotAllowed for a viewer.
@@ -216,15 +223,15 @@ class Cluster:
         return await self._migrate(LOOP, {"guest": guest, **{k: v for k, v in options.items() if v is not None}})
 
     async def _migrate(self, world: World, order: dict[str, Any]) -> Migration:
-        for disks in ("copy_disks", "keep_disks"):
+        for disks in ("copy_disks", "keep_disks", "map"):
             if disks in order:
-                order[disks] = list(order[disks])
+                order[disks] = [order[disks]] if isinstance(order[disks], str) else list(order[disks])
         if "to" not in order:
-            order["to"] = await self._best_place(world, order["guest"])
+            order["to"] = await self._best_place(world, order["guest"], {key: order.get(key) for key in ("offline", "map")})
         return self._migration(await self._ask_in(world, "POST", "/v1/migrations", order))
 
-    async def _best_place(self, world: World, guest: str) -> str:
-        plan = await self._ask_in(world, "POST", "/v1/plans", {"place": guest})
+    async def _best_place(self, world: World, guest: str, options: dict[str, Any]) -> str:
+        plan = await self._ask_in(world, "POST", "/v1/plans", {"place": guest, **plan_options(options)})
         if not plan["moves"]:
             reasons = "; ".join(str(one["reason"]) for one in plan["stay"])
             raise Conflict(f"'{guest}' has no eligible destination" + (f": {reasons}" if reasons else ""))

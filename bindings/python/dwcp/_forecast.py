@@ -34,6 +34,12 @@ class Forecast:
         return ends
 
     @property
+    def refusal(self) -> str | None:
+        """Why the source or the destination would refuse the migration."""
+        refusal: str | None = self.data.get("refusal")
+        return refusal
+
+    @property
     def fits(self) -> str | None:
         """Whether the migration meets its time and downtime limits; values as for `ends`."""
         fits: str | None = self.data["fits"]

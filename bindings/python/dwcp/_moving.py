@@ -11,10 +11,12 @@ from typing import Any
 from . import _html
 from ._agents import Agents
 from ._heard import Asked, Heard
+from ._line import Line
 from ._printable import escape, printable
 from ._progress import bar
 from ._result import Result
 from ._under_way import UnderWay
+from ._world import BLOCKING, LOOP, World, run
 
 _PHASES = {"starting": "starting", "switching_over": "switching over", "fetching": "post-copy: fetching pages"}
 
@@ -115,6 +117,21 @@ class Migration(UnderWay[Progress]):
     def ended(self) -> bool:
         """Whether it had ended at the last update."""
         return self.state == "ended"
+
+    def tune(self, *, bandwidth_max_bps: float | None = None, downtime_max_s: float | None = None, post_copy: bool = False) -> None:
+        """Changes its limits; a bandwidth of 0 removes that limit. `post_copy` switches now, and needs `allow_post_copy`."""
+        run(self._tune(BLOCKING, {"bandwidth_max_bps": bandwidth_max_bps, "downtime_max_s": downtime_max_s, "post_copy": post_copy}))
+
+    async def tune_async(self, **changes: Any) -> None:
+        """:meth:`tune` for asyncio."""
+        await self._tune(LOOP, changes)
+
+    async def _tune(self, world: World, changes: dict[str, Any]) -> None:
+        line = Line(self._agents, world)
+        try:
+            self._take(await line.ask("POST", self._target() + "/tune", {k: v for k, v in changes.items() if v is not None}))
+        finally:
+            line.close()
 
     def _target(self) -> str:
         return "/v1/migrations/" + urllib.parse.quote(self.id, safe="")

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 _PLAN_OPTIONS = ("to", "first", "at_once", "at_once_per_host")
-_LISTS = ("to", "first", "copy_disks", "keep_disks")
+_LISTS = ("to", "first", "copy_disks", "keep_disks", "map")
 
 
 def evacuation(host: str | Iterable[str] | None, rack: str | None, site: str | None) -> dict[str, Any]:

@@ -32,6 +32,10 @@ struct Order {
   std::optional<unsigned> rounds_max = {};
   std::optional<migration::WhenNotConverging> not_converging = {};
   std::optional<Duration> switchover_timeout = {};
+  std::optional<Duration> downtime_cap = {};
+  std::optional<BitRate> bandwidth_max = {};
+  bool allow_post_copy = false, offline = false;
+  std::vector<std::string> map = {};
 };
 
 enum class JobState { waiting, running, ended };

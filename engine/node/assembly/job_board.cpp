@@ -81,8 +81,17 @@ void JobBoard::ask_cancel(JobId id) {
   tell(unwanted);
 }
 
+void JobBoard::tune(JobId id, const migration::Tuning& tuning) {
+  Job& tuned = job(id);
+  if (tuning.bandwidth_max) tuned.policy.bandwidth_max = *tuning.bandwidth_max;
+  if (tuning.downtime_max) tuned.policy.downtime_max = *tuning.downtime_max;
+  if (tuning.post_copy) tuned.policy.post_copy_on_demand = false;
+  tell(tuned);
+}
+
 void JobBoard::end(JobId id, migration::Report report, TimePoint now) {
   Job& done = job(id);
+  if (report.downtime_limit > Duration(0)) done.policy.downtime_max = report.downtime_limit;
   done.report = std::move(report);
   close(done, now);
 }

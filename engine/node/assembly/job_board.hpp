@@ -27,6 +27,7 @@ class JobBoard {
   void progress(JobId id, const migration::Progress& progress);
   void foretell(JobId id, const pba::MigrationForecast& forecast, TimePoint now);
   void ask_cancel(JobId id);
+  void tune(JobId id, const migration::Tuning& tuning);
   void end(JobId id, migration::Report report, TimePoint now);
   void fail(JobId id, Failure why, TimePoint now);
 

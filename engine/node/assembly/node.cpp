@@ -158,14 +158,9 @@ Task<JobPtr> Node::start(Order order) {
   if (Failure failure = jobs_->objection(order.vm); failure.code) throw Error(failure);
   destination_of(order.to);  // throws for what is none
   // What may turn to post-copy must begin so: QEMU is told beforehand.
-  if (order.on_timeout == migration::OnTimeout::post_copy) order.movement = migration::Movement::post_copy;
-  const migration::GuestInfo guest = co_await hypervisor_.find(order.vm);
-  if (const std::string note = note_on(order.vm); !note.empty() && guest.state != GuestState::running)
-    throw Error(Errc::ownership_conflict, in_quotes(order.vm) + ": " + note);
-  if (guest.state == GuestState::absent)
-    throw Error(Errc::not_found, in_quotes(order.vm) + " is not on node '" + config_.agent.node.text + "'");
-  if (guest.state == GuestState::paused)
-    throw Error(Errc::refused, in_quotes(order.vm) + " is paused; only a running guest can be migrated");
+  if (order.on_timeout == migration::OnTimeout::post_copy || order.allow_post_copy)
+    order.movement = migration::Movement::post_copy;
+  const migration::GuestInfo guest = co_await movable_guest(order);
   if (!order.uuid.empty() && !guest.uuid.empty() && order.uuid != guest.uuid)
     throw Error(Errc::not_found, in_quotes(order.vm) + " of node '" + config_.agent.node.text +
                                      "' is another guest now, with the UUID " + guest.uuid);
@@ -212,6 +207,10 @@ migration::Policy Node::policy_of(const Order& order) const {
   if (order.rounds_max) policy.rounds_max = *order.rounds_max;
   if (order.not_converging) policy.when_not_converging = *order.not_converging;
   if (order.switchover_timeout) policy.switchover_timeout = *order.switchover_timeout;
+  if (order.switchover_timeout) policy.overrun_factor = 0;  // the user has said how long a pause may last
+  if (order.downtime_cap) policy.downtime_cap = *order.downtime_cap;
+  if (order.bandwidth_max) policy.bandwidth_max = *order.bandwidth_max;
+  policy.post_copy_on_demand = order.allow_post_copy;
   // The node's own default, on a migration that cannot do it.
   if (policy.on_timeout == migration::OnTimeout::post_copy && order.movement != migration::Movement::post_copy)
     policy.on_timeout = migration::OnTimeout::cancel;
@@ -259,22 +258,9 @@ Task<void> Node::move(JobId id) {
   if (job->cancel_asked) throw Error(Errc::cancelled, "the migration had not started");
   jobs_->begin(id, platform_.now());
   foretell(*job, job->began);
-  // Named: g++ 12 destroys an aggregate twice that is made within a co_await expression.
-  migration::Request request;
-  request.vm = job->order.vm;
-  request.destination = destination_of(job->order.to);
-  if (is_neighbour(job->order.to)) {
-    const NodeId peer(job->order.to);
-    request.destination_node = peer;
-    request.destination =
-        co_await migration::paths_to(platform_, config_.agent.find_peer, peer, std::move(request.destination));
-  }
+
+  migration::Request request = co_await request_for(job->order);
   request.policy = job->policy;
-  request.movement = job->order.movement;
-  request.encoding = job->order.encoding;
-  request.copy_disks = job->order.copy_disks;
-  request.disks = job->order.disks;
-  request.mode = job->order.mode;
   migration::Report report = co_await agent_.migrate(std::move(request));
   jobs_->end(id, std::move(report), platform_.now());
   forecaster_->learn(*job);
@@ -301,6 +287,79 @@ void Node::cancel(const VmId& vm) {
                 in_quotes(vm) + " is being handed over to '" + job->order.to + "': too late to cancel");
   jobs_->ask_cancel(job->id);
   changed_.notify_all();
+}
+
+Task<migration::GuestInfo> Node::movable_guest(const Order& order) {
+  const migration::GuestInfo guest = co_await hypervisor_.find(order.vm);
+  if (const std::string note = note_on(order.vm); !note.empty() && guest.state != GuestState::running)
+    throw Error(Errc::ownership_conflict, in_quotes(order.vm) + ": " + note);
+  if (guest.state == GuestState::absent && guest.uuid.empty())
+    throw Error(Errc::not_found, in_quotes(order.vm) + " is not on node '" + config_.agent.node.text + "'");
+
+  if (guest.state == GuestState::running) co_return guest;
+  if (guest.state == GuestState::absent && !order.offline)
+    throw Error(Errc::not_found, in_quotes(order.vm) + " is shut off on node '" + config_.agent.node.text +
+                                     "'; --offline moves its definition and disks");
+  if (const acp::Guest* known = registry_ ? registry_->known().guest(guest.uuid) : nullptr;
+      known && known->owner != config_.agent.node)
+    throw Error(Errc::ownership_conflict,
+                in_quotes(order.vm) + " belongs to host '" + known->owner.text + "'; this is a stale copy");
+  std::optional<migration::HostSurvey> survey;
+  if (auto* restarting = dynamic_cast<migration::Restarting*>(&hypervisor_)) survey = co_await restarting->survey();
+  if (!survey)
+    throw Error(Errc::refused,
+                in_quotes(order.vm) + " is paused or shut off; this hypervisor migrates only running guests");
+  const auto found = std::ranges::find(survey->guests, order.vm, &migration::SurveyedGuest::vm);
+  if (found != survey->guests.end() && (found->quarantined || found->awaits_hand_over))
+    throw Error(Errc::refused, in_quotes(order.vm) + " is paused by dwcp, and may be a stale copy; see 'dwcp doctor'");
+  co_return guest;
+}
+
+Task<migration::Request> Node::request_for(const Order& order) {
+  migration::Request request;
+  request.vm = order.vm;
+  request.destination = destination_of(order.to);
+  if (is_neighbour(order.to)) {
+    const NodeId peer(order.to);
+    request.destination_node = peer;
+    request.destination =
+        co_await migration::paths_to(platform_, config_.agent.find_peer, peer, std::move(request.destination));
+  }
+
+  request.movement = order.movement;
+  request.encoding = order.encoding;
+  request.copy_disks = order.copy_disks;
+  request.disks = order.disks;
+  request.mode = order.mode;
+  request.paused = true;
+  request.offline = order.offline;
+  request.map = order.map;
+  co_return request;
+}
+
+Task<migration::Precheck> Node::precheck(Order order) {
+  migration::Precheck result;
+  // Viewers may ask for a dry run, and must not make this agent connect to arbitrary addresses.
+  if (const auto at = platform::parse_endpoint(order.to)) order.to = neighbours_->name_at(*at);
+  result.skipped = "it is not a known host";
+  if (!is_neighbour(order.to)) co_return result;
+  migration::Request request = co_await request_for(order);
+  request.movement = agent_.movement_to(NodeId(order.to), request);
+  co_return co_await agent_.check(std::move(request));
+}
+
+void Node::tune(const VmId& vm, const migration::Tuning& tuning) {
+  const JobPtr job = jobs_->under_way(vm);
+  if (!job) throw Error(Errc::not_found, in_quotes(vm) + " has no migration in progress on this node");
+  if (tuning.post_copy && job->order.movement != migration::Movement::post_copy)
+    throw Error(Errc::refused, "QEMU must be prepared for post-copy; cancel the migration of " + in_quotes(vm) +
+                                   " and start it with --allow-post-copy");
+  if (job->state == JobState::running) agent_.tune(vm, tuning);
+  jobs_->tune(job->id, tuning);
+  platform_.record("node.job_tuned", {{"vm", vm.text},
+                                      {"bandwidth_max_bps", job->policy.bandwidth_max},
+                                      {"downtime_max_ns", job->policy.downtime_max},
+                                      {"post_copy", tuning.post_copy}});
 }
 
 }  // namespace dwcp::node

@@ -82,6 +82,12 @@ class Node {
   // Asks the VM's migration to roll back. Throws Error: not_found when there is none, ownership_conflict when it is too
   // late.
   void cancel(const VmId& vm);
+  // Changes a queued or running migration. Throws Error: not_found, refused, ownership_conflict.
+  void tune(const VmId& vm, const migration::Tuning& tuning);
+  // The guest of `order`. Throws Error unless its state allows the migration.
+  Task<migration::GuestInfo> movable_guest(const Order& order);
+  // Runs the checks of both hosts.
+  Task<migration::Precheck> precheck(Order order);
   // The whole host's, or one VM's: Error(not_found) when nothing is known of it.
   Task<Status> status();
   Task<Status> status(VmId vm);
@@ -114,6 +120,7 @@ class Node {
   void foretell(const Job& job, TimePoint now);
   Task<void> run_job(JobId id);
   Task<void> move(JobId id);
+  Task<migration::Request> request_for(const Order& order);
   Task<void> run_registry();
   bool is_decided(const VmId& vm) const;
   std::string name_of(const std::vector<platform::Endpoint>& peer) const;

@@ -113,6 +113,7 @@ OrderedJson report_json(const Job& job, const std::string& node) {
           {"rounds", r.rounds},
           {"throttle_percent", r.throttle_percent_max},
           {"forced_stop", r.forced_stop},
+          {"switchovers_abandoned", r.switchovers_abandoned},
           {"security", r.security},
           {"path", r.path},
           {"bytes_memory", r.memory.value},

@@ -1,4 +1,5 @@
 #include "engine/node/control/control_request.hpp"
+#include "engine/migration/name_map.hpp"
 
 #include <algorithm>
 #include <array>
@@ -84,6 +85,14 @@ class Fields {
       object_to(field, *value, "an integer from 0 to " + std::to_string(most));
     return value->get<unsigned>();
   }
+  std::optional<BitRate> rate(const std::string& field) {
+    const Json* value = find(field);
+    if (!value) return {};
+    const double number = value->is_number() ? value->get<double>() : -1;
+    if (number != 0 && !(number >= 1e5 && number <= 1e15))
+      object_to(field, *value, "at least 100000 bit/s, or 0 for no limit");
+    return BitRate(static_cast<std::uint64_t>(number));
+  }
   void expect_no_other() const {
     for (const auto& [key, value] : json_.items()) {
       if (std::ranges::find(known_, key) != known_.end()) continue;
@@ -143,6 +152,15 @@ void read_options(Fields& fields, Order& order) {
   if (order.rounds_max && *order.rounds_max < 2) object_to("rounds_max", *order.rounds_max, "at least 2");
   order.not_converging = not_converging(fields);
   order.switchover_timeout = fields.seconds("switchover_timeout_s");
+  order.downtime_cap = fields.seconds("escalate_s");
+  order.bandwidth_max = fields.rate("bandwidth_max_bps");
+  order.allow_post_copy = fields.flag("allow_post_copy");
+  if (order.allow_post_copy &&
+      (order.movement == migration::Movement::carried || order.encoding == migration::Encoding::engine))
+    object_to("allow_post_copy", true, "it without 'carry' and 'encode'");
+  order.offline = fields.flag("offline");
+  order.map = fields.names("map");
+  static_cast<void>(migration::NameMap(order.map));  // throws
 }
 
 MigrateRequest migrate_request(Fields& fields) {
@@ -246,6 +264,11 @@ std::string order_text(const Order& order) {
   if (order.not_converging)
     json["not_converging"] = not_converging_names.at(static_cast<std::size_t>(*order.not_converging));
   if (order.switchover_timeout) json["switchover_timeout_s"] = to_seconds(*order.switchover_timeout);
+  if (order.downtime_cap) json["escalate_s"] = to_seconds(*order.downtime_cap);
+  if (order.bandwidth_max) json["bandwidth_max_bps"] = order.bandwidth_max->value;
+  say("allow_post_copy", order.allow_post_copy);
+  say("offline", order.offline);
+  say("map", order.map);
   if (order.mode) json["mode"] = mode::name_of(*order.mode);
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
@@ -260,6 +283,18 @@ Result<Order> parse_order(std::string_view text) {
   } catch (const Error& error) {
     return Failure(error.code(), error.detail());
   }
+}
+
+migration::Tuning parse_tuning(std::string_view text) {
+  const Json json = Json::parse(text, nullptr, false);
+  if (!json.is_object()) throw Error(Errc::bad_value, "expected a JSON object");
+  Fields fields(json);
+  const migration::Tuning tuning{fields.rate("bandwidth_max_bps"), fields.seconds("downtime_max_s"),
+                                 fields.flag("post_copy")};
+  fields.expect_no_other();
+  if (!tuning.bandwidth_max && !tuning.downtime_max && !tuning.post_copy)
+    throw Error(Errc::bad_value, "nothing to change; expected a bandwidth limit, a downtime limit or post-copy");
+  return tuning;
 }
 
 }  // namespace dwcp::node

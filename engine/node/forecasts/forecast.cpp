@@ -84,14 +84,13 @@ Task<void> Forecaster::try_path(std::string to) {
   co_await knows_.try_path(node_.platform(), node_.agent(), peer, std::move(at));
 }
 
-Task<void> Forecaster::look_at(VmId vm, Look look) {
-  const migration::GuestInfo info = co_await node_.hypervisor().find(vm);
-  const std::string& host = node_.config().agent.node.text;
-  if (info.state == GuestState::absent)
-    throw Error(Errc::not_found, "VM " + quoted_name(vm.text) + " is not on node " + quoted_name(host));
-  if (info.state == GuestState::paused)
-    throw Error(Errc::refused, "VM " + quoted_name(vm.text) + " is paused; only a running guest can be migrated");
+Task<void> Forecaster::look_at(VmId vm, migration::GuestInfo info, Look look) {
   saw(vm, info);
+  if (info.state != GuestState::running) {
+    seen_[vm].guest.writes = migration::GuestWrites();
+    seen_[vm].looked.reset();
+    co_return;
+  }
   const TimePoint now = node_.platform().now();
   const auto known = seen_.find(vm);
   if (look == Look::known || (known->second.looked && now - *known->second.looked < write_look_holds)) co_return;
@@ -128,28 +127,37 @@ Inputs Forecaster::inputs_of(const Order& order, const GuestSeen& seen, unsigned
   migration::Request request;
   request.vm = order.vm;
   request.destination_node = peer_of(order.to);
-  request.movement = order.movement;
+  request.movement = order.allow_post_copy ? Movement::carried : order.movement;
   request.encoding = order.encoding;
   request.mode = order.mode;
   Way way = way_of(node_.agent(), request);
   if (way.switchover.decision == Duration(0) && node_.has_registry())
     way.switchover.decision = node_.registry().status().commit;
   way.beside = beside;
-  return knows_.inputs_of(way, seen, node_.platform().now());
+  Inputs inputs = knows_.inputs_of(way, seen, node_.platform().now());
+  if (const BitRate limit = order.bandwidth_max.value_or(BitRate(0)); inputs.path && limit > BitRate(0))
+    for (BitRate* rate : {&inputs.path->rate.p5, &inputs.path->rate.p10, &inputs.path->rate.p50})
+      *rate = std::min(*rate, limit);
+  return inputs;
 }
 
 Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   if (Failure failure = node_.jobs()->objection(order.vm); failure.code) throw Error(failure);
   node_.destination_of(order.to);  // throws for what is none
   if (order.on_timeout == migration::OnTimeout::post_copy) order.movement = Movement::post_copy;
-  co_await look_at(order.vm, look);
+  const migration::GuestInfo info = co_await node_.movable_guest(order);
+  Foretold said;
+  std::function<Task<void>(platform::Scope&)> both = [&](platform::Scope& scope) -> Task<void> {
+    scope.spawn(look_at(order.vm, info, look));
+    said.precheck = co_await node_.precheck(order);
+  };
+  co_await platform::in_scope(node_.platform(), std::move(both));
   const std::vector<migration::HeldDisk> disks = co_await node_.hypervisor().disks(order.vm);
   look_at_paths();
   GuestSeen seen = seen_[order.vm].guest;
   seen.disks = seen_[order.vm].guest.disks = travelling(disks, order.disks);
 
   const Inputs inputs = inputs_of(order, seen, beside);
-  Foretold said;
   said.guest = order.vm.text;
   said.uuid = seen.info.uuid;
   said.from = node_.config().agent.node.text;
@@ -170,6 +178,11 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
                          beside);
   };
   judge(said, order, node_.policy_of(order), ask);
+  if (!said.precheck.refusal.empty()) {
+    said.fits = Fits::no;
+    said.remedies.clear();
+    said.text = "the migration would be refused: " + said.precheck.refusal;
+  }
   co_return said;
 }
 

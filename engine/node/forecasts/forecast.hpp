@@ -46,6 +46,7 @@ struct Foretold {
   // What else a simulation of it needs. Shares of its memory; none: not known.
   std::optional<double> blank = {}, shrinks = {};
   migration::SwitchoverTakes takes = {};
+  migration::Precheck precheck = {};
 };
 
 class Forecaster {
@@ -80,7 +81,7 @@ class Forecaster {
     std::optional<TimePoint> looked = {};  // when its writes were measured
     TimePoint at{};
   };
-  Task<void> look_at(VmId vm, Look look);
+  Task<void> look_at(VmId vm, migration::GuestInfo info, Look look);
   Task<void> sample(VmId vm, std::optional<migration::MemoryHolds>& holds);
   Inputs inputs_of(const Order& order, const GuestSeen& seen, unsigned beside) const;
   NodeId peer_of(const std::string& to) const;

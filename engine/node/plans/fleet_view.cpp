@@ -84,9 +84,8 @@ std::optional<Index> FleetView::row(const std::string& uuid) const {
 }
 
 std::string why_it_stays(const ClusterGuest& guest) {
-  if (guest.state == Running::off) return "it is shut off; its definition and its disks stay here";
-  if (guest.state == Running::paused)
-    return guest.note.empty() ? "it is paused; only a running guest can be migrated" : guest.note;
+  if (guest.state == Running::off) return "it is shut off; --offline moves its definition and disks";
+  if (guest.state == Running::paused && !guest.note.empty()) return guest.note;
   return guest.migration.empty() ? "" : "it is already being migrated, by " + guest.migration;
 }
 

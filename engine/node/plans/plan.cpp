@@ -178,7 +178,8 @@ Plan plan_rebalancing(const ClusterState& cluster, const GuestRules& rules) {
 
 Plan plan_for(const ClusterState& cluster, const PlanWish& wish, const GuestRules& rules) {
   const auto evacuation = [&](const std::vector<std::string>& hosts) {
-    Plan plan = plan_emptying(cluster, subject_of(wish), hosts, rules, wish.options);
+    Plan plan =
+        plan_emptying(with_offline_guests(cluster, wish.options, hosts), subject_of(wish), hosts, rules, wish.options);
     if (wish.what == PlanWish::What::host) plan.host = wish.name;
     return plan;
   };
@@ -192,7 +193,10 @@ Plan plan_for(const ClusterState& cluster, const PlanWish& wish, const GuestRule
     case PlanWish::What::site:
       return evacuation(hosts_in_site(cluster, wish.name));
     case PlanWish::What::guest:
-      return plan_placement(with_destinations(cluster, wish.options.to), wish.name, rules);
+      return plan_placement(
+          with_destinations(with_offline_guests(cluster, wish.options, {find_guest(cluster, wish.name).host}),
+                            wish.options.to),
+          wish.name, rules);
     case PlanWish::What::moves:
       return plan_given_moves(cluster, wish);
     case PlanWish::What::cluster:

@@ -55,6 +55,31 @@ Task<Foretold> Plans::foretell_move(PlannedMove move, const PlanOptions& options
   co_return said;
 }
 
+// Tries the next best hosts, as the running plan would. If all refuse, the move and its forecast stay as they are.
+Task<Foretold> Plans::redirect_refused(std::shared_ptr<Plan> plan, std::size_t index, const PlanOptions& options,
+                                       Foretold said) {
+  const GuestRules rules = co_await rules_.rules();
+  const ClusterStatePtr state = co_await cluster_.whole();
+  PlannedMove move = plan->moves[index];
+  std::vector<std::string> tried = plan->emptied;
+  for (std::size_t count = 1; count < hosts_tried_max; ++count) {
+    tried.push_back(move.to);
+    ClusterState planned = with_destinations(with_offline_guests(*state, options, {move.from}), options.to);
+    std::vector<Plan> plans = *planned.plans;
+    plans.emplace_back(*plan).state = PlanState::running;  // its other moves reserve capacity
+    planned.plans = share(std::move(plans));
+    const NextHost next = next_host(planned, rules, move, tried);
+    if (next.to.empty()) break;
+    move.to = next.to;
+    move.why = next.why + "; " + said.to + " rejected it: " + said.precheck.refusal;
+    Foretold other = co_await foretell_move(move, options, Look::known, 0);
+    if (!other.precheck.refusal.empty()) continue;
+    plan->moves[index] = move;
+    co_return other;
+  }
+  co_return said;
+}
+
 Task<void> Plans::foretell(std::shared_ptr<Plan> plan, PlanOptions options) {
   Foretold silent;
   silent.unknown.push_back("its host did not respond within " + to_string(patience_with_forecasts));
@@ -69,7 +94,11 @@ Task<void> Plans::foretell(std::shared_ptr<Plan> plan, PlanOptions options) {
       const std::size_t i = (*turn)++;
       const Look look = i < looks ? Look::measure : Look::known;
       Foretold one = co_await self.foretell_move(its->moves[i], options, look, (*others)[i]);
-      (*all)[i] = std::move(one);
+      // Earlier waves change what a destination has free, so only the first is judged now.
+      if (its->moves[i].wave > 1) one.precheck = {};
+      (*all)[i] = one;
+      if (one.precheck.refusal.empty() || !options.moves.empty()) continue;
+      (*all)[i] = co_await self.redirect_refused(its, i, options, std::move(one));
     }
   };
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {

@@ -43,7 +43,7 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
     const PlanWish& wish = wishes_.at(run->id);
     const ClusterState allowed = wish.what == PlanWish::What::moves ? for_given_move(*state, run->id, move)
                                                                     : with_destinations(*state, wish.options.to);
-    const NextHost next = next_host(allowed, rules, move, tried);
+    const NextHost next = next_host(with_offline_guests(allowed, wish.options, {move.from}), rules, move, tried);
     if (next.to.empty()) {
       if (!is_over(move)) end_move(*run, guest, MoveState::failed, next.why);
       co_return;

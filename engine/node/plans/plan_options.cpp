@@ -75,4 +75,14 @@ Order order_for(const PlannedMove& move, const PlanOptions& options) {
   return order;
 }
 
+ClusterState with_offline_guests(ClusterState cluster, const PlanOptions& options,
+                                 const std::vector<std::string>& hosts) {
+  if (!order_for({}, options).offline) return cluster;
+  std::vector<ClusterGuest> guests = *cluster.guests;
+  for (ClusterGuest& guest : guests)
+    if (guest.state == Running::off && std::ranges::count(hosts, guest.host) > 0) guest.state = Running::paused;
+  cluster.guests = share(std::move(guests));
+  return cluster;
+}
+
 }  // namespace dwcp::node

@@ -19,4 +19,8 @@ Plan plan_given_moves(const ClusterState& cluster, const PlanWish& wish);
 // The request that carries out `move`.
 Order order_for(const PlannedMove& move, const PlanOptions& options);
 
+// With the option `offline`, the shut-off guests of `hosts` are planned like paused ones that need no memory.
+ClusterState with_offline_guests(ClusterState cluster, const PlanOptions& options,
+                                 const std::vector<std::string>& hosts);
+
 }  // namespace dwcp::node

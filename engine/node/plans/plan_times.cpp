@@ -73,6 +73,11 @@ std::string help_for(const PlannedMove& move, const Foretold& said) {
 void tell(PlannedMove& move, const Foretold& said, std::optional<Duration> left) {
   move.doubt.clear();
   move.arrives.reset();
+  if (!said.precheck.refusal.empty()) {
+    move.arrives = Fits::no;
+    move.doubt = said.text;
+    return;
+  }
   if (!said.said) {
     move.doubt = "not known: " + (said.unknown.empty() ? "no forecast is available" : said.unknown.front());
     return;

@@ -69,6 +69,8 @@ class Plans {
   // ---- plan_forecast.cpp
   Turns turns(const PlanOptions& options) const;
   Task<void> foretell(std::shared_ptr<Plan> plan, PlanOptions options);
+  Task<Foretold> redirect_refused(std::shared_ptr<Plan> plan, std::size_t index, const PlanOptions& options,
+                                  Foretold said);
   Task<Foretold> foretell_rest(std::string migration);
   Task<Foretold> foretell_move(PlannedMove move, const PlanOptions& options, Look look, unsigned beside);
   // Until the plan's deadline; none: it has none. Those that are late have a little left.

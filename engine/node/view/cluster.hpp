@@ -50,6 +50,7 @@ class Cluster {
   // As the first two, for what is on this host.
   Task<ClusterMigration> migrate_here(Order order) { return own_.migrate(std::move(order)); }
   Task<ClusterMigration> cancel_here(std::string id) { return own_.cancel(std::move(id)); }
+  ClusterMigration tune_here(const std::string& id, const migration::Tuning& tuning) { return own_.tune(id, tuning); }
 
   // What is known of that host is old: something was asked of it.
   void has_moved(const std::string& host);

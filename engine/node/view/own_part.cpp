@@ -222,13 +222,24 @@ Task<ClusterMigration> OwnPart::migrate(Order order) {
   co_return migration_of(*job);
 }
 
-Task<ClusterMigration> OwnPart::cancel(std::string id) {
+JobPtr OwnPart::open_job(const std::string& id) const {
   const std::vector<JobPtr> jobs = jobs_->all();
   const auto found = std::ranges::find_if(jobs, [&](const JobPtr& job) { return id_of(job->id) == id; });
   if (found == jobs.end()) throw Error(Errc::not_found, "there is no migration '" + id + "'");
   const JobPtr job = *found;
   if (job->state == JobState::ended)
     throw Error(Errc::ownership_conflict, "migration '" + id + "' has ended: " + std::string(outcome_of(*job)));
+  return job;
+}
+
+ClusterMigration OwnPart::tune(const std::string& id, const migration::Tuning& tuning) {
+  const JobPtr job = open_job(id);
+  node_.tune(job->order.vm, tuning);
+  return migration_of(*job);
+}
+
+Task<ClusterMigration> OwnPart::cancel(std::string id) {
+  const JobPtr job = open_job(id);
   node_.cancel(job->order.vm);
   co_return migration_of(*job);
 }

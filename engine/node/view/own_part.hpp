@@ -45,8 +45,10 @@ class OwnPart {
   Task<ClusterMigration> migrate(Order order);
   // Asks a migration to roll back. Throws Error: not_found, ownership_conflict when it is too late.
   Task<ClusterMigration> cancel(std::string id);
+  ClusterMigration tune(const std::string& id, const migration::Tuning& tuning);
 
  private:
+  JobPtr open_job(const std::string& id) const;
   struct Coming {
     std::vector<VmId> on_their_way;
     std::uint64_t arrived = 0;

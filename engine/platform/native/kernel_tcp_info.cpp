@@ -16,6 +16,7 @@ std::optional<KernelTcpInfo> kernel_tcp_info(int socket) {
   socklen_t length = sizeof info;
   if (getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &length) != 0) return std::nullopt;
   KernelTcpInfo out;
+  out.segment_bytes = info.tcpi_snd_mss;
   out.rtt_us = info.tcpi_rtt;
   out.congestion_window_bytes = std::uint64_t{info.tcpi_snd_cwnd} * info.tcpi_snd_mss;
   out.segments_retransmitted = info.tcpi_total_retrans;

@@ -50,13 +50,14 @@ class TcpStream final : public StreamBackend {
   Endpoint local() const override { return local_; }
   Endpoint remote() const override { return remote_; }
   PathSample path_sample() const override {
-    return socket_.is_open() ? sample_path(socket_.native_handle()) : PathSample{};
+    return socket_.is_open() ? sample_path(socket_.native_handle(), &counters_) : PathSample{};
   }
 
  private:
   const Executor executor_;
   mutable tcp::socket socket_;  // native_handle() is not const, and changes nothing
   Endpoint local_, remote_;
+  mutable TcpCounters counters_;
   std::size_t low_water_ = 1;  // the kernel's default
 };
 

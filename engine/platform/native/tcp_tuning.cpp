@@ -103,10 +103,11 @@ void tune(int socket, const StreamOptions& options) {
   set_congestion_control(socket, options.congestion);
 }
 
-PathSample sample_path(int socket) {
+PathSample sample_path(int socket, TcpCounters* counters) {
   PathSample sample;
-  const auto info = kernel_tcp_info(socket);
+  auto info = kernel_tcp_info(socket);
   if (!info) return sample;
+  if (counters) counters->extend(*info);
   sample.rtt_smoothed = std::chrono::microseconds(info->rtt_us);
   sample.rtt_min = std::chrono::microseconds(info->rtt_min_us);
   sample.delivery_rate = BitRate(info->delivery_rate_bytes_per_s * 8);

@@ -1,6 +1,7 @@
 // Socket options and measurements of a TCP socket that Asio does not know.
 #pragma once
 
+#include "engine/platform/native/kernel_tcp_info.hpp"
 #include "engine/platform/stream.hpp"
 
 namespace dwcp::platform::native {
@@ -25,6 +26,6 @@ bool offers(CongestionControl congestion);
 CongestionControl suitable_for(Duration rtt, CongestionControl in_force = CongestionControl::platform_default);
 
 // From TCP_INFO and TCP_CONGESTION; fields that this kernel does not give stay 0.
-PathSample sample_path(int socket);
+PathSample sample_path(int socket, TcpCounters* counters = nullptr);
 
 }  // namespace dwcp::platform::native

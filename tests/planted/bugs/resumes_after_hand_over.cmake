@@ -3,10 +3,10 @@ set(scenario hand-over)
 set(kind one_owner)
 set(component migration)
 set(file_1 outgoing.cpp)
-set(replaced_1 [==[  if (!answered) settlement = co_await agent_->settle(entry_);
+set(replaced_1 [==[  if (!answered) settlement = co_await attempt_.agent->settle(attempt_.entry);
 ]==])
 set(planted_1 [==[  if (!answered) {
-    co_await agent_->hypervisor.resume(request_.vm);
-    settlement = co_await agent_->settle(entry_);
+    co_await attempt_.agent->hypervisor.resume(attempt_.request.vm);
+    settlement = co_await attempt_.agent->settle(attempt_.entry);
   }
 ]==])

@@ -3,8 +3,8 @@ set(scenario hand-over)
 set(kind one_owner)
 set(component migration)
 set(file_1 outgoing.cpp)
-set(replaced_1 [==[  co_await agent_->ledger->record(committed);
+set(replaced_1 [==[  co_await attempt_.agent->ledger->record(committed);
 ]==])
-set(planted_1 [==[  agent_->scope.spawn(agent_->ledger->record(committed));
-  co_await asio::post(agent_->platform.control(), asio::use_awaitable);
+set(planted_1 [==[  attempt_.agent->scope.spawn(attempt_.agent->ledger->record(committed));
+  co_await asio::post(attempt_.agent->platform.control(), asio::use_awaitable);
 ]==])

@@ -150,7 +150,7 @@ TEST_F(Carried, IsRefusedWhereTheHypervisorCannot) {
   begin();
   finish();
   EXPECT_EQ(report_->outcome, Outcome::rolled_back);
-  EXPECT_THAT(report_->reason, testing::HasSubstr("cannot have its own streams carried"));
+  EXPECT_THAT(report_->reason, testing::HasSubstr("does not support pass-through"));
   EXPECT_EQ(guests_a_.state(vm), GuestState::running);
 }
 
@@ -168,7 +168,7 @@ TEST_F(Carried, IsNotAskedOfADestinationThatDoesNotKnowIt) {
     while (!report_) co_await platform::sleep_for(p, 100ms);
   });
   EXPECT_EQ(versions, std::vector<std::uint16_t>{5});
-  EXPECT_THAT(report_->reason, testing::HasSubstr("node 'host-b' takes no migrations that carry"));
+  EXPECT_THAT(report_->reason, testing::HasSubstr("node 'host-b' does not accept pass-through"));
   EXPECT_EQ(guests_a_.state(vm), GuestState::running);
 }
 

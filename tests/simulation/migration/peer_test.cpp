@@ -158,7 +158,7 @@ TEST_F(Peers, PagesThatAreNoLongerHeldEndTheMigration) {
 TEST_F(Peers, PagesAreNotAskedForWhereTheEngineSendsNone) {
   const Report report = answer_with(Movement::post_copy, {Missing{{{0, PageIndex(1), Version(1)}}}});
   EXPECT_EQ(report.outcome, Outcome::rolled_back);
-  EXPECT_THAT(report.reason, ::testing::HasSubstr("Missing came while"));
+  EXPECT_THAT(report.reason, ::testing::HasSubstr("Missing was received during"));
 }
 
 // A third of the guest's pages are zeros, and each is a page to look at for its hypervisor.

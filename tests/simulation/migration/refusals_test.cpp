@@ -131,7 +131,7 @@ TEST_F(Refusals, NoOtherWordGivesAGuestAway) {
       while (!report) co_await platform::sleep_for(p, 10ms);
       taking.cancel();
       EXPECT_EQ(report->outcome, Outcome::rolled_back) << said;
-      EXPECT_THAT(report->reason, HasSubstr(said.empty() ? "protocol error" : said + " came while"));
+      EXPECT_THAT(report->reason, HasSubstr(said.empty() ? "protocol error" : said + " was received during"));
       EXPECT_EQ(guests_a_.state(vm), GuestState::running) << said;
     }
   };

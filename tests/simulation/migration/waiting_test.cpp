@@ -79,7 +79,7 @@ TEST(SlowLine, WhoeverWaitsForItCanBeCalledOff) {
     all.run_for(500ms);
   }
   all.run_for(1s);
-  EXPECT_THAT(all.notes[vms[1]], HasSubstr("waits until others are there"));
+  EXPECT_THAT(all.notes[vms[1]], HasSubstr("waiting for other migrations"));
   EXPECT_TRUE(all.source->cancel(vms[1]));
   all.run_for(200ms);
   ASSERT_EQ(all.reports.size(), 1u) << "it alone has ended, and at once";
@@ -119,7 +119,7 @@ TEST_F(Peers, ASilentDestinationIsWaitedForAsLongAsItIsSaid) {
     amst::Acceptor acceptor(p, listen_at(b_), identity("host-b"), {});
     Epoch epoch(0);
     for (const auto& [last_word, reason] : {std::pair("Offer", "the destination's answer took longer than 30 s"),
-                                            std::pair("StreamEnd", "has stood still for 30 s")}) {
+                                            std::pair("StreamEnd", "has been paused for 30 s")}) {
       std::optional<Report> report;
       migrate(source, Movement::pre_copy, report);
       const auto session = co_await acceptor.accept();

@@ -171,15 +171,15 @@ TEST(AWrongChoice, BeginsAnewEncodedAndCountsBothTries) {
   moves.pours(without_end);
   ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == 2; }));
   EXPECT_THAT(moves.said("migration.begins_anew"),
-              ElementsAre("vm=guest reason=does not converge: the path has become too slow for streams that are not "
-                          "encoded"));
+              ElementsAre("vm=guest reason=does not converge: the path has become too slow for pass-through"));
   EXPECT_EQ(moves.from.out.back().movement, Movement::pre_copy);
   const Duration lost = moves.last("migration.begins_anew").time - asked;
   EXPECT_THAT(in_ms(lost), Between(1500, 5000));
   const Bytes first(moves.last("migration.ended", "bytes_wire"));
   moves.guest().is = {.rounds = 1, .disk_total = GiB(64), .disk_copied = KiB(4)};
   ASSERT_TRUE(moves.until([&] { return !moves.notes().empty(); }));
-  EXPECT_THAT(moves.notes().back(), testing::StartsWith("it will not be over within " + to_string(20s - lost) + ":"));
+  EXPECT_THAT(moves.notes().back(),
+              testing::StartsWith("the migration will not finish within " + to_string(20s - lost) + ":"));
   const Report& report = moves.call_off();
   EXPECT_EQ(report.total_time, moves.world.now() - asked);
   EXPECT_EQ(report.bytes_wire, first + Bytes(moves.last("migration.ended", "bytes_wire")));

@@ -4,8 +4,6 @@
 namespace dwcp::migration::flow_test {
 namespace {
 
-const std::string by_forecast = " by forecast";
-
 TEST(Deadlines, CallAMigrationOffUnlessTheGuestHasStopped) {
   for (const bool stopped : {false, true}) {
     Moves moves;
@@ -15,7 +13,7 @@ TEST(Deadlines, CallAMigrationOffUnlessTheGuestHasStopped) {
     moves.pass(3s);
     ASSERT_EQ(moves.report.has_value(), !stopped);
     if (stopped) continue;
-    EXPECT_EQ(moves.report->reason, "timed out: it has taken longer than 2 s");
+    EXPECT_EQ(moves.report->reason, "timed out: the migration has taken longer than 2 s");
     EXPECT_THAT(in_ms(moves.report->total_time), Between(2000, 2120));
   }
 }
@@ -33,12 +31,13 @@ TEST(Deadlines, StopAGuestOnceThereIsAForecastAndAllowItTwiceThatOrTheUsual) {
     const Duration forecast = moves.told.back().downtime_predicted;
     EXPECT_EQ(guest.allowed.back(), without_end);
     moves.pass(1s);
-    EXPECT_THAT(moves.notes(), ElementsAre("it has taken longer than 1 s; by policy the guest is stopped, for " +
-                                           to_string(forecast) + by_forecast));
+    EXPECT_THAT(moves.notes(),
+                ElementsAre("the migration has taken longer than 1 s; pausing the guest as configured, for about " +
+                            to_string(forecast)));
     EXPECT_EQ(moves.told.back().note, moves.notes().back());
     moves.stop_guest();
     const Report& report = moves.end(60s);
-    EXPECT_EQ(report.reason, "timed out: the guest has stood still for " + to_string(std::max(usual, 2 * forecast)) +
+    EXPECT_EQ(report.reason, "timed out: the guest has been paused for " + to_string(std::max(usual, 2 * forecast)) +
                                  " and the destination is not prepared");
     EXPECT_TRUE(report.forced_stop);
     EXPECT_EQ(report.downtime_predicted, forecast);
@@ -120,7 +119,7 @@ TEST(PostCopies, WithATimeAreForGuestsThatHaveNotMadeItByThen) {
   moves.pass(2s);
   EXPECT_EQ(guest.switched, 1u);
   EXPECT_THAT(moves.notes(),
-              ElementsAre("it has taken longer than 2 s; by policy the guest goes to the destination at once"));
+              ElementsAre("the migration has taken longer than 2 s; switching to post-copy as configured"));
 }
 
 TEST(PostCopies, WaitForAPathThatBreaksWhileThePagesFollow) {
@@ -143,7 +142,7 @@ TEST(WithoutAMajority, AGuestIsNotStoppedUntilThereIsOneAndThenWithinWhatFittedB
   moves.pours(KiB(64));
   moves.pass(1s);
   EXPECT_THAT(guest.allowed, testing::Each(Bytes(0)));
-  EXPECT_THAT(moves.notes(), ElementsAre("the guest runs on here until a majority of the cluster can be reached"));
+  EXPECT_THAT(moves.notes(), ElementsAre("the guest keeps running here until the cluster has a quorum"));
   guest.is.disk_total = MiB(1);  // nothing fits any more
   moves.pass(200ms);
   cluster.majority = true;
@@ -173,7 +172,7 @@ TEST(HopelessGuests, AreThrottledAndThenStoppedOrLeft) {
     moves.pours(KiB(64));
     for (guest.is.remaining = MiB(16); guest.is.rounds < 10; ++guest.is.rounds) moves.pass(200ms);
     EXPECT_THAT(guest.throttled, ElementsAre(20, 30));
-    ASSERT_THAT(moves.notes(), ElementsAre(HasSubstr("keeps 80 %"), HasSubstr("keeps 70 %"), HasSubstr("by policy")));
+    ASSERT_THAT(moves.notes(), ElementsAre(HasSubstr("keeps 80 %"), HasSubstr("keeps 70 %"), HasSubstr("remain;")));
     EXPECT_EQ(guest.allowed.back() == without_end, stop);
     const Report& report = stop ? moves.call_off() : moves.end();
     EXPECT_EQ(std::tuple(report.forced_stop, report.throttle_percent_max), std::tuple(stop, 30u));
@@ -210,11 +209,11 @@ TEST(LaggingDisks, AreToldOfAfterTwentySecondsAndThePolicyAppliesAfterTwoMinutes
     ASSERT_EQ(moves.report.has_value(), cancelled);
     EXPECT_EQ(guest.allowed.back() == without_end, stopped);
     const Report& report = cancelled ? moves.end() : moves.call_off();
-    EXPECT_EQ(report.reason, cancelled ? "does not converge: " + disks_lag : "cancelled: the user asked for it");
+    EXPECT_EQ(report.reason, cancelled ? "does not converge: " + disks_lag : "cancelled: requested by the user");
     std::vector<std::string> notes{disks_lag};
     if (stopped)
-      notes.push_back(disks_lag + "; by policy it is stopped, for " + to_string(report.downtime_predicted) +
-                      by_forecast);
+      notes.push_back(disks_lag + "; pausing the guest as configured, for about " +
+                      to_string(report.downtime_predicted));
     EXPECT_EQ(moves.notes(), notes);
   }
 }

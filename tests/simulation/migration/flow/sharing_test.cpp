@@ -70,7 +70,8 @@ TEST(Sharing, SaysOnceForEachTimeThatItCannotBeOverWhenItIsDue) {
   EXPECT_EQ(notes_with(MiB(10), Mbit(0)), 1u);
   EXPECT_EQ(notes_with(MiB(10), Mbit(9)), 2u);
   EXPECT_EQ(moves.notes().back(),
-            "it will not be over within 30 s: the lines carry too little for it and for those that are due before it");
+            "the migration will not finish within 30 s: the shared links are too slow for it and for migrations with "
+            "earlier deadlines");
 }
 
 // Another guest of the same size is on the line.
@@ -94,9 +95,9 @@ TEST(Turns, AreWaitedForOnASlowLineAndThatIsToldOnce) {
     EXPECT_THAT(moves.told, IsEmpty()) << "most waits are over by then";
     moves.pass(3s);
     ASSERT_TRUE(moves.waits());
-    EXPECT_THAT(moves.notes(), ElementsAre(std::string("it waits until others are there: the line ") +
+    EXPECT_THAT(moves.notes(), ElementsAre(std::string("waiting for other migrations: the link ") +
                                            (known ? "carries 8 Mbit/s" : "is slow") +
-                                           ", and together they would stand still for longer"));
+                                           ", and concurrent migrations would have more downtime"));
     ASSERT_EQ(moves.told.size(), 1u);
     EXPECT_EQ(std::tuple(moves.told[0].vm.text, moves.told[0].phase, moves.told[0].note),
               std::tuple("guest", Phase::starting, moves.notes().at(0)));

@@ -14,7 +14,7 @@ TEST_F(Verdicts, WithoutAMajorityNoMigrationBegins) {
   hosts.migrate();
   ASSERT_TRUE(hosts.finish());
   EXPECT_EQ(hosts.report()->outcome, Outcome::rolled_back);
-  EXPECT_THAT(hosts.report()->reason, testing::HasSubstr("a majority of the cluster"));
+  EXPECT_THAT(hosts.report()->reason, testing::HasSubstr("quorum"));
   EXPECT_EQ(hosts.running(), 1u);
 }
 
@@ -51,7 +51,7 @@ TEST_F(Verdicts, WhatIsWaitedForIsTold) {
     EXPECT_TRUE(open.front().decided);
     EXPECT_GT(open.front().majority_awaited, 10s);
   }
-  EXPECT_THAT(note, testing::HasSubstr("waits for a majority of the cluster since 1"));
+  EXPECT_THAT(note, testing::HasSubstr("waiting for quorum for 1"));
   set_away(false, false);
   ASSERT_TRUE(hosts.finish());
   EXPECT_EQ(hosts.running(), 1u);

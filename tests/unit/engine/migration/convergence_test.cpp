@@ -179,7 +179,7 @@ TEST(Convergence, ThrottlesStepByStepThenStopsByPolicySayingSo) {
     if (d.kind == Decision::Kind::throttle) steps.push_back(throttle = d.throttle_percent);
     if (d.kind == Decision::Kind::stop_guest) {
       EXPECT_EQ(steps, (std::vector<unsigned>{20, 30, 40}));
-      EXPECT_NE(d.reason.find("by policy it is stopped"), std::string::npos) << d.reason;
+      EXPECT_NE(d.reason.find("pausing it"), std::string::npos) << d.reason;
       EXPECT_EQ(path.look(round, GiB(1), BitRate(1)).switchover_limit, Bytes(~0ull));
       return;
     }

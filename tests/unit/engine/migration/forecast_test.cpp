@@ -151,15 +151,16 @@ TEST(Forecast, SaysWhyAGuestIsThrottledAndWhyItIsGivenUp) {
     looks.now.dirty_rate = BitRate(900'000'000);
     for (int i = 0; i < 2; ++i) EXPECT_EQ(looks.next_round(MiB(512)).reason, "");
     EXPECT_EQ(looks.next_round(MiB(512)).reason,
-              "round 4 left 512 MiB dirty, hardly less than those before; the guest keeps 80 % of its vCPU time");
+              "round 4 left 512 MiB dirty, hardly less than earlier rounds; the guest keeps 80 % of its vCPU time");
     looks.now.throttle_percent = 20;
     EXPECT_EQ(looks.next_round(MiB(512)).reason, "");
     const Decision last = looks.next_round(MiB(512));
     EXPECT_EQ(last.kind, stop ? Kind::stop_guest : Kind::cancel);
-    EXPECT_EQ(last.reason,
-              std::string("after 6 rounds the guest still dirties 900 Mbit/s and 512 MiB are left; by policy it is ") +
-                  (stop ? "stopped, with a predicted downtime of 5.42 s"
-                        : "left at the source; to stop it would take 5.42 s"));
+    EXPECT_EQ(
+        last.reason,
+        std::string("after 6 rounds the guest still dirties 900 Mbit/s and 512 MiB remain; ") +
+            (stop ? "pausing it as configured, with a predicted downtime of 5.42 s"
+                  : "it stays at the source, because the downtime would be 5.42 s; see --escalate and --post-copy"));
     EXPECT_EQ(last.switchover_limit > GiB(1), stop);
     EXPECT_EQ(looks.next_round(MB(1)).switchover_limit > GiB(1), stop) << "what was given up stays so";
   }

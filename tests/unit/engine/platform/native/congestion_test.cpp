@@ -84,4 +84,17 @@ TEST(NativeCongestion, AShortPathGetsCubicInPlaceOfBbrOnly) {
 }
 
 }  // namespace
+TEST(TcpCounters, KeepGrowingWhenTheKernelsWrap) {
+  TcpCounters counters;
+  for (std::uint64_t segments = 0; segments < 20'000'000'000; segments += 1'500'000'000) {
+    const std::uint64_t low = static_cast<std::uint32_t>(segments);
+    KernelTcpInfo info{
+        .segments_sent = low, .segments_retransmitted = low, .delivered_bytes = low * 1448, .segment_bytes = 1448};
+    counters.extend(info);
+    EXPECT_EQ(info.segments_sent, segments);
+    EXPECT_EQ(info.segments_retransmitted, segments);
+    EXPECT_EQ(info.delivered_bytes, segments * 1448);
+  }
+}
+
 }  // namespace dwcp::platform::native

@@ -1,0 +1,59 @@
+#include <algorithm>
+#include <set>
+#include "engine/api/handlers.hpp"
+#include "engine/api/json_text.hpp"
+#include "engine/platform/scope.hpp"
+
+namespace dwcp::api {
+namespace {
+
+struct HostCpus {
+  std::map<std::string, migration::CpuModel> models;  // without witnesses
+  std::set<std::string> missing;
+};
+
+Task<void> add_cpu_of(Service& service, const Call& call, std::string host, HostCpus& all) {
+  try {
+    const Response response = co_await pass_on(service, call, host);
+    const Json json = parse_shallow(*response.body);
+    if (response.status != 200) throw Error(Errc::refused, json.at("detail").get<std::string>());
+    const migration::CpuModel model{json.at("model").get<std::string>(), json.at("definition").get<std::string>()};
+    if (!model.definition.empty()) all.models[host] = model;
+  } catch (const Error& error) {
+    all.missing.insert(host + ": " + error.detail());
+  } catch (const Json::exception&) {
+    all.missing.insert(host + ": invalid response");
+  }
+}
+
+}  // namespace
+
+Task<Response> get_cpu_baseline(Service& service, const Call& call) {
+  node::Node& node = service.cluster.node();
+  std::vector<std::string> definitions;
+  std::optional<migration::CpuModel> common = co_await node.hypervisor().cpu_baseline(definitions);
+  HostCpus all;
+  if (common) all.models[service.cluster.name()] = *common;
+  const node::ClusterStatePtr state = co_await state_for(service, call);
+  std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
+    for (const node::ClusterHost& host : *state->hosts)
+      if (host.name != service.cluster.name()) scope.spawn(add_cpu_of(service, call, host.name, all));
+    co_return;
+  };
+  co_await platform::in_scope(node.platform(), std::move(ask_all));
+  if (!common && !all.models.empty())
+    throw Error(Errc::refused,
+                "this host has no hypervisor that can compare CPUs; ask host '" + all.models.begin()->first + "'");
+  Json hosts = Json::array();
+  for (const auto& [host, model] : all.models) {
+    hosts.push_back({{"host", host}, {"model", model.name}});
+    if (std::ranges::count(definitions, model.definition) == 0) definitions.push_back(model.definition);
+  }
+  if (definitions.size() > 1) common = co_await node.hypervisor().cpu_baseline(definitions);
+  const migration::CpuModel model = common.value_or(migration::CpuModel());
+  const Json result{
+      {"model", model.name}, {"definition", model.definition}, {"hosts", hosts}, {"missing", all.missing}};
+  co_return text_response(to_text(result));
+}
+
+}  // namespace dwcp::api

@@ -1,0 +1,198 @@
+#include "engine/migration/outgoing_switchover.hpp"
+
+#include "engine/migration/pause_rules.hpp"
+#include "engine/migration/standstill.hpp"
+#include "engine/platform/deadline.hpp"
+
+namespace dwcp::migration {
+
+// Post-copy is only for a guest that has not made it by then.
+bool Switchover::post_copy_on_timeout() const {
+  const Policy& policy = attempt_.request.policy;
+  return policy.post_copy_on_demand || (policy.on_timeout == OnTimeout::post_copy && policy.timeout > Duration(0));
+}
+
+// What the user said of a migration that takes too long; and of post-copy without a time: after one round.
+Task<void> Switchover::keep_time(const Decision& decision) {
+  const Policy& policy = attempt_.request.policy;
+  const bool post_copy = attempt_.request.movement == Movement::post_copy;
+  const bool late = policy.timeout > Duration(0) && attempt_.agent->platform.now() - attempt_.started > policy.timeout;
+  if (late && !timed_out_) give_up_waiting(decision);
+  const bool overdue = timed_out_ && policy.on_timeout == OnTimeout::post_copy;
+  const bool demanded = post_copy_demanded_ && attempt_.report.rounds > 0 && !decision.disks_first;
+  const bool switch_now =
+      demanded || (post_copy_on_timeout() ? overdue : attempt_.report.rounds > 1 && !decision.disks_first);
+  if (attempt_.watched->held) co_return;  // it writes nothing, so pre-copy ends
+  if (!post_copy || !switch_now || attempt_.cancelled || !vote_.may_stop_guest() || std::exchange(switched_, true))
+    co_return;
+  attempt_.watched->pages_follow = true;
+  attempt_.session->hold_on(in_between_patience);
+  co_await attempt_.guest->switch_to_post_copy();
+  notice_stop();  // the destination may be prepared already, and waits
+}
+
+void Switchover::give_up_waiting(const Decision& decision) {
+  const Policy& policy = attempt_.request.policy;
+  std::string said = "the migration has taken longer than " + to_string(policy.timeout);
+  if (policy.on_timeout == OnTimeout::cancel) throw Error(Errc::timed_out, said);
+  if (policy.on_timeout == OnTimeout::stop_guest) {
+    const Duration forecast = downtime_if_stopped(decision);
+    if (forecast == Duration(0)) return;  // nobody can say yet what that would cost
+    accept_downtime(forecast);
+    said += "; pausing the guest as configured, for about " + to_string(forecast);
+  } else {
+    said += "; switching to post-copy as configured";
+  }
+  timed_out_ = true;
+  attempt_.tell(std::move(said));
+}
+
+// 0: unknown. Disks go before memory, and of memory nothing is measured until then.
+Duration Switchover::downtime_if_stopped(const Decision& decision) const {
+  const OutgoingStatus guest = attempt_.guest->status();
+  const bool memory_is_measured = guest.rounds > 0 && decision.downtime_predicted > Duration(0);
+  if (memory_is_measured || guest.disk_copied >= guest.disk_total) return decision.downtime_predicted;
+  if (guest.disk_copied == Bytes(0)) return Duration(0);
+  const Bytes rest = guest.disk_total - guest.disk_copied + attempt_.memory;
+  return from_seconds(to_seconds(attempt_.agent->platform.now() - data_.began()) * static_cast<double>(rest.value) /
+                      static_cast<double>(guest.disk_copied.value));
+}
+
+// Whoever has a guest stopped that cannot make it otherwise accepts what that takes: the limit is that of a forecast
+// that proves wrong.
+void Switchover::accept_downtime(Duration forecast) {
+  attempt_.report.forced_stop = true;
+  attempt_.report.downtime_predicted = forecast;
+  attempt_.watched->may_stand = std::max(attempt_.request.policy.switchover_timeout, 2 * forecast);
+}
+
+Task<void> Switchover::act(const Decision& decision) {
+  if (!decision.reason.empty()) attempt_.tell(decision.reason);
+  if (decision.kind == Decision::Kind::cancel) throw Error(Errc::not_converging, decision.reason);
+  if (decision.kind == Decision::Kind::raise_downtime) set_downtime(decision.downtime_max);
+  if (decision.kind == Decision::Kind::post_copy) post_copy_demanded_ = true;
+  fixed_ = decision.downtime_fixed;
+  if (decision.kind == Decision::Kind::stop_guest) accept_downtime(decision.downtime_predicted);
+  const bool held = held_limit_ > Bytes(0) && decision.switchover_limit == Bytes(0);
+  if (!attempt_.report.forced_stop && !held) attempt_.report.downtime_predicted = decision.downtime_at_limit;
+  if (decision.kind == Decision::Kind::throttle) {
+    attempt_.report.throttle_percent_max = decision.throttle_percent;
+    co_await attempt_.guest->throttle(decision.throttle_percent);
+  }
+  // Post-copy does not wait until little is left: it begins, and only then stops the guest.
+  const bool waits_for_post_copy =
+      attempt_.request.movement == Movement::post_copy && !post_copy_on_timeout() && !attempt_.watched->held;
+  if (waits_for_post_copy && !attempt_.report.forced_stop) co_return;
+  Bytes limit = attempt_.report.forced_stop ? Bytes(~std::uint64_t{0}) : decision.switchover_limit;
+  // A guest that had to wait may have nothing left to send, by which the path could be judged.
+  if (limit == Bytes(0)) limit = held_limit_;
+  held_limit_ = limit > Bytes(0) && !vote_.may_stop_guest() ? limit : Bytes(0);
+  if (held_limit_ > Bytes(0)) limit = Bytes(0);
+  if (data_.sender()) {
+    data_.sender()->let_hot_pages_wait(decision.room_for_hot);
+    const Bytes within = data_.sender()->dirty_within(attempt_.report.forced_stop ? Bytes(0) : limit);
+    if (!attempt_.report.forced_stop) limit = within;
+  }
+  co_await attempt_.guest->allow_switchover(limit);
+}
+
+// A guest may write much for a while. Until memory travels nothing is given up for that: a timeout does, if any.
+void Switchover::watch_disks(const Decision& decision, const Measurement& now, bool connected) {
+  const Bytes behind = data_.disks_behind();
+  const bool held_up = connected && (decision.disks_first || behind > now.remaining);
+  const Duration stuck = disk_lag_.look(behind + now.remaining, held_up, now.time, now.rounds > 0);
+  if (stuck < DiskLag::told_after || attempt_.report.forced_stop) return;
+  const std::string said =
+      "the copy of the guest's disks does not catch up, and is " + to_string(behind) + " behind" +
+      (attempt_.request.disks.sync_writes ? "" : "; with --sync-writes its writes wait for the copy");
+  if (!std::exchange(told_of_disks_, true)) attempt_.tell(said);
+  const WhenNotConverging policy = attempt_.request.policy.when_not_converging;
+  if (const Duration limit = escalated(attempt_.request.policy, decision.downtime_predicted);
+      now.rounds > 0 && limit > attempt_.request.policy.downtime_max) {
+    attempt_.tell(said + "; raising the downtime limit to " + to_string(limit));
+    return set_downtime(limit);
+  }
+  if (stuck < DiskLag::given_up_after || now.rounds == 0 || policy == WhenNotConverging::go_on) return;
+  if (policy == WhenNotConverging::cancel) throw Error(Errc::not_converging, said);
+  accept_downtime(decision.downtime_predicted);
+  attempt_.tell(said + "; pausing the guest as configured, for about " + to_string(decision.downtime_predicted));
+}
+
+// Also at the stream's end, since a switchover may take less time than passes between two looks.
+void Switchover::notice_stop() {
+  const OutgoingStatus guest = attempt_.guest->status();
+  attempt_.watched->held = attempt_.watched->held || guest.held;
+  if (attempt_.stopped || !guest.guest_stopped) return;
+  // A hypervisor that has not been told when says so by no time at all.
+  attempt_.stopped = guest.stopped_at == TimePoint{} ? attempt_.agent->platform.now() : guest.stopped_at;
+  attempt_.agent->platform.record("migration.guest_stopped",
+                                  {{"vm", attempt_.request.vm.text}, {"round", guest.rounds}});
+  attempt_.session->hurry(attempt_.watched->may_stand);
+  pause_limit_ = pause_limit(attempt_.request.policy, std::max(fixed_, attempt_.fixed_cost()));
+  attempt_.changed.notify_all();
+}
+
+// A hypervisor that moves the guest by itself may say later than the destination that it stands still; while it runs,
+// nobody else has all of it, whatever is said. From the moment at which its pages follow it there is no way back:
+// however long the destination takes, the guest can run there only.
+Task<void> Switchover::wait_until_prepared() {
+  while (!attempt_.prepared || !attempt_.stopped) {
+    attempt_.heed_user();
+    if (attempt_.watched->rescued) throw Error(*attempt_.watched->rescued);
+    if (!attempt_.stopped || attempt_.watched->pages_follow) {
+      co_await attempt_.changed.wait();
+      continue;
+    }
+    const bool bounded =
+        pause_limit_ < attempt_.watched->may_stand && !attempt_.report.forced_stop && !attempt_.watched->held;
+    const Duration limit = attempt_.watched->held ? standstill_max
+                           : bounded              ? pause_limit_
+                                                  : attempt_.watched->may_stand;
+    if (attempt_.agent->platform.now() < *attempt_.stopped + limit)
+      co_await attempt_.changed.wait_until(*attempt_.stopped + limit);
+    else if (bounded)
+      abandon();
+    else
+      throw Error(Errc::timed_out,
+                  "the guest has been paused for " + to_string(limit) + " and the destination is not prepared");
+  }
+}
+
+void Switchover::begin() {
+  convergence_.emplace(attempt_.request.policy, attempt_.fixed_cost(),
+                       attempt_.movement == Movement::pre_copy ? attempt_.encoding.hot_pages : Bytes(0));
+  convergence_->set_caution(attempt_.caution);
+}
+
+bool Switchover::disks_go_first(const Decision& decision, const Measurement& now) {
+  return disk_lag_.moves(attempt_.guest->status().disk_copied, now.time) && decision.disks_first && !attempt_.stopped &&
+         !attempt_.report.forced_stop;
+}
+
+void Switchover::set_downtime(Duration limit) {
+  attempt_.request.policy.downtime_max = limit;
+  if (convergence_) convergence_->set_downtime(limit);
+}
+
+Decision Switchover::judge(const Measurement& now) {
+  attempt_.guest->set_downtime(attempt_.time_for_pages());
+  const amst::Stats session = attempt_.session->stats();
+  if (session.window > Bytes(0) || attempt_.session->state() != amst::State::connected) last_transfer_ = now.time;
+  return convergence_->decide(now);
+}
+
+void Switchover::abandon() {
+  overran_ = true;
+  const Duration limit = attempt_.request.policy.downtime_max;
+  const Duration idle = attempt_.agent->platform.now() - std::max(last_transfer_, *attempt_.stopped);
+  const std::string cause = idle > pause_limit_ / 2
+                                ? "saving and loading the guest's devices alone took more than " + to_string(idle)
+                                : "data was still in flight";
+  attempt_.agent->platform.record("migration.switchover_abandoned",
+                                  {{"vm", attempt_.request.vm.text}, {"paused_ns", pause_limit_}});
+  throw Error(Errc::timed_out, "the switchover was abandoned after " + to_string(pause_limit_) +
+                                   ", with a downtime limit of " + to_string(limit) + ": " + cause + "; try " +
+                                   downtime_option(2 * pause_limit_) + ", or --escalate");
+}
+
+}  // namespace dwcp::migration

@@ -1,0 +1,47 @@
+// Applies the user's policy: when to throttle and pause the guest, when to escalate, and how long a pause may last.
+#pragma once
+
+#include "engine/migration/disk_lag.hpp"
+#include "engine/migration/outgoing_data.hpp"
+#include "engine/migration/outgoing_verdict.hpp"
+
+namespace dwcp::migration {
+
+class Switchover {
+ public:
+  Switchover(Attempt& attempt, DataPath& data, ClusterVote& vote) : attempt_(attempt), data_(data), vote_(vote) {}
+
+  void begin();
+  Decision judge(const Measurement& now);
+  Task<void> keep_time(const Decision& decision);
+  Task<void> act(const Decision& decision);
+  void watch_disks(const Decision& decision, const Measurement& now, bool connected);
+  bool disks_go_first(const Decision& decision, const Measurement& now);
+  void set_downtime(Duration limit);
+  void demand_post_copy() { post_copy_demanded_ = true; }
+
+  void notice_stop();
+  // Throws if the pause lasts too long.
+  Task<void> wait_until_prepared();
+  bool overran() const { return overran_; }
+
+ private:
+  bool post_copy_on_timeout() const;
+  void give_up_waiting(const Decision& decision);
+  Duration downtime_if_stopped(const Decision& decision) const;
+  void accept_downtime(Duration forecast);
+  [[noreturn]] void abandon();
+
+  Attempt& attempt_;
+  DataPath& data_;
+  ClusterVote& vote_;
+  std::optional<Convergence> convergence_;
+  DiskLag disk_lag_;
+  Bytes held_limit_{0};  // the switchover limit that applies once there is a quorum
+  Duration fixed_{0}, pause_limit_{0};
+  TimePoint last_transfer_{};  // when data was last in flight
+  bool timed_out_ = false, told_of_disks_ = false, overran_ = false;
+  bool post_copy_demanded_ = false, switched_ = false;
+};
+
+}  // namespace dwcp::migration

@@ -1,0 +1,28 @@
+// Queue sizes and intervals of StreamSender. Internal to this directory.
+#pragma once
+
+#include "engine/base/units.hpp"
+#include "engine/hde/codec.hpp"
+
+namespace dwcp::migration {
+
+constexpr std::size_t batches_waiting_max = 3;                  // between reading and planning
+constexpr unsigned encodings_per_core = 2;                      // at once
+constexpr Duration stale_after = std::chrono::milliseconds(5);  // pages do not wait longer for a full batch
+constexpr Duration look_at_line_every = std::chrono::milliseconds(5);
+constexpr Duration look_at_bulk_line_every = std::chrono::milliseconds(25);  // a twentieth of it
+constexpr Bytes bulk_batch = MiB(1);
+// What waits in line was encoded for the path as it was, is downtime when the guest stops of itself, and what the guest
+// dirties meanwhile goes in full: no version of it is known to have arrived. Enough for no stream to run dry.
+constexpr Bytes bulk_line_least = MiB(3);  // also of a path that is not known yet
+constexpr Duration bulk_line = std::chrono::milliseconds(500);
+constexpr int bulk_line_round_trips = 2;  // on top: what a stream is late with while it repairs a loss, others take
+constexpr Bytes short_line_least = KiB(256);
+// Streams that have just begun send twice as much with each round trip, and are seen to do so late.
+constexpr int growth_round_trips = 4;
+constexpr Duration growth_time = std::chrono::milliseconds(150);
+// A codec that takes a quarter of a second for a batch holds up all behind it, so it is for paths that have been as
+// slow for a while, not for those that are only beginning.
+constexpr hde::Codec quick_enough = hde::Codec::zstd9;
+
+}  // namespace dwcp::migration

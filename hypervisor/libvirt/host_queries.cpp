@@ -1,0 +1,30 @@
+#include "hypervisor/libvirt/host_queries.hpp"
+
+#include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/objections.hpp"
+
+namespace dwcp::libvirt {
+
+Task<std::vector<VmId>> HostQueries::list() { co_return co_await calls().run(active_guests); }
+
+Task<std::vector<VmId>> HostQueries::list_off() { co_return co_await calls().run(inactive_guests); }
+
+Task<migration::HostResources> HostQueries::resources() {
+  const HostMemory memory = read_host_memory();
+  const ProcessorTimes now = co_await calls().run(processor_times);
+  migration::HostResources all;
+  all.memory = memory.total;
+  all.memory_free = free_for_guests(memory);
+  all.processors = now.processors;
+  if (processors_) all.processors_used = processors_used(*processors_, now);
+  processors_ = now;
+  co_return all;
+}
+
+// Decisions hang on what it says: a daemon that is being restarted is waited for.
+Task<migration::GuestInfo> HostQueries::find(VmId vm) {
+  const auto ask = [vm](virConnectPtr connection) { return info_of(connection, vm); };
+  co_return co_await calls().insist(clock_, ask);
+}
+
+}  // namespace dwcp::libvirt

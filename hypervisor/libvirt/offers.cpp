@@ -1,0 +1,109 @@
+#include "hypervisor/libvirt/offers.hpp"
+
+#include "engine/migration/encoding_config.hpp"
+#include "hypervisor/libvirt/checkpoints.hpp"
+#include "hypervisor/libvirt/checks.hpp"
+#include "hypervisor/libvirt/mapping.hpp"
+#include "hypervisor/libvirt/objections.hpp"
+#include "hypervisor/libvirt/pool_volumes.hpp"
+
+namespace dwcp::libvirt {
+namespace {
+
+// A start would consume the saved state.
+void check_not_saved(virDomainPtr domain, const VmId& vm) {
+  if (virDomainHasManagedSaveImage(domain, 0) != 0)
+    refuse("guest '" + vm.text + "' has a managed save image; restore it first (virsh start --paused " + vm.text + ")");
+}
+
+}  // namespace
+
+Leaving describe_guest(virConnectPtr connection, Calls& calls, HostDisks& disks, const VmId& vm,
+                       const migration::MoveOptions& options, const std::string& token, const std::string& mark) {
+  const Domain domain = must_find(connection, vm);
+  Description description;
+  description.token = token;
+  description.xml = text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_MIGRATABLE));
+  if (description.xml.empty()) throw_last(Errc::hypervisor_failed, "guest '" + vm.text + "'");
+  description.qemu_version = qemu_version_of(connection, vm);
+  const auto qemu = [&] {
+    const auto process = process_of(vm);
+    return process ? process : user_of_qemu(calls.capabilities(connection), description.xml);
+  };
+  if (options.recover) return Leaving{description, nullptr, qemu()};  // it was checked when it left
+  const DomainFacts facts = read_domain(description.xml).value();
+  check_departure(connection, vm, facts, description.qemu_version);
+  description.can_map = true;
+  description.map = options.map;
+  description.checkpoints = checkpoints_of(domain.get());
+  description.was_off = state_of(domain.get()) == migration::GuestState::absent;
+  if (description.was_off) check_not_saved(domain.get(), vm);
+  int autostart = 0;
+  description.autostart = virDomainGetAutostart(domain.get(), &autostart) == 0 && autostart != 0;
+  description.host_uuid = calls.capabilities(connection).host_uuid;
+  std::shared_ptr<SharedMarks> marks = disks.describe(domain.get(), facts, options, mark, description);
+  return Leaving{std::move(description), std::move(marks), qemu()};
+}
+
+std::string offer_text(const VmId& vm, const Description& description) {
+  std::string text = to_text(description);
+  if (text.size() <= migration::GuestOffer::description_max) return text;
+  throw Error(Errc::hypervisor_failed,
+              "the description of guest '" + vm.text + "' has " + std::to_string(text.size()) +
+                  " bytes; the limit is " + std::to_string(migration::GuestOffer::description_max) +
+                  (description.checkpoints.empty() ? "" : "; delete old checkpoints (virsh checkpoint-delete)"));
+}
+
+void hold_state(virConnectPtr connection, const HeldGuests& held, const VmId& vm, bool offline) {
+  const Domain domain = must_find(connection, vm);
+  const migration::GuestState state = state_of(domain.get());
+  if (state == migration::GuestState::absent && offline) {
+    check_not_saved(domain.get(), vm);
+    held.set(vm, Hold::starting);
+    if (virDomainCreateWithFlags(domain.get(), VIR_DOMAIN_START_PAUSED) < 0)
+      throw_last(Errc::hypervisor_failed, "starting guest '" + vm.text + "' paused, for its offline migration");
+  } else if (!offline || held.of(vm) != Hold::starting) {  // else this call is being repeated
+    held.set(vm, state == migration::GuestState::paused ? Hold::paused : Hold::none);
+  }
+}
+
+std::vector<std::pair<std::string, std::string>> mapped_definitions(virConnectPtr connection, const VmId& vm,
+                                                                    const std::vector<std::string>& rules) {
+  if (rules.empty()) return {};
+  const Domain domain = must_find(connection, vm);
+  const migration::NameMap map(rules);
+  bool changed = false;
+  const auto mapped = [&](unsigned flags) {
+    const std::string xml =
+        text_of(virDomainGetXMLDesc(domain.get(), flags | VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE));
+    if (xml.empty()) throw_last(Errc::hypervisor_failed, "the definition of guest '" + vm.text + "'");
+    std::string result = mapped_xml(xml, map);
+    changed = changed || result != xml;
+    return result;
+  };
+  const std::string live = mapped(0), next = mapped(VIR_DOMAIN_XML_INACTIVE);
+  if (!changed) return {};
+  return {{VIR_MIGRATE_PARAM_DEST_XML, live}, {VIR_MIGRATE_PARAM_PERSIST_XML, next}};
+}
+
+Description admit_guest(virConnectPtr connection, Calls& calls, const VmId& vm, const migration::GuestOffer& offer,
+                        const std::vector<std::string>& own_rules) {
+  Description description = parse_description(offer.description).value();
+  if (offer.options.recover) return description;
+  if (description.can_map) description.map.insert(description.map.end(), own_rules.begin(), own_rules.end());
+  apply_map(description, migration::NameMap(description.map));
+  for (auto* disks : {&description.disks, &description.pending_disks})
+    for (Disk& disk : *disks) locate_volume(connection, disk);
+  const Bytes memory = description.was_off ? Bytes(0) : offer.guest.memory;  // it touches none
+  check_landing(connection, calls.capabilities(connection).host_uuid, vm, description, memory);
+  if (offer.options.movement == migration::Movement::pre_copy) {
+    HostMemory host = read_host_memory();
+    const Bytes index = migration::index_memory(offer.guest.memory);
+    host.available -= std::min(host.available, index);
+    const std::string objection = memory_objection(vm.text, memory, read_domain(description.xml).value(), host);
+    if (!objection.empty()) refuse(objection + " after " + to_string(index) + " for decoding; use --carry");
+  }
+  return description;
+}
+
+}  // namespace dwcp::libvirt
