@@ -13,7 +13,7 @@ Generated from the tables of keys by `dwcp schema --agent --markdown`; do not ed
 [agent.md](../agent.md).
 
 `dwcp agent --config FILE` reads a YAML file, which is fully validated before anything starts: unknown keys, values of a wrong
-kind and bare numbers where a unit belongs are errors with file, line and column (exit status 2). `--check` does only that.
+kind and bare numbers where a unit belongs are errors with file, line and column (exit status 2). `--check` validates, tests the fence, and exits.
 
 - Sizes are written with B, KiB, MiB, GiB, TiB, kB, MB, GB, TB; rates with bit/s, kbit/s, Mbit/s, Gbit/s, Tbit/s, B/s, kB/s,
   MB/s, GB/s, KiB/s, MiB/s, GiB/s; durations with ns, us, ms, s, min, h.

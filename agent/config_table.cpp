@@ -41,7 +41,7 @@ DWCP_TABLE(SecuritySection) {
   static const auto table =
       ObjectTable<SecuritySection>("security", "Authentication between hosts (mTLS); `dwcp pki` creates the files.")
           .optional("certificate", &SecuritySection::certificate,
-                    "PEM file of this host's certificate, with the name `dwcp://CLUSTER/NODE`. Changed files are "
+                    "PEM file of this host's certificate, with the name `dwcp://CLUSTER/ROLE/NODE`. Changed files are "
                     "reloaded without a restart.")
           .optional("key", &SecuritySection::key,
                     "PEM file of the unencrypted private key. Other users must have no access to it.")
@@ -83,7 +83,8 @@ DWCP_TABLE(FenceSection) {
       ObjectTable<FenceSection>(
           "fence",
           "Fencing: a program that powers off an unreachable host, such as one from the package `fence-agents` "
-          "(docs/cluster.md). Exit status 0 means that the host is off, and its protected guests fail over. Without "
+          "(docs/high-availability.md). Exit status 0 means that the host is off, and its protected guests fail over. "
+          "Without "
           "fencing, only `dwcp cluster lost` confirms that a host is dead.")
           .optional("program", &FenceSection::program,
                     "Path of the fence program, such as `/usr/sbin/fence_ipmilan`. Default: none.")
@@ -122,7 +123,7 @@ DWCP_TABLE(RegistrySection) {
           .optional("etcd", &RegistrySection::etcd, "Connection to etcd.")
           .optional("lease", &RegistrySection::lease,
                     "With a `fence`: a host without quorum for this long powers off its protected guests, and no "
-                    "others. Must be the same on all hosts.")
+                    "others. It may differ between hosts.")
           .optional("fence", &RegistrySection::fence, "Fencing: powers off unreachable hosts.")
           .optional(
               "domains", &RegistrySection::domains,

@@ -164,6 +164,9 @@ class ClusterView {
                         reports::cut(text_of(guest, "name") + place(guest) + ": " + note, style_.width - 4));
     if (lines.empty()) return lines;
     lines = shortened(std::move(lines), most, "guest");
+    const auto is_duplicated = [](const OrderedJson& guest) { return !part_of(guest, "duplicates").empty(); };
+    if (const OrderedJson& guests = part_of(s_, "guests"); std::any_of(guests.begin(), guests.end(), is_duplicated))
+      lines.push_back("    " + bad("run dwcp doctor for the remedy"));
     lines.insert(lines.begin(), "");
     return lines;
   }

@@ -122,7 +122,7 @@ std::string render_plan(const PlanJson& plan, const reports::Style& style) {
   for (const PlanJson& move : moves) {
     if (const unsigned its = move.value("wave", 1U); its != std::exchange(wave, its)) text += "  then\n";
     std::string why =
-        to_string(Bytes(move.value("memory_bytes", std::uint64_t{0}))) + ": there " + text_of(move, "why");
+        to_string(Bytes(move.value("memory_bytes", std::uint64_t{0}))) + "; destination: " + text_of(move, "why");
     if (const std::string others = text_of(move, "elsewhere"); !others.empty()) why += "; " + others;
     text += name_cell(move, width) + way(plan, move) + "  " + time_cell(move) + paint(style, Ink::dim, why) + "\n" +
             doubt_line(move, width + 4, style);

@@ -37,10 +37,13 @@ ExitCode revoke_certificates(const PkiRequest& request) {
   std::cout << (pki["revoked_names"].empty() && pki["revoked_serials"].empty() ? "No certificate is revoked.\n"
                                                                                : "Revoked:\n");
   for (const OrderedJson& entry : pki["revoked_names"])
-    std::cout << "  " << text_of(entry, "name") << ": all certificates issued until "
+    std::cout << "  " << text_of(entry, "name") << ": all certificates issued up to "
               << node::to_text(node::CalendarTime(std::chrono::seconds(whole_of(entry, "issued_until")))) << '\n';
   for (const OrderedJson& serial : pki["revoked_serials"])
     std::cout << "  serial " << printable(serial.get<std::string>()) << '\n';
+  if (!lists && revocation_for(request).contains("name"))
+    std::cout << "Check the spelling of '" << printable(request.subject)
+              << "': the cluster has no list of users, and accepts any name.\n";
   return ExitCode::passed;
 }
 

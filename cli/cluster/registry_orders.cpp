@@ -198,7 +198,10 @@ ExitCode remove_host(const RegistryOrder& order) {
                        "' permanently powered off? Its protected guests fail over, and its certificates are revoked. "
                        "Confirm with --yes");
   const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/remove");
-  return answer(order, registry, name + " is removed. It can only return by 'dwcp cluster join'.");
+  return answer(order, registry,
+                name +
+                    " is removed. It can only return by 'dwcp cluster join'. Run 'dwcp doctor': with fewer than three "
+                    "hosts, one more failure can lose the quorum.");
 }
 
 ExitCode return_host(const RegistryOrder& order) {

@@ -21,6 +21,8 @@ std::string rule_line(const OrderedJson& rule) {
       reports::pad_left(std::to_string(rule.value("id", 0)), 4) + "  " + printable(rule.value("rule", std::string()));
   if (const std::string broken = printable(rule.value("broken", std::string())); !broken.empty())
     line += "  " + paint(reports::style_of(STDOUT_FILENO), reports::Ink::bad, "violated: " + broken);
+  if (rule.value("warning", OrderedJson()).is_string())
+    line += "  warning: " + printable(rule.value("warning", std::string()));
   return line + "\n";
 }
 

@@ -227,7 +227,8 @@ Run setup_cluster(CLI::App& app) {
   CLI::App* second = subcommand("invite", "print a single-use join command for a new host", invite);
   CLI::App* voter = subcommand("key", "print this host's public voter key, for registry.domains", tell_voter_key);
   for (CLI::App* sub : {second, voter})
-    sub->add_option("--config", options->configuration, "configuration file of this host's agent")
+    sub->add_option("--config", options->configuration,
+                    "configuration file of this host's agent; this command uses no socket")
         ->capture_default_str();
   CLI::App* third = subcommand("join", "add this host to an existing cluster", join);
   third->add_option("HOST", options->at, "address of the inviting host's agent; default port: 4700")->required();

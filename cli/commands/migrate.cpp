@@ -68,13 +68,29 @@ std::string query_of(const OrderedJson& order) {
   return query;
 }
 
+bool has_guest(const MigrateCommand& o) {
+  const OrderedJson guests = ApiClient(o.socket).ask("GET", "/v1/guests?here").at("guests");
+  return std::any_of(guests.begin(), guests.end(), [&](const OrderedJson& one) { return one.at("name") == o.vm; });
+}
+
 // Any host's guest: the agent passes it on.
 ExitCode look_ahead(const MigrateCommand& o) {
   OrderedJson order = request_of(o);
   for (const char* key : {"do", "vm", "follow"}) order.erase(key);
   if (o.to.empty()) order.erase("to");
-  const OrderedJson forecast = ApiClient(o.socket).ask(o.try_path ? "POST" : "GET",
-                                                       "/v1/guests/" + segment(o.vm) + "/forecast" + query_of(order));
+  const auto ask = [&] {
+    return ApiClient(o.socket).ask(o.try_path ? "POST" : "GET",
+                                   "/v1/guests/" + segment(o.vm) + "/forecast" + query_of(order));
+  };
+  OrderedJson forecast;
+  try {
+    forecast = ask();
+  } catch (const Error& error) {
+    // Of several guests with this name, the migration itself would take this host's.
+    if (error.code() != Errc::ownership_conflict || !has_guest(o)) throw;
+    order["here"] = "";
+    forecast = ask();
+  }
   if (o.json)
     std::cout << forecast.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
   else

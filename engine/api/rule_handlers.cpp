@@ -11,7 +11,7 @@ namespace dwcp::api {
 namespace {
 
 Json rule_json(const node::GuestRule& rule, const std::string& broken) {
-  return {{"id", rule.id}, {"rule", rule.text}, {"broken", broken}};
+  return {{"id", rule.id}, {"rule", rule.text}, {"broken", broken}, {"warning", nullptr}};
 }
 
 Task<std::string> broken_now(Service& service, node::GuestRule rule) {
@@ -38,7 +38,12 @@ Task<Response> post_rule(Service& service, const Call& call) {
   node::RuleBook book(service.cluster.node());
   const node::GuestRule rule = co_await book.add(json["rule"].get<std::string>());
   const std::string broken = co_await broken_now(service, rule);
-  co_return text_response(to_text(rule_json(rule, broken)), 201);
+  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  Json added = rule_json(rule, broken);
+  const node::GuestRules only(1, rule);
+  if (node::fleet_view(*state, only).fleet.rules.front().guests.empty())
+    added["warning"] = "it matches no running guest";
+  co_return text_response(to_text(added), 201);
 }
 
 Task<Response> delete_rule(Service& service, const Call& call) {

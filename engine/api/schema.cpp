@@ -203,7 +203,8 @@ Schema rule() {
           "A placement rule (docs/placement.md).",
           {{"id", Kind::whole, "The ID, used to remove the rule."},
            {"rule", Kind::text, "Rule text."},
-           {"broken", Kind::text, "The current violation; empty if none."}}};
+           {"broken", Kind::text, "The current violation; empty if none."},
+           {"warning", Kind::text, "In the response to a new rule that may be a mistake.", "", null}}};
 }
 
 Schema rule_order() {

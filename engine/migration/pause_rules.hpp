@@ -11,7 +11,7 @@ namespace dwcp::migration {
 inline Duration pause_limit(const Policy& policy, Duration fixed) {
   constexpr Duration least = std::chrono::seconds(1);  // a retry costs more than a TCP retransmission timeout
   if (policy.overrun_factor == 0) return Duration::max();
-  return std::max({policy.overrun_factor * policy.downtime_max, 2 * fixed, 2 * policy.downtime_cap, least});
+  return std::max({policy.overrun_factor * std::max(policy.downtime_max, fixed), 2 * policy.downtime_cap, least});
 }
 
 // The next downtime limit of a migration that does not converge. Unchanged at the cap, and without escalation.

@@ -20,9 +20,9 @@ Result<std::string> new_scenario(std::string_view name) {
                    "scenario name '" + std::string(name) +
                        "': expected suite/name in lowercase letters, digits and hyphens, such as internet/my-wan");
   return "name: " + std::string(name) + R"(
-about: One sentence, what this shows
+about: A one-sentence description
 seed: 1
-duration: 5min  # of virtual time; the run is aborted when it is not over by then
+duration: 5min  # virtual time limit
 
 topology:
   hosts:

@@ -169,9 +169,7 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   if (inputs.guest.shrinks) said.shrinks = inputs.guest.shrinks->first;
   said.takes = node_.agent().switchover_takes();
   if (!inputs.path)
-    said.unknown.push_back("the throughput to " + quoted_name(order.to) +
-                           ": nothing was sent there since this agent started. Any migration measures it, as does a "
-                           "path probe, which sends data for a few seconds");
+    said.unknown.push_back("the throughput to " + quoted_name(order.to) + " has not been measured; use --try-path");
   const Ask ask = [&](const Order& other) {
     const pba::MovingTerms terms = terms_without_time(node_.policy_of(other), node_.config().policy);
     return beside_others(inputs_of(other, seen, beside).forecast(terms), inputs_of(other, seen, 0).forecast(terms),

@@ -27,6 +27,8 @@ Task<void> Plans::carry_out(std::string id) {
 }
 
 Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
+  // The first moves then use current data, and do not compete with the answers of all hosts for this host's link.
+  co_await cluster_.refresh();
   for (unsigned before = 0;;) {
     if (std::string reason = co_await why_again(run); !reason.empty()) co_await plan_again(run, std::move(reason));
     const PlanPtr plan = find(run->id);

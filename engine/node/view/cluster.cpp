@@ -73,6 +73,16 @@ Task<void> Cluster::ask(std::string host) {
   answered_.notify_all();
 }
 
+Task<void> Cluster::refresh() {
+  co_await whole();
+  const TimePoint deadline = node_.platform().now() + look_every;
+  const auto is_due = [](const auto& entry) {
+    return entry.second.asking && entry.second.part.presence == Presence::alive;
+  };
+  while (node_.platform().now() < deadline && std::ranges::any_of(parts_, is_due))
+    co_await answered_.wait_until(deadline);
+}
+
 void Cluster::has_moved(const std::string& host) {
   parts_[host].moved = node_.platform().now();
   enough_until_ = TimePoint{};

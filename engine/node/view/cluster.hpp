@@ -30,6 +30,8 @@ class Cluster {
   // This host's part, and all that is known.
   Task<ClusterStatePtr> here() { return own_.look(); }
   Task<ClusterStatePtr> whole();
+  // As whole(), and waits up to `look_every` for the answers that are still due from live hosts.
+  Task<void> refresh();
   // Asks all hosts again that are not known to be alive, and waits at most `limit` for them.
   Task<void> recheck(Duration limit = return_grace);
   Task<void> news(TimePoint until) { return own_.news(until); }  // as OwnPart's

@@ -104,8 +104,8 @@ std::vector<ClusterGuest> Merger::guests_of(const std::vector<HostPart>& parts) 
 }
 
 std::string stale_copy_note(const std::string& guest, const std::string& host) {
-  return "split brain: it ran twice; the stale copy on " + host +
-         " is paused. Check its disks, then run 'virsh destroy " + guest + "' there";
+  return "split brain: it ran on two hosts; the stale copy on " + host + " is paused. Run 'virsh destroy " + guest +
+         "' there, then check its disks";
 }
 
 void Merger::mark_duplicates(std::vector<ClusterGuest>& guests, const std::vector<HostPart>& parts) {

@@ -53,7 +53,7 @@ def stopped_guests_never_run(short):
             expect_refused(a.migrate("vm", lab.b, "--offline", "--keep-disk", "vda"), "vda")
             shape.verify(lab, lab.a)
             for agent in (None, a, b):
-                process = a.begin("vm", lab.b, "--offline", "--bandwidth", "1Mbit/s")
+                process = a.begin("vm", lab.b, "--offline", "--encode", "--bandwidth", "1Mbit/s")
                 wait_until(lambda: lab.b.virsh("domstate", "vm", check=False), 60, "the transfer")
                 if agent:
                     agent.kill()

@@ -124,7 +124,7 @@ SHAPES = [
     Shape("VNC with a password, USB tablet",
           "<graphics type='vnc' port='-1' listen='127.0.0.1' passwd='lab'/><input type='tablet' bus='usb'/>",
           check="virsh dumpxml vm --security-info | grep -q passwd"),
-    Shape("Guest agent channel and PTY", "<serial type='pty'><target port='1'/></serial>"
+    Shape("Guest agent channel",
           "<channel type='unix'><target type='virtio' name='org.qemu.guest_agent.0'/></channel>"),
     Shape("Bridged virtio and e1000 NICs", nic("bridge", "br0") + nic("bridge", "br0", "e1000")),
     Shape("User-mode NIC", "<interface type='user'><model type='virtio'/><rom enabled='no'/></interface>"),

@@ -25,7 +25,7 @@ class Convergence(ScenarioTest):
 
     def test_periodic_bitmap_syncs_are_no_rounds(self):
         result = self.result(migrate(downtime="5s", throttle_max=0, rounds_max=12), topology=star("ab", "1Mbit/s"),
-                             vms={"g": writer("32MiB", "48KiB/s", "32MiB")})
+                             vms={"g": writer("32MiB", "48KiB/s", "32MiB")}, engine={"streams": 1, "delta_cache": "0B"})
         self.assertEqual(result["outcome"], "completed")
         self.assertGreater(result["total_time_s"], 350)
 
@@ -66,7 +66,7 @@ class StoppedGuests(ScenarioTest):
     def evacuate(self, *faults, **options):
         run = self.play(events=[at(30, evacuate={"host": "a", "to": ["b"], **options}), at(230, status={})],
                         faults=[*self.STOPS, *faults])
-        starts = [change["t"] for change in run.events("guest.changed", state="running")]
+        starts = [change["time_ns"] for change in run.events("guest.changed", state="running")]
         self.assertEqual([time for time in starts if 20e9 < time < 220e9], [])
         return [run.copies("paused"), run.copies("off")]
 

@@ -44,7 +44,7 @@ class Plans(CommandTest):
     def test_who_detaches_gets_the_plan_as_it_has_begun(self) -> None:
         answers = {PLANS: plan("ab"), RUN: plan("ab") | {"state": "running"}}
         self.assertEqual(self.command("rebalance --detach --json", answers), (PASSED, line_of(answers[RUN]), ""))
-        self.assertEqual(self.command("rebalance --detach", answers), (PASSED, "  g0  → b  0 B: there \n", ""))
+        self.assertEqual(self.command("rebalance --detach", answers), (PASSED, "  g0  → b  0 B; destination: \n", ""))
 
     def test_ctrl_c_while_the_agent_is_asked_leaves_the_plan_running(self) -> None:
         status, shown, beside = self.command("rebalance --json", {PLANS: plan("ab"), RUN: plan("ab") | {"state": "running"}, LOOK: self.ctrl_c})

@@ -118,7 +118,7 @@ TEST_F(Emptying, MovesAllAndStaysEmptyUntilReleased) {
   ASSERT_EQ(made->moves.size(), 2u);
   EXPECT_EQ(made->by, "2001-09-09T01:56:40.000Z");
   EXPECT_FALSE(made->keeps) << "nothing is known of the paths";
-  EXPECT_THAT(made->forecast, HasSubstr("nothing was sent there"));
+  EXPECT_THAT(made->forecast, HasSubstr("--try-path"));
   EXPECT_EQ(made->moves[0].to, "gone");
   EXPECT_EQ(closed(a_), "") << "nothing happens yet";
   plan([id = made->id](Plans& plans) { return plans.begin(id); });
