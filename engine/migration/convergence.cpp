@@ -180,7 +180,8 @@ Decision Convergence::decide(const Measurement& now) {
   const bool aims_lower = decision.room_for_hot > Bytes(0) && now.throttle_percent < policy_.throttle_max;
   const double aim = (aims_lower ? share_aimed_at : 1) / caution_;
   // To wait for a line that empties costs the guest nothing.
-  const bool bulk_travels = bulk_is_under_way(now, bytes_per_second, r.wire_per_guest, pages_that_fit);
+  const bool bulk_travels = bulk_is_under_way(now, bytes_per_second, r.wire_per_unsent,
+                                              pages_that_fit * r.wire_per_guest / r.wire_per_unsent);
   const bool wait = bulk_travels || (line > line_worth_waiting_for && line_empties());
   if (const double left = time_for_pages - line - disks; left > 0 && !wait)
     decision.switchover_limit = Bytes(static_cast<std::uint64_t>(aim * left * bytes_per_second / r.wire_per_guest));

@@ -127,6 +127,9 @@ void Switchover::notice_stop() {
   attempt_.stopped = guest.stopped_at == TimePoint{} ? attempt_.agent->platform.now() : guest.stopped_at;
   attempt_.agent->platform.record("migration.guest_stopped",
                                   {{"vm", attempt_.request.vm.text}, {"round", guest.rounds}});
+  // The default timeout must not undercut a long downtime limit.
+  if (attempt_.request.policy.overrun_factor > 0)
+    attempt_.watched->may_stand = std::max(attempt_.watched->may_stand, 2 * attempt_.request.policy.downtime_max);
   attempt_.session->hurry(attempt_.watched->may_stand);
   pause_limit_ = pause_limit(attempt_.request.policy, std::max(fixed_, attempt_.fixed_cost()));
   attempt_.changed.notify_all();

@@ -52,6 +52,10 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
       const bool resumed = co_await is_running(*agent, vm);
       if (!resumed || outgoing->retry() == Retry::none) co_return report;  // or cancelled meanwhile
       caution *= caution_step;
+      // With this policy the user prefers a long pause to a guest that stays.
+      if (request.policy.when_not_converging == WhenNotConverging::stop_guest &&
+          report.switchovers_abandoned + 1 == switchovers_max)
+        request.policy.overrun_factor = 0;
       request.policy.post_copy_on_demand =
           request.policy.post_copy_on_demand && request.policy.downtime_cap == Duration(0);
       agent->shares.leave(vm);

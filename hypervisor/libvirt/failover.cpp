@@ -70,7 +70,9 @@ Task<std::optional<migration::HostSurvey>> Failover::survey() {
     const std::lock_guard lock(observing_);
     std::vector<DomainStatus> domains = domain_statuses(connection);
     for (DomainStatus& domain : domains) {
-      if (domain.state != VIR_DOMAIN_PAUSED || !held_.is_off(VmId(domain.name))) continue;
+      if (!held_.is_off(VmId(domain.name))) continue;
+      if (domain.state == VIR_DOMAIN_RUNNING) held_.set(VmId(domain.name), Hold::none);  // an operator has resumed it
+      if (domain.state != VIR_DOMAIN_PAUSED) continue;
       domain.state = VIR_DOMAIN_SHUTOFF;  // a failover must not start it
       domain.reason = VIR_DOMAIN_SHUTOFF_SHUTDOWN;
     }

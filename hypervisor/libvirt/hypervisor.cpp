@@ -360,8 +360,9 @@ Task<void> LibvirtHypervisor::discard(VmId vm) {
 // any more: by then it may run elsewhere.
 Task<void> LibvirtHypervisor::switch_off(VmId vm) {
   const auto end = [vm, this](virConnectPtr connection) {
-    mark_active(connection, vm, GuestHistory::Mark::fenced);
+    if (!held().is_off(vm)) mark_active(connection, vm, GuestHistory::Mark::fenced);
     end_guest(connection, vm);
+    held().set(vm, Hold::none);
   };
   co_await calls_.insist(platform_, end);
   if (const auto found = departures_.find(vm); found != departures_.end()) {

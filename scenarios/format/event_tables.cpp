@@ -42,7 +42,7 @@ ObjectTable<T> with_migration_keys(ObjectTable<T> table) {
       .optional("overwrite", &T::overwrite, "Overwrite disk images at the destination.")
       .optional("eject", &T::eject, "Eject media that the destination lacks.")
       .optional("sync_writes", &T::sync_writes, "Writes to copied disks wait for the destination.")
-      .optional("offline", &T::offline, "Also move VMs that are shut off.")
+      .optional("offline", &T::offline, "For `evacuate`: also move VMs that are shut off.")
       .optional("mode", &T::mode, "Overrides the detected kind of path.");
 }
 

@@ -326,7 +326,7 @@ class Reports(unittest.TestCase):
         self.open(self.results.two)
         titles = [chart["title"] for chart in self.charts()]
         self.assertIn("Migrations", titles)
-        self.assertTrue(any(title.startswith("Carried: path") for title in titles), titles)
+        self.assertTrue(any(title.startswith("Throughput: path") for title in titles), titles)
         lists = self.ask("report.board.charts.slice(1).map((c) => c.list.map((s) => [s.name, s.parts.length]))")
         self.assertTrue(all([name for name, parts in one if parts] == ["A", "B"] for one in lists), lists)
         lanes = self.ask("report.board.phases.map((p) => p.vm)")

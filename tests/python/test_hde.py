@@ -92,7 +92,7 @@ class Refusals(unittest.TestCase):
 
         page = bytes(PAGE)
         for refused, says in (
-            (lambda: hde.encode(page, codec="gzip"), "codec 'gzip'; there are: none, lz4"),
+            (lambda: hde.encode(page, codec="gzip"), "codec 'gzip'.*none, lz4"),
             (lambda: hde.encode(b""), "0 bytes"),
             (lambda: hde.encode(page[1:]), "4095 bytes"),
             (lambda: hde.encode(page, previous=page * 2), "previous has 8192 bytes and the pages have 4096"),

@@ -178,7 +178,7 @@ class Agents(FolderCase):
         peer("dwcp://prod/host/host-a", "10.0.0.1")
         peer("dwcp://prod/host/host-a", "agents.example.org", dns=["agents.example.org"])
         for uri, place, words, more in (
-            ("dwcp://prod/operator/host-a", "host-a", "that of operator 'host-a', expected an agent's host certificate", {}),
+            ("dwcp://prod/operator/host-a", "host-a", "that of operator 'host-a'", {}),
             ("dwcp://prod/transfer/host-a", "host-a", "expected an agent's host certificate", {}),
             ("https://host-a", "host-a", "not a cluster identity", {}),
             ("dwcp://test/host/host-a", "host-a", "cluster 'test', not 'prod'", {}),

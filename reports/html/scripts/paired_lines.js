@@ -15,7 +15,7 @@
     {metric: 'migration.rtt_s', title: 'Round trip, minimum over streams', unit: 's'},
     {metric: 'stream.rate_bps', title: 'Written to all streams', unit: 'bit/s', streams: sum},
     {metric: 'stream.resent_ratio', title: 'Retransmitted, mean of the streams', unit: 'share', streams: mean},
-    {metric: 'link.rate_bps', title: 'Carried', unit: 'bit/s'},
+    {metric: 'link.rate_bps', title: 'Throughput', unit: 'bit/s'},
     {metric: 'link.queue_bytes', title: 'Waiting', unit: 'B', points: most},
     {metric: 'link.loss', title: 'Lost', unit: 'share'},
   ];

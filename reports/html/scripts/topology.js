@@ -105,7 +105,7 @@
       {name: 'Loss', number: true, value: (l) => l.loss, show: (l) => report.figure(l.loss, 'share')},
       topology.links.some((l) => l.cost) && {name: 'Cost', number: true, value: (l) => l.cost, show: (l) => String(l.cost || 0)},
       uses.size && {name: 'Used', number: true, value: (l) => (uses.get(l.name) || {}).utilisation, show: (l) => use(l, 'utilisation', 'share')},
-      uses.size && {name: 'Carried', number: true, value: (l) => (uses.get(l.name) || {}).bytes, show: (l) => use(l, 'bytes', 'B')},
+      uses.size && {name: 'Transferred', number: true, value: (l) => (uses.get(l.name) || {}).bytes, show: (l) => use(l, 'bytes', 'B')},
       uses.size && {name: 'Lost', number: true, value: (l) => (uses.get(l.name) || {}).loss, show: (l) => use(l, 'loss', 'share')},
     ].filter(Boolean), busiestFirst, {label: 'Links'});
     const drawing = (width) => (report.hasPlaces(drawn, width) ? report.drawPlaces(drawn, uses, width)

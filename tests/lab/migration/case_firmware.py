@@ -40,7 +40,7 @@ def created_a_tpm(host: Host) -> bool:
 
 def failover(short: bool) -> str:
     """Host B lacks the shared state. Host C's first start fails on a disk lock, and undefines the guest."""
-    apt.install(["ovmf", "swtpm", "swtpm-tools", "bindfs"])
+    apt.install(["ovmf", "swtpm", "swtpm-tools", "fuse3", "bindfs"])
     with served_file() as disk, Lab(Switch()) as lab:
         storage = disk.parent.parent
         for host in lab.hosts.values():

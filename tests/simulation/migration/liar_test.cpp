@@ -24,7 +24,7 @@ Task<void> swallow(std::shared_ptr<amst::Session> session) {
 TEST_F(Peers, WhoWasNotSentTheWholeGuestIsNotPreparedForIt) {
   const Report report = answer_with(Movement::pre_copy, {Prepared{Epoch(1)}});
   EXPECT_EQ(report.outcome, Outcome::rolled_back);
-  EXPECT_THAT(report.reason, HasSubstr("was not sent all of it"));
+  EXPECT_THAT(report.reason, HasSubstr("the whole guest"));
 }
 
 // In post-copy the hypervisors move the guest, and the engine sees only whether it stands still.

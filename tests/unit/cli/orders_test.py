@@ -62,7 +62,7 @@ class Orders(unittest.TestCase):
         begin, run, look = "POST /v1/plans", "POST /v1/plans/5/run", "GET /v1/plans/5"
         planned, going = {begin: plan("planned", ("planned",))}, plan("running", ("running",))
         for words, status, says, asked, answers in (
-            ("evacuate b", PASSED, "b has no guests", [(begin, {"evacuate": "b"}), run], {run: plan()}),
+            ("evacuate b", PASSED, "b is drained", [(begin, {"evacuate": "b"}), run], {run: plan()}),
             ("evacuate --rack r --detach", PASSED, "g0", [(begin, {"evacuate_rack": "r"}), run], {run: going}),
             ("evacuate --site s --within 10min --dry-run", PASSED, "g0", [(begin, {"evacuate_site": "s", "within_s": 600})], {}),
             ("evacuate b --dry-run", FAILED, "too long", [(begin, {"evacuate": "b"})],
@@ -126,7 +126,7 @@ class Orders(unittest.TestCase):
             ("cluster recover", FAILED, "--yes", [], {}),
             ("cluster recover --yes", PASSED, "Recovered", ["POST /v1/registry/recover"], {}),
             ("cluster leave", PASSED, "b has left", [here, who, "POST /v1/registry/leave"], {here: {"guests": guests}}),
-            ("cluster leave", FAILED, "1 guest that run", [here, who], {here: {"guests": [*guests, {"name": "h", "state": "running"}]}}),
+            ("cluster leave", FAILED, "1 guest running", [here, who], {here: {"guests": [*guests, {"name": "h", "state": "running"}]}}),
         ):
             self.order(words, status, says, asked, {who: {"answered_by": "b"}} | answers)
 

@@ -168,7 +168,7 @@ TEST_F(Outcomes, EvacuateSucceedsOnlyWhenNobodyIsLeft) {
     int status;
     const char* shown;
   } cases[] = {
-      {"all have gone", plan("completed", ""), 0, "host-a has no guests"},
+      {"all have gone", plan("completed", ""), 0, "host-a is drained"},
       {"one has no place to go", plan("completed", R"({"uuid":"2","guest":"db-1","reason":"no room"})"), 1,
        "is not fully drained"},
       {"one came back", plan("failed", ""), 1, "is not fully drained"},

@@ -81,7 +81,7 @@ class Registry(ProgramCase):
         shown = b""
         while not shown.endswith(b"END"):
             shown += os.read(ours, 4096)
-        for painted in (b"32m1 host votes", b"31mno majority", b"32malive", b"31mdead"):
+        for painted in (b"32m1 host votes", b"31mno quorum", b"32malive", b"31mdead"):
             self.assertIn(painted, shown)
 
     def test_a_host_leaves_when_no_guest_runs_there(self) -> None:

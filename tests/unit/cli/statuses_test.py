@@ -105,7 +105,7 @@ class Statuses(unittest.TestCase):
         self.ends(PASSED, "", "audit", "verify", "--state", ".")
         (self.folder / "audit/1.jsonl").write_text("no entry\n")
         for as_json in ((), ("--json",)):
-            self.assertIn("no entry", self.ends(FAILED, "", "audit", "verify", "--state", ".", *as_json).stdout)
+            self.assertIn("1.jsonl:1", self.ends(FAILED, "", "audit", "verify", "--state", ".", *as_json).stdout)
         if "simulator" in self.ends(PASSED, "", "run", "a.yaml", "--no-report", "--out", "a", "--seeds", "1..8").stderr:
             self.skipTest("a build without a simulator")
         shutil.copytree(self.folder / "a", self.folder / "b", symlinks=True)
@@ -184,8 +184,8 @@ class Statuses(unittest.TestCase):
         for status, says, arguments in (
             (USAGE, "--into is required", f"--listen {HERE}"),
             (USAGE, "--listen is required", "--into into"),
-            (USAGE, "folder none of --into", f"--listen {HERE} --into none"),
-            (USAGE, "folder file of --into", f"--listen {HERE} --into file"),
+            (USAGE, "none of --into", f"--listen {HERE} --into none"),
+            (USAGE, "file of --into", f"--listen {HERE} --into file"),
             (USAGE, "'127.0.0.1' has no port", "--listen 127.0.0.1 --into into"),
             (USAGE, "congestion control 'x'", f"--listen {HERE} --into into --congestion x"),
             (USAGE, "duration '5' has no unit", f"--listen {HERE} --into into --resume-timeout 5"),

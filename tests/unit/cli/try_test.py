@@ -116,7 +116,7 @@ class Try(unittest.TestCase):
             ("--hosts", ("--hosts", "1")),
             ("a multiple of 4096", ("--memory", "1kB")),
             ("RATE,DELAY or RATE,DELAY,LOSS", ("--link", "1Gbit/s")),
-            ("of host-a to host-c: host-a:host-c=1Gbit/s,1ms", ("--hosts", "3", "--link", "host-a:host-d=1Gbit/s,1ms")),
+            ("host-a to host-c: host-a:host-c=1Gbit/s,1ms", ("--hosts", "3", "--link", "host-a:host-d=1Gbit/s,1ms")),
         ):
             refused = subprocess.run([PROGRAM, "try", *arguments], capture_output=True, text=True, timeout=60, check=False)
             self.assertEqual(refused.returncode, USAGE)

@@ -81,7 +81,7 @@ TEST_F(Verdicts, AGuestThatMayHaveRunOnADeadHostIsNotContinuedOverSharedDisks) {
   court_.bury(node[1]);
   ASSERT_TRUE(hosts.finish(2min));
   EXPECT_EQ(hosts.report()->outcome, Outcome::guest_ended);
-  EXPECT_THAT(hosts.report()->reason, testing::HasSubstr("started anew"));
+  EXPECT_THAT(hosts.report()->reason, testing::HasSubstr("restarted"));
   EXPECT_EQ(hosts.state(0), GuestState::absent);
   EXPECT_EQ(court_.owner(), node[1]);  // whose guests the cluster may start elsewhere
   expect_settled();
@@ -115,7 +115,7 @@ TEST_F(Verdicts, AGuestThatMayHaveRunOnADeadHostGoesOnWhereItsCopyIsWhole) {
   court_.bury(node[1]);
   ASSERT_TRUE(hosts.finish(2min));
   EXPECT_EQ(hosts.report()->outcome, Outcome::rolled_back);
-  EXPECT_THAT(hosts.report()->reason, testing::HasSubstr("from where it was stopped"));
+  EXPECT_THAT(hosts.report()->reason, testing::HasSubstr("resumes here"));
   EXPECT_EQ(hosts.state(0), GuestState::running);
   EXPECT_EQ(court_.owner(), node[0]);
   expect_settled();

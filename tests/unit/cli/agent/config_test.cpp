@@ -56,7 +56,7 @@ TEST_F(AgentConfig, ALineThatCarriesNothingIsRefused) {
   for (const std::string key : {"port", "uplink"})
     EXPECT_THAT(
         error_of("node: a\nlisten: ['127.0.0.1:4700']\nsecurity: {plain_text: true}\nplace: {" + key + ": 0bit/s}\n"),
-        HasSubstr("place." + key + ": the link has no bandwidth"));
+        HasSubstr("place." + key + ": the rate is zero"));
 }
 
 TEST_F(AgentConfig, EveryKeyReachesItsPlace) {
@@ -233,7 +233,7 @@ TEST_F(AgentCredentials, WhatDoesNotFitIsNamed) {
               AllOf(HasSubstr("agent.yaml:2:1: security: /no/such: No such file"), HasSubstr("dwcp pki")));
   EXPECT_THAT(error_of(yaml("", "node: host-b\n")),
               HasSubstr("the certificate belongs to dwcp://prod/host-a, but this node is dwcp://prod/host-b"));
-  EXPECT_THAT(error_of(yaml("", "cluster: other\n")), HasSubstr("and this node is dwcp://other/host-a"));
+  EXPECT_THAT(error_of(yaml("", "cluster: other\n")), HasSubstr("this node is dwcp://other/host-a"));
   std::filesystem::permissions(path("node.key"), std::filesystem::perms(0644));
   EXPECT_THAT(error_of(yaml()), HasSubstr("node.key is accessible to all users; run chmod 600 on it"));
 }

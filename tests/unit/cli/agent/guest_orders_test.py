@@ -109,7 +109,7 @@ class Elsewhere(CommandTest):
             self.assertEqual(self.command(f"migrate g --to c {words}", answers)[::2], (PASSED, ""))
 
     def test_the_line_is_taken_away_at_any_end(self) -> None:
-        for end, follows in ((MOVING | {"state": "ended", "outcome": "completed"}, "\n  g  b → c"), (self.ctrl_c, "dwcp: the migration of g goes on")):
+        for end, follows in ((MOVING | {"state": "ended", "outcome": "completed"}, "\n  g  b → c"), (self.ctrl_c, "dwcp: the migration of g continues")):
             shown = self.on_terminal("migrate g --to c", ELSEWHERE | {BEGIN: MOVING | {"progress": {}}, f"{LIST}/7": end})[1]
             self.assertIn(f"starting{WIPE}{follows}", shown)
 

@@ -68,8 +68,8 @@ TEST_F(SettingsOfAFile, AreRefusedBeyondTheirLimits) {
       {"registry: {kind: hosts, etcd: {endpoints: [x]}}", "1:25: registry.etcd: unused"},
       {"registry: {fence: {watchdog: /dev/null}}", "1:12: registry.fence: fencing requires a registry"},
       {"registry: {kind: etcd, domains: {a: {}, b: {}}}", "1:24: registry.domains: requires voters; set 'kind: hosts'"},
-      {"registry: {kind: etcd, domains: {a: {}, b: {}}, groups: {a: [x]}}", "1:49: registry.groups: hosts decide"},
-      {"registry: {kind: hosts, domains: {a: {}}, groups: {a: [x]}}", "1:43: registry.groups: hosts decide"},
+      {"registry: {kind: etcd, domains: {a: {}, b: {}}, groups: {a: [x]}}", "1:49: registry.groups: requires"},
+      {"registry: {kind: hosts, domains: {a: {}}, groups: {a: [x]}}", "1:43: registry.groups: requires"},
   };
   for (const auto& [yaml, says] : cases) EXPECT_THAT(objections(yaml), HasSubstr(says)) << yaml;
 }

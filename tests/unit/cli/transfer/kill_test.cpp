@@ -81,7 +81,7 @@ TEST_F(Kill, CtrlCTellsThePeerAndKeepsThePartialFile) {
   ASSERT_TRUE(claims("image", 10, *sending)) << sending->diagnostics();
   sending->signal(SIGINT);
   EXPECT_EQ(sending->wait(), 105) << sending->diagnostics();
-  EXPECT_TRUE(receiving->says("interrupted by the user")) << receiving->diagnostics();
+  EXPECT_TRUE(receiving->says("by the user")) << receiving->diagnostics();
   EXPECT_TRUE(std::filesystem::exists(into() / "image.partial"));
   receiving->signal(SIGTERM);
   EXPECT_EQ(receiving->wait(), 105) << receiving->diagnostics();

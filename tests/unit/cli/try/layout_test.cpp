@@ -43,9 +43,9 @@ TEST_F(TriedFolder, ThatCannotBeIsNamed) {
   };
   std::ofstream(at("file")).close();
   for (const char* taken : {"file", ""})
-    EXPECT_EQ(made(at(taken)), "already exists: folder " + named(taken) +
+    EXPECT_EQ(made(at(taken)), "already exists: directory " + named(taken) +
                                    " is not empty; name a new one, or omit --folder to use a temporary one");
-  EXPECT_EQ(made(at("file/below")), "storage failed: folder " + named("file/below") + ": Not a directory");
+  EXPECT_EQ(made(at("file/below")), "storage failed: directory " + named("file/below") + ": Not a directory");
   const Variable place("TMPDIR", named("none"));
   EXPECT_EQ(made({}), "storage failed: the directory for temporary files (TMPDIR): No such file or directory");
 }
@@ -56,10 +56,11 @@ TEST_F(TriedFolder, LeavesRoomForTheNamesOfSockets) {
   EXPECT_EQ(TryFolder(longest).path(), longest);
   const std::string refusal =
       " is too long for socket paths; expected at most 83 bytes, such as --folder /tmp/dwcp-try";
-  EXPECT_EQ(thrown_by([&] { const TryFolder folder(longest + "x"); }), "bad value: folder " + longest + "x" + refusal);
+  EXPECT_EQ(thrown_by([&] { const TryFolder folder(longest + "x"); }),
+            "bad value: directory " + longest + "x" + refusal);
   const Variable place("TMPDIR", longest);
   EXPECT_EQ(thrown_by([&] { const TryFolder folder({}); }),
-            "bad value: folder " + longest + "/dwcp-try-XXXXXX" + refusal);
+            "bad value: directory " + longest + "/dwcp-try-XXXXXX" + refusal);
 }
 
 class TriedLayout : public OwnFiles {

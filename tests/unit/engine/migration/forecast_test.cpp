@@ -49,7 +49,7 @@ TEST(Forecast, StaysFiniteWhereLessWasMadeThanWasThought) {
   Looks looks;
   looks.after(0s, MB(10), MB(10), MB(5));
   looks.now.wire_bytes_made = MB(5);
-  EXPECT_NEAR(megabytes(looks.after(1s, MB(10), MB(0), MB(0)).switchover_limit), 25 * 10'000, 1);
+  EXPECT_NEAR(megabytes(looks.after(1s, MB(10), MB(0), MB(0)).switchover_limit), 25 * 4, 1) << "the average";
 }
 
 TEST(Forecast, RemembersABoundedNumberOfLooks) {

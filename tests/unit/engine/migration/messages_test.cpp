@@ -24,7 +24,7 @@ Message every_kind(std::size_t index) {
       Aborted{Epoch(7)},
       Asking{VmId("web-1"), Epoch(7)},
   };
-  return all.at(index);
+  return index == all.size() ? Check{std::get<Offer>(all.front())} : all.at(index);
 }
 
 TEST(Messages, EveryKindComesBackByteForByte) {
@@ -107,7 +107,7 @@ TEST(Messages, StandOnTheWireFieldByField) {
   offer.put(GiB(4).value).put<U32>(8).put(MiB(256).value).put(MiB(128).value);
   offer.put<U8>(1).put_text("web-1").put<U64>(5).put<U64>(321);
   offer.put<U8>(2).put<U8>(1).put<U32>(40).put_text("<offer/>").put_text("uuid").put<U8>(0);
-  const std::vector<std::pair<std::string_view, ByteVector>> wire{
+  std::vector<std::pair<std::string_view, ByteVector>> wire{
       {"Offer", offer.take()},
       {"Accept", kind(2).put<U8>(1).put<U64>(17).put_text("<agreed/>").take()},
       {"Refuse", kind(3).put<U32>(403).put_text("no memory").take()},
@@ -120,6 +120,7 @@ TEST(Messages, StandOnTheWireFieldByField) {
       {"Abort", kind(10).put_text("web-1").put<U64>(7).take()},
       {"Aborted", kind(11).put<U64>(7).take()},
       {"Asking", kind(12).put_text("web-1").put<U64>(7).take()}};
+  wire.emplace_back("Check", wire.front().second).second.front() = std::byte{13};
   ASSERT_EQ(wire.size(), std::variant_size_v<Message>);
   for (std::size_t index = 0; index < wire.size(); ++index) {
     EXPECT_EQ(name_of(every_kind(index)), wire[index].first);
@@ -169,7 +170,7 @@ TEST(Messages, WhatIsCutShortIsToldAsThatAndNotByWhatItLacks) {
   EXPECT_EQ(objection_to_bytes(offer), "protocol error: Offer has a wrong length of 20 bytes");
   EXPECT_EQ(objection_to_bytes(accept), "protocol error: Accept has a wrong length of 5 bytes");
   EXPECT_EQ(objection_to_bytes({}), "protocol error: unknown migration message of kind 0");
-  EXPECT_EQ(objection_to_bytes({std::byte{13}}), "protocol error: unknown migration message of kind 13");
+  EXPECT_EQ(objection_to_bytes({std::byte{14}}), "protocol error: unknown migration message of kind 14");
 }
 
 TEST(Messages, AnAcceptIsWrittenInOneWayOnly) {

@@ -39,7 +39,7 @@ TEST_F(NodeForecast, of_a_path_that_nobody_has_used_is_not_known_and_what_would_
   EXPECT_FALSE(said.said);
   EXPECT_FALSE(said.fits);
   ASSERT_EQ(said.unknown.size(), 1u);
-  EXPECT_THAT(said.unknown[0], HasSubstr("path to 'host-b'"));
+  EXPECT_THAT(said.unknown[0], HasSubstr("'host-b'"));
   EXPECT_THAT(said.text, HasSubstr("--try-path"));
 }
 

@@ -33,6 +33,7 @@ TEST(Plan, SendsEachWhereRoomIsAndNamesThoseWhoStay) {
   ClusterGuest off = running("off", GiB(1)), paused = running("paused", GiB(1)), moving = running("moving", GiB(1));
   off.state = Running::off;
   paused.state = Running::paused;
+  paused.note = "paused by a hand-over";
   moving.migration = "a.1.7";
   cluster.guests =
       share<ClusterGuest>({running("db", GiB(32)), moving, off, paused, running("web", GiB(2)), running("x", GiB(3))});

@@ -34,7 +34,7 @@ TEST(Vfio, DevicesAreNamedAsInSysfs) {
   const auto facts = read_domain(
       "<domain><devices><hostdev type='pci'><source><address domain='0x0000' bus='0x3b' slot='0x0a' function='0x2'/>"
       "</source></hostdev><hostdev type='usb'><source><address bus='1'/></source></hostdev></devices></domain>");
-  EXPECT_THAT(facts.value().vfio, testing::ElementsAre("pci/devices/0000:3b:0a.2"));
+  EXPECT_THAT(facts.value().vfio, ::testing::ElementsAre("pci/devices/0000:3b:0a.2"));
 }
 
 }  // namespace

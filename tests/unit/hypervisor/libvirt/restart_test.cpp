@@ -32,7 +32,7 @@ TEST(RestartOfAGuest, NeedsDisksThatOthersReach) {
               HasSubstr("disk vda (/images/a.raw) of guest 'web' appears to be on local storage"));
   EXPECT_THAT(tie("<disk type='file'><source file='/shared/a.qcow2'/><target dev='vda'/><backingStore type='file'>"
                   "<source file='/images/base.raw'/></backingStore></disk>"),
-              HasSubstr("rests on /images/base.raw"));
+              HasSubstr("backing file /images/base.raw"));
   EXPECT_THAT(tie("<disk type='nvme'><source type='pci' namespace='1'/><target dev='vdc'/></disk>"),
               HasSubstr("nvme storage local to this host"));
   EXPECT_THAT(tie("<hostdev mode='subsystem' type='pci'/>"), HasSubstr("a pci device of the host"));

@@ -81,7 +81,7 @@ TEST(RpcSplitter, TakesTheShortestAndTheLongest) {
 
 TEST(RpcVerdict, LetsTheCallsOfAMigrationPass) {
   // remote_protocol.x: open, close, supports_feature, auth_list, prepare3_params.
-  const std::vector<std::uint32_t> allowed{1, 2, 60, 66, 303};
+  const std::vector<std::uint32_t> allowed{1, 2, 60, 66, 70, 303};
   for (std::uint32_t procedure = 0; procedure < 1000; ++procedure) {
     if (procedure == finish3_params) continue;
     const bool passes = std::find(allowed.begin(), allowed.end(), procedure) != allowed.end();

@@ -50,7 +50,7 @@ TEST(DiskConfig, NamesWhatIsWrong) {
     const auto made = Blueprint::make({.memory = MiB(1), .disks = std::move(disks)});
     return made ? std::string() : made.error().detail;
   };
-  EXPECT_THAT(error_in({{.name = "a b"}}), HasSubstr("disk 'a b': a name such as vda"));
+  EXPECT_THAT(error_in({{.name = "a b"}}), HasSubstr("disk 'a b': expected a name"));
   EXPECT_THAT(error_in({{.size = Bytes(0)}}), HasSubstr("disk 'vda': size 0 B"));
   EXPECT_THAT(error_in({{}, {}}), HasSubstr("two disks are named 'vda'"));
 }
