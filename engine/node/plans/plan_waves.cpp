@@ -27,7 +27,7 @@ Task<void> Plans::carry_out(std::string id) {
 }
 
 Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
-  // The first moves then use current data, and do not compete with the answers of all hosts for this host's link.
+  // The first moves then use current data.
   co_await cluster_.refresh();
   for (unsigned before = 0;;) {
     if (std::string reason = co_await why_again(run); !reason.empty()) co_await plan_again(run, std::move(reason));
