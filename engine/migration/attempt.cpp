@@ -21,7 +21,7 @@ Task<void> Attempt::while_in_time(Task<void> step) {
   co_await platform::with_deadline(agent->platform, left, "reaching the destination", std::move(step));
 }
 
-// The journal is written three times while the guest stands still: prepared, committed or asking, owned. A cluster is
+// The journal is written three times while the guest is paused: prepared, committed or asking, owned. A cluster is
 // asked once.
 Duration Attempt::fixed_cost() const {
   const Duration cluster = agent->config.arbiter ? agent->cluster_takes : Duration(0);

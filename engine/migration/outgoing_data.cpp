@@ -126,7 +126,7 @@ void DataPath::size_pipeline(const Decision& decision, const Measurement& now, b
     sender_->work_in_bulk();
 }
 
-// On a slow path the usual line takes longer than the guest may stand still: there it runs down with the round.
+// On a slow path the default queue exceeds the downtime limit, so it shrinks towards the end of the round.
 void DataPath::size_pipe_line(const Decision& decision, const Measurement& now) {
   const bool known = pipe_path_ && pipe_path_->carries() > BitRate(0);
   const Bytes at_the_end = bytes_in(decision.way_and_back + line_of_slow_pipes, now.link);

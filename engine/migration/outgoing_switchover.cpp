@@ -135,7 +135,7 @@ void Switchover::notice_stop() {
   attempt_.changed.notify_all();
 }
 
-// A hypervisor that moves the guest by itself may say later than the destination that it stands still; while it runs,
+// A hypervisor that moves the guest by itself may say later than the destination that it is paused; while it runs,
 // nobody else has all of it, whatever is said. From the moment at which its pages follow it there is no way back:
 // however long the destination takes, the guest can run there only.
 Task<void> Switchover::wait_until_prepared() {
