@@ -63,13 +63,13 @@ TEST_P(AmstRdma, AQueuePairThatFailsLeavesItsStreamToTcp) {
   config_.rdma_retry = 2s;
   run([&]() -> Task<void> {
     co_await open();
+    unsigned breaks = 0;
     for (const char* side : {"left", "right"}) {
       co_await send_while([&] { return !all_by(Carrier::rdma); });
       co_await send(amount() / 16);
       EXPECT_TRUE(all_by(Carrier::rdma));
       const std::size_t said_before = said("amst.rdma_failed", "right");
-      co_await break_one(side);
-      co_await send_while([&] { return count_by(Carrier::tcp) == 0; });
+      breaks += co_await break_until_tcp(side);
       EXPECT_GT(said("amst.rdma_failed", "right"), said_before);
       EXPECT_EQ(count_by(Carrier::rdma), streams - 1);
       co_await send(amount() / 16);
@@ -77,8 +77,8 @@ TEST_P(AmstRdma, AQueuePairThatFailsLeavesItsStreamToTcp) {
     co_await send_while([&] { return !all_by(Carrier::rdma); });
     co_await send(amount() / 16);
     co_await finish();
-    EXPECT_EQ(stats_.streams_lost, 2u);
-    EXPECT_EQ(stats_.rdma_failures, 2u);
+    EXPECT_EQ(stats_.streams_lost, breaks);
+    EXPECT_EQ(stats_.rdma_failures, breaks);
     EXPECT_EQ(stats_.suspensions, 0u);
     EXPECT_GT(said("amst.rdma_failed", "left"), 0u);
     for (const char* device : {"device rxe0, ", "device rxe1, "})
@@ -154,8 +154,7 @@ TEST_P(AmstRdmaOnControl, CarriesEveryChunkOnceThoughAQueuePairFails) {
   run([&]() -> Task<void> {
     co_await open();
     co_await send_while([&] { return !all_by(Carrier::rdma); });
-    co_await break_one("left");
-    co_await send_while([&] { return count_by(Carrier::tcp) == 0; });
+    co_await break_until_tcp("left");
     co_await send_while([&] { return !all_by(Carrier::rdma); });
     co_await send(amount() / 4);
     co_await finish();

@@ -122,6 +122,18 @@ Task<void> AmstRdma::break_one(const char* side) {
   if (!broken) throw Error(Errc::not_found, std::string("no queue pair works at ") + at);
 }
 
+Task<unsigned> AmstRdma::break_until_tcp(const char* side) {
+  constexpr unsigned breaks_max = 8;
+  for (unsigned breaks = 1; breaks <= breaks_max; ++breaks) {
+    const auto failures = left_->stats().rdma_failures;
+    co_await break_one(side);
+    co_await send_while([this, failures] { return left_->stats().rdma_failures == failures; });
+    co_await send_while([this] { return count_by(Carrier::tcp) == 0 && !all_by(Carrier::rdma); });
+    if (count_by(Carrier::tcp) > 0) co_return breaks;
+  }
+  throw Error(Errc::not_found, "TCP never took over a stream");
+}
+
 Task<void> AmstRdma::tell(std::string words) {
   std::function<platform::WorkList()> job = [words] {
     platform::native::tell_pair(words);

@@ -41,6 +41,9 @@ class AmstRdma : public ::testing::TestWithParam<bool> {
 
   // Puts one queue pair of a side ("left" dials), which carries a stream, into the error state.
   Task<void> break_one(const char* side);
+  // Breaks a queue pair and sends until TCP carries its stream. If joining by TCP takes longer than `rdma_retry`, the
+  // stream returns directly to RDMA and is broken again. Returns the number of breaks.
+  Task<unsigned> break_until_tcp(const char* side);
 
   // pair.sh with these words, while the session goes on.
   Task<void> tell(std::string words);
