@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <numeric>
 #include <regex>
 
@@ -8,6 +9,12 @@
 
 namespace dwcp::config {
 namespace {
+
+// Patterns come from the shapes, so there are few; compiling one costs far more than matching it.
+const std::regex& compiled(const std::string& pattern) {
+  thread_local std::map<std::string, std::regex> cache;
+  return cache.try_emplace(pattern, pattern).first->second;
+}
 
 using Kind = Shape::Kind;
 
@@ -118,7 +125,7 @@ class Walk {
     const auto text = value.get<std::string>();
     const auto objection = shape.objection ? shape.objection(text) : std::nullopt;
     if (objection) return problem(pointer, *objection + "; expected " + shape.noun + " such as " + shape.example);
-    if (!shape.pattern.empty() && !std::regex_search(text, std::regex(shape.pattern))) expected(value, shape, pointer);
+    if (!shape.pattern.empty() && !std::regex_search(text, compiled(shape.pattern))) expected(value, shape, pointer);
   }
 
   void visit_elements(const Json& value, const Shape& shape, const std::string& pointer) {
