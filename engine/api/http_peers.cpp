@@ -11,11 +11,13 @@
 #include "engine/node/control/control_request.hpp"
 #include "engine/node/view/cluster.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/staggered.hpp"
 
 namespace dwcp::api {
 namespace {
 
 constexpr Duration kept_for = std::chrono::seconds(60);  // less than servers keep one that says nothing
+constexpr Duration next_address_delay = std::chrono::milliseconds(250);
 constexpr std::size_t answer_size = 64 * 1024;
 
 std::shared_ptr<const amst::Self> speaking_http(const migration::AgentConfig& config) {
@@ -93,25 +95,37 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
   std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
   const NodeId peer(host);
   at = co_await migration::paths_to(platform_, config.agent.find_peer, peer, std::move(at));
-  Failure failure(Errc::unreachable, "no address of host '" + host + "' is known");
-  for (platform::Endpoint& to : at) {
-    if (plain) to.port = config.plain_api_port;
-    try {
-      const Executor lane = platform_.lane(next_lane_++ % platform_.lanes());
-      auto transport = co_await platform::on(lane, dial(platform_, to, lane, self_));
-      if (const std::string& name = plain ? host : transport->agreement()->peer.node.text; name != host)
-        throw Error(Errc::untrusted, "node '" + name + "' is at " + to_string(to) + "; expected '" + host + "'");
-      Connection connection;
-      connection.channel = channel_over(std::move(transport));
-      co_return connection;
-    } catch (const Error& error) {
-      failure = Failure(error.code(), error.detail());
-    } catch (const boost::system::system_error& error) {
-      if (error.code() == asio::error::operation_aborted) throw;
-      failure = Failure(Errc::unreachable, to_string(to) + ": " + error.code().message());
-    }
+  if (plain)
+    for (platform::Endpoint& to : at) to.port = config.plain_api_port;
+  if (const auto last = preferred_.find(host); last != preferred_.end())
+    std::ranges::rotate(at, std::ranges::find(at, last->second));
+  std::optional<Closing> open;
+  std::function<Task<void>(std::size_t)> attempt = [&](std::size_t index) -> Task<void> {
+    std::shared_ptr<ByteChannel> channel = co_await connect_at(host, at[index]);
+    if (open) co_return channel->close();
+    open.emplace(std::move(channel));
+  };
+  const std::size_t winner =
+      co_await platform::first_to_succeed(platform_, at.size(), next_address_delay, std::move(attempt));
+  if (at.size() > 1) preferred_[host] = at[winner];
+  Connection connection;
+  connection.channel = open->release();
+  co_return connection;
+}
+
+Task<std::shared_ptr<ByteChannel>> HttpPeers::connect_at(std::string host, platform::Endpoint to) {
+  try {
+    const Executor lane = platform_.lane(next_lane_++ % platform_.lanes());
+    auto transport = co_await platform::on(lane, dial(platform_, to, lane, self_));
+    if (const std::string& name = self_->credentials ? transport->agreement()->peer.node.text : host; name != host)
+      throw Error(Errc::untrusted, "node '" + name + "' is at " + to_string(to) + "; expected '" + host + "'");
+    co_return channel_over(std::move(transport));
+  } catch (const Error&) {
+    throw;
+  } catch (const boost::system::system_error& error) {
+    if (error.code() == asio::error::operation_aborted) throw;
+    throw Error(Errc::unreachable, to_string(to) + ": " + error.code().message());
   }
-  throw Error(failure);
 }
 
 std::optional<HttpPeers::Connection> HttpPeers::kept(const std::string& host) {
@@ -170,9 +184,22 @@ Task<Answer> HttpPeers::ask_now(std::string host, Question question) {
   }
 }
 
+// A pooled connection on a failed path just stays silent. Another address of the host may still work.
+Task<Answer> HttpPeers::ask_within(std::string host, Question question, Duration limit) {
+  const std::string what = "a response from host '" + host + "'";
+  if (question.method == "GET" && preferred_.contains(host) && !kept_[host].empty()) {
+    try {
+      co_return co_await platform::with_deadline(platform_, limit, what, ask_now(host, question));
+    } catch (const Error& error) {
+      if (error.code() != Errc::timed_out) throw;
+    }
+    for (const Connection& stale : std::exchange(kept_[host], {})) stale.channel->close();
+  }
+  co_return co_await platform::with_deadline(platform_, limit, what, ask_now(host, std::move(question)));
+}
+
 Task<Answer> HttpPeers::ask(std::string host, Question question, Duration limit) {
-  Answer answer = co_await platform::with_deadline(platform_, limit, "a response from host '" + host + "'",
-                                                   ask_now(host, std::move(question)));
+  Answer answer = co_await ask_within(host, std::move(question), limit);
   if (answer.status >= 400) throw Error(failure_in(answer, host));
   co_return answer;
 }
@@ -186,8 +213,7 @@ Task<std::string> HttpPeers::request(std::string host, std::string method, std::
 Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::string asked_by) {
   const std::string here = request.query.contains("here") ? "" : request.query.empty() ? "?here" : "&here";
   Question question{request.method, request.target + here, request.body, asked_by_header(asked_by)};
-  co_return co_await platform::with_deadline(platform_, order_patience, "a response from host '" + host + "'",
-                                             ask_now(host, std::move(question)));
+  co_return co_await ask_within(std::move(host), std::move(question), order_patience);
 }
 
 Task<node::ClusterStatePtr> HttpPeers::part_of(std::string host, node::ClusterStatePtr before) {

@@ -41,15 +41,18 @@ class HttpPeers final : public node::Others {
     TimePoint used{};
   };
   Task<Answer> ask(std::string host, Question question, Duration limit);
+  Task<Answer> ask_within(std::string host, Question question, Duration limit);
   Task<Answer> ask_now(std::string host, Question question);
   Task<Answer> ask_on(Connection& connection, const std::string& question);
   Task<Connection> connect(std::string host);
+  Task<std::shared_ptr<ByteChannel>> connect_at(std::string host, platform::Endpoint to);
   std::optional<Connection> kept(const std::string& host);
 
   node::Node& node_;
   platform::Platform& platform_;
   const std::shared_ptr<const amst::Self> self_;
   std::map<std::string, std::vector<Connection>> kept_;
+  std::map<std::string, platform::Endpoint> preferred_;  // for hosts with several addresses: the last that worked
   // What hosts called their parts (RFC 9110, section 8.8.3), as long as those are in use.
   std::map<std::string, std::pair<std::weak_ptr<const node::ClusterState>, std::string>> tags_;
   unsigned next_lane_ = 0;
