@@ -195,4 +195,12 @@ LateArrivals late_arrivals(const ClusterState& cluster, const Plan& plan) {
   return late;
 }
 
+bool waits_for_host(const ClusterState& cluster, const PlannedMove& move, TimePoint now) {
+  constexpr Duration outage_max = std::chrono::seconds(90);
+  return std::ranges::any_of(*cluster.hosts, [&](const ClusterHost& host) {
+    return host.presence != Presence::alive && (host.name == move.from || host.name == move.to) && host.known &&
+           now - *host.known < outage_max;
+  });
+}
+
 }  // namespace dwcp::node

@@ -18,6 +18,9 @@ EarlierPlan as_earlier(const Plan& plan, std::string reason, Duration now);
 // have all of the guest long before this one has the rest.
 bool is_sooner_elsewhere(const ClusterState& cluster, const GuestRules& rules, const PlannedMove& move);
 
+// Whether the source or destination of a move stopped answering so recently that it may be expected back.
+bool waits_for_host(const ClusterState& cluster, const PlannedMove& move, TimePoint now);
+
 // Guests whose turn has come, by UUID, with where their move is in the plan. That may have failed, while another host
 // is looked for.
 using Going = std::map<std::string, std::size_t>;

@@ -12,6 +12,7 @@ namespace {
 constexpr Duration until_next_look = std::chrono::milliseconds(500);
 constexpr Duration silence_max = std::chrono::minutes(2);  // of a host about a migration that it began
 
+constexpr unsigned outages_max = 3;  // retries of one move after its destination became unreachable
 constexpr Duration queued_max = std::chrono::hours(24), slot_retry_max = std::chrono::minutes(1);
 
 // The refusal has no code of its own on the wire; all released agents send this text.
@@ -29,6 +30,7 @@ void Plans::change_move(const Run& run, const std::string& guest, const std::fun
 
 Task<void> Plans::move(RunPtr run, std::string guest) {
   std::vector<std::string> tried;
+  unsigned outages = 0;
   if (const PlannedMove known = move_of(*run, guest); known.state == MoveState::running) {  // by an agent that died
     const Arrival arrival = co_await follow(run, guest);
     if (arrival == Arrival::there || arrival == Arrival::stays) co_return;
@@ -45,6 +47,16 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
                                                                     : with_destinations(*state, wish.options.to);
     const NextHost next = next_host(with_offline_guests(allowed, wish.options, {move.from}), rules, move, tried);
     if (next.to.empty()) {
+      if (!tried.empty() && move.reason.starts_with(make_error_code(Errc::unreachable).message()) &&
+          ++outages <= outages_max) {
+        tried.clear();
+        change_move(*run, guest, [](PlannedMove& its) { its.state = MoveState::planned; });
+        continue;
+      }
+      if (tried.empty() && waits_for_host(*state, move, node_.platform().now())) {
+        co_await platform::sleep_for(node_.platform(), until_next_look);
+        continue;
+      }
       if (!is_over(move)) end_move(*run, guest, MoveState::failed, next.why);
       co_return;
     }

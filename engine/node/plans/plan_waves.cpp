@@ -131,6 +131,12 @@ Task<void> Plans::plan_again(RunPtr run, std::string reason) {
     return WorkList();
   };
   co_await node_.platform().compute().run("plan", std::move(job));
+  // A new plan would leave guests behind that the old one can still move when the host is back.
+  const auto waits = [&](const PlannedMove& move) {
+    return move.state == MoveState::planned && std::ranges::count(rest->moves, move.uuid, &PlannedMove::uuid) == 0 &&
+           waits_for_host(*state, move, node_.platform().now());
+  };
+  if (!failure->code && std::ranges::any_of(find(run->id)->moves, waits)) co_return;
   rest->earlier.push_back(earlier);
   if (!failure->code) co_await foretell(rest, wishes_.at(run->id).options);
   if (find(run->id)->state != PlanState::running) co_return;

@@ -77,5 +77,29 @@ class StoppedGuests(ScenarioTest):
         self.assertEqual(self.evacuate(), [{"b": "running"}, {"a": "running"}])
 
 
+class PathFailures(ScenarioTest):
+    """Hosts a and b are joined by two paths."""
+    defaults = {
+        "mode": "internet", "vms": {name: vm("a", "4MiB", content=RANDOM) for name in "wxyz"},
+        "topology": {"hosts": {"a": {}, "b": {}}, "links": [
+            {"name": name, "between": ["a", "b"], "rate": "10Mbit/s", "delay": "5ms"} for name in ("one", "two")]}}
+
+    def test_an_evacuation_continues_on_either_path(self):
+        for link in ("one", "two"):
+            for seconds in (15, 21):
+                with self.subTest(link=link, cut_at=seconds):
+                    run = self.play(events=[at(10, status={}), at(20, evacuate={"host": "a", "at_once": 1})],
+                                    faults=[at(seconds, cut={"link": link, "for": "10min"})])
+                    self.assertEqual(len(run.moves), 4)
+                    self.assertEqual(run.events("cluster.host_seen", answers=False), [])
+
+    def test_an_evacuation_outlasts_a_short_loss_of_both(self):
+        for seconds in (21, 22, 23, 24):
+            with self.subTest(cut_at=seconds):
+                run = self.play(events=[at(20, evacuate={"host": "a", "at_once": 1})],
+                                faults=[at(seconds, cut={"link": link, "for": "20s"}) for link in ("one", "two")])
+                self.assertEqual(len(run.moves), 4)
+
+
 if __name__ == "__main__":
     unittest.main()
