@@ -36,5 +36,17 @@ class Administration(TrialCase):
         self.assertRaisesRegex(dwcp.Error, "downtim", cluster.evacuate, "host-a", downtim=2, dry_run=True)
 
 
+class RunningMigrations(TrialCase):
+    def test_a_bandwidth_limit_is_lifted(self):
+        cluster = self.cluster()
+        guest, to = self.guest(cluster, large=True)
+        migration = cluster.migrate(guest, to=to, bandwidth_max_bps=1e5)  # hours, unless it is lifted
+        self.assertRaises(dwcp.ClusterError, migration.tune, post_copy=True)
+        migration.tune(bandwidth_max_bps=0, downtime_max_s=5)
+        migration.wait(timeout=120)
+        self.assertEqual(self.host_of(cluster, guest), to)
+        self.assertRaises(dwcp.ClusterError, migration.tune, downtime_max_s=1)
+
+
 if __name__ == "__main__":
     unittest.main()
