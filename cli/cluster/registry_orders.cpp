@@ -25,10 +25,10 @@ std::string fence_line(const OrderedJson& registry) {
 // By which protocol, and what it bears besides hosts that are off.
 std::string trust_line(const OrderedJson& registry) {
   const std::string protocol = text_of(registry, "protocol");
-  if (protocol == "etcd") return "by etcd";
+  if (protocol == "etcd") return "consensus: etcd";
   if (protocol == "simplex")
-    return "by Simplex: the voters belong to several parties, and Byzantine faults are tolerated";
-  return "by Raft: the voters trust each other, and Byzantine faults are not tolerated";
+    return "consensus: Simplex; the voters belong to several parties, and Byzantine faults are tolerated";
+  return "consensus: Raft; the voters trust each other, and Byzantine faults are not tolerated";
 }
 
 // Who decides about its own guests, and how that goes where it is known.
@@ -41,7 +41,11 @@ std::string group_line(const OrderedJson& group) {
   if (const std::string trouble = text_of(group, "trouble"); !trouble.empty()) return line + "; " + trouble;
   if (!group.value("no_majority_s", OrderedJson()).is_null())
     return line + "; no quorum, so these guests cannot migrate";
-  return line + "; " + (text_of(group, "leader").empty() ? "starting" : text_of(group, "leader") + " leads");
+  return line + "; " + (text_of(group, "leader").empty() ? "starting" : "leader " + text_of(group, "leader"));
+}
+
+std::string role_name(const std::string& part) {
+  return part == "votes" ? "voter" : part == "learns" ? "learner" : part == "asks" ? "client" : part;
 }
 
 std::string duration_text(const OrderedJson& seconds) { return to_string(from_seconds(seconds.get<double>())); }
@@ -84,11 +88,11 @@ std::string registry_line(const OrderedJson& registry) {
            moves + ", until enough voters are back";
   }
   const std::size_t voters = voters_of(registry);
-  std::string line = std::to_string(voters) + (voters == 1 ? " host votes" : " hosts vote");
+  std::string line = std::to_string(voters) + (voters == 1 ? " voter" : " voters");
   if (text_of(registry, "protocol") == "simplex")
-    line += " by Simplex, and " + registry.value("may_lie", OrderedJson(0)).dump() + " of them may be Byzantine";
+    line += " (Simplex); " + registry.value("may_lie", OrderedJson(0)).dump() + " of them may be Byzantine";
   else
-    line += (text_of(registry, "protocol") == "raft" ? " by Raft, " : ", ") + text_of(registry, "leader") + " leads";
+    line += (text_of(registry, "protocol") == "raft" ? " (Raft), leader " : ", leader ") + text_of(registry, "leader");
   if (const OrderedJson took = registry.value("commit_s", OrderedJson()); !took.is_null())
     line += "; a commit takes " + duration_text(took);
   for (const OrderedJson& plan : registry.value("plans", OrderedJson::array()))
@@ -132,11 +136,12 @@ ExitCode show_registry(const RegistryOrder& order) {
   const OrderedJson hosts = registry.value("hosts", OrderedJson::array());
   std::size_t width = 4;
   for (const OrderedJson& host : hosts) width = std::max(width, reports::columns(text_of(host, "name")));
-  if (!hosts.empty()) std::cout << "  " << reports::pad_right("host", width) << "  role    log on disk\n";
+  if (!hosts.empty()) std::cout << "  " << reports::pad_right("host", width) << "  role     log on disk\n";
   for (const OrderedJson& host : hosts) {
     const std::string part = text_of(host, "part");
     const double silent = host.value("silent_s", 0.0);
-    std::cout << "  " << reports::pad_right(text_of(host, "name"), width) << "  " << reports::pad_right(part, 6) << "  "
+    std::cout << "  " << reports::pad_right(text_of(host, "name"), width) << "  "
+              << reports::pad_right(role_name(part), 7) << "  "
               << reports::pad_left(part == "asks" ? "-" : host.value("durable", OrderedJson(0)).dump(), 11)
               << (host.value("witness", false) ? "  witness" : "")
               << (text_of(host, "domain").empty() ? "" : "  of " + text_of(host, "domain"))

@@ -57,7 +57,8 @@ Failure check(const Self& self) {
   const security::PeerName proved = self.credentials->current()->name();
   const security::PeerName said(self.identity.cluster, self.identity.node);
   if (proved == said) return {};
-  return bad("the certificate belongs to " + security::to_uri(proved) + ", but this node is " + security::to_uri(said));
+  return {Errc::bad_configuration,
+          "the certificate belongs to " + security::to_uri(proved) + ", but this node is " + security::to_uri(said)};
 }
 
 std::string security_of(const PeerInfo& peer) {

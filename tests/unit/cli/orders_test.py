@@ -133,7 +133,7 @@ class Orders(unittest.TestCase):
     def test_of_who_decides(self) -> None:
         voters = {"hosts": [{"name": "a", "part": "votes"}], "leader": "a", "part": "votes"}
         for status, says, registry in (
-            (PASSED, "1 host votes, a leads", voters),
+            (PASSED, "1 voter, leader a", voters),
             (FAILED, "no quorum for 7 s", voters | {"no_majority_s": 7}),
             (FAILED, "no registry yet", {"part": "none"}),
         ):

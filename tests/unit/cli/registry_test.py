@@ -14,7 +14,7 @@ HOSTS = {"GET /v1/cluster": {"cluster": "prod", "hosts": 1, "guests": 2, "answer
          "GET /v1/hosts": {"hosts": [{"name": "a", "state": "alive", "guests": 2, "takes_guests": False, "text": "is emptied"}]}}
 TABLE = "\n  prod  2 guests on 1 hosts\n\n  host  state      guests  memory free\n  a     alive           2            -  is emptied\n"
 RAFT = {"part": "votes", "protocol": "raft", "leader": "a", "hosts": [{"name": "a", "part": "votes", "durable": 9, "silent_s": 5}]}
-BY_RAFT = ("  by Raft: the voters trust each other, and Byzantine faults are not tolerated\n  0 guests, 0 of them protected; 0 committed entries\n"
+BY_RAFT = ("  consensus: Raft; the voters trust each other, and Byzantine faults are not tolerated\n  0 guests, 0 of them protected; 0 committed entries\n"
            "  no fence is configured: only 'dwcp cluster lost' confirms that a host is dead\n")
 
 
@@ -33,16 +33,16 @@ class Registry(ProgramCase):
             here | {"domain": "few", "no_majority_s": 3},
             here | {"domain": "ill", "no_majority_s": 3, "trouble": "its disk is full"}]}})
         self.assertEqual(self.output("cluster registry --socket s"), f"""
-  1 host votes by Raft, a leads
+  1 voter (Raft), leader a
 {BY_RAFT}\
   far manages 1 guest of its own, with 2 hosts
-  led manages 2 guests of its own, with 3 hosts; b leads
+  led manages 2 guests of its own, with 3 hosts; leader b
   new manages 2 guests of its own, with 3 hosts; starting
   few manages 2 guests of its own, with 3 hosts; no quorum, so these guests cannot migrate
   ill manages 2 guests of its own, with 3 hosts; its disk is full
 
-  host  role    log on disk
-  a     votes             9
+  host  role     log on disk
+  a     voter              9
 
 """)
 
@@ -59,12 +59,12 @@ class Registry(ProgramCase):
                          f"\n  no registry yet: run 'dwcp cluster begin' on one host to create it\n{BY_RAFT}\n\n")
         lines = self.output("cluster registry --socket s").splitlines()
         self.assertEqual([lines[1], *lines[-3:]],
-                         ["  0 hosts vote, a leads", "  host    role    log on disk", "  longer  asks              -  silent for 6 s", ""])
+                         ["  0 voters, leader a", "  host    role     log on disk", "  longer  client             -  silent for 6 s", ""])
 
     def test_hosts_are_shown_also_where_nobody_decides(self) -> None:
         refused, unknown, broken = ((status, {"code": code, "detail": "no"}) for status, code in ((409, 202), (404, 104), (500, 500)))
         self.agent(HOSTS | {REGISTRY: [RAFT, refused, unknown, broken]})
-        self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n  1 host votes by Raft, a leads\n\n")
+        self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n  1 voter (Raft), leader a\n\n")
         self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n")
         self.assertEqual(self.json_of("cluster status --socket s"), HOSTS["GET /v1/cluster"] | HOSTS["GET /v1/hosts"] | {"registry": None})
         self.refuses("cluster status --socket s", FAILED, "storage failed: no")
@@ -81,7 +81,7 @@ class Registry(ProgramCase):
         shown = b""
         while not shown.endswith(b"END"):
             shown += os.read(ours, 4096)
-        for painted in (b"32m1 host votes", b"31mno quorum", b"32malive", b"31mdead"):
+        for painted in (b"32m1 voter", b"31mno quorum", b"32malive", b"31mdead"):
             self.assertIn(painted, shown)
 
     def test_a_host_leaves_when_no_guest_runs_there(self) -> None:
