@@ -18,6 +18,7 @@ target_compile_definitions(dwcp_boost INTERFACE BOOST_ASIO_SEPARATE_COMPILATION 
 if(DWCP_SANITIZE MATCHES thread)
   # ThreadSanitizer knows no fences; Asio's are for handlers that synchronise by themselves, which ours never do.
   target_compile_definitions(dwcp_boost INTERFACE BOOST_ASIO_DISABLE_FENCED_BLOCK)
+  target_compile_options(dwcp_boost INTERFACE -Wno-tsan)  # the fence in Asio's reference count remains
 endif()
 target_link_libraries(dwcp_boost INTERFACE Threads::Threads)
 
