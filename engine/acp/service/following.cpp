@@ -143,7 +143,7 @@ void Service::Inside::choose_lines() {
       }
     }
     // They may have gone on with another log, or this one may not know them yet.
-    if (no_majority_since && platform.now() - *no_majority_since >= alone_limit) {
+    if (election_blocked || (no_majority_since && platform.now() - *no_majority_since >= alone_limit)) {
       std::vector<NodeId> known(asked_to_join.begin(), asked_to_join.end());
       for (const auto& [host, paths] : config.hosts) known.push_back(host);
       const auto turn = static_cast<std::size_t>(platform.now().time_since_epoch() / alone_limit);

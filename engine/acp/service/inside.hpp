@@ -11,6 +11,7 @@
 #include <unordered_map>
 
 #include "engine/acp/service/lines.hpp"
+#include "engine/acp/service/restore_guard.hpp"
 #include "engine/acp/service/state.hpp"
 #include "engine/acp/service/voters.hpp"
 
@@ -107,6 +108,7 @@ struct Service::Inside final : std::enable_shared_from_this<Inside>, Lines::User
   Task<void> begin_alone(Membership who, State first, raft::Mark mark);
   State first_state() const;
   bool is_led() const;
+  bool may_be_restored();
   ServiceStatus status_here() const;
   std::string why_unknown(const std::string& what) const;
 
@@ -127,6 +129,8 @@ struct Service::Inside final : std::enable_shared_from_this<Inside>, Lines::User
 
   // ---- keeping
   std::optional<raft::Core> core;
+  RestoreGuard restore_guard;
+  bool election_blocked = false;
   std::uint64_t core_life = 0;  // of its writes
   raft::MemberId known_leader;
   raft::Term known_term;

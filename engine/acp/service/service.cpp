@@ -136,7 +136,9 @@ Task<void> Service::Inside::keep_time() {
     tick += together;
     next = std::max(next + together * config.tick, platform.now());
     co_await platform::sleep_until(platform, next);
-    for (unsigned i = 0; core && i < together; ++i) core->tick();
+    if (const bool was_blocked = std::exchange(election_blocked, may_be_restored()); election_blocked && !was_blocked)
+      choose_lines();
+    for (unsigned i = 0; core && !election_blocked && i < together; ++i) core->tick();
     waiting.insert(waiting.end(), later.begin(), later.end());
     later.clear();
     if (is_led())
@@ -153,6 +155,20 @@ Task<void> Service::Inside::keep_time() {
     tell_news();
     if (core) choose_lines();
   }
+}
+
+bool Service::Inside::may_be_restored() {
+  if (!core || config.voters == 1) return false;
+  const bool is_new_log = config.log > 1 && core->term() == raft::Term(1);  // after a reconfiguration
+  if (is_leader() || is_new_log) restore_guard.disarm();
+  if (!restore_guard.is_armed()) return false;
+  const std::size_t hosts = state.roster().hosts().size();
+  // After `cluster recover`, the roster lists hosts that will not return.
+  const RestoreGuard::Peers peers{
+      .known = std::max(hosts, asked_to_join.size() + 1) - 1,
+      .connected = lines.hosts().size(),
+      .required = hosts > 2 && membership.life == 1 ? std::min<std::size_t>(hosts / 2, 2) : 0};
+  return restore_guard.blocks_election(core->status(), news, peers, platform.now());
 }
 
 // A member that does not vote never asks who leads: it may wait for one that is gone.
@@ -206,6 +222,7 @@ Task<void> Service::Inside::begin_alone(Membership who, State first, raft::Mark 
   const auto self = shared_from_this();
   left = false;
   membership = who;
+  restore_guard.disarm();
   conflict.clear();
   {
     const auto turn = co_await disk.lock();

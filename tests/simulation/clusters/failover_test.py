@@ -2,7 +2,7 @@
 import itertools
 import unittest
 
-from harness import FENCED, ScenarioTest, at, outage, protected, star, vm
+from harness import FENCED, ROOT, Run, ScenarioTest, at, outage, protected, star, vm
 
 
 def virsh(seconds, command, **keys):
@@ -192,6 +192,16 @@ class Fencing(Failover):
             self.play(events=[at(10, close="b")], faults=[at(30, power="b"),
                                                           at(30, fence_down="b"),
                                                           at(40, power="d")]))
+
+
+class ChaosRegressions(unittest.TestCase):
+    def test_minimised_scenarios(self):
+        files = sorted((ROOT / "tests/simulation/clusters/regressions").glob("*.yaml"))
+        self.assertTrue(files)
+        for file in files:
+            with self.subTest(file.stem):
+                run = Run(file)
+                self.assertEqual(run.status, 0, (run.errors, run.result.get("violations")))
 
 
 if __name__ == "__main__":
