@@ -6,6 +6,7 @@ namespace dwcp::migration {
 namespace {
 
 constexpr Duration accept_timeout = std::chrono::seconds(30);
+constexpr unsigned offers_max = 5;
 
 }  // namespace
 
@@ -71,17 +72,22 @@ Task<std::optional<Message>> Handshake::offer(const Offer& terms, std::optional<
                                          platform.now());
   Offer said = terms;
   if (kept) said.window = {kept->name, kept->window.last.value};
-  Message message = std::move(said);
-  co_await send(*attempt_.session, std::move(message));
-  try {
-    std::optional<Message> answer = co_await platform::with_deadline(
-        platform, accept_timeout, "the destination's answer", receive(*attempt_.session));
-    co_return answer;
-  } catch (const boost::system::system_error& error) {
-    // The end of its session may come before its word why.
-    const bool ended = error.code() == Errc::version_mismatch || error.code() == Errc::session_lost ||
-                       error.code() == Errc::session_closed;
-    if (!ended || terms.version == conversation_oldest) throw;
+  for (unsigned attempts = 1;; ++attempts) {
+    Message message = said;
+    co_await send(*attempt_.session, std::move(message));
+    try {
+      std::optional<Message> answer = co_await platform::with_deadline(
+          platform, accept_timeout, "the destination's answer", receive(*attempt_.session));
+      co_return answer;
+    } catch (const boost::system::system_error& error) {
+      // The end of its session may come before its word why.
+      const bool ended = error.code() == Errc::version_mismatch || error.code() == Errc::session_lost ||
+                         error.code() == Errc::session_closed;
+      if (!ended || terms.version == conversation_oldest) throw;
+      // One outage also ends the session, and must not lead to a migration that bypasses the registry.
+      if (error.code() != Errc::session_lost || !attempt_.entry.by_cluster || attempts == offers_max) break;
+    }
+    co_await connect();
   }
   platform.record("migration.older_peer", {{"vm", attempt_.request.vm.text}, {"node", attempt_.entry.partner.text}});
   co_return std::nullopt;
