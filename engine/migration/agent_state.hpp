@@ -22,6 +22,9 @@ namespace dwcp::migration {
 //   destination_dead  confirmed by the cluster; whether the guest ran there before is not known
 enum class Settlement { destination_runs, destination_cannot, destination_dead, aborted };
 
+// Ends the reason of a CannotRun when the journal lacks the hand-over. It is part of the protocol.
+constexpr std::string_view hand_over_unknown = "; its journal has no record of it";
+
 // What a destination has of one session.
 struct Arrival {
   Arrival(platform::Platform& platform, std::shared_ptr<amst::Session> s)

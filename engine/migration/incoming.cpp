@@ -385,7 +385,8 @@ Task<Message> Agent::State::on_commit(Commit commit, NodeId from) {
       entry.step = Step::refused;
       co_await ledger->record(entry);
     }
-    co_return CannotRun{commit.epoch, "node '" + config.node.text + "' does not hold the guest"};
+    co_return CannotRun{commit.epoch, "node '" + config.node.text + "' does not hold the guest" +
+                                          std::string(known || !config.arbiter ? "" : hand_over_unknown)};
   }
   if (known->step != Step::serving) {
     Entry entry = *known;

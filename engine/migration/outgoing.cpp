@@ -236,11 +236,14 @@ Task<void> Outgoing::hand_over() {
     attempt_.report.reason =
         std::string("the destination could not run the guest") + (runs_here ? "" : ", and it is not here any more");
   if (settlement == Settlement::destination_dead)
-    attempt_.report.reason = "node '" + attempt_.entry.partner.text +
-                             "' was confirmed dead, and the guest may have run there; " +
-                             (runs_here              ? "it resumes here from where it was paused"
-                              : attempt_.entry.whole ? "it is not here any more"
-                                                     : "it is shut off here, and must be restarted from its disks");
+    attempt_.report.reason =
+        "node '" + attempt_.entry.partner.text +
+        (attempt_.agent->partner_is_dead(attempt_.entry) ? "' was confirmed dead"
+                                                         : "' has lost its record of the migration") +
+        ", and the guest may have run there; " +
+        (runs_here              ? "it resumes here from where it was paused"
+         : attempt_.entry.whole ? "it is not here any more"
+                                : "it is shut off here, and must be restarted from its disks");
 }
 
 // The guest runs at the destination, and its last pages are still here: nothing may be discarded before they are there.

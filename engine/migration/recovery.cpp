@@ -27,8 +27,11 @@ std::optional<Settlement> settled_by(const Message& answer, const Entry& entry) 
   const bool decided = entry.step == Step::committed;
   if (const auto* running = std::get_if<Running>(&answer); running && decided && running->epoch == entry.epoch)
     return Settlement::destination_runs;
-  if (const auto* cannot = std::get_if<CannotRun>(&answer); cannot && decided && cannot->epoch == entry.epoch)
-    return Settlement::destination_cannot;
+  if (const auto* cannot = std::get_if<CannotRun>(&answer); cannot && decided && cannot->epoch == entry.epoch) {
+    // A restored destination, like a dead one, cannot say whether the guest ran there and wrote to shared disks.
+    const bool may_have_run = entry.by_cluster && cannot->reason.ends_with(hand_over_unknown);
+    return may_have_run ? Settlement::destination_dead : Settlement::destination_cannot;
+  }
   if (const auto* aborted = std::get_if<Aborted>(&answer); aborted && !decided && aborted->epoch == entry.epoch)
     return Settlement::aborted;
   return std::nullopt;
