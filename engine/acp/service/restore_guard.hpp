@@ -13,6 +13,7 @@ class RestoreGuard {
   struct Peers {
     std::size_t known = 0, connected = 0;
     std::size_t required = 0;  // connections, before an election
+    Duration round_trip{0};    // the longest
   };
 
   // This host has been elected, or has just created the registry.
@@ -27,6 +28,8 @@ class RestoreGuard {
     if (news.decided > log.last && std::ranges::count(news.hosts, Part::votes, &HostStatus::part) > 1) return true;
     if (peers.known < 2) return false;  // two hosts have one voter
     if (!waits_until_ || peers.connected < peers.required) waits_until_ = now + news_wait;
+    // News follows the greeting within a round trip.
+    if (peers.connected >= peers.known) waits_until_ = std::min(*waits_until_, now + 2 * peers.round_trip);
     return now < *waits_until_;
   }
 

@@ -164,10 +164,13 @@ bool Service::Inside::may_be_restored() {
   if (!restore_guard.is_armed()) return false;
   const std::size_t hosts = state.roster().hosts().size();
   // After `cluster recover`, the roster lists hosts that will not return.
-  const RestoreGuard::Peers peers{
-      .known = std::max(hosts, asked_to_join.size() + 1) - 1,
-      .connected = lines.hosts().size(),
-      .required = hosts > 2 && membership.life == 1 ? std::min<std::size_t>(hosts / 2, 2) : 0};
+  RestoreGuard::Peers peers{.known = std::max(hosts, asked_to_join.size() + 1 - asked_to_join.count(config.self)) - 1,
+                            .connected = lines.hosts().size(),
+                            .required = hosts > 2 && membership.life == 1 ? std::min<std::size_t>(hosts / 2, 2) : 0};
+  for (const NodeId& host : lines.hosts()) {
+    const Duration measured = lines.round_trip(host);
+    peers.round_trip = std::max(peers.round_trip, measured > Duration(0) ? measured : Duration(1s));
+  }
   return restore_guard.blocks_election(core->status(), news, peers, platform.now());
 }
 
