@@ -1,5 +1,6 @@
 """Administration and plan options, against `dwcp try`."""
 
+import time
 import unittest
 
 import dwcp
@@ -22,7 +23,10 @@ class Administration(TrialCase):
 
     def test_health_and_revocations(self):
         admin = self.cluster().admin
-        self.assertTrue(admin.health()["healthy"])
+        deadline = time.monotonic() + 30  # a host that is still joining has no quorum
+        while not (health := admin.health())["healthy"] and time.monotonic() < deadline:
+            time.sleep(0.25)
+        self.assertTrue(health["healthy"], health)
         admin.revoke(serial="0a:bc")
         self.assertEqual(admin.pki()["revoked_serials"], ["0ABC"])
         for refused in admin.confirm_lost, admin.remove_host:
