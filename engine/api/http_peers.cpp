@@ -92,7 +92,7 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
   if (plain && config.plain_api_port == 0)
     throw Error(Errc::refused, "requests between hosts need TLS, but this host has no certificate (plain_text)");
   // Named: g++ 12 copies what is made within a co_await expression bit by bit.
-  std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
+  std::vector<platform::Endpoint> at = node_.neighbours().control_paths(host);
   const NodeId peer(host);
   at = co_await migration::paths_to(platform_, config.agent.find_peer, peer, std::move(at));
   if (plain)

@@ -58,6 +58,8 @@ class Arbiter {
   virtual bool can_decide() const { return true; }
   // Likewise, where not all guests are decided about by the same hosts.
   virtual bool can_decide_about(const std::string& /*guest*/) const { return can_decide(); }
+  // Whether `host` is known to use this arbiter, too. No migration to it may then bypass the arbiter.
+  virtual bool is_member(const NodeId& /*host*/) const { return false; }
 };
 
 }  // namespace dwcp::migration

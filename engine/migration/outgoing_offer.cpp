@@ -85,7 +85,11 @@ Task<std::optional<Message>> Handshake::offer(const Offer& terms, std::optional<
                          error.code() == Errc::session_closed;
       if (!ended || terms.version == conversation_oldest) throw;
       // One outage also ends the session, and must not lead to a migration that bypasses the registry.
-      if (error.code() != Errc::session_lost || !attempt_.entry.by_cluster || attempts == offers_max) break;
+      if (!attempt_.entry.by_cluster || error.code() == Errc::version_mismatch) break;
+      if (error.code() != Errc::session_lost || attempts == offers_max) {
+        if (attempt_.agent->config.arbiter->is_member(attempt_.entry.partner)) throw;
+        break;
+      }
     }
     co_await connect();
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/amst/options.hpp"
+
 namespace dwcp::node {
 namespace {
 
@@ -26,6 +28,15 @@ AddressTable::Endpoints AddressTable::find(const std::string& host, const Endpoi
   if (entry == hosts_.end()) return configured;
   const auto is_retired = [&](const platform::Endpoint& at) { return has_endpoint(entry->second.retired, at); };
   return std::ranges::all_of(configured, is_retired) ? entry->second.current : configured;
+}
+
+AddressTable::Endpoints AddressTable::with_fallback(const std::string& host, const Endpoints& configured) const {
+  Endpoints all = find(host, configured);
+  const Endpoints announced = find(host, {});
+  if (std::ranges::find_first_of(all, announced) != all.end()) return all;
+  for (const platform::Endpoint& at : announced)
+    if (all.size() < amst::Limits::endpoints_max) all.push_back(at);
+  return all;
 }
 
 std::vector<std::string> AddressTable::names() const {

@@ -23,6 +23,8 @@ class AddressTable {
   // The configured addresses win, because they may select a network or pass through NAT. The exception is a host that
   // has announced them before and has moved since.
   Endpoints find(const std::string& host, const Endpoints& configured) const;
+  // As find(), followed by the announced addresses if it has none of them: the host may have moved unnoticed.
+  Endpoints with_fallback(const std::string& host, const Endpoints& configured) const;
   std::vector<std::string> names() const;
 
   ByteVector serialize() const;

@@ -29,6 +29,10 @@ class Neighbours {
   std::vector<std::string> names() const;  // without this host's
   // All paths to its agent; empty: nobody knows the host.
   std::vector<platform::Endpoint> paths(const std::string& name) const;
+  // For API and registry traffic: see AddressTable::with_fallback().
+  std::vector<platform::Endpoint> control_paths(const std::string& name) const {
+    return addresses_.with_fallback(name, configured(name));
+  }
   // Whose address that is; empty: nobody's that is known.
   std::string name_at(const platform::Endpoint& at) const;
   // What the others say of it, for a host that took part; null: nothing.

@@ -21,7 +21,7 @@ constexpr Duration decisions_take = std::chrono::seconds(8);  // at most: a migr
 
 acp::FindHost find_by(std::shared_ptr<const Neighbours> neighbours) {
   return [neighbours = std::move(neighbours)](const NodeId& host) -> Task<std::vector<platform::Endpoint>> {
-    std::vector<platform::Endpoint> paths = neighbours->paths(host.text);
+    std::vector<platform::Endpoint> paths = neighbours->control_paths(host.text);
     if (paths.empty()) throw Error(Errc::not_found, "the address of host '" + host.text + "' is not known");
     co_return paths;
   };
@@ -87,7 +87,8 @@ Registry::Registry(platform::Platform& platform, migration::Hypervisor& hypervis
           [this](const std::string& guest) {
             const auto by_domain = domain_ ? domain_->can_decide(guest) : std::nullopt;
             return by_domain ? *by_domain : has_majority();
-          }),
+          },
+          [this](const NodeId& host) { return std::ranges::count(members_.guest_hosts(), host) > 0; }),
       restarts_(std::make_shared<Restarts>(platform, hypervisor, decisions_, arbiter_, self_)),
       fence_(config.registry->fence
                  ? std::make_shared<Fence>(platform, *config.registry->fence, config.registry->lease, decisions_,

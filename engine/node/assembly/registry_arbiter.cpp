@@ -14,11 +14,12 @@ std::uint64_t life_of(platform::Platform& platform) {
 }  // namespace
 
 RegistryArbiter::RegistryArbiter(platform::Platform& platform, std::shared_ptr<acp::Decisions> decisions, NodeId self,
-                                 std::function<bool()> can_decide, CanDecide about)
+                                 std::function<bool()> can_decide, CanDecide about, IsMember member)
     : decisions_(std::move(decisions)),
       caller_(self, life_of(platform)),
       can_decide_(std::move(can_decide)),
-      about_(std::move(about)) {}
+      about_(std::move(about)),
+      member_(std::move(member)) {}
 
 Task<acp::Answer> RegistryArbiter::order(acp::Order order) {
   const acp::Command command = caller_.command(std::move(order));

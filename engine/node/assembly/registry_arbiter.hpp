@@ -13,9 +13,10 @@ namespace dwcp::node {
 class RegistryArbiter final : public migration::Arbiter {
  public:
   using CanDecide = std::function<bool(const std::string& guest)>;
+  using IsMember = std::function<bool(const NodeId& host)>;
   // `can_decide`: whether a majority is there, as far as is known. `about`: likewise, where it depends on the guest.
   RegistryArbiter(platform::Platform& platform, std::shared_ptr<acp::Decisions> decisions, NodeId self,
-                  std::function<bool()> can_decide, CanDecide about = {});
+                  std::function<bool()> can_decide, CanDecide about = {}, IsMember member = {});
 
   Task<Epoch> highest(std::string guest) override;
   Task<void> intend(migration::Move move) override;
@@ -27,6 +28,7 @@ class RegistryArbiter final : public migration::Arbiter {
   bool is_dead(const NodeId& host) const override;
   bool can_decide() const override { return can_decide_(); }
   bool can_decide_about(const std::string& guest) const override { return about_ ? about_(guest) : can_decide_(); }
+  bool is_member(const NodeId& host) const override { return member_ && member_(host); }
 
   // Decides one order of this host's. Throws Error with what a refusal means.
   Task<acp::Answer> order(acp::Order order);
@@ -36,6 +38,7 @@ class RegistryArbiter final : public migration::Arbiter {
   acp::Caller caller_;
   const std::function<bool()> can_decide_;
   const CanDecide about_;
+  const IsMember member_;
 };
 
 }  // namespace dwcp::node

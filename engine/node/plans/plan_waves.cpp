@@ -132,8 +132,10 @@ Task<void> Plans::plan_again(RunPtr run, std::string reason) {
   };
   co_await node_.platform().compute().run("plan", std::move(job));
   // A new plan would leave guests behind that the old one can still move when the host is back.
+  std::set<std::string> replanned;
+  for (const PlannedMove& move : rest->moves) replanned.insert(move.uuid);
   const auto waits = [&](const PlannedMove& move) {
-    return move.state == MoveState::planned && std::ranges::count(rest->moves, move.uuid, &PlannedMove::uuid) == 0 &&
+    return move.state == MoveState::planned && !replanned.contains(move.uuid) &&
            waits_for_host(*state, move, node_.platform().now());
   };
   if (!failure->code && std::ranges::any_of(find(run->id)->moves, waits)) co_return;

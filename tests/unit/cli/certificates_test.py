@@ -20,7 +20,7 @@ class Certificates(Witnesses):
         for user, subject in ("by-name", "by-name"), ("by-file", "issued/by-file/node.pem"):
             self.issue(user)
             connection = self.connect(user, "b")
-            self.assertIn("dwcp_registry_quorum 1", metrics(connection))
+            self.until(lambda connection=connection: "dwcp_registry_quorum 1" in metrics(connection))
             self.ask("a", f"pki revoke {subject}")
             self.until(lambda connection=connection: not metrics(connection))
         self.assertIn("'a'", self.ask("a", "pki revoke a", USAGE))

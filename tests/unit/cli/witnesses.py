@@ -14,6 +14,11 @@ class Witnesses(ProgramCase):
         for name in names:
             self.add(name, names[0])
         self.until(lambda: all(len(self.voters(name)) == (len(names) - 1) | 1 for name in names))
+        self.until(lambda: all(self.has_quorum(name) for name in names))
+
+    def has_quorum(self, name):
+        """A joining host sees the voters before it is a member itself."""
+        return all(finding["check"] != "quorum" for finding in self.ask(name, "doctor --here", None)["findings"])
 
     def free_address(self):
         return f"127.0.0.1:{self.held_port().getsockname()[1]}"

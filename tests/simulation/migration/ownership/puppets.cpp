@@ -133,6 +133,7 @@ class PuppetCluster final : public Arbiter {
   Task<void> forget(Move move) override { return call("forget", words_of(move)); }
   Task<void> claim(Move move) override { return call("claim", words_of(move)); }
   bool is_dead(const NodeId& host) const override { return strings_.dead.contains(host); }
+  bool is_member(const NodeId& host) const override { return strings_.members.contains(host); }
   bool can_decide_about(const std::string& guest) const override { return strings_.majority || guest != "u"; }
 
  private:

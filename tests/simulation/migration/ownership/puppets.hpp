@@ -28,7 +28,7 @@ struct Strings {
 
   Epoch highest{0};
   std::optional<Verdict> verdict;  // none: what is wanted
-  std::set<NodeId> dead;
+  std::set<NodeId> dead, members;
   bool majority = true;
 };
 

@@ -134,6 +134,8 @@ bool Theatre::pull_strings(const Command& command) {
     strings_.highest = command.epoch();
   } else if (verb == "verdict") {
     strings_.verdict = what == "handed_over" ? Verdict::handed_over : Verdict::called_off;
+  } else if (verb == "member") {
+    strings_.members.emplace(what);
   } else if (verb == "dead") {
     strings_.dead.emplace(what);
   } else if (verb == "majority") {

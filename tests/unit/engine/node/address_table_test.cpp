@@ -17,6 +17,8 @@ TEST(AddressTableTest, AConfiguredAddressWinsUntilItsHostMovesAway) {
   const AddressTable loaded = AddressTable::parse(bytes).value();
   EXPECT_EQ(loaded.find("behind-nat", translated), translated);
   EXPECT_EQ(loaded.find("moved", first), second);
+  EXPECT_THAT(loaded.with_fallback("behind-nat", translated), testing::ElementsAre(translated[0], first[0]));
+  EXPECT_EQ(loaded.with_fallback("moved", first), second);
   bytes.pop_back();
   EXPECT_FALSE(AddressTable::parse(bytes));
 }
