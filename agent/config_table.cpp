@@ -32,7 +32,7 @@ DWCP_TABLE(LimitsSection) {
                     Range{1, 256})
           .optional("lanes", &LimitsSection::lanes,
                     "Threads that read, write and encrypt streams; 0 uses the agent's main thread. Default: 0 on one "
-                    "or two CPUs without RDMA, otherwise one per CPU, up to 4.",
+                    "or two CPUs without RDMA, otherwise one per CPU, up to 32.",
                     Range{0, 64});
   return table;
 }

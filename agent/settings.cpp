@@ -54,6 +54,13 @@ class Maker {
     restrict_peers(out.node);
     out.warnings = std::move(warnings_);
     out.libvirt = file_.libvirt;
+    if (const std::string& address = out.libvirt.direct.address; !address.empty()) {
+      ErrorCode invalid;
+      if (asio::ip::make_address(address, invalid).is_unspecified() || invalid)
+        problem("/libvirt/direct/address",
+                "libvirt.direct.address is '" + address +
+                    "'; expected an IP address of this host without a port, such as 10.0.0.2");
+    }
     try {
       static_cast<void>(migration::NameMap(out.libvirt.map));
     } catch (const Error& error) {

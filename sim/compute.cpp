@@ -32,4 +32,11 @@ Task<Duration> Compute::execute(std::function<platform::WorkList()> job) {
   co_return time;
 }
 
+TimePoint Compute::reserve(Duration parallel, Duration serial) {
+  const auto book = [this](TimePoint& free_at, Duration time) {
+    return free_at = std::max(free_at, virtual_now()) + from_seconds(to_seconds(time) * weight_ / speed_);
+  };
+  return std::max(book(*std::ranges::min_element(free_at_), parallel), book(control_free_at_, serial));
+}
+
 }  // namespace dwcp::sim

@@ -16,6 +16,9 @@ class Compute final : public platform::Compute {
 
   unsigned cores() const override { return static_cast<unsigned>(free_at_.size()); }
 
+  // Books time on one core, and `serial` on the control thread, both at the table's speed. Returns when both end.
+  TimePoint reserve(Duration parallel, Duration serial);
+
  private:
   Task<Duration> execute(std::function<platform::WorkList()> job) override;
 
@@ -23,6 +26,7 @@ class Compute final : public platform::Compute {
   const double speed_;
   const unsigned weight_;
   std::vector<TimePoint> free_at_;  // by core: when it has done all that was given to it
+  TimePoint control_free_at_{};
 };
 
 }  // namespace dwcp::sim

@@ -35,6 +35,7 @@ struct HostOptions {
   unsigned weight = 1;
   // False: connections that are opened without naming a congestion control carry no guest data, and are not weighted.
   bool weigh_control_traffic = true;
+  bool transport_cost = false;  // TCP streams take CPU time (charged_stream.hpp)
   static constexpr unsigned weight_max = 4096;
 };
 

@@ -3,6 +3,7 @@
 #include <boost/asio/error.hpp>
 
 #include "sim/addresses.hpp"
+#include "sim/charged_stream.hpp"
 #include "sim/datagram.hpp"
 #include "sim/fluid_listener.hpp"
 #include "sim/packet_listener.hpp"
@@ -42,6 +43,9 @@ platform::Timer Process::timer(Executor on) {
 }
 
 Task<platform::Stream> Process::connect(platform::Endpoint to, platform::StreamOptions options, Executor lane) {
+  const auto with_cost = [this](platform::Stream made) {
+    return machine_.options().transport_cost ? charged(made, context_, compute_) : made;
+  };
   const auto address = to_ns3(to);
   TcpOptions tcp = machine_.tcp_options(options);
   if (!machine_.options().weigh_control_traffic && options.congestion == platform::CongestionControl::platform_default)
@@ -54,19 +58,23 @@ Task<platform::Stream> Process::connect(platform::Endpoint to, platform::StreamO
     auto fluid = std::make_shared<FluidStream>(context_, lane, std::move(socket));
     co_await asio::async_initiate<const asio::use_awaitable_t<>, void(ErrorCode, std::size_t)>(
         [&](auto handler) { fluid->connect(platform::Handler(std::move(handler), lane)); }, asio::use_awaitable);
-    co_return platform::Stream(std::move(fluid));
+    co_return with_cost(platform::Stream(std::move(fluid)));
   }
   auto stream = std::make_shared<PacketStream>(context_, lane, make_tcp_socket(machine_.node(), tcp), tcp);
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void(ErrorCode, std::size_t)>(
       [&](auto handler) { stream->connect(address, platform::Handler(std::move(handler), lane)); },
       asio::use_awaitable);
-  co_return platform::Stream(std::move(stream));
+  co_return with_cost(platform::Stream(std::move(stream)));
 }
 
 std::unique_ptr<platform::Listener> Process::listen(platform::Endpoint at, platform::StreamOptions options) {
   const TcpOptions tcp = machine_.tcp_options(options);
-  if (machine_.flow()) return std::make_unique<FluidListener>(context_, *machine_.flow(), at, tcp, control());
-  return std::make_unique<PacketListener>(context_, machine_.node(), at, tcp, control());
+  std::unique_ptr<platform::Listener> listener;
+  if (machine_.flow())
+    listener = std::make_unique<FluidListener>(context_, *machine_.flow(), at, tcp, control());
+  else
+    listener = std::make_unique<PacketListener>(context_, machine_.node(), at, tcp, control());
+  return machine_.options().transport_cost ? charged(std::move(listener), context_, compute_) : std::move(listener);
 }
 
 platform::Datagram Process::datagram(platform::Endpoint at) {

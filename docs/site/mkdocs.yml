@@ -32,6 +32,7 @@ nav:
           - Prepare hosts: docs/real-hosts.md
           - Supported guests: docs/guest-support.md
           - Security: docs/security.md
+          - Fast networks: docs/fast-networks.md
           - RDMA: docs/rdma.md
           - Monitoring: docs/monitoring.md
       - Work on dwcp:

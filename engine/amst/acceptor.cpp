@@ -265,8 +265,9 @@ Task<void> Acceptor::Core::join(std::shared_ptr<Transport> transport, wire::Hell
   co_await welcome(transport, agreement, false);
   if (hello.role == wire::Role::data_by_rdma) {
     const Executor lane = transport->executor();
-    transport = co_await platform::with_deadline(platform, config.handshake_timeout, "a first message by RDMA",
-                                                 platform::on(lane, accept_rdma(platform, transport)));
+    transport = co_await platform::with_deadline(
+        platform, config.handshake_timeout, "a first message by RDMA",
+        platform::on(lane, accept_rdma(platform, transport, queue_pair_options(config))));
   }
   if (hello.role == wire::Role::control)
     core->control.adopt(id, transport);

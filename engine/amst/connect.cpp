@@ -37,9 +37,10 @@ Task<FirstContact> first_contact(platform::Platform& platform, const std::vector
       const Duration limit = std::min(config.handshake_timeout, until - platform.now());
       FirstContact contact;
       const TimePoint began = platform.now();
-      contact.greeted = co_await platform::with_deadline(
-          platform, limit, "connecting",
-          platform::on(lane, dial(platform, to, config.congestion, lane, self, peer, std::move(introduce), reached)));
+      contact.greeted =
+          co_await platform::with_deadline(platform, limit, "connecting",
+                                           platform::on(lane, dial(platform, to, config.congestion, lane, self, peer,
+                                                                   std::move(introduce), reached, config.dscp)));
       contact.path = attempt % paths.size();
       contact.took = platform.now() - began;
       co_return contact;

@@ -19,11 +19,12 @@ constexpr unsigned long_attempt_every = 8;
 struct RdmaAttempt {
   std::shared_ptr<platform::QueuePair> queue_pair;
   Failure failure;
+  platform::QueuePairOptions options;
 
   bool open(platform::Platform& platform, const Transport& tcp) {
     const auto at = tcp.local().address;
     try {
-      queue_pair = platform.queue_pair(at, queue_pair_options(), tcp.executor());
+      queue_pair = platform.queue_pair(at, options, tcp.executor());
       if (!queue_pair) failure = {Errc::not_found, "no RDMA device has the address " + at.to_string()};
     } catch (const Error& error) {
       failure = {error.code(), error.detail()};
@@ -80,6 +81,7 @@ Task<std::shared_ptr<Transport>> Dialer::join(wire::Role role, unsigned index, C
   const Endpoint to = way.to;
   const Executor lane = way.lane;
   const auto attempt = std::make_shared<RdmaAttempt>();
+  attempt->options = queue_pair_options(config);
   wire::Hello hello;
   hello.role = role;
   hello.index = static_cast<std::uint16_t>(index);
@@ -98,7 +100,8 @@ Task<std::shared_ptr<Transport>> Dialer::join(wire::Role role, unsigned index, C
   std::optional<NodeId> peer = life_.agreement.peer.node;
   Greeted greeted = co_await platform::with_deadline(
       platform, limit, "joining at " + platform::to_string(to),
-      platform::on(lane, dial(platform, to, config.congestion, lane, self_, std::move(peer), std::move(introduce))));
+      platform::on(lane, dial(platform, to, config.congestion, lane, self_, std::move(peer), std::move(introduce),
+                              nullptr, config.dscp)));
   if (greeted.welcome.session != life_.agreement.session)
     throw Error(Errc::protocol_error, "the peer welcomed another session");
   if (attempt->queue_pair) {

@@ -24,9 +24,10 @@ Task<ByteVector> read_whole(Transport& transport, Result<std::size_t> (*parse_pr
 
 Task<Greeted> dial(platform::Platform& platform, Endpoint to, CongestionControl congestion, Executor lane,
                    std::shared_ptr<const Self> self, std::optional<NodeId> expected, Introduction introduce,
-                   std::shared_ptr<std::atomic_bool> reached) {
+                   std::shared_ptr<std::atomic_bool> reached, unsigned dscp) {
   platform::StreamOptions options;
   options.congestion = congestion;
+  options.dscp = dscp;
   platform::Stream stream = co_await platform.connect(to, options, lane);
   if (reached) *reached = true;
   Greeted result;
@@ -78,7 +79,7 @@ wire::Terms terms_of(const SessionConfig& config, const Self& self, const platfo
   wire::Terms terms;
   if (self.credentials) terms.features &= ~wire::feature_chunk_checksums;
   if (config.rdma && platform.has_rdma()) terms.features |= wire::feature_rdma;
-  terms.features |= feature_packed_pieces | wire::feature_probes;
+  terms.features |= feature_packed_pieces | feature_large_pieces | wire::feature_probes;
   terms.chunk_max = config.chunk_max;
   terms.receive_window = config.receive_window;
   terms.heartbeat = config.heartbeat;

@@ -22,7 +22,7 @@ struct Greeted {
 using Introduction = std::function<wire::Hello(const Transport&)>;
 Task<Greeted> dial(platform::Platform& platform, Endpoint to, CongestionControl congestion, Executor lane,
                    std::shared_ptr<const Self> self, std::optional<NodeId> expected, Introduction introduce,
-                   std::shared_ptr<std::atomic_bool> reached = nullptr);
+                   std::shared_ptr<std::atomic_bool> reached = nullptr, unsigned dscp = 0);
 
 // Reads a hello, and refuses a peer that offers no version of ours. Awaited on the transport's executor. Throws
 // system_error or Error; then the peer was told why, where it could be.

@@ -39,6 +39,12 @@ DWCP_TABLE(amst::SessionConfig) {
               "paths. `default` uses the system default. A named algorithm must be available.")
           .optional("rdma", &Session::rdma,
                     "Whether to use RDMA if both hosts support it. Falls back to TCP on failure.")
+          .optional("dscp", &Session::dscp, "DSCP of outgoing migrations over TCP. Simulated links ignore it.",
+                    Range{0, 63})
+          .optional("rdma_traffic_class", &Session::rdma_traffic_class,
+                    "RoCE traffic class: 4 × DSCP + ECN, such as 106. Simulated links ignore it.", Range{0, 255})
+          .optional("rdma_service_level", &Session::rdma_service_level,
+                    "RoCE service level, which selects the VLAN priority. Simulated links ignore it.", Range{0, 15})
           .optional("rate_limit", &Session::rate_limit,
                     "Bandwidth limit shared by all streams of a migration. 0bit/s: no limit.")
           .optional("courtesy", &Session::courtesy,

@@ -48,6 +48,11 @@ Failure check(const SessionConfig& c) {
   if (c.silence_limit < 2 * c.heartbeat)
     return bad("silence_limit is " + to_string(c.silence_limit) + "; expected at least two heartbeats (" +
                to_string(c.heartbeat) + ")");
+  for (const auto& [name, value, most] :
+       {std::tuple("dscp", c.dscp, 63U), std::tuple("rdma_traffic_class", c.rdma_traffic_class, 255U),
+        std::tuple("rdma_service_level", c.rdma_service_level, 15U)})
+    if (value > most)
+      return bad(std::string(name) + " is " + std::to_string(value) + "; expected 0 to " + std::to_string(most));
   if (c.redial_max < c.redial_min) return bad("redial_max is less than redial_min");
   return {};
 }

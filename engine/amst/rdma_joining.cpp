@@ -37,10 +37,12 @@ RdmaTransport::Ring ring_of(const wire::QueuePairOffer& peer) {
 
 }  // namespace
 
-platform::QueuePairOptions queue_pair_options() {
+platform::QueuePairOptions queue_pair_options(const SessionConfig& config) {
   platform::QueuePairOptions options;
   options.exposed = options.own = Bytes(std::uint64_t{RdmaRing::slots} * RdmaRing::slot_size);
   options.writes_max = options.arrivals_max = RdmaRing::slots + RdmaRing::control_max;
+  options.traffic_class = static_cast<std::uint8_t>(config.rdma_traffic_class);
+  options.service_level = static_cast<std::uint8_t>(config.rdma_service_level);
   return options;
 }
 
@@ -55,13 +57,14 @@ Task<std::shared_ptr<Transport>> dial_rdma(platform::Platform& platform, std::sh
   co_return transport;
 }
 
-Task<std::shared_ptr<Transport>> accept_rdma(platform::Platform& platform, std::shared_ptr<Transport> tcp) {
+Task<std::shared_ptr<Transport>> accept_rdma(platform::Platform& platform, std::shared_ptr<Transport> tcp,
+                                             platform::QueuePairOptions options) {
   const wire::QueuePairOffer peer = co_await read_offer(*tcp);
   const auto at = tcp->local().address;
   std::shared_ptr<RdmaTransport> transport;
   Failure failed{Errc::not_found, "no RDMA device has the address " + at.to_string()};
   try {
-    if (auto queue_pair = platform.queue_pair(at, queue_pair_options(), tcp->executor())) {
+    if (auto queue_pair = platform.queue_pair(at, options, tcp->executor())) {
       transport = std::make_shared<RdmaTransport>(platform, tcp, queue_pair, security::Side::accepting, ring_of(peer));
       transport->connect(peer.address);
       failed = {};

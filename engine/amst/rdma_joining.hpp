@@ -7,7 +7,7 @@
 
 namespace dwcp::amst {
 
-platform::QueuePairOptions queue_pair_options();
+platform::QueuePairOptions queue_pair_options(const SessionConfig& config = {});
 
 // The dialing side's: tells the peer of `queue_pair` over `tcp`, on which the welcome was the last thing said, connects
 // the two, and returns when each has seen a message of the other. Awaited on the transport's executor; no deadline of
@@ -18,6 +18,7 @@ Task<std::shared_ptr<Transport>> dial_rdma(platform::Platform& platform, std::sh
 
 // The accepting side's, with a queue pair of the device that has the connection's address. Where there is none, the
 // peer is told.
-Task<std::shared_ptr<Transport>> accept_rdma(platform::Platform& platform, std::shared_ptr<Transport> tcp);
+Task<std::shared_ptr<Transport>> accept_rdma(platform::Platform& platform, std::shared_ptr<Transport> tcp,
+                                             platform::QueuePairOptions options = queue_pair_options());
 
 }  // namespace dwcp::amst

@@ -39,6 +39,9 @@ struct SessionConfig {
   Duration redial_min = std::chrono::milliseconds(100);      // back-off between attempts, doubled with jitter
   Duration redial_max = std::chrono::seconds(1);
 
+  unsigned dscp = 0;                                        // of the TCP connections that this side dials, 0..63
+  unsigned rdma_traffic_class = 0, rdma_service_level = 0;  // 0..255 and 0..15
+
   friend bool operator==(const SessionConfig&, const SessionConfig&) = default;
 };
 

@@ -92,9 +92,13 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
   if (plain && config.plain_api_port == 0)
     throw Error(Errc::refused, "requests between hosts need TLS, but this host has no certificate (plain_text)");
   // Named: g++ 12 copies what is made within a co_await expression bit by bit.
-  std::vector<platform::Endpoint> at = node_.neighbours().control_paths(host);
+  std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
+  const auto usual = std::ssize(at);
+  const std::vector<platform::Endpoint> with_fallback = node_.neighbours().control_paths(host);
   const NodeId peer(host);
   at = co_await migration::paths_to(platform_, config.agent.find_peer, peer, std::move(at));
+  for (const platform::Endpoint& to : std::ranges::subrange(with_fallback.begin() + usual, with_fallback.end()))
+    if (std::ranges::count(at, to) == 0) at.push_back(to);
   if (plain)
     for (platform::Endpoint& to : at) to.port = config.plain_api_port;
   if (const auto last = preferred_.find(host); last != preferred_.end())

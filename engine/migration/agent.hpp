@@ -100,6 +100,8 @@ struct Report {
   Bytes memory{0};                         // of the guest
   unsigned switchovers_abandoned = 0;      // if any, `downtime` is the longest pause of all attempts
   Duration downtime_limit{0};              // at the end, after tuning and escalation
+  bool direct = false;                     // memory went from hypervisor to hypervisor
+  std::string direct_obstacle = {};        // why a configured direct path was not used
 };
 
 enum class Phase { starting, copying, switching_over, fetching };

@@ -36,7 +36,9 @@ MoveOptions Attempt::options() const {
           .agreed = agreed,
           .downtime = time_for_pages(),
           .offline = request.offline,
-          .map = request.map};
+          .map = request.map,
+          .direct = report.direct_obstacle.empty(),
+          .dscp = agent->config.session.dscp};
 }
 
 Duration Attempt::time_for_pages() const {

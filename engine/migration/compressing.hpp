@@ -1,7 +1,12 @@
 // What a Pipe that may compress tells its writer.
 #pragma once
 
+#include "engine/base/units.hpp"
+
 namespace dwcp::migration {
+
+// The path rate that one core keeps up with: half of what it compresses, since guests and the transport need it, too.
+constexpr BitRate compressed_per_core(1'500'000'000);
 
 class Compressing {
  public:

@@ -86,6 +86,9 @@ struct MoveOptions {
   // host.
   bool offline = false;
   std::vector<std::string> map = {};  // names at the destination (name_map.hpp)
+  BitRate link{0};                    // the path's rate; 0: unknown
+  bool direct = false;                // the hypervisors may connect to each other, if both are configured to
+  unsigned dscp = 0;                  // of those connections
 };
 
 // What the destination needs to know to judge whether it can take the guest.
@@ -111,6 +114,9 @@ struct OutgoingStatus {
   Bytes sent{0};  // memory in the stream so far, zero pages included; 0: unknown
   // An operator has paused the guest, before or during the migration. resume() leaves it paused on either host.
   bool held = false;
+  // Memory bypasses the pipes (MoveOptions::direct), and this much has been sent that way.
+  bool direct = false;
+  Bytes sent_directly{0};
 };
 
 // One ordered byte stream between the two hypervisors of one migration. It is carried by the migration's session and,
@@ -134,6 +140,8 @@ class Pipe {
   virtual Task<void> give(Slice bytes) { co_await write(bytes.bytes()); }
   // Nothing more will be written.
   virtual Task<void> end() = 0;
+  // The size of writes that suits the path now.
+  virtual Bytes piece_size() const { return KiB(256); }
 };
 
 struct PipeTraits {
@@ -141,6 +149,7 @@ struct PipeTraits {
   bool urgent = false;       // overtakes bulk data: commands, requests for single pages
   bool compress = false;     // worth trying: memory and disk contents
   bool disk = false;         // goes before memory where it has fallen behind; not told to the peer
+  bool gathered = false;     // its writer collects Pipe::piece_size() bytes per write; not told to the peer
 };
 
 class Pipes {
@@ -149,6 +158,9 @@ class Pipes {
   virtual std::shared_ptr<Pipe> open(PipeTraits traits) = 0;
   // The next pipe that the peer opened.
   virtual Task<std::shared_ptr<Pipe>> accept() = 0;
+  // Of the session that carries them.
+  virtual bool is_encrypted() const { return true; }
+  virtual bool is_connected() const { return true; }
 };
 
 // One guest on its way out. Destroying it before the end of the stream was read cancels: the guest runs on.
@@ -173,6 +185,10 @@ class OutgoingGuest {
   virtual bool shares_no_disk() const { return false; }
   // Changes MoveOptions::downtime.
   virtual void set_downtime(Duration /*time_for_pages*/) {}
+  // Limits what bypasses the pipes; 0: no limit.
+  virtual void limit_rate(BitRate /*rate*/) {}
+  // Why a configured direct path is not used; empty if it is, or if none is configured.
+  virtual std::string direct_obstacle() const { return {}; }
 };
 
 // One guest on its way in. Destroying it before finish() returned discards it.

@@ -328,6 +328,7 @@ void Outgoing::tune(const Tuning& tuning) {
 }
 
 Retry Outgoing::retry() const {
+  if (strategy_.direct_path_failed(failure_)) return Retry::relayed;
   if (strategy_.begins_anew(failure_)) return Retry::encoded;
   if (strategy_.compression_failed(failure_)) return Retry::uncompressed;
   const bool resumed = !attempt_.cancelled && attempt_.report.outcome == Outcome::rolled_back;

@@ -6,7 +6,7 @@
 namespace dwcp::migration {
 
 // Whether and why a failed attempt is repeated.
-enum class Retry { none, encoded, uncompressed, overrun };
+enum class Retry { none, encoded, uncompressed, overrun, relayed };
 
 class Outgoing : public std::enable_shared_from_this<Outgoing> {
  public:
@@ -14,6 +14,8 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   Outgoing(std::shared_ptr<Agent::State> agent, Request request, bool may_compress, unsigned caution)
       : attempt_(std::move(agent), std::move(request), caution), strategy_(attempt_, may_compress) {}
 
+  // Before run(). An empty reason allows the direct path.
+  void avoid_direct_path(std::string reason) { attempt_.report.direct_obstacle = std::move(reason); }
   Task<Report> run();
   bool cancel();
   void tune(const Tuning& tuning);

@@ -1,5 +1,6 @@
 #include "engine/migration/outgoing_choice.hpp"
 
+#include "engine/migration/compressing.hpp"
 #include "engine/migration/path_probe.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/memory_budget.hpp"
@@ -11,9 +12,8 @@ constexpr Duration worth_beginning_anew = std::chrono::seconds(3);  // that the 
 // Where processors were what limited, a path next door that carries so much is taken to carry a datacenter's gigabit.
 constexpr BitRate worth_trying(300'000'000);
 constexpr std::uint64_t probe_share = 64;  // of the guest's memory, at most, goes into knowing the path
-// Of a path, for each core: half of what one compresses of usual memory, since guests and the transport want it, too.
-constexpr BitRate compressed_per_core(1'500'000'000);
-constexpr unsigned compressing_cores_max = 4;  // a hypervisor has no more streams
+
+constexpr unsigned compressing_cores_max = 4;  // more would take too much from the guests
 // Of a path that encoded memory keeps full, for each core. One guest's pages are planned in turn: further cores are
 // for further guests.
 constexpr BitRate encoded_per_core(600'000'000);
@@ -103,6 +103,11 @@ bool Strategy::begins_anew(ErrorCode failure) const {
 bool Strategy::compression_failed(ErrorCode failure) const {
   return compressed_ && attempt_.report.rounds == 0 && !attempt_.cancelled && !attempt_.stopped && !disks_begun_ &&
          attempt_.report.outcome == Outcome::rolled_back &&
+         (failure == Errc::hypervisor_failed || failure == Errc::refused);
+}
+
+bool Strategy::direct_path_failed(ErrorCode failure) const {
+  return attempt_.report.direct && !attempt_.cancelled && attempt_.report.outcome == Outcome::rolled_back &&
          (failure == Errc::hypervisor_failed || failure == Errc::refused);
 }
 

@@ -21,6 +21,7 @@ class Strategy {
   // Whether an attempt that ended with `failure` should be repeated: encoded, or without the hypervisor's compression.
   bool begins_anew(ErrorCode failure) const;
   bool compression_failed(ErrorCode failure) const;
+  bool direct_path_failed(ErrorCode failure) const;
 
  private:
   bool may_choose() const;

@@ -19,16 +19,33 @@ constexpr Bytes hypervisors_say = KiB(256);  // to each other, at most, before t
 
 }  // namespace
 
+// The session's, plus what the hypervisors have sent each other directly.
+amst::Stats DataPath::transport_stats() const {
+  amst::Stats stats = attempt_.session->stats();
+  stats.payload_acknowledged += sent_directly_;
+  stats.bytes_wire += sent_directly_;
+  return stats;
+}
+
+void DataPath::note_direct_path() {
+  Report& report = attempt_.report;
+  report.direct = attempt_.guest->status().direct;
+  if (report.direct) attempt_.agent->platform.record("migration.direct", {{"vm", report.vm.text}});
+  if (report.direct_obstacle.empty()) report.direct_obstacle = attempt_.guest->direct_obstacle();
+  if (!report.direct_obstacle.empty()) attempt_.tell("not using the direct path: " + report.direct_obstacle);
+}
+
 // A path may carry more than hypervisors and processors give it, or take from it.
 void DataPath::look_at_pipes() {
   const TimePoint now = attempt_.agent->platform.now();
-  const amst::Stats session = attempt_.session->stats();
-  if (!pipe_path_ || attempt_.pipes->written() == Bytes(0)) {
+  sent_directly_ = attempt_.guest->status().sent_directly;
+  const amst::Stats session = transport_stats();
+  if (!pipe_path_ || attempt_.pipes->written() + sent_directly_ == Bytes(0)) {
     // Neither a probe nor the time that hypervisors take to begin tells what pipes carry.
     pipe_path_.emplace(now);
     pipes_carried_ = session.payload_acknowledged;
   }
-  if (session.window >= pipe_line_) pipe_path_->was_full();
+  if (session.window >= pipe_line_ || attempt_.report.direct) pipe_path_->was_full();
   if (session.payload_acknowledged > pipes_carried_)
     pipe_path_->acknowledged(session.payload_acknowledged - pipes_carried_, session.queued > Bytes(0));
   pipes_carried_ = session.payload_acknowledged;
@@ -43,11 +60,11 @@ void DataPath::look_at_pipes() {
 }
 
 SenderCounters DataPath::pipe_counters() const {
-  const amst::Stats session = attempt_.session->stats();
+  const amst::Stats session = transport_stats();
   const Duration took = attempt_.agent->platform.now() - transfer_began_;
   BitRate carried = pipe_path_ ? pipe_path_->carries() : BitRate(0);
   if (carried == BitRate(0) && took > Duration(0)) carried = rate_of(session.payload_acknowledged, took);  // at least
-  return {.guest_read = attempt_.pipes->written() + attempt_.guest->status().spared,
+  return {.guest_read = attempt_.pipes->written() + sent_directly_ + attempt_.guest->status().spared,
           .wire_made = session.payload_acknowledged + session.window,
           .wire_acked = session.payload_acknowledged,
           .link = carried,
@@ -153,7 +170,7 @@ void DataPath::fill_report() {
       attempt_.agent->platform.record("migration.hot_pages",
                                       {{"vm", attempt_.request.vm.text}, {"spared_bytes", sent.hot.replaced}});
   }
-  const amst::Stats wire = attempt_.session->stats();
+  const amst::Stats wire = transport_stats();
   attempt_.report.security = amst::security_of(attempt_.session->peer());
   tell_path(*attempt_.agent, attempt_.request, attempt_.entry.partner, attempt_.report);
   attempt_.report.bytes_wire = wire.bytes_wire;
@@ -165,9 +182,12 @@ Task<void> DataPath::start(hde::KeptWindow window) {
   if (attempt_.movement == Movement::pre_copy)
     sender_ = std::make_unique<StreamSender>(platform, attempt_.session, attempt_.encoding, std::move(window));
   MoveOptions agreed = attempt_.options();
+  attempt_.pipes->allow_compression(attempt_.encoding.compress);
+  if (const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner); path && !path->rate_is_least())
+    agreed.link = path->rate();
   if (attempt_.movement == Movement::carried) {
     const std::optional<BitRate> rate = strategy_.rate_worth_compressing();
-    agreed.compress = strategy_.may_compress() && rate.has_value();
+    agreed.compress = attempt_.encoding.compress && strategy_.may_compress() && rate.has_value();
     pipe_link_ = rate.value_or(path_unlimited);  // until more is known
     attempt_.pipes->set_link(pipe_link_);
   }
@@ -176,6 +196,7 @@ Task<void> DataPath::start(hde::KeptWindow window) {
   transfer_began_ = platform.now();
   attempt_.guest =
       co_await attempt_.agent->hypervisor.start_outgoing(attempt_.request.vm, std::move(agreed), *attempt_.pipes);
+  note_direct_path();
   if (attempt_.guest->status().compresses) {
     strategy_.note_compression();
     platform.record("migration.hypervisors_compress", {{"vm", attempt_.request.vm.text}});

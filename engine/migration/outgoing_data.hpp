@@ -29,6 +29,8 @@ class DataPath {
   static constexpr Bytes pipe_line_usual = MiB(1);
 
   void look_at_pipes();
+  amst::Stats transport_stats() const;
+  void note_direct_path();
   SenderCounters pipe_counters() const;
   void size_pipe_line(const Decision& decision, const Measurement& now);
 
@@ -38,7 +40,7 @@ class DataPath {
   PassCounter passes_;
   TimePoint transfer_began_{};
   std::optional<PathEstimate> pipe_path_;
-  Bytes pipes_carried_{0}, pipe_line_ = pipe_line_usual;
+  Bytes sent_directly_{0}, pipes_carried_{0}, pipe_line_ = pipe_line_usual;
   BitRate pipe_link_{0};  // the rate for which the pipes choose their codec
 };
 

@@ -28,6 +28,7 @@ Task<void> Monitor::steer() {
     data_.watch_transfer(now);
     switchover_.notice_stop();
     share_.take_share(now);
+    attempt_.guest->limit_rate(attempt_.session->rate());
     notice_standstill();
     strategy_.leave_slow_path(now);
     const Decision decision = switchover_.judge(now);

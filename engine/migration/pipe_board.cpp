@@ -1,12 +1,15 @@
 #include "engine/migration/pipe_board.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <set>
 
+#include "engine/amst/features.hpp"
 #include "engine/hde/codec_chooser.hpp"
 #include "engine/hde/page.hpp"
 #include "engine/hde/sample.hpp"
 #include "engine/migration/compressing.hpp"
+#include "engine/migration/pipe_reader.hpp"
 
 namespace dwcp::migration {
 namespace {
@@ -44,8 +47,14 @@ struct PipeBoard::Side {
   platform::Event room;  // below it, or the session ended
   Bytes written{0};      // in bulk
   BitRate link{0};
+  bool may_compress = true;
   platform::Scope* packing = nullptr;  // of the board; null when that is gone
 
+  Bytes piece_max() const {
+    return (session->peer().features & amst::feature_large_pieces) != 0 ? PipePiece::large_size_max
+                                                                        : PipePiece::size_max;
+  }
+  bool compression_keeps_up() const { return link < compressed_per_core * platform.compute().cores(); }
   void check() const {
     if (failed) throw Error(*failed);
   }
@@ -70,7 +79,8 @@ class PipeBoard::Line final : public Pipe, public Compressing, public std::enabl
         chooser_(hde::CodecChooserConfig{.cores = side_->platform.compute().cores(),
                                          .trials_are_sent = true,
                                          .strongest = hde::Codec::zstd3,
-                                         .has_window = false}) {}
+                                         .has_window = false}),
+        reader_(std::make_shared<PipeReader>(side_->platform, side_->session, *side_->packing)) {}
 
   std::uint8_t purpose() const override { return traits_.purpose; }
   Task<std::size_t> read_some(MutableByteSpan into) override;
@@ -80,7 +90,9 @@ class PipeBoard::Line final : public Pipe, public Compressing, public std::enabl
   Task<void> end() override;
   bool compresses() const override { return compresses_; }
 
-  void take(const PipePiece& piece, amst::Delivery delivery);
+  Bytes piece_size() const override;
+
+  PipeReader& reader() { return *reader_; }
   void wake() { changed_.notify_all(); }
 
  private:
@@ -89,9 +101,7 @@ class PipeBoard::Line final : public Pipe, public Compressing, public std::enabl
     ByteVector bytes;
   };
   Task<Packed> pack(Slice bytes);
-  // Whether there is something left to read.
-  Task<bool> next_head();
-  Task<void> open_next();
+
   bool may_begin_another(std::uint64_t offset) const;
   Task<void> send_in_turn(PipePiece piece, Slice bytes, bool compress);
   Task<void> send(const PipePiece& piece, Slice bytes);
@@ -108,28 +118,19 @@ class PipeBoard::Line final : public Pipe, public Compressing, public std::enabl
   hde::CodecChooser chooser_;
   bool compresses_ = false;  // not for a trial only
 
-  std::map<std::uint64_t, amst::Delivery> pieces_;  // by offset
-  std::uint64_t read_ = 0;                          // where the next piece begins
-  std::optional<std::uint64_t> end_at_;
+  const std::shared_ptr<PipeReader> reader_;
   Slice head_;  // what is left of the piece that is being read
 };
 
-void PipeBoard::Line::take(const PipePiece& piece, amst::Delivery delivery) {
-  if (piece.end) {
-    if (end_at_) throw Error(Errc::protocol_error, "pipe " + std::to_string(id_) + " ends twice");
-    end_at_ = piece.offset + piece.size;
-  }
-  if (piece.size == 0)
-    side_->session->release(delivery.sequence);
-  else if (piece.offset < read_ || !pieces_.emplace(piece.offset, std::move(delivery)).second)
-    throw Error(Errc::protocol_error,
-                "pipe " + std::to_string(id_) + " has two pieces at " + std::to_string(piece.offset));
-  wake();
+// The control thread's work is per piece, so pieces grow with the queue that the path needs.
+Bytes PipeBoard::Line::piece_size() const {
+  if (!traits_.gathered || compresses_) return PipePiece::size_max;
+  const Bytes wanted(std::bit_floor(std::min(side_->bulk_limit / 2, side_->session->chunk_max() / 2).value));
+  return std::clamp(wanted, PipePiece::size_max, side_->piece_max());
 }
 
 Task<std::size_t> PipeBoard::Line::read_some(MutableByteSpan into) {
-  const bool more = co_await next_head();
-  if (!more) co_return 0;
+  if (head_.empty()) head_ = co_await reader_->next();
   const std::size_t count = std::min(into.size(), head_.size());
   std::copy_n(head_.bytes().begin(), count, into.begin());
   head_.remove_prefix(count);
@@ -137,40 +138,8 @@ Task<std::size_t> PipeBoard::Line::read_some(MutableByteSpan into) {
 }
 
 Task<Slice> PipeBoard::Line::take() {
-  co_await next_head();
+  if (head_.empty()) head_ = co_await reader_->next();
   co_return std::exchange(head_, {});
-}
-
-Task<bool> PipeBoard::Line::next_head() {
-  while (head_.empty()) {
-    side_->check();
-    if (end_at_ == read_) co_return false;
-    if (pieces_.contains(read_))
-      co_await open_next();
-    else
-      co_await changed_.wait();
-  }
-  co_return true;
-}
-
-Task<void> PipeBoard::Line::open_next() {
-  const amst::Delivery delivery = std::move(pieces_.extract(read_).mapped());
-  const PipePiece piece = decode_pipe_piece(delivery.payload.bytes()).value();
-  if (piece.codec == hde::WireCodec::stored) {
-    head_ = delivery.payload.sub(delivery.payload.size() - piece.bytes.size(), piece.bytes.size());
-  } else {
-    auto unpacked = std::make_shared<std::optional<Result<ByteVector>>>();
-    // Named, here and below: g++ 12 destroys the captures of a lambda twice that is made within a co_await expression.
-    std::function<platform::WorkList()> job = [unpacked, piece, memory = delivery.payload] {
-      unpacked->emplace(unpack(piece));
-      return platform::WorkList{hde::decompress_work(piece.codec, piece.size)};
-    };
-    co_await side_->platform.compute().run("unpack", std::move(job));
-    if (!**unpacked) throw Error((*unpacked)->error());
-    head_ = Slice::adopt(std::move(***unpacked));
-  }
-  read_ += head_.size();
-  side_->session->release(delivery.sequence);
 }
 
 Task<void> PipeBoard::Line::give(Slice bytes) {
@@ -178,7 +147,7 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
   while (!bytes.empty()) {
     while (side_->holds_back(id_, traits_)) co_await side_->room.wait();
     side_->check();
-    Slice first = bytes.sub(0, std::min<std::size_t>(bytes.size(), PipePiece::size_max.value));
+    Slice first = bytes.sub(0, std::min<std::size_t>(bytes.size(), piece_size().value));
     bytes.remove_prefix(first.size());
     PipePiece piece{.pipe = id_,
                     .traits = traits_,
@@ -187,7 +156,9 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
                     .bytes = {}};
     written_ += piece.size;
     if (!traits_.urgent) side_->written += Bytes(piece.size);
-    const bool compress = traits_.compress && may_shrink(first.bytes());
+    const bool worthwhile = traits_.compress && side_->may_compress && side_->compression_keeps_up();
+    compresses_ = compresses_ && worthwhile;
+    const bool compress = worthwhile && may_shrink(first.bytes());
     if (!compress && unsent_.empty()) {
       co_await send(piece, std::move(first));
       continue;
@@ -312,7 +283,7 @@ Task<std::shared_ptr<Pipe>> PipeBoard::accept() {
 }
 
 void PipeBoard::take(amst::Delivery delivery) {
-  const auto piece = decode_pipe_piece(delivery.payload.bytes());
+  const auto piece = decode_pipe_piece(delivery.payload.bytes(), side_->piece_max());
   if (!piece) throw Error(piece.error());
   auto line = lines_.find(piece->pipe);
   if (line == lines_.end()) {
@@ -324,7 +295,7 @@ void PipeBoard::take(amst::Delivery delivery) {
     side_->arrived.push_back(line->second);
     side_->arrived_one.notify_all();
   }
-  line->second->take(*piece, std::move(delivery));
+  line->second->reader().add(*piece, delivery);
 }
 
 void PipeBoard::set_bulk_limit(Bytes limit) {
@@ -337,6 +308,9 @@ void PipeBoard::let_disks_go_first(bool first) {
 }
 
 void PipeBoard::set_link(BitRate rate) { side_->link = rate; }
+void PipeBoard::allow_compression(bool allowed) { side_->may_compress = allowed; }
+bool PipeBoard::is_encrypted() const { return side_->session->peer().tls.has_value(); }
+bool PipeBoard::is_connected() const { return side_->session->state() == amst::State::connected; }
 Bytes PipeBoard::written() const { return side_->written; }
 
 Bytes PipeBoard::on_the_wire(Bytes of_disks) const {
@@ -346,7 +320,10 @@ Bytes PipeBoard::on_the_wire(Bytes of_disks) const {
 void PipeBoard::fail(const Failure& why) {
   if (side_->failed) return;
   side_->failed = why;
-  for (const auto& [id, line] : lines_) line->wake();
+  for (const auto& [id, line] : lines_) {
+    line->wake();
+    line->reader().fail(why);
+  }
   side_->arrived_one.notify_all();
   side_->room.notify_all();
 }

@@ -24,6 +24,8 @@ class PipeBoard final : public Pipes {
   std::shared_ptr<Pipe> open(PipeTraits traits) override;
   // A call that waits ends with the board.
   Task<std::shared_ptr<Pipe>> accept() override;
+  bool is_encrypted() const override;
+  bool is_connected() const override;
 
   // Takes what the session brings on pipes_channel, as long as it lives. Returns why it does no longer, which is also
   // what whoever waits here gets, or ever will. To be called once; the board outlives it.
@@ -34,6 +36,7 @@ class PipeBoard final : public Pipes {
   void let_disks_go_first(bool first);
   // What the path may carry, by which it is judged what to compress; 0: what streams say of it.
   void set_link(BitRate rate);
+  void allow_compression(bool allowed);
   // What was written to the pipes that are not urgent, before it was compressed.
   Bytes written() const;
   // What so much of disks takes on the wire, as their contents have shrunk of late.

@@ -26,7 +26,7 @@ Slice encode(const PipePiece& piece) {
   return Slice::adopt(out.take());
 }
 
-Result<PipePiece> decode_pipe_piece(ByteSpan payload) {
+Result<PipePiece> decode_pipe_piece(ByteSpan payload, Bytes size_max) {
   FieldReader in(payload);
   PipePiece piece;
   piece.pipe = in.get<std::uint32_t>();
@@ -44,8 +44,8 @@ Result<PipePiece> decode_pipe_piece(ByteSpan payload) {
   piece.traits.compress = (flags & flag_compress) != 0;
   piece.codec = static_cast<hde::WireCodec>(codec);
   if (piece.pipe == 0) return bad("names pipe 0; pipes are numbered from 1");
-  if (piece.size > PipePiece::size_max.value)
-    return bad("holds " + std::to_string(piece.size) + " bytes; the maximum is " + to_string(PipePiece::size_max));
+  if (piece.size > size_max.value)
+    return bad("holds " + std::to_string(piece.size) + " bytes; the maximum is " + to_string(size_max));
   if (piece.size == 0 && !(piece.end && piece.bytes.empty())) return bad("is empty and not the last one");
   if (piece.codec == hde::WireCodec::stored && piece.size != piece.bytes.size())
     return bad("declares " + std::to_string(piece.size) + " bytes but holds " + std::to_string(piece.bytes.size()));

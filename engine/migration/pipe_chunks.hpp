@@ -13,6 +13,7 @@ using PipeId = std::uint32_t;  // odd: opened by the side that dialed the sessio
 
 struct PipePiece {
   static constexpr Bytes size_max = KiB(256);
+  static constexpr Bytes large_size_max = MiB(2);  // with amst::feature_large_pieces
 
   PipeId pipe = 0;
   PipeTraits traits;  // the same in each piece of one direction: pieces overtake each other, and any may come first
@@ -27,7 +28,7 @@ Slice encode(const PipePiece&);
 // The same without its bytes, which are to follow.
 Slice encode_head(const PipePiece&);
 // The piece's bytes lie within `payload`. Errors: protocol_error.
-Result<PipePiece> decode_pipe_piece(ByteSpan payload);
+Result<PipePiece> decode_pipe_piece(ByteSpan payload, Bytes size_max = PipePiece::size_max);
 // What came out of it, `size` bytes. Errors: protocol_error.
 Result<ByteVector> unpack(const PipePiece&);
 

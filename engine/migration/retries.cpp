@@ -32,8 +32,10 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
   });
   Report former;
   bool may_compress = true;
+  std::string direct_failure;
   for (unsigned caution = 1;;) {
     const auto outgoing = std::make_shared<Outgoing>(agent, request, may_compress, caution);
+    outgoing->avoid_direct_path(direct_failure);
     agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
     agent->tuners[vm] = [outgoing](const Tuning& tuning) { outgoing->tune(tuning); };
     const auto over = std::shared_ptr<void>(nullptr, [outgoing](void*) { outgoing->leave(); });
@@ -48,9 +50,13 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     report.switchovers_abandoned = former.switchovers_abandoned + (retry == Retry::overrun ? 1 : 0);
     const bool late = timeout > Duration(0) && report.total_time >= timeout;
     if (retry == Retry::none || late || report.switchovers_abandoned >= switchovers_max) co_return report;
-    if (retry == Retry::overrun) {
+    if (retry == Retry::overrun || retry == Retry::relayed) {
       const bool resumed = co_await is_running(*agent, vm);
       if (!resumed || outgoing->retry() == Retry::none) co_return report;  // or cancelled meanwhile
+    }
+    if (retry == Retry::relayed) {
+      direct_failure = "it failed (" + report.reason + ")";
+    } else if (retry == Retry::overrun) {
       caution *= caution_step;
       // With this policy the user prefers a long pause to a guest that stays.
       if (request.policy.when_not_converging == WhenNotConverging::stop_guest &&

@@ -58,6 +58,7 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
         decoder(hde::DecoderConfig{.window_budget = match_window}, window),
         bases(delta_cache, sink),
         writing(p, p.control()),
+        output(p, p.control()),
         changed(p, p.control()) {}
 
   Task<void> receive(IncomingGuest& guest, platform::Scope& scope);
@@ -80,8 +81,10 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
   hde::Decoder decoder;
   hde::BaseCache bases;
   qemu_stream::Writer writer;
-  platform::Mutex writing;   // decoder, writer and guest: one batch after the other
-  ByteVector pages_written;  // of a batch, as the guest reads them; its memory is used again
+  platform::Mutex writing;               // decoder and writer: one batch after the other
+  platform::Mutex output;                // the guest; locked before `writing` is released, which keeps the order
+  ByteVector pages_made, pages_written;  // of a batch, as the guest reads them; under `writing` and under `output`
+  bool takes_pages = false;              // writer.ready(), for those who do not hold `writing`
   platform::Event changed;
   Repairs repairs;
 
@@ -117,7 +120,7 @@ Task<void> StreamReceiver::State::take_pages(IncomingGuest& guest, amst::Deliver
     self->changed.notify_all();
   });
   // The prefix was sent before every page, but chunks overtake each other.
-  while (!writer.ready()) co_await changed.wait();
+  while (!takes_pages) co_await changed.wait();
 
   auto unpacked = std::make_shared<std::optional<Result<hde::Unpacked>>>();
   // Named, here and below: g++ 12 destroys the captures of a lambda twice that is made within a co_await expression.
@@ -160,18 +163,27 @@ Task<void> StreamReceiver::State::complete(std::shared_ptr<hde::Unpacked> batch)
 // have been written, in this version or a newer one.
 Task<std::vector<hde::PageVersion>> StreamReceiver::State::apply_and_write(IncomingGuest& guest, amst::Sequence chunk,
                                                                            std::shared_ptr<hde::Unpacked> batch) {
-  const auto guard = co_await writing.lock();
+  std::optional<platform::Mutex::Guard> guard;
+  {
+    auto locked = co_await writing.lock();
+    guard.emplace(std::move(locked));
+  }
   sink.clear();
+  pages_made.clear();
   auto report = std::make_shared<std::optional<Result<hde::DecodeReport>>>();
   std::function<platform::WorkList()> apply = [self = shared_from_this(), batch, report] {
     report->emplace(self->decoder.apply(std::move(*batch), self->bases, self->bases));
-    return (*report)->has_value() ? (**report)->work : platform::WorkList{};
+    if (!**report) return platform::WorkList{};
+    self->writer.write_pages(self->sink.records(), self->pages_made).value();
+    return (**report)->work;
   };
   co_await platform.compute().run("apply", std::move(apply));
   if (!**report) throw Error((*report)->error());
 
-  pages_written.clear();
-  if (auto written = writer.write_pages(sink.records(), pages_written); !written) throw Error(written.error());
+  const auto output_guard = co_await output.lock();
+  pages_written.swap(pages_made);
+  const std::vector<hde::PageVersion> applied = sink.applied();
+  guard.reset();  // the next batch is decoded while this one is written
   if (!pages_written.empty()) co_await guest.write(pages_written);
 
   std::vector<hde::PageVersion> missing;
@@ -180,7 +192,7 @@ Task<std::vector<hde::PageVersion>> StreamReceiver::State::apply_and_write(Incom
     session->release(chunk);
   else
     repairs.expect(chunk, missing);
-  for (const amst::Sequence repaired : repairs.applied(sink.applied())) session->release(repaired);
+  for (const amst::Sequence repaired : repairs.applied(applied)) session->release(repaired);
   co_return missing;
 }
 
@@ -197,7 +209,7 @@ Task<void> StreamReceiver::State::take_opaque(IncomingGuest& guest, amst::Delive
 
 Task<void> StreamReceiver::State::write_in_order(IncomingGuest& guest, qemu_stream::Part part) {
   // Commands overtake the prefix as pages do.
-  if (part == qemu_stream::Part::between && !writer.ready() && !ram_finished) co_return;
+  if (part == qemu_stream::Part::between && !takes_pages && !ram_finished) co_return;
   for (;;) {
     const auto next = ahead.find({part, opaque_written[static_cast<std::size_t>(part)]});
     if (next == ahead.end()) co_return;
@@ -228,7 +240,7 @@ Task<void> StreamReceiver::State::write_piece(IncomingGuest& guest, Slice payloa
   const OpaquePiece piece = decode_opaque(payload.bytes()).value();
   const Slice bytes = co_await contents(piece, payload);
   const auto guard = co_await writing.lock();
-  const bool was_ready = writer.ready();
+  const auto output_guard = co_await output.lock();
   ByteVector stream;
   Result<void> written{};
   if (piece.part == qemu_stream::Part::tail && piece.ram_ended && !ram_finished) {
@@ -237,7 +249,8 @@ Task<void> StreamReceiver::State::write_piece(IncomingGuest& guest, Slice payloa
   }
   if (written) written = writer.write_opaque(piece.part, bytes.bytes(), stream);
   if (!written) throw Error(written.error());
-  if (!was_ready && writer.ready()) declare_blocks(guest);
+  if (!takes_pages && writer.ready()) declare_blocks(guest);
+  takes_pages = writer.ready();
   opaque_written[static_cast<std::size_t>(piece.part)] += bytes.size();
   if (!stream.empty()) co_await guest.write(stream);
 }

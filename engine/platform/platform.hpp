@@ -78,6 +78,9 @@ class Platform {
 
   // Emits a structured event. Called on control().
   virtual void record(std::string_view name, Fields fields) = 0;
+
+  // The most data that the host's settings let one stream have in flight; 0: no known limit.
+  virtual Bytes stream_window_max() const { return Bytes(0); }
 };
 
 }  // namespace dwcp::platform

@@ -17,6 +17,7 @@ struct QueuePairOptions {
   Bytes own{0};               // of our memory, which our writes are taken from, >= 1
   unsigned writes_max = 1;    // of ours that are posted and not yet reported as written, >= 1
   unsigned arrivals_max = 1;  // of the peer's that are not yet reported as arrived; it must not write more, >= 1
+  std::uint8_t traffic_class = 0, service_level = 0;  // of outgoing RoCE packets
 };
 
 class QueuePair {

@@ -19,6 +19,7 @@ struct StreamOptions {
   CongestionControl congestion = CongestionControl::platform_default;
   Bytes send_buffer{0};     // 0: the platform's own tuning
   Bytes receive_buffer{0};  // 0: the platform's own tuning
+  unsigned dscp = 0;        // 0..63
 };
 
 // What the transport knows of the path (TCP_INFO on a real socket, the TCP socket's own state in the simulation).
@@ -33,7 +34,7 @@ struct PathSample {
   std::uint64_t segments_retransmitted = 0;
   CongestionControl congestion = CongestionControl::platform_default;  // what is really in force
   bool application_limited = false;  // the delivery rate is of a time in which there was not always something to send
-  Bytes delivered{0};  // that the peer's transport has, also behind a gap; 0: nothing yet, or unknown
+  Bytes delivered{0};                // that the peer's transport has, also behind a gap; 0: nothing yet, or unknown
 };
 
 class StreamBackend {

@@ -86,6 +86,7 @@ std::optional<Failure> objection(const Approval& approval, const Parameter& para
   const std::string& name = parameter.name;
   if (name == "destination_name") return same(approval.vm);
   if (name == "migrate_uri") return same(approval.stream_uri);
+  if (name == "listen_address" && !approval.listen_address.empty()) return same(approval.listen_address);
   if (name == "disks_uri") return same(approval.disks_uri);
   if (name == "compression") return same("zstd");
   if (name == "migrate_disks") {
@@ -140,9 +141,10 @@ Result<void> hold_to(const Approval& approval, ByteVector& call, std::string& dr
     return {};
   }
   if (procedure != procedure_prepare && procedure != procedure_finish) return {};
-  bool named = false, described = false;
+  bool bound = approval.listen_address.empty(), named = false, described = false;
   for (const Parameter& parameter : parameters_in(body)) {
     if (const auto wrong = objection(approval, parameter)) return *wrong;
+    bound |= parameter.name == "listen_address";
     named |= parameter.name == "destination_name";
     described |= parameter.name == "destination_xml";
   }
@@ -150,6 +152,7 @@ Result<void> hold_to(const Approval& approval, ByteVector& call, std::string& dr
   const std::uint32_t flags = body.word();
   if (body.failed()) return unreadable;
   if (const std::uint32_t unknown = flags & ~flags_known) return refused("migration flags " + std::to_string(unknown));
+  if (procedure == procedure_prepare && !bound) return refused("no listen address");
   // The daemon finds the guest by them.
   if (procedure == procedure_prepare ? !described : !named) return refused("a guest without a name");
   return drop_foreign_definition(approval, cookie, dropped);

@@ -18,6 +18,7 @@ struct Approval {
   std::string stream_uri, disks_uri;  // where QEMU listens
   std::vector<std::string> disks;     // targets that may be written to
   std::string pending_xml = {};       // changes for the next start that this host has checked
+  std::string listen_address = {};    // of the direct path; empty: it is not used
 };
 
 // What of a host a domain's XML names: files, devices, networks, sockets, and arguments for QEMU. Empty when it cannot

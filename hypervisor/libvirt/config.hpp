@@ -7,6 +7,11 @@
 
 namespace dwcp::libvirt {
 
+struct DirectConfig {
+  std::string address;  // where incoming QEMUs listen; empty: the direct path is off
+  unsigned first_port = 4710, ports = 16;
+};
+
 struct Config {
   std::string uri = "qemu:///system";  // of the host's own daemon
   // The daemon's socket for full access; empty: virtqemud's or libvirtd's usual place, whichever is there.
@@ -23,6 +28,7 @@ struct Config {
   bool overcommit = false;
   // Applied to every incoming guest (engine/migration/name_map.hpp).
   std::vector<std::string> map = {};
+  DirectConfig direct = {};
 };
 
 }  // namespace dwcp::libvirt

@@ -154,6 +154,7 @@ std::string to_text(const Description& d) {
   }
   if (d.can_map) json["map"] = d.map;
   if (!d.checkpoints.empty()) json["checkpoints"] = d.checkpoints;
+  if (d.direct) json["direct"] = true;
   if (d.was_off) json["was_off"] = true;
   return json.dump();
 }
@@ -179,6 +180,7 @@ Result<Description> parse_description(const std::string& text) {
     d.can_map = json.contains("map");
     d.map = texts(json, "map", migration::NameMap::rules_max);
     d.checkpoints = texts(json, "checkpoints", checkpoints_max);
+    d.direct = json.value("direct", false);
     d.was_off = json.value("was_off", false);
     if (json.contains("pending")) read_pending(json.at("pending"), d);
     const auto decides = json.find("destination_decides");

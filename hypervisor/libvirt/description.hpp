@@ -30,6 +30,7 @@ struct Description {
   bool can_map = false;  // the source applies Agreement::map
   std::vector<std::string> map = {}, checkpoints = {};
   bool was_off = false;
+  bool direct = false;  // the source offers the direct path
 };
 
 std::string to_text(const Description&);

@@ -124,6 +124,8 @@ Verdict judge_of_old_source(const Disk& disk, const Sight& sight) {
 
 std::string to_text(const Agreement& a) {
   Json json{{"format", answer_format}, {"copy", a.copy}, {"eject", a.eject}, {"sync_writes", true}, {"zstd", a.zstd}};
+  if (!a.direct.empty()) json["direct"] = a.direct;
+  if (!a.direct_obstacle.empty()) json["direct_obstacle"] = a.direct_obstacle;
   if (a.keeps_state) json["map"] = a.map;
   return json.dump();
 }
@@ -144,6 +146,8 @@ Result<Agreement> parse_agreement(const std::string& text) {
     a.copy = json.at("copy").get<std::vector<std::string>>();
     a.eject = json.at("eject").get<std::vector<std::string>>();
     a.zstd = json.value("zstd", false);  // older agents do not say it
+    a.direct = json.value("direct", "");
+    a.direct_obstacle = json.value("direct_obstacle", "");
     a.keeps_state = json.contains("map");
     a.map = json.value("map", a.map);
     if (a.copy.size() > answer_disks_max || a.eject.size() > answer_disks_max)

@@ -38,6 +38,8 @@ struct Agreement {
   bool zstd = false;                               // its libvirt lets QEMU's parallel streams be compressed so
   bool keeps_state = false;           // it supports mappings, checkpoints, and guests that are paused or off
   std::vector<std::string> map = {};  // the rules of the request, then the destination's own
+  // If the direct path was offered: the endpoint where QEMU will listen, or why it will not.
+  std::string direct = {}, direct_obstacle = {};
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

@@ -57,6 +57,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover {
     std::filesystem::create_directories(config_.runtime);
     std::filesystem::permissions(config_.runtime, std::filesystem::perms(0711));
     // What a former life left: its migrations ended with it.
+    DirectSockets::shut_down_recorded(config_.runtime / "moves");
     std::filesystem::remove_all(config_.runtime / "moves");
     const Connection connection = open_connection(calls_.uri());
     check_versions(connection.get());
@@ -107,6 +108,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover {
   std::filesystem::path daemon_;
   HostDisks disks_;
   HostStart host_start_;
+  DirectOffers direct_{config_.direct};
   PendingCheckpoints checkpoints_{state() / "checkpoints"};
   Calls calls_;  // which use them
 
@@ -126,6 +128,7 @@ Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
   const GuestInfo guest = co_await find(vm);
   Leaving leaving = co_await inspect(vm, options);
   leaving.description.was_off = held().is_off(vm);
+  leaving.description.direct = direct_.offers(options, leaving.qemu);
   std::string text = offer_text(vm, leaving.description);
   leaving_[vm] = std::move(leaving);
   refused_.erase(vm);  // the one that is here leaves
@@ -195,8 +198,10 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
                       {"reason",
                        "libvirt cannot cap QEMU's auto-converge: throttling starts at the limit when the dirty rate "
                        "exceeds the path's throughput, and may rise by 1 % for every two rounds without progress"}});
-  auto departure =
-      std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths, described.mapped().qemu, held());
+  const DirectChoice direct =
+      direct_.accept(options, described.mapped().description.direct, pipes.is_encrypted(), agreed);
+  auto departure = std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths,
+                                               described.mapped().qemu, held(), direct);
   departure->start(scope_, pipes, definitions);
   departures_[vm] = departure;
   history().set_migrating(vm, true);
@@ -240,6 +245,8 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   std::vector<Disk> coming;
   std::ranges::copy_if(description.disks, std::back_inserter(coming),
                        [&copied = agreed.copy](const Disk& disk) { return std::ranges::count(copied, disk.target); });
+  if (description.direct) direct_.answer(offer.options.movement, pipes.is_encrypted(), agreed);
+  if (!agreed.direct.empty()) landing->listen_at(platform::parse_endpoint(agreed.direct).value());
   landing->expect_disks(std::move(coming));
   landing->keep_state(held(), description.was_off);
   landing->start(scope_, pipes);

@@ -5,6 +5,7 @@
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/domain_xml.hpp"
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/lanes.hpp"
 #include "hypervisor/libvirt/selinux.hpp"
 #include "hypervisor/libvirt/sparse_pipe.hpp"
 
@@ -18,6 +19,11 @@ constexpr Duration qemu_patience = std::chrono::seconds(1);
 constexpr Duration daemon_patience = std::chrono::seconds(5);
 constexpr Duration state_again = std::chrono::milliseconds(10);
 constexpr std::string_view served_prefix = "drive-";
+
+Task<void> fail_when_disconnected(platform::Platform& platform, const migration::Pipes& pipes) {
+  while (pipes.is_connected()) co_await platform::sleep_for(platform, state_again);
+  throw Error(Errc::hypervisor_failed, "the agents lost contact during a direct migration");
+}
 
 bool memory_is_new(const std::string& domain_xml) {
   const auto facts = read_domain(domain_xml);
@@ -46,8 +52,14 @@ Landing::Landing(platform::Platform& platform, Calls& calls, VmId vm, const migr
 
 Landing::~Landing() { paths_.remove(); }
 
+void Landing::listen_at(const platform::Endpoint& at) {
+  approval_.stream_uri = "tcp://" + to_string(at);
+  approval_.listen_address = at.address.to_string();
+}
+
 void Landing::start(platform::Scope& scope, migration::Pipes& pipes) {
   scope_ = &scope;
+  pipes_ = &pipes;
   scope.spawn(alone(platform_, "pipes", accept_pipes(pipes)));
 }
 
@@ -82,7 +94,8 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         ++disks_served_;  // QEMU has a connection for each
         auto socket = co_await connect_to_qemu(paths_.disks());
         const auto file_of = [this](const std::string& served_as) { return raw_file_of(served_as); };
-        co_await relay(platform_, std::move(socket), std::make_shared<SparsePipe>(platform_, pipe, file_of));
+        co_await relay(platform_, std::move(socket),
+                       std::make_shared<SparsePipe>(platform_, lane_view(platform_, pipe), file_of));
         break;
       }
       case Purpose::parallel:
@@ -93,7 +106,7 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         auto socket = co_await connect_to_qemu(paths_.stream());
         main_connected_ = true;
         changed_.notify_all();
-        co_await relay(platform_, std::move(socket), pipe);
+        co_await relay(platform_, std::move(socket), lane_view(platform_, pipe));
         break;
       }
       default:
@@ -116,8 +129,10 @@ std::filesystem::path Landing::raw_file_of(const std::string& served_as) {
   for (const Disk& disk : disks_expected_)
     if (disk.target == target)  // a hole in an encrypted image does not read as zeros
       return disk.file && disk.format == "raw" && !is_encrypted(disk) ? disk.path : "";
-  platform_.record("libvirt.disk_not_sparse",
-                   {{"vm", vm_.text}, {"disk", served_as}, {"reason", "it is not one of the expected disks"}});
+  asio::post(platform_.control(), [&platform = platform_, vm = vm_, served_as] {  // this runs on a lane
+    platform.record("libvirt.disk_not_sparse",
+                    {{"vm", vm.text}, {"disk", served_as}, {"reason", "it is not one of the expected disks"}});
+  });
   return {};
 }
 
@@ -126,7 +141,7 @@ Task<std::shared_ptr<Socket>> Landing::connect_to_qemu(std::filesystem::path pat
   try {
     auto socket = co_await connect_socket(platform_, path, qemu_patience);
     check_peer(*socket, path, process_of(vm_));
-    co_return socket;
+    co_return move_to_lane(platform_, socket);
   } catch (const Error& error) {
     // The source's QEMU is connected to its agent, and notices nothing.
     if (tunnel_)
@@ -145,7 +160,8 @@ Task<void> Landing::carry_return_path() {
   const auto self = shared_from_this();
   try {
     ByteVector buffer(KiB(4).value);
-    while (const std::size_t count = co_await read_some(*stream_, buffer)) {
+    const Executor lane = stream_->get_executor();
+    while (const std::size_t count = co_await platform::on(lane, read_some(*stream_, buffer))) {
       while (!return_path_ && !dropped_) co_await changed_.wait();
       if (return_path_) co_await return_path_->write(ByteSpan(buffer).first(count));
     }
@@ -160,7 +176,7 @@ Task<void> Landing::carry_return_path() {
 Task<void> Landing::write_stream(ByteSpan bytes) {
   if (!stream_) co_await connect_stream();
   try {
-    co_await write_all(*stream_, bytes);
+    co_await platform::on(stream_->get_executor(), write_all(*stream_, bytes));
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;
     throw Error(Errc::hypervisor_failed,
@@ -180,6 +196,16 @@ Task<void> Landing::watch() {
   co_await tunnel_->watch();
 }
 
+// On the direct path QEMU continues without its agent, and would pause a guest that nobody can hand over.
+Task<void> Landing::watch_source() {
+  std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
+    scope.spawn(fail_when_disconnected(platform_, *pipes_));
+    co_await tunnel_->finish_called();
+    scope.cancel();
+  };
+  co_await platform::in_scope(platform_, std::move(body));
+}
+
 Task<void> Landing::finish() {
   if (movement_ == migration::Movement::pre_copy) {
     ErrorCode ignored;
@@ -187,6 +213,7 @@ Task<void> Landing::finish() {
     while (!stream_closed_) co_await changed_.wait();
   }
   co_await tunnel_made();
+  if (!approval_.listen_address.empty()) co_await watch_source();
   if (post_copy() && !recovers_)
     co_await tunnel_->finish_called();
   else
@@ -243,8 +270,7 @@ Task<std::string> Landing::start_in_post_copy() {
 // Sockets to QEMU go at once, the daemon's connection when nothing is under way there: see quiet().
 void Landing::drop() {
   dropped_ = true;
-  ErrorCode ignored;
-  if (stream_) stream_->close(ignored);
+  if (stream_) disconnect(platform_, *stream_);
   if (tunnel_) tunnel_->give_up();
   paths_.remove();
   changed_.notify_all();

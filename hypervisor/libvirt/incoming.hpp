@@ -26,6 +26,8 @@ class Landing : public std::enable_shared_from_this<Landing> {
     held_ = &held;
     was_off_ = was_off;
   }
+  // QEMU is to listen there, instead of being connected to the agent.
+  void listen_at(const platform::Endpoint& at);
   void start(platform::Scope& scope, migration::Pipes& pipes);
 
   // ---- as migration::IncomingGuest
@@ -51,6 +53,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   Task<void> accept_pipes(migration::Pipes& pipes);
   Task<void> serve(std::shared_ptr<migration::Pipe> pipe);
   Task<void> tunnel_made();
+  Task<void> watch_source();
   Task<void> carry_return_path();
   Task<void> connect_stream();
   Task<std::shared_ptr<Socket>> connect_to_qemu(std::filesystem::path path);
@@ -67,6 +70,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   std::filesystem::path daemon_;
   Approval approval_;
   platform::Scope* scope_ = nullptr;
+  migration::Pipes* pipes_ = nullptr;  // valid while finish() runs
   platform::Event changed_;
   const bool memory_is_new_;
   std::shared_ptr<RpcTunnel> tunnel_;

@@ -4,6 +4,18 @@
 
 namespace dwcp::config {
 
+DWCP_TABLE(libvirt::DirectConfig) {
+  using Direct = libvirt::DirectConfig;
+  static const auto table =
+      ObjectTable<Direct>(
+          "direct", "Lets QEMU send memory straight to the other host's QEMU. Used only with `security.plain_text`.")
+          .optional("address", &Direct::address,
+                    "This host's IP address on the migration network. Set it on both hosts to enable the direct path.")
+          .optional("first_port", &Direct::first_port, "First TCP port for incoming migrations.", Range{1024, 65000})
+          .optional("ports", &Direct::ports, "Number of ports; each incoming migration takes one.", Range{1, 256});
+  return table;
+}
+
 DWCP_TABLE(libvirt::Config) {
   using libvirt::Config;
   static const auto table =
@@ -23,6 +35,7 @@ DWCP_TABLE(libvirt::Config) {
           .optional("map", &Config::map,
                     "This host's names for the resources of incoming guests, as in `--map`: `bridge:br0=br1`, "
                     "`network:a=b`, `pool:a=b`, `path:/from=/to`. Give all hosts of a site the same list.")
+          .optional("direct", &Config::direct, "The direct path between QEMU processes.")
           .optional("overcommit", &Config::overcommit,
                     "Accept guests whose disks may outgrow the free disk space. If space runs out, guests on this host "
                     "stop with I/O errors.");

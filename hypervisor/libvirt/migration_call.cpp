@@ -8,9 +8,6 @@ namespace {
 
 constexpr unsigned qemu_throttles_to = 99;  // percent
 
-// Each is a thread of either QEMU. More of them than processors push one another's pages out of the caches.
-int parallel_connections() { return static_cast<int>(std::clamp(std::thread::hardware_concurrency(), 2U, 4U)); }
-
 struct Parameters {
   virTypedParameterPtr list = nullptr;
   int count = 0, capacity = 0;
@@ -40,6 +37,19 @@ void migrate(const std::string& here, const std::string& there, const VmId& vm, 
 
 }  // namespace
 
+// Each is a thread of either QEMU. More of them than CPUs evict one another's pages from the caches.
+unsigned multifd_channels(BitRate link, unsigned cpus) {
+  constexpr BitRate per_channel(5'000'000'000);
+  const std::uint64_t needed = link == BitRate(0) ? 16 : std::min<std::uint64_t>(link.value / per_channel.value, 32);
+  return std::max(std::clamp(cpus, 2U, 4U), std::min(cpus / 2, static_cast<unsigned>(needed)));
+}
+
+void use_direct_path(MigrationTerms& terms, const platform::Endpoint& to) {
+  for (auto& [name, value] : terms.texts)
+    if (name == VIR_MIGRATE_PARAM_URI) value = "tcp://" + to_string(to);
+  terms.texts.emplace_back(VIR_MIGRATE_PARAM_LISTEN_ADDRESS, to.address.to_string());
+}
+
 ThrottleSteps throttle_steps(unsigned limit) {
   if (limit == 0 || limit >= qemu_throttles_to) return {};
   return {.first = static_cast<int>(limit), .more = 1};
@@ -53,7 +63,7 @@ MigrationTerms terms_of(const migration::MoveOptions& options, const std::vector
   if (options.movement == migration::Movement::post_copy) terms.flags |= VIR_MIGRATE_POSTCOPY;
   if (options.movement == migration::Movement::carried) {
     terms.flags |= VIR_MIGRATE_PARALLEL;
-    terms.numbers.emplace_back(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, parallel_connections());
+    terms.numbers.emplace_back(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, multifd_channels(options.link));
     if (options.compress) {
       terms.flags |= VIR_MIGRATE_COMPRESSED;
       terms.texts.emplace_back(VIR_MIGRATE_PARAM_COMPRESSION, "zstd");

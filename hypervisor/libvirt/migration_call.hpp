@@ -30,6 +30,9 @@ struct MigrationTerms {
 // `disks`: the targets of those that travel ("vda").
 MigrationTerms terms_of(const migration::MoveOptions& options, const std::vector<std::string>& disks,
                         const Paths& paths);
+void use_direct_path(MigrationTerms& terms, const platform::Endpoint& to);
+// `link`: 0 if unknown.
+unsigned multifd_channels(BitRate link, unsigned cpus = std::thread::hardware_concurrency());
 
 // On a thread of its own. That thread goes down with the process when it still waits for the destination's word:
 // nothing else may end its wait, because its libvirt would then let the guest run here.

@@ -4,6 +4,7 @@
 
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/lanes.hpp"
 #include "hypervisor/libvirt/rpc_frames.hpp"
 #include "hypervisor/libvirt/stream_order.hpp"
 #include "hypervisor/libvirt/uris.hpp"
@@ -20,7 +21,7 @@ constexpr Duration stream_end_patience = std::chrono::seconds(10);
 
 Departure::Departure(platform::Platform& platform, Calls& calls, VmId vm, migration::MoveOptions options,
                      std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu,
-                     const HeldGuests& held)
+                     const HeldGuests& held, const DirectChoice& direct)
     : platform_(platform),
       calls_(calls),
       held_(held),
@@ -33,6 +34,10 @@ Departure::Departure(platform::Platform& platform, Calls& calls, VmId vm, migrat
       changed_(platform, platform.control()),
       call_(platform.control(), [this] { changed_.notify_all(); }) {
   if (!disks_.empty()) disk_listener_.emplace(platform, paths_.disks(), qemu);
+  direct_obstacle_ = direct.obstacle;
+  if (direct.to)
+    direct_.emplace(qemu.value().id, *direct.to, multifd_channels(options_.link), options_.dscp).record(paths_.folder);
+  status_.direct = direct_.has_value();
   status_.held = held.of(vm_) != Hold::none;
   if (!options_.recover) return;
   // It runs at the destination, and has long stood still here.
@@ -50,6 +55,7 @@ void Departure::start(platform::Scope& scope, migration::Pipes& pipes,
   scope.spawn(alone(platform_, "watch", watch()));
   scope.spawn(alone(platform_, "state", watch_state()));
   MigrationTerms terms = terms_of(options_, disks_, paths_);
+  if (direct_) use_direct_path(terms, direct_->destination());
   terms.texts.insert(terms.texts.end(), parameters.begin(), parameters.end());
   call_.start(calls_.uri(), uri_through(calls_.uri(), paths_.rpc().string()), vm_, std::move(terms));
 }
@@ -110,8 +116,9 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
 // No memory travels, and so no guest, while the destination lacks a write that QEMU takes for done.
 Task<std::shared_ptr<Socket>> Departure::next_stream() {
   auto socket = co_await stream_listener_.accept();
+  socket = move_to_lane(platform_, socket);
   streams_.push_back(socket);
-  for (const auto& disk : written_behind_) co_await disk->settle();
+  for (const auto& disk : written_behind_) co_await platform::on(disk->executor(), disk->settle());
   co_return socket;
 }
 
@@ -126,9 +133,11 @@ Task<void> Departure::accept_streams() {
     // the first, with the order that these must have.
     const bool in_bulk = first != parallel;
     const Purpose purpose = parallel && !first ? Purpose::parallel : Purpose::stream;
-    auto pipe = pipes_->open({.purpose = static_cast<std::uint8_t>(purpose),
-                              .urgent = !in_bulk && !order,
-                              .compress = in_bulk && !options_.compress});
+    auto pipe =
+        pipes_->open({.purpose = static_cast<std::uint8_t>(purpose),
+                      .urgent = !in_bulk && !order,
+                      .compress = in_bulk && !options_.compress,
+                      .gathered = purpose == Purpose::parallel && socket->get_executor() != platform_.control()});
     if (auto tells = std::dynamic_pointer_cast<migration::Compressing>(pipe)) stream_pipes_.push_back(std::move(tells));
     co_await announce(*pipe);
     if (order) pipe = first ? order->following(pipe) : order->leading(socket, pipe);
@@ -139,7 +148,7 @@ Task<void> Departure::accept_streams() {
 // Its end is that of the migration: the guest stands still, or it was given up.
 Task<void> Departure::carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe) {
   const auto self = shared_from_this();
-  co_await relay(platform_, std::move(socket), std::move(pipe));
+  co_await relay(platform_, std::move(socket), lane_view(platform_, std::move(pipe)));
   if (!call_.ended() && !called_off_) co_await look();
 }
 
@@ -151,23 +160,26 @@ Task<void> Departure::accept_stream() {
   co_await announce(*pipe);
   stream_ = socket;
   changed_.notify_all();
-  scope_->spawn(alone(platform_, "return path", pipe_to_socket(pipe, socket)));
+  scope_->spawn(alone(platform_, "return path",
+                      platform::on(socket->get_executor(), pipe_to_socket(lane_view(platform_, pipe), socket))));
 }
 
 Task<void> Departure::accept_disks() {
   const auto self = shared_from_this();
   for (;;) {
     auto socket = co_await disk_listener_->accept();
+    socket = move_to_lane(platform_, socket);
     disk_sockets_.push_back(socket);
-    const auto pipe = pipes_->open(
+    auto pipe = pipes_->open(
         {.purpose = static_cast<std::uint8_t>(Purpose::disk), .urgent = false, .compress = true, .disk = true});
     co_await announce(*pipe);
+    pipe = lane_view(platform_, pipe);
     const bool behind = streams_.empty() && !options_.disks.sync_writes;
     if (!behind) {
       scope_->spawn(alone(platform_, "disk", relay(platform_, socket, pipe)));
       continue;
     }
-    written_behind_.push_back(std::make_shared<WriteBehindPipe>(platform_, pipe));
+    written_behind_.push_back(std::make_shared<WriteBehindPipe>(platform_, pipe, socket->get_executor()));
     scope_->spawn(alone(platform_, "disk", write_behind(written_behind_.back())));
     scope_->spawn(alone(platform_, "disk", relay(platform_, socket, written_behind_.back())));
   }
@@ -176,7 +188,7 @@ Task<void> Departure::accept_disks() {
 Task<void> Departure::write_behind(std::shared_ptr<WriteBehindPipe> disk) {
   const auto self = shared_from_this();
   try {
-    co_await disk->run();
+    co_await platform::on(disk->executor(), disk->run());
   } catch (const boost::system::system_error&) {
     // QEMU would connect again, and copy the rest in vain.
     if (!disk->why_lost().empty()) close_disks();
@@ -199,7 +211,7 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
     check_ended();
     co_await changed_.wait();
   }
-  const std::size_t count = co_await read_some(*stream_, into);
+  const std::size_t count = co_await platform::on(stream_->get_executor(), read_some(*stream_, into));
   if (count > 0) co_return count;
   // QEMU closes the stream when it is complete, with the guest stopped; or when it gave up, and then libvirt says why.
   const TimePoint deadline = platform_.now() + stream_end_patience;
@@ -286,10 +298,9 @@ Task<bool> Departure::has_ended_by(TimePoint deadline) {
 }
 
 void Departure::close_disks() {
-  ErrorCode ignored;
   if (disk_listener_) disk_listener_->close();
   for (const auto& disk : disk_sockets_)
-    if (const auto socket = disk.lock()) socket->close(ignored);
+    if (const auto socket = disk.lock()) disconnect(platform_, *socket);
 }
 
 void Departure::close_sockets() {
@@ -298,7 +309,8 @@ void Departure::close_sockets() {
   stream_listener_.close();
   close_disks();
   for (const auto& stream : streams_)
-    if (const auto socket = stream.lock()) socket->close(ignored);
+    if (const auto socket = stream.lock()) disconnect(platform_, *socket);
+  if (direct_) direct_->shut_down();
   if (rpc_client_) rpc_client_->close(ignored);
 }
 

@@ -4,6 +4,8 @@
 #include "engine/migration/compressing.hpp"
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/calls.hpp"
+#include "hypervisor/libvirt/direct_offer.hpp"
+#include "hypervisor/libvirt/direct_sockets.hpp"
 #include "hypervisor/libvirt/held_guests.hpp"
 #include "hypervisor/libvirt/migration_call.hpp"
 #include "hypervisor/libvirt/paths.hpp"
@@ -19,7 +21,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
  public:
   // `disks`: the targets of those that travel ("vda"); `qemu`: who runs the guest, and may use its sockets.
   Departure(platform::Platform& platform, Calls& calls, VmId vm, migration::MoveOptions options,
-            std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu, const HeldGuests& held);
+            std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu, const HeldGuests& held,
+            const DirectChoice& direct);
 
   // Begins the migration. `scope` carries what runs beside it.
   void start(platform::Scope& scope, migration::Pipes& pipes,
@@ -32,6 +35,10 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> switch_to_post_copy();
   Task<void> emptied();
   void set_downtime(Duration time) { options_.downtime = time; }
+  void limit_rate(BitRate rate) {
+    if (direct_) direct_->configure(rate);
+  }
+  const std::string& direct_obstacle() const { return direct_obstacle_; }
   bool is_held() const { return status_.held; }
 
   // The stream was read to its end, or post-copy began: only the owner's journal may decide what becomes of the guest.
@@ -81,6 +88,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
 
   SocketListener rpc_listener_, stream_listener_;
   std::optional<SocketListener> disk_listener_;
+  std::optional<DirectSockets> direct_;
+  std::string direct_obstacle_;
   std::shared_ptr<Socket> rpc_client_;
   std::string why_rpc_ended_;                                     // empty: the destination's daemon is reached
   std::vector<std::weak_ptr<Socket>> streams_, disk_sockets_;     // that QEMU opened
@@ -117,6 +126,8 @@ class Outgoing final : public migration::OutgoingGuest {
   Task<void> switch_to_post_copy() override { return departure_->switch_to_post_copy(); }
   Task<void> emptied() override { return departure_->emptied(); }
   void set_downtime(Duration time) override { departure_->set_downtime(time); }
+  void limit_rate(BitRate rate) override { departure_->limit_rate(rate); }
+  std::string direct_obstacle() const override { return departure_->direct_obstacle(); }
   bool shares_no_disk() const override { return shares_no_disk_; }
 
  private:

@@ -30,10 +30,11 @@ struct JobStats {
 };
 
 struct JobSight {
-  bool copying = false, running = false, stopped = false;
+  bool starting = false, copying = false, running = false, stopped = false;
   migration::OutgoingStatus status;
-  Bytes sent{0};    // memory, zero pages included
-  BitRate rate{0};  // of the stream, lately
+  Bytes sent{0};     // memory, zero pages included
+  Bytes written{0};  // to the streams
+  BitRate rate{0};   // of the stream, lately
 };
 
 // During a migration, libvirt gives the same reason for `virsh suspend` as for QEMU's own stop. But QEMU stops a guest
@@ -70,8 +71,10 @@ JobSight see(virConnectPtr connection, const VmId& vm, const std::vector<std::st
   JobStats stats;
   if (virDomainGetJobStats(domain.get(), &stats.type, &stats.list, &stats.count, 0) < 0) return sight;
   sight.status.rounds = static_cast<unsigned>(stats[VIR_DOMAIN_JOB_MEMORY_ITERATION]);
-  sight.copying =
-      (stats.type == VIR_DOMAIN_JOB_UNBOUNDED || stats.type == VIR_DOMAIN_JOB_BOUNDED) && sight.status.rounds > 0;
+  const bool active = stats.type == VIR_DOMAIN_JOB_UNBOUNDED || stats.type == VIR_DOMAIN_JOB_BOUNDED;
+  sight.copying = active && sight.status.rounds > 0;
+  sight.starting = active && !sight.copying;
+  sight.written = Bytes(stats[VIR_DOMAIN_JOB_MEMORY_PROCESSED]);
   sight.status.remaining = Bytes(stats[VIR_DOMAIN_JOB_MEMORY_REMAINING]);
   const std::uint64_t page = std::max(stats[VIR_DOMAIN_JOB_MEMORY_PAGE_SIZE], page_size.value);
   sight.sent = Bytes((stats[VIR_DOMAIN_JOB_MEMORY_NORMAL] + stats[VIR_DOMAIN_JOB_MEMORY_CONSTANT]) * page);
@@ -124,8 +127,11 @@ Task<bool> Departure::look() {
   const TimePoint begun = platform_.now();
   const JobSight sight = co_await calls_.run(ask);
   looked_ = platform_.now();
+  if (direct_) status_.sent_directly = std::max(status_.sent_directly, sight.written);
+  const bool before_stream =
+      direct_ ? sight.starting && !has_stats_ && !direct_->were_opened() && !stop_.when() : streams_.empty();
   if (sight.stopped && !stop_.is_asked() && !at_rest_ && !called_off_ &&
-      (streams_.empty() || is_too_early_for_qemu(sight, downtime_set_ms_)))
+      (before_stream || is_too_early_for_qemu(sight, downtime_set_ms_)))
     set_held(true);
   if (sight.running && !called_off_ && !has_stats_) set_held(false);  // resumed before libvirt's job began
   status_.disk_total = sight.status.disk_total;

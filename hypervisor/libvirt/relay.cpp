@@ -3,6 +3,7 @@
 #include <boost/asio/basic_stream_socket.hpp>
 
 #include "engine/platform/buffer_pool.hpp"
+#include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::libvirt {
@@ -10,6 +11,24 @@ namespace {
 
 constexpr Bytes relay_buffer = KiB(256), relay_buffers = MiB(256);  // each, and all of one connection
 constexpr std::byte announcement{1};
+
+// QEMU's socket holds less than a large piece. Reads on until `into` is full, or QEMU has paused.
+Task<std::size_t> gather(platform::Platform& platform, Socket& socket, MutableByteSpan into) {
+  using namespace asio::experimental::awaitable_operators;
+  constexpr Duration pause = std::chrono::milliseconds(1);
+  std::size_t size = co_await read_some(socket, into);
+  while (size > 0 && size < into.size()) {
+    ErrorCode ignored;  // the next read reports it
+    if (socket.available(ignored) == 0) {
+      co_await (socket.async_wait(Socket::wait_read, asio::use_awaitable) || platform::sleep_for(platform, pause));
+      if (socket.available(ignored) == 0) break;
+    }
+    const std::size_t count = co_await read_some(socket, into.subspan(size));
+    if (count == 0) break;
+    size += count;
+  }
+  co_return size;
+}
 
 }  // namespace
 
@@ -37,10 +56,14 @@ Task<void> take_announcement(migration::Pipe& pipe) {
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,
                           std::shared_ptr<migration::Pipe> pipe) {
   // What was sent is read into again: memory that is in the processor's cache, and that the kernel need not clear.
-  platform::BufferPool buffers(platform, platform.control(), relay_buffer, relay_buffers);
+  std::optional<platform::BufferPool> buffers;
   for (;;) {
-    platform::Buffer buffer = co_await buffers.acquire();
-    const std::size_t count = co_await read_some(*socket, buffer.bytes());
+    const Bytes piece = pipe->piece_size();
+    if (!buffers || buffers->block() < piece) buffers.emplace(platform, socket->get_executor(), piece, relay_buffers);
+    platform::Buffer buffer = co_await buffers->acquire();
+    const MutableByteSpan room = buffer.bytes().first(piece.value);
+    Task<std::size_t> read = piece > relay_buffer ? gather(platform, *socket, room) : read_some(*socket, room);
+    const std::size_t count = co_await std::move(read);
     if (count == 0) break;
     co_await pipe->give(std::move(buffer).freeze(count));
   }
@@ -69,7 +92,7 @@ Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, s
     scope.spawn(socket_to_pipe(platform, socket, pipe));
     co_await pipe_to_socket(pipe, socket);
   };
-  co_await platform::in_scope(platform, std::move(body));
+  co_await platform::on(socket->get_executor(), platform::in_scope(platform, std::move(body)));
 }
 
 }  // namespace dwcp::libvirt

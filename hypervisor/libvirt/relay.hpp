@@ -19,6 +19,7 @@ Task<void> announce(migration::Pipe& pipe);
 Task<void> take_announcement(migration::Pipe& pipe);
 
 // Of two announced sides. A broken socket ends its direction, and what the peer still sends is read and dropped.
+// Runs on the socket's executor, where `pipe` must be usable (lanes.hpp).
 Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe);
 // One direction of it.
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,

@@ -1,6 +1,6 @@
 // UNIX sockets between QEMU, libvirt and the agent: the only way that this folder makes or uses them. What they carry
 // is a guest's memory, its disks, and the daemon that is root: so they belong to one user, and who is at the other end
-// is looked at (SO_PEERCRED). On the control executor.
+// is looked at (SO_PEERCRED). They are made on the control executor.
 #pragma once
 
 #include <boost/asio/local/stream_protocol.hpp>

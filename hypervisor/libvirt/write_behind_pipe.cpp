@@ -16,6 +16,8 @@ Task<void> WriteBehindPipe::run() {
   } catch (const boost::system::system_error& error) {
     const auto* ours = dynamic_cast<const Error*>(&error);
     failure_.emplace(error.code(), ours && !ours->detail().empty() ? ours->detail() : error.what());
+    lost_ = !writes_.settled();
+    write_failed_ = error.code() == Errc::hypervisor_failed && !replies_ended_;
     changed_.notify_all();
     throw;
   }

@@ -1,6 +1,8 @@
 // A disk's pipe at the source, whose writes are answered by WriteBehind until it is settled.
 #pragma once
 
+#include <atomic>
+
 #include "engine/migration/hypervisor.hpp"
 #include "engine/platform/event.hpp"
 #include "hypervisor/libvirt/write_behind.hpp"
@@ -10,7 +12,11 @@ namespace dwcp::libvirt {
 class WriteBehindPipe final : public migration::Pipe {
  public:
   WriteBehindPipe(platform::Platform& platform, std::shared_ptr<migration::Pipe> pipe)
-      : platform_(platform), pipe_(std::move(pipe)), changed_(platform, platform.control()) {}
+      : WriteBehindPipe(platform, std::move(pipe), platform.control()) {}
+  // All coroutines run on `executor`. why_lost() and write_failed() are safe on any.
+  WriteBehindPipe(platform::Platform& platform, std::shared_ptr<migration::Pipe> pipe, const Executor& executor)
+      : platform_(platform), executor_(executor), pipe_(std::move(pipe)), changed_(platform, executor) {}
+  const Executor& executor() const { return executor_; }
 
   // Nothing travels but while this runs: until both directions have ended. What ends it earlier is thrown by all other
   // calls, too.
@@ -19,9 +25,9 @@ class WriteBehindPipe final : public migration::Pipe {
   // will.
   Task<void> settle();
   // Why the destination lacks writes that QEMU takes for done; empty if it does not, or may still get them.
-  std::string why_lost() const { return failure_ && !writes_.settled() ? failure_->detail : ""; }
+  std::string why_lost() const { return lost_ ? failure_->detail : ""; }
   // That is a write which the destination answered with an error, and no connection that ended.
-  bool write_failed() const { return failure_ && failure_->code == Errc::hypervisor_failed && !replies_ended_; }
+  bool write_failed() const { return write_failed_; }
 
   std::uint8_t purpose() const override { return pipe_->purpose(); }
   Task<std::size_t> read_some(MutableByteSpan into) override;
@@ -36,11 +42,13 @@ class WriteBehindPipe final : public migration::Pipe {
   Task<void> change();
 
   platform::Platform& platform_;
+  const Executor executor_;
   const std::shared_ptr<migration::Pipe> pipe_;
   WriteBehind writes_;
   platform::Event changed_;
   bool client_ended_ = false, server_ended_ = false, replies_ended_ = false;
   std::optional<Failure> failure_;
+  std::atomic<bool> lost_ = false, write_failed_ = false;  // set after failure_
 };
 
 }  // namespace dwcp::libvirt

@@ -25,6 +25,7 @@ struct Host {
   std::vector<std::string> has = {};                    // what rules may ask for: "gpu"
   std::optional<Duration> setup = {}, switchover = {};  // of its hypervisor
   AgentKeys agent = {};
+  bool transport_cost = false;
 };
 
 struct Link {

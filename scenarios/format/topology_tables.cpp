@@ -17,6 +17,9 @@ DWCP_TABLE(Host) {
           .optional("site", &Host::site, "The host's site, one of `topology.sites`.", StandsFor{a_site})
           .optional("memory", &Host::memory, "Memory for VMs; those placed on it must fit.")
           .optional("cores", &Host::cores, "CPU cores for encoding and decoding.", Range{1, 1024})
+          .optional("transport_cost", &Host::transport_cost,
+                    "Whether TCP traffic costs the CPU time measured for TLS, sockets and the control thread; in `sim` "
+                    "only. Set it for links faster than 10 Gbit/s.")
           .optional(
               "sync", &Host::sync,
               "Disk sync latency, in `sim` only. The default is 1 ms, typical of drives without power-loss protection.")

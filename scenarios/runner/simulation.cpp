@@ -78,8 +78,11 @@ class Simulation : private HostControl {
   void build() {
     world_.set_record_sink([this](const platform::Record& record) { heard(record); });
     for (const auto& [name, host] : scenario_.topology.hosts) {
-      sim::HostOptions options{
-          .cores = host.cores, .rdma = host.rdma, .weight = scenario_.one_page_in, .weigh_control_traffic = false};
+      sim::HostOptions options{.cores = host.cores,
+                               .rdma = host.rdma,
+                               .weight = scenario_.one_page_in,
+                               .weigh_control_traffic = false,
+                               .transport_cost = host.transport_cost};
       if (host.sync) options.disk.sync = *host.sync;
       sim::Machine& machine = world_.add_host(name, options);
       hosts_.emplace(name, std::make_unique<SimHost>(world_, machine, name, experiment_, tracker_));

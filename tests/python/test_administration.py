@@ -33,6 +33,10 @@ class Administration(TrialCase):
             self.assertRaises(dwcp.Conflict, refused, "host-b")
         self.assertRaises(dwcp.ClusterError, admin.rotate_ca, finish=True)
 
+    def test_modelled_hosts_have_no_cpu_baseline(self):
+        baseline = self.cluster().admin.cpu_baseline()
+        self.assertEqual((baseline["model"], baseline["hosts"]), ("", []))
+
     def test_an_evacuation_takes_the_options_of_plans_and_migrations(self):
         cluster = self.cluster()
         plan = cluster.evacuate(["host-a"], to="host-b", at_once=1, downtime_max_s=2, dry_run=True)

@@ -4,27 +4,34 @@ import mmap
 import os
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from statistics import median
 
+import application
 import causes
-from hosts import Failed, Guest, Load
+from guest_shapes import Shape
+from hosts import Failed, Guest, Load, wait_until
 from movers import Stopped
 from processors import GUEST, Processors
 from system_disk import SystemDisk
 
-MEMORY_MIB = 1024
 BOOTS_MAX = 3    # an emulated guest may not come up where others want the processors ("IO-APIC + timer doesn't work")
 SETTLED_S = 0.5  # heartbeats are still judged so long after the end
 
 
-def new_guest(lab, write: str, disk: bool = False):
+def new_guest(lab, write: str, shape: Shape, disk: bool = False, name: str = "vm1"):
     """Filled and running on A. One that does not come up says nothing of what would have moved it: it is booted again."""
-    load = Load(fill=512, zero=40, text=40, dirty=5, working_set=32, write=write, disk=2 if disk else 0, span=8)
+    fill = 32 if shape.application else shape.memory_mib // 2
+    load = Load(fill=fill, zero=40, text=40, dirty=5, working_set=32, write=write, disk=2 if disk else 0, span=8)
     for boot in range(1, BOOTS_MAX + 1):
-        guest = Guest(lab, memory=MEMORY_MIB, load=load, disk=SystemDisk() if disk else None)
+        guest = Guest(lab, name, memory=shape.memory_mib, load=load, disk=SystemDisk() if disk else None)
+        if shape.application:
+            guest.initramfs = application.root_image()
         try:
             guest.start(lab.a)
             guest.wait_filled()
+            if shape.application:
+                wait_until(lambda guest=guest: guest.listener.said(application.READY), 300, "the application to start")
             return guest
         except Failed as failure:
             if boot == BOOTS_MAX:
@@ -33,30 +40,32 @@ def new_guest(lab, write: str, disk: bool = False):
             guest.destroy()
 
 
-def warm_memory() -> None:
+def warm_memory(mib: int) -> None:
     """Where the lab runs in a virtual machine, that gives free memory back within seconds, and its first use then takes a destination
     four times as long. Whoever came soon after another migration would win."""
-    with mmap.mmap(-1, 2 * MEMORY_MIB << 20, flags=mmap.MAP_PRIVATE) as memory:
+    with mmap.mmap(-1, (mib + 1024) << 20, flags=mmap.MAP_PRIVATE) as memory:
         memory.madvise(mmap.MADV_HUGEPAGE)  # as QEMU does
         for at in range(0, len(memory), mmap.PAGESIZE):
             memory[at] = 1
 
 
-def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool = False):
+def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, shape: Shape):
     """A dict of figures; `outcome` is completed, stopped or failed. After the last two the lab is to be thrown away."""
     case = {"outcome": "completed", "load": round(os.getloadavg()[0], 1)}
     try:
-        guest = new_guest(lab, write, disk)
-        mover.ready(guest, lab)
+        guests = [new_guest(lab, write, shape, disk, f"vm{n + 1}") for n in range(shape.guests)]
+        mover.ready(guests[0], lab)
         agents = causes.agents_beside([lab.a.init, lab.b.init]) if profile else []
-        warm_memory()
-        guest.mark()
+        warm_memory(shape.memory_mib * shape.guests)
+        for guest in guests:
+            guest.mark()
         bytes_before = sent(lab)
         sampled = causes.sampled(agents) if agents else contextlib.nullcontext()
         with sampled as by_cause, Processors(lab.a) as source, Processors(lab.b) as destination:
             begin = time.monotonic()
             try:
-                told = mover.carry(guest, lab, seconds)
+                with ThreadPoolExecutor(len(guests)) as pool:
+                    told, *_ = pool.map(lambda guest: mover.carry(guest, lab, seconds), guests)
             except Stopped:
                 case.update(outcome="stopped", not_before_s=seconds)
             end = time.monotonic()
@@ -67,12 +76,16 @@ def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool =
             case["causes"] = by_cause
         if case["outcome"] == "completed":
             case.update(total_s=end - begin, told=told, stages=mover.stages(lab))
-            look_after(guest, lab, case)
+            time.sleep(SETTLED_S)
+            case["downtime_s"] = max(guest.gap().seconds for guest in guests)
+            for guest in guests:
+                if case.get("whole", True):
+                    look_after(guest, lab, case)
     except (Failed, causes.NoProfile) as failure:
         case.update(outcome="failed", why=str(failure))
     finally:
         mover.end()
-    if case["outcome"] == "completed":
+    for guest in guests if case["outcome"] == "completed" else ():
         guest.destroy()
         for host in lab.hosts.values() if disk else ():
             guest.disk.remove(host)
@@ -95,12 +108,10 @@ def typical(runs):
 
 def look_after(guest, lab, case):
     """Is the guest where it should be, and whole?"""
-    time.sleep(SETTLED_S)
-    case["downtime_s"] = guest.gap().seconds
     if guest.host() is not lab.b:
         raise Failed(f"the guest is not on host B: {guest.states()}")
     try:
-        health = guest.check()
+        health = guest.check(600)
         case["health"] = health._asdict()
         case["whole"] = health.whole
     except Failed as dead:

@@ -20,9 +20,10 @@ def measure(guest) -> Content:
     """Reads the memory of a running guest on its host; the guest stands still meanwhile, so that a page is of one moment."""
     host = guest.host()
     size = guest.memory << 20
+    hole = 1 << 30 if size > 3 << 30 else 0  # for PCI, below 4 GiB
     dump = host.path(DUMP)
     try:
-        save = {"execute": "pmemsave", "arguments": {"val": 0, "size": size, "filename": DUMP}}
+        save = {"execute": "pmemsave", "arguments": {"val": 0, "size": size + hole, "filename": DUMP}}
         host.virsh("qemu-monitor-command", guest.name, json.dumps(save))
         filled = without_zero_pages(dump)
         return Content(size, filled.stat().st_size, compressed(filled))

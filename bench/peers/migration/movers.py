@@ -52,8 +52,9 @@ class Libvirt:
 class Dwcp:
     """`dwcp migrate` between two agents of tests/lab/migration: defaults but for names, addresses and folders."""
 
-    def __init__(self, program: str, name="dwcp", about="DWCP", *flags):
+    def __init__(self, program: str, name="dwcp", about="DWCP", *flags, lanes: int | None = None, direct: bool = False):
         self.program, self.name, self.about, self.flags = program, name, about, flags
+        self.lanes, self.direct = lanes, direct
         self._agents = None
 
     def missing(self):
@@ -62,16 +63,21 @@ class Dwcp:
 
     def ready(self, guest, lab):
         from migration.agents import Agents  # it takes the program from the environment when it is loaded
-        self._agents = Agents(lab)
+        self._agents = Agents(lab, lanes=None if self.lanes is None else dict.fromkeys(lab.hosts, self.lanes))
+        for agent in self._agents.of.values():
+            agent.direct = self.direct
         self._agents.__enter__()
+        self._before = {"source": {}, "destination": {}}
+        self._before = self.stages(lab)
 
     def carry(self, guest, lab, seconds: float):
         flags = [*self.flags, *(["--copy-storage"] if guest.disk else [])]
         return json.loads(finish(self._agents[lab.a].begin(guest.name, lab.b, *flags), seconds, "dwcp migrate"))
 
     def stages(self, lab):
-        """Processor seconds of either side by stage, as the agents count them; the agents are new."""
-        return {side: self._agents[host].status()["processor_time_s"]
+        """Processor seconds of either side by stage, as the agents count them, since ready()."""
+        return {side: {stage: seconds - self._before[side].get(stage, 0)
+                       for stage, seconds in self._agents[host].status()["processor_time_s"].items()}
                 for side, host in (("source", lab.a), ("destination", lab.b))}
 
     def end(self):
@@ -84,7 +90,7 @@ class Dwcp:
         self._agents = None
 
 
-def movers(program: str, plain_text: bool = False):
+def movers(program: str, plain_text: bool = False, lanes: int | None = None, direct: bool = False):
     tls = () if plain_text else ("--tls",)
     parallel = (*tls, "--parallel", "--parallel-connections", "8")
     return [
@@ -93,7 +99,7 @@ def movers(program: str, plain_text: bool = False):
         Libvirt("zstd", "multifd ×8 + zstd", *parallel, "--compressed", "--comp-methods", "zstd"),
         Libvirt("xbzrle", "XBZRLE", *tls, "--compressed", "--comp-methods", "xbzrle", "--comp-xbzrle-cache", str(256 << 20)),
         Libvirt("postcopy", "post-copy", *tls, "--postcopy", "--postcopy-after-precopy"),
-        Dwcp(program),
-        Dwcp(program, "encoded", "DWCP --encode", "--encode"),
-        Dwcp(program, "carried", "DWCP --carry", "--carry"),
+        Dwcp(program, lanes=lanes, direct=direct),
+        Dwcp(program, "encoded", "DWCP --encode", "--encode", lanes=lanes),
+        Dwcp(program, "carried", "DWCP --carry", "--carry", lanes=lanes),
     ]

@@ -103,7 +103,14 @@ def line(name: str, case) -> str:
             f"   {whole}")
 
 
-STAGES = {"control": "control: guest's stream, session", "lanes": "lanes: sockets, checksums, TLS"}
+STAGES = {"control": "control thread", "lanes": "lanes: sockets, checksums, TLS"}
+
+
+def ceiling(case: dict) -> str:
+    """The rate at which the busier control thread would saturate, however many CPUs the hosts had."""
+    per_gb = max(side["control"] for side in case["stages"].values()) * 1e9 / case["link_bytes"]
+    path = "direct" if case["told"].get("direct") else case["told"].get("movement", "")
+    return f"    {path:<12} control thread {per_gb:.3f} s per GB sent; projected ceiling {8 / per_gb:.0f} Gbit/s"
 
 
 def stages(case, memory: int):
@@ -118,6 +125,9 @@ def stages(case, memory: int):
             yield f"    {'':14}{stage:<36}{seconds * per_gb:>7.3f} s per GB"
         others = ", ".join(f"{name} {seconds:.2f}" for name, seconds in sorted(programs.items(), key=lambda of: -of[1]))
         yield f"    {'':12} others: {others} s"
+        for program, threads in case[side].get("by_thread", {}).items():
+            yield f"    {'':12} threads of {program}: " + ", ".join(f"{name} {used:.2f} s" for name, used in threads.items())
+    yield ceiling(case)
     both = sum(sum(side.values()) for side in case["stages"].values())
     yield f"    {'both':<12} agents {both * per_gb:.2f} s per GB, as they count it"
     if by_cause := case.get("causes"):

@@ -114,6 +114,8 @@ OrderedJson report_json(const Job& job, const std::string& node) {
           {"throttle_percent", r.throttle_percent_max},
           {"forced_stop", r.forced_stop},
           {"switchovers_abandoned", r.switchovers_abandoned},
+          {"direct", r.direct},
+          {"direct_obstacle", r.direct_obstacle},
           {"security", r.security},
           {"path", r.path},
           {"bytes_memory", r.memory.value},

@@ -19,10 +19,11 @@ struct Finding {
     watchdog,
     protection,
     split_brain,
-    redundancy
+    redundancy,
+    network
   };
   static constexpr std::array check_names{"hosts", "quorum",   "registry",   "disk",        "hypervisor", "certificate",
-                                          "fence", "watchdog", "protection", "split_brain", "redundancy"};
+                                          "fence", "watchdog", "protection", "split_brain", "redundancy", "network"};
   enum class Severity { warning, error };
 
   Check check = Check::hosts;

@@ -4,6 +4,7 @@
 
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/assembly/state_file.hpp"
+#include "engine/node/health/tcp_buffers.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -65,6 +66,13 @@ Task<Findings> HostHealth::check(ClusterStatePtr here) {
     found.push_back(
         {Check::hypervisor, Severity::error, "the hypervisor does not respond: " + error, "restart libvirtd"});
   check_certificate(found);
+  const mode::Paths& paths = node_.agent().paths();
+  for (const NodeId& peer : paths.peers())
+    if (auto finding = check_tcp_buffers(peer.text, bytes_in(paths.rtt(peer), paths.rate(peer)),
+                                         node_.config().agent.session.streams, node_.platform().stream_window_max())) {
+      found.push_back(std::move(*finding));
+      break;
+    }
   if (node_.has_registry()) {
     check_registry(found);
     check_failover(found);

@@ -21,13 +21,14 @@
 #include "engine/platform/native/rdma/devices.hpp"
 #include "engine/platform/native/rdma/pair.hpp"
 #include "engine/platform/native/tcp.hpp"
+#include "engine/platform/native/tcp_tuning.hpp"
 #include "engine/platform/native/udp.hpp"
 
 namespace dwcp::platform::native {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-constexpr unsigned lanes_default_max = 4;  // more than this many threads outrun any link that one host has
+constexpr unsigned lanes_default_max = 32;  // more than this many threads outrun any link that one host has
 
 // An io_context for one thread, whose suspended coroutines can be destroyed before it: they may hold sockets and timers
 // of other contexts, so all are emptied before the first is destroyed.
@@ -182,6 +183,8 @@ std::shared_ptr<QueuePair> NativePlatform::queue_pair(const asio::ip::address& a
   fill_with_entropy(std::as_writable_bytes(std::span(&unpredictable, 1)));
   return rdma::make_queue_pair(found->device, found->place, options, lane, unpredictable);
 }
+
+Bytes NativePlatform::stream_window_max() const { return tcp_window_max(); }
 
 Storage& NativePlatform::storage() { return state_->storage; }
 Compute& NativePlatform::compute() { return state_->compute; }

@@ -14,7 +14,7 @@ void fill_with_entropy(MutableByteSpan into);
 struct Options {
   std::string process = "dwcp";            // the node's name in records
   std::filesystem::path root = ".";        // folder of storage()
-  unsigned lanes = 0;                      // threads for streams; 0: one per processor, at most 4
+  unsigned lanes = 0;                      // threads for streams; 0: one per processor, at most 32
   unsigned compute_threads = 0;            // 0: one per processor
   unsigned file_threads = 4;               // that block in file operations, >= 1
   std::optional<std::uint64_t> seed = {};  // of random(); without it unpredictable
@@ -53,6 +53,7 @@ class NativePlatform : public Platform {
   Random random(std::string_view purpose) override;
   void entropy(MutableByteSpan into) override;
   void record(std::string_view name, Fields fields) override;
+  Bytes stream_window_max() const override;
 
  private:
   struct State;

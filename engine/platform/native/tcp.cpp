@@ -104,6 +104,8 @@ Task<Stream> connect_tcp(Endpoint to, StreamOptions options, Executor lane) {
   co_await socket.async_connect(endpoint, asio::redirect_error(asio::use_awaitable, error));
   if (error) throw named(error, "connecting to " + to_string(to));
   set_congestion_control(socket.native_handle(), options.congestion);
+  if (options.send_buffer == Bytes(0))
+    fit_send_buffer(socket.native_handle(), sample_path(socket.native_handle()).rtt_smoothed);
   co_return Stream(std::make_shared<TcpStream>(std::move(socket)));
 }
 

@@ -83,6 +83,13 @@ CongestionControl suitable_for(Duration rtt, CongestionControl in_force) {
 
 namespace {
 
+// The last of a sysctl's minimum, default and maximum.
+Bytes autotuning_limit(const std::string& name) {
+  std::uint64_t least = 0, initial = 0, most = 0;
+  std::ifstream("/proc/sys/net/ipv4/" + name) >> least >> initial >> most;
+  return Bytes(most);
+}
+
 // The forced variant ignores net.core.{w,r}mem_max and needs privileges; without them the kernel's cap applies.
 void set_buffer(int socket, int forced_option, int option, Bytes size) {
   if (size == Bytes(0)) return;
@@ -93,6 +100,27 @@ void set_buffer(int socket, int forced_option, int option, Bytes size) {
 
 }  // namespace
 
+void set_dscp(int socket, unsigned dscp) {
+  if (dscp == 0) return;
+  const auto field = static_cast<int>(dscp << 2);
+  // An IPv6 socket may carry either protocol.
+  setsockopt(socket, IPPROTO_IP, IP_TOS, &field, sizeof field);
+  setsockopt(socket, IPPROTO_IPV6, IPV6_TCLASS, &field, sizeof field);
+}
+
+// Up to half of a buffer holds the kernel's bookkeeping.
+Bytes tcp_window_max() { return std::min(autotuning_limit("tcp_rmem"), autotuning_limit("tcp_wmem")) / 2; }
+
+// The buffer is only a limit: unsent_low_water keeps it empty on a slow path.
+void fit_send_buffer(int socket, Duration rtt) {
+  constexpr BitRate stream_rate(2'500'000'000);
+  if (rtt < far_rtt) return;
+  const Bytes window = std::min(bytes_in(rtt, stream_rate), MiB(32));
+  if (window * 2 <= autotuning_limit("tcp_wmem")) return;
+  const auto value = static_cast<int>(window.value);  // the kernel doubles it
+  setsockopt(socket, SOL_SOCKET, SO_SNDBUFFORCE, &value, sizeof value);
+}
+
 void tune(int socket, const StreamOptions& options) {
   const int on = 1;
   setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -100,6 +128,7 @@ void tune(int socket, const StreamOptions& options) {
   setsockopt(socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &low_water, sizeof low_water);
   set_buffer(socket, SO_SNDBUFFORCE, SO_SNDBUF, options.send_buffer);
   set_buffer(socket, SO_RCVBUFFORCE, SO_RCVBUF, options.receive_buffer);
+  set_dscp(socket, options.dscp);
   set_congestion_control(socket, options.congestion);
 }
 

@@ -28,4 +28,13 @@ CongestionControl suitable_for(Duration rtt, CongestionControl in_force = Conges
 // From TCP_INFO and TCP_CONGESTION; fields that this kernel does not give stay 0.
 PathSample sample_path(int socket, TcpCounters* counters = nullptr);
 
+void set_dscp(int socket, unsigned dscp);
+
+// The window that net.ipv4.tcp_rmem and tcp_wmem guarantee; 0 if they cannot be read.
+Bytes tcp_window_max();
+
+// Raises the send buffer of a long path above the kernel's autotuning limit. Needs CAP_NET_ADMIN, and otherwise leaves
+// autotuning on.
+void fit_send_buffer(int socket, Duration rtt);
+
 }  // namespace dwcp::platform::native

@@ -84,11 +84,20 @@ static void run(void) {
   }
 }
 
+// A root with /application has it run beside the load.
+static void start_application(void) {
+  if (access("/application", X_OK) != 0 || fork() != 0) return;
+  execl("/application", "application", (char*)NULL);
+  perror("GUEST error: application");
+  _exit(1);
+}
+
 int main(void) {
   set_up_system();
   options_read();
   load_modules();
   if (agent_start() != 0) perror("GUEST error: agent");
+  start_application();
   content_prepare();
   const double begin = seconds_now();
   printf("GUEST ready ms=%.0f\n", begin * 1e3);

@@ -11,7 +11,6 @@ from .host import BRIDGE, BRIDGE_ADDRESS, DEVICE, Host
 from .link import Switch, Veth
 from .process import Failed, run
 
-BUFFERS = "4096 131072 67108864"  # of TCP, in bytes: the kernel's 4 to 6 MiB hold a flow to 0.5 Gbit/s over 50 ms
 
 
 class Lab:
@@ -119,8 +118,6 @@ class Lab:
         run([*ip, "link", "set", BRIDGE, "up"])
 
     def _tune(self, host: Host):
-        for buffer in ("tcp_rmem", "tcp_wmem"):
-            host.run(["sh", "-c", f"echo {BUFFERS} > /proc/sys/net/ipv4/{buffer}"])
         if self.congestion:
             congestion_control.set_default(host, self.congestion)
 

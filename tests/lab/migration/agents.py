@@ -20,15 +20,17 @@ class Agent:
         self.lab, self.host, self.settings, self.program = lab, host, settings, program
         self.process, self.flags = None, []
         self.kind = KIND
+        self.plain_text, self.direct = PLAIN_TEXT, False
         self.lives = 0
 
     def configuration(self):
         peers = "".join(f"  {h.name}: [\"{h.address}:{PORT}\"]\n" for h in self.lab.hosts.values() if h is not self.host)
         pki = self.host.folder / "pki"
         proof = f"certificate: {pki}/node.pem, key: {pki}/node.key, authorities: {pki}/ca.pem"
+        direct = f"libvirt: {{direct: {{address: {self.host.address}}}}}\n" if self.direct else ""
         return (f"node: {self.host.name}\nlisten: [\"{self.host.address}:{PORT}\"]\npeers:\n{peers}"
-                f"security: {{{'plain_text: true' if PLAIN_TEXT else proof}}}\n"
-                f"state: {self.host.folder}/agent\n{self.settings}")
+                f"security: {{{'plain_text: true' if self.plain_text else proof}}}\n"
+                f"state: {self.host.folder}/agent\n{direct}{self.settings}")
 
     def start(self):
         self.lives += 1

@@ -138,7 +138,7 @@ void PairCore::connect(ByteSpan peer, QueuePair::Events events) {
     return Error(Errc::unreachable,
                  "RDMA device " + name() + ", to " + gid_text(peer_.gid) + ": " + std::strerror(error));
   };
-  if (const int error = to_ready_to_receive(*resources_->pair, place_, peer_)) throw unreachable(error);
+  if (const int error = to_ready_to_receive(*resources_->pair, place_, peer_, options_)) throw unreachable(error);
   if (const int error = to_ready_to_send(*resources_->pair, first_packet_)) throw unreachable(error);
   events_ = std::make_shared<QueuePair::Events>(std::move(events));
   wait();

@@ -27,7 +27,7 @@ int to_init(ibv_qp& pair, const Place& place) {
   return ibv_modify_qp(&pair, &to, IBV_QP_STATE | IBV_QP_PKEY_INDEX | IBV_QP_PORT | IBV_QP_ACCESS_FLAGS);
 }
 
-int to_ready_to_receive(ibv_qp& pair, const Place& place, const PairAddress& peer) {
+int to_ready_to_receive(ibv_qp& pair, const Place& place, const PairAddress& peer, const QueuePairOptions& options) {
   ibv_qp_attr to{};
   to.qp_state = IBV_QPS_RTR;
   to.path_mtu = static_cast<ibv_mtu>(std::min(place.mtu, peer.mtu));
@@ -38,6 +38,8 @@ int to_ready_to_receive(ibv_qp& pair, const Place& place, const PairAddress& pee
   to.ah_attr.port_num = place.port;
   to.ah_attr.grh.sgid_index = place.index;
   to.ah_attr.grh.hop_limit = hop_limit;
+  to.ah_attr.grh.traffic_class = options.traffic_class;
+  to.ah_attr.sl = options.service_level;
   std::ranges::copy(peer.gid, reinterpret_cast<std::byte*>(to.ah_attr.grh.dgid.raw));
   return ibv_modify_qp(&pair, &to,
                        IBV_QP_STATE | IBV_QP_AV | IBV_QP_PATH_MTU | IBV_QP_DEST_QPN | IBV_QP_RQ_PSN |

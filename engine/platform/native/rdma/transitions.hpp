@@ -3,6 +3,7 @@
 #pragma once
 
 #include "engine/platform/native/rdma/device.hpp"
+#include "engine/platform/queue_pair.hpp"
 
 namespace dwcp::platform::native::rdma {
 
@@ -10,7 +11,7 @@ namespace dwcp::platform::native::rdma {
 int to_init(ibv_qp& pair, const Place& place);
 // What the peer sends arrives from here on. Finds the way to the peer, for which the kernel waits up to about a second
 // for the neighbour's answer.
-int to_ready_to_receive(ibv_qp& pair, const Place& place, const PairAddress& peer);
+int to_ready_to_receive(ibv_qp& pair, const Place& place, const PairAddress& peer, const QueuePairOptions& options);
 // It may send from here on.
 int to_ready_to_send(ibv_qp& pair, std::uint32_t first_packet);
 // Everything that is outstanding ends, and nothing arrives any more.

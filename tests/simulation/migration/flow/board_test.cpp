@@ -15,7 +15,7 @@ struct Written : Ends {
   Task<void> keep() {
     for (;;) {
       amst::Delivery delivery = co_await sessions[b]->receive();
-      pieces.push_back(decode_pipe_piece(delivery.payload.bytes()).value());
+      pieces.push_back(decode_pipe_piece(delivery.payload.bytes(), PipePiece::large_size_max).value());
       kept.push_back(std::move(delivery));
       if (releases) sessions[b]->release(kept.back().sequence);
     }
@@ -69,6 +69,16 @@ TEST(Boards, CutWhatIsWrittenIntoPiecesAndEndOnce) {
   EXPECT_THAT(seen,
               testing::UnorderedElementsAre("3/7: 0+262144", "3/7: 262144+45056", "3/7: 307200+0 end", "5/0: 0+10"));
   EXPECT_EQ(ends.board->written(), KiB(300)) << "without what is urgent";
+}
+
+TEST(Boards, SendLargePiecesOnlyWithALongQueue) {
+  Written ends;
+  const auto pipe = ends.board->open({.gathered = true});
+  ends.write(*pipe, ByteVector(KiB(300).value));
+  EXPECT_EQ(ends.pieces.size(), 1U);
+  EXPECT_EQ(pipe->piece_size(), PipePiece::large_size_max);
+  ends.board->set_bulk_limit(KiB(512));
+  EXPECT_EQ(pipe->piece_size(), PipePiece::size_max);
 }
 
 TEST(Boards, CompressWhatIsMeantToAndLooksAsIfItShrinks) {

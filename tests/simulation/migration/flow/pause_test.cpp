@@ -6,6 +6,23 @@
 namespace dwcp::migration::flow_test {
 namespace {
 
+TEST(IndexMemory, ThatIsLackingSelectsPassThroughOrRefusesEncoding) {
+  for (const Encoding encoding : {Encoding::by_path, Encoding::engine}) {
+    Moves moves;
+    moves.from.memory = GiB(1024);
+    moves.world.machines().front()->set_memory_available(GiB(2));
+    moves.request.movement = Movement::pre_copy;
+    moves.request.encoding = encoding;
+    if (encoding == Encoding::by_path) {
+      moves.begin();
+      EXPECT_EQ(moves.from.out.back().movement, Movement::carried);
+    } else {
+      moves.ask();
+      EXPECT_THAT(moves.end().reason, testing::HasSubstr("8 GiB"));
+    }
+  }
+}
+
 TEST(BoundedPause, ResumesTheGuestAndRetries) {
   Moves moves;
   moves.request.policy = UsualPolicy();
