@@ -116,7 +116,7 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
 // No memory travels, and so no guest, while the destination lacks a write that QEMU takes for done.
 Task<std::shared_ptr<Socket>> Departure::next_stream() {
   auto socket = co_await stream_listener_.accept();
-  socket = move_to_lane(platform_, socket);
+  if (!read_here()) socket = move_to_lane(platform_, socket);  // the encoder parses its stream on the control thread
   streams_.push_back(socket);
   for (const auto& disk : written_behind_) co_await platform::on(disk->executor(), disk->settle());
   co_return socket;
@@ -160,8 +160,7 @@ Task<void> Departure::accept_stream() {
   co_await announce(*pipe);
   stream_ = socket;
   changed_.notify_all();
-  scope_->spawn(alone(platform_, "return path",
-                      platform::on(socket->get_executor(), pipe_to_socket(lane_view(platform_, pipe), socket))));
+  scope_->spawn(alone(platform_, "return path", pipe_to_socket(pipe, socket)));
 }
 
 Task<void> Departure::accept_disks() {
@@ -211,7 +210,7 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
     check_ended();
     co_await changed_.wait();
   }
-  const std::size_t count = co_await platform::on(stream_->get_executor(), read_some(*stream_, into));
+  const std::size_t count = co_await read_some(*stream_, into);
   if (count > 0) co_return count;
   // QEMU closes the stream when it is complete, with the guest stopped; or when it gave up, and then libvirt says why.
   const TimePoint deadline = platform_.now() + stream_end_patience;
