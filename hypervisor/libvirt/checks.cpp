@@ -57,7 +57,7 @@ void check_is_new(virConnectPtr connection, const VmId& vm, const std::string& u
   if (const Domain namesake = look_up(connection, vm)) {
     if (virDomainGetUUIDString(namesake.get(), known.data()) < 0) throw_last(Errc::hypervisor_failed, vm.text);
     const bool off = virDomainIsActive(namesake.get()) == 0;
-    const std::string where = "is already defined here" + std::string(off ? "and shut off" : "");
+    const std::string where = "is already defined here" + std::string(off ? " and shut off" : "");
     if (uuid == known.data())
       exists("guest '" + vm.text + "' " + where + "; remove its definition with virsh undefine " + vm.text +
              " --keep-nvram --keep-tpm on this host (its disks are kept)");

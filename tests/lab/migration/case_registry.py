@@ -83,7 +83,9 @@ class Scene:
             return [host for at, host, text in self.guest.listener.lines if at > since and "GUEST filled" in text]
         self.wait_for(boots, "the guest to boot elsewhere")
         took = time.monotonic() - since
-        wait_until(lambda: self.guest.listener.beats[-1].host == boots()[0], 30, "the guest to beat there")
+        beats = self.guest.listener.beats
+        wait_until(lambda: beats[-1].host == boots()[0] and beats[-1].time > since + took, 30,
+                   "the guest to beat there")
         self.guest.mark()  # its numbers begin anew
         health = self.guest.check()
         running = [name for name, state in self.guest.states().items() if state == "running"]
