@@ -54,7 +54,6 @@ struct PipeBoard::Side {
     return (session->peer().features & amst::feature_large_pieces) != 0 ? PipePiece::large_size_max
                                                                         : PipePiece::size_max;
   }
-  bool compression_keeps_up() const { return link < compressed_per_core * platform.compute().cores(); }
   void check() const {
     if (failed) throw Error(*failed);
   }
@@ -156,7 +155,7 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
                     .bytes = {}};
     written_ += piece.size;
     if (!traits_.urgent) side_->written += Bytes(piece.size);
-    const bool worthwhile = traits_.compress && side_->may_compress && side_->compression_keeps_up();
+    const bool worthwhile = traits_.compress && side_->may_compress;
     compresses_ = compresses_ && worthwhile;
     const bool compress = worthwhile && may_shrink(first.bytes());
     if (!compress && unsent_.empty()) {

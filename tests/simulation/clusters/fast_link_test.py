@@ -27,9 +27,9 @@ class FastLinks(ScenarioTest):
         self.assertGreater(result["bytes_wire"], 0.9 * (256 << 20))
 
     def test_few_cores_limit_the_rate_and_then_the_control_thread_does(self):
-        """The ceilings follow from the costs in sim/charged_stream.cpp. Neither fills the link yet."""
+        """Ceilings of uncompressed data, from the costs in sim/charged_stream.cpp. Neither fills the link yet."""
         for cores, ceiling in (4, 4 * 8e9 / 1.66), (32, 8e9 / 0.17):
-            result = self.move(cores, "100Gbit/s", "512MiB", cost=True, engine={"streams": 32})
+            result = self.move(cores, "100Gbit/s", "512MiB", cost=True, engine={"streams": 32, "compress": False})
             self.assertTrue(0.8 * ceiling < result["goodput_bps"] <= ceiling, (cores, result["goodput_bps"]))
 
     def test_an_agent_is_killed_while_its_cpus_are_busy(self):
