@@ -2,8 +2,10 @@
 
 #include <charconv>
 #include <nlohmann/json.hpp>
+#include <span>
 
 #include "config/exact.hpp"
+#include "engine/base/unit_aliases.hpp"
 
 namespace dwcp::config {
 
@@ -32,7 +34,8 @@ namespace {
 
 constexpr const char* units_of_duration = "ns, us, ms, s, min, h";
 
-Shape quantity(const char* noun, const char* example, const std::string& units) {
+Shape quantity(const char* noun, const char* example, const std::string& units,
+               std::span<const UnitSpelling> aliases = {}) {
   Shape shape;
   shape.kind = Shape::Kind::quantity;
   shape.noun = noun;
@@ -40,6 +43,7 @@ Shape quantity(const char* noun, const char* example, const std::string& units) 
   // "B, KiB" becomes "^[0-9]+(\\.[0-9]+)? ?(B|KiB)$".
   std::string alternatives = units;
   for (std::size_t at; (at = alternatives.find(", ")) != std::string::npos;) alternatives.replace(at, 2, "|");
+  for (const UnitSpelling& alias : aliases) alternatives.append("|").append(alias.name);
   shape.pattern = "^([0-9]+(\\.[0-9]*)?|\\.[0-9]+) ?(" + alternatives + ")$";
   shape.units = units;
   return shape;
@@ -70,25 +74,26 @@ std::string without_space(std::string text) {
 }  // namespace
 
 ShapePtr Binding<Bytes>::shape() {
-  return parsed_by(parse_bytes, quantity("a size", "4GiB", "B, KiB, MiB, GiB, TiB, kB, MB, GB, TB"));
+  return parsed_by(parse_bytes, quantity("a size", "4GiB", "B, KiB, MiB, GiB, TiB, kB, MB, GB, TB", size_aliases));
 }
 Bytes Binding<Bytes>::read(const Json& valid) { return parse_bytes(valid.get<std::string>()).value(); }
 std::string Binding<Bytes>::show(const Bytes& value) { return without_space(dwcp::to_string(value)); }
 void Binding<Bytes>::write(const Bytes& value, Json& into) { into = exact_text(value); }
 
 ShapePtr Binding<BitRate>::shape() {
-  return parsed_by(parse_bit_rate,
-                   quantity("a rate", "1Gbit/s",
-                            "bit/s, kbit/s, Mbit/s, Gbit/s, Tbit/s, B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s"));
+  return parsed_by(
+      parse_bit_rate,
+      quantity("a rate", "1Gbit/s", "bit/s, kbit/s, Mbit/s, Gbit/s, Tbit/s, B/s, kB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
+               rate_aliases));
 }
 BitRate Binding<BitRate>::read(const Json& valid) { return parse_bit_rate(valid.get<std::string>()).value(); }
 std::string Binding<BitRate>::show(const BitRate& value) { return without_space(dwcp::to_string(value)); }
 void Binding<BitRate>::write(const BitRate& value, Json& into) { into = exact_text(value); }
 
 ShapePtr Binding<Duration>::shape() {
-  Shape shape = quantity("a duration", "40ms", units_of_duration);
+  Shape shape = quantity("a duration", "40ms", units_of_duration, duration_aliases);
   // Also in parts, "1h30min": which may follow which the parser knows.
-  const std::string part = "([0-9]+(\\.[0-9]*)?|\\.[0-9]+) ?(ns|us|ms|s|min|h)";
+  const std::string part = shape.pattern.substr(1, shape.pattern.size() - 2);
   shape.pattern = "^" + part + "( ?" + part + ")*$";
   return parsed_by(parse_duration, std::move(shape));
 }

@@ -20,11 +20,19 @@ struct ScenarioCommand {
   std::filesystem::path library = "scenarios", out;
   std::vector<std::string> overrides, suites;
   std::string name;
-  bool json = false;
+  bool json = false, strict = false;
 };
 
 std::string combinations_text(std::size_t count) {
   return count == 1 ? "" : " (" + std::to_string(count) + " combinations)";
+}
+
+std::vector<std::string> warnings_of(const std::vector<scenarios::Scenario>& sweep) {
+  std::vector<std::string> all;
+  for (const scenarios::Scenario& scenario : sweep)
+    for (const std::string& warning : scenario.warnings)
+      if (std::ranges::find(all, warning) == all.end()) all.push_back(warning);
+  return all;
 }
 
 ExitCode check_files(const ScenarioCommand& options) {
@@ -32,7 +40,8 @@ ExitCode check_files(const ScenarioCommand& options) {
   auto all = nlohmann::ordered_json::array();
   for (const auto& file : options.files) {
     const auto loaded = scenarios::load_sweep(file, options.overrides);
-    if (!loaded) code = ExitCode::invalid_scenario;
+    const auto warnings = loaded ? warnings_of(*loaded) : std::vector<std::string>();
+    if (!loaded || (options.strict && !warnings.empty())) code = ExitCode::invalid_scenario;
     if (options.json)
       all.push_back(
           {{"file", file.string()}, {"valid", loaded.has_value()}, {"problems", loaded ? "" : loaded.error().detail}});
@@ -40,6 +49,12 @@ ExitCode check_files(const ScenarioCommand& options) {
       std::cout << file.string() << ": valid" << combinations_text(loaded->size()) << '\n';
     else
       std::cerr << "dwcp: " << loaded.error().message() << '\n';
+    for (const std::string& warning : warnings) {
+      if (options.json)
+        all.back()["warnings"].push_back(warning);
+      else
+        std::cerr << "dwcp: warning: " << warning << '\n';
+    }
   }
   if (options.json) std::cout << all.dump(2) << '\n';
   return code;
@@ -99,6 +114,7 @@ Run setup_scenario(CLI::App& app) {
   };
   CLI::App* checks = app.add_subcommand("check", "validate scenario files");
   checks->add_option("FILE", options->files, "scenario files")->required();
+  checks->add_flag("--strict", options->strict, "fail on warnings, such as keys that have no effect");
   CLI::App* lists = app.add_subcommand("list", "list the scenarios of the suites");
   lists->add_option("SUITE", options->suites, "list only these suites");
   CLI::App* shows = app.add_subcommand("show", "print a scenario as it runs: includes and overrides merged");

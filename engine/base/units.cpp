@@ -6,13 +6,12 @@
 #include <cstdlib>
 #include <span>
 
+#include "engine/base/unit_aliases.hpp"
+
 namespace dwcp {
 namespace {
 
-struct Unit {
-  std::string_view name;
-  double factor;
-};
+using Unit = UnitSpelling;
 
 constexpr std::array<Unit, 9> size_units{{{"B", 1},
                                           {"KiB", 1024.0},
@@ -44,8 +43,15 @@ std::string names_of(std::span<const Unit> units) {
   return text;
 }
 
+const Unit* find_unit(std::string_view name, std::span<const Unit> units, std::span<const Unit> aliases) {
+  for (const auto table : {units, aliases})
+    for (const Unit& unit : table)
+      if (unit.name == name) return &unit;
+  return nullptr;
+}
+
 Result<std::uint64_t> parse(std::string_view text, std::string_view what, std::span<const Unit> units,
-                            double upper_bound) {
+                            std::span<const Unit> aliases, double upper_bound) {
   const auto bad = [&](Errc code, const std::string& why) {
     return Failure(code, std::string(what) + " '" + std::string(text) + "' " + why);
   };
@@ -57,9 +63,8 @@ Result<std::uint64_t> parse(std::string_view text, std::string_view what, std::s
     return bad(Errc::bad_unit, "has no unit; write one of " + names_of(units));
   std::string_view unit = text.substr(end_of_number);
   while (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
-  for (const auto& candidate : units) {
-    if (candidate.name != unit) continue;
-    const double value = std::strtod(number.c_str(), nullptr) * candidate.factor;
+  if (const Unit* found = find_unit(unit, units, aliases)) {
+    const double value = std::strtod(number.c_str(), nullptr) * found->factor;
     if (!(value < upper_bound)) return bad(Errc::bad_value, "is too large");
     return static_cast<std::uint64_t>(std::llround(value));
   }
@@ -67,18 +72,17 @@ Result<std::uint64_t> parse(std::string_view text, std::string_view what, std::s
 }
 
 // Parts with a unit each, from the largest on, as in "1h30min"; nothing where it is anything else.
-std::optional<std::uint64_t> parse_parts(std::string_view text, std::span<const Unit> units, double upper_bound) {
+std::optional<std::uint64_t> parse_parts(std::string_view text, std::span<const Unit> units,
+                                         std::span<const Unit> aliases, double upper_bound) {
   double sum = 0, factor_before = upper_bound;
   while (!text.empty()) {
     const std::size_t unit = std::min(text.find_first_not_of("0123456789. "), text.size());
     const std::size_t end = std::min(text.find_first_of("0123456789. ", unit), text.size());
-    const auto part = parse(text.substr(0, end), "part", units, upper_bound);
+    const auto part = parse(text.substr(0, end), "part", units, aliases, upper_bound);
     if (!part) return std::nullopt;
-    for (const auto& candidate : units) {
-      if (candidate.name != text.substr(unit, end - unit)) continue;
-      if (candidate.factor >= factor_before) return std::nullopt;
-      factor_before = candidate.factor;
-    }
+    const Unit* found = find_unit(text.substr(unit, end - unit), units, aliases);
+    if (!found || found->factor >= factor_before) return std::nullopt;
+    factor_before = found->factor;
     sum += static_cast<double>(*part);
     text.remove_prefix(end);
     if (text.size() > 1 && text.front() == ' ') text.remove_prefix(1);
@@ -124,21 +128,22 @@ Bytes bytes_in(Duration time, BitRate rate) {
 }
 
 Result<Bytes> parse_bytes(std::string_view text) {
-  auto value = parse(text, "size", size_units, 9.2e18);
+  auto value = parse(text, "size", size_units, size_aliases, 9.2e18);
   if (!value) return value.error();
   return Bytes(*value);
 }
 
 Result<BitRate> parse_bit_rate(std::string_view text) {
-  auto value = parse(text, "rate", rate_units, 9.2e18);
+  auto value = parse(text, "rate", rate_units, rate_aliases, 9.2e18);
   if (!value) return value.error();
   return BitRate(*value);
 }
 
 Result<Duration> parse_duration(std::string_view text) {
-  const auto value = parse(text, "duration", time_units, 9.2e18);
+  const auto value = parse(text, "duration", time_units, duration_aliases, 9.2e18);
   if (value) return Duration(static_cast<std::int64_t>(*value));
-  if (const auto sum = parse_parts(text, time_units, 9.2e18)) return Duration(static_cast<std::int64_t>(*sum));
+  if (const auto sum = parse_parts(text, time_units, duration_aliases, 9.2e18))
+    return Duration(static_cast<std::int64_t>(*sum));
   return value.error();
 }
 

@@ -41,12 +41,17 @@ Json concrete_document(const Document& document, const Scenario& scenario, std::
   if (root.contains("faults")) root["faults"] = faults_of(root["faults"], scenario, seed);
   for (const char* key : {"events", "faults"})
     if (root.contains(key)) root[key] = written_out(std::move(root[key]), *scenario_shape().field(key)->shape);
-  // Those of a fabric come after them.
-  if (Json& topology = root["topology"]; topology.contains("links"))
-    for (std::size_t i = 0; i < topology["links"].size(); ++i) {
-      topology["links"][i]["name"] = scenario.topology.links[i].name;
-      make_absolute(topology["links"][i], "trace", scenario);
+  if (Json& topology = root["topology"]; topology.contains("links")) {
+    Json links = Json::array();
+    for (const Link& link : scenario.topology.links) {
+      if (!link.entry) continue;
+      Json& one = links.emplace_back(topology["links"][*link.entry]);
+      one["name"] = link.name;
+      one["between"] = link.between;
+      make_absolute(one, "trace", scenario);
     }
+    topology["links"] = std::move(links);
+  }
   for (auto& [name, vm] : root["vms"].items()) {
     make_absolute(vm, "image", scenario);
     if (vm.contains("dirty")) make_absolute(vm["dirty"], "trace", scenario);

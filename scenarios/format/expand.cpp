@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <utility>
 
 #include "engine/base/wildcard.hpp"
@@ -61,23 +62,85 @@ std::vector<std::string> expand_fabric(Topology& topology) {
   return taken;
 }
 
-std::vector<std::string> expand_vms(Scenario& scenario) {
+Result<std::vector<std::string>> expand_vms(Scenario& scenario) {
   std::vector<std::string> twice;
   std::map<std::string, Vm> all;
-  const auto add = [&](const std::string& name, Vm vm) {
-    if (!all.emplace(name, std::move(vm)).second) twice.push_back(name);
-  };
   for (const auto& [name, vm] : scenario.vms) {
-    const auto hosts = is_pattern(vm.host) ? hosts_matching(scenario.topology, vm.host) : std::vector<std::string>{};
-    if (hosts.empty()) add(name, vm);
+    auto hosts = is_pattern(vm.host) ? hosts_matching(scenario.topology, vm.host) : std::vector<std::string>{};
+    const bool per_host = !hosts.empty();
+    if (!per_host) hosts = {vm.host};
+    const unsigned count = vm.count.value_or(1);
+    if (all.size() + hosts.size() * count > vms_max)
+      return Failure(Errc::bad_scenario, "more than " + std::to_string(vms_max) + " VMs: '" + name + "' adds " +
+                                             std::to_string(hosts.size() * count) + " to " +
+                                             std::to_string(all.size()));
     for (const std::string& host : hosts) {
-      Vm one = vm;
-      one.host = host;
-      add(name + "-" + host, std::move(one));
+      for (unsigned number = 1; number <= count; ++number) {
+        // Not padded, so that a name stays valid when a sweep changes the count.
+        const std::string suffix = vm.count ? "-" + std::to_string(number) : "";
+        const std::string key = name + (per_host ? "-" + host : "") + suffix;
+        Vm one = vm;
+        one.host = host;
+        one.entry = name;
+        one.count.reset();
+        if (one.name) *one.name += suffix;
+        if (!all.emplace(key, std::move(one)).second) twice.push_back(key);
+      }
     }
   }
   scenario.vms = std::move(all);
   return twice;
+}
+
+std::vector<std::string> nodes_matching(const Topology& topology, const std::string& pattern) {
+  if (!is_pattern(pattern)) return {pattern};
+  std::vector<std::string> found = hosts_matching(topology, pattern);
+  for (const std::string& name : topology.switches)
+    if (fits_pattern(pattern, name)) found.push_back(name);
+  return std::ranges::find(found, pattern) == found.end() ? found : std::vector{pattern};
+}
+
+Result<void> expand_links(Topology& topology) {
+  constexpr std::size_t copied_samples_max = 20 * trace_samples_max;
+  std::vector<Link> all;
+  std::size_t copied_samples = 0;
+  for (const Link& link : topology.links) {
+    const std::string &first = link.between.front(), &second = link.between.back();
+    const auto peers = link.between.size() == 2 ? nodes_matching(topology, second) : std::vector<std::string>{};
+    std::set<std::pair<std::string, std::string>> pairs;
+    for (const std::string& a : nodes_matching(topology, first)) {
+      for (const std::string& b : peers) {
+        if (a == b || !pairs.insert(std::minmax(a, b)).second) continue;
+        if (pairs.size() > 1) copied_samples += link.samples.size();
+        if (all.size() >= links_max)
+          return Failure(Errc::bad_scenario, "more than " + std::to_string(links_max) + " links with those between '" +
+                                                 first + "' and '" + second + "'; use switches instead of a mesh");
+        if (copied_samples > copied_samples_max)
+          return Failure(Errc::bad_scenario, "the links between '" + first + "' and '" + second +
+                                                 "' replay more than " + std::to_string(copied_samples_max) +
+                                                 " samples in all; shorten the trace");
+        Link& one = all.emplace_back(link);
+        one.between = {a, b};
+        if (!one.name.empty()) one.name += (a == first ? "" : "-" + a) + (b == second ? "" : "-" + b);
+      }
+    }
+    if (pairs.empty()) all.push_back(link);
+  }
+  topology.links = std::move(all);
+  return {};
+}
+
+bool selects_link(const std::string& selector, const Link& link) {
+  return selector == "all" || selector == link.name || fits_pattern(selector, link.name);
+}
+
+std::vector<std::string> lost_hosts(const Topology& topology, const LoseFault& fault) {
+  std::vector<std::string> lost;
+  for (const auto& [name, host] : topology.hosts)
+    if (fits_pattern(fault.host, name) || (!fault.site.empty() && host.site == fault.site) ||
+        is_in_rack(host, fault.rack))
+      lost.push_back(name);
+  return lost;
 }
 
 void expand_evacuations(Scenario& scenario) {

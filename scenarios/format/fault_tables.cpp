@@ -67,7 +67,8 @@ DWCP_TABLE(PowerFault);
 DWCP_TABLE(CutFault) {
   static const auto table =
       ObjectTable<CutFault>("cut", "A link outage.")
-          .required("link", &CutFault::link, "The link's name, or `all`.", StandsFor{a_link})
+          .required("link", &CutFault::link, "The link's name, a pattern such as `uplink-*`, or `all`.",
+                    StandsFor{a_link})
           .optional("for", &CutFault::lasting, "The duration; until the end by default.")
           .optional("direction", &CutFault::direction,
                     "`forward`: only traffic from the first endpoint to the second; `backward`: only the reverse.")
@@ -79,8 +80,9 @@ DWCP_TABLE(PartitionFault) {
   static const auto table =
       ObjectTable<PartitionFault>("partition",
                                   "A network partition: isolates a set of hosts and switches from all others.")
-          .required("nodes", &PartitionFault::nodes, "One side of the partition. Links within each side stay up.",
-                    AtLeast{1}, StandsFor{a_node})
+          .required("nodes", &PartitionFault::nodes,
+                    "One side of the partition, as names or patterns. Links within each side stay up.", AtLeast{1},
+                    StandsFor{a_node})
           .optional("for", &PartitionFault::lasting, "The duration; until the end by default.")
           .shorthand("nodes");
   return table;
@@ -88,7 +90,8 @@ DWCP_TABLE(PartitionFault) {
 
 DWCP_TABLE(FlapFault) {
   static const auto table = ObjectTable<FlapFault>("flap", "A link that repeatedly goes down and up.")
-                                .required("link", &FlapFault::link, "The link's name, or `all`.", StandsFor{a_link})
+                                .required("link", &FlapFault::link,
+                                          "The link's name, a pattern such as `uplink-*`, or `all`.", StandsFor{a_link})
                                 .optional("times", &FlapFault::times, "Number of outages.", Range{1, 1000})
                                 .optional("down", &FlapFault::down, "Duration of each outage.")
                                 .optional("up", &FlapFault::up, "Time between outages.")
@@ -99,7 +102,8 @@ DWCP_TABLE(FlapFault) {
 DWCP_TABLE(LinkChange) {
   static const auto table =
       ObjectTable<LinkChange>("change", "A link whose properties change.")
-          .required("link", &LinkChange::link, "The link's name, or `all`.", StandsFor{a_link})
+          .required("link", &LinkChange::link, "The link's name, a pattern such as `uplink-*`, or `all`.",
+                    StandsFor{a_link})
           .optional("rate", &LinkChange::rate, "The new rate, or a share of the topology's rate, such as `10%`.")
           .optional("delay", &LinkChange::delay, "The new delay, one way.")
           .optional("jitter", &LinkChange::jitter, "The new jitter.")
@@ -172,8 +176,12 @@ DWCP_TABLE(LoseFault) {
       ObjectTable<LoseFault>("lose",
                              "A host loses power permanently, and an operator confirms it as with `dwcp cluster lost`. "
                              "Its VMs with `protect` restart elsewhere; its other VMs are no longer checked.")
-          .required("host", &LoseFault::host, "The host, or a pattern that matches hosts.", StandsFor{some_hosts})
+          .optional("host", &LoseFault::host, "The host, or a pattern that matches hosts.", StandsFor{some_hosts})
+          .optional("site", &LoseFault::site, "Instead of `host`: all hosts of this site. Switches stay up.",
+                    StandsFor{a_site})
+          .optional("rack", &LoseFault::rack, "Instead of `host`: all hosts of this rack.")
           .optional("confirmed_after", &LoseFault::confirmed_after, "Time until the loss is confirmed.")
+          .exactly_one_of({"host", "site", "rack"})
           .shorthand("host");
   return table;
 }

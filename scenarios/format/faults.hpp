@@ -69,6 +69,7 @@ struct DestroyFault {
 struct LoseFault {
   std::string host;  // or a pattern of names
   Duration confirmed_after = std::chrono::seconds(5);
+  std::string site = {}, rack = {};  // instead of `host`
 };
 struct StorageFault {
   std::string host;

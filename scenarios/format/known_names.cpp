@@ -45,16 +45,16 @@ std::vector<Problem> unknown_names(const Scenario& scenario, const Document& doc
     if (std::ranges::find(names->second, name) != names->second.end()) return;
     if (shape.stands_for == a_link && name == "all") return;
     const auto fits = [&](const std::string& one) { return fits_pattern(name, one); };
-    if (many && is_pattern(name)) {
+    const std::string kind = many ? a_host : shape.stands_for;
+    if ((many || kind == a_node || kind == a_link) && is_pattern(name)) {
       if (std::ranges::none_of(names->second, fits))
-        problems.push_back({document.position(pointer), "no host matches '" + name + "'"});
+        problems.push_back({document.position(pointer), "no " + kind + " matches '" + name + "'"});
       return;
     }
     const std::string guess = nearest(name, names->second);
-    problems.push_back(
-        {document.position(pointer),
-         "there is no " + (many ? std::string(a_host) : shape.stands_for) + " '" + name + "'" +
-             (guess.empty() ? "; there are: " + joined(names->second) : "; did you mean '" + guess + "'?")});
+    problems.push_back({document.position(pointer), "there is no " + kind + " '" + name + "'" +
+                                                        (guess.empty() ? "; there are: " + joined(names->second)
+                                                                       : "; did you mean '" + guess + "'?")});
   };
   walk(document.root, scenario_shape(), look);
   return problems;

@@ -8,9 +8,9 @@ namespace dwcp::scenarios {
 
 // What they stand for (Shape::stands_for), as it is said.
 inline constexpr const char* a_host = "host";
-inline constexpr const char* some_hosts = "hosts";  // or a pattern of names
-inline constexpr const char* a_node = "host or switch";
-inline constexpr const char* a_link = "link";  // or "all"
+inline constexpr const char* some_hosts = "hosts";       // or a pattern of names
+inline constexpr const char* a_node = "host or switch";  // or a pattern
+inline constexpr const char* a_link = "link";            // or a pattern, or "all"
 inline constexpr const char* a_site = "site";
 inline constexpr const char* a_vm = "VM";
 

@@ -22,7 +22,7 @@ constexpr Duration churn_every_min = std::chrono::milliseconds(1);
 constexpr Bytes disk_size_max{std::uint64_t{1} << 46};
 constexpr std::size_t disks_max = 64;
 constexpr std::uint64_t sample_pages_min = 256;  // fewer say little of a guest
-constexpr std::size_t vms_max = 10'000, hosts_max = 10'000, links_max = 20'000;
+constexpr std::size_t hosts_max = 10'000;
 
 class Check {
  public:
@@ -60,8 +60,6 @@ class Check {
       problem("/topology", "there is no host; add 'hosts' or 'fabric'");
     if (t.fabric && t.fabric->rate.value == 0) problem("/topology/fabric/rate", "the port rate must be above 0bit/s");
     if (t.hosts.size() > hosts_max) problem("/topology/hosts", "more than " + std::to_string(hosts_max) + " hosts");
-    if (t.links.size() > links_max) problem("/topology/links", "more than " + std::to_string(links_max) + " links");
-    if (scenario_.vms.size() > vms_max) problem("/vms", "more than " + std::to_string(vms_max) + " VMs");
   }
 
   void cluster() {
@@ -99,7 +97,7 @@ class Check {
     for (std::size_t i = 0; i < scenario_.topology.links.size(); ++i) {
       const Link& link = scenario_.topology.links[i];
       if (link.duplicate.value + link.reorder.value + link.corrupt.value > 0)
-        problem("/topology/links/" + std::to_string(i), needs_packets);
+        problem("/topology/links/" + std::to_string(link.entry.value_or(i)), needs_packets);
     }
     for (const auto& [name, host] : scenario_.topology.hosts)
       if (host.rdma)
@@ -170,13 +168,15 @@ class Check {
 
   void links() {
     const auto& links = scenario_.topology.links;
+    std::set<std::string> names;
     for (std::size_t i = 0; i < links.size(); ++i) {
-      const std::string at = "/topology/links/" + std::to_string(i);
+      const std::string at = "/topology/links/" + std::to_string(links[i].entry.value_or(i));
       const Link& link = links[i];
       if (link.between.size() != 2)
         problem(at + "/between", "a link joins exactly 2 machines, got " + std::to_string(link.between.size()));
-      if (link.between.front() == link.between.back())
-        problem(at + "/between", "a link joins two different machines, got '" + link.between.front() + "' twice");
+      const auto ends = nodes_matching(scenario_.topology, link.between.front());
+      if (ends.size() == 1 && ends == nodes_matching(scenario_.topology, link.between.back()))
+        problem(at + "/between", "a link joins two different machines, got '" + ends.front() + "' twice");
       if (link.rate.value == 0) problem(at + "/rate", "the link rate must be above 0bit/s");
       if (link.jitter > link.delay)
         problem(at + "/jitter",
@@ -184,8 +184,7 @@ class Check {
       if (is_node(link.name))
         problem(at + "/name", "a host or switch is named '" + link.name + "' too; rename the link");
       if (link.name == "all") problem(at + "/name", "'all' is reserved for all links; choose another name");
-      for (std::size_t j = 0; j < i; ++j)
-        if (links[j].name == link.name) problem(at + "/name", "two links are named '" + link.name + "'");
+      if (!names.insert(link.name).second) problem(at + "/name", "two links are named '" + link.name + "'");
     }
   }
 
@@ -193,10 +192,10 @@ class Check {
     std::map<std::string, Bytes> placed;
     std::map<std::pair<std::string, std::string>, std::string> named;  // by host and name
     for (const auto& [name, vm] : scenario_.vms) {
-      const std::string at = "/vms/" + escape_step(name);
-      if (vm.memory.value == 0 || vm.memory.value % page_size.value != 0)
-        problem(at + "/memory",
-                "VM memory must be a multiple of 4 KiB above 0, got " + std::to_string(vm.memory.value) + " B");
+      const std::string at = "/vms/" + escape_step(vm.entry);
+      if (vm.memory < page_size)
+        problem(at + "/memory", "VM memory is a multiple of 4 KiB and must be at least that, got " +
+                                    std::to_string(vm.memory.value) + " B");
       const double sum =
           vm.content.zero.value + vm.content.repetitive.value + vm.content.low_entropy.value + vm.content.random.value;
       if (std::abs(sum - 1) > 1e-6)
@@ -279,13 +278,16 @@ class Check {
 
   void look_at(const std::string& at, const Event& event, const EvacuateEvent& evacuate) {
     moved_freely_ = true;
-    const auto& hosts = scenario_.topology.hosts;
-    if (!evacuate.rack.empty()) rack(at + "/rack", evacuate.rack);
-    const bool has_host = std::ranges::any_of(hosts, [&](const auto& h) { return h.second.site == evacuate.site; });
-    if (std::ranges::find(scenario_.topology.sites, evacuate.site) != scenario_.topology.sites.end() && !has_host)
-      problem(at + "/site",
-              "site '" + evacuate.site + "' has no host; assign hosts with 'site: " + evacuate.site + "'");
+    place(at, evacuate.site, evacuate.rack);
     deadline(at, event, evacuate.by);
+  }
+
+  void place(const std::string& at, const std::string& site, const std::string& its_rack) {
+    const Topology& t = scenario_.topology;
+    if (!its_rack.empty()) rack(at + "/rack", its_rack);
+    const bool has_host = std::ranges::any_of(t.hosts, [&](const auto& h) { return h.second.site == site; });
+    if (std::ranges::find(t.sites, site) != t.sites.end() && !has_host)
+      problem(at + "/site", "site '" + site + "' has no host; assign hosts with 'site: " + site + "'");
   }
 
   void rack(const std::string& at, const std::string& name) {
@@ -368,6 +370,8 @@ class Check {
     if (scenario_.fidelity == Fidelity::flow && (change.duplicate || change.reorder || change.corrupt))
       problem(at, needs_packets);
   }
+
+  void look_at(const std::string& at, const Fault&, const LoseFault& fault) { place(at, fault.site, fault.rack); }
 
   void look_at(const std::string& at, const Fault&, const RdmaFault& fault) {
     const auto host = scenario_.topology.hosts.find(fault.host);

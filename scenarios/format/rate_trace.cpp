@@ -153,7 +153,7 @@ Result<std::vector<RateSample>> parse_rate_trace(std::string_view text) {
   return std::move(trace->samples);
 }
 
-Result<std::vector<RateSample>> load_rate_trace(const std::filesystem::path& file, std::optional<BitRate> line) {
+Result<RateTrace> load_rate_trace(const std::filesystem::path& file, std::optional<BitRate> line) {
   std::ifstream in(file, std::ios::binary);
   std::ostringstream text;
   // An empty file is read, too: inserting nothing is no failure of reading.
@@ -164,7 +164,7 @@ Result<std::vector<RateSample>> load_rate_trace(const std::filesystem::path& fil
   if (line)
     if (const auto doubts = doubts_about(*trace, *line))
       return Failure(Errc::bad_value, "'" + file.string() + "': " + *doubts);
-  return std::move(trace->samples);
+  return trace;
 }
 
 Duration length_of(const std::vector<RateSample>& trace) {

@@ -28,8 +28,9 @@ struct RateTrace {
   std::vector<RateSample> samples;  // ascending, one at least
   // Whether the file says in what its times and rates are; else they were taken for seconds and Mbit/s.
   bool time_said = false, rate_said = false;
-  std::string taken = {};    // how it was read, in words: "seconds and Mbit/s"
-  std::size_t left_out = 0;  // lines without a value
+  std::string taken = {};          // how it was read, in words: "seconds and Mbit/s"
+  std::size_t left_out = 0;        // lines without a value
+  std::size_t first_left_out = 0;  // the number of the first such line
 };
 
 // What a file does not say of itself, or says wrongly.
@@ -57,7 +58,7 @@ std::optional<std::string> doubts_about(const RateTrace& trace, BitRate line);
 // The samples of these.
 Result<std::vector<RateSample>> parse_rate_trace(std::string_view text);
 // Errors: storage_failed and those above, naming the file. With the rate of its line doubts are errors, too.
-Result<std::vector<RateSample>> load_rate_trace(const std::filesystem::path& file, std::optional<BitRate> line = {});
+Result<RateTrace> load_rate_trace(const std::filesystem::path& file, std::optional<BitRate> line = {});
 // When it begins anew: after the last sample has lasted as long as the one before it (or a second).
 Duration length_of(const std::vector<RateSample>& trace);
 

@@ -16,10 +16,14 @@ constexpr std::string_view introduction = R"(# Scenario files
 Generated from the tables of keys by `dwcp schema --markdown`; do not edit.
 
 A scenario is a YAML file. It is fully validated before anything runs: unknown keys, values of the wrong type, bare numbers
-where a unit belongs, and impossible configurations are errors with file, line and column (exit status 104).
+where a unit belongs, and impossible configurations are errors with file, line and column (exit status 104). `dwcp run` and
+`dwcp scenario check` warn about keys that have no effect, such as `loss_burst` without `loss`; `check --strict` fails on them.
 
 - Sizes are written with B, KiB, MiB, GiB, TiB, kB, MB, GB, TB; rates with bit/s, kbit/s, Mbit/s, Gbit/s, Tbit/s, B/s, kB/s,
-  MB/s, GB/s, KiB/s, MiB/s, GiB/s; durations with ns, us, ms, s, min, h, also in parts (`1h30min`); shares with %.
+  MB/s, GB/s, KiB/s, MiB/s, GiB/s; durations with ns, us, ms, s, min, h, d, w, also in parts (`1h30min`); shares with %.
+- Common spellings work too: `25Gbps`, `25Gb/s`, `25G`, `100mbit`, `90 sec`, `5m`, `7 days`. A small `b` means bits. `6000MB` is decimal;
+  the sizes `4G` and `4Gi` are binary.
+- In a pattern, `*` matches any characters. Quote a pattern that begins with it.
 - `include:` names a file, or a list of them, relative to this one. Mappings merge key by key, this file wins,
   lists replace.
 - `<<: *name` merges in the mapping anchored as `&name`, as YAML's merge key does. Keys that begin with `x-` are
@@ -64,7 +68,7 @@ links:
 A link's `trace` has seconds and Mbit/s in each line, separated by spaces, semicolons or commas, with points or decimal commas, `#` before comments. A
 first line that names the columns may give other units or more columns (`ms;kbit/s`, `time (s),latency,throughput (Mbit/s)`). Times may be
 timestamps (`2024-01-31 12:00:01`). Also supported: Mahimahi's packet times, the six columns of the HSDPA and 4G logs (Riiser et al., van der Hooft et al.), and the output of `iperf3 --json`. Numbers that look like
-milliseconds or kbit/s are rejected unless a header gives the units.
+milliseconds or kbit/s are rejected unless a header gives the units. Below a header, rows without a time or a rate are skipped with a warning.
 )";
 
 }  // namespace

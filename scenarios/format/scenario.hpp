@@ -78,9 +78,10 @@ struct Scenario {
   std::vector<Fault> faults;
   std::vector<Expectation> expect;
   std::map<std::string, std::vector<config::AnyValue>> sweep;  // values by key, as in --set
-  std::vector<std::string> swept;      // of sweep: what this one was given, as for --set (load_sweep)
-  std::string hash;                    // Document::hash
-  std::vector<std::string> overrides;  // Document::overrides
+  std::vector<std::string> swept;          // of sweep: what this one was given, as for --set (load_sweep)
+  std::string hash;                        // Document::hash
+  std::vector<std::string> overrides;      // Document::overrides
+  std::vector<std::string> warnings = {};  // "FILE:LINE:COLUMN: text", about input that has no effect
   std::vector<Traffic> traffic;
   std::string starts = "00:00";  // the time of day at which the run begins
   unsigned one_page_in = 1;      // is made, and stands for the others

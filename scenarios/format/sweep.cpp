@@ -64,6 +64,15 @@ Result<std::vector<Scenario>> load_sweep(const std::filesystem::path& file, cons
     scenario->swept = std::move(swept);
     scenarios.push_back(std::move(*scenario));
   }
+  // A key is not a mistake if the sweep is what gives it an effect.
+  std::vector<std::string> common = scenarios.front().warnings;
+  for (const Scenario& scenario : scenarios)
+    std::erase_if(common,
+                  [&](const std::string& warning) { return std::ranges::count(scenario.warnings, warning) == 0; });
+  for (Scenario& scenario : scenarios)
+    std::erase_if(scenario.warnings, [&](const std::string& warning) {
+      return std::ranges::count(base->warnings, warning) > 0 && std::ranges::count(common, warning) == 0;
+    });
   return scenarios;
 }
 

@@ -41,6 +41,8 @@ struct Link {
   std::optional<std::string> trace{};  // of rates, relative to the scenario's file
   std::vector<RateSample> samples{};   // of the trace
   unsigned cost = 0;                   // of a way over it: routes take the least sum, then the least delay
+
+  std::optional<std::size_t> entry{};  // its index in the file's `links`; unset for the links of a fabric
 };
 
 // Racks of equal hosts, each with a switch, and one spine that joins these.

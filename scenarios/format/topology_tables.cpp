@@ -41,9 +41,12 @@ DWCP_TABLE(Link) {
       ObjectTable<Link>("link",
                         "Full-duplex, between two hosts, or a host and a switch, or two switches. Each link of a "
                         "destination that the source reaches is a path of their migrations.")
-          .optional("name", &Link::name, "The name that faults refer to; `a--b` by default.")
-          .required("between", &Link::between, "The two hosts or switches that it joins.", AtLeast{2},
-                    StandsFor{a_node})
+          .optional("name", &Link::name,
+                    "The name that faults refer to; `a--b` by default. With a pattern in `between`, NAME-MATCH.")
+          .required("between", &Link::between,
+                    "The two hosts or switches that it joins. A pattern creates a link for each match: `['r1-*', "
+                    "tor-1]` is a star, and `['dc-*', 'dc-*']` a full mesh.",
+                    AtLeast{2}, StandsFor{a_node})
           .required("rate", &Link::rate, "Bandwidth in each direction.")
           .required("delay", &Link::delay, "One way; the round trip is twice that.")
           .optional("jitter", &Link::jitter, "Delay varies by up to this much around its mean, without reordering.")

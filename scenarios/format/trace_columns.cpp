@@ -170,7 +170,7 @@ class RowReader {
     const bool left_out =
         has_header_ && (is_missing(cell(columns_.rate)) || (columns_.time && is_missing(cell(*columns_.time))));
     const std::size_t index = rows_++;
-    left_out_ += left_out;
+    if (left_out && left_out_++ == 0) first_left_out_ = row.line;
     if (left_out) return {};
     double seconds = to_seconds(every_) * static_cast<double>(index);
     if (columns_.time) {
@@ -195,6 +195,7 @@ class RowReader {
     if (trace.samples.empty()) return Failure(Errc::bad_value, "there is no sample");
     trace.taken = described(table.header());
     trace.left_out = left_out_;
+    trace.first_left_out = first_left_out_;
     return trace;
   }
 
@@ -243,7 +244,7 @@ class RowReader {
   std::optional<double> origin_;
   double time_scale_ = 1;
   bool since_epoch_ = false;
-  std::size_t rows_ = 0, left_out_ = 0;
+  std::size_t rows_ = 0, left_out_ = 0, first_left_out_ = 0;
 };
 
 }  // namespace

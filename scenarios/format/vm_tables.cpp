@@ -38,10 +38,12 @@ DWCP_TABLE(WriteMix) {
 DWCP_TABLE(Dirtying) {
   static const auto table =
       ObjectTable<Dirtying>("dirtying", "How the running guest changes its memory.")
-          .optional("pattern", &Dirtying::pattern,
-                    "`constant`: evenly over the working set; `bursty`: in the first part of each period only; "
-                    "`sinusoidal`: the rate swings between 0 and twice its mean; `zipf`: evenly in time, few pages "
-                    "often and many rarely; `trace`: replays a real guest's writes in a loop.")
+          .optional(
+              "pattern", &Dirtying::pattern,
+              "`constant`: evenly over the working set; `bursty`: in the first part of each period only; "
+              "`sinusoidal`: the rate swings between 0 and twice its mean; `zipf`: evenly in time, few pages "
+              "often and many rarely; `trace`: replays a real guest's writes in a loop. If it is left out, `trace` "
+              "implies `trace`, and `rate` implies `constant` (`zipf` with `exponent`, `bursty` with `burst`).")
           .optional("rate", &Dirtying::rate, "Mean dirty rate, counted in whole pages.")
           .optional("working_set", &Dirtying::working_set, "The part of memory that is written.")
           .optional("period", &Dirtying::period, "The period of `bursty` and `sinusoidal`.")
@@ -79,7 +81,11 @@ DWCP_TABLE(Vm) {
               "host", &Vm::host,
               "The initial host. A pattern such as `host-0*` creates one VM on each matching host, named NAME-HOST.",
               StandsFor{some_hosts})
-          .optional("memory", &Vm::memory, "A multiple of 4 KiB; an image must not be larger.")
+          .optional("count", &Vm::count,
+                    "Creates this many identical VMs, named NAME-1, NAME-2 and so on. With a host pattern, this many "
+                    "on each host, named NAME-HOST-1.",
+                    Range{1, 10000})
+          .optional("memory", &Vm::memory, "Rounded down to a multiple of 4 KiB; an image must not be larger.")
           .optional("vcpus", &Vm::vcpus, "Number of virtual CPUs.", Range{1, 1024})
           .optional("content", &Vm::content, "Initial memory content.")
           .optional("image", &Vm::image, "A file of raw memory instead of `content`, relative to the scenario.")

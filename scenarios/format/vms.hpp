@@ -52,6 +52,9 @@ struct Vm {
   std::map<std::string, GuestDisk> disks;
   unsigned priority = 0;  // those with more leave first
   bool protect = false;   // starts elsewhere when its host is lost for good
+
+  std::optional<unsigned> count = {};  // unset once the scenario is read
+  std::string entry = {};              // the key in `vms` that this VM was generated from
 };
 
 }  // namespace dwcp::scenarios

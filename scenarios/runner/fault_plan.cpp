@@ -4,7 +4,7 @@
 #include <set>
 
 #include "engine/base/random.hpp"
-#include "engine/base/wildcard.hpp"
+#include "scenarios/format/expand.hpp"
 #include "scenarios/format/operations.hpp"
 
 namespace dwcp::scenarios {
@@ -19,13 +19,15 @@ constexpr Duration late_least = std::chrono::milliseconds(10), late_most = std::
 std::vector<std::size_t> links_named(const Topology& topology, const std::string& name) {
   std::vector<std::size_t> found;
   for (std::size_t i = 0; i < topology.links.size(); ++i)
-    if (name == "all" || topology.links[i].name == name) found.push_back(i);
+    if (selects_link(name, topology.links[i])) found.push_back(i);
   return found;
 }
 
 // Those with one end on that side.
 std::vector<std::size_t> links_out_of(const Topology& topology, const std::vector<std::string>& nodes) {
-  const std::set<std::string> side(nodes.begin(), nodes.end());
+  std::set<std::string> side;
+  for (const std::string& pattern : nodes)
+    for (std::string& node : nodes_matching(topology, pattern)) side.insert(std::move(node));
   std::vector<std::size_t> found;
   for (std::size_t i = 0; i < topology.links.size(); ++i) {
     const auto& between = topology.links[i].between;
@@ -103,7 +105,8 @@ class Draw {
   Fault bad_answers(Duration at, Duration lasting) {
     const std::string host = any_host();
     const Answers answers = random_.chance(0.5) ? Answers::late : Answers::never;
-    return {at, HypervisorFault{host, answers, random_.between(late_least, late_most), lasting}};
+    const Duration delay = random_.between(late_least, late_most);
+    return {at, HypervisorFault{host, answers, answers == Answers::late ? delay : HypervisorFault().by, lasting}};
   }
 
   Fault shortage(Duration at, Duration lasting) {
@@ -241,8 +244,7 @@ class Planner {
   void plan(Duration at, const StorageFault& fault) { act(at, ChangeStorage{fault.host, fault}); }
   void plan(Duration at, const DestroyFault& fault) { act(at, DestroyGuest{fault.vm}); }
   void plan(Duration at, const LoseFault& fault) {
-    for (const auto& [name, host] : topology_.hosts) {
-      if (!fits_pattern(fault.host, name)) continue;
+    for (const std::string& name : lost_hosts(topology_, fault)) {
       act(at, LoseHost{name});
       act(at + fault.confirmed_after, ConfirmLoss{name});
     }

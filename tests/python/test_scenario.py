@@ -16,6 +16,12 @@ class Scenarios(FolderCase):
         self.assertEqual(scenario.to_dict(), again.to_dict())
         self.assertEqual(scenario.name, "test/small")
 
+    def test_input_without_an_effect_warns(self) -> None:
+        trace = self.write("rates.csv", "s,Mbit/s\n0,100\n,50\n2,100\n")
+        for action in (dwcp.check_scenario, dwcp.simulate):
+            with self.assertWarnsRegex(UserWarning, "rates.csv', line 3"):
+                action(SMALL, set={"topology.links.0.trace": str(trace)})
+
     def test_the_builder_makes_what_a_file_says(self) -> None:
         built = (
             dwcp.Scenario("test/small", about="A small guest between two hosts", seed=1, duration="60s")

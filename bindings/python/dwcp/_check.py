@@ -6,6 +6,7 @@ import datetime
 import json
 import os
 import re
+import warnings
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -37,6 +38,12 @@ def problems_in(said: str, shown_as: Mapping[str, str] | None = None) -> tuple[P
         else:
             problems.append(Problem("", None, None, text))
     return tuple(problems)
+
+
+def pass_on_warnings(done: _process.Completed, source: Source) -> None:
+    """Issues the program's warnings about a scenario as UserWarning."""
+    for text in re.findall(r"^dwcp: warning: (.*)$", done.said, re.MULTILINE):
+        warnings.warn(text.replace(os.fspath(source.file), source.name), stacklevel=4)
 
 
 def raise_for(command: _process.Command, done: _process.Completed, source: Source) -> None:
@@ -106,6 +113,7 @@ def check(program: Path, source: Source, overrides: Sequence[str] = ()) -> None:
     done = _process.run(command)
     if done.status != 0:
         raise_for(command, done, source)
+    pass_on_warnings(done, source)
 
 
 def resolve(program: Path, source: Source, overrides: Sequence[str] = ()) -> dict[str, Any]:

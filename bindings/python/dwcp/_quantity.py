@@ -12,8 +12,9 @@ _UNITS: dict[str, tuple[str, str, float]] = {
     "": ("number", "", 1.0),
     "%": ("share", "%", 1.0),
     **{unit: ("time", "s", f) for unit, f in
-       {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "min": 60.0, "h": 3600.0}.items()},
-    **{f"{p}bit/s": ("rate", "bit/s", f) for p, f in {"": 1.0, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12}.items()},
+       {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "min": 60.0, "h": 3600.0, "d": 86400.0, "w": 604800.0}.items()},
+    **{p + unit: ("rate", "bit/s", f) for unit in ("bit/s", "bps", "b/s", "bit")
+       for p, f in {"": 1.0, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12}.items()},
     **{f"{p}B/s": ("rate", "bit/s", 8 * f) for p, f in
        {"": 1.0, "k": 1e3, "M": 1e6, "G": 1e9, "Ki": 2.0**10, "Mi": 2.0**20, "Gi": 2.0**30}.items()},
     **{f"{p}B": ("size", "B", f) for p, f in

@@ -50,6 +50,7 @@ def run_program(
     interrupted = done.status == _check.ABORTED and "interrupted" in done.said
     if not folders or done.status < 0 or interrupted:
         _check.raise_for(command, done, source)
+    _check.pass_on_warnings(done, source)
     return folders
 
 

@@ -90,7 +90,7 @@ class Scenario:
         return self
 
     def vm(self, name: str, *, host: str, **keys: Any) -> Scenario:
-        """Adds a VM. Further keys: memory, vcpus, content, image, dirty."""
+        """Adds a VM. Further keys: count, memory, vcpus, content, image, dirty."""
         self._part("vms")[name] = {"host": host, **copy.deepcopy(keys)}
         return self
 

@@ -34,7 +34,7 @@ events:
       policy: {switchover_timeout: 2s}
 
 faults:
-  - {at: 9700ms, hypervisor: {host: b, answers: never, by: 1ms, for: 7600ms}}
+  - {at: 9700ms, hypervisor: {host: b, answers: never, for: 7600ms}}
   - {at: 17s, cut: {link: to-b, for: 7400ms}}
 
 cluster: {power_on_after: 20s}

@@ -38,7 +38,7 @@ events:
       policy: {switchover_timeout: 2s}
 
 faults:
-  - {at: 17040ms, hypervisor: {host: d, answers: never, by: 1ms, for: 1s}}
+  - {at: 17040ms, hypervisor: {host: d, answers: never, for: 1s}}
   - {at: 18s, restore_state: {host: c, age: 6944469277ns, restart_after: 47333657482ns}}
 
 cluster: {power_on_after: 20s}

@@ -151,7 +151,7 @@ TEST(Load, UnitsAreWritten) {
   EXPECT_THAT(refused(text),
               HasSubstr("test.yaml:5:40: topology.links.0.delay: expected a duration with a unit (ns, us, "
                         "ms, s, min, h) such as 40ms, got the bare number 40"));
-  EXPECT_THAT(with("topology.links.0.rate=1Gbps"), AllOf(HasSubstr("unknown unit 'Gbps'"), HasSubstr("Gbit/s")));
+  EXPECT_THAT(with("topology.links.0.rate=1Gbaud"), AllOf(HasSubstr("unknown unit 'Gbaud'"), HasSubstr("Gbit/s")));
   EXPECT_THAT(with("topology.links.0.loss=120%"), HasSubstr("is not between 0% and 100%"));
   EXPECT_THAT(with("topology.links.0.loss=0.01"), HasSubstr("got the bare number 0.01"));
   EXPECT_THAT(with("vms.v.memory=99999999TiB"), HasSubstr("is too large"));
@@ -213,7 +213,7 @@ TEST(Load, ALaterMigrationBeginsWhereTheEarlierEnds) {
 TEST(Load, SchemaAndShapesAgree) {
   const std::vector<std::string> wrong{"engine.strems=3",
                                        "topology.links.0.delay=40",
-                                       "topology.links.0.rate=1Gbps",
+                                       "topology.links.0.rate=1Gbaud",
                                        "engine.streams=65",
                                        "engine.streams=1.5",
                                        "engine.compress=maybe",

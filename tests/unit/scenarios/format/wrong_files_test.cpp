@@ -78,7 +78,7 @@ const Wrong wrongs[] = {
     {"one_page_for_all", "seed: 1", "fidelity: flow\none_page_in: 1000", "15:", "leaves 16 pages"},
     {"text_for_number", "seed: 1", "seed: one", "2:", "expected a whole number"},
     {"bare_duration", "duration: 60s", "duration: 60", "3:", "with a unit (ns, us, ms, s, min, h)"},
-    {"unknown_unit", "duration: 60s", "duration: 60 sec", "3:", "unknown unit 'sec'"},
+    {"unknown_unit", "duration: 60s", "duration: 60 ticks", "3:", "unknown unit 'ticks'"},
     {"bare_size", "memory: 64MiB", "memory: 64", "14:", "got the bare number 64"},
     {"bare_rate", "rate: 1Gbit/s, delay: 5ms, jitter", "rate: 1000, delay: 5ms, jitter", "11:", "such as 1Gbit/s"},
     {"share_without_percent", "jitter: 1ms", "loss: 0.01", "11:", "expected a share"},

@@ -64,6 +64,15 @@ TEST(FaultPlan, EveryHostThatMatchesIsLostAndThatIsConfirmed) {
                                       "7 s confirm that north-1 is lost", "7 s confirm that north-2 is lost"}));
 }
 
+TEST(FaultPlan, SitesAndPatternsSelectHostsAndLinks) {
+  Scenario s = two_hosts();
+  s.topology.hosts["north-1"].site = "north";
+  s.topology.links.push_back({.name = "port-1", .between = {"north-1", "a"}});
+  s.faults = {{1s, CutFault{"port-*", {}}}, {2s, PartitionFault{{"north-*"}, {}}}, {3s, LoseFault{"", 1s, "north"}}};
+  EXPECT_EQ(lines(s, 1), (std::vector<std::string>{"1 s cut link port-1", "2 s cut link port-1",
+                                                   "3 s lose north-1 for good", "4 s confirm that north-1 is lost"}));
+}
+
 TEST(FaultPlan, AHostIsShortOfMemoryForAWhileOrForGood) {
   Scenario s = two_hosts();
   Fault a_while, for_good;
