@@ -14,7 +14,7 @@ bool is_plain(const std::string& text) {
   constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./";
   if (text.empty() || letters.find(text.front()) == std::string_view::npos || text.back() == ' ') return false;
   if (text.find_first_not_of(std::string(letters) + "+-%<>=! ") != std::string::npos) return false;
-  if (text == "true" || text == "false" || text == "null") return false;
+  if (text == "true" || text == "false" || text == "null" || text == "Null" || text == "NULL") return false;
   double number = 0;
   return std::from_chars(text.data(), text.data() + text.size(), number).ptr != text.data() + text.size();
 }
@@ -108,6 +108,8 @@ class Writer {
 };
 
 }  // namespace
+
+std::string yaml_scalar(const std::string& text) { return write_key(text); }
 
 std::string to_yaml(const Json& document, const Shape& shape) {
   Writer writer;

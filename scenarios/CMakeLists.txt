@@ -1,4 +1,5 @@
 add_subdirectory(format)
+add_subdirectory(import)
 add_subdirectory(checkers)
 add_subdirectory(runner)
 add_subdirectory(explore)

@@ -330,5 +330,6 @@ class ScenarioText {
 }  // namespace
 
 std::string scenario_of(const LiveCluster& live) { return ScenarioText(live).render(); }
+std::string scenario_content(double zero, double compressed) { return content_text({zero, compressed}); }
 
 }  // namespace dwcp::cli

@@ -15,5 +15,7 @@ struct LiveCluster {
 
 // A file that `dwcp run` takes. What is not known is assumed, and said in a comment.
 std::string scenario_of(const LiveCluster& live);
+// The `content` of a VM with this share of zero pages, whose memory compresses to this share of its size.
+std::string scenario_content(double zero, double compressed);
 
 }  // namespace dwcp::cli

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/command.hpp"
+#include "cli/import/import_command.hpp"
 #include "config/yaml.hpp"
 #include "reports/text.hpp"
 #include "scenarios/format/load.hpp"
@@ -126,7 +127,9 @@ Run setup_scenario(CLI::App& app) {
   for (CLI::App* sub : {lists, creates})
     sub->add_option("--scenarios", options->library, "directory of the suites")->capture_default_str();
   for (CLI::App* sub : {checks, lists, shows}) sub->add_flag("--json", options->json, "print JSON");
-  return [options, checks, lists, shows] {
+  CLI::App* imports = app.add_subcommand("import", "create a scenario from an inventory, a topology or a live cluster");
+  return [options, checks, lists, shows, imports, run_import = setup_scenario_import(*imports)] {
+    if (imports->parsed()) return run_import();
     if (checks->parsed()) return check_files(*options);
     if (lists->parsed()) return list_suites(*options);
     return shows->parsed() ? show_scenario(*options) : begin_scenario(*options);

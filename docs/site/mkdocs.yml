@@ -10,6 +10,7 @@ nav:
   - Tutorial:
       - Your first scenario: docs/tutorial.md
       - Evacuate a site: docs/tutorial-evacuation.md
+      - Start from your inventory: docs/tutorial-import.md
       - Notebooks:
           - docs/notebooks/README.md
           - docs/notebooks/first-simulation.md
@@ -18,6 +19,7 @@ nav:
       - Recipes: docs/how-to.md
       - Install: docs/install.md
       - Scenarios:
+          - Import a fleet: docs/import.md
           - Simulate a cluster: docs/scenario-clusters.md
           - Find seeds that fail: docs/explore.md
           - Read reports: docs/reports.md

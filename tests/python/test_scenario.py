@@ -22,6 +22,14 @@ class Scenarios(FolderCase):
             with self.assertWarnsRegex(UserWarning, "rates.csv', line 3"):
                 action(SMALL, set={"topology.links.0.trace": str(trace)})
 
+    def test_an_inventory_is_imported(self) -> None:
+        file = self.write("vms.csv", "Guest,Box,RAM\nweb,a,4\ndb,b,8\n")
+        with self.assertRaisesRegex(dwcp.ScenarioError, "host="):
+            dwcp.import_scenario(file)
+        fleet = dwcp.import_scenario(file, columns={"host": "Box", "memory": "RAM:GiB"}, host_cores=4, group=True, one_way=False)
+        self.assertEqual(fleet.scenario.check().to_dict()["vms"]["b-8GiB"]["count"], 1)
+        self.assertTrue(any("--port-rate" in note for note in fleet.notes))
+
     def test_the_builder_makes_what_a_file_says(self) -> None:
         built = (
             dwcp.Scenario("test/small", about="A small guest between two hosts", seed=1, duration="60s")

@@ -31,6 +31,7 @@ from ._explore import explore
 from ._findings import Findings
 from ._forecast import Forecast, Range
 from ._forecaster import PathSample, PathSeen
+from ._import import Imported, import_scenario
 from ._load import load
 from ._moving import Migration, Progress
 from ._program import find_program
@@ -82,6 +83,7 @@ __all__ = [
     "Findings",
     "Forecast",
     "Gate",
+    "Imported",
     "InvariantViolated",
     "Migration",
     "MissingPackage",
@@ -115,6 +117,7 @@ __all__ = [
     "find_program",
     "gate",
     "hde",
+    "import_scenario",
     "load",
     "simulate",
     "simulate_async",

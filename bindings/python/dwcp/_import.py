@@ -1,0 +1,62 @@
+"""Scenarios from inventories, topologies and live clusters."""
+
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+from collections.abc import Mapping
+from pathlib import Path
+from typing import NamedTuple
+
+from . import _check, _process
+from ._program import find_program
+from ._scenario import Scenario
+from .errors import Problem, RunFailed, ScenarioError
+
+_USAGE = 2
+
+
+class Imported(NamedTuple):
+    """The result of :func:`import_scenario`."""
+
+    scenario: Scenario
+    """Ready to be changed or simulated."""
+    notes: tuple[str, ...]
+    """What was assumed or skipped."""
+    yaml: str
+    """The scenario as an editable file."""
+
+
+def import_scenario(
+    *paths: str | os.PathLike[str],
+    columns: Mapping[str, str] | None = None,
+    program: str | os.PathLike[str] | None = None,
+    **options: object,
+) -> Imported:
+    """Runs `dwcp scenario import` on CSV inventories, latency matrices, GraphML or libvirt XML.
+
+    `columns` maps fields to headers: ``{"memory": "RAM:GiB"}``. `options` are those of the command, with underscores:
+    ``evacuate="r1"``, ``port_rate="25Gbps"``, ``cluster=True``, ``out="fleet.yaml"``.
+    Raises ScenarioError for rejected input.
+    """
+    command = [os.fspath(find_program(program)), "scenario", "import", "--json"]
+    # After "--" the paths would belong to the parent command.
+    command += [("./" if os.fspath(path).startswith("-") else "") + os.fspath(path) for path in paths]
+    command += [f"--column={field}={header}" for field, header in (columns or {}).items()]
+    for name, value in options.items():
+        flag = "--" + name.replace("_", "-")
+        if value is True:
+            command.append(flag)
+        elif value is not None and value is not False:
+            command += [flag, os.fspath(value) if isinstance(value, os.PathLike) else str(_check.written(value))]
+    done = _process.run(command, keep_output=True)
+    if done.status == _USAGE:
+        raise ScenarioError((Problem("", None, None, done.said.removeprefix("dwcp: ")),))
+    if done.status != 0:
+        raise RunFailed(_process.quoted(command), done.status, done.said)
+    result = json.loads(done.output)
+    with tempfile.TemporaryDirectory(prefix="dwcp-import-") as directory:
+        file = Path(directory) / "scenario.yaml"
+        file.write_text(result["yaml"], encoding="utf-8")
+        return Imported(Scenario.from_file(file, program=program), tuple(result["notes"]), result["yaml"])

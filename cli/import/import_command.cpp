@@ -1,0 +1,179 @@
+#include "cli/import/import_command.hpp"
+
+#include <fstream>
+#include <iostream>
+
+#include "agent/native/written_files.hpp"
+#include "cli/agent/control_client.hpp"
+#include "cli/import/live_fleet.hpp"
+#include "engine/base/printable.hpp"
+#include "scenarios/import/cells.hpp"
+#include "scenarios/import/import.hpp"
+#include "scenarios/runner/shell_words.hpp"
+
+namespace dwcp::cli {
+namespace {
+
+struct ImportCommand {
+  importer::Options options;
+  std::vector<std::string> paths;
+  std::filesystem::path out;
+  std::string name, socket = default_control_socket;
+  bool cluster = false, measure = false, force = false, json = false;
+};
+
+// Also reads pipes, whose size is unknown.
+std::string read_source_file(const std::filesystem::path& file) {
+  std::ifstream stream;
+  if (file != "-") stream.open(file, std::ios::binary);
+  std::istream& in = file == "-" ? std::cin : stream;
+  if (!in) throw Error(Errc::not_found, "file '" + file.string() + "' does not exist or cannot be read");
+  std::string bytes, block(1 << 16, '\0');
+  while (in.read(block.data(), std::ssize(block)) || in.gcount() > 0) {
+    bytes.append(block, 0, static_cast<std::size_t>(in.gcount()));
+    if (bytes.size() > importer::source_size_max.value)
+      importer::reject(file.string(),
+                       "larger than " + to_string(importer::source_size_max) + "; remove unused columns or rows");
+  }
+  if (in.bad()) throw Error(Errc::storage_failed, "reading '" + file.string() + "' failed");
+  return bytes;
+}
+
+std::set<std::filesystem::path> source_files_at(const std::filesystem::path& path) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(path, error)) return {path};
+  std::set<std::filesystem::path> files;
+  for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end;
+       entry.increment(error)) {
+    const std::string name = entry->path().filename().string();
+    // libvirt's autostart directory links to domains that are listed already.
+    if (name.starts_with('.') || name == "autostart")
+      entry.disable_recursion_pending();
+    else if (importer::is_one_of(importer::lower_case(entry->path().extension().string()),
+                                 {".csv", ".tsv", ".xml", ".graphml"}))
+      files.insert(entry->path());
+  }
+  if (error) importer::reject(path.string(), error.message());
+  if (files.empty()) importer::reject(path.string(), "the directory has no .csv, .tsv, .xml or .graphml file");
+  return files;
+}
+
+std::vector<importer::Source> import_sources(const ImportCommand& command) {
+  std::vector<importer::Source> sources;
+  std::set<std::pair<std::string, std::filesystem::path>> seen;
+  for (const std::string& argument : command.paths) {
+    std::error_code error;
+    const std::size_t equals = std::filesystem::exists(argument, error) ? std::string::npos : argument.find('=');
+    for (const auto& file : source_files_at(argument.substr(equals + 1))) {
+      if (std::filesystem::equivalent(file, command.out, error))
+        importer::reject(file.string(), "--out would overwrite this input; choose another name");
+      std::string host =
+          equals == std::string::npos ? file.parent_path().filename().string() : argument.substr(0, equals);
+      if (host.starts_with('.')) host.clear();
+      if (seen.emplace(host, file.lexically_normal()).second)
+        sources.push_back({file.string(), read_source_file(file), host});
+    }
+  }
+  return sources;
+}
+
+void print_import(const ImportCommand& command, const importer::Imported& imported) {
+  if (command.json) {
+    std::cout << OrderedJson{{"hosts", imported.hosts}, {"vms", imported.vms},
+                             {"links", imported.links}, {"memory_bytes", imported.memory.value},
+                             {"notes", imported.notes}, {"yaml", imported.yaml}}
+                     .dump(2)
+              << '\n';
+  } else if (command.out.empty()) {
+    std::cout << imported.yaml;
+  } else {
+    std::cout << "wrote " << printable(command.out.string()) << ": " << imported.hosts << " hosts, " << imported.vms
+              << (imported.vms == 1 ? " VM" : " VMs") << " with " << to_string(imported.memory) << '\n';
+    for (const std::string& note : imported.notes) std::cout << "  " << note << '\n';
+    std::cout << "run it: dwcp run " << printable(scenarios::shell_quoted(command.out.string())) << '\n';
+  }
+}
+
+ExitCode run_import(ImportCommand command) {
+  if (command.paths.empty() && !command.cluster)
+    throw Error(Errc::bad_value, "there is nothing to import; name files, or pass --cluster");
+  std::error_code error;
+  if (!command.force && std::filesystem::exists(command.out, error))
+    throw Error(Errc::already_exists, "'" + command.out.string() + "'; pass --force to overwrite it");
+  if (std::filesystem::exists(command.out, error) && !std::filesystem::is_regular_file(command.out, error))
+    importer::reject(command.out.string(), "not a regular file; leave out --out to print the scenario");
+  importer::Options& options = command.options;
+  if (!command.out.empty()) options.name = "imported/" + importer::identifier(command.out.stem().string());
+  if (!command.name.empty()) options.name = command.name;
+  const importer::Imported imported =
+      importer::write_scenario(command.cluster ? read_live_fleet(command.socket, command.measure, options)
+                                               : importer::read_sources(import_sources(command), options),
+                               options);
+  if (!command.out.empty()) {
+    std::filesystem::create_directories(command.out.parent_path(), error);  // write_file() reports a failure
+    agent::write_file(command.out, imported.yaml, false);
+  }
+  print_import(command, imported);
+  return ExitCode::passed;
+}
+
+void add_assumption_options(CLI::App& app, importer::Options& options) {
+  const auto quantity = [&](const char* flag, auto& into, auto parse, const char* about) {
+    app.add_option_function<std::string>(
+        flag,
+        [&into, flag, parse](const std::string& text) {
+          const auto value = parse(text);
+          if (!value) throw CLI::ValidationError(flag, value.error().detail);
+          into = *value;
+        },
+        about);
+  };
+  quantity("--port-rate", options.port_rate, parse_bit_rate, "rate of host ports that no source gives, such as 25Gbps");
+  quantity("--uplink-rate", options.uplink_rate, parse_bit_rate, "rate of each rack's uplink; unlimited by default");
+  quantity("--wan-rate", options.wan_rate, parse_bit_rate, "rate between sites, where no source gives one");
+  quantity("--wan-delay", options.wan_delay, parse_duration, "one-way delay between sites, where no source gives one");
+  quantity("--dirty-rate", options.dirty_rate, parse_bit_rate, "dirty rate of VMs that have none, such as 50MB/s");
+  quantity("--host-memory", options.host_memory, parse_bytes, "memory of hosts that have none, such as 512GiB");
+  app.add_option("--host-cores", options.host_cores, "cores of hosts that have none")->check(CLI::Range(1, 1024));
+  app.add_option("--overcommit", options.overcommit, "multiply the memory of each host by this factor")
+      ->check(CLI::Range(0.1, 100.0));
+  app.add_option("--spare-hosts", options.spare_hosts, "add empty hosts like the largest one")
+      ->check(CLI::Range(0, 1000));
+}
+
+}  // namespace
+
+Run setup_scenario_import(CLI::App& app) {
+  const auto command = std::make_shared<ImportCommand>();
+  importer::Options& options = command->options;
+  const auto paths = app.add_option(
+      "PATH", command->paths,
+      "CSV inventories, latency matrices, GraphML, libvirt XML (also HOST=PATH), or directories of them");
+  const auto cluster = app.add_flag("--cluster", command->cluster, "import this host's live cluster")->excludes(paths);
+  app.add_option("--socket", command->socket, "control socket of this host's agent")
+      ->capture_default_str()
+      ->needs(cluster);
+  app.add_flag("--measure", command->measure, "probe paths and measure each guest; takes seconds for each")
+      ->needs(cluster);
+  const auto out = app.add_option("-o,--out", command->out, "the scenario file; standard output by default");
+  app.add_flag("--force", command->force, "overwrite the scenario file")->needs(out);
+  app.add_option("--name", command->name, "the scenario's suite/name");
+  app.add_option("--evacuate", options.evacuate, "the host, rack or site to evacuate; the fullest host by default");
+  app.add_option("--column", options.columns, "FIELD=HEADER or FIELD=HEADER:UNIT, such as memory=RAM:GiB; repeatable")
+      ->allow_extra_args(false)
+      ->excludes(cluster);
+  app.add_option("--decimal", options.decimal, "the decimal mark of ambiguous numbers")
+      ->check(CLI::IsMember({"point", "comma"}));
+  app.add_option("--latency-unit", options.latency_unit, "unit of bare latencies; ms by default");
+  app.add_option("--rate-unit", options.rate_unit, "unit of bare link rates, such as Mbit/s");
+  app.add_flag("--one-way", options.one_way, "the latency matrix has one-way delays instead of round-trip times");
+  app.add_flag("--powered-off", options.powered_off, "import VMs that are not running as if they were");
+  app.add_flag("--local-disks", options.local_disks, "import disk sizes, and copy the disks");
+  app.add_flag("--group", options.group, "merge a host's identical VMs into one line, dropping their names")
+      ->excludes(cluster);
+  add_assumption_options(app, options);
+  app.add_flag("--json", command->json, "print counts, notes and the scenario as JSON");
+  return [command] { return run_import(*command); };
+}
+
+}  // namespace dwcp::cli

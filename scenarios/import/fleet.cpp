@@ -1,0 +1,82 @@
+#include "scenarios/import/fleet.hpp"
+
+#include <cctype>
+
+#include "engine/base/printable.hpp"
+#include "scenarios/format/expand.hpp"
+#include "scenarios/import/cells.hpp"
+
+namespace dwcp::importer {
+namespace {
+
+void check_limit(std::size_t count, std::size_t limit, const std::string& things) {
+  if (count > limit)
+    throw Error(Errc::bad_value,
+                "a scenario has at most " + std::to_string(limit) + " " + things + "; import a part of the fleet");
+}
+
+template <class T>
+T& find_or_add(std::map<std::string, T>& all, std::string_view name, const std::string& things) {
+  const auto [found, is_new] = all.try_emplace(key_of(name));
+  if (is_new) found->second.name = identifier(name);
+  check_limit(all.size(), scenarios::fabric_hosts_max, things);
+  return found->second;
+}
+
+}  // namespace
+
+FleetHost& Fleet::host(std::string_view name) { return find_or_add(hosts, name, "hosts"); }
+FleetNode& Fleet::node(std::string_view name) { return find_or_add(nodes, name, "network nodes"); }
+
+void Fleet::add(FleetVm vm) {
+  vm.name = printable(one_line(vm.name));
+  vm.host = host(vm.host).name;
+  vms.push_back(std::move(vm));
+  check_limit(vms.size(), scenarios::vms_max, "VMs");
+}
+
+void Fleet::add(FleetLink link) {
+  link.from = node(link.from).name;
+  link.to = node(link.to).name;
+  links.push_back(std::move(link));
+  check_limit(links.size(), scenarios::links_max, "links");
+}
+
+void Fleet::note(const std::string& remark, const std::string& subject) {
+  auto& subjects = notes[remark];
+  if (!subject.empty()) subjects.insert(subject);
+}
+
+std::map<std::string, Bytes> Fleet::memory_by_host() const {
+  std::map<std::string, Bytes> used;
+  for (const auto& [key, one] : hosts) used[one.name] = Bytes(0);
+  for (const FleetVm& vm : vms) used[vm.host] += vm.memory;
+  return used;
+}
+
+std::string identifier(std::string_view name) {
+  std::string result;
+  bool gap = false;
+  for (const char c : printable(one_line(std::string(name)))) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool kept = std::isalnum(byte) || byte >= 0x80 || c == '.' || c == '_' || c == '-';
+    if (kept && gap && !result.empty()) result += '-';
+    if (kept) result += c;
+    gap = !kept;
+  }
+  return result;
+}
+
+std::string key_of(std::string_view name) { return lower_case(identifier(name)); }
+
+std::string abridged(const std::vector<std::string>& names, std::size_t shown) {
+  constexpr std::size_t length_max = 80;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(shown, names.size()); ++i)
+    text += (i > 0 ? ", " : "") + names[i].substr(0, length_max);
+  return names.size() > shown ? text + " and " + std::to_string(names.size() - shown) + " more" : text;
+}
+
+void reject(const std::string& where, const std::string& what) { throw Error(Errc::bad_value, where + ": " + what); }
+
+}  // namespace dwcp::importer

@@ -1,0 +1,96 @@
+// Hosts, VMs and links, as far as the sources know them.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "engine/base/units.hpp"
+
+namespace dwcp::importer {
+
+constexpr const char* default_site = "default";  // of hosts without one, if others have one
+
+struct Options {
+  std::string name = "imported/fleet";
+  std::string evacuate;                 // NAME, or host=NAME, rack=NAME, site=NAME; empty: the fullest host
+  std::vector<std::string> columns;     // FIELD=HEADER[:UNIT]
+  std::string decimal;                  // "point" or "comma"; empty: detect it
+  std::string latency_unit, rate_unit;  // of bare numbers in topologies
+  bool one_way = false, local_disks = false, powered_off = false, group = false;
+  unsigned spare_hosts = 0;
+  double overcommit = 1;
+  // For what no source says.
+  std::optional<Bytes> host_memory;
+  std::optional<unsigned> host_cores;
+  std::optional<BitRate> port_rate, uplink_rate, wan_rate, dirty_rate;
+  std::optional<Duration> wan_delay;
+};
+
+struct Source {
+  std::string name, bytes;
+  std::string host = {};  // of the libvirt domains in it
+};
+
+struct FleetHost {
+  std::string name, site, rack;
+  std::string cluster;  // of vSphere; stands in for an unknown rack
+  std::optional<Bytes> memory;
+  std::optional<unsigned> cores;
+  std::optional<BitRate> port, uplink;
+  std::optional<Duration> port_delay;
+  std::vector<std::string> labels;
+};
+
+struct FleetVm {
+  std::string name, host;
+  Bytes memory{0};
+  std::optional<unsigned> vcpus;
+  std::optional<Bytes> disk, disk_used;
+  std::optional<BitRate> dirty_rate;
+  std::string content;  // a YAML mapping; empty: unknown
+  bool protect = false;
+};
+
+struct FleetNode {
+  std::string name;
+  bool is_host = false;
+};
+
+struct FleetLink {
+  std::string from, to;  // nodes
+  std::optional<BitRate> rate = {};
+  std::optional<Duration> delay = {};  // one way
+  bool end_to_end = false;             // a measured path: routes must not take a faster detour
+};
+
+struct Fleet {
+  std::vector<std::string> sources;
+  std::map<std::string, FleetHost> hosts;  // by key_of(name)
+  std::vector<FleetVm> vms;
+  std::map<std::string, FleetNode> nodes;  // by key_of(name)
+  std::vector<FleetLink> links;
+  std::vector<std::string> rules;
+  std::map<std::string, std::string> uuids;            // the source of each libvirt domain
+  std::map<std::string, std::set<std::string>> notes;  // a remark, and the things that it applies to
+
+  // These add what is missing, and throw Error past the limits of a scenario.
+  FleetHost& host(std::string_view name);
+  FleetNode& node(std::string_view name);
+  void add(FleetVm vm);
+  void add(FleetLink link);
+  void note(const std::string& remark, const std::string& subject = "");
+  std::map<std::string, Bytes> memory_by_host() const;  // of the VMs, by host name
+};
+
+// A name without blanks, wildcards or path separators.
+std::string identifier(std::string_view name);
+// Names from different files match if their keys are equal.
+std::string key_of(std::string_view name);
+// "a, b, c and 7 more"
+std::string abridged(const std::vector<std::string>& names, std::size_t shown = 3);
+[[noreturn]] void reject(const std::string& where, const std::string& what);
+
+}  // namespace dwcp::importer

@@ -1,0 +1,18 @@
+// One reader for each kind of source. All throw Error(bad_value) with the file, the line and the remedy.
+#pragma once
+
+#include "scenarios/import/columns.hpp"
+
+namespace dwcp::importer {
+
+// `header` is an index into the sheet's rows. No required field may be missing from `columns`.
+void read_inventory(const Sheet& sheet, std::size_t header, Columns columns, const Options& options, Fleet& fleet);
+
+// Whether this row heads a latency matrix, or a list with the columns from, to and rtt.
+bool is_latency_header(const Sheet& sheet, std::size_t header);
+void read_latencies(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet);
+
+// libvirt domains or GraphML. `text` is the decoded source.
+void read_xml(const Source& source, const std::string& text, const Options& options, Fleet& fleet);
+
+}  // namespace dwcp::importer
