@@ -13,8 +13,10 @@
 #include "reports/gate/gate.hpp"
 #include "reports/gate/self_test.hpp"
 #include "reports/gate/update.hpp"
+#include "reports/junit.hpp"
 #include "reports/output.hpp"
 #include "reports/progress_line.hpp"
+#include "scenarios/format/load.hpp"
 #include "scenarios/runner/runner.hpp"
 
 namespace dwcp::cli {
@@ -124,6 +126,26 @@ std::vector<reports::WallCheck> wall_clock(const GateCommand& command, std::vect
   return reports::check_wall(series, command.wall);
 }
 
+void write_junit(const std::filesystem::path& file, const std::string& xml) {
+  std::error_code ignored;  // the write fails then
+  std::filesystem::create_directories(file.parent_path(), ignored);
+  std::ofstream out(file, std::ios::binary | std::ios::trunc);
+  out << xml;
+  out.close();
+  if (!out) throw Error(Errc::storage_failed, "'" + file.string() + "' could not be written");
+}
+
+// A failed case for each invalid scenario, or else one for the error that stopped the gate.
+std::string junit_of_error(const std::vector<std::filesystem::path>& files, const Error& error) {
+  std::vector<reports::JunitCase> cases;
+  for (const auto& file : files)
+    if (const auto loaded = scenarios::load_sweep(file); !loaded)
+      cases.push_back({file.string(), "valid", "invalid scenario", loaded.error().message()});
+  const std::string message = Failure(error.code(), error.detail()).message();
+  if (cases.empty()) cases.push_back({"gate", "completed", message, message});
+  return reports::junit_text("gate", cases, 0);
+}
+
 void show(const GateCommand& command, const reports::GateResult& result) {
   const bool good = !result.regressed() && !result.incomplete();
   const char* github = std::getenv("GITHUB_ACTIONS");
@@ -136,11 +158,6 @@ void show(const GateCommand& command, const reports::GateResult& result) {
   std::cout << std::flush;
   if (command.annotations || (github && std::string_view(github) == "true"))
     (command.json ? std::cerr : std::cout) << reports::OwnCommands{reports::gate_annotations(result)} << std::flush;
-  if (command.junit.empty()) return;
-  std::ofstream out(command.junit, std::ios::binary | std::ios::trunc);
-  out << reports::gate_junit(result);
-  out.close();
-  if (!out) throw Error(Errc::storage_failed, "'" + command.junit.string() + "' could not be written");
 }
 
 ExitCode test_itself() {
@@ -153,11 +170,9 @@ ExitCode test_itself() {
   return good ? ExitCode::passed : ExitCode::failed;
 }
 
-ExitCode gate(const GateCommand& command) {
-  if (command.self_test) return test_itself();
+ExitCode check_or_record(const GateCommand& command, const std::vector<std::filesystem::path>& files) {
   if (command.baseline.empty() && command.against.empty())
     throw Error(Errc::bad_value, "gate needs --baseline (deterministic metrics), --against (wall-clock time), or both");
-  const auto files = scenarios_of(command);
   if (command.what.empty() && files.empty())
     throw Error(Errc::bad_value, "nothing to gate: name a results directory, scenario files, or a suite with --suite");
   if (command.update && command.update_options.why.empty())
@@ -176,7 +191,21 @@ ExitCode gate(const GateCommand& command) {
   }
   if (!command.against.empty()) result.wall = wall_clock(command, files);
   show(command, result);
+  if (!command.junit.empty()) write_junit(command.junit, reports::gate_junit(result));
   return result.regressed() ? ExitCode::threshold_failed : result.incomplete() ? ExitCode::failed : ExitCode::passed;
+}
+
+ExitCode gate(const GateCommand& command) {
+  if (command.self_test) return test_itself();
+  std::vector<std::filesystem::path> files;
+  try {
+    files = scenarios_of(command);
+    return check_or_record(command, files);
+  } catch (const Error& error) {
+    // CI must not find no report, or the report of an earlier run.
+    if (!command.junit.empty()) write_junit(command.junit, junit_of_error(files, error));
+    throw;
+  }
 }
 
 }  // namespace

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import unittest
 from datetime import datetime, timezone
+from xml.etree import ElementTree
 
 from program_case import ABORTED, FAILED, INVALID, PASSED, SCENARIO, THRESHOLD, USAGE, ProgramCase, result
 
@@ -72,8 +73,25 @@ class Gate(ProgramCase):
         self.assertEqual((status, json.loads(output)["verdict"]), (THRESHOLD, "regressed"))
         self.assertIn(annotation, beside)
         self.assertIn("<failure", self.text_of("gate.xml"))
-        status, _, said = self.dwcp(f"{gate} --junit none/gate.xml")
-        self.assertEqual((status, said), (FAILED, "dwcp: storage failed: 'none/gate.xml' could not be written\n"))
+        status, _, said = self.dwcp(f"{gate} --junit base.json/gate.xml")
+        self.assertEqual((status, said), (FAILED, "dwcp: storage failed: 'base.json/gate.xml' could not be written\n"))
+
+    def test_junit_gets_its_directory_and_reports_what_stopped_the_gate(self) -> None:
+        def failures(words, status):
+            self.assertEqual(self.dwcp(f"gate {words} --junit new/reports/gate.xml")[0], status)
+            cases = ElementTree.fromstring(self.text_of("new/reports/gate.xml")).findall(".//testcase[failure]")
+            return {case.get("classname"): case.findtext("failure") for case in cases}
+
+        self.recorded()
+        self.file("valid.yaml", SCENARIO)
+        self.file("a.yaml", SCENARIO.replace("1MiB", "<much>"))
+        self.file("b.yaml", SCENARIO.replace("to: b", "to: nowhere"))
+        self.assertEqual(failures("good --baseline base.json", PASSED), {})
+        invalid = failures("a.yaml valid.yaml b.yaml --baseline base.json", INVALID)
+        self.assertEqual(list(invalid), ["a.yaml", "b.yaml"])
+        self.assertIn("<much>", invalid["a.yaml"])
+        self.assertIn("nowhere", invalid["b.yaml"])
+        self.assertIn("missing.json", failures("good --baseline missing.json", USAGE)["gate"])
 
     def test_what_is_missing_of_its_command_line_is_named(self) -> None:
         for words, message in (
