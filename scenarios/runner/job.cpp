@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -42,6 +43,10 @@ void send_progress(int descriptor, const reports::RunProgress& p) {
   } catch (const Error& error) {
     std::ofstream(job.folder / "error.txt") << Failure(error.code(), error.detail()).message();
     status = 1;
+  } catch (const std::bad_alloc&) {
+    std::ofstream(job.folder / "error.txt")
+        << "the run ran out of memory; raise the limit (ulimit -v), or lower --jobs";
+    status = 1;
   } catch (const std::exception& error) {
     std::ofstream(job.folder / "error.txt") << error.what();
     status = 1;
@@ -56,6 +61,27 @@ std::optional<std::string> read_file(const std::filesystem::path& path) {
   std::ostringstream text;
   text << in.rdbuf();
   return text.str();
+}
+
+std::string signal_text(int signal, double cpu_s) {
+  const std::string text = "the run was killed by signal " + std::to_string(signal) + " (" + strsignal(signal) + ")";
+  // The hard limit sends SIGKILL. The kernel enforces it with a coarser clock than the one that it reports.
+  rlimit cpu{RLIM_INFINITY, RLIM_INFINITY};
+  getrlimit(RLIMIT_CPU, &cpu);
+  if (signal == SIGXCPU || (signal == SIGKILL && cpu_s >= 0.9 * static_cast<double>(cpu.rlim_max)))
+    return text + " at its CPU time limit; raise it (ulimit -t)";
+  if (signal == SIGXFSZ) return text + "; raise the limit (ulimit -f)";
+  if (signal == SIGKILL) return text + "; if memory ran out (see dmesg), lower --jobs";
+  return text;
+}
+
+// Events are written in blocks, so a killed run usually leaves half a line.
+void drop_partial_line(const std::filesystem::path& file) {
+  std::ifstream in(file, std::ios::binary | std::ios::ate);
+  if (!in) return;
+  std::streamoff size = in.tellg();
+  while (size > 0 && in.seekg(size - 1).get() != '\n') --size;
+  std::filesystem::resize_file(file, static_cast<std::uintmax_t>(size));
 }
 
 }  // namespace
@@ -104,29 +130,38 @@ bool JobProcess::take_progress() {
       continue;
     }
     if (got < 0) return true;  // nothing more for now
-    waitpid(pid_, &status_, 0);
+    rusage usage{};
+    wait4(pid_, &status_, 0, &usage);
+    cpu_s_ = static_cast<double>(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+             1e-6 * static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
     pid_ = -1;
     return false;
   }
 }
 
 reports::Result JobProcess::result() const {
+  const std::string how = read_file(job_.folder / "error.txt")
+                              .value_or(WIFSIGNALED(status_) ? signal_text(WTERMSIG(status_), cpu_s_)
+                                                             : "the run's process ended without a result");
   if (const auto text = read_file(job_.folder / "result.json")) {
     auto parsed = reports::parse_result(*text);
+    if (parsed && status_ != 0)
+      std::cerr << "dwcp: '" << job_.folder.string() << "' has a result, but its reports are incomplete: " << how
+                << '\n';
     if (parsed) return *parsed;
   }
   reports::Result result;
   describe_run(job_, result);
   result.verdict = reports::Verdict::failed;
-  const auto said = read_file(job_.folder / "error.txt");
-  std::string how = said.value_or("the run's process ended without a result");
-  if (!said && WIFSIGNALED(status_))
-    how = "the run's process was terminated by signal " + std::to_string(WTERMSIG(status_)) + " (" +
-          strsignal(WTERMSIG(status_)) + ")";
   result.reason = how;
-  result.violations.push_back({"process", Duration::zero(), how});
+  result.virtual_time = progress_.virtual_time;
+  result.wall_time_s = progress_.wall_s;
+  result.violations.push_back({"process", result.virtual_time, how});
+  drop_partial_line(job_.folder / "events.jsonl");
+  std::filesystem::remove(job_.folder / "timeline.json");  // may be truncated
   write_results(job_.folder, result);
-  if (job_.report) write_run_report(job_.folder);
+  // The file size limit applies to this process too.
+  if (job_.report && !(WIFSIGNALED(status_) && WTERMSIG(status_) == SIGXFSZ)) write_run_report(job_.folder);
   return result;
 }
 

@@ -54,6 +54,7 @@ class JobProcess {
   int descriptor_ = -1;
   int pid_ = -1;
   int status_ = 0;
+  double cpu_s_ = 0;  // of the ended process
   reports::RunProgress progress_;
 };
 
