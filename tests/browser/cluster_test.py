@@ -224,6 +224,57 @@ class Cluster(unittest.TestCase):
         self.keys(Keys.ESCAPE)
         self.check_quiet()
 
+    def test_a_fleet_is_grouped_by_site_and_rack(self):
+        def shown():
+            self.driver.execute_async_script(DRAWN)
+            return self.ask("[...document.querySelectorAll('.host:not([hidden])')].map((card) => card.dataset.host)")
+
+        def heading(group):
+            return self.find(f".group:has([aria-label='Drain {group}'])")
+
+        self.driver.execute_script("""
+            const [guest] = cluster.guest.values(), [host] = cluster.host.values();
+            for (let i = 0; i < 200; ++i)
+              cluster.take('host', {...host, name: `node-${i}`, site: ['fra', 'lon'][Math.floor(i / 100)], rack: `k${Math.floor(i / 20) % 5}`,
+                                    state: i === 150 ? 'dead' : 'alive', takes_guests: true, guests: 15});
+            for (let i = 0; i < 3000; ++i) {
+              const name = `vm-${i}`, from = `node-${Math.floor(i / 15)}`;
+              cluster.take('guest', {...guest, uuid: name, name, host: from, migration: i < 300 ? name : null});
+              if (i < 300) cluster.take('migration', {id: name, guest: name, uuid: name, from, to: `node-${20 + i % 40}`, state: i % 10 ? 'waiting' : 'running'});
+            }""")
+        self.assertEqual(shown(), [])
+        self.assertIn("1 not answering", heading("rack lon/k2").text)
+        self.assertIn("300 outgoing", heading("rack fra/k0").text)
+        self.assertNotIn("queued", self.find("#moves").text)
+        heading("rack lon/k2").find_element(By.CLASS_NAME, "toggle").click()
+        self.assertEqual(shown(), [f"node-{i}" for i in range(140, 160)])
+        for size in SIZES:
+            self.resize(size)
+            self.shot(f"fleet-{size}")
+            self.assertLessEqual(self.ask("document.documentElement.scrollWidth"), self.ask("window.innerWidth"))
+        self.ask("cluster.take('host', {...cluster.host.get('node-140'), rack: 'k1'})")
+        self.assertEqual(shown(), [f"node-{i}" for i in range(141, 160)])
+        heading("site lon").find_element(By.CLASS_NAME, "toggle").click()
+        self.assertEqual(shown(), [])
+        heading("rack r1").find_element(By.CLASS_NAME, "drain").click()
+        self.wait("document.getElementById('plan-title')?.textContent === 'Drain rack r1'", "no plan for the rack was shown")
+        self.keys(Keys.ESCAPE, "/", "vm-2999")
+        self.assertEqual(shown(), ["node-199"])
+        self.guest("vm-2999").click()
+        self.keys("/", "fra/k3")
+        self.assertEqual(shown(), [f"node-{i}" for i in range(60, 80)])
+        self.assertTrue(self.find(".host[data-host='node-60'] .drop").is_displayed())
+        self.check_quiet()
+
+    def test_a_collapsed_rack_opens_under_a_dragged_guest(self):
+        uuid, _, host, _ = self.a_guest()
+        toggle = self.find(f".group:has([aria-label='Drain rack {'r1' if host == 'host-c' else 'r2'}']) .toggle")
+        toggle.click()
+        self.assertEqual(toggle.get_attribute("aria-expanded"), "false")
+        ActionChains(self.driver).click_and_hold(self.guest(uuid)).move_by_offset(10, 0).move_to_element(toggle).perform()
+        self.wait("arguments[0].ariaExpanded === 'true'", "the rack did not open", toggle)
+        ActionChains(self.driver).release().perform()
+
     def test_an_agent_elsewhere_is_reached_with_a_certificate(self):
         self.open(self.hosts[1]["endpoint"], "--certificate", self.admin["certificate"], "--key", self.admin["key"],
                   "--authorities", self.admin["authorities"])  # fmt: skip

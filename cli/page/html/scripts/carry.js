@@ -37,7 +37,7 @@
         element('button', {type: 'button', onclick: () => lay_back(), 'aria-keyshortcuts': 'Escape'}, 'Cancel')),
       how.node);
     bar.hidden = false;
-    cluster.drawHosts();
+    cluster.reveal(guest.host);
     return true;
   }
   function let_go() {

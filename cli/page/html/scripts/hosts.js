@@ -99,7 +99,9 @@
   function draw(card) {
     const host = cluster.host.get(card.name);
     if (!host) return;
-    const text = wanted_text(), by_name = card.name.toLowerCase().includes(text);
+    const text = wanted_text(), by_name = [card.name, `${host.site || ''}/${host.rack || ''}`].some((name) => name.toLowerCase().includes(text));
+    card.node.hidden = !text && cluster.isCollapsed(card.name);
+    if (card.node.hidden) return;
     const all = [...cluster.guestsOf(card.name).values()].sort(cluster.byName);
     const fitting = by_name ? all : all.filter((guest) => guest.name.toLowerCase().includes(text) || guest.uuid.startsWith(text));
     card.node.hidden = !by_name && !fitting.length;
@@ -179,25 +181,35 @@
     const note = element('div', {class: 'problem', role: 'alert'}, element('div', {}, element('b', {}, title), element('span', {}, text)),
       element('button', {type: 'button', 'aria-label': 'Close', onclick: (event) => { event.stopPropagation(); note.remove(); }}, '\u00d7'));
     card.notes.replaceChildren(note);
+    cluster.reveal(host);
     card.node.scrollIntoView({block: 'nearest'});
   };
   cluster.cardOf = (host) => cards.get(host);
   cluster.shownCards = () => [...cards.values()].filter((card) => !card.node.hidden);
   cluster.drawHosts = () => {
     for (const card of cards.values()) draw(card);
+    cluster.drawGroups(Boolean(wanted_text()));
     const none = document.getElementById('none');
-    none.hidden = !cluster.host.size || cluster.shownCards().length > 0;
-    put(none, `No host and no guest has \u201c${find.value.trim()}\u201d in its name.`);
+    none.hidden = !wanted_text() || cluster.shownCards().length > 0;
+    put(none, `No site, rack, host or guest has \u201c${find.value.trim()}\u201d in its name.`);
   };
   find.addEventListener('input', cluster.drawHosts);
 
+  let regroup = false;
+  cluster.heard((kind, now, before) => {
+    if (kind === 'host' && (!now || !before || now.site !== before.site || now.rack !== before.rack)) regroup = true;
+  });
   cluster.drawn(({hosts, kinds}) => {
-    if (kinds.has('all') || cards.size !== cluster.host.size) {
+    const all = regroup || kinds.has('all');
+    if (regroup) {
+      regroup = false;
       box.classList.toggle('many', !roomy());
-      keep(box, cards, [...cluster.host.values()].sort(cluster.byName).map((host) => [host.name, draw]), make);
-      cluster.drawHosts();
-      return;
+      const order = cluster.groupHosts();
+      keep(box, cards, order.map((name) => [name, () => {}]), make);
+      cluster.placeGroups(order);
     }
+    if (all) return cluster.drawHosts();
     for (const name of hosts) if (cards.has(name)) draw(cards.get(name));
+    if (hosts.size) cluster.drawGroups(Boolean(wanted_text()));
   });
 })();

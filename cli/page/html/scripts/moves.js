@@ -79,13 +79,18 @@
   const migrations = element('div'), plans = element('div'), shown = new Map(), shown_plans = new Map();
   const rest = element('p', {class: 'note'});
   box.append(plans, migrations, rest, empty);
+  let selected = null;
   cluster.showMove = (id) => {
-    const one = shown.get(id);
-    if (one) one.off.focus();
+    if (shown.has(id)) return shown.get(id).off.focus();
+    selected = id;
+    cluster.touch('migration');
+    requestAnimationFrame(() => shown.get(id)?.off.focus());
   };
   cluster.drawn(({kinds}) => {
     if (!['all', 'migration', 'plan', 'host'].some((kind) => kinds.has(kind))) return;
     const active = [...cluster.migration.values()].filter((move) => move.state !== 'ended');
+    // Where not all fit: the one that the user selected, then running before queued.
+    if (active.length > shown_max) active.sort((a, b) => (b.id === selected) - (a.id === selected) || (a.state === 'waiting') - (b.state === 'waiting'));
     cluster.keep(migrations, shown, active.slice(0, shown_max).map((move) => [move.id, (one) => draw(one, move)]), make);
     const told = cluster.toldPlans();
     cluster.keep(plans, shown_plans, told.map((plan) => [plan.id, (one) => cluster.drawPlan(one, plan)]), cluster.makePlan);

@@ -24,9 +24,9 @@
       return {title: 'Rebalance the cluster', about: plan.moves.length ? 'Guests are live-migrated to balance load and satisfy placement rules.'
         : 'All rules are satisfied and the load is balanced: no migrations needed.', none: ''};
     }
-    const one = emptied(plan).length === 1;
+    const hosts = emptied(plan), one = hosts.length === 1;
     return {title: `Drain ${subject(plan)}`, about: plan.moves.length || plan.stay.length
-      ? `Guests keep running while they migrate. ${one ? 'The host accepts' : `${emptied(plan).join(', ')} accept`} no guests until ${one ? 'it is' : 'they are'} released.`
+      ? `Guests keep running while they migrate. ${one ? 'The host accepts' : `${hosts.length > 6 ? many(hosts.length, 'host') : hosts.join(', ')} accept`} no guests until ${one ? 'it is' : 'they are'} released.`
       : 'No guests to migrate. None are accepted until you release it.', none: 'Enter maintenance mode'};
   }
 
@@ -61,17 +61,21 @@
     const {rack, site} = cluster.host.get(host);
     const others = [...cluster.host.values()].filter((other) => rack && other.rack === rack && other.site === site);
     if (others.length < 2) return false;
-    const button = element('button', {type: 'button', onclick: async () => {
-      button.disabled = true;
-      try {
-        show(await cluster.ask('POST', 'plans', {evacuate_rack: site ? `${site}/${rack}` : rack}));
-      } catch (error) {
-        dialog.close();
-        cluster.note(host, `Drain ${rack}`, error.message);
-      }
-    }}, `Drain all of ${rack}\u2026`);
+    const button = element('button', {type: 'button', onclick: () => cluster.evacuateGroup('rack', site ? `${site}/${rack}` : rack, host, button)},
+      `Drain all of ${rack}\u2026`);
     return button;
   }
+  // `kind`: 'site' or 'rack'. An error is shown on the card of `host`.
+  cluster.evacuateGroup = async (kind, name, host, button) => {
+    button.disabled = true;
+    try {
+      show(await cluster.ask('POST', 'plans', {[`evacuate_${kind}`]: name}));
+    } catch (error) {
+      dialog.close();
+      cluster.note(host, `Drain ${name}`, error.message);
+    }
+    button.disabled = false;
+  };
   cluster.evacuate = async (host, button) => {
     button.disabled = true;
     try {
