@@ -147,6 +147,45 @@ ThresholdResult threshold_of(const Json& json) {
   return t;
 }
 
+Json seconds_or_null(std::optional<Duration> time) { return time ? Json(seconds(*time)) : Json(); }
+
+std::optional<Duration> optional_duration(const Json& json) {
+  return json.is_null() ? std::nullopt : std::optional(from_seconds(json));
+}
+
+void write_outages(const Result& r, Json& json) {
+  for (const LostSite& s : r.lost_sites)
+    json["lost_sites"].push_back({{"site", s.site},
+                                  {"time_s", seconds(s.time)},
+                                  {"hosts", s.hosts},
+                                  {"vms", s.vms},
+                                  {"recovered", s.recovered},
+                                  {"recovery_s", seconds_or_null(s.recovery)}});
+  for (const Outage& o : r.outages) {
+    Json vms = Json::array();
+    for (const InterruptedVm& v : o.vms)
+      vms.push_back({{"vm", v.vm}, {"recovered_on", v.recovered_on}, {"recovery_s", seconds_or_null(v.recovery)}});
+    json["outages"].push_back({{"host", o.host},
+                               {"site", o.site},
+                               {"time_s", seconds(o.time)},
+                               {"permanent", o.permanent},
+                               {"back_s", seconds_or_null(o.back)},
+                               {"vms", std::move(vms)}});
+  }
+}
+
+void read_outages(const Json& json, Result& r) {
+  for (const Json& s : json.value("lost_sites", Json::array()))
+    r.lost_sites.push_back({s.at("site"), from_seconds(s.at("time_s")), s.at("hosts"), s.at("vms"), s.at("recovered"),
+                            optional_duration(s.at("recovery_s"))});
+  for (const Json& o : json.value("outages", Json::array())) {
+    r.outages.push_back({o.at("host"), o.at("site"), from_seconds(o.at("time_s")), o.at("permanent"),
+                         optional_duration(o.at("back_s"))});
+    for (const Json& v : o.at("vms"))
+      r.outages.back().vms.push_back({v.at("vm"), v.at("recovered_on"), optional_duration(v.at("recovery_s"))});
+  }
+}
+
 Result result_of(const Json& json) {
   Result r;
   r.scenario = json.at("scenario");
@@ -188,6 +227,11 @@ Result result_of(const Json& json) {
                          BitRate(l.at("peak_bps").get<std::uint64_t>()), l.at("loss")});
   if (json.contains("topology")) r.topology = topology_of(json.at("topology"));
   for (const auto& [name, value] : json.at("metrics").items()) r.metrics.emplace(name, metric_of(value));
+  r.not_verified = json.value("not_verified", r.not_verified);
+  if (const auto b = json.find("bottleneck"); b != json.end())
+    r.bottleneck = Bottleneck{b->at("link"), b->at("from"), b->at("to"),
+                              BitRate(b->at("capacity_bps").get<std::uint64_t>()), b->at("utilisation")};
+  read_outages(json, r);
   r.reproduce = json.at("reproduce");
   return r;
 }
@@ -222,6 +266,15 @@ std::string to_json(const Result& r) {
     json["violations"].push_back({{"checker", v.checker}, {"time_s", seconds(v.time)}, {"detail", v.detail}});
   for (const Unjudged& u : r.unjudged)
     json["unjudged"].push_back({{"vm", u.vm}, {"time_s", seconds(u.time)}, {"why", u.why}});
+  if (!r.not_verified.empty()) json["not_verified"] = r.not_verified;
+  if (const auto& b = r.bottleneck)
+    json["bottleneck"] = {{"link", b->link},
+                          {"from", b->from},
+                          {"to", b->to},
+                          {"capacity_bps", b->capacity.value},
+                          {"utilisation", b->utilisation},
+                          {"saturated", b->saturated()}};
+  write_outages(r, json);
   json["migrations"] = Json::array();
   for (const MigrationResult& m : r.migrations) json["migrations"].push_back(to_json_object(m));
   if (!r.topology.hosts.empty()) json["topology"] = to_json_object(r.topology);

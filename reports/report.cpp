@@ -37,6 +37,7 @@ ReportJson row_of(const FinishedRun& run, const std::vector<std::string>& metric
                  {"thresholds", ReportJson::array()},
                  {"violations", ReportJson::array()},
                  {"metrics", ReportJson::array()}};
+  if (!r.not_verified.empty()) row["not_verified"] = r.not_verified;
   const auto broken = r.broken_requests();
   for (std::size_t i = 0; i < std::min(broken.size(), unmet_shown_max); ++i) row["unmet"].push_back(broken[i]->detail);
   row["unmet_left_out"] = broken.size() - row["unmet"].size();

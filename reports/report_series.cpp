@@ -10,11 +10,15 @@ nlohmann::ordered_json embedded_series(const nlohmann::ordered_json& timeline, s
   nlohmann::ordered_json out{{"interval_s", interval},
                              {"series", nlohmann::ordered_json::array()},
                              {"left_out", timeline.value("left_out", nlohmann::ordered_json::object())}};
-  std::size_t values = 0;
+  // Links come first, and must not displace all migrations.
+  std::size_t values = 0, reserved = 0;
+  for (const auto& series : timeline.at("series"))
+    if (series.at("metric").get<std::string>().starts_with("migration."))
+      reserved = std::min(reserved + series.at("v").size(), values_max / 2);
   for (const auto& series : timeline.at("series")) {
     const std::string metric = series.at("metric");
     const auto &times = series.at("t_s"), &v = series.at("v");
-    if (values + v.size() > values_max) {
+    if (values + v.size() + (metric.starts_with("link.") ? reserved : 0) > values_max) {
       auto& left_out = out["left_out"][metric.substr(0, metric.find('.'))];
       left_out = (left_out.is_number() ? left_out.get<std::size_t>() : 0) + 1;
       continue;

@@ -125,6 +125,41 @@ struct ResidentSample {
   Bytes bytes{0};
 };
 
+// The direction of a link that was most utilised while migrations were in progress.
+struct Bottleneck {
+  static constexpr double saturated_from = 0.8;
+
+  std::string link, from, to;
+  BitRate capacity{0};     // mean over that time
+  double utilisation = 0;  // 0..1
+
+  bool saturated() const { return utilisation >= saturated_from; }
+};
+
+// A VM that went down with its host.
+struct InterruptedVm {
+  std::string vm;
+  std::string recovered_on = {};
+  std::optional<Duration> recovery = {};  // from the loss of the host; none: it did not run again
+};
+
+// A host lost power, was fenced, or shut down.
+struct Outage {
+  std::string host, site;
+  Duration time{0};
+  bool permanent = false;
+  std::optional<Duration> back = {};  // when its agent was ready again
+  std::vector<InterruptedVm> vms = {};
+};
+
+// All hosts of a site were down at once.
+struct LostSite {
+  std::string site;
+  Duration time{0};
+  std::size_t hosts = 0, vms = 0, recovered = 0;
+  std::optional<Duration> recovery = {};  // of the last VM that recovered, from `time`
+};
+
 struct Result {
   std::string scenario, about, file, commit, world;
   std::string fidelity = "packet";  // of a simulated world; "flow" is an approximation, "flow 1:64" a sample
@@ -148,7 +183,11 @@ struct Result {
   std::map<std::string, Metric> metrics;
   std::string reproduce;  // the command that runs this again
   std::vector<Unmet> unmet;
-  std::vector<LinkResult> links;  // of a simulated world, as far as the result keeps them
+  std::vector<LinkResult> links;               // of a simulated world
+  std::vector<std::string> not_verified = {};  // what the fidelity did not check
+  std::optional<Bottleneck> bottleneck = {};
+  std::vector<Outage> outages = {};
+  std::vector<LostSite> lost_sites = {};
 
   // "a.b", or "a.b.p90" for one figure of a distribution, also of the migrations that completed; "a.b of NAME" for that
   // of one VM or link.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <ranges>
 #include <set>
 
 namespace dwcp::reports {
@@ -27,9 +28,13 @@ class ResultView {
       overview();
     else
       for (const MigrationResult& migration : r_.migrations) show(migration);
+    totals();
+    outages();
     thresholds();
     violations();
     unjudged();
+    if (!r_.not_verified.empty()) line();
+    not_verified();
     verdict(folder);
     return text_;
   }
@@ -37,6 +42,12 @@ class ResultView {
   std::string render(const MigrationResult& migration) {
     show(migration);
     line();
+    return text_;
+  }
+
+  std::string render_not_verified() {
+    not_verified();
+    if (!text_.empty()) line();
     return text_;
   }
 
@@ -66,6 +77,7 @@ class ResultView {
   // "packet", "flow", or "flow 1:64" where one page stands for so many.
   std::string world() const {
     if (r_.world != "sim") return "live";
+    if (r_.fidelity.starts_with("fleet")) return "simulated at fleet fidelity";
     if (!r_.fidelity.starts_with("flow")) return "simulated";
     const std::size_t sample = r_.fidelity.find("1:");
     return "simulated as flows" +
@@ -167,6 +179,8 @@ class ResultView {
       spread_row("downtime", [](const MigrationResult& m) { return m.downtime; });
       spread_row("goodput", [](const MigrationResult& m) { return m.goodput; });
       spread_row("on the wire", [](const MigrationResult& m) { return m.bytes_wire; });
+      worst("slowest", &MigrationResult::total_time);
+      worst("most paused", &MigrationResult::downtime);
     }
     foretold(foretold_text(r_.migrations));
     if (plain > 0) line(paint(style_, Ink::bad, std::to_string(plain) + " in plain text"));
@@ -178,7 +192,76 @@ class ResultView {
       spread(m.vm + "  " + m.from + " → " + m.to, paint(style_, Ink::bad, what));
       if (!m.reason.empty()) line("  " + dim(cut(m.reason, width_ - 2)));
     }
-    if (wrong.size() > shown_wrong_max) line("and " + std::to_string(wrong.size() - shown_wrong_max) + " more");
+    omitted(wrong.size());
+  }
+
+  void labelled(const std::string& label, const std::string& text) {
+    line(dim(pad_right(label, 13)) + cut(text, width_ - 13));
+  }
+
+  // Precondition: a migration has completed.
+  void worst(const std::string& label, Duration MigrationResult::*time) {
+    const auto m = std::ranges::max_element(r_.migrations, {}, [&](const MigrationResult& one) {
+      return std::pair(one.outcome == "completed", one.*time);
+    });
+    labelled(label, m->vm + "  " + m->from + " → " + m->to);
+  }
+
+  void totals() {
+    const double evacuated = r_.metric("evacuation.finished").value_or(0);
+    const bool has_bottleneck = r_.bottleneck && r_.topology.links.size() > 1;
+    if (evacuated > 0 || has_bottleneck) line();
+    if (evacuated > 0)
+      labelled("evacuation", counted(static_cast<std::size_t>(evacuated), "VM") + " left within " +
+                                 to_string(from_seconds(r_.metric("evacuation.last_s").value_or(0))));
+    if (!has_bottleneck) return;
+    const Bottleneck& b = *r_.bottleneck;
+    labelled(b.saturated() ? "bottleneck" : "busiest link", b.link + "  " + b.from + " → " + b.to);
+    labelled("", percent_text(b.utilisation) + " of " + to_string(b.capacity) + " while migrating");
+  }
+
+  void outages() {
+    if (r_.outages.empty()) return;
+    std::vector<double> times;
+    std::vector<std::string> down;
+    for (const Outage& outage : r_.outages)
+      for (const InterruptedVm& vm : outage.vms) {
+        if (vm.recovery)
+          times.push_back(to_seconds(*vm.recovery));
+        else
+          down.push_back(vm.vm);
+      }
+    line();
+    spread(
+        paint(style_, Ink::bold, counted(r_.outages.size(), "host outage")),
+        paint(style_, down.empty() ? Ink::good : Ink::bad, recovered_text(times.size(), times.size() + down.size())));
+    rule();
+    for (const LostSite& s : r_.lost_sites | std::views::take(shown_wrong_max))
+      labelled("site lost", s.site + " at " + to_string(s.time) + ": " + recovered_text(s.recovered, s.vms) +
+                                (s.recovery ? " in " + to_string(*s.recovery) : ""));
+    omitted(r_.lost_sites.size());
+    if (!times.empty()) {
+      const Distribution d = distribution_of(times);
+      labelled("recovery", "median " + to_string(from_seconds(d.p50)) + ", max " + to_string(from_seconds(d.max)));
+    }
+    std::string names;
+    for (const std::string& vm : down) names += (names.empty() ? "" : ", ") + vm;
+    if (!down.empty()) labelled("still down", names);
+  }
+
+  static std::string counted(std::size_t count, const std::string& noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+  }
+  static std::string recovered_text(std::size_t recovered, std::size_t all) {
+    return all == 0 ? "no VM affected" : std::to_string(recovered) + " of " + counted(all, "VM") + " recovered";
+  }
+  void omitted(std::size_t all) {
+    if (all > shown_wrong_max) line("and " + std::to_string(all - shown_wrong_max) + " more");
+  }
+
+  void not_verified() {
+    if (!r_.not_verified.empty()) line("– not verified at this fidelity:");
+    for (const std::string& what : r_.not_verified) wrapped(what);
   }
 
   // Of those that were completed.
@@ -268,6 +351,7 @@ class ResultView {
   void violations() {
     constexpr std::size_t shown_max = 10;
     if (r_.violations.empty()) return;
+    if (r_.violations.size() == 1 && r_.violations.front().detail == r_.reason) return;  // shown with the verdict
     line();
     for (std::size_t i = 0; i < std::min(r_.violations.size(), shown_max); ++i) {
       const Violation& v = r_.violations[i];
@@ -279,8 +363,9 @@ class ResultView {
   void unjudged() {
     if (r_.unjudged.empty()) return;
     line();
-    for (const Unjudged& u : r_.unjudged)
+    for (const Unjudged& u : r_.unjudged | std::views::take(shown_wrong_max))
       line("– not checked from " + to_string(u.time) + " on: " + u.vm + ", " + u.why);
+    omitted(r_.unjudged.size());
   }
 
   void verdict(const std::string& folder) {
@@ -311,6 +396,15 @@ class ResultView {
 std::string render_migration(const MigrationResult& migration, const Style& style) {
   const Result none;  // what a run has around its migrations
   return ResultView(none, style).render(migration);
+}
+
+std::string render_not_verified(const std::vector<RowOfRuns>& rows, const Style& style) {
+  std::set<std::string> distinct;
+  for (const RowOfRuns& row : rows)
+    for (const Result& result : row.results) distinct.insert(result.not_verified.begin(), result.not_verified.end());
+  Result all;
+  all.not_verified.assign(distinct.begin(), distinct.end());
+  return ResultView(all, style).render_not_verified();
 }
 
 std::string render_result(const Result& result, const Style& style, const std::string& folder) {

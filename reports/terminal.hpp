@@ -29,19 +29,22 @@ struct RowOfRuns {
 std::string render_rows(const std::vector<std::string>& headers, const std::vector<RowOfRuns>& rows,
                         const Style& style);
 
+// What the fidelity did not check in any of these runs; empty if it checked everything.
+std::string render_not_verified(const std::vector<RowOfRuns>& rows, const Style& style);
+
 // Where a run is.
 struct RunProgress {
   Duration virtual_time{0};
   double wall_s = 0;
   double events_per_second = 0;  // 0: unknown
-  double migrated = 0;           // share of all migrations' memory, 0..1
+  double migrated = 0;           // share of the run that is done, 0..1
   std::optional<double> eta_s;   // wall time
   std::string phase;             // "round 3, downtime 84 ms predicted"
 };
 // One line, without a line break; fits style.width.
 std::string render_progress(const RunProgress& progress, const std::string& name, const Style& style);
-// Several runs at once.
+// Several runs at once. `partly_done`: the sum of the shares of those in progress.
 std::string render_progress(std::size_t done, std::size_t failed, std::size_t total, double wall_s,
-                            const std::string& name, const Style& style);
+                            const std::string& name, const Style& style, double partly_done = 0);
 
 }  // namespace dwcp::reports

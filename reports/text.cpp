@@ -105,7 +105,9 @@ std::string count_text(double count) {
 std::string wall_text(double seconds) {
   char text[32];
   const auto whole = static_cast<long>(seconds);
-  if (seconds >= 90)
+  if (seconds >= 7200)
+    std::snprintf(text, sizeof text, "%ld:%02ld h", whole / 3600, whole / 60 % 60);
+  else if (seconds >= 90)
     std::snprintf(text, sizeof text, "%ld:%02ld min", whole / 60, whole % 60);
   else
     std::snprintf(text, sizeof text, "%.1f s", seconds);

@@ -1,7 +1,7 @@
 // One run.
 'use strict';
 report.page('run', (data, main) => {
-  const {result} = data, {migrations, metrics} = result;
+  const {result} = data, {migrations, metrics, bottleneck} = result;
   const done = migrations.filter((m) => m.outcome === 'completed');
   const one = migrations.length === 1 ? migrations[0] : null;
   const metric = (name) => (typeof metrics[name] === 'number' ? metrics[name] : undefined);
@@ -14,9 +14,11 @@ report.page('run', (data, main) => {
     report.element('div', {}, report.element('h1', {}, result.scenario), report.element('p', {class: 'about'}, result.about),
       ...(sample ? [report.element('p', {class: 'about'}, `Sampled: one page represents ${sample[1]}. Individual downtimes are approximate.`)] : [])),
     report.theme.button()));
-  main.append(...[report.verdict(result), report.unmet(result.unmet)].filter(Boolean));
+  main.append(...[report.verdict(result), report.unmet(result.unmet), report.notVerified([result])].filter(Boolean));
   main.append(report.cards([
-    migrations.length > 1 && ['Migrations', `${done.length} of ${migrations.length}`, 'completed'],
+    migrations.length > 1 && ['Migrations', `${metric('migrations.completed') ?? done.length} of ${migrations.length + data.migrations_left_out}`, 'completed'],
+    metric('evacuation.finished') > 0 && ['Evacuation', figure('evacuation.last_s'),
+      metric('evacuation.left_behind') > 0 ? `${metric('evacuation.left_behind')} left behind` : 'until the last VM left'],
     metric('migration.total_time_s') > 0 && ['Total time', figure('migration.total_time_s'), many],
     metric('migration.downtime_s') !== undefined && done.length > 0 && ['Downtime', figure('migration.downtime_s'), forecast],
     one && one.rounds > 0 && ['Rounds', String(one.rounds), metric('migration.throttle_percent') > 0 ? `throttled to ${metric('migration.throttle_percent')} %` : 'not throttled'],
@@ -25,6 +27,8 @@ report.page('run', (data, main) => {
     !one && metric('amst.link_utilisation') > 0 && ['Paths used', figure('amst.link_utilisation'), 'while migrating'],
     metric('migration.bytes_wire') > 0 && ['On the wire', figure('migration.bytes_wire'),
       metric('hde.ratio') ? (metric('hde.ratio') < 1.05 ? 'as much as guest memory' : `guest memory is ${report.units.text(metric('hde.ratio'), '\u00d7')} that`) : null],
+    bottleneck && result.topology.links.length > 1 && [bottleneck.saturated ? 'Bottleneck' : 'Busiest link', report.figure(bottleneck.utilisation, 'share'), bottleneck.link],
+    ...report.outageCards(result),
     metric('faults.injected') > 0 && ['Faults', figure('faults.injected'), metric('agents.restarts') > 0 ? `agent restarts: ${metric('agents.restarts')}` : null],
   ]));
   main.append(...[report.thresholds(result.thresholds)].filter(Boolean));
@@ -33,7 +37,8 @@ report.page('run', (data, main) => {
   const timelines = report.timelineSection(data);
   const parts = [
     report.section('Violations', {}, report.violations(result.violations)),
-    report.section('Topology', {}, report.topology(result.topology, result.links)),
+    report.section('Outages and recovery', {}, report.outages(result)),
+    report.section('Topology', {}, report.bottleneck(bottleneck), report.topology(result.topology, result.links, result.lost_sites)),
     timelines && timelines[0],
     report.section('Bytes by encoding class', {}, report.bytes(migrations)),
     report.section('Distribution of migrations', {}, report.distributionsOf(migrations)),

@@ -91,6 +91,7 @@
         seeds && report.element('p', {class: 'note'}, 'Figures are medians over the runs of a row.'));
     const sweeps = scenarios.map((group) => report.section(scenarios.length > 1 ? `Sweep of ${group[0].scenario}` : 'Sweep', {}, report.sweep(group, figures)));
     const parts = [
+      report.notVerified(runs),
       report.section('Did not pass', {}, failed.slice(0, failuresOpen).map(failure),
         failed.length > failuresOpen && report.element('details', {}, report.element('summary', {}, `${failed.length - failuresOpen} more`),
           failed.slice(failuresOpen, failuresShown).map(failure)),

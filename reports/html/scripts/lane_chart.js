@@ -5,7 +5,8 @@
 
   report.laneChart = (board) => {
     const lanes = report.lanes(board.phases);
-    const laneHeight = lanes.length > 16 ? 12 : 26, flags = board.marks.length ? 18 : 0;
+    const laneHeight = lanes.length > 16 ? 200 / lanes.length : 26, flags = board.marks.length ? 18 : 0;
+    const gap = Math.min(6, laneHeight / 4), title = lanes[0].name ? 'Migrations' : `Concurrent migrations (up to ${lanes.length})`;
     const plot = report.element('div', {class: 'plot lanes', style: {height: `${lanes.length * laneHeight + flags + 30}px`}});
     const tiny = (p) => p.end - p.begin < board.end / 300;
     const stopped = board.phases.some((p) => p.stopped), short = board.phases.every(tiny);
@@ -15,8 +16,8 @@
       !short && ['round-a', 'pre-copy rounds'], !short && stopped && ['stopped', 'guest stopped'],
       !short && ['settling', 'resolving the hand-over, or unknown'], failed && ['bad', '\u2715 not completed'],
     ].filter(Boolean).map(([name, text]) => report.element('span', {}, report.element('i', {style: {background: `var(--${name})`}}), text)));
-    const chart = {title: 'Migrations', graph: null, list: [],
-      box: report.element('div', {class: 'chart'}, report.element('h3', {}, 'Migrations'), plot, key, markList(board))};
+    const chart = {title, namesAll: lanes.every((lane) => lane.name && lane.name.length <= 10), graph: null, list: [],
+      box: report.element('div', {class: 'chart'}, report.element('h3', {}, title), plot, key, markList(board))};
     const laneTop = (area, at) => area.y + flags + at * laneHeight;
     function draw(context, area, g) {
       shade(board, context, area, g);
@@ -31,15 +32,15 @@
         const left = g.toDomXCoord(begin), wide = Math.max(g.toDomXCoord(end) - left, 1.5);
         if (left + wide < area.x || left > area.x + area.w) return;
         context.fillStyle = colour(name);
-        context.fillRect(left, top, wide, laneHeight - 6);
+        context.fillRect(left, top, wide, laneHeight - gap);
         const seen = [Math.max(left, area.x), Math.min(left + wide, area.x + area.w)];
         if (text && seen[1] - seen[0] > context.measureText(text).width + 6 && laneHeight > 18) {
           context.fillStyle = colour(name === 'stopped' ? 'ground' : 'text');
-          context.fillText(text, (seen[0] + seen[1]) / 2, top + (laneHeight - 6) / 2 + 0.5);
+          context.fillText(text, (seen[0] + seen[1]) / 2, top + (laneHeight - gap) / 2 + 0.5);
         }
       };
       lanes.forEach((lane, at) => {
-        const top = laneTop(area, at) + 3;
+        const top = laneTop(area, at) + gap / 2;
         for (const phase of lane.phases) {
           if (g.toDomXCoord(phase.end) - g.toDomXCoord(phase.begin) < 4) {  // too short for its parts to be seen
             band(phase.begin, phase.end, top, phase.outcome === 'completed' ? 'series-1' : 'bad', '');
@@ -50,7 +51,7 @@
             band(round.begin, round.end, top, round.number === null ? 'settling' : round.number % 2 ? 'round-a' : 'round-b',
               round.number === null ? '' : String(round.number));
           if (phase.stopped) band(phase.stopped.begin, phase.stopped.end, top, 'stopped', 'stopped');
-          if (phase.outcome !== 'completed') cross(context, g.toDomXCoord(phase.end), top + (laneHeight - 6) / 2);
+          if (phase.outcome !== 'completed') cross(context, g.toDomXCoord(phase.end), top + (laneHeight - gap) / 2);
         }
       });
       let free = -Infinity;

@@ -23,7 +23,7 @@
       const rounds = starts.map((e, at) => ({number: e.round, begin: at === 0 ? begin : e.t_s,
         end: at + 1 < starts.length ? starts[at + 1].t_s : copyEnd}));
       if (!rounds.length) rounds.push({number: null, begin, end: copyEnd});
-      return {vm: m.vm, from: m.from, to: m.to, begin, end, outcome: m.outcome, rounds, stopped};
+      return {vm: m.vm, from: m.from, to: m.to, begin, end, outcome: m.outcome, downtime: m.downtime_s, rounds, stopped};
     });
   };
 
@@ -39,7 +39,7 @@
       if (!lane) lanes.push(lane = {name: '', phases: []});
       lane.phases.push(phase);
     }
-    return lanes.slice(0, 40);
+    return lanes;
   };
 
   report.marksOf = (events) => (events || []).filter((e) => e.event === 'scenario.fault')

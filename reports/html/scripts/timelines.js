@@ -1,7 +1,7 @@
 // The time lines of a run, which zoom and point together (dygraphs), and the tools beside them.
 'use strict';
 (() => {
-  function tools(board) {
+  function tools(board, schedule) {
     const shown = report.element('span', {class: 'window', 'aria-live': 'polite'});
     const button = (name, label, act) => report.element('button', {type: 'button', 'aria-label': label, title: label, onclick: act}, name);
     const scale = (factor, shift) => {
@@ -10,6 +10,7 @@
     };
     board.told = () => {
       const [low, high] = board.window();
+      if (schedule) schedule.show(low, high);
       shown.textContent = `${report.units.text(Math.max(low, 0), 's')} to ${report.units.text(high, 's')}`;
     };
     return report.element('div', {class: 'tools'}, button('+', 'zoom in', () => scale(0.5, 0)), button('\u2212', 'zoom out', () => scale(2, 0)),
@@ -23,6 +24,7 @@
   report.timelines = (board, charts, chooser) => {
     board.chooser = chooser;
     const all = board.phases.length ? [report.laneChart(board)] : [];
+    const schedule = all.length > 0 && !all[0].namesAll && !board.sides && report.schedule(board);
     all.push(...charts.map((c) => Object.assign(report.figureChart(board, c.title, c.unit, c.list), {choose: c.choose})));
     board.charts = all;
     board.window = () => all[0].graph.xAxisRange();
@@ -32,7 +34,7 @@
       all[0].graph.updateOptions({dateWindow: whole ? null : [begin, begin + wide]});
     };
     board.zoomTo = (t) => board.zoom(t - Math.max(board.end / 20, board.interval * 20), t + Math.max(board.end / 20, board.interval * 20));
-    const head = tools(board);
+    const head = tools(board, schedule);
     board.start = () => {
       for (const chart of all) chart.start();
       if (all.length > 1) Dygraph.synchronize(all.map((c) => c.graph), {zoom: true, selection: true, range: false});
@@ -45,6 +47,6 @@
       window.addEventListener('afterprint', refit);
     };
     report.board = board;
-    return [head, all.map((c) => c.box)];
+    return [head, schedule && schedule.box, all.map((c) => c.box)];
   };
 })();

@@ -76,7 +76,7 @@
       const whole = group.hosts.length > 2;
       for (const host of group.hosts) names.set(host.name, whole ? `${group.hosts[0].name} \u2026 ${group.hosts[group.hosts.length - 1].name}` : host.name);
       const vms = group.hosts.reduce((sum, host) => sum + host.vms.length, 0);
-      hosts.push(...(whole ? [{name: names.get(group.hosts[0].name), label: `${group.hosts.length} hosts`, site: group.site,
+      hosts.push(...(whole ? [{name: names.get(group.hosts[0].name), label: `${group.hosts.length} hosts`, site: group.site, vmCount: vms,
         vms: [`${group.hosts[0].name} to`, group.hosts[group.hosts.length - 1].name, `${vms} VMs`]}] : group.hosts));
     }
     const links = new Map();
@@ -89,10 +89,15 @@
     return {hosts, switches: topology.switches, links: [...links.values()]};
   }
 
+  report.bottleneck = (b) => b && report.element('p', {}, report.element('strong', {}, `${b.saturated ? 'Bottleneck' : 'Busiest link'}: ${b.link}`),
+    ` (${b.from} \u2192 ${b.to}) carried ${text(b.utilisation, 'share')} of its ${text(b.capacity_bps, 'bit/s')} while migrations were in progress. The figures below cover the whole run.`);
+
   // `used`: what the run made of the links, as result.json has it; may be missing.
-  report.topology = (topology, used) => {
+  report.topology = (topology, used, lostSites = []) => {
     if (!topology || !topology.hosts.length) return null;
-    const drawn = condensed(topology), uses = new Map((used || []).map((link) => [link.name, link]));
+    const lost = new Set(lostSites.map((one) => one.site));
+    const hosts = topology.hosts.map((host) => (lost.has(host.site) ? {...host, site: `\u2715 ${host.site} (lost)`} : host));
+    const drawn = condensed({...topology, hosts}), uses = new Map((used || []).map((link) => [link.name, link]));
     const busiestFirst = topology.links.slice().sort((a, b) =>
       ((uses.get(b.name) || {}).utilisation || 0) - ((uses.get(a.name) || {}).utilisation || 0));
     const use = (link, key, unit) => (uses.has(link.name) ? report.figure(uses.get(link.name)[key], unit) : '');
@@ -107,7 +112,7 @@
       uses.size && {name: 'Used', number: true, value: (l) => (uses.get(l.name) || {}).utilisation, show: (l) => use(l, 'utilisation', 'share')},
       uses.size && {name: 'Transferred', number: true, value: (l) => (uses.get(l.name) || {}).bytes, show: (l) => use(l, 'bytes', 'B')},
       uses.size && {name: 'Lost', number: true, value: (l) => (uses.get(l.name) || {}).loss, show: (l) => use(l, 'loss', 'share')},
-    ].filter(Boolean), busiestFirst, {label: 'Links'});
+    ].filter(Boolean), busiestFirst, {filter: true, label: 'Links'});
     const drawing = (width) => (report.hasPlaces(drawn, width) ? report.drawPlaces(drawn, uses, width)
       : report.isRing(drawn) ? report.drawRing(drawn, uses, width) : draw(drawn, width));
     return [drawn.hosts.length <= hostsDrawn ? report.drawing(drawing, {class: 'scroll'})

@@ -12,7 +12,8 @@
     const [first] = place.hosts, alone = place.hosts.length === 1 && !first.label;
     const title = place.site || (alone ? first.name : place.switches[0] || first.name);
     const hosts = alone ? first.name !== title && first.name : first && (first.label || counted(place.hosts.length, 'host'));
-    const guests = vms.length === 1 ? vms[0] : vms.length > 1 && counted(vms.length, 'VM');
+    const vmCount = place.hosts.reduce((sum, host) => sum + (host.vmCount ?? host.vms.length), 0);
+    const guests = vms.length === 1 ? vms[0] : vmCount > 0 && counted(vmCount, 'VM');
     return {title, below: [hosts, guests].filter(Boolean).join(', '),
       all: [place.site, ...place.switches, ...place.hosts.map((h) => (h.vms.length ? `${h.name}: ${h.vms.join(', ')}` : h.name))].filter(Boolean).join('\n')};
   }

@@ -180,7 +180,7 @@
     for (const [name, spot] of spots) {
       const y = spot.y - spot.h / 2;
       nodes.push(report.svg('rect', {class: spot.host ? 'host' : 'switch', x: spot.x - spot.w / 2, y, width: spot.w, height: spot.h, rx: spot.host ? 6 : 12}),
-        report.svg('text', {x: spot.x, y: spot.host ? y + 20 : y + 16, 'text-anchor': 'middle', class: spot.host ? 'strong' : 'small'}, clipped(name, 19)));
+        report.svg('text', {x: spot.x, y: spot.host ? y + 20 : y + 16, 'text-anchor': 'middle', class: spot.host ? 'strong' : 'small'}, clipped(spot.host?.label || name, 19)));
       if (!spot.host) continue;
       const shown = spot.host.vms.slice(0, spot.host.vms.length > 4 ? 3 : 4), more = spot.host.vms.length - shown.length;
       [...shown, more > 0 && `and ${more} more`].filter(Boolean).forEach((vm, n) =>

@@ -57,6 +57,12 @@
       rest.length > 0 && report.element('details', {}, report.element('summary', {}, `${rest.length} more`), list(rest)));
   };
 
+  report.notVerified = (results) => {
+    const all = [...new Set(results.flatMap((result) => result.not_verified || []))];
+    return all.length > 0 && report.element('div', {class: 'failure caveat'}, report.element('strong', {}, 'Not verified at this fidelity'),
+      report.element('ul', {}, all.map((what) => report.element('li', {}, what))));
+  };
+
   report.violations = (violations) => violations.length > 0 && report.table([
     {name: 'At', number: true, value: (v) => v.time_s, show: (v) => report.figure(v.time_s, 's')},
     {name: 'Checker', value: (v) => v.checker, show: (v) => v.checker},

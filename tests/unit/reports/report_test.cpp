@@ -174,6 +174,14 @@ TEST(ReportSeries, GapsPartTheValuesAndTooManyAreLeftOut) {
   EXPECT_EQ(few["left_out"]["stream"], 3);
 }
 
+TEST(ReportSeries, LinksLeaveRoomForMigrations) {
+  const auto timeline = ordered_json::parse(R"({"interval_s":1,"series":[
+    {"metric":"link.rate_bps","unit":"bit/s","labels":{},"t_s":[0],"v":[1]},
+    {"metric":"link.loss","unit":"1","labels":{},"t_s":[0],"v":[1]},
+    {"metric":"migration.round","unit":"1","labels":{},"t_s":[0],"v":[1]}]})");
+  EXPECT_EQ(embedded_series(timeline, 2)["left_out"], (ordered_json{{"link", 1}}));
+}
+
 TEST(ReportEvents, AreThoseForPeopleUpToABound) {
   std::istringstream lines(R"({"time_ns":0,"source":"a","event":"agent.ready"}
 {"time_ns":1000000000,"source":"a","event":"migration.started","vm":"v"}

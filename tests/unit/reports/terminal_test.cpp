@@ -86,6 +86,19 @@ TEST(RenderSummary, CountsAndSpreads) {
   EXPECT_THAT(text, Not(HasSubstr("migrations.completed ")));
 }
 
+TEST(RenderResult, ShowsWhatAStoredResultDidNotVerify) {
+  Result r = sample_result();
+  EXPECT_EQ(render_not_verified({{{}, {r}}}, Style{}), "");
+  r.not_verified = {"page contents"};
+  r = parse_result(to_json(r)).value();
+  EXPECT_THAT(render_result(r, Style{}, ""), HasSubstr("page contents"));
+  EXPECT_THAT(render_not_verified({{{}, {sample_result(), r}}}, Style{}), HasSubstr("page contents"));
+}
+
+TEST(RenderProgress, CountsRunsInProgress) {
+  EXPECT_THAT(render_progress(0, 0, 2, 3600, "soak", Style{}, 0.5), HasSubstr("3:00 h left"));
+}
+
 TEST(RenderProgress, FitsTheTerminal) {
   RunProgress p;
   p.virtual_time = std::chrono::milliseconds(1234);
@@ -97,6 +110,7 @@ TEST(RenderProgress, FitsTheTerminal) {
   const std::string line = render_progress(p, "internet/first-migration", Style{false, 80});
   EXPECT_LE(columns(line), 80u);
   EXPECT_THAT(line, HasSubstr("42.0 %"));
+  EXPECT_THAT(line, HasSubstr("3.0 s left"));
   EXPECT_THAT(render_progress(3, 1, 10, 2.0, "chaos/random-faults", Style{}), HasSubstr("3 of 10 runs, 1 failed"));
 }
 
