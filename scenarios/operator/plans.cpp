@@ -133,6 +133,9 @@ void PlanEvents::submit(const RunPtr& run) {
                  if (!planned.ok()) return give_up(planned.reason());
                  run->id = planned.body["id"];
                  run->host = planned.body["host"];
+                 if (run->submissions == 1 && run->request.contains("rebalance"))
+                   for (const Json& move : planned.body["moves"])
+                     stage_.experiment.requests().to_rebalance(stage_.ids.vm.at(move["uuid"]));
                  const Call call{"POST", "/v1/plans/" + percent_encoded(run->id) + "/run"};
                  client_.send(Client::host(run->host), call, Client::Retry::never,
                               [this, run, give_up](const Reply& started) {

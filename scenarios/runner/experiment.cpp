@@ -45,6 +45,7 @@ void Experiment::guest_changed(GuestChange change) {
   owner_.on_guest(change);
   still_.on_guest(change);
   restart_times_.on_guest(change);
+  outages_.on_guest(change);
   rules_.on_guest(change);
   protected_runs_.on_guest(change);
   if (!lies(change.host)) memory_.on_guest(change);
@@ -62,6 +63,7 @@ void Experiment::guest_changed(GuestChange change) {
 
 void Experiment::heard(const platform::Record& record) {
   const std::string host = record.process.substr(0, record.process.find('/'));
+  if (record.name == "agent.ready") outages_.host_up(host, record.time.time_since_epoch());
   if (record.name == "migration.decided") {
     const std::string vm = text_of(record, "vm");
     for (Attempt& attempt : attempts_) {
@@ -159,29 +161,6 @@ std::string Experiment::host_of(const std::string& vm) const {
   return runners.empty() ? "" : *runners.begin();
 }
 
-double Experiment::migrated() const {
-  const auto asked_by_name = std::count_if(scenario_.events.begin(), scenario_.events.end(),
-                                           [](const Event& e) { return e.as<MigrateEvent>() != nullptr; });
-  const auto expected = static_cast<double>(std::max(static_cast<std::size_t>(asked_by_name), attempts_.size()));
-  double sum = 0;
-  for (const Attempt& attempt : attempts_) {
-    const auto done = static_cast<double>(attempt.progress.sent.value);
-    const double all = done + static_cast<double>(attempt.progress.remaining.value);
-    sum += attempt.over ? 1 : all > 0 ? done / all : 0;
-  }
-  return expected > 0 ? std::min(1.0, sum / expected) : 0;
-}
-
-std::string Experiment::phase() const {
-  for (const Attempt& attempt : attempts_) {
-    if (!attempt.under_way || attempt.progress.round == 0) continue;
-    std::string text = "round " + std::to_string(attempt.progress.round);
-    if (attempt.progress.goodput.value > 0) text += ", " + to_string(attempt.progress.goodput);
-    return text;
-  }
-  return {};
-}
-
 void Experiment::check_aborts(Duration now, const std::function<void(reports::Result&)>& complete) {
   const auto due = [&](const Expectation& e) { return e.abort && now >= e.after; };
   if (aborted() || std::none_of(scenario_.expect.begin(), scenario_.expect.end(), due)) return;
@@ -227,6 +206,7 @@ reports::Result Experiment::result(Duration now) const {
   add_aggregate_metrics(result, scenario_.topology);
   requests_.add_metrics(result);
   restart_times_.add_metrics(result);
+  outages_.add_to(result);
   if (finished_ && !cut_short_) result.unmet = requests_.unmet(result);
   result.metrics["memory.wrong_pages"] = static_cast<double>(memory_.wrong_pages());
   result.metrics["vms.running"] = static_cast<double>(

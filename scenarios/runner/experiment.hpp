@@ -19,6 +19,7 @@
 #include "scenarios/checkers/session_accounts.hpp"
 #include "scenarios/checkers/stands_still.hpp"
 #include "scenarios/format/scenario.hpp"
+#include "scenarios/runner/outages.hpp"
 #include "scenarios/runner/progress_series.hpp"
 #include "scenarios/runner/requests.hpp"
 #include "scenarios/runner/restart_times.hpp"
@@ -92,8 +93,6 @@ class Experiment {
   VmId name_of_guest(const Attempt& attempt) const;
   bool settled() const { return attempts_over() && owner_.settled(); }
   bool aborted() const { return !abort_reason_.empty(); }
-  double migrated() const;  // 0..1
-  std::string phase() const;
   // As the agents have confirmed it.
   std::set<std::string>& protected_vms() { return protected_; }
   std::set<std::string>& lost_hosts() { return lost_hosts_; }
@@ -114,6 +113,8 @@ class Experiment {
   StandsStill& stands_still() { return still_; }
   std::uint64_t wrong_pages(const std::string& vm) const { return memory_.wrong_pages(vm); }
   Requests& requests() { return requests_; }
+  const Requests& requests() const { return requests_; }
+  Outages& outages() { return outages_; }
   // `vm` is to start elsewhere, since its host is lost for good; and that is confirmed.
   void host_lost(const std::string& vm, const std::string& host) { restart_times_.lost(vm, host); }
   void loss_confirmed(const std::string& host, Duration now) { restart_times_.confirmed(host, now); }
@@ -164,6 +165,7 @@ class Experiment {
   Requests requests_;
   Throughput throughput_;
   RestartTimes restart_times_;
+  Outages outages_{scenario_.topology};
   bool closed_ = false;
   bool finished_ = false;
   bool cut_short_ = false;  // by a threshold: what had not happened by then may still have

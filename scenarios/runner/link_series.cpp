@@ -19,6 +19,7 @@ void LinkSeries::watch(const sim::Link& link, const std::string& first, const st
                         timeline_.open("link.rate_bps", "bit/s", labels, Timeline::Merge::mean),
                         timeline_.open("link.queue_bytes", "B", labels, Timeline::Merge::max),
                         timeline_.open("link.loss", "1", labels, Timeline::Merge::mean)});
+    if (!watched_.back().rate) watched_.pop_back();  // the timeline is full
   }
 }
 

@@ -10,7 +10,6 @@ constexpr Duration one_second = std::chrono::seconds(1);
 }  // namespace
 
 void LinkTotals::watch(const std::vector<sim::Link*>& links) {
-  if (links.size() > links_max) return;
   for (const sim::Link* link : links) {
     links_.push_back(link);
     for (const sim::Direction direction : {sim::Direction::forward, sim::Direction::backward})

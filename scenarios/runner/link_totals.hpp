@@ -10,9 +10,6 @@ namespace dwcp::scenarios {
 
 class LinkTotals {
  public:
-  // Of larger worlds the result keeps nothing: a fabric has thousands.
-  static constexpr std::size_t links_max = 100;
-
   void watch(const std::vector<sim::Link*>& links);
   // Called often: the busiest second is found among those that begin where the last one ended.
   void look(Duration now);

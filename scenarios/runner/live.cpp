@@ -20,6 +20,7 @@
 #include "scenarios/runner/live_host.hpp"
 #include "scenarios/runner/live_network.hpp"
 #include "scenarios/runner/live_report.hpp"
+#include "scenarios/runner/progress_meter.hpp"
 #include "scenarios/runner/result_folder.hpp"
 
 namespace dwcp::scenarios {
@@ -277,15 +278,7 @@ class Conductor : private HostControl {
                                      experiment_.settled() && player_.finish());
   }
 
-  void show_progress() const {
-    reports::RunProgress progress;
-    progress.virtual_time = now();
-    progress.wall_s = to_seconds(now());
-    progress.migrated = experiment_.migrated();
-    if (progress.migrated > 0.02) progress.eta_s = progress.wall_s / progress.migrated * (1 - progress.migrated);
-    progress.phase = experiment_.phase();
-    on_progress_(progress);
-  }
+  void show_progress() { on_progress_(meter_.measure(now(), to_seconds(now()))); }
 
   reports::Result conclude() {
     const Duration end = now();
@@ -318,6 +311,7 @@ class Conductor : private HostControl {
   ProgressSeries progress_{timeline_};
   Experiment experiment_;
   std::map<std::string, HostProcess> hosts_;
+  ProgressMeter meter_{scenario_, job_.seed, experiment_};
   MigrationTracker tracker_{experiment_};
   const GuestIds ids_{make_catalogue(scenario_, job_.seed)};
   const LiveNetwork network_ =

@@ -33,7 +33,17 @@ class Requests {
   }
   void refused(Duration now, std::string why) { missed_.push_back({"refused", "", std::move(why), now}); }
   // The event at this index has started: `after` can make that later than its `at`.
-  void started(std::size_t event, Duration now) { events_[event].at = now; }
+  void started(std::size_t event, Duration now) {
+    events_[event].at = now;
+    started_[event] = true;
+  }
+  bool has_started(std::size_t event) const { return started_[event]; }
+  // Those that have started have their actual time.
+  const std::vector<Event>& events() const { return events_; }
+  const std::vector<Leaving>& leaving() const { return leaving_; }
+  // A rebalance plans to move this VM.
+  void to_rebalance(std::string vm) { rebalanced_.push_back(std::move(vm)); }
+  const std::vector<std::string>& rebalanced() const { return rebalanced_; }
   void fault(Duration now) {
     if (!first_fault_) first_fault_ = now;
   }
@@ -46,6 +56,8 @@ class Requests {
  private:
   const Scenario& scenario_;
   std::vector<Event> events_;
+  std::vector<bool> started_ = std::vector<bool>(events_.size());
+  std::vector<std::string> rebalanced_;
   std::vector<Leaving> leaving_;
   std::vector<reports::Unmet> missed_;
   std::optional<Duration> first_fault_;

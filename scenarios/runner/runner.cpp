@@ -124,7 +124,10 @@ class Batch {
   std::string progress_text(const reports::Style& style) const {
     if (seeds_.size() == 1)
       return running_.empty() ? "" : reports::render_progress(running_.front().progress(), scenario_.name, style);
-    return reports::render_progress(finished_.size(), failed_, seeds_.size(), wall_s(), scenario_.name, style);
+    double partly_done = 0;
+    for (const JobProcess& process : running_) partly_done += process.progress().migrated;
+    return reports::render_progress(finished_.size(), failed_, seeds_.size(), wall_s(), scenario_.name, style,
+                                    partly_done);
   }
 
   // What finished, by seed; not empty unless interrupted.
@@ -264,6 +267,8 @@ RunOutcome run_group(const RunOptions& options, const RunWorld& run_world, Group
   }
   if (!alone && !options.json && !rows.empty())
     std::cout << reports::render_rows(group.headers, rows, reports::style_of(STDOUT_FILENO)) << std::flush;
+  if (!options.json && !rows.empty() && (!alone || rows.front().results.size() > 1))
+    std::cout << reports::render_not_verified(rows, reports::style_of(STDOUT_FILENO)) << std::flush;
   return interrupted() ? RunOutcome::aborted : outcome;
 }
 

@@ -40,12 +40,14 @@ void SimGuests::note_stopped(const VmId& vm, const std::string& host, Duration n
 
 void SimGuests::lose_power(const std::string& host, Duration now) {
   for (const VmId& vm : hosts_.at(host)->guests().guests()) note_stopped(vm, host, now);
+  experiment_.outages().host_down(host, now, is_lost(host));
   stopping_.erase(host);
   hosts_.at(host)->lose_power();
 }
 
 void SimGuests::shut_down_host(const std::string& host, Duration now) {
   for (const VmId& vm : hosts_.at(host)->guests().guests()) note_stopped(vm, host, now);
+  experiment_.outages().host_down(host, now, false);
   stopping_.insert(host);
   hosts_.at(host)->stop_guests();
 }

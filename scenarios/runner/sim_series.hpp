@@ -5,6 +5,7 @@
 
 #include "scenarios/runner/experiment.hpp"
 #include "scenarios/runner/job.hpp"
+#include "scenarios/runner/link_load.hpp"
 #include "scenarios/runner/link_series.hpp"
 
 namespace dwcp::scenarios {
@@ -17,7 +18,11 @@ class SimSeries {
   // `links`: those of the scenario, in its order. They are looked at with each look(), and the experiment's progress as
   // it is told; this outlives the experiment.
   void watch(const std::vector<sim::Link*>& links, Experiment& experiment);
-  void look(Duration now) { links_.look(now); }
+  void look(Duration now) {
+    links_.look(now);
+    load_->look(now);
+  }
+  std::optional<reports::Bottleneck> bottleneck(Duration now) { return load_->bottleneck(now); }
   // The run is over: writes timeline.json. Throws Error(storage_failed) naming it.
   void write(Duration now);
 
@@ -26,6 +31,7 @@ class SimSeries {
   reports::Timeline timeline_{sample_interval};
   ProgressSeries progress_{timeline_};
   LinkSeries links_{timeline_};
+  std::optional<LinkLoad> load_;
 };
 
 }  // namespace dwcp::scenarios

@@ -15,6 +15,7 @@
 #include "scenarios/runner/fault_plan.hpp"
 #include "scenarios/runner/guests.hpp"
 #include "scenarios/runner/link_totals.hpp"
+#include "scenarios/runner/progress_meter.hpp"
 #include "scenarios/runner/resident.hpp"
 #include "scenarios/runner/sample.hpp"
 #include "scenarios/runner/sim_availability.hpp"
@@ -225,15 +226,11 @@ class Simulation : private HostControl {
     }
   }
 
-  void show_progress(double wall_s) const {
-    const auto statistics = world_.statistics();
-    reports::RunProgress progress;
-    progress.virtual_time = world_.now().time_since_epoch();
-    progress.wall_s = wall_s;
-    progress.events_per_second = static_cast<double>(statistics.events) / std::max(wall_s, 1e-9);
-    progress.migrated = experiment_.migrated();
-    if (progress.migrated > 0.02) progress.eta_s = wall_s / progress.migrated * (1 - progress.migrated);
-    progress.phase = experiment_.phase();
+  void show_progress(double wall_s) {
+    const bool failover = !scenario_.faults.empty() && !experiment_.protected_vms().empty();
+    const Duration watched = world_.now() - settled_at_.value_or(world_.now());
+    reports::RunProgress progress = meter_.measure(now(), wall_s, failover ? watch_protected - watched : Duration(0));
+    progress.events_per_second = static_cast<double>(world_.statistics().events) / std::max(wall_s, 1e-9);
     on_progress_(progress);
   }
 
@@ -273,6 +270,7 @@ class Simulation : private HostControl {
     reports::Result result = experiment_.result(now);
     complete(result);
     result.links = link_totals_.results(now);
+    result.bottleneck = series_.bottleneck(now);
     if (resident_.samples().size() > 1) result.resident = resident_.samples();
     result.versions["ns-3"] = ns3::Version::ShortVersion();
     log_.close();
@@ -298,6 +296,7 @@ class Simulation : private HostControl {
   LinkTotals link_totals_;
   sim::World world_;
   Experiment experiment_;
+  ProgressMeter meter_{scenario_, job_.seed, experiment_};
   MigrationTracker tracker_{experiment_};
   const model::Catalogue catalogue_ = make_catalogue(sample_, job_.seed);
   const GuestIds ids_{catalogue_};

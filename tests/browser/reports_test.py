@@ -246,6 +246,25 @@ class Reports(unittest.TestCase):
                     self.assertIn("line 1", self.ask("document.querySelector('.topology').textContent"))
                     self.assertLessEqual(self.ask("document.documentElement.scrollWidth"), self.ask("window.innerWidth"))
 
+    def test_a_fleet_has_named_migrations_and_recovery_times(self):
+        page = self.results.fleet()
+        for size in SIZES:
+            self.open(page, size)
+            self.check_whole()
+            self.check_quiet()
+        self.assertRegex(self.find(".topology")[0].text, r"east \(lost\)\s50 hosts, 100 VMs")
+        self.assertIn("page contents", self.find(".caveat")[0].text)
+        self.assertRegex(self.find(".cards")[0].text, "Bottleneck|Busiest link")
+        self.assertRegex(self.find("[aria-label='Lost sites']")[0].text, r"east.*1 of 2\s12.5")
+        self.assertIn("still down", self.find("[aria-label='Interrupted VMs'] tbody tr")[0].text)
+        self.assertEqual(len(self.find(".schedule .rows .row")), 300)
+        self.find(".schedule .filter")[0].send_keys("database-200")
+        (track,), (bar,) = self.find(".schedule .rows .track"), self.find(".schedule .rows .copy")
+        self.assertAlmostEqual((bar.rect["x"] - track.rect["x"]) / track.rect["width"], 0.5, delta=0.02)
+        self.assertAlmostEqual(bar.rect["width"] / track.rect["width"], 0.25, delta=0.02)
+        self.ask("report.board.zoom(20, 40)")
+        self.assertAlmostEqual(bar.rect["width"] / track.rect["width"], 0.5, delta=0.02)
+
     def test_tables_sort(self):
         self.open(self.results.seeds)
         rising, falling = self.sort_by(self.find("table")[-1], "Total time")

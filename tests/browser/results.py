@@ -1,4 +1,5 @@
 """Results to show: small runs of the program, as fluid flows, in a folder of the test's own."""
+import json
 import pathlib
 import subprocess
 
@@ -67,6 +68,24 @@ class Results:
         about = "'" + EVIL.replace("'", "''") + "'"
         file.write_text(SCENARIO.format(name=name, about=about, downtime=downtime, more=more))
         return str(file)
+
+    def fleet(self):
+        """The report of the single run, enlarged to 200 hosts, 300 migrations and a lost site."""
+        result = json.loads((self.single.parent / "result.json").read_text())
+        result["migrations"] = [result["migrations"][0] | {"vm": f"database-{i}", "started_s": i / 10, "total_time_s": 10} for i in range(300)]
+        result["migrations"][7] |= {"vm": EVIL, "outcome": "rolled_back"}
+        result |= {"virtual_time_s": 40, "not_verified": ["page contents"],
+                   "lost_sites": [{"site": "east", "time_s": 5, "hosts": 1, "vms": 2, "recovered": 1, "recovery_s": 12.5}],
+                   "outages": [{"host": "a", "site": "east", "time_s": 5, "permanent": True, "back_s": None, "vms": [
+                       {"vm": "guest", "recovered_on": "b", "recovery_s": 12.5}, {"vm": EVIL, "recovered_on": "", "recovery_s": None}]}]}
+        sites = ("east", "west", "north", "south")
+        hosts = [{"name": f"host-{i}", "site": sites[i % 4], "vms": [f"vm-{i}", f"db-{i}"]} for i in range(200)]
+        ends = [(host["name"], host["site"]) for host in hosts] + [("east", site) for site in sites[1:]]
+        result["topology"] = {"hosts": hosts, "switches": sites,
+                              "links": [result["topology"]["links"][0] | {"name": "--".join(pair), "between": pair} for pair in ends]}
+        (self.folder / "fleet").mkdir(exist_ok=True)
+        (self.folder / "fleet/result.json").write_text(json.dumps(result))
+        return self.report("fleet")
 
     def compare(self, page, a, b):
         subprocess.run([self.program, "compare", self.folder / a, self.folder / b, "--html", self.folder / page],
