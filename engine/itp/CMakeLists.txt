@@ -1,1 +1,1 @@
-dwcp_component(itp SOURCES assignment.cpp draw.cpp evening.cpp every_way.cpp fleet.cpp model.cpp occupancy.cpp placing.cpp plan.cpp reasons.cpp relations.cpp rule_words.cpp search.cpp traffic.cpp waves.cpp PUBLIC dwcp::base)
+dwcp_component(itp SOURCES assignment.cpp draw.cpp evening.cpp every_way.cpp fleet.cpp model.cpp occupancy.cpp packing.cpp placing.cpp plan.cpp reasons.cpp relations.cpp rule_words.cpp search.cpp site_load.cpp site_search.cpp traffic.cpp waves.cpp PUBLIC dwcp::base)

@@ -169,6 +169,7 @@ void Assignment::sum_up() {
 double Assignment::price_at(Index guest, Index host) const {
   const Index home = home_[guest];
   if (host == home) return 0;
+  if (model_.distance_weight == 0) return static_cast<double>(model_.price_weight * model_.price[guest]);
   return static_cast<double>(model_.price_weight * model_.price[guest] +
                              model_.distance_weight * model_.distance[home * model_.hosts() + host]);
 }

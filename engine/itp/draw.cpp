@@ -15,9 +15,11 @@ Draw::Draw(const Model& model) : by_size_(model.guests()), rank_(model.guests())
   std::iota(by_size_.begin(), by_size_.end(), Index{0});
   std::ranges::stable_sort(by_size_, std::ranges::greater{}, [&](Index guest) { return size[guest]; });
   for (Index i = 0; i < guests; ++i) rank_[by_size_[i]] = i;
-  for (std::size_t i = 0; i < steep_.size(); ++i) {
-    const double part = (static_cast<double>(i) + 0.5) / static_cast<double>(steep_.size());
-    steep_[i] = static_cast<Index>(std::pow(static_cast<double>(guests), part) - 1);
+  const double ratio = std::pow(static_cast<double>(guests), 1 / static_cast<double>(steep_.size()));
+  double power = std::sqrt(ratio);
+  for (Index& rank : steep_) {
+    rank = static_cast<Index>(power - 1);
+    power *= ratio;
   }
 }
 

@@ -1,21 +1,38 @@
 #include "engine/itp/evening.hpp"
 
+#include "engine/itp/packing.hpp"
+#include "engine/itp/plan.hpp"
+#include "engine/itp/site_search.hpp"
+
 namespace dwcp::itp {
 namespace {
 
-constexpr unsigned others_for_rules = 2;     // that go for others, where a rule is to be kept again
-constexpr double worth_a_move = 0.1;         // by so much the host is emptier to which a guest goes, of all that it has
-constexpr std::size_t hosts_looked_at = 32;  // the fullest ones, for each move
+constexpr unsigned others_for_rules = 2;      // that go for others, where a rule is to be kept again
+constexpr unsigned balancing_passes_max = 3;  // each can use the memory that the previous one frees
+// Shares of a host's size: the tolerated distance from the site's mean, and the start of overload.
+constexpr double memory_tolerance = 0.05, cpu_tolerance = 0.1, overload_from = 0.9;
+constexpr Amount overload_weight = 4;
 
 class Evening {
  public:
   explicit Evening(const Fleet& fleet)
       : fleet_(fleet), placing_(fleet, Occupancy(fleet), std::vector<bool>(fleet.guests.size(), false)) {}
 
-  std::vector<Hop> find() {
+  std::vector<Hop> balance() {
     for (const Rule& rule : fleet_.rules) keep(rule);
-    while (placing_.hops().size() < fleet_.guests.size() && even_out_once()) {
+    bool moved = true;
+    for (unsigned pass = 0; moved && pass < balancing_passes_max; ++pass) {
+      moved = false;
+      for (const SiteLoad& site : site_loads(fleet_, placing_)) moved = balance(site) || moved;
     }
+    return placing_.hops();
+  }
+
+  std::vector<Hop> consolidate() {
+    for (const Rule& rule : fleet_.rules) keep(rule);
+    for (const SiteLoad& site : site_loads(fleet_, placing_))
+      if (site.measured) relieve(site);
+    pack(fleet_, placing_);
     return placing_.hops();
   }
 
@@ -41,50 +58,26 @@ class Evening {
     return rule.kind == Rule::Kind::apart ? count > rule.most : count < rule.guests.size();
   }
 
-  bool has_a_part(Index host) const {
-    const FleetHost& one = fleet_.hosts[host];
-    return one.objection.empty() && one.free && one.memory.value_or(Bytes(0)) > Bytes(0) && one.processors > 0;
+  bool balance(const SiteLoad& site) {
+    const double memory = site.used.memory / site.size.memory, cpu = site.used.cpu / site.size.cpu;
+    const double mean = std::max(memory, cpu);
+    SiteSearch search(fleet_, site, placing_);
+    // The total is constant, so a cost above the lower edge rewards filling the hosts that are below it.
+    bool uneven = memory >= cpu ? search.penalise(&Usage::memory, mean - memory_tolerance, 1)
+                                : search.penalise(&Usage::cpu, mean - cpu_tolerance, 1);
+    uneven |= search.penalise(&Usage::memory, mean + memory_tolerance, 1);
+    uneven |= search.penalise(&Usage::cpu, mean + cpu_tolerance, 1);
+    uneven |= search.penalise(&Usage::memory, overload_from, overload_weight);
+    if (site.measured) uneven |= search.penalise(&Usage::cpu, overload_from, overload_weight);
+    return uneven && search.apply(search.solve());
   }
 
-  struct Best {
-    double fullest;  // of the two hosts afterwards
-    std::uint64_t memory;
-    Index guest, host;
-    friend auto operator<=>(const Best&, const Best&) = default;
-  };
-
-  bool even_out_once() {
-    std::vector<std::pair<double, Index>> hosts;
-    for (Index host = 0; host < fleet_.hosts.size(); ++host)
-      if (has_a_part(host)) hosts.emplace_back(-placing_.now().fullness(host), host);
-    std::ranges::sort(hosts);
-    if (hosts.size() > hosts_looked_at) hosts.resize(hosts_looked_at);
-    for (const auto& [fullness, host] : hosts) {
-      const std::optional<Best> best = best_from(host, -fullness);
-      if (!best) continue;
-      placing_.hop(best->guest, best->host);
-      return true;
-    }
-    return false;
-  }
-
-  // Each guest goes once, and alone: those that have to be with others are left where they are.
-  std::optional<Best> best_from(Index from, double fullness) const {
-    const Occupancy& now = placing_.now();
-    std::optional<Best> best;
-    for (Index guest = 0; guest < fleet_.guests.size(); ++guest) {
-      const FleetGuest& one = fleet_.guests[guest];
-      if (now.at(guest) != from || !one.may_move || !placing_.is_home(guest) || !placing_.unit_of(guest).empty())
-        continue;
-      for (Index host = 0; host < fleet_.hosts.size(); ++host) {
-        if (host == from || fleet_.hosts[host].site != fleet_.hosts[from].site || now.obstacle(guest, host)) continue;
-        const double there = now.fullness_with(guest, host);
-        if (there > fullness - worth_a_move) continue;
-        const Best found{std::max(there, now.fullness_without(guest)), one.memory.value, guest, host};
-        if (!best || found < *best) best = found;
-      }
-    }
-    return best;
+  void relieve(const SiteLoad& site) {
+    SiteSearch search(fleet_, site, placing_);
+    search.limit(&Usage::memory, consolidated_memory_max);
+    search.limit(&Usage::vcpus, consolidated_vcpus_max);
+    search.limit(&Usage::cpu, consolidated_cpu_max);
+    if (search.penalise(&Usage::cpu, overload_from, overload_weight)) search.apply(search.solve());
   }
 
   const Fleet& fleet_;
@@ -93,6 +86,8 @@ class Evening {
 
 }  // namespace
 
-std::vector<Hop> evened_out(const Fleet& fleet) { return Evening(fleet).find(); }
+std::vector<Hop> evened_out(const Fleet& fleet) { return Evening(fleet).balance(); }
+
+std::vector<Hop> consolidated(const Fleet& fleet) { return Evening(fleet).consolidate(); }
 
 }  // namespace dwcp::itp

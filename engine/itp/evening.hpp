@@ -6,5 +6,6 @@
 namespace dwcp::itp {
 
 std::vector<Hop> evened_out(const Fleet& fleet);
+std::vector<Hop> consolidated(const Fleet& fleet);
 
 }  // namespace dwcp::itp

@@ -43,6 +43,7 @@ struct FleetGuest {
   std::optional<Index> moving_to = {};   // it is under way, and counts at both; its memory is not free there any more
   std::optional<std::string> site = {};  // where it should be; none: where its host is
   unsigned priority = 0;                 // a higher one gets capacity and starts first
+  std::optional<double> cpu_load = {};   // expected busy CPUs, from 0 to `vcpus`; none: not measured
 };
 
 struct Rule {

@@ -15,7 +15,8 @@ std::string wrong_sizes(const Model& model) {
            " are possible";
   if (hosts == 0) return "no hosts: at least one is needed";
   if (model.host_site.size() != hosts || model.capacity.size() != hosts * resources ||
-      model.threshold.size() != hosts * resources || model.distance.size() != hosts * hosts)
+      model.threshold.size() != hosts * resources ||
+      (model.distance.size() != hosts * hosts && (!model.distance.empty() || model.distance_weight != 0)))
     return "the hosts' tables differ in length: each needs a row for each of " + std::to_string(hosts) + " hosts";
   if (model.needs.size() != guests * resources || model.price.size() != guests || model.origin.size() != guests)
     return "the guests' tables differ in length: each needs a row for each of " + std::to_string(guests) + " guests";
@@ -92,7 +93,8 @@ Amount cost_of(const Model& model, const Places& places) {
     if (places[guest] == model.origin[guest]) continue;
     ++moved[model.guest_group[guest]];
     cost += model.price_weight * model.price[guest];
-    cost += model.distance_weight * model.distance[model.origin[guest] * model.hosts() + places[guest]];
+    if (model.distance_weight != 0)
+      cost += model.distance_weight * model.distance[model.origin[guest] * model.hosts() + places[guest]];
   }
   if (!moved.empty()) cost += model.group_weight * std::ranges::max(moved);
   for (std::size_t host = 0; host < model.hosts(); ++host) {

@@ -38,7 +38,7 @@ struct Model {
 
   std::vector<Index> host_zone = {}, host_site = {};  // each below the number of hosts
   std::vector<Amount> capacity = {}, threshold = {};  // hosts × resources
-  std::vector<std::uint32_t> distance = {};           // hosts × hosts, from and to
+  std::vector<std::uint32_t> distance = {};  // hosts × hosts, from and to; may be empty without distance_weight
 
   std::vector<Index> guest_group = {};
   std::vector<Amount> needs = {};  // guests × resources

@@ -135,9 +135,4 @@ bool Occupancy::is_crowded_with(Index guest, Index host) const {
   return free(host) < one.memory + *there.memory / 10 || vcpus_[host] + one.vcpus > 4 * there.processors;
 }
 
-double Occupancy::fullness_without(Index guest) const {
-  const FleetGuest& one = fleet_.guests[guest];
-  return fullness_of(at_[guest], -static_cast<std::int64_t>(one.memory.value), -std::int64_t{one.vcpus});
-}
-
 }  // namespace dwcp::itp

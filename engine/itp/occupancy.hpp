@@ -41,10 +41,9 @@ class Occupancy {
       if (std::exchange(asked_of_, where) != where) by_rules_ = ask_rules(host);
       return by_rules_;
     }
-
-   private:
     Obstacle ask_rules(Index host) const;
 
+   private:
     const Occupancy& now_;
     const Index guest_;
     const std::int64_t memory_;
@@ -80,10 +79,8 @@ class Occupancy {
     const FleetGuest& one = fleet_.guests[guest];
     return fullness_of(host, static_cast<std::int64_t>(one.memory.value), one.vcpus);
   }
-  double fullness(Index host) const { return fullness_of(host, 0, 0); }
   // Less than a tenth of its memory would be left, or its processors be promised more than four times.
   bool is_crowded_with(Index guest, Index host) const;
-  double fullness_without(Index guest) const;  // of its host
 
  private:
   static constexpr Index nowhere = ~Index{0};

@@ -224,12 +224,12 @@ std::vector<Index> Placing::in_the_way(Index guest, Index host, Obstacle obstacl
   return others;
 }
 
-void Placing::arrive(bool is_sooner) {
+void Placing::arrive(bool is_sooner, bool by_solver) {
   ++number_;
   for (const Index guest : unit_) {
     if (!fleet_.guests[guest].may_move || now_.target(guest) == now_.at(guest)) continue;
     from_.push_back(now_.at(guest));
-    hops_.push_back({guest, now_.target(guest), number_, is_sooner});
+    hops_.push_back({guest, now_.target(guest), number_, is_sooner, by_solver});
     traffic_.add(guest, now_.at(guest), now_.target(guest));
     now_.arrive(guest);
   }
@@ -242,10 +242,10 @@ void Placing::go_back(std::size_t hops) {
   }
 }
 
-void Placing::hop(Index guest, Index host) {
-  now_.enter(guest, host);
-  unit_ = {guest};
-  arrive();
+void Placing::hop(const std::vector<Index>& guests, Index host) {
+  for (const Index guest : guests) now_.enter(guest, host);
+  unit_ = guests;
+  arrive(false, true);
 }
 
 void Placing::put(Index guest, Index host) {

@@ -13,6 +13,7 @@ struct Hop {
   Index guest, to;
   std::size_t number;
   bool is_sooner = false;  // than by an emptier host
+  bool by_solver = false;
 };
 
 class Placing {
@@ -38,8 +39,8 @@ class Placing {
   // As it was when there were so many hops.
   void go_back(std::size_t hops);
   void put(Index guest, Index host);  // without a hop, wherever it is
-  // Precondition: nothing is in the way, and it is alone.
-  void hop(Index guest, Index host);
+  // A move that the solver chose, of guests that migrate together. Precondition: nothing is in the way.
+  void hop(const std::vector<Index>& guests, Index host);
 
  private:
   struct Choice {
@@ -59,7 +60,7 @@ class Placing {
   bool place_alone(Index guest);
   bool make_room(Index guest, Index host, unsigned depth);
   std::vector<Index> in_the_way(Index guest, Index host, Obstacle obstacle) const;
-  void arrive(bool is_sooner = false);
+  void arrive(bool is_sooner = false, bool by_solver = false);
 
   const Fleet& fleet_;
   const std::vector<bool> leaving_;

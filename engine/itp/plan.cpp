@@ -108,6 +108,23 @@ FleetPlan plan_for(const Fleet& fleet, const std::vector<Index>& leaving) {
   return plan;
 }
 
+FleetPlan cluster_plan(const Fleet& fleet, const std::vector<Hop>& hops, bool consolidates) {
+  const Placing units(fleet, Occupancy(fleet), std::vector<bool>(fleet.guests.size(), false));
+  FleetPlan plan = in_waves(fleet, hops, units);
+  const std::vector<std::string> broken = broken_rules(fleet, places_of(fleet));
+  const std::vector<bool> used = hosts_in_use(fleet, plan);
+  for (Move& move : plan.moves) {
+    const auto rules = units.now().rules_of(move.guest);
+    const auto mended = std::ranges::find_if(rules, [&](const auto& its) { return !broken[its.second].empty(); });
+    if (mended != rules.end())
+      move.why += "; '" + fleet.rules[mended->second].text + "' is violated";
+    else
+      move.why +=
+          (consolidates && !used[move.from] ? "; frees " : "; lowers the load of ") + fleet.hosts[move.from].name;
+  }
+  return plan;
+}
+
 }  // namespace
 
 FleetPlan place(const Fleet& fleet, Index guest) { return plan_for(fleet, {guest}); }
@@ -124,19 +141,17 @@ FleetPlan empty(Fleet fleet, const std::vector<Index>& hosts) {
   return plan_for(fleet, leaving);
 }
 
-FleetPlan rebalance(const Fleet& fleet) {
-  const Placing units(fleet, Occupancy(fleet), std::vector<bool>(fleet.guests.size(), false));
-  FleetPlan plan = in_waves(fleet, evened_out(fleet), units);
-  const std::vector<std::string> broken = broken_rules(fleet, places_of(fleet));
-  for (Move& move : plan.moves) {
-    const auto rules = units.now().rules_of(move.guest);
-    const auto mended = std::ranges::find_if(rules, [&](const auto& its) { return !broken[its.second].empty(); });
-    if (mended != rules.end())
-      move.why += "; '" + fleet.rules[mended->second].text + "' is violated";
-    else
-      move.why += "; " + fleet.hosts[move.from].name + " has a higher load";
-  }
-  return plan;
+FleetPlan rebalance(const Fleet& fleet) { return cluster_plan(fleet, evened_out(fleet), false); }
+
+FleetPlan consolidate(const Fleet& fleet) { return cluster_plan(fleet, consolidated(fleet), true); }
+
+std::vector<bool> hosts_in_use(const Fleet& fleet, const FleetPlan& plan) {
+  Places places;
+  for (const FleetGuest& guest : fleet.guests) places.push_back(guest.moving_to.value_or(guest.host));
+  for (const Move& move : plan.moves) places[move.guest] = move.to;
+  std::vector<bool> used(fleet.hosts.size(), false);
+  for (const Index host : places) used[host] = true;
+  return used;
 }
 
 bool takes(const Fleet& fleet, Index guest, Index host) {

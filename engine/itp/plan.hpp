@@ -37,6 +37,13 @@ FleetPlan empty(Fleet fleet, const std::vector<Index>& hosts);
 // Rules that are broken are kept again, as far as that is possible; then guests go from the fullest hosts to emptier
 // ones of their site, few of them: who stays has no part in the plan.
 FleetPlan rebalance(const Fleet& fleet);
+// Fixes rule violations and CPU overload, then packs the guests of each site onto as few hosts as the solver finds.
+FleetPlan consolidate(const Fleet& fleet);
+// How far that fills a host: the share of its memory, vCPUs per CPU, and the share of its CPUs that is busy.
+inline constexpr double consolidated_memory_max = 0.9, consolidated_vcpus_max = 4, consolidated_cpu_max = 0.8;
+
+// By host: whether it has guests after the plan and the migrations in progress.
+std::vector<bool> hosts_in_use(const Fleet& fleet, const FleetPlan& plan);
 
 // Whether the guest may be at `host`, too, as things are.
 bool takes(const Fleet& fleet, Index guest, Index host);

@@ -25,10 +25,21 @@ constexpr double steps_to_be_free = 3'000;
 constexpr double steps_in_round = 80'000, rounds_most = 8;
 constexpr int steps_between_looks = 2'000;
 
+const std::array<double, 4096>& exponential_quantiles() {
+  static const auto table = [] {
+    std::array<double, 4096> values{};
+    for (std::size_t i = 0; i < values.size(); ++i)
+      values[i] = -std::log((static_cast<double>(i) + 0.5) / static_cast<double>(values.size()));
+    return values;
+  }();
+  return table;
+}
+
 class Annealing {
  public:
-  Annealing(const Model& model, Random random)
+  Annealing(const Model& model, Random random, Constraints* constraints = nullptr)
       : model_(model),
+        constraints_(constraints),
         random_(random),
         now_(model),
         draw_(model),
@@ -36,8 +47,6 @@ class Annealing {
         best_cost_(now_.cost()),
         each_(std::max(best_cost_, 1.0) / static_cast<double>(model.guests())) {
     changed_.reserve(model.guests() + 2);
-    for (std::size_t i = 0; i < patience_.size(); ++i)
-      patience_[i] = -std::log((static_cast<double>(i) + 0.5) / static_cast<double>(patience_.size()));
   }
 
   Found run(const Passed& passed) {
@@ -58,10 +67,28 @@ class Annealing {
     return cost < before ? Found{best_, cost, steps_} : Found{model_.origin, before, steps_};
   }
 
+  Found run(std::uint64_t steps) {
+    constexpr std::uint64_t looks_least = 100;  // so that a short search cools gradually, too
+    batch_ = std::clamp<std::uint64_t>(steps / looks_least, 1, steps_between_looks);
+    return run([&] { return static_cast<double>(steps_ + 1) / static_cast<double>(steps + 1); });
+  }
+
  private:
+  bool allows(Index guest, Index to) { return !constraints_ || constraints_->allows(guest, to); }
+
+  void moved(Index guest) {
+    changed_.push_back(guest);
+    if (constraints_) constraints_->moved(guest, now_.places()[guest]);
+  }
+
+  void return_to_best() {
+    now_.return_to(best_);
+    for (Index guest = 0; constraints_ && guest < best_.size(); ++guest) constraints_->moved(guest, best_[guest]);
+  }
+
   // One round, from the best that is known: what is broken gets a price, is mended, and may not be broken again.
   void anneal(const Passed& passed, double begin, double end, double from) {
-    now_.return_to(best_);
+    return_to_best();
     now_.price_broken(Assignment::usual);
     const double then = from * std::pow(cold / from, settled);
     begin_ = begin;
@@ -70,7 +97,7 @@ class Annealing {
     cool(passed, begin + settled * length_, from, then);
     free_ = false;
     const bool mended = now_.is_sound();
-    if (!mended) now_.return_to(best_);
+    if (!mended) return_to_best();
     now_.price_broken(Assignment::forbidden);
     cool(passed, end, mended ? then : warm, cold);
   }
@@ -81,8 +108,8 @@ class Annealing {
     for (double share = begin; share < end && best_cost_ > 0; share = passed()) {
       temperature_ = each_ * from * std::pow(to / from, std::max(0.0, (share - begin) / (end - begin)));
       if (free_) price(share);
-      for (int i = 0; i < steps_between_looks; ++i) step();
-      steps_ += steps_between_looks;
+      for (std::uint64_t i = 0; i < batch_; ++i) step();
+      steps_ += batch_;
     }
   }
 
@@ -115,19 +142,19 @@ class Annealing {
   void move(Index guest, Index to, double most) {
     if (to == now_.places()[guest]) return;
     const double change = now_.change_by_move(guest, to, most);
-    if (change == Assignment::never) return;
+    if (change == Assignment::never || !allows(guest, to)) return;
     now_.move(guest, to, change);
-    changed_.push_back(guest);
+    moved(guest);
     note();
   }
 
   void swap(Index one, Index other, double most) {
     if (now_.places()[one] == now_.places()[other]) return;
     const double change = now_.change_by_swap(one, other, most);
-    if (change == Assignment::never) return;
+    if (change == Assignment::never || !allows(one, now_.places()[other]) || !allows(other, now_.places()[one])) return;
     now_.swap(one, other, change);
-    changed_.push_back(one);
-    changed_.push_back(other);
+    moved(one);
+    moved(other);
     note();
   }
 
@@ -146,17 +173,19 @@ class Annealing {
   }
 
   const Model& model_;
+  Constraints* const constraints_;
   Random random_;
   Assignment now_;
   const Draw draw_;
   Places best_;
   double best_cost_;
   const double each_;
-  std::array<double, 4096> patience_{};  // what is accepted, in temperatures: as often as annealing wants it
-  std::vector<Index> changed_;           // since the best
-  bool all_changed_ = false;             // more than changed_ says
+  const std::array<double, 4096>& patience_ =
+      exponential_quantiles();  // what is accepted, in temperatures: as often as annealing wants it
+  std::vector<Index> changed_;  // since the best
+  bool all_changed_ = false;    // more than changed_ says
   double temperature_ = 0;
-  std::uint64_t steps_ = 0, price_at_steps_ = 0;
+  std::uint64_t steps_ = 0, price_at_steps_ = 0, batch_ = steps_between_looks;
   double price_at_share_ = 0, begin_ = 0, length_ = 1;  // the latter two of the round, as shares of the time
   bool free_ = false;                                   // what is broken has a price that changes
 };
@@ -166,6 +195,11 @@ class Annealing {
 Found search(const Model& model, Random random, const Passed& passed) {
   if (model.guests() == 0) return {};
   return Annealing(model, random).run(passed);
+}
+
+Found search(const Model& model, Random random, std::uint64_t steps, Constraints& constraints) {
+  if (model.guests() == 0) return {};
+  return Annealing(model, random, &constraints).run(steps);
 }
 
 }  // namespace dwcp::itp

@@ -20,4 +20,15 @@ struct Found {
 // The best that was seen; at worst the origins.
 Found search(const Model& model, Random random, const Passed& passed);
 
+// Hard constraints that a Model cannot express. Both guests of a swap are checked before either moves.
+class Constraints {
+ public:
+  virtual ~Constraints() = default;
+  virtual bool allows(Index guest, Index to) = 0;
+  virtual void moved(Index guest, Index to) = 0;
+};
+
+// The same search, limited to about `steps` steps and therefore deterministic.
+Found search(const Model& model, Random random, std::uint64_t steps, Constraints& constraints);
+
 }  // namespace dwcp::itp

@@ -79,7 +79,8 @@ std::vector<Hop> straight(const Fleet& fleet, const std::vector<Hop>& hops, cons
     for (const Index guest : unit)
       if (const auto to = last.find(guest);
           told.insert(guest).second && to != last.end() && to->second->to != fleet.guests[guest].host)
-        ways.push_back({guest, to->second->to, unit.front() + std::size_t{1}, to->second->is_sooner});
+        ways.push_back(
+            {guest, to->second->to, unit.front() + std::size_t{1}, to->second->is_sooner, to->second->by_solver});
   }
   return ways;
 }

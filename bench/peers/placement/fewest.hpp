@@ -2,13 +2,15 @@
 #pragma once
 
 #include "bench/peers/placement/cluster.hpp"
-#include "engine/itp/search.hpp"
+#include "engine/itp/plan.hpp"
 
 namespace dwcp::bench::placement {
 
 std::size_t hosts_in_use(const Places& places);
 
-// Places that use few hosts, by engine/itp's search from places that are known.
-Places fewest_hosts(const Cluster& cluster, Places places, std::size_t least, Random random, const itp::Passed& passed);
+// The planner's input. Hosts get the headroom that consolidation leaves free on top, so that all schedulers can fill
+// the same capacity.
+itp::Fleet fleet_of(const Cluster& cluster, const Places& places);
+Places after(Places places, const itp::FleetPlan& plan);
 
 }  // namespace dwcp::bench::placement

@@ -64,7 +64,7 @@ int solve(const Wanted& wanted) {
 int run(const Wanted& wanted) {
   if (!wanted.shape.empty()) return generate(wanted);
   if (!wanted.model.empty()) return solve(wanted);
-  return print_table({wanted.seed, wanted.seconds.value_or(2), wanted.processor_time});
+  return print_table({wanted.seed, wanted.processor_time});
 }
 
 }  // namespace
@@ -86,7 +86,7 @@ int main(int argc, char** argv) {
   assignment->needs(model);
   out->needs(model)->excludes(shape);
   shape->needs(model);
-  app.add_option("--time", wanted.seconds, "Seconds, reading included: 60 for an instance, 2 for each other search")
+  app.add_option("--time", wanted.seconds, "Seconds for an instance, reading included; 60 by default")
       ->check(CLI::Range(0.1, 86400.0));
   app.add_flag("--processor-time", wanted.processor_time, "Count the processor's time: for a machine with other work");
   app.add_option("--seed", wanted.seed)->capture_default_str();

@@ -44,27 +44,61 @@ void print_row(const Row& row, int digits) {
   std::printf("  %.2f", row.best() / row.ours);
 }
 
-// Guests arrive one after another at empty hosts. The weigher stacks here.
+// Guests arrive one after another at empty hosts. The weigher stacks here. Our plan starts from the most scattered
+// result.
 bool fewest(std::size_t hosts, std::size_t guests, const TableWanted& wanted) {
   Random random(wanted.seed, "fewest");
   const Cluster cluster = generated_cluster(hosts, guests, random);
   Row row{std::to_string(guests) + " guests, " + std::to_string(hosts) + " hosts"};
-  Places best;
+  Places start;
   for (std::size_t i = 0; i < schedulers; ++i) {
     std::vector<Room> rooms = cluster.hosts;
     std::optional<Places> places = schedule({static_cast<Scheduler>(i), true}, cluster.guests, rooms, random);
     row.others[i] = places ? static_cast<double>(hosts_in_use(*places)) : no_room;
-    if (places && (best.empty() || row.others[i] < static_cast<double>(hosts_in_use(best)))) best = std::move(*places);
+    if (places && hosts_in_use(*places) >= hosts_in_use(start)) start = std::move(*places);
   }
-  if (best.empty()) throw std::runtime_error("nobody finds room for the guests: fewer would");
+  if (start.empty()) throw std::runtime_error("nobody finds room for the guests: fewer would");
   const double bound = hosts_at_least(cluster);
   auto* clock = clock_for(wanted.processor_time);
   const std::size_t least = static_cast<std::size_t>(std::ceil(bound - 1e-6));
-  row.ours = static_cast<double>(
-      hosts_in_use(fewest_hosts(cluster, best, least, random, until(clock() + wanted.seconds, clock))));
+  const double began = clock();
+  const itp::FleetPlan plan = itp::consolidate(fleet_of(cluster, start));
+  const double took = clock() - began;
+  row.ours = static_cast<double>(hosts_in_use(after(start, plan)));
   print_row(row, 0);
-  std::printf("  %9.1f  %.3f\n", bound, row.ours / static_cast<double>(least));
+  std::printf("  %9.1f  %.3f  (%zu migrations, planned in %.1f s)\n", bound, row.ours / static_cast<double>(least),
+              plan.moves.size(), took);
   return row.ours <= bound_goal * static_cast<double>(least);
+}
+
+// The standard deviation of the hosts' load (the higher of memory usage and vCPUs per CPU), in percentage points.
+double imbalance(const itp::Fleet& fleet) {
+  double sum = 0, squares = 0;
+  std::vector<double> vcpus(fleet.hosts.size(), 0);
+  for (const itp::FleetGuest& guest : fleet.guests) vcpus[guest.host] += guest.vcpus;
+  for (std::size_t i = 0; i < vcpus.size(); ++i) {
+    const itp::FleetHost& host = fleet.hosts[i];
+    const double free = static_cast<double>(host.free->value) / static_cast<double>(host.memory->value);
+    const double load = 100 * std::max(1 - free, vcpus[i] / host.processors);
+    sum += load;
+    squares += load * load;
+  }
+  const auto count = static_cast<double>(fleet.hosts.size());
+  return std::sqrt(squares / count - sum * sum / (count * count));
+}
+
+void rebalancing(std::size_t hosts, std::size_t guests, const TableWanted& wanted) {
+  Random random(wanted.seed, "rebalancing");
+  const Cluster cluster = generated_cluster(hosts, guests, random);
+  std::vector<Room> rooms = cluster.hosts;
+  const Places start = schedule({Scheduler::random}, cluster.guests, rooms, random).value();
+  const itp::Fleet fleet = fleet_of(cluster, start);
+  auto* clock = clock_for(wanted.processor_time);
+  const double began = clock();
+  const itp::FleetPlan plan = itp::rebalance(fleet);
+  const double took = clock() - began;
+  std::printf("%6zu guests, %4zu hosts: %.1f to %.1f  (%zu migrations, planned in %.1f s)\n", guests, hosts,
+              imbalance(fleet), imbalance(fleet_of(cluster, after(start, plan))), plan.moves.size(), took);
 }
 
 // Every `each`th host of the first `racks` racks is to be empty; on the others is as much as before.
@@ -105,6 +139,8 @@ int print_table(const TableWanted& wanted) {
   print_head("Hosts in use", "ratio  at least  of that");
   bool reached = fewest(60, 1'500, wanted);
   reached = fewest(200, 5'000, wanted) && reached;
+  std::printf("\nRebalancing: standard deviation of host load, in percentage points\n");
+  for (const std::size_t hosts : {20U, 200U, 2'000U}) rebalancing(hosts, 15 * hosts, wanted);
   std::printf("\n");
   print_head("Seconds until hosts are empty", "ratio  at least  of that");
   reached = evacuation("one host", 1, 20, wanted) && reached;

@@ -7,7 +7,6 @@ namespace dwcp::bench::placement {
 
 struct TableWanted {
   std::uint64_t seed = 1;
-  double seconds = 2;  // for each search
   bool processor_time = false;
 };
 

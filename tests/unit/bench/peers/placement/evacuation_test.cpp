@@ -53,8 +53,7 @@ TEST(Fewest, OursNeedNoMoreHostsThanWasKnown) {
   const Cluster cluster = generated_cluster(30, 600, random);
   std::vector<Room> rooms = cluster.hosts;
   const Places known = schedule({Scheduler::weigher, true}, cluster.guests, rooms, random).value();
-  int left = 200;
-  const Places places = fewest_hosts(cluster, known, 1, Random(1), [&] { return 1 - --left / 200.0; });
+  const Places places = after(known, itp::consolidate(fleet_of(cluster, known)));
   EXPECT_LE(hosts_in_use(places), hosts_in_use(known));
   std::vector<Room> empty = cluster.hosts;
   for (std::size_t i = 0; i < places.size(); ++i) {
