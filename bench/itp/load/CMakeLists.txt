@@ -1,0 +1,1 @@
+dwcp_bench(itp/load SOURCES main.cpp LIBS dwcp::itp dwcp::pba CLI11::CLI11)
