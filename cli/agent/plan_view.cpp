@@ -87,6 +87,13 @@ PlanJson not_over(PlanJson plan) {
   return plan;
 }
 
+std::string idle_line(const PlanJson& plan) {
+  std::string names;
+  for (const PlanJson& host : plan.value("idle_hosts", PlanJson::array()))
+    names += (names.empty() ? "" : ", ") + printable(host.get<std::string>());
+  return names.empty() ? "" : "idle hosts: " + names + "\n";
+}
+
 std::string outcome_line(const PlanJson& plan) {
   const PlanJson moves = plan.value("moves", PlanJson::array());
   const bool whole = all_went(plan);
@@ -130,12 +137,14 @@ std::string render_plan(const PlanJson& plan, const reports::Style& style) {
   for (const PlanJson& guest : stay)
     text += name_cell(guest, width) + paint(style, Ink::bad, "stays") + "  " + text_of(guest, "reason") + "\n";
   if (moves.empty() && stay.empty() && plan.value("earlier", PlanJson::array()).empty())
-    text += text_of(plan, "kind") == "rebalance" ? "  already balanced: no migrations needed\n"
-                                                 : "  no guests to migrate\n";
+    text += plan.value("consolidate", false)       ? "  no host can be freed: no migrations planned\n"
+            : text_of(plan, "kind") == "rebalance" ? "  already balanced: no migrations needed\n"
+                                                   : "  no guests to migrate\n";
+  if (const std::string summary = text_of(plan, "summary"); !summary.empty()) text += "  " + summary + "\n";
   return text + forecast_line(plan, style);
 }
 
-std::string render_end(const PlanJson& plan) { return took_line(plan) + outcome_line(plan); }
+std::string render_end(const PlanJson& plan) { return took_line(plan) + outcome_line(plan) + idle_line(plan); }
 
 std::string PlanNews::of(const PlanJson& plan, const reports::Style& style) {
   const std::size_t width = name_width(plan);

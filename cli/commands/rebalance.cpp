@@ -8,6 +8,9 @@ namespace dwcp::cli {
 Run setup_rebalance(CLI::App& app) {
   auto order = std::make_shared<PlanCommand>();
   order->wanted = {{"rebalance", true}};
+  app.add_flag_callback(
+      "--consolidate", [order] { order->wanted["consolidate"] = true; },
+      "pack the guests onto as few hosts as possible instead of balancing");
   add_plan_options(app, *order);
   return [order] { return run_plan_command(*order); };
 }

@@ -109,7 +109,8 @@ std::string text_of(const node::ClusterGuest& guest) {
                   {"migration", or_null(guest.migration)},
                   {"protected", guest.restarts},
                   {"tie", guest.tie},
-                  {"duplicates", guest.duplicates}});
+                  {"duplicates", guest.duplicates},
+                  {"cpu_forecast", range_json(guest.cpu_forecast)}});
 }
 
 std::string text_of(const node::ClusterPath& path) {
@@ -185,6 +186,9 @@ std::string text_of(const node::Plan& plan) {
   json["forecast"] = plan.forecast;
   json["outlives"] = plan.outlives;
   json["instead_of"] = or_null(plan.instead_of);
+  json["consolidate"] = plan.consolidate;
+  json["idle_hosts"] = plan.idle_hosts;
+  json["summary"] = plan.summary;
   json["earlier"] = Json::array();
   for (const node::EarlierPlan& earlier : plan.earlier) json["earlier"].push_back(json_of(earlier));
   json["took_s"] = or_null(plan.took);

@@ -31,6 +31,8 @@ Json range_json(const pba::Range<T>& range) {
   const auto plain = [](const T& value) -> double {
     if constexpr (std::is_same_v<T, Bytes>)
       return static_cast<double>(value.value);
+    else if constexpr (std::is_same_v<T, double>)
+      return value;
     else
       return to_seconds(value);
   };

@@ -51,6 +51,14 @@ std::optional<BitRate> known_rate_in(const Json& json, const char* key) {
   return BitRate(json[key].get<std::uint64_t>());
 }
 
+double cpus_in(const Json& json, const char* key) { return json.at(key).get<double>(); }
+
+template <class T, class Read>
+std::optional<pba::Range<T>> range_in(const Json& json, const char* key, const Read& read) {
+  if (!has(json, key)) return {};
+  return pba::Range<T>{read(json[key], "least"), read(json[key], "likely"), read(json[key], "most")};
+}
+
 node::ClusterHost host_in(const Json& json, TimePoint now) {
   node::ClusterHost host{.name = json.at("name").get<std::string>()};
   host.presence = one_of<node::Presence>(json, "state", std::array<std::string_view, 4>{"alive", "suspect", "dead"});
@@ -87,7 +95,8 @@ node::ClusterGuest guest_in(const Json& json) {
           .migration = text_in(json, "migration"),
           .restarts = value_in<bool>(json, "protected").value_or(false),
           .tie = text_in(json, "tie"),
-          .duplicates = texts_in(json, "duplicates")};
+          .duplicates = texts_in(json, "duplicates"),
+          .cpu_forecast = range_in<double>(json, "cpu_forecast", cpus_in)};
 }
 
 node::ClusterPath path_in(const Json& json) {
@@ -122,12 +131,6 @@ node::ClusterMigration migration_in(const Json& json) {
       .cancel_asked = value_in<bool>(json, "cancel_asked").value_or(false),
       .progress = has(json, "progress") ? to_text(json["progress"]) : "",
       .report = has(json, "report") ? to_text(json["report"]) : ""};
-}
-
-template <class T, class Read>
-std::optional<pba::Range<T>> range_in(const Json& json, const char* key, const Read& read) {
-  if (!has(json, key)) return {};
-  return pba::Range<T>{read(json[key], "least"), read(json[key], "likely"), read(json[key], "most")};
 }
 
 std::optional<node::Fits> fits_in(const Json& json, const char* key) {
@@ -189,6 +192,9 @@ node::Plan plan_in(const Json& json) {
   plan.forecast = text_in(json, "forecast");
   plan.outlives = value_in<bool>(json, "outlives").value_or(false);
   plan.instead_of = text_in(json, "instead_of");
+  plan.consolidate = value_in<bool>(json, "consolidate").value_or(false);
+  plan.idle_hosts = texts_in(json, "idle_hosts");
+  plan.summary = text_in(json, "summary");
   if (has(json, "earlier"))
     for (const Json& earlier : json["earlier"]) plan.earlier.push_back(earlier_in(earlier));
   plan.took = known_seconds_in(json, "took_s");

@@ -11,6 +11,7 @@ Schema plan_order() {
            {"evacuate_rack", Kind::text, "The rack to evacuate: RACK or SITE/RACK."},
            {"evacuate_site", Kind::text, "The site to evacuate."},
            {"rebalance", Kind::flag, "Fix placement rule violations and balance the load across hosts."},
+           {"consolidate", Kind::flag, "With rebalance: pack the guests onto few hosts instead of balancing."},
            {"within_s", Kind::number, "Deadline for all migrations, in seconds from now."},
            {"evacuate_hosts", Kind::texts, "Hosts to evacuate in one plan."},
            {"moves", Kind::objects, "Explicit migrations.", "RequestedMove"},

@@ -71,19 +71,21 @@ Schema host() {
 }
 
 Schema guest() {
-  return {"Guest",
-          "One virtual machine, listed once, at the host that owns it.",
-          {{"uuid", Kind::text, "Unique in the cluster."},
-           {"name", Kind::text, "The guest's name, which need not be unique across hosts."},
-           {"host", Kind::text, "The owning host."},
-           {"state", Kind::text, "Run state.", "running|paused|off"},
-           {"memory_bytes", Kind::whole, "Memory size."},
-           {"vcpus", Kind::whole, "Number of vCPUs."},
-           {"note", Kind::text, "What is pending while ownership is unresolved."},
-           {"migration", Kind::text, "ID of the migration in progress.", "", null},
-           {"protected", Kind::flag, "Whether the guest restarts on another host if its host is lost."},
-           {"tie", Kind::text, "Why this protected guest cannot fail over now; empty if it can."},
-           {"duplicates", Kind::texts, "Split brain: hosts with a second copy, running or paused by dwcp."}}};
+  return {
+      "Guest",
+      "One virtual machine, listed once, at the host that owns it.",
+      {{"uuid", Kind::text, "Unique in the cluster."},
+       {"name", Kind::text, "The guest's name, which need not be unique across hosts."},
+       {"host", Kind::text, "The owning host."},
+       {"state", Kind::text, "Run state.", "running|paused|off"},
+       {"memory_bytes", Kind::whole, "Memory size."},
+       {"vcpus", Kind::whole, "Number of vCPUs."},
+       {"note", Kind::text, "What is pending while ownership is unresolved."},
+       {"migration", Kind::text, "ID of the migration in progress.", "", null},
+       {"protected", Kind::flag, "Whether the guest restarts on another host if its host is lost."},
+       {"tie", Kind::text, "Why this protected guest cannot fail over now; empty if it can."},
+       {"duplicates", Kind::texts, "Split brain: hosts with a second copy, running or paused by dwcp."},
+       {"cpu_forecast", Kind::object, "Mean busy CPUs over the next 30 minutes; null until measured.", "Range", null}}};
 }
 
 Schema path() {
@@ -146,6 +148,9 @@ Schema plan() {
        {"forecast", Kind::text, "Human-readable forecast, with remedies."},
        {"outlives", Kind::flag, "Whether another agent resumes the running plan if its agent fails."},
        {"instead_of", Kind::text, "ID of the failed agent's plan that this plan resumes.", "", null},
+       {"consolidate", Kind::flag, "Whether a rebalancing packs the guests onto few hosts."},
+       {"idle_hosts", Kind::texts, "Hosts that a consolidation leaves without running or paused guests."},
+       {"summary", Kind::text, "Human-readable effect of a rebalancing, and the load that it assumed."},
        {"earlier", Kind::objects, "Versions before replanning, oldest first.", "EarlierPlan"},
        {"took_s", Kind::number, "Actual duration; null until the plan ends.", "", null}}};
 }

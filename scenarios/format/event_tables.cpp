@@ -184,6 +184,7 @@ DWCP_TABLE(RebalanceEvent) {
   static const auto table = with_migration_keys(
       ObjectTable<RebalanceEvent>(
           "rebalance", "Migrates VMs to satisfy the rules of `cluster` and to balance load, as `dwcp rebalance` does.")
+          .optional("consolidate", &RebalanceEvent::consolidate, "Packs the VMs onto few hosts instead of balancing.")
           .optional("at_once", &RebalanceEvent::at_once, "Maximum concurrent migrations.", Range{1, 1000}));
   return table;
 }

@@ -60,6 +60,7 @@ struct EvacuateEvent : MigrationKeys {
 // Rules that are broken are kept again, and full hosts give VMs to emptier ones.
 struct RebalanceEvent : MigrationKeys {
   unsigned at_once = 4;
+  bool consolidate = false;
 };
 // A VM moves to another host again and again, both drawn from the seed.
 struct ChurnEvent {

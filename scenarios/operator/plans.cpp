@@ -78,6 +78,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
 void PlanEvents::play(const RebalanceEvent& event, const std::string& via, const Done& done) {
   Json request{
       {"rebalance", true}, {"at_once", event.at_once}, {"migration", migration_options(stage_.scenario, event)}};
+  if (event.consolidate) request["consolidate"] = true;
   submit(std::make_shared<Run>(Run{std::move(request), client_.any_host(via), {}, done}));
 }
 

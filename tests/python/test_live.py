@@ -105,6 +105,9 @@ class Live(TrialCase):
         cluster.rebalance().wait()
         where = {one["name"]: one["host"] for one in cluster.snapshot()["guests"]}
         self.assertNotEqual(where[first], where[second])
+        packed = cluster.rebalance(consolidate=True, dry_run=True)
+        self.assertTrue(packed.data["consolidate"])
+        self.assertFalse(set(packed.idle_hosts) & {move["to"] for move in packed.data["moves"]})
         plan = cluster.evacuate(where[first], dry_run=True)
         self.assertNotIn(where[second], [move["to"] for move in plan.data["moves"] if move["guest"] == first])
         cluster.remove_rule(number)

@@ -19,7 +19,7 @@ from ._forecast import Forecast, question
 from ._heard import Heard, seconds_of
 from ._line import Line
 from ._moving import Migration
-from ._plan_request import evacuation, plan_options
+from ._plan_request import evacuation, plan_options, rebalancing
 from ._printable import escape, printable
 from ._world import BLOCKING, LOOP, Place, World, run
 from .errors import ClusterError, Conflict, NotFound
@@ -297,13 +297,18 @@ class Cluster:
         """:meth:`evacuate` for asyncio."""
         return await self._plan(LOOP, evacuation(host, rack, site) | plan_options(options), dry_run, within_s)
 
-    def rebalance(self, *, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
-        """Fixes rule violations and moves guests from full hosts to emptier ones. Options: as :meth:`evacuate`."""
-        return run(self._plan(BLOCKING, {"rebalance": True, **plan_options(options)}, dry_run, within_s))
+    def rebalance(self, *, consolidate: bool = False, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
+        """Fixes rule violations and moves guests from full hosts to emptier ones. Options: as :meth:`evacuate`.
 
-    async def rebalance_async(self, *, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
+        :param consolidate: packs the guests onto few hosts instead; the plan's `idle_hosts` lists the others.
+        """
+        return run(self._plan(BLOCKING, rebalancing(consolidate) | plan_options(options), dry_run, within_s))
+
+    async def rebalance_async(
+        self, *, consolidate: bool = False, dry_run: bool = False, within_s: float | None = None, **options: Any,
+    ) -> Plan:
         """:meth:`rebalance` for asyncio."""
-        return await self._plan(LOOP, {"rebalance": True, **plan_options(options)}, dry_run, within_s)
+        return await self._plan(LOOP, rebalancing(consolidate) | plan_options(options), dry_run, within_s)
 
     @property
     def rules(self) -> pandas.DataFrame:

@@ -90,6 +90,11 @@ class Plan(UnderWay[Move]):
         return str(self.data.get("forecast") or "")
 
     @property
+    def idle_hosts(self) -> list[str]:
+        """Hosts that a consolidation leaves without running or paused guests."""
+        return list(self.data.get("idle_hosts") or [])
+
+    @property
     def took_s(self) -> float | None:
         """The plan's duration; None until it has ended."""
         took: float | None = self.data.get("took_s")
@@ -168,7 +173,7 @@ class Plan(UnderWay[Move]):
         what = subject if kind == "evacuate" else host or ", ".join(guests[:1])
         command = ["dwcp", "migrate", *guests[:1]]
         if kind == "rebalance":
-            what, command = "cluster", ["dwcp", "rebalance"]
+            what, command = "cluster", ["dwcp", "rebalance", *(["--consolidate"] if self.data.get("consolidate") else [])]
         elif kind == "evacuate":
             whole = subject.split(" ", 1)
             command = ["dwcp", "evacuate", *(["--" + whole[0], whole[1]] if len(whole) == 2 else [subject])]

@@ -21,6 +21,11 @@ def evacuation(host: str | Iterable[str] | None, rack: str | None, site: str | N
     return wanted
 
 
+def rebalancing(consolidate: bool) -> dict[str, Any]:
+    """Older agents reject `consolidate`, so it is sent only when set."""
+    return {"rebalance": True, "consolidate": consolidate} if consolidate else {"rebalance": True}
+
+
 def plan_options(options: Mapping[str, Any]) -> dict[str, Any]:
     """Separates the plan's options from those of its migrations. The agent validates both."""
     body: dict[str, Any] = {}

@@ -4,6 +4,7 @@
 #include <unordered_map>
 
 #include "engine/itp/rule_words.hpp"
+#include "engine/pba/load_forecast.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -112,6 +113,9 @@ FleetView fleet_view(const ClusterState& cluster, const GuestRules& rules, const
         .memory = guest.memory,
         .vcpus = guest.state == Running::running ? guest.vcpus : 0,
         .may_move = why_it_stays(guest).empty() && (*cluster.hosts)[at->second].presence == Presence::alive};
+    if (guest.cpu_forecast)
+      one.cpu_load =
+          std::clamp<double>(pba::planning_load(guest.cpu_forecast->likely, guest.cpu_forecast->most), 0, one.vcpus);
     if (const auto way = ways.by_guest.find(guest.uuid); way != ways.by_guest.end()) {
       one.may_move = false;
       const auto to = hosts.find(way->second.to);

@@ -94,6 +94,37 @@ std::vector<std::string> hosts_in_site(const ClusterState& cluster, const std::s
   return hosts;
 }
 
+std::string load_basis(const itp::Fleet& fleet) {
+  const auto measured =
+      std::ranges::count_if(fleet.guests, [](const itp::FleetGuest& guest) { return guest.cpu_load.has_value(); });
+  if (measured == 0) return "based on memory and vCPU counts (no CPU load measured)";
+  return "based on memory and the CPU forecasts of " + std::to_string(measured) + " of " +
+         std::to_string(fleet.guests.size()) + " guests";
+}
+
+Plan plan_cluster(const ClusterState& cluster, const PlanWish& wish, const GuestRules& rules) {
+  Plan plan;
+  plan.kind = PlanKind::rebalance;
+  plan.subject = subject_of(wish);
+  plan.consolidate = wish.options.consolidate;
+  const FleetView view = ranked_view(cluster, rules, wish.options);
+  const itp::FleetPlan found = plan.consolidate ? itp::consolidate(view.fleet) : itp::rebalance(view.fleet);
+  add(plan, view, found);
+  if (plan.consolidate) {
+    const std::vector<bool> used = itp::hosts_in_use(view.fleet, found);
+    for (std::size_t row = 0; row < used.size(); ++row) {
+      // A host that does not answer, or cannot list its guests, may have some.
+      const ClusterHost& host = (*cluster.hosts)[row];
+      if (!used[row] && host.presence == Presence::alive && view.fleet.hosts[row].free)
+        plan.idle_hosts.push_back(host.name);
+    }
+    plan.summary = "hosts in use: " + std::to_string(std::ranges::count(itp::hosts_in_use(view.fleet, {}), true)) +
+                   " before, " + std::to_string(std::ranges::count(used, true)) + " planned; ";
+  }
+  plan.summary += load_basis(view.fleet);
+  return plan;
+}
+
 }  // namespace
 
 std::string_view name_of(PlanKind kind) {
@@ -202,12 +233,7 @@ Plan plan_for(const ClusterState& cluster, const PlanWish& wish, const GuestRule
     case PlanWish::What::cluster:
       break;
   }
-  Plan plan;
-  plan.kind = PlanKind::rebalance;
-  plan.subject = subject_of(wish);
-  const FleetView view = ranked_view(cluster, rules, wish.options);
-  add(plan, view, itp::rebalance(view.fleet));
-  return plan;
+  return plan_cluster(cluster, wish, rules);
 }
 
 void adopt_moving(Plan& plan, const ClusterState& cluster) {

@@ -67,6 +67,7 @@ void keep_later_moves(const Plan& plan, const std::set<std::string>& fixed, Plan
   for (PlannedMove& move : dropped) {
     move.wave = move.wave - first + last + 1;
     move.over.reset();
+    std::erase(rest.idle_hosts, move.to);
     rest.moves.push_back(std::move(move));
   }
 }
@@ -142,6 +143,8 @@ Plan plan_rest(const ClusterState& cluster, const PlanWish& wish, const GuestRul
     rest.moves.push_back(std::move(move));
   }
   rest.stay = std::move(made.stay);
+  rest.idle_hosts = std::move(made.idle_hosts);
+  rest.summary = std::move(made.summary);
   std::erase_if(rest.stay, [&](const StayingGuest& guest) { return fixed.contains(guest.uuid); });
   if (some_go) keep_later_moves(plan, fixed, rest);
   return rest;
@@ -173,6 +176,8 @@ void go_on_with(Plan& plan, Going& going, Plan rest, EarlierPlan earlier) {
   plan.moves = std::move(moves);
   plan.stay = std::move(rest.stay);
   plan.over = later(rest.over, earlier.until);
+  plan.idle_hosts = std::move(rest.idle_hosts);
+  plan.summary = std::move(rest.summary);
   plan.keeps = rest.keeps;
   plan.forecast = std::move(rest.forecast);
   plan.earlier.push_back(std::move(earlier));

@@ -5,7 +5,7 @@
 namespace dwcp::node {
 namespace {
 
-constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2;
+constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2, plan_layout_consolidate = 3;
 
 std::string key_of_plan(unsigned number) { return "plans/" + std::to_string(number); }
 
@@ -54,7 +54,8 @@ std::string subject_of(const PlanWish& wish) {
 Result<ByteVector> write(const KeptPlan& plan) {
   FieldWriter writer;
   const bool has_options = plan.wish.options != PlanOptions();
-  writer.put(has_options ? plan_layout_with_options : plan_layout).put(static_cast<std::uint8_t>(plan.wish.what));
+  const std::uint8_t layout = plan.wish.options.consolidate ? plan_layout_consolidate : plan_layout_with_options;
+  writer.put(has_options ? layout : plan_layout).put(static_cast<std::uint8_t>(plan.wish.what));
   for (const std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
     writer.put_text(*text);
   if (has_options) put_options(writer, plan.wish.options);
@@ -67,12 +68,13 @@ Result<ByteVector> write(const KeptPlan& plan) {
 Result<KeptPlan> parse_plan(ByteSpan bytes) {
   FieldReader reader(bytes);
   const auto layout = reader.get<std::uint8_t>();
-  if (layout != plan_layout && layout != plan_layout_with_options) return bad_plan("has a newer version");
+  if (layout < plan_layout || layout > plan_layout_consolidate) return bad_plan("has a newer version");
   KeptPlan plan;
   const auto what = reader.get<std::uint8_t>();
   for (std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
     *text = reader.get_text();
-  if (layout == plan_layout_with_options) plan.wish.options = get_options(reader);
+  if (layout != plan_layout) plan.wish.options = get_options(reader);
+  plan.wish.options.consolidate = layout == plan_layout_consolidate;
   if (!reader.ok() || !reader.at_end() || plan.id.empty() || plan.host.empty() ||
       what > static_cast<std::uint8_t>(layout == plan_layout ? PlanWish::What::cluster : PlanWish::What::hosts))
     return bad_plan("cannot be read");

@@ -5,6 +5,7 @@
 //   value  layout u8, what u8, then texts: name, id, host, by, asked_by, asked_at
 //   Layout 2, for plans with options, adds the lists hosts, to and first (u32 count, texts), at_once u32,
 //   at_once_per_host u32 and the text migration. An agent that knows only layout 1 does not resume such a plan.
+//   Layout 3 has the same fields and marks a consolidation, which older agents must not resume as a rebalancing.
 #pragma once
 
 #include <optional>

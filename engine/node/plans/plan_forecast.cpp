@@ -64,7 +64,8 @@ Task<Foretold> Plans::redirect_refused(std::shared_ptr<Plan> plan, std::size_t i
   std::vector<std::string> tried = plan->emptied;
   for (std::size_t count = 1; count < hosts_tried_max; ++count) {
     tried.push_back(move.to);
-    ClusterState planned = with_destinations(with_offline_guests(*state, options, {move.from}), options.to);
+    ClusterState planned =
+        with_destinations(with_offline_guests(*state, options, {move.from}), fallback_hosts(*plan, options));
     std::vector<Plan> plans = *planned.plans;
     plans.emplace_back(*plan).state = PlanState::running;  // its other moves reserve capacity
     planned.plans = share(std::move(plans));

@@ -43,8 +43,9 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
     if (!is_ours(*find(run->id))) co_return leave_to_heir(run->id);
     const PlannedMove move = move_of(*run, guest);
     const PlanWish& wish = wishes_.at(run->id);
-    const ClusterState allowed = wish.what == PlanWish::What::moves ? for_given_move(*state, run->id, move)
-                                                                    : with_destinations(*state, wish.options.to);
+    const ClusterState allowed = wish.what == PlanWish::What::moves
+                                     ? for_given_move(*state, run->id, move)
+                                     : with_destinations(*state, fallback_hosts(*find(run->id), wish.options));
     const NextHost next = next_host(with_offline_guests(allowed, wish.options, {move.from}), rules, move, tried);
     if (next.to.empty()) {
       if (!tried.empty() && move.reason.starts_with(make_error_code(Errc::unreachable).message()) &&

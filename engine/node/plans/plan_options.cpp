@@ -32,6 +32,13 @@ ClusterState with_destinations(ClusterState cluster, const std::vector<std::stri
   return cluster;
 }
 
+std::vector<std::string> fallback_hosts(const Plan& plan, const PlanOptions& options) {
+  if (!options.consolidate) return options.to;
+  std::set<std::string> hosts;
+  for (const PlannedMove& move : plan.moves) hosts.insert(move.to);
+  return {hosts.begin(), hosts.end()};
+}
+
 ClusterState for_given_move(ClusterState cluster, const std::string& plan_id, const PlannedMove& move) {
   std::vector<Plan> plans = *cluster.plans;
   for (Plan& plan : plans)

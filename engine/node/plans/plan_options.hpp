@@ -10,6 +10,8 @@ void check_names(const ClusterState& cluster, const PlanOptions& options);
 
 // The same cluster, in which only the `allowed` hosts accept guests. An empty list allows all.
 ClusterState with_destinations(ClusterState cluster, const std::vector<std::string>& allowed);
+// Where a move of `plan` may be redirected. A consolidation keeps to its destinations, so that idle hosts stay idle.
+std::vector<std::string> fallback_hosts(const Plan& plan, const PlanOptions& options);
 // For a move of an explicit plan: only its destination is allowed, and later waves reserve nothing.
 ClusterState for_given_move(ClusterState cluster, const std::string& plan_id, const PlannedMove& move);
 

@@ -21,6 +21,8 @@ Task<void> Plans::carry_out(std::string id) {
   change(id, [&](Plan& its) {
     if (its.state == PlanState::running) its.state = PlanState::ended;
     its.took = node_.platform().now() - run->began;
+    for (const PlannedMove& move : its.moves)
+      if (move.state != MoveState::completed) std::erase(its.idle_hosts, move.from);
   });
   busy_.erase(id);
   changed_.notify_all();
@@ -78,7 +80,7 @@ Task<std::string> Plans::why_again(RunPtr run) {
   if (plan->state != PlanState::running) co_return "";
   for (const auto& [guest, index] : run->going) {
     const PlannedMove& move = plan->moves[index];
-    if (!is_sooner_elsewhere(with_destinations(*state, wish.options.to), rules, move)) continue;
+    if (!is_sooner_elsewhere(with_destinations(*state, fallback_hosts(*plan, wish.options)), rules, move)) continue;
     run->turned.insert(guest);
     if (reason.empty()) reason = move.guest + " would arrive sooner elsewhere than at " + move.to;
   }

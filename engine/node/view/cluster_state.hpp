@@ -51,11 +51,12 @@ struct ClusterGuest {
   Running state = Running::running;
   Bytes memory{0};
   unsigned vcpus = 0;
-  std::string note = {};                     // when it is not plainly this host's
-  std::string migration = {};                // id of the one that is under way; empty: none
-  bool restarts = false;                     // elsewhere, when its host is lost for good
-  std::string tie = {};                      // why it could not, at present; empty: it could
-  std::vector<std::string> duplicates = {};  // hosts with a second copy, running or quarantined
+  std::string note = {};                                // when it is not plainly this host's
+  std::string migration = {};                           // id of the one that is under way; empty: none
+  bool restarts = false;                                // elsewhere, when its host is lost for good
+  std::string tie = {};                                 // why it could not, at present; empty: it could
+  std::vector<std::string> duplicates = {};             // hosts with a second copy, running or quarantined
+  std::optional<pba::Range<double>> cpu_forecast = {};  // busy CPUs; none: not measured
   friend bool operator==(const ClusterGuest&, const ClusterGuest&) = default;
 };
 
@@ -96,6 +97,7 @@ struct PlanOptions {
   std::vector<std::string> first = {};         // guests that get capacity and start before the others, in this order
   unsigned at_once = 0, at_once_per_host = 0;  // concurrent migrations; 0: the agents' limits
   std::string migration = {};  // options of every migration, as order_text() formats them; empty: the defaults
+  bool consolidate = false;    // for What::cluster: use few hosts instead of balancing
   friend bool operator==(const PlanOptions&, const PlanOptions&) = default;
 };
 
@@ -178,6 +180,9 @@ struct Plan {
   std::string instead_of = {};  // id of the one that a lost agent began, and this one goes on with; empty: none
   std::vector<EarlierPlan> earlier = {};  // the first one first
   std::optional<Duration> took = {};      // none: it is not over
+  bool consolidate = false;
+  std::vector<std::string> idle_hosts = {};  // that a consolidation leaves without active guests
+  std::string summary = {};                  // of a rebalancing: its effect, and the load that it assumed
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 // Lists are shared, and never change: one that is the same object says the same.

@@ -74,6 +74,8 @@ class Orders(unittest.TestCase):
             ("evacuate b", FAILED, "b is not fully drained", None, {run: plan(stay=[{"uuid": "9", "guest": "g9", "reason": "no room"}])}),
             ("rebalance", PASSED, "1 of 1 guests moved", [(begin, {"rebalance": True}), run, look, look],
              {run: going, look: [going, plan(kind="rebalance")]}),
+            ("rebalance --consolidate", PASSED, "a, c", [(begin, {"rebalance": True, "consolidate": True}), run, look],
+             {run: going, look: plan(kind="rebalance") | {"idle_hosts": ["a", "c"]}}),
             ("rebalance --json", FAILED, '"failed"', [(begin, {"rebalance": True}), run, look], {run: going, look: plan(moves=("failed",))}),
         ):
             self.order(words, status, says, asked, planned | answers)

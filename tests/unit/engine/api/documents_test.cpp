@@ -81,6 +81,7 @@ TEST(Documents, AreReadAsTheyWereWritten) {
   guest.state = node::Running::paused;
   guest.memory = GiB(1);
   guest.migration = "host-a.0.1";
+  guest.cpu_forecast = pba::Range<double>{0.5, 1.25, 2};
   state.guests = node::share<node::ClusterGuest>({guest});
   node::ClusterPath path{.from = "host-a", .to = "host-b"};
   path.mode = mode::Mode::hybrid;

@@ -51,6 +51,22 @@ TEST(Plan, SendsEachWhereRoomIsAndNamesThoseWhoStay) {
   EXPECT_THROW(plan_placement(cluster, "nobody"), Error);
 }
 
+TEST(Plan, RebalancesByForecastLoad) {
+  ClusterState cluster;
+  cluster.hosts = share<ClusterHost>({known("a", GiB(60)), known("b", GiB(60))});
+  std::vector<ClusterGuest> guests;
+  for (const char* name : {"a1", "a2", "b1", "b2"})
+    guests.push_back({.uuid = name, .name = name, .host = {name[0]}, .memory = GiB(2), .vcpus = 8});
+  cluster.guests = share(guests);
+  EXPECT_TRUE(plan_rebalancing(cluster, {}).moves.empty());
+  for (ClusterGuest& guest : guests)
+    guest.cpu_forecast = guest.host == "a" ? pba::Range<double>{3, 4, 6} : pba::Range<double>{};
+  cluster.guests = share(guests);
+  const Plan plan = plan_rebalancing(cluster, {});
+  ASSERT_EQ(plan.moves.size(), 1U);
+  EXPECT_EQ(plan.moves[0].from, "a");
+}
+
 // host-a knows host-b by what that host would say of itself; there is no network of agents here.
 class Emptying : public TwoNodes {
  protected:
