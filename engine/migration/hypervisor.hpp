@@ -31,6 +31,7 @@ struct GuestInfo {
   std::string uuid = {};
   // It runs at the destination of a post-copy migration that broke before its last page had come there.
   bool owes_pages = false;
+  std::optional<Duration> cpu_time = {};  // used since it started on this host; none: not reported
 };
 
 // What a host has for its guests. What is left out is not known.

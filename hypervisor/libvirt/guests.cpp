@@ -76,6 +76,7 @@ GuestInfo info_of(virConnectPtr connection, const VmId& vm) {
   }
   guest.memory = KiB(info.maxMem);
   guest.vcpus = info.nrVirtCpu;
+  if (info.cpuTime > 0) guest.cpu_time = std::chrono::nanoseconds(static_cast<std::int64_t>(info.cpuTime));
   return guest;
 }
 

@@ -20,6 +20,14 @@ Running running_of(migration::GuestState state) {
   return state == migration::GuestState::running ? Running::running : Running::paused;
 }
 
+std::map<std::string, Duration> cpu_times_of(const Status& status) {
+  std::map<std::string, Duration> times;
+  for (const GuestStatus& guest : status.guests)
+    if (guest.info.cpu_time && guest.info.state == migration::GuestState::running)
+      times[guest.info.uuid.empty() ? guest.vm.text : guest.info.uuid] = *guest.info.cpu_time;
+  return times;
+}
+
 }  // namespace
 
 OwnPart::OwnPart(Node& node, Calendar calendar)
@@ -40,12 +48,13 @@ OwnPart::~OwnPart() { jobs_->stop_watching(watch_); }
 
 Task<void> OwnPart::run() {
   platform::Platform& platform = node_.platform();
-  for (;;) {
-    while (!wanted_) co_await changed_.wait();
+  for (TimePoint due = platform.now() + pba::LoadForecast::interval;; due = loads_.due()) {
+    while (!wanted_ && platform.now() < due) co_await changed_.wait_until(due);
     wanted_ = false;
     const TimePoint begun = platform.now();
     Status seen;
     co_await node_.add_guests(seen);
+    loads_.observe(begun, cpu_times_of(seen));
     guests_ = std::move(seen);
     looked_ = begun;
     took_ = platform.now() - begun;
@@ -152,7 +161,10 @@ std::vector<ClusterGuest> OwnPart::guests_of(const Status& status) const {
                       .name = seen.vm.text,
                       .host = status.node,
                       .state = Running::off});
-  for (ClusterGuest& guest : guests) note_protection(guest);
+  for (ClusterGuest& guest : guests) {
+    note_protection(guest);
+    guest.cpu_forecast = loads_.forecast(guest.uuid, guest.vcpus);
+  }
   std::ranges::sort(guests, {}, &ClusterGuest::name);
   return guests;
 }

@@ -7,6 +7,7 @@
 
 #include "engine/node/assembly/node.hpp"
 #include "engine/node/view/calendar.hpp"
+#include "engine/node/view/guest_loads.hpp"
 #include "engine/node/view/merge.hpp"
 
 namespace dwcp::node {
@@ -23,7 +24,7 @@ class OwnPart {
   OwnPart(const OwnPart&) = delete;
   OwnPart& operator=(const OwnPart&) = delete;
 
-  // Looks whenever somebody wants to know, until cancelled. Without it all who ask wait.
+  // Looks whenever somebody wants to know and once a minute, until cancelled. Without it all who ask wait.
   Task<void> run();
 
   Task<ClusterStatePtr> look();
@@ -77,6 +78,7 @@ class OwnPart {
   TimePoint moved_{};                // since when looks may be wrong: guests came or went
   Status guests_;                    // what it saw
   Coming coming_;                    // at the last look
+  GuestLoads loads_;
 
   bool open_ = true;   // this host, at the last look
   bool stale_ = true;  // something here changed since the last build
