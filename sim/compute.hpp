@@ -11,8 +11,7 @@ namespace dwcp::sim {
 class Compute final : public platform::Compute {
  public:
   // `cores` >= 1; `speed` is that of each against the table's, > 0.
-  // `weight` >= 1: each byte of the work stands for so many (HostOptions::weight).
-  Compute(Context& context, unsigned cores, double speed, unsigned weight = 1);
+  Compute(Context& context, unsigned cores, double speed);
 
   unsigned cores() const override { return static_cast<unsigned>(free_at_.size()); }
 
@@ -24,7 +23,6 @@ class Compute final : public platform::Compute {
 
   Context& context_;
   const double speed_;
-  const unsigned weight_;
   std::vector<TimePoint> free_at_;  // by core: when it has done all that was given to it
   TimePoint control_free_at_{};
 };

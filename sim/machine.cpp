@@ -63,7 +63,7 @@ void Machine::forget_connections() {
 TcpOptions Machine::tcp_options(const platform::StreamOptions& stream) {
   TcpOptions options = tcp_;
   options.seed = sockets_();
-  options.weight = options_.weight;
+  options.fleet = options_.fleet;
   const bool named =
       stream.congestion == platform::CongestionControl::bbr || stream.congestion == platform::CongestionControl::cubic;
   if (stream.congestion == platform::CongestionControl::bbr)

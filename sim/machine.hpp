@@ -29,14 +29,9 @@ struct HostOptions {
   DiskOptions disk{};    // of each process
   platform::CongestionControl congestion = platform::CongestionControl::cubic;  // where a stream leaves it open
   bool bbr = true;                                                              // its kernel offers it
-  bool rdma = false;  // has an adapter, with a port on each link
-  // Each byte that its processes compute with, or write to streams, stands for so many: that work takes as long, and
-  // links carry as much. So one page can stand for many that are like it. Needs Fidelity::flow; 1..weight_max.
-  unsigned weight = 1;
-  // False: connections that are opened without naming a congestion control carry no guest data, and are not weighted.
-  bool weigh_control_traffic = true;
+  bool rdma = false;            // has an adapter, with a port on each link
   bool transport_cost = false;  // TCP streams take CPU time (charged_stream.hpp)
-  static constexpr unsigned weight_max = 4096;
+  bool fleet = false;           // payload is filler, and fast paths are coarse (docs/fidelity.md); needs Fidelity::flow
 };
 
 class Machine {

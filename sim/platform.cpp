@@ -31,7 +31,7 @@ Process::Process(Run& run, Machine& machine, Disk& disk, std::string name, std::
       rare_(seed, stream_name(name_, life, "rare")),
       context_(machine.node()->GetId(), run),
       storage_(context_, disk),
-      compute_(context_, machine.options().cores, machine.options().cpu_speed, machine.options().weight) {}
+      compute_(context_, machine.options().cores, machine.options().cpu_speed) {}
 
 platform::WallTime Process::wall_time() const {
   return std::chrono::floor<std::chrono::seconds>(first_day + now().time_since_epoch() +
@@ -47,9 +47,7 @@ Task<platform::Stream> Process::connect(platform::Endpoint to, platform::StreamO
     return machine_.options().transport_cost ? charged(made, context_, compute_) : made;
   };
   const auto address = to_ns3(to);
-  TcpOptions tcp = machine_.tcp_options(options);
-  if (!machine_.options().weigh_control_traffic && options.congestion == platform::CongestionControl::platform_default)
-    tcp.weight = 1;
+  const TcpOptions tcp = machine_.tcp_options(options);
   if (!machine_.routes().reaches(address.GetIpv4()))
     throw boost::system::system_error(asio::error::network_unreachable, "connect to " + to_string(to));
   if (machine_.flow()) {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "engine/platform/platform.hpp"
+#include "engine/platform/filler.hpp"
 #include "sim/compute.hpp"
 #include "sim/context.hpp"
 #include "sim/machine.hpp"
@@ -14,7 +14,7 @@ namespace dwcp::sim {
 // The calendar at a world's beginning: what is dated, such as a certificate, is the same in every run.
 constexpr platform::WallTime first_day = std::chrono::sys_days(std::chrono::year(2026) / 1 / 1);
 
-class Process final : public platform::Platform, private platform::Liar {
+class Process final : public platform::Platform, public platform::FillerSupport, private platform::Liar {
  public:
   // `seed` is the world's; `life` counts the restarts, so that a new life draws new random numbers. `sink` gets what
   // the process records.
@@ -31,6 +31,7 @@ class Process final : public platform::Platform, private platform::Liar {
   std::unique_ptr<platform::Listener> listen(platform::Endpoint at, platform::StreamOptions options) override;
   platform::Datagram datagram(platform::Endpoint at) override;
   bool has_rdma() const override;
+  bool uses_filler() const override { return machine_.options().fleet; }
   std::shared_ptr<platform::QueuePair> queue_pair(const asio::ip::address& at,
                                                   const platform::QueuePairOptions& options, Executor lane) override;
   platform::Storage& storage() override { return storage_; }

@@ -70,11 +70,8 @@ Machine& World::add_machine(std::string name, bool router, const HostOptions& op
     throw Error(Errc::bad_value,
                 "host '" + name +
                     "' has an RDMA adapter, which flow fidelity does not support: remove it, or use packet fidelity");
-  if (options.weight == 0 || options.weight > HostOptions::weight_max ||
-      (options.weight > 1 && options_.fidelity != Fidelity::flow))
-    throw Error(Errc::bad_value, "host '" + name + "' of weight " + std::to_string(options.weight) +
-                                     ": expected 1, or in flow fidelity up to " +
-                                     std::to_string(HostOptions::weight_max));
+  if (options.fleet && options_.fidelity != Fidelity::flow)
+    throw Error(Errc::bad_value, "host '" + name + "': filler needs the flow model");
   const NodeIndex index = topology_.add_node(router);
   machines_.push_back(std::make_unique<Machine>(std::move(name), index, router, options, options_.seed));
   Machine& machine = *machines_.back();

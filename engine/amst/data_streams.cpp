@@ -1,4 +1,6 @@
 #include "engine/amst/data_streams.hpp"
+#include "engine/amst/filler_transport.hpp"
+#include "engine/platform/filler.hpp"
 
 #include <algorithm>
 
@@ -29,6 +31,7 @@ void DataStreams::adopt(ConnectionId id, unsigned index, std::shared_ptr<Transpo
     return;
   }
   make_room(index);
+  if (platform::uses_filler(life_.platform)) transport = with_filler(std::move(transport));
   const auto stream =
       std::make_shared<DataStream>(life_.platform, id, index, std::move(transport), life_.config.stream_timeout);
   streams_.emplace(id.value, stream);

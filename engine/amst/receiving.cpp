@@ -38,7 +38,7 @@ Bytes Receiving::release(Sequence sequence) {
 ChunkReader Receiving::reader(Transport& transport, ByteCounter& counter) {
   const Agreement& agreement = life_.agreement;
   const wire::FrameRules rules{true, static_cast<std::uint32_t>(agreement.chunk_max.value), life_.tag,
-                               agreement.checks_bodies()};
+                               life_.checks_bodies()};
   return ChunkReader(transport, rules, budget_, memory_, counter);
 }
 

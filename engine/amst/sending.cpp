@@ -67,7 +67,7 @@ void Sending::wake_users() {
 
 ChunkEncoder Sending::take_batch(DataStream& stream) {
   Bytes limit = std::min(batch_size, unsent_allowance(stream.look.path));
-  ChunkEncoder batch(life_.tag, life_.agreement.checks_bodies());
+  ChunkEncoder batch(life_.tag, life_.checks_bodies());
   for (unsigned i = 0; i < batch_chunks && batch.wire_size() < limit; ++i) {
     auto chunk = queue_.take(stream.id, stream.committed + batch.wire_size() + Bytes(wire::header_size));
     if (!chunk) break;
@@ -81,7 +81,7 @@ ChunkEncoder Sending::take_batch(DataStream& stream) {
 }
 
 ChunkEncoder Sending::take_help(DataStream& stream) {
-  ChunkEncoder batch(life_.tag, life_.agreement.checks_bodies());
+  ChunkEncoder batch(life_.tag, life_.checks_bodies());
   const auto [probe, other] = std::exchange(stream.help, {});
   if (probe) batch.add_probe();
   while (other) {

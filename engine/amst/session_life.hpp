@@ -7,6 +7,7 @@
 
 #include "engine/amst/agreement.hpp"
 #include "engine/platform/event.hpp"
+#include "engine/platform/filler.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::amst {
@@ -29,6 +30,7 @@ class SessionLife : public std::enable_shared_from_this<SessionLife> {
   platform::Event changed;   // the state, or which connections there are
   platform::Event may_dial;  // a connection may be missing, or be possible again
 
+  bool checks_bodies() const { return agreement.checks_bodies() && !platform::uses_filler(platform); }
   TimePoint now() const { return platform.now(); }
   const std::string& peer() const { return agreement.peer.node.text; }  // for records
 

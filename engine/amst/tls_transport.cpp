@@ -1,4 +1,5 @@
 #include "engine/amst/tls_transport.hpp"
+#include "engine/amst/filler_transport.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -11,7 +12,7 @@ constexpr std::size_t dribble_below = 2 * record_max;  // at once
 
 // The end of a direction is not said within TLS: sessions say their goodbyes themselves, so that a connection that was
 // cut off never passes for one that ended.
-class TlsTransport final : public Transport {
+class TlsTransport final : public Transport, public OverStream {
  public:
   TlsTransport(platform::Stream stream, security::TlsChannel channel,
                std::shared_ptr<const security::CredentialStore> store)
@@ -28,6 +29,7 @@ class TlsTransport final : public Transport {
   }
   void shutdown_send() override { stream_.shutdown_send(); }
   void close() override { stream_.close(); }
+  platform::Stream& stream() override { return stream_; }
   platform::PathSample path() const override { return stream_.path_sample(); }
   void set_congestion(CongestionControl wanted) override { stream_.set_congestion(wanted); }
   platform::Endpoint local() const override { return stream_.local(); }

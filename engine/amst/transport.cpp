@@ -1,11 +1,12 @@
 #include "engine/amst/transport.hpp"
+#include "engine/amst/filler_transport.hpp"
 
 #include <algorithm>
 
 namespace dwcp::amst {
 namespace {
 
-class TcpTransport final : public Transport {
+class TcpTransport final : public Transport, public OverStream {
  public:
   explicit TcpTransport(platform::Stream stream) : stream_(std::move(stream)) {}
   ~TcpTransport() override = default;
@@ -21,6 +22,7 @@ class TcpTransport final : public Transport {
   void expect(std::size_t bytes) override { stream_.set_receive_low_water(std::max<std::size_t>(bytes, 1)); }
   void shutdown_send() override { stream_.shutdown_send(); }
   void close() override { stream_.close(); }
+  platform::Stream& stream() override { return stream_; }
   platform::PathSample path() const override { return stream_.path_sample(); }
   void set_congestion(CongestionControl wanted) override { stream_.set_congestion(wanted); }
   platform::Endpoint local() const override { return stream_.local(); }

@@ -3,18 +3,20 @@
 #include <array>
 
 #include "engine/hde/codec.hpp"
+#include "engine/migration/page_sample.hpp"
 
 namespace dwcp::migration {
 
 Task<void> compare_codecs(platform::Platform& platform, hde::CodecChooser& chooser, hde::CodecChooser::Trial trial,
-                          Slice whole, Duration took) {
+                          Slice whole, Duration took, PageSample* represents) {
   const Slice sample = whole.sub(0, hde::CodecChooser::trial_size(trial, whole.size()));
   std::array<hde::CodecChooser::Made, 2> made;
   for (const std::size_t i : {0, 1}) {
     const hde::Codec codec = i == 0 ? trial.used : trial.rival;
     const auto size = std::make_shared<Bytes>();
-    std::function<platform::WorkList()> work = [sample, codec, size] {
-      *size = hde::compressed_size(codec, sample.bytes());
+    std::function<platform::WorkList()> work = [sample, codec, size, represents] {
+      *size = represents ? represents->trial_size(codec, Bytes(sample.size()))
+                         : hde::compressed_size(codec, sample.bytes());
       return platform::WorkList{hde::compress_work(codec, sample.size())};
     };
     made[i].cpu = co_await platform.compute().run("encode", std::move(work));

@@ -1,11 +1,19 @@
 #include "engine/migration/page_collector.hpp"
+#include "engine/migration/page_sample.hpp"
 
 #include <algorithm>
 
 namespace dwcp::migration {
 
+Bytes Batch::memory() const {
+  Bytes all = page_size * pages.size();
+  for (const ExtentPart& part : extents) all += page_size * part.pages;
+  return all;
+}
+
 Bytes Batch::content() const {
   Bytes all{0};
+  for (const ExtentPart& part : extents) all += part.sample->content_of(part.pages);
   for (const hde::PageIn& page : pages) all += Bytes(page.content.size());
   return all;
 }

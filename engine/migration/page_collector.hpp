@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "engine/hde/page.hpp"
+#include "engine/migration/extents.hpp"
 #include "engine/migration/hot_pages.hpp"
 #include "engine/platform/buffer_pool.hpp"
 #include "engine/qemu_stream/reader.hpp"
@@ -14,7 +15,11 @@ namespace dwcp::migration {
 struct Batch {
   Slice input;
   std::vector<hde::PageIn> pages;
+  // In fleet simulations, instead of pages.
+  std::vector<ExtentPart> extents = {};
+  hde::BatchId id{0};
 
+  Bytes memory() const;
   Bytes content() const;  // of those that are not zero
 };
 

@@ -6,6 +6,7 @@
 #include "engine/migration/path_watch.hpp"
 #include "engine/migration/stream_chunks.hpp"
 #include "engine/platform/event.hpp"
+#include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
 namespace {
@@ -68,7 +69,8 @@ class Arrivals {
   platform::Platform& platform_;
   amst::Session& session_;
   platform::Event arrived_;
-  const Slice zeros_ = Slice::adopt(ByteVector(chunk_most.value));
+  const Slice zeros_ =
+      platform::uses_filler(platform_) ? platform::filler(chunk_most) : Slice::adopt(ByteVector(chunk_most.value));
   const TimePoint began_ = platform_.now();
   std::vector<Mark> marks_;  // at most one for each chunk
   Bytes sum_{0};

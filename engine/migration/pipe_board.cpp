@@ -9,7 +9,10 @@
 #include "engine/hde/page.hpp"
 #include "engine/hde/sample.hpp"
 #include "engine/migration/compressing.hpp"
+#include "engine/migration/extents.hpp"
+#include "engine/migration/page_sample.hpp"
 #include "engine/migration/pipe_reader.hpp"
+#include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
 namespace {
@@ -29,6 +32,18 @@ bool may_shrink(ByteSpan bytes) {
   return false;
 }
 
+// Empty if it gains too little. Filler shrinks as `sample` does.
+Slice compressed(hde::Codec codec, const Slice& in, PageSample* sample) {
+  const std::size_t limit = in.size() - in.size() / gain_least;
+  if (platform::is_filler(in.bytes().data())) {
+    const Bytes size = sample->compressed_size(codec, Bytes(in.size()));
+    return size.value <= limit ? platform::filler(size) : Slice();
+  }
+  ByteVector out(limit);
+  out.resize(hde::compress(codec, in.bytes(), out).value_or(0));
+  return Slice::adopt(std::move(out));
+}
+
 }  // namespace
 
 struct PipeBoard::Side {
@@ -37,6 +52,7 @@ struct PipeBoard::Side {
 
   platform::Platform& platform;
   std::shared_ptr<amst::Session> session;
+  const bool uses_filler = platform::uses_filler(platform);
   std::optional<Failure> failed = {};
   std::deque<std::shared_ptr<Line>> arrived;  // opened by the peer, not yet accepted
   platform::Event arrived_one;
@@ -68,7 +84,10 @@ struct PipeBoard::Side {
   }
 };
 
-class PipeBoard::Line final : public Pipe, public Compressing, public std::enable_shared_from_this<Line> {
+class PipeBoard::Line final : public Pipe,
+                              public Compressing,
+                              public SampledPipe,
+                              public std::enable_shared_from_this<Line> {
  public:
   Line(std::shared_ptr<Side> side, PipeId id, PipeTraits traits)
       : side_(std::move(side)),
@@ -88,6 +107,7 @@ class PipeBoard::Line final : public Pipe, public Compressing, public std::enabl
   Task<void> give(Slice bytes) override;
   Task<void> end() override;
   bool compresses() const override { return compresses_; }
+  void set_sample(PageSample& sample) override { sample_ = &sample; }
 
   Bytes piece_size() const override;
 
@@ -97,7 +117,7 @@ class PipeBoard::Line final : public Pipe, public Compressing, public std::enabl
  private:
   struct Packed {
     hde::WireCodec codec = hde::WireCodec::stored;
-    ByteVector bytes;
+    Slice bytes;
   };
   Task<Packed> pack(Slice bytes);
 
@@ -115,6 +135,7 @@ class PipeBoard::Line final : public Pipe, public Compressing, public std::enabl
   // Offsets of pieces that are being compressed, or wait for their turn or the session.
   std::set<std::uint64_t> unsent_;
   hde::CodecChooser chooser_;
+  PageSample* sample_ = nullptr;
   bool compresses_ = false;  // not for a trial only
 
   const std::shared_ptr<PipeReader> reader_;
@@ -152,12 +173,13 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
                     .traits = traits_,
                     .offset = written_,
                     .size = static_cast<std::uint32_t>(first.size()),
-                    .bytes = {}};
+                    .bytes = {},
+                    .filler = platform::is_filler(first.bytes().data())};
     written_ += piece.size;
     if (!traits_.urgent) side_->written += Bytes(piece.size);
     const bool worthwhile = traits_.compress && side_->may_compress;
     compresses_ = compresses_ && worthwhile;
-    const bool compress = worthwhile && may_shrink(first.bytes());
+    const bool compress = worthwhile && (piece.filler ? sample_ != nullptr : may_shrink(first.bytes()));
     if (!compress && unsent_.empty()) {
       co_await send(piece, std::move(first));
       continue;
@@ -187,7 +209,7 @@ Task<void> PipeBoard::Line::send_in_turn(PipePiece piece, Slice bytes, bool comp
     if (compress) {
       Packed packed = co_await pack(bytes);
       piece.codec = packed.codec;
-      if (piece.codec != hde::WireCodec::stored) bytes = Slice::adopt(std::move(packed.bytes));
+      if (piece.codec != hde::WireCodec::stored) bytes = std::move(packed.bytes);
     }
     while (*unsent_.begin() != piece.offset) co_await changed_.wait();
     co_await send(piece, std::move(bytes));
@@ -214,12 +236,9 @@ Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
   compresses_ = chooser_.best() != hde::Codec::none;
   auto job = std::make_shared<Job>(Job{std::move(bytes), chooser_.choose()});
   if (job->codec == hde::Codec::none) co_return Packed{};
-  std::function<platform::WorkList()> work = [job] {
-    job->packed.bytes.resize(job->in.size() - job->in.size() / gain_least);
-    if (const auto length = hde::compress(job->codec, job->in.bytes(), job->packed.bytes)) {
-      job->packed.bytes.resize(*length);
-      job->packed.codec = hde::wire_codec(job->codec);
-    }
+  std::function<platform::WorkList()> work = [job, sample = sample_] {
+    job->packed.bytes = compressed(job->codec, job->in, sample);
+    if (!job->packed.bytes.empty()) job->packed.codec = hde::wire_codec(job->codec);
     return platform::WorkList{hde::compress_work(job->codec, job->in.size())};
   };
   const Duration cpu = co_await side_->platform.compute().run("encode", std::move(work));
@@ -282,7 +301,7 @@ Task<std::shared_ptr<Pipe>> PipeBoard::accept() {
 }
 
 void PipeBoard::take(amst::Delivery delivery) {
-  const auto piece = decode_pipe_piece(delivery.payload.bytes(), side_->piece_max());
+  const auto piece = decode_pipe_piece(delivery.payload.bytes(), side_->piece_max(), side_->uses_filler);
   if (!piece) throw Error(piece.error());
   auto line = lines_.find(piece->pipe);
   if (line == lines_.end()) {

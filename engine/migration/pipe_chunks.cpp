@@ -3,13 +3,14 @@
 namespace dwcp::migration {
 namespace {
 
-constexpr std::uint8_t flag_end = 1, flag_urgent = 2, flag_compress = 4, flags_known = 7;
+constexpr std::uint8_t flag_end = 1, flag_urgent = 2, flag_compress = 4, flags_known = 7, flag_filler = 128;
 
 Failure bad(const std::string& what) { return {Errc::protocol_error, "a pipe segment " + what}; }
 
 FieldWriter head_of(const PipePiece& piece) {
-  const auto flags = static_cast<std::uint8_t>((piece.end ? flag_end : 0) | (piece.traits.urgent ? flag_urgent : 0) |
-                                               (piece.traits.compress ? flag_compress : 0));
+  const auto flags =
+      static_cast<std::uint8_t>((piece.end ? flag_end : 0) | (piece.traits.urgent ? flag_urgent : 0) |
+                                (piece.traits.compress ? flag_compress : 0) | (piece.filler ? flag_filler : 0));
   FieldWriter out;
   out.put(piece.pipe).put(flags).put(piece.traits.purpose).put(static_cast<std::uint8_t>(piece.codec));
   out.put(piece.offset).put(piece.size);
@@ -26,7 +27,7 @@ Slice encode(const PipePiece& piece) {
   return Slice::adopt(out.take());
 }
 
-Result<PipePiece> decode_pipe_piece(ByteSpan payload, Bytes size_max) {
+Result<PipePiece> decode_pipe_piece(ByteSpan payload, Bytes size_max, bool allow_filler) {
   FieldReader in(payload);
   PipePiece piece;
   piece.pipe = in.get<std::uint32_t>();
@@ -37,7 +38,9 @@ Result<PipePiece> decode_pipe_piece(ByteSpan payload, Bytes size_max) {
   piece.size = in.get<std::uint32_t>();
   piece.bytes = in.rest();
   if (!in.ok()) return bad("of " + std::to_string(payload.size()) + " bytes is shorter than its header");
-  if ((flags & ~flags_known) != 0) return bad("has unknown flags " + std::to_string(flags));
+  piece.filler = allow_filler && (flags & flag_filler) != 0;
+  if ((flags & ~(flags_known | (allow_filler ? flag_filler : 0))) != 0)
+    return bad("has unknown flags " + std::to_string(flags));
   if (codec > static_cast<std::uint8_t>(hde::WireCodec::zstd)) return bad("has unknown codec " + std::to_string(codec));
   piece.end = (flags & flag_end) != 0;
   piece.traits.urgent = (flags & flag_urgent) != 0;

@@ -22,13 +22,14 @@ struct PipePiece {
   std::uint64_t offset = 0;  // within the direction's bytes, uncompressed
   std::uint32_t size = 0;    // uncompressed; 0 only at the end
   ByteSpan bytes;            // as they travel
+  bool filler = false;       // in fleet simulations: `bytes` must not be read
 };
 
 Slice encode(const PipePiece&);
 // The same without its bytes, which are to follow.
 Slice encode_head(const PipePiece&);
 // The piece's bytes lie within `payload`. Errors: protocol_error.
-Result<PipePiece> decode_pipe_piece(ByteSpan payload, Bytes size_max = PipePiece::size_max);
+Result<PipePiece> decode_pipe_piece(ByteSpan payload, Bytes size_max = PipePiece::size_max, bool allow_filler = false);
 // What came out of it, `size` bytes. Errors: protocol_error.
 Result<ByteVector> unpack(const PipePiece&);
 

@@ -1,4 +1,5 @@
 #include "engine/migration/pipe_reader.hpp"
+#include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
 
@@ -16,7 +17,8 @@ void PipeReader::add(const PipePiece& piece, const amst::Delivery& delivery) {
   if (piece.offset < read_ || !segments_.emplace(piece.offset, segment).second)
     throw bad(" has two pieces at " + std::to_string(piece.offset));
   if (piece.codec == hde::WireCodec::stored)
-    segment->contents.emplace(delivery.payload.sub(delivery.payload.size() - piece.size, piece.size));
+    segment->contents.emplace(piece.filler ? platform::filler(Bytes(piece.size))
+                                           : delivery.payload.sub(delivery.payload.size() - piece.size, piece.size));
 }
 
 Task<Slice> PipeReader::next() {
@@ -50,11 +52,13 @@ void PipeReader::read_ahead() {
 Task<void> PipeReader::decompress(std::shared_ptr<PipeReader> self, std::shared_ptr<Segment> segment) {
   const auto result = std::make_shared<Result<ByteVector>>();
   std::function<platform::WorkList()> job = [result, piece = segment->piece, memory = segment->delivery.payload] {
-    *result = unpack(piece);
+    if (!piece.filler) *result = unpack(piece);
     return platform::WorkList{hde::decompress_work(piece.codec, piece.size)};
   };
   co_await self->platform_.compute().run("unpack", std::move(job));
-  if (*result)
+  if (segment->piece.filler)
+    segment->contents.emplace(platform::filler(Bytes(segment->piece.size)));
+  else if (*result)
     segment->contents.emplace(Slice::adopt(std::move(**result)));
   else
     segment->contents.emplace(result->error());

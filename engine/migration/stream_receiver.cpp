@@ -7,8 +7,10 @@
 
 #include "engine/hde/base_cache.hpp"
 #include "engine/hde/decoder.hpp"
+#include "engine/migration/extent_chunks.hpp"
 #include "engine/migration/repairs.hpp"
 #include "engine/migration/stream_chunks.hpp"
+#include "engine/platform/filler.hpp"
 #include "engine/platform/mutex.hpp"
 #include "engine/platform/scope.hpp"
 #include "engine/qemu_stream/writer.hpp"
@@ -63,6 +65,7 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
 
   Task<void> receive(IncomingGuest& guest, platform::Scope& scope);
   Task<void> take_pages(IncomingGuest& guest, amst::Delivery delivery);
+  Task<void> take_extents(amst::Delivery delivery);
   Task<void> take_opaque(IncomingGuest& guest, amst::Delivery delivery);
   Task<void> write_in_order(IncomingGuest& guest, qemu_stream::Part part);
   Task<void> write_piece(IncomingGuest& guest, Slice payload);
@@ -121,6 +124,7 @@ Task<void> StreamReceiver::State::take_pages(IncomingGuest& guest, amst::Deliver
   });
   // The prefix was sent before every page, but chunks overtake each other.
   while (!takes_pages) co_await changed.wait();
+  if (platform::uses_filler(platform)) co_return co_await take_extents(std::move(delivery));
 
   auto unpacked = std::make_shared<std::optional<Result<hde::Unpacked>>>();
   // Named, here and below: g++ 12 destroys the captures of a lambda twice that is made within a co_await expression.
@@ -140,6 +144,16 @@ Task<void> StreamReceiver::State::take_pages(IncomingGuest& guest, amst::Deliver
       request.pages.push_back({missing[i].key.block, missing[i].key.index, missing[i].version});
     co_await session->send_message(encode(Message(std::move(request))));
   }
+}
+
+Task<void> StreamReceiver::State::take_extents(amst::Delivery delivery) {
+  ExtentWork work = parse_extent_chunk(delivery.payload.bytes());
+  std::function<WorkList()> unpack = [list = std::move(work.unpack)] { return list; };
+  std::function<WorkList()> apply = [list = std::move(work.apply)] { return list; };
+  co_await platform.compute().run("unpack", std::move(unpack));
+  const auto guard = co_await writing.lock();
+  co_await platform.compute().run("apply", std::move(apply));
+  session->release(delivery.sequence);
 }
 
 // What the batch copies from was sent before it, and is not here yet only when chunks overtook each other. Of too many

@@ -5,14 +5,16 @@
 #include <optional>
 
 #include "engine/amst/features.hpp"
-#include "engine/hde/encoder.hpp"
+#include "engine/migration/batch_planner.hpp"
 #include "engine/migration/codec_trial.hpp"
+#include "engine/migration/extent_intake.hpp"
 #include "engine/migration/opaque_cutter.hpp"
 #include "engine/migration/path_estimate.hpp"
 #include "engine/migration/read_ahead.hpp"
 #include "engine/migration/sender_limits.hpp"
 #include "engine/migration/stream_intake.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/filler.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::migration {
@@ -23,11 +25,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
         session(std::move(s)),
         config(c),
         pool(p, p.control(), StreamBuffer::size, c.memory),
-        encoder(hde::EncoderConfig{.delta_cache_budget = c.delta_cache,
-                                   .retention_budget = c.memory * 2,
-                                   .window_budget = c.match_window,
-                                   .repair_batch_max = std::min(bulk_batch, content_max())},
-                std::move(window)),
+        planner(c, batch_max(), std::move(window)),
         chooser(hde::CodecChooserConfig{.cores = p.compute().cores()}),
         changed(p, p.control()),
         line_moved(p, p.control()),
@@ -38,10 +36,12 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
 
   // ---- the pipeline's coroutines
   Task<void> read_stream(OutgoingGuest& guest);
+  Task<bool> read_extent(OutgoingGuest& guest);
+  Task<void> pace_reading(OutgoingGuest& guest);
   Task<void> flush_stale();
   Task<void> plan_batches(platform::Scope& scope);
-  Task<hde::Plan> plan(Batch batch);
-  Task<void> encode_and_send(hde::Plan plan, Bytes content, amst::Priority priority);
+  Task<PlannedBatch> plan(Batch batch);
+  Task<void> encode_and_send(PlannedBatch plan, Bytes content, amst::Priority priority);
   Task<void> send_opaque();
   Task<void> wait_for_room(Bytes size);
   Task<void> wait_to_read();
@@ -49,21 +49,22 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
 
   void line_up();
   void on_acknowledged(Bytes size);
-  void tell_encoder();
   void observe_link();
   Duration lanes_time() const;
   // A batch is closed by the page that reaches the limit, and must fit a chunk whatever the codec makes of it.
-  Bytes content_max() const { return session->chunk_max() - hde::batch_overhead_max - page_size; }
+  Bytes batch_max() const { return std::min(bulk_batch, session->chunk_max() - hde::batch_overhead_max - page_size); }
+  unsigned rounds_read() const { return extents ? extents->turns() : collector.turns(); }
+  HotSet hot() const { return extents ? extents->hot().waiting() : collector.waiting(); }
   unsigned encodings_max() const { return encodings_per_core * platform.compute().cores(); }
   Bytes under_way() const { return counters.wire_made + ahead.to_come() - counters.wire_acked; }
   // Every page that was read has its place in the session's sequence.
-  bool idle() const { return waiting.empty() && repairs.empty() && !planning && encoding == 0; }
+  bool idle() const { return waiting.empty() && !planner.has_repair() && !planning && encoding == 0; }
 
   platform::Platform& platform;
   std::shared_ptr<amst::Session> session;
   EncodingConfig config;
   platform::BufferPool pool;
-  hde::Encoder encoder;  // touched by the planner only, and by its compute job while the planner awaits it
+  BatchPlanner planner;
   hde::CodecChooser chooser;
   platform::Event changed;     // anything below
   platform::Event line_moved;  // for batches that wait to be sent: all that is read and planned would wake them too
@@ -71,8 +72,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   StreamIntake intake;
   PageCollector& collector = intake.collector();
   std::deque<Batch> waiting;
-  std::deque<hde::PageVersion> missing;  // asked for, not yet looked at
-  std::deque<hde::Plan> repairs;
+  std::unique_ptr<ExtentIntake> extents;  // in fleet simulations
   OpaqueCutter cutter;
   std::uint64_t opaque_tickets = 0, opaque_turn = 0;
   bool input_ended = false;
@@ -82,7 +82,6 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   std::deque<hde::BatchId> turns;  // of batches that copy from others, until they are handed to the session
 
   std::map<hde::BatchId, Bytes> in_flight;  // sizes
-  std::vector<hde::BatchId> acknowledged;   // not yet told to the encoder
   Bytes unacknowledged{0};
   ReadAhead ahead;
   Bytes fits{0}, fits_beside{0};  // dirty_within(), and what was under way then
@@ -96,9 +95,11 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
 
 // Opaque pieces stay in the collector until send_opaque().
 void StreamSender::State::line_up() {
-  for (auto& batch : intake.take_batches()) {
-    counters.guest_read += page_size * batch.pages.size();
-    counters.zero_read += page_size * batch.pages.size() - batch.content();
+  std::vector<Batch> batches = intake.take_batches();
+  if (extents) batches = extents->take_batches(collector.ram_ended());
+  for (auto& batch : batches) {
+    counters.guest_read += batch.memory();
+    counters.zero_read += batch.memory() - batch.content();
     ahead.read(batch.content());
     waiting.push_back(std::move(batch));
   }
@@ -107,7 +108,7 @@ void StreamSender::State::line_up() {
 
 Task<void> StreamSender::State::wait_to_read() {
   for (;;) {
-    const bool may_grow = collector.turns() == 0 || counters.link == BitRate(0);
+    const bool may_grow = rounds_read() == 0 || counters.link == BitRate(0);
     const BitRate growing = may_grow ? path_estimate.growing(platform.now()) : BitRate(0);
     ahead.allow_growth(bytes_in(growth_time + growth_round_trips * rtt, growing));
     if (!held_back && ahead.has_room(counters.wire_made - counters.wire_acked)) co_return;
@@ -118,36 +119,56 @@ Task<void> StreamSender::State::wait_to_read() {
 
 Bytes StreamSender::State::dirty_that_fits() const {
   const Bytes taken = ahead.content_of(under_way() - std::min(under_way(), fits_beside));
-  return collector.waiting().dirty_within(fits - std::min(fits, taken));
+  return hot().dirty_within(fits - std::min(fits, taken));
 }
 
 Task<void> StreamSender::State::read_stream(OutgoingGuest& guest) {
   unsigned turns_seen = 0;
   for (bool first = true;; first = false) {
     co_await wait_to_read();
+    if (extents) {
+      const bool read = co_await read_extent(guest);
+      if (read) continue;
+    }
     if (intake.needs_buffer()) {
       line_up();
       intake.begin(co_await pool.acquire());
     }
     const Bytes batch = ahead.batch() < bulk_batch ? ahead.batch() : Bytes(0);
-    const std::size_t count = co_await guest.read_some(intake.room(batch, std::min(bulk_batch, content_max())));
+    const std::size_t count = co_await guest.read_some(intake.room(batch, batch_max()));
     if (first) path_estimate = PathEstimate(platform.now());  // the hypervisor may have taken its time, or disks
     intake.took(count);
-    if (count == 0 || intake.has_batch()) line_up();
+    if (count == 0 || extents || intake.has_batch()) line_up();
     if (std::exchange(turns_seen, collector.turns()) != collector.turns()) ahead.round_ended(platform.now());
     changed.notify_all();
     if (intake.has_gathered()) continue;  // flush_stale() takes what waits too long
     co_await send_opaque();
     if (count == 0) break;
-    if (fits > Bytes(0) && under_way() > fits_beside && !guest.status().guest_stopped)
-      co_await guest.allow_switchover(dirty_that_fits());
-    while (waiting.size() >= batches_waiting_max) co_await changed.wait();
+    co_await pace_reading(guest);
   }
   intake.finish();
   if (!collector.unreadable().empty())
     platform.record("migration.unreadable_section", {{"section", collector.unreadable()}});
   input_ended = true;
   changed.notify_all();
+}
+
+Task<void> StreamSender::State::pace_reading(OutgoingGuest& guest) {
+  if (fits > Bytes(0) && under_way() > fits_beside && !guest.status().guest_stopped)
+    co_await guest.allow_switchover(dirty_that_fits());
+  while (waiting.size() >= batches_waiting_max || (extents && !extents->has_room())) co_await changed.wait();
+}
+
+// False: stream bytes come next.
+Task<bool> StreamSender::State::read_extent(OutgoingGuest& guest) {
+  const auto extent = co_await extents->source().next_extent(std::min(ahead.batch(), batch_max()));
+  if (!extent) co_return false;
+  const unsigned before = rounds_read();
+  extents->add(*extent);
+  line_up();
+  if (rounds_read() != before) ahead.round_ended(platform.now());
+  co_await pace_reading(guest);
+  co_return true;
 }
 
 Task<void> StreamSender::State::flush_stale() {
@@ -194,28 +215,27 @@ Task<void> StreamSender::State::send_opaque() {
 }
 
 Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
-  if (encoder.window() > Bytes(0)) {
+  if (planner.encoder().window() > Bytes(0)) {
     std::function<platform::WorkList()> work = [self = shared_from_this()] {
-      self->encoder.prepare_window();
-      return platform::WorkList{{platform::WorkKind::match, 0, self->encoder.window()}};
+      self->planner.encoder().prepare_window();
+      return platform::WorkList{{platform::WorkKind::match, 0, self->planner.encoder().window()}};
     };
     co_await platform.compute().run("plan", std::move(work));
   }
   for (;;) {
-    tell_encoder();
+    planner.update();
     observe_link();
-    if (encoding >= encodings_max() || (waiting.empty() && repairs.empty())) {
+    if (encoding >= encodings_max() || (waiting.empty() && !planner.has_repair())) {
       // Until the last page is acknowledged the destination may still ask for one.
       if (input_ended && idle() && in_flight.empty()) co_return;
       co_await changed.wait();
       continue;
     }
-    const bool repair = !repairs.empty();
-    std::optional<hde::Plan> next;
+    const bool repair = planner.has_repair();
+    std::optional<PlannedBatch> next;
     Bytes content{0};
     if (repair) {
-      next.emplace(std::move(repairs.front()));
-      repairs.pop_front();
+      next = planner.take_repair();
     } else {
       Batch batch = std::move(waiting.front());
       waiting.pop_front();
@@ -225,18 +245,18 @@ Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
       planning = false;
     }
     ++encoding;
-    if (next->searched() > Bytes(0)) turns.push_back(next->id());
+    if (next->searched > Bytes(0)) turns.push_back(next->id);
     scope.spawn(
         encode_and_send(std::move(*next), content, repair ? amst::Priority::requested : amst::Priority::background));
     changed.notify_all();
   }
 }
 
-Task<hde::Plan> StreamSender::State::plan(Batch batch) {
+Task<PlannedBatch> StreamSender::State::plan(Batch batch) {
   // Shared with the job, which may outlive this coroutine when that is cancelled.
   struct Job {
     Batch batch;
-    std::optional<hde::Plan> plan;
+    PlannedBatch plan;
   };
   auto job = std::make_shared<Job>(Job{std::move(batch), {}});
   // Named, here and elsewhere: g++ 12 destroys the captures of a lambda twice that is made within a co_await
@@ -245,30 +265,30 @@ Task<hde::Plan> StreamSender::State::plan(Batch batch) {
   // Near the switchover the time that a batch takes counts for more than its bytes.
   const bool windowed = in_bulk && config.compress && chooser.window_pays();
   std::function<platform::WorkList()> work = [self = shared_from_this(), job, windowed] {
-    job->plan.emplace(self->encoder.plan(job->batch.input, job->batch.pages, windowed));
+    job->plan = self->planner.plan(job->batch, windowed);
     // The rest is in Encoded::work.
-    return platform::WorkList{{platform::WorkKind::match, 0, job->plan->searched()}};
+    return platform::WorkList{{platform::WorkKind::match, 0, job->plan.searched}};
   };
   const Duration cpu = co_await platform.compute().run("plan", std::move(work));
-  chooser.observe_plan(job->plan->in_full(), job->plan->searched(), job->plan->matched(), cpu);
-  co_return std::move(*job->plan);
+  chooser.observe_plan(job->plan.in_full, job->plan.searched, job->plan.matched, cpu);
+  co_return std::move(job->plan);
 }
 
-Task<void> StreamSender::State::encode_and_send(hde::Plan plan, Bytes content, amst::Priority priority) {
+Task<void> StreamSender::State::encode_and_send(PlannedBatch plan, Bytes content, amst::Priority priority) {
   const auto self = shared_from_this();
   auto leave = std::shared_ptr<void>(nullptr, [self](void*) {
     --self->encoding;
     self->changed.notify_all();
   });
   struct Job {
-    hde::Plan plan;
+    PlannedBatch plan;
     hde::Codec codec;
     hde::Encoded encoded{};
   };
-  const bool in_turn = plan.searched() > Bytes(0);
+  const bool in_turn = plan.searched > Bytes(0);
   auto job = std::make_shared<Job>(Job{std::move(plan), config.compress ? chooser.choose() : hde::Codec::none});
   std::function<platform::WorkList()> work = [job] {
-    job->encoded = hde::Encoder::encode(std::move(job->plan), job->codec);
+    job->encoded = job->plan.encode(job->codec);
     return job->encoded.work;
   };
   const Duration cpu = co_await platform.compute().run("encode", std::move(work));
@@ -299,7 +319,7 @@ Task<void> StreamSender::State::encode_and_send(hde::Plan plan, Bytes content, a
   leave.reset();  // nothing waits for what follows
   comparing = true;
   leave = std::shared_ptr<void>(nullptr, [self](void*) { self->comparing = false; });
-  co_await compare_codecs(platform, chooser, *trial, whole, cpu);
+  co_await compare_codecs(platform, chooser, *trial, whole, cpu, job->plan.sample);
 }
 
 // The session says nothing when a stream takes something: it is looked at.
@@ -316,22 +336,6 @@ void StreamSender::State::on_acknowledged(Bytes size) {
   path_estimate.acknowledged(size, session->stats().queued > Bytes(0));
   line_moved.notify_all();
   changed.notify_all();
-}
-
-void StreamSender::State::tell_encoder() {
-  if (!missing.empty()) {
-    const std::vector<hde::PageVersion> asked(missing.begin(), missing.end());
-    missing.clear();
-    hde::Repair repair = encoder.missing(asked);
-    if (!repair.fetch.empty())
-      throw Error(Errc::missing_base, std::to_string(repair.fetch.size()) +
-                                          " pages that the destination lacks are no longer held here; raise "
-                                          "encoding.memory above " +
-                                          to_string(config.memory));
-    for (auto& plan : repair.plans) repairs.push_back(std::move(plan));
-  }
-  for (const hde::BatchId batch : acknowledged) encoder.acknowledge(batch);
-  acknowledged.clear();
 }
 
 // Where control() is the lane, its other work counts too: bytes look dearer than they are, rather than free.
@@ -363,7 +367,8 @@ StreamSender::StreamSender(platform::Platform& platform, std::shared_ptr<amst::S
   state_->session->on_acknowledged(pages_channel, [weak = std::weak_ptr(state_)](std::uint64_t batch) {
     const auto state = weak.lock();
     if (!state) return;
-    state->acknowledged.emplace_back(batch);
+    state->planner.acknowledge(hde::BatchId(batch));
+    if (state->extents) state->extents->acknowledge(hde::BatchId(batch));
     state->on_acknowledged(state->in_flight.extract(hde::BatchId(batch)).mapped());
   });
   state_->session->on_acknowledged(opaque_channel, [weak = std::weak_ptr(state_)](std::uint64_t size) {
@@ -376,12 +381,15 @@ StreamSender::~StreamSender() = default;
 Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(StreamEnd)> on_end) {
   const auto state = state_;
   state->lanes_at_link_sample = state->lanes_time();
+  if (platform::uses_filler(state->platform))
+    state->extents =
+        std::make_unique<ExtentIntake>(dynamic_cast<ExtentSource&>(guest), state->config, state->batch_max());
   std::function<Task<void>(platform::Scope&)> body = [state, &guest, &on_end](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->flush_stale());
     scope.spawn(state->plan_batches(scope));
     co_await state->read_stream(guest);
     while (!state->idle()) co_await state->changed.wait();
-    const hde::Digest digest = state->encoder.digest();
+    const hde::Digest digest = state->planner.encoder().digest();
     const StreamEnd end{digest.low(), digest.high(), state->cutter.size_of(qemu_stream::Part::tail)};
     co_await on_end(end);
   };
@@ -389,7 +397,8 @@ Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(Stre
 }
 
 void StreamSender::resend(const Missing& request) {
-  for (const auto& page : request.pages) state_->missing.push_back({hde::PageKey{page.block, page.page}, page.version});
+  for (const auto& page : request.pages)
+    state_->planner.report_missing({hde::PageKey{page.block, page.page}, page.version});
   state_->changed.notify_all();
 }
 
@@ -417,6 +426,7 @@ void StreamSender::hold_back(bool held) {
 
 void StreamSender::let_hot_pages_wait(Bytes room) {
   state_->collector.set_room_for_hot(room);
+  if (state_->extents) state_->extents->hot().set_room(room);
   // Those that have lost their place go with what is being gathered, if there is something.
   if (!state_->intake.has_gathered()) state_->line_up();
 }
@@ -430,10 +440,10 @@ Bytes StreamSender::dirty_within(Bytes limit) {
 SenderCounters StreamSender::counters() const {
   SenderCounters counters = state_->counters;
   counters.wire_made += state_->ahead.to_come();
-  counters.hot = state_->collector.waiting();
+  counters.hot = state_->hot();
   return counters;
 }
 
-hde::KeptWindow StreamSender::kept_window() const { return state_->encoder.kept_window(); }
+hde::KeptWindow StreamSender::kept_window() const { return state_->planner.encoder().kept_window(); }
 
 }  // namespace dwcp::migration

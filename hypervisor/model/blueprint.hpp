@@ -15,6 +15,8 @@
 
 namespace dwcp::model {
 
+class SampleLibrary;
+
 struct GuestConfig {
   Bytes memory = MiB(256);  // of the block "pc.ram", whole pages; with an image, at least its size
   unsigned vcpus = 2;
@@ -29,6 +31,8 @@ struct GuestConfig {
   // What its hosts call it; empty: as the catalogue does. Several guests of a catalogue may have one name, which tells
   // them apart by their UUIDs then, and no host takes two of them.
   std::string name = {};
+  // Set in fleet simulations: memory then travels as extents, and has no versions. Shared by the guests of a world.
+  std::shared_ptr<SampleLibrary> samples = {};
 };
 
 class Blueprint {
@@ -39,6 +43,10 @@ class Blueprint {
   const GuestConfig& config() const { return config_; }
   const qemu_stream::RamLayout& ram() const { return ram_; }
   std::uint64_t frames() const { return frames_; }
+  bool uses_extents() const { return config_.samples != nullptr; }
+  // Frames whose contents are verified.
+  std::uint64_t versioned_frames() const { return uses_extents() ? 0 : frames_; }
+  const Content& content() const { return content_; }
   std::uint64_t ram_frames() const { return ram_.blocks.front().pages(); }
   Bytes memory() const { return page_size * frames_; }  // all blocks
 

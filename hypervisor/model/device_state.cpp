@@ -62,7 +62,7 @@ std::optional<std::vector<std::uint32_t>> get_runs(ByteSpan& runs, std::uint64_t
 ByteVector make_tail(const Guest& guest) {
   const Blueprint& blueprint = guest.blueprint();
   ByteVector runs;
-  const std::vector<std::uint32_t> unwritten(guest.versions().empty() ? blueprint.frames() : 0);
+  const std::vector<std::uint32_t> unwritten(guest.versions().empty() ? blueprint.versioned_frames() : 0);
   put_runs(runs, guest.versions().empty() ? unwritten : guest.versions());
   for (const GuestDisk& disk : guest.disks()) put_runs(runs, disk.made());
   FieldWriter fields;
@@ -87,7 +87,7 @@ Result<Remembered> parse_tail(const Blueprint& blueprint, ByteSpan tail) {
   ByteSpan runs = fields.get_bytes(length);
   if (!fields.ok() || head != magic || crc32c(runs) != crc) return bad;
   Remembered remembered;
-  auto versions = get_runs(runs, blueprint.frames());
+  auto versions = get_runs(runs, blueprint.versioned_frames());
   if (!versions) return bad;
   remembered.versions = std::move(*versions);
   for (const DiskConfig& disk : blueprint.config().disks) {
@@ -104,7 +104,7 @@ Result<Remembered> parse_tail(const Blueprint& blueprint, ByteSpan tail) {
 }
 
 Bytes tail_max(const Blueprint& blueprint) {
-  std::uint64_t numbers = blueprint.frames();
+  std::uint64_t numbers = blueprint.versioned_frames();
   for (const DiskConfig& disk : blueprint.config().disks) numbers += disk.blocks();
   return blueprint.config().device_state + Bytes(15 * numbers + 4096);
 }

@@ -72,6 +72,11 @@ void Dirtying::replay() {
   for (; replayed_ < written; ++replayed_) taken_.emplace_back(trace.page(replayed_) % ram_pages_);
 }
 
+void Dirtying::skip() {
+  pending_ -= std::floor(pending_);
+  if (profile_.trace) replayed_ = profile_.trace->written_by(guest_time_);
+}
+
 const std::vector<Frame>& Dirtying::take() {
   taken_.clear();
   if (profile_.trace) {

@@ -48,6 +48,8 @@ class Dirtying {
   // The pages written since the last call, in the order of writing; a page may come more than once. The next call
   // invalidates it.
   const std::vector<Frame>& take();
+  // As take(), without drawing the pages.
+  void skip();
   // The guest writes at all.
   bool active() const { return writes_per_second_ > 0 || profile_.trace; }
 

@@ -18,6 +18,13 @@ struct BlockHead {
   static constexpr std::size_t size = 9;
 };
 
+BlockHead read_head(FieldReader& fields, const std::vector<DiskConfig>& disks) {
+  const BlockHead head{fields.get<std::uint8_t>(), fields.get<std::uint32_t>(), fields.get<std::uint32_t>()};
+  if (!fields.ok() || head.disk >= disks.size() || head.block >= disks[head.disk].blocks())
+    throw Error(Errc::protocol_error, "received a block outside the guest's disks");
+  return head;
+}
+
 // What a block holds after a write: nothing is kept, so it is made from the write's number, and no codec shrinks it.
 ByteSpan contents_of(const BlockHead& head) {
   static const ByteVector noise = [] {
@@ -95,8 +102,13 @@ Task<void> DiskMirror::send_passes() {
     const bool last = last_ && !guest_->running();
     guest_->sync_disks(now_());
     for (const std::size_t disk : disks_)
-      for (auto left = guest_->disks()[disk].dirty_blocks(); left > 0 && !cancelled_; --left) {
-        co_await send_block(disk);
+      for (auto left = guest_->disks()[disk].dirty_blocks(); left > 0 && !cancelled_;) {
+        std::uint64_t sent = 1;
+        if (guest_->blueprint().uses_extents())
+          sent = co_await send_extent(disk, left);
+        else
+          co_await send_block(disk);
+        left -= sent;
         if (unasked_ >= receipt_every) co_await ask_for_receipt(Receipt::of_blocks);
         while (unconfirmed_ >= under_way_most && !cancelled_) co_await changed_.wait();
       }
@@ -149,6 +161,24 @@ Task<void> DiskMirror::send_block(std::size_t disk) {
   copied_ = std::min(total_, copied_ + from.config().block());
 }
 
+Task<std::uint64_t> DiskMirror::send_extent(std::size_t disk, std::uint64_t most) {
+  GuestDisk& from = guest_->disks()[disk];
+  const std::uint64_t count =
+      std::clamp<std::uint64_t>(2 * pipe_->piece_size().value / from.config().block().value, 1, most);
+  FieldWriter heads;
+  for (std::uint64_t i = 0; i < count; ++i) {
+    const std::size_t block = from.next_dirty();
+    heads.put(static_cast<std::uint8_t>(disk)).put(static_cast<std::uint32_t>(block)).put(from.made()[block]);
+  }
+  const ByteVector body = heads.take();
+  const Bytes size = from.config().block() * count;
+  unconfirmed_ += size;
+  asked_.emplace_back(Receipt::of_blocks, size);
+  co_await say_with_filler(*pipe_, Saying::block_extent, body, size);
+  copied_ = std::min(total_, copied_ + size);
+  co_return count;
+}
+
 Task<void> DiskMirror::wait_for(const bool& what) {
   const auto self = shared_from_this();
   while (!what) {
@@ -183,12 +213,16 @@ Task<void> take_disks(std::shared_ptr<const Blueprint> blueprint, std::vector<st
       continue;
     }
     FieldReader fields(message->body);
-    BlockHead head;
-    head.disk = fields.get<std::uint8_t>();
-    head.block = fields.get<std::uint32_t>();
-    head.number = fields.get<std::uint32_t>();
-    if (message->saying != Saying::block || !fields.ok() || head.disk >= disks.size() ||
-        head.block >= disks[head.disk].blocks() || fields.rest().size() != disks[head.disk].block().value)
+    if (message->saying == Saying::block_extent && blueprint->uses_extents()) {
+      while (!fields.at_end()) {
+        const BlockHead head = read_head(fields, disks);
+        images[head.disk]->write(head.block, head.number);
+      }
+      co_await say(*pipe, Saying::receipt);
+      continue;
+    }
+    const BlockHead head = read_head(fields, disks);
+    if (message->saying != Saying::block || fields.rest().size() != disks[head.disk].block().value)
       throw Error(Errc::protocol_error, "received a block outside the guest's disks");
     for (ByteSpan rest = fields.rest(); !rest.empty(); rest = rest.subspan(contents_piece))
       if (std::memcmp(rest.data(), contents_of(head).data(), contents_piece) != 0)

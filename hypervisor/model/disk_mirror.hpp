@@ -37,6 +37,8 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
   Task<void> ask_for_receipt(Receipt kind);
   Task<void> hear_receipts();
   Task<void> send_block(std::size_t disk);
+  // Sends up to `most` blocks as filler, and returns how many.
+  Task<std::uint64_t> send_extent(std::size_t disk, std::uint64_t most);
   Task<void> wait_for(const bool& what);
   std::uint64_t dirty_blocks() const;
 

@@ -1,4 +1,5 @@
 #include "hypervisor/model/guest.hpp"
+#include "hypervisor/model/bitmap.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -41,10 +42,14 @@ void Guest::throttle(TimePoint now, unsigned percent) {
 std::uint64_t Guest::sync(TimePoint now, std::vector<Frame>* written) {
   advance(now);
   const std::uint64_t before = dirty_count_;
+  const bool extents = blueprint_->uses_extents();
+  if (extents && dirty_.empty() && !written) dirtying_.skip();
   const std::vector<Frame>& frames = dirtying_.take();
-  if (!frames.empty() && versions_.empty()) versions_.resize(blueprint_->frames());
+  if (!frames.empty() && versions_.empty()) versions_.resize(blueprint_->versioned_frames());
+  if (!frames.empty() && extents && !dirty_.empty()) new_writes_.resize(blueprint_->frames());
   for (const Frame frame : frames) {
-    ++versions_[frame.value];
+    if (!extents) ++versions_[frame.value];
+    if (!new_writes_.empty() && new_writes_[frame.value] < 0xff) ++new_writes_[frame.value];
     ++writes_made_;
     if (written) written->push_back(frame);
     if (dirty_.empty()) continue;
@@ -61,6 +66,7 @@ std::vector<Frame> Guest::would_write(TimePoint from, TimePoint to) const {
   const double speed = 1 - throttle_percent_ / 100.0;
   Dirtying likely = dirtying_;
   likely.run(ran_until_, from, speed);
+  if (blueprint_->uses_extents()) likely.skip();
   likely.take();  // what it wrote before
   likely.run(from, to, speed);
   std::vector<Frame> frames = likely.take();
@@ -85,6 +91,7 @@ void Guest::track(std::vector<std::uint64_t> dirty) {
 
 void Guest::stop_tracking() {
   dirty_.clear();
+  new_writes_ = std::vector<std::uint8_t>();
   dirty_count_ = 0;
 }
 
@@ -109,6 +116,13 @@ bool Guest::take_dirty(Frame frame) {
   dirty_[frame.value / 64] &= ~bit;
   --dirty_count_;
   return true;
+}
+
+std::uint64_t Guest::take_dirty(Frame first, Frame end) {
+  const std::uint64_t taken = clear_bits(dirty_, first.value, end.value);
+  dirty_count_ -= taken;
+  if (!new_writes_.empty()) std::fill_n(&new_writes_[first.value], (end - first).value, 0);
+  return taken;
 }
 
 }  // namespace dwcp::model

@@ -1,6 +1,7 @@
 // A modelled guest on one host: which version each page of its memory has, and the running of its vCPUs.
 #pragma once
 
+#include <utility>
 #include <vector>
 
 #include "hypervisor/model/blueprint.hpp"
@@ -55,6 +56,10 @@ class Guest {
   Frame next_dirty(Frame from);
   // Makes it clean; false when it was.
   bool take_dirty(Frame frame);
+  // Makes [first, end) clean, and returns how many were dirty.
+  std::uint64_t take_dirty(Frame first, Frame end);
+  // With extents: how often the frame was written since the last call, at most 255.
+  unsigned take_writes(Frame frame) { return new_writes_.empty() ? 0 : std::exchange(new_writes_[frame.value], 0); }
 
  private:
   std::shared_ptr<const Blueprint> blueprint_;
@@ -62,6 +67,7 @@ class Guest {
   std::vector<GuestDisk> disks_;
   std::vector<std::uint32_t> versions_;
   std::vector<std::uint64_t> dirty_;  // one bit for each frame; empty without tracking
+  std::vector<std::uint8_t> new_writes_;
   std::uint64_t dirty_count_ = 0;
   std::uint64_t writes_made_ = 0;
   bool running_ = false;

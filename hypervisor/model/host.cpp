@@ -154,6 +154,7 @@ std::vector<Frame> GuestHost::differences(const VmId& vm, const GuestHost& there
   const State::Resident *a = state_->find_listed(vm), *b = there.state_->find_listed(vm);
   const bool both = a != nullptr && b != nullptr;
   std::vector<Frame> different;
+  if (blueprint->uses_extents()) return both ? different : std::vector<Frame>(1);
   for (Frame frame(0); frame.value < blueprint->frames(); ++frame) {
     const auto holds = [&](const auto& resident) { return !std::ranges::binary_search(resident.wrong_pages, frame); };
     // Equal versions are equal contents, and different ones may be.

@@ -7,7 +7,7 @@ namespace dwcp::model {
 IncomingStream::IncomingStream(std::shared_ptr<const Blueprint> blueprint, bool compare)
     : blueprint_(std::move(blueprint)),
       reader_(*this),
-      hashes_(compare ? blueprint_->frames() : 0, Blueprint::hash_of_zero_page()) {}
+      hashes_(compare ? blueprint_->versioned_frames() : 0, Blueprint::hash_of_zero_page()) {}
 
 Result<void> IncomingStream::write(ByteSpan stream) {
   // A layout that does not fit must not get as far as its pages: those are looked up in the blueprint's.

@@ -13,9 +13,12 @@ class LateMemory {
   // A page; no bytes: of zeroes. False when it is not what the devices said. One that is there already is passed over.
   bool take(Frame frame, ByteSpan page);
 
+  // Frames [first, end), without contents.
+  void take_extent(Frame first, Frame end);
+
   // The devices: the guest can run. `to_come`: a bit for each frame. Errors: those of parse_tail().
   Result<Remembered> take_devices(ByteSpan tail, std::vector<std::uint64_t> to_come);
-  bool has_devices() const { return !versions_.empty(); }
+  bool has_devices() const { return has_devices_; }
   // Pages that had come before the devices, and are not what these say; ascending.
   const std::vector<Frame>& wrong_pages() const { return wrong_pages_; }
 
@@ -30,6 +33,7 @@ class LateMemory {
   std::vector<std::uint32_t> versions_;  // from then on
   std::vector<std::uint64_t> missing_;
   std::uint64_t missing_count_;
+  bool has_devices_ = false;
   std::vector<Frame> wrong_pages_;
 };
 

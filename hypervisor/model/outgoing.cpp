@@ -27,6 +27,7 @@ OutgoingStream::OutgoingStream(std::shared_ptr<Guest> guest, TimePoint now)
     : shared_guest_(std::move(guest)),
       guest_(*shared_guest_),
       was_running_(guest_.running()),
+      extents_(guest_, now),
       contents_(batch_contents_max * page_size.value),
       synced_(now),
       rate_since_(now) {
@@ -42,7 +43,7 @@ std::size_t OutgoingStream::read(MutableByteSpan into, TimePoint now) {
   wake_at_ = TimePoint::max();
   while (filled < into.size()) {
     if (out_read_ == out_.size()) {
-      if (phase_ == Phase::ended) break;
+      if (phase_ == Phase::ended || guest_.blueprint().uses_extents()) break;
       out_.clear();
       out_read_ = 0;
       produce(now);
@@ -56,17 +57,35 @@ std::size_t OutgoingStream::read(MutableByteSpan into, TimePoint now) {
   return filled;
 }
 
-// Appends the next section to out_, or sets wake_at_.
-void OutgoingStream::produce(TimePoint now) {
+std::optional<migration::MemoryExtent> OutgoingStream::read_extent(Bytes content, TimePoint now) {
+  wake_at_ = TimePoint::max();
+  if (has_bytes() || !prepare(now)) return {};
+  if (guest_.dirty_frames() == 0) {
+    produce(now);
+    return {};
+  }
+  migration::MemoryExtent extent = extents_.take(content);
+  sent_ += page_size * extent.pages();
+  return extent;
+}
+
+// Begins a round or the switchover if one is due. False: there is nothing to send before wake_at_.
+bool OutgoingStream::prepare(TimePoint now) {
   if (phase_ == Phase::pages && rounds_ > 1 && guest_.dirty_frames() > 0 && now - synced_ >= periodic_sync) sync(now);
   if (phase_ == Phase::pages && !stop_if_allowed(now) && guest_.dirty_frames() == 0) {
-    if (!guest_.writes() || !guest_.running()) return;  // nothing to send until the switchover is allowed
+    if (!guest_.writes() || !guest_.running()) return false;  // nothing to send until the switchover is allowed
     if (now - synced_ >= sync_interval) sync(now);
     if (guest_.dirty_frames() == 0) {
       wake_at_ = synced_ + (switchover_limit_ == Bytes(0) ? sync_interval : sync_interval_min);
-      return;
+      return false;
     }
   }
+  return true;
+}
+
+// Appends the next section to out_, or sets wake_at_.
+void OutgoingStream::produce(TimePoint now) {
+  if (!prepare(now)) return;
   if (phase_ == Phase::pages) {
     write_batch(false);
   } else if (guest_.dirty_frames() > batch_contents_max) {

@@ -4,7 +4,7 @@
 
 #include "engine/migration/hypervisor.hpp"
 #include "engine/qemu_stream/writer.hpp"
-#include "hypervisor/model/guest.hpp"
+#include "hypervisor/model/extent_scanner.hpp"
 
 namespace dwcp::model {
 
@@ -21,6 +21,10 @@ class OutgoingStream {
 
   // Fills `into` and returns how much; 0 when there is nothing to send before wake_at(), or at the stream's end.
   std::size_t read(MutableByteSpan into, TimePoint now);
+  // With extents, before each read(). None: has_bytes(), or there is nothing to send before wake_at().
+  std::optional<migration::MemoryExtent> read_extent(Bytes content, TimePoint now);
+  bool has_bytes() const { return phase_ == Phase::ended || out_read_ < out_.size(); }
+  ExtentScanner& extents() { return extents_; }
   bool ended() const { return phase_ == Phase::ended && out_.size() == out_read_; }
   // When read() may give more although nobody called allow_switchover(); TimePoint::max(): never.
   TimePoint wake_at() const { return wake_at_; }
@@ -31,6 +35,7 @@ class OutgoingStream {
 
  private:
   enum class Phase { pages, last_pages, ended };
+  bool prepare(TimePoint now);
   void produce(TimePoint now);
   void sync(TimePoint now);
   bool stop_if_allowed(TimePoint now);
@@ -39,6 +44,7 @@ class OutgoingStream {
   std::shared_ptr<Guest> shared_guest_;
   Guest& guest_;
   const bool was_running_;
+  ExtentScanner extents_;
   qemu_stream::Writer writer_;
   Phase phase_ = Phase::pages;
   ByteVector out_;

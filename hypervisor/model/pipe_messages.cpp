@@ -1,4 +1,5 @@
 #include "hypervisor/model/pipe_messages.hpp"
+#include "engine/platform/filler.hpp"
 
 namespace dwcp::model {
 
@@ -17,6 +18,19 @@ Task<bool> read_whole(migration::Pipe& pipe, MutableByteSpan into) {
   co_return true;
 }
 
+// Removes the filler's length from the end of `body`.
+Task<void> skip_filler(migration::Pipe& pipe, ByteVector& body) {
+  if (body.size() < sizeof(std::uint64_t)) throw Error(Errc::protocol_error, "an extent has no length");
+  auto left = load_le<std::uint64_t>(&body[body.size() - sizeof(std::uint64_t)]);
+  body.resize(body.size() - sizeof left);
+  while (left > 0) {
+    const Slice part = co_await pipe.take();
+    if (part.size() > left || !platform::is_filler(part.bytes().data()))
+      throw Error(Errc::protocol_error, "an extent differs from its announced length");
+    left -= part.size();
+  }
+}
+
 }  // namespace
 
 Task<void> say(migration::Pipe& pipe, Saying saying, ByteSpan body) {
@@ -24,6 +38,16 @@ Task<void> say(migration::Pipe& pipe, Saying saying, ByteSpan body) {
   fields.put(static_cast<std::uint8_t>(saying)).put(static_cast<std::uint32_t>(body.size())).put_bytes(body);
   const ByteVector message = fields.take();
   co_await pipe.write(message);
+}
+
+Task<void> say_with_filler(migration::Pipe& pipe, Saying saying, ByteSpan body, Bytes size) {
+  const ByteVector announcement = FieldWriter().put_bytes(body).put(size.value).take();
+  co_await say(pipe, saying, announcement);
+  while (size > Bytes(0)) {
+    const Bytes part = std::min(size, platform::filler_max);
+    size -= part;
+    co_await pipe.give(platform::filler(part));
+  }
 }
 
 Task<std::optional<PipeMessage>> hear(migration::Pipe& pipe, std::size_t body_max) {
@@ -39,6 +63,8 @@ Task<std::optional<PipeMessage>> hear(migration::Pipe& pipe, std::size_t body_ma
   message.body.resize(length);
   if (length > 0 && !co_await read_whole(pipe, message.body))
     throw Error(Errc::protocol_error, "a pipe of modelled hypervisors ends within a message");
+  if (message.saying == Saying::extent || message.saying == Saying::block_extent)
+    co_await skip_filler(pipe, message.body);
   co_return std::optional<PipeMessage>(std::move(message));
 }
 

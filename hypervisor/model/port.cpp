@@ -132,8 +132,11 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
     if (options.disks.sync_writes)
       throw Error(Errc::refused, "modelled guests do not support synchronous writes; omit sync_writes");
     std::vector<std::size_t> disks(leaving.begin(), leaving.end());
-    auto pipe = pipes.open(
-        {.purpose = static_cast<std::uint8_t>(Purpose::disks), .urgent = false, .compress = false, .disk = true});
+    auto pipe = pipes.open({.purpose = static_cast<std::uint8_t>(Purpose::disks),
+                            .urgent = false,
+                            .compress = false,
+                            .disk = true,
+                            .gathered = resident.guest->blueprint().uses_extents()});
     mirror = std::make_shared<DiskMirror>(platform_, resident.guest, std::move(disks), state_->now, std::move(pipe));
     spawn(vm, mirror->run());
   }

@@ -82,7 +82,7 @@ class GuestHost::Port final : public migration::Hypervisor, public migration::Re
 };
 
 // By pre-copy.
-class GuestHost::Outgoing final : public migration::OutgoingGuest {
+class GuestHost::Outgoing final : public migration::OutgoingGuest, public migration::ExtentSource {
  public:
   // `mirror`: of the disks that travel; null: none does. `all_travel`: no other stays.
   Outgoing(std::shared_ptr<State> state, platform::Platform& platform, VmId vm, std::shared_ptr<OutgoingStream> stream,
@@ -97,6 +97,8 @@ class GuestHost::Outgoing final : public migration::OutgoingGuest {
   ~Outgoing() override;
 
   Task<std::size_t> read_some(MutableByteSpan into) override;
+  Task<std::optional<migration::MemoryExtent>> next_extent(Bytes content) override;
+  migration::PageSample& sample(unsigned writes) override { return stream_->extents().sample(writes); }
   migration::OutgoingStatus status() const override;
   Task<void> allow_switchover(Bytes limit) override;
   Task<void> throttle(unsigned percent) override;
@@ -109,6 +111,8 @@ class GuestHost::Outgoing final : public migration::OutgoingGuest {
   // Throws when the stream is not under way any more.
   State::Resident& resident();
   migration::OutgoingStatus status_now() const;
+  // Calls `read` until it returns true.
+  Task<void> read_with(std::function<bool()> read);
 
   std::shared_ptr<State> state_;
   VmId vm_;

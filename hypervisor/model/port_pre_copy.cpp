@@ -19,17 +19,37 @@ GuestHost::State::Resident& GuestHost::Outgoing::resident() {
 }
 
 Task<std::size_t> GuestHost::Outgoing::read_some(MutableByteSpan into) {
+  std::size_t count = 0;
+  std::function<bool()> read = [&] {
+    count = stream_->read(into, state_->now());
+    return count > 0 || stream_->ended();
+  };
+  co_await read_with(std::move(read));
+  co_return count;
+}
+
+Task<std::optional<migration::MemoryExtent>> GuestHost::Outgoing::next_extent(Bytes content) {
+  std::optional<migration::MemoryExtent> extent;
+  std::function<bool()> read = [&] {
+    extent = stream_->read_extent(content, state_->now());
+    return extent || stream_->has_bytes();
+  };
+  co_await read_with(std::move(read));
+  co_return extent;
+}
+
+Task<void> GuestHost::Outgoing::read_with(std::function<bool()> read) {
   if (mirror_) co_await mirror_->in_step();
   for (;;) {
     resident();
     const bool ran = !stream_->status().guest_stopped;
-    const std::size_t count = stream_->read(into, state_->now());
+    const bool done = read();
     if (ran && stream_->status().guest_stopped) {
       state_->tell(resident().listed);
       // The devices, which come last, are not to arrive before what the guest wrote to its disks.
       if (mirror_) co_await mirror_->handed_over();
     }
-    if (count > 0 || stream_->ended()) co_return count;
+    if (done) co_return;
     // The world's time and the platform's need not begin at the same moment.
     if (stream_->wake_at() == TimePoint::max())
       co_await changed_.wait();

@@ -34,6 +34,7 @@ class GuestHost::Giver : public std::enable_shared_from_this<Giver> {
   State::Resident& resident();
   void look(bool next_round);
   ByteVector next_pages();
+  Task<void> send_extent();
   Task<void> send_devices();
   void failed(const boost::system::system_error& error);
 
@@ -51,6 +52,7 @@ class GuestHost::Giver : public std::enable_shared_from_this<Giver> {
   BitRate dirty_rate_{0};
   TimePoint looked_, stopped_at_{};
   std::optional<Failure> failure_;
+  ExtentScanner extents_{*guest_, looked_};
 };
 
 // The destination's end.
@@ -74,6 +76,7 @@ class GuestHost::Taker : public std::enable_shared_from_this<Taker> {
  private:
   Task<void> hear_pages(std::shared_ptr<migration::Pipe> pipe);
   void take(ByteSpan pages);
+  void take_extent(ByteSpan ranges);
   void take_devices(ByteSpan body);
   Task<void> tell_when_complete();
   void failed(const boost::system::system_error& error);

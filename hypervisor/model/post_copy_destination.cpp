@@ -56,6 +56,7 @@ Task<void> GuestHost::Taker::hear_pages(std::shared_ptr<migration::Pipe> pipe) {
   const std::size_t body_max = tail_max(blueprint).value + blueprint.frames() * sizeof(std::uint64_t) + MiB(1).value;
   while (const auto message = co_await hear(*pipe, body_max)) {
     if (message->saying == Saying::pages) take(message->body);
+    if (message->saying == Saying::extent && blueprint.uses_extents()) take_extent(message->body);
     if (message->saying == Saying::devices) take_devices(message->body);
     co_await tell_when_complete();
   }
@@ -73,10 +74,20 @@ void GuestHost::Taker::take(ByteSpan pages) {
   }
 }
 
+void GuestHost::Taker::take_extent(ByteSpan ranges) {
+  for (FieldReader fields(ranges); !fields.at_end();) {
+    const Frame first(fields.get<std::uint64_t>()), end(fields.get<std::uint64_t>());
+    if (!fields.ok() || end.value > late_->blueprint().frames())
+      throw Error(Errc::protocol_error, "received an extent outside the memory of guest '" + vm_.text + "'");
+    late_->take_extent(first, end);
+  }
+}
+
 void GuestHost::Taker::take_devices(ByteSpan body) {
   FieldReader fields(body);
   const auto length = fields.get<std::uint32_t>();
   auto to_come = decode_bits(fields.get_bytes(length), late_->missing_bits().size());
+  if (length == 0 && late_->blueprint().uses_extents()) to_come.emplace(late_->missing_bits().size());
   if (!fields.ok() || !to_come || late_->has_devices())
     throw Error(Errc::protocol_error, "the device state of guest '" + vm_.text + "' does not list the remaining pages");
   Result<Remembered> remembered = late_->take_devices(fields.rest(), std::move(*to_come));

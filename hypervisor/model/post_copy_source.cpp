@@ -1,5 +1,6 @@
 #include "hypervisor/model/post_copy.hpp"
 
+#include "engine/migration/page_sample.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::model {
@@ -34,7 +35,10 @@ GuestHost::Giver::Giver(std::shared_ptr<State> state, platform::Platform& platfo
       giving_(recover ? state_->resident(vm_).giving : std::make_shared<State::Giving>()),
       guest_(state_->resident(vm_).guest),
       mirror_(std::move(mirror)),
-      pages_(pipes.open({.purpose = static_cast<std::uint8_t>(Purpose::pages), .urgent = false, .compress = true})),
+      pages_(pipes.open({.purpose = static_cast<std::uint8_t>(Purpose::pages),
+                         .urgent = false,
+                         .compress = true,
+                         .gathered = guest_->blueprint().uses_extents()})),
       urgent_(pipes.open({.purpose = static_cast<std::uint8_t>(Purpose::urgent), .urgent = true, .compress = false})),
       changed_(platform, platform.control()),
       recovering_(recover),
@@ -103,6 +107,10 @@ Task<void> GuestHost::Giver::push() {
       }
       const bool stopped = giving_->given && disks_gone_;
       if (stopped && !devices_gone_ && (!all_first_ || guest_->dirty_frames() == 0)) co_await send_devices();
+      if (guest_->dirty_frames() > 0 && guest_->blueprint().uses_extents()) {
+        co_await send_extent();
+        continue;
+      }
       if (guest_->dirty_frames() > 0) {
         const ByteVector pages = next_pages();
         co_await say(*pages_, Saying::pages, pages);
@@ -120,8 +128,30 @@ Task<void> GuestHost::Giver::push() {
   }
 }
 
+// Its pages count as sent at once, so it is a small part of what remains.
+Task<void> GuestHost::Giver::send_extent() {
+  const Bytes piece = pages_->piece_size();
+  const std::uint64_t pieces =
+      std::clamp<std::uint64_t>(page_size.value * guest_->dirty_frames() / 64 / piece.value, 1, 16);
+  const Frame first = extents_.first_pass_end();
+  const migration::MemoryExtent extent = extents_.take(piece * pieces - piece / 8);  // leaves room for page headers
+  FieldWriter ranges;
+  if (devices_gone_) ranges.put(first.value).put(extents_.first_pass_end().value);
+  std::uint64_t writes = 0;
+  for (const auto& page : extent.rewritten) {
+    writes += page.writes;
+    if (devices_gone_) ranges.put(page.page).put(page.page + 1);
+  }
+  migration::PageSample& sample = extents_.sample(static_cast<unsigned>(writes / extent.pages()));
+  dynamic_cast<migration::SampledPipe&>(*pages_).set_sample(sample);
+  const ByteVector body = ranges.take();
+  co_await say_with_filler(*pages_, Saying::extent, body,
+                           sample.content_of(extent.pages()) + Bytes(sizeof(std::uint64_t) * extent.pages()));
+}
+
 Task<void> GuestHost::Giver::send_devices() {
-  const ByteVector to_come = encode_bits(guest_->dirty_bits());
+  const bool omitted = guest_->blueprint().uses_extents() && guest_->dirty_frames() == 0;
+  const ByteVector to_come = omitted ? ByteVector() : encode_bits(guest_->dirty_bits());
   const ByteVector tail = make_tail(*guest_);
   FieldWriter body;
   body.put(static_cast<std::uint32_t>(to_come.size())).put_bytes(to_come).put_bytes(tail);

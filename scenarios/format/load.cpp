@@ -6,6 +6,7 @@
 #include "engine/base/printable.hpp"
 #include "scenarios/format/clock_times.hpp"
 #include "scenarios/format/expand.hpp"
+#include "scenarios/format/fidelity.hpp"
 #include "scenarios/format/guest_files.hpp"
 #include "scenarios/format/ineffective_keys.hpp"
 #include "scenarios/format/known_names.hpp"
@@ -118,6 +119,10 @@ Result<Scenario> read_valid(const Document& document, const std::filesystem::pat
   if (const auto expanded = expand_links(scenario.topology); !expanded)
     return to_failure({{document.position("/topology/links"), expanded.error().detail}});
   name_links(scenario.topology);
+  if (!root.contains("fidelity") && is_large(scenario)) {
+    scenario.fidelity = Fidelity::fleet;
+    if (!impossibilities(scenario, document).empty()) scenario.fidelity = Fidelity::packet;  // RDMA needs it
+  }
   for (const auto& more : {unknown_names(scenario, document), impossibilities(scenario, document),
                            problems_of_operations(scenario, document)})
     problems.insert(problems.end(), more.begin(), more.end());

@@ -21,7 +21,6 @@ constexpr const char* needs_packets =
 constexpr Duration churn_every_min = std::chrono::milliseconds(1);
 constexpr Bytes disk_size_max{std::uint64_t{1} << 46};
 constexpr std::size_t disks_max = 64;
-constexpr std::uint64_t sample_pages_min = 256;  // fewer say little of a guest
 constexpr std::size_t hosts_max = 10'000;
 
 class Check {
@@ -93,7 +92,7 @@ class Check {
   }
 
   void hosts() {
-    if (scenario_.fidelity != Fidelity::flow) return;
+    if (scenario_.fidelity == Fidelity::packet) return;
     for (std::size_t i = 0; i < scenario_.topology.links.size(); ++i) {
       const Link& link = scenario_.topology.links[i];
       if (link.duplicate.value + link.reorder.value + link.corrupt.value > 0)
@@ -128,43 +127,10 @@ class Check {
                                    to_string(migration::chunk_least));
   }
 
-  // What cannot be made of one page for many is refused.
   void sample() {
-    const unsigned one_in = scenario_.one_page_in;
-    if (one_in == 1) return;
-    if (scenario_.fidelity != Fidelity::flow)
+    if (scenario_.one_page_in > 1 && scenario_.fidelity == Fidelity::packet)
       problem("/one_page_in", "page sampling needs fidelity: flow; packet simulation sends every page");
-    for (const auto& [name, vm] : scenario_.vms) {
-      const std::string at = "/vms/" + escape_step(name);
-      const std::uint64_t left = vm.memory.value / page_size.value / one_in;
-      if (left < sample_pages_min)
-        problem(at + "/memory",
-                "for VM '" + name + "' (" + to_string(vm.memory) + ") one_page_in: " + std::to_string(one_in) +
-                    " leaves " + std::to_string(left) + " pages, and " + std::to_string(sample_pages_min) +
-                    " are needed; expected at most " +
-                    std::to_string(std::max<std::uint64_t>(1, vm.memory.value / page_size.value / sample_pages_min)));
-      if (vm.image) problem(at + "/image", whole_only("an image"));
-      if (vm.dirty.trace) problem(at + "/dirty", whole_only("a trace of writes"));
-    }
-    for (std::size_t i = 0; i < scenario_.events.size(); ++i) {
-      const Event& event = scenario_.events[i];
-      const std::string at = "/events/" + std::to_string(i);
-      MigrationKeys keys;
-      std::visit(
-          [&]<class Kind>(const Kind& what) {
-            if constexpr (std::derived_from<Kind, MigrationKeys>) keys = what;
-          },
-          event.what);
-      const auto* churn = event.as<ChurnEvent>();
-      const bool post_copy = keys.post_copy || (churn && churn->post_copy.value > 0);
-      const bool disks = keys.copy_disks || !keys.only_disks.empty() || (churn && churn->copy_disks);
-      const bool carry = keys.carry.value_or(false) || (churn && churn->carry.value > 0);
-      if (post_copy) problem(at, whole_only("post-copy"));
-      if (carry) problem(at, whole_only("a pass-through migration"));
-      if (disks) problem(at, whole_only("storage migration"));
-    }
   }
-  static std::string whole_only(const std::string& what) { return what + " needs all pages: remove one_page_in"; }
 
   void links() {
     const auto& links = scenario_.topology.links;
@@ -367,7 +333,7 @@ class Check {
   }
 
   void look_at(const std::string& at, const Fault&, const LinkChange& change) {
-    if (scenario_.fidelity == Fidelity::flow && (change.duplicate || change.reorder || change.corrupt))
+    if (scenario_.fidelity != Fidelity::packet && (change.duplicate || change.reorder || change.corrupt))
       problem(at, needs_packets);
   }
 

@@ -24,7 +24,7 @@ namespace dwcp::scenarios {
 using namespace config;
 
 enum class WorldKind { sim, live };
-enum class Fidelity { packet, flow };
+enum class Fidelity { packet, flow, fleet };
 enum class Security { tls, plain_text };
 
 // What every agent is configured with.
@@ -84,7 +84,7 @@ struct Scenario {
   std::vector<std::string> warnings = {};  // "FILE:LINE:COLUMN: text", about input that has no effect
   std::vector<Traffic> traffic;
   std::string starts = "00:00";  // the time of day at which the run begins
-  unsigned one_page_in = 1;      // is made, and stands for the others
+  unsigned one_page_in = 1;      // above 1: as Fidelity::fleet
   std::optional<ClusterOfHosts> cluster = {};
   AgentKeys agent = {};
 };
@@ -99,7 +99,7 @@ struct Choices<scenarios::WorldKind> {
 };
 template <>
 struct Choices<scenarios::Fidelity> {
-  static constexpr std::array<std::string_view, 2> names{"packet", "flow"};
+  static constexpr std::array<std::string_view, 3> names{"packet", "flow", "fleet"};
 };
 template <>
 struct Choices<scenarios::Mode> {

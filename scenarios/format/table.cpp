@@ -93,7 +93,9 @@ DWCP_TABLE(Scenario) {
               "namespaces.")
           .optional("fidelity", &Scenario::fidelity,
                     "For `sim`. `packet`: every packet is simulated; `flow`: streams are fluid flows that share links "
-                    "fairly, which is much faster ([limitations](../fidelity.md)); without RDMA.")
+                    "fairly, which is much faster ([limitations](../fidelity.md)); without RDMA; `fleet`: as `flow`, "
+                    "but memory and disks have only sizes and content classes. Scenarios with 16 GiB or more of guest "
+                    "memory and local disk data default to `fleet`.")
           .optional("repeat", &Scenario::repeat, "Number of runs, with consecutive seeds.", Range{1, 100000})
           .optional("sweep", &Scenario::sweep,
                     "Runs once with each value in the list of a key, such as `topology.links.wan.loss: [0%, 1%]`; with "
@@ -110,9 +112,7 @@ DWCP_TABLE(Scenario) {
                     "`22:30` means its next occurrence.",
                     TimeOfDay{})
           .optional("one_page_in", &Scenario::one_page_in,
-                    "With `fidelity: flow`: generate, encode and send only one in N guest pages, which represents the "
-                    "rest. Large scenarios become proportionally cheaper and coarser ([accuracy](../fidelity.md)).",
-                    Range{1, 4096})
+                    "Deprecated. With `fidelity: flow`, any value above 1 means `fidelity: fleet`.", Range{1, 4096})
           .optional("cluster", &Scenario::cluster,
                     "The hosts form a cluster that tracks guest ownership ([details](../registry.md)); `{}` is enough. "
                     "Without it the two hosts of a migration resolve ownership between themselves.")

@@ -3,7 +3,6 @@
 #include "agent/membership/invitations.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/platform/deadline.hpp"
-#include "scenarios/runner/sample.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -61,8 +60,7 @@ Task<void> HostAgent::serve(std::optional<JoinTicket> ticket) {
     if (!agent_) co_await platform::sleep_for(platform_, start_retry);
   }
   started_ = platform_.now();
-  forecaster_.emplace(platform_, node()->agent(), context_.guests, context_.knowledge,
-                      context_.provisioning.scenario().one_page_in);
+  forecaster_.emplace(platform_, node()->agent(), context_.guests, context_.knowledge);
   node()->jobs()->watch([this](const node::Job& job) { observe(job); });
   co_await agent_->run();
 }
@@ -99,7 +97,6 @@ Task<Reply> HostAgent::execute(Call call) {
 
 void HostAgent::observe(const node::Job& job) {
   using Step = MigrationUpdate::Step;
-  const unsigned weight = context_.provisioning.scenario().one_page_in;
   MigrationUpdate update{Step::queued, context_.ids.vm.at(job.order.uuid), job.order.to, job.policy.downtime_max,
                          job.policy.switchover_timeout};
   const auto [known, is_new] = open_jobs_.try_emplace(job.id, job.state);
@@ -108,7 +105,7 @@ void HostAgent::observe(const node::Job& job) {
     update.step = Step::ended;
     if (job.report) {
       update.forecast = forecaster_->ended(*job.report);
-      update.report = whole(*job.report, weight);
+      update.report = *job.report;
     } else {
       forecaster_->forget(job.order.vm);
       update.failure = job.failure.message();
@@ -119,7 +116,7 @@ void HostAgent::observe(const node::Job& job) {
   } else if (job.state == node::JobState::running) {
     update.step = Step::progressed;
     forecaster_->goes_on(job.progress);
-    update.progress = whole(job.progress, weight);
+    update.progress = job.progress;
   } else if (!is_new) {
     return;
   }

@@ -7,7 +7,6 @@
 #include "scenarios/format/parties.hpp"
 #include "scenarios/runner/cluster_plan.hpp"
 #include "scenarios/runner/engine_config.hpp"
-#include "scenarios/runner/sample.hpp"
 
 namespace dwcp::config {
 
@@ -169,7 +168,6 @@ Result<agent::Settings> Provisioning::settings(const std::string& host) {
   if (place.has.empty()) place.has = described.has;
   settings->node.version = "scenario";  // the build's description would change the size of messages
   settings->node.plain_api_port = world_.plain_api_port;
-  wait_longer(settings->node.agent.session, scenario_.one_page_in);
   return settings;
 }
 

@@ -17,7 +17,7 @@ void MigrationEvents::play(const MigrateEvent& event, const std::string& via, co
   };
   client_.when(source_is_ready, [this, request, via, finished] {
     const std::string source = stage_.experiment.host_of(request->vm);
-    Json body = migration_options(stage_.scenario, *request);
+    Json body = migration_options(*request);
     body["guest"] = stage_.ids.uuid.at(request->vm);
     if (!request->to.empty()) body["to"] = request->to;
     const Call call{"POST", via.empty() ? "/v1/migrations?here" : "/v1/migrations", body.dump()};

@@ -62,7 +62,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
   else
     request["evacuate_hosts"] = hosts;
   request[event.host.empty() ? "at_once" : "at_once_per_host"] = event.at_once;
-  request["migration"] = migration_options(stage_.scenario, event);
+  request["migration"] = migration_options(event);
   if (Json first = by_priority(run->leaving); !first.empty()) request["first"] = std::move(first);
   if (!event.to.empty() || hosts != event.emptied) {
     request["to"].push_back(hosts.front());  // keeps the list valid if no destination is left
@@ -76,8 +76,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
 }
 
 void PlanEvents::play(const RebalanceEvent& event, const std::string& via, const Done& done) {
-  Json request{
-      {"rebalance", true}, {"at_once", event.at_once}, {"migration", migration_options(stage_.scenario, event)}};
+  Json request{{"rebalance", true}, {"at_once", event.at_once}, {"migration", migration_options(event)}};
   if (event.consolidate) request["consolidate"] = true;
   submit(std::make_shared<Run>(Run{std::move(request), client_.any_host(via), {}, done}));
 }
@@ -99,7 +98,7 @@ void PlanEvents::play(const PlanEvent& event, const std::string& via, const Done
   };
   run->target = Client::host(via.empty() ? *std::ranges::max_element(involved, {}, reached) : via);
   run->request["at_once_per_host"] = event.at_once;
-  run->request["migration"] = migration_options(stage_.scenario, event);
+  run->request["migration"] = migration_options(event);
   submit(run);
 }
 

@@ -4,13 +4,12 @@
 
 namespace dwcp::scenarios {
 
-Json migration_options(const Scenario& scenario, const MigrationKeys& keys) {
+Json migration_options(const MigrationKeys& keys) {
   using migration::Movement;
   node::Order order;
   if (keys.post_copy) order.movement = Movement::post_copy;
   if (keys.carry == true) order.movement = Movement::carried;
-  // Pass-through needs all pages.
-  if (keys.carry == false || scenario.one_page_in > 1) order.encoding = migration::Encoding::engine;
+  if (keys.carry == false) order.encoding = migration::Encoding::engine;
   order.copy_disks = keys.copy_disks;
   order.disks = {.copy = keys.only_disks,
                  .keep = keys.keep_disks,

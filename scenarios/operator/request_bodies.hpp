@@ -7,6 +7,6 @@
 namespace dwcp::scenarios {
 
 // The body of POST /v1/migrations without `guest` and `to`.
-Json migration_options(const Scenario& scenario, const MigrationKeys& keys);
+Json migration_options(const MigrationKeys& keys);
 
 }  // namespace dwcp::scenarios

@@ -8,7 +8,7 @@ endif()
 # Jobs, events and results.
 dwcp_component(runner
   SOURCES aggregate.cpp allocator.cpp cluster_plan.cpp engine_config.cpp event_log.cpp experiment.cpp fault_plan.cpp foreign_forecaster.cpp foreteller.cpp guests.cpp interrupt.cpp job.cpp judge.cpp line_channel.cpp
-    migration_metrics.cpp migration_tracker.cpp progress_series.cpp requests.cpp resident.cpp sample.cpp result_folder.cpp runner.cpp shell_words.cpp suite.cpp throughput.cpp
+    migration_metrics.cpp migration_tracker.cpp progress_series.cpp requests.cpp resident.cpp result_folder.cpp runner.cpp shell_words.cpp suite.cpp throughput.cpp
     outages.cpp progress_meter.cpp workload.cpp
   PUBLIC dwcp::itp dwcp::scenario_format dwcp::checkers dwcp::reports dwcp::migration dwcp::foresight dwcp::model
   PRIVATE dwcp::build_info PkgConfig::zstd PkgConfig::lz4)

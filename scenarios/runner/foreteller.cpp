@@ -12,8 +12,8 @@ namespace {
 constexpr Duration write_look = std::chrono::seconds(1), write_glance = std::chrono::milliseconds(100);
 
 template <class T>
-reports::Interval<T> interval_of(const pba::Range<T>& range, unsigned weight = 1) {
-  return {range.least * weight, range.likely * weight, range.most * weight};
+reports::Interval<T> interval_of(const pba::Range<T>& range) {
+  return {range.least, range.likely, range.most};
 }
 
 // A later one is greater.
@@ -27,7 +27,7 @@ std::string in_order(TimePoint time) {
 Task<void> Foreteller::try_path(NodeId peer, std::vector<platform::Endpoint> at) {
   try {
     co_await knows_.try_path(platform_, agent_, peer, std::move(at));
-    platform_.record("path.tried", {{"peer", peer.text}, {"rate_bps", agent_.paths().rate(peer) * weight_}});
+    platform_.record("path.tried", {{"peer", peer.text}, {"rate_bps", agent_.paths().rate(peer)}});
   } catch (const Error& error) {
     platform_.record("path.not_tried", {{"peer", peer.text}, {"reason", error.detail()}});
   }
@@ -77,7 +77,7 @@ void Foreteller::foretell(Moving& moving) {
   moving.said = reports::Foretold{.ends = std::string(pba::name_of(said->ends)),
                                   .total_time = interval_of(said->total_time),
                                   .downtime = interval_of(said->downtime),
-                                  .wire = interval_of(said->wire, weight_),
+                                  .wire = interval_of(said->wire),
                                   .after = now - moving.began,
                                   .known = pba::named({inputs.guest, *inputs.path, terms})};
   if (by_model) moving.said->known["rate_by_forecaster"] = 1;

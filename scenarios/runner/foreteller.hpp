@@ -20,15 +20,10 @@ struct CommonKnowledge {
 
 class Foreteller {
  public:
-  // `weight`: bytes that each byte stands for (sample.hpp). References outlive it, as the agent's life does.
+  // References outlive it, as the agent's life does.
   Foreteller(platform::Platform& platform, migration::Agent& agent, const model::GuestHost& guests,
-             const CommonKnowledge& common, unsigned weight = 1)
-      : platform_(platform),
-        agent_(agent),
-        guests_(guests),
-        knows_(common.past),
-        foreign_(common.forecaster),
-        weight_(weight) {}
+             const CommonKnowledge& common)
+      : platform_(platform), agent_(agent), guests_(guests), knows_(common.past), foreign_(common.forecaster) {}
 
   // What keeps it from that is recorded.
   Task<void> try_path(NodeId peer, std::vector<platform::Endpoint> at);
@@ -55,7 +50,6 @@ class Foreteller {
   const model::GuestHost& guests_;
   node::Foresight knows_;
   std::shared_ptr<ForeignForecaster> foreign_;
-  unsigned weight_;
   std::map<VmId, Moving> moving_;
 };
 

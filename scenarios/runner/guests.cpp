@@ -4,6 +4,8 @@
 
 #include "engine/base/random.hpp"
 #include "hypervisor/model/image.hpp"
+#include "hypervisor/model/sample_library.hpp"
+#include "scenarios/format/fidelity.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -31,6 +33,7 @@ T value_for(const std::string& vm, Result<T> result) {
 
 model::Catalogue make_catalogue(const Scenario& scenario, std::uint64_t seed) {
   model::Catalogue catalogue;
+  const auto samples = is_fleet(scenario) ? std::make_shared<model::SampleLibrary>() : nullptr;
   std::map<std::filesystem::path, std::shared_ptr<const model::DirtyTrace>> traces;  // of many guests, held once
   for (const auto& [name, vm] : scenario.vms) {
     model::GuestConfig config;
@@ -49,7 +52,7 @@ model::Catalogue make_catalogue(const Scenario& scenario, std::uint64_t seed) {
       if (!trace) trace = std::make_shared<model::DirtyTrace>(value_for(name, model::DirtyTrace::load(file)));
       config.dirty.trace = trace;
     }
-    config.device_state = config.device_state / scenario.one_page_in;
+    config.samples = samples;
     config.seed = Random(seed, "guest." + name)();
     config.name = vm.name.value_or("");
     for (const auto& [disk, what] : vm.disks)

@@ -329,8 +329,9 @@ class Conductor : private HostControl {
 
 void check_live(const Scenario& scenario) {
   if (scenario.fidelity != Fidelity::packet)
-    throw Error(Errc::bad_scenario,
-                scenario.file.string() + ": fidelity: a live world has real links; 'flow' needs 'world: sim'");
+    throw Error(
+        Errc::bad_scenario,
+        scenario.file.string() + ": fidelity: a live world has real links; 'flow' and 'fleet' need 'world: sim'");
   if (!scenario.traffic.empty())
     throw Error(Errc::bad_scenario, scenario.file.string() + ": traffic: background traffic needs 'world: sim'");
   for (const Fault& fault : scenario.faults)

@@ -121,7 +121,7 @@ void SimFaults::apply(const SetClock& a) {
 void SimFaults::apply(const SetMemory& a) {
   Shortage& now = shortages_[a.host];
   now.count += a.left ? 1 : -1;
-  if (a.left) now.left = *a.left / scenario_.one_page_in;
+  if (a.left) now.left = *a.left;
   hosts_.at(a.host)->machine().set_memory_available(now.count > 0 ? now.left : sim::Machine::memory_unbounded);
 }
 

@@ -6,6 +6,7 @@
 
 #include "engine/node/assembly/registry.hpp"
 #include "engine/security/authority.hpp"
+#include "scenarios/format/fidelity.hpp"
 #include "scenarios/format/operations.hpp"
 #include "scenarios/format/paths.hpp"
 #include "scenarios/operator/player.hpp"
@@ -17,7 +18,6 @@
 #include "scenarios/runner/link_totals.hpp"
 #include "scenarios/runner/progress_meter.hpp"
 #include "scenarios/runner/resident.hpp"
-#include "scenarios/runner/sample.hpp"
 #include "scenarios/runner/sim_availability.hpp"
 #include "scenarios/runner/sim_faults.hpp"
 #include "scenarios/runner/sim_links.hpp"
@@ -40,13 +40,12 @@ class Simulation : private HostControl {
  public:
   Simulation(const Job& job, const OnProgress& on_progress)
       : scenario_(job.scenario),
-        sample_(sample_of(job.scenario)),
         job_(job),
         on_progress_(on_progress),
         log_(job.folder / "events.jsonl"),
         world_({.seed = job.seed,
                 .mtu = job.scenario.topology.mtu,
-                .fidelity = job.scenario.fidelity == Fidelity::flow ? sim::Fidelity::flow : sim::Fidelity::packet,
+                .fidelity = job.scenario.fidelity != Fidelity::packet ? sim::Fidelity::flow : sim::Fidelity::packet,
                 .tcp = {}}),
         experiment_(
             scenario_, scenario_.engine.session.send_window,
@@ -79,11 +78,8 @@ class Simulation : private HostControl {
   void build() {
     world_.set_record_sink([this](const platform::Record& record) { heard(record); });
     for (const auto& [name, host] : scenario_.topology.hosts) {
-      sim::HostOptions options{.cores = host.cores,
-                               .rdma = host.rdma,
-                               .weight = scenario_.one_page_in,
-                               .weigh_control_traffic = false,
-                               .transport_cost = host.transport_cost};
+      sim::HostOptions options{
+          .cores = host.cores, .rdma = host.rdma, .transport_cost = host.transport_cost, .fleet = is_fleet(scenario_)};
       if (host.sync) options.disk.sync = *host.sync;
       sim::Machine& machine = world_.add_host(name, options);
       hosts_.emplace(name, std::make_unique<SimHost>(world_, machine, name, experiment_, tracker_));
@@ -104,7 +100,7 @@ class Simulation : private HostControl {
     link_totals_.watch(links_);
     start_hosts();
     const auto host = [&](const std::string& name) -> sim::Machine& { return hosts_.at(name)->machine(); };
-    start_traffic(world_, sample_, links_, host);
+    start_traffic(world_, scenario_, links_, host);
   }
 
   void start_hosts() {
@@ -113,13 +109,13 @@ class Simulation : private HostControl {
       return world_.endpoint(hosts_.at(host)->machine(), *links_[link], agent_port);
     };
     const auto hardware = [this](const std::string& host) { return fencing_.hardware(host); };
-    provisioning_.emplace(sample_, job_.seed, Provisioning::World{address, hardware, true, agent_port - 1});
+    provisioning_.emplace(scenario_, job_.seed, Provisioning::World{address, hardware, true, agent_port - 1});
     provisioning_->check();
     std::map<std::string, std::shared_ptr<model::Storage>> storage;
     for (const auto& [name, host] : hosts_) {
       auto& shared = storage[storage_domain(scenario_.topology, name)];
       if (!shared) shared = std::make_shared<model::Storage>();
-      host->place(catalogue_, guest_host_options(sample_, name, job_.seed, shared));
+      host->place(catalogue_, guest_host_options(scenario_, name, job_.seed, shared));
       host->install(*provisioning_, ids_, knowledge_);
     }
     for (const auto& [name, vm] : scenario_.vms) hosts_.at(vm.host)->guests().boot(VmId(name));
@@ -287,7 +283,6 @@ class Simulation : private HostControl {
   }
 
   const Scenario& scenario_;
-  const Scenario sample_;  // what is built of it
   const Job& job_;
   const OnProgress& on_progress_;
   const double began_ = wall_now();
@@ -298,7 +293,7 @@ class Simulation : private HostControl {
   Experiment experiment_;
   ProgressMeter meter_{scenario_, job_.seed, experiment_};
   MigrationTracker tracker_{experiment_};
-  const model::Catalogue catalogue_ = make_catalogue(sample_, job_.seed);
+  const model::Catalogue catalogue_ = make_catalogue(scenario_, job_.seed);
   const GuestIds ids_{catalogue_};
   CommonKnowledge knowledge_;
   std::optional<Provisioning> provisioning_;

@@ -2,5 +2,5 @@ if(NOT TARGET dwcp::ns3)
   return()
 endif()
 dwcp_component(sim_flow
-  SOURCES cargo.cpp congestion.cpp host.cpp ledger.cpp max_min.cpp network.cpp sender.cpp sender_timer.cpp socket.cpp
+  SOURCES congestion.cpp host.cpp ledger.cpp max_min.cpp network.cpp sender.cpp sender_timer.cpp socket.cpp
   PUBLIC dwcp::base dwcp::platform dwcp::ns3 dwcp::sim_tcp)

@@ -43,14 +43,6 @@ class ByteQueue {
     }
     return done;
   }
-  // Precondition: count <= size().
-  void drop(std::size_t count) {
-    while (count > 0) {
-      const std::size_t of_first = std::min(count, blocks_.front().size());
-      remove_prefix(of_first);
-      count -= of_first;
-    }
-  }
 
  private:
   Slice take_of_first(std::size_t most) {

@@ -64,7 +64,6 @@ void Host::asked(const std::shared_ptr<Socket>& client) {
     return;
   }
   TcpOptions options = at->second.options;
-  if (client->options().weight == 1) options.weight = 1;
   options.seed = Random(options.seed, std::to_string(remote.ip) + ":" + std::to_string(remote.port))();
   auto socket = std::make_shared<Socket>(*this, network_, local, remote, std::move(*back), options);
   sockets_[{local, remote}] = socket;

@@ -28,6 +28,7 @@ Network::~Network() = default;
 void Network::add_hop(Hop& hop) {
   hops_.push_back(&hop);
   queues_.emplace_back();
+  reserved_until_.emplace_back();
   shares_.add_link(static_cast<double>(hop.capacity().value));
 }
 
@@ -69,6 +70,7 @@ void Network::move(FlowId id, Path path) {
 void Network::close(FlowId id) {
   Flow& flow = flows_[id];
   flow.open = false;
+  if (std::exchange(flow.reserved, false)) flow.end.Cancel();
   deactivate(id);
   for (const Waiting& load : flow.loads) unqueue(load);
   flow.loads.clear();
@@ -119,6 +121,10 @@ Network::Given Network::give(FlowId id, const Load& load) {
       hop->count_cut(load.packets);
       return {load.packets, true};
     }
+  if (load.coarse) {
+    give_coarse(id, load);
+    return {load.packets, false};
+  }
   Waiting waiting{load, bits_of(load.size), nullptr, false, now, Duration::zero(), {}};
   if (const Hop* at = bottleneck(id)) {
     Hop& hop = *hops_[at->index()];
@@ -155,6 +161,32 @@ Network::Given Network::give(FlowId id, const Load& load) {
   else if (flow.loads.size() == 1)
     schedule(id);
   return {taken, false};
+}
+
+TimePoint Network::reserve(const Path& path, Bytes size, TimePoint from) {
+  TimePoint end = from;
+  for (const Hop* hop : path) {
+    TimePoint& until = reserved_until_[hop->index()];
+    until = std::max(until, from) + transfer_time(size, hop->capacity());
+    end = std::max(end, until);
+  }
+  return end;
+}
+
+void Network::give_coarse(FlowId id, const Load& load) {
+  Flow& flow = flows_[id];
+  const TimePoint now = sim_now();
+  const Duration alone = transfer_time(load.size, flow.narrowest->capacity());
+  const Duration in_turn = reserve(flow.path, load.size, now) - now;
+  // Real queues hold packets, not trains: a short message does not wait for whole trains of others.
+  const Duration wait = load.packets == 1 ? alone : in_turn;
+  const Waiting waiting{
+      load, 0, flow.narrowest, false, now, Duration::zero(), now + alone / static_cast<Duration::rep>(load.packets)};
+  flow.reserved = true;
+  flow.end = ns3::Simulator::Schedule(to_ns3(wait), [this, &flow, waiting] {
+    flow.reserved = false;
+    flow.sink->load_passed(passage(flow, waiting));
+  });
 }
 
 // In a full queue a flow still has room for its even part: loads come in large pieces, and whichever comes first must
@@ -252,6 +284,7 @@ void Network::end_of_load(FlowId id) {
   drain(flow, -flow.rate);
   Waiting load = flow.loads.front();
   load.bits = 0;
+  reserve(flow.path, load.load.size, load.given);
   flow.loads.pop_front();
   unqueue(load);
   flow.since = sim_now();
@@ -265,7 +298,7 @@ void Network::end_of_load(FlowId id) {
 
 Passed Network::passage(Flow& flow, const Waiting& load) {
   const TimePoint now = sim_now();
-  Passed passed{load.load.tag, 0, load.first_out, now, false};
+  Passed passed{load.load.tag, 0, load.first_out, now, false, load.load.coarse};
   for (Hop* hop : flow.path) {
     hop->count_sent(load.load.packets - passed.packets_lost);
     const std::uint64_t lost = hop->losses_among(load.load.packets - passed.packets_lost);

@@ -25,6 +25,7 @@ struct Passed {
   TimePoint first_out;         // when the first packet had passed the bottleneck
   TimePoint arrival;           // of the last packet at the path's end, unless a cut comes in between
   bool cut;                    // all of it was lost in a cut
+  bool coarse = false;
 };
 
 class LoadSink {
@@ -56,6 +57,9 @@ class Network final : public HopObserver {
     std::uint64_t tag;
     std::uint64_t packets;
     Bytes size;  // of all packets with their headers, > 0
+    // It reserves time on each hop, first come, first served, and needs no shares. Other loads delay it, and do not
+    // notice it. A flow has one such load at a time, and no other beside it.
+    bool coarse = false;
   };
   struct Given {
     std::uint64_t taken;  // packets that there was room for in the bottleneck's queue; the others are dropped
@@ -66,7 +70,8 @@ class Network final : public HopObserver {
   void pace(FlowId flow, BitRate rate);
   void pace_no_more(FlowId flow);
   // Of loads that have not passed.
-  std::size_t waiting(FlowId flow) const { return flows_[flow].loads.size(); }
+  std::size_t waiting(FlowId flow) const { return flows_[flow].loads.size() + (is_reserved(flow) ? 1 : 0); }
+  bool is_reserved(FlowId flow) const { return flows_[flow].reserved; }
   // bit/s of packets with headers; 0 when nothing waits.
   double rate(FlowId flow) const { return shares_.rate(flow); }
 
@@ -105,7 +110,7 @@ class Network final : public HopObserver {
     TimePoint last_arrival{};
     ns3::EventId end;
     Hop* narrowest = nullptr;  // where its queue is while no other hop is known to hold it back
-    bool open = false, active = false;
+    bool open = false, active = false, reserved = false;
   };
   // What waits at a hop, in bits, as of `since`; it shrinks by `drain` bit/s.
   struct Queue {
@@ -131,10 +136,13 @@ class Network final : public HopObserver {
   void reshare_for(FlowId id);
   void reshare();
   void end_of_load(FlowId id);
+  TimePoint reserve(const Path& path, Bytes size, TimePoint from);
+  void give_coarse(FlowId id, const Load& load);
   Passed passage(Flow& flow, const Waiting& load);
 
   std::vector<Hop*> hops_;
   std::vector<Queue> queues_;
+  std::vector<TimePoint> reserved_until_;  // by hop
   MaxMin shares_;
   std::deque<Flow> flows_;  // by the id that the shares have given; they stay where they are
   ns3::EventId reshare_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/platform/filler.hpp"
 #include "sim/tcp/clock.hpp"
 
 namespace dwcp::sim::flow {
@@ -13,6 +14,10 @@ constexpr std::uint64_t unsent_min_segments = 8;
 // A train of so many segments tells by itself what is missing of it, by those that came after (RFC 6675's threshold).
 constexpr std::uint64_t telling_segments = 4;
 constexpr Duration pacing_slack = std::chrono::microseconds(1);  // of rounding
+// Fleet simulations skip congestion control on paths where it keeps the bottleneck full anyway.
+constexpr BitRate coarse_rate_min(2'000'000'000);
+constexpr Duration coarse_delay_max = std::chrono::milliseconds(1), coarse_train_time = std::chrono::milliseconds(2);
+constexpr Duration coarse_pause = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -53,7 +58,7 @@ void Sender::stop() {
 
 // ---- the writer's side
 std::uint64_t Sender::unsent_max() const {
-  return std::max(options_.unsent_max, options_.mtu * unsent_min_segments).value;
+  return std::max({options_.unsent_max, options_.mtu * unsent_min_segments, Bytes(coarse_train())}).value;
 }
 
 std::size_t Sender::write_room() const {
@@ -67,6 +72,10 @@ std::size_t Sender::write(const platform::WriteBuffers& buffers) {
   const std::size_t taken = std::min(asio::buffer_size(buffers), write_room());
   if (taken == 0) return 0;
   begin_write();
+  if (options_.fleet && platform::is_filler(buffers.begin()->data())) {
+    unsent_.push(platform::filler(Bytes(taken)));
+    return taken;
+  }
   ByteVector bytes;
   bytes.reserve(taken);
   for (const auto& buffer : buffers) {
@@ -75,16 +84,6 @@ std::size_t Sender::write(const platform::WriteBuffers& buffers) {
   }
   unsent_.push(Slice::adopt(std::move(bytes)));
   return taken;
-}
-
-void Sender::write_blank(std::size_t count) {
-  static const Slice blank = Slice::adopt(ByteVector(train_max));
-  if (count > 0) begin_write();
-  while (count > 0) {
-    const std::size_t piece = std::min(count, blank.size());
-    unsent_.push(blank.sub(0, piece));
-    count -= piece;
-  }
 }
 
 void Sender::begin_write() {
@@ -134,6 +133,9 @@ void Sender::listen_for_ack() {
 bool Sender::pull_one() {
   const auto lost = ledger_.first_lost();
   if (!lost && unsent_.size() == 0) return false;
+  if (network_.is_reserved(flow_)) return false;
+  if (lost || gaps_) coarse_from_ = sim_now() + coarse_pause;
+  if (const std::uint64_t most = coarse_train(); most > 0 && peer_room() > 0) return pull_coarse(most);
   const TimePoint now = sim_now();
   if (congestion_->pacing() && release_at_ > now + pacing_slack) {
     if (!release_.IsRunning()) release_ = ns3::Simulator::Schedule(to_ns3(release_at_ - now), &Sender::pull, this);
@@ -160,6 +162,27 @@ bool Sender::pull_one() {
     last_new_ = now;
     give(ledger_.send(size, now), size, false);
   }
+  return true;
+}
+
+// The size of trains without congestion control; 0 where that applies.
+std::uint64_t Sender::coarse_train() const {
+  if (!options_.fleet || there_.empty() || sim_now() < coarse_from_) return 0;
+  BitRate rate = there_.front()->capacity();
+  for (const Hop* hop : there_) rate = std::min(rate, hop->capacity());
+  if (rate < coarse_rate_min || Network::propagation(there_) > coarse_delay_max) return 0;
+  return bytes_in(coarse_train_time, rate).value;
+}
+
+// One at a time, so that flows take turns.
+bool Sender::pull_coarse(std::uint64_t most) {
+  if (network_.waiting(flow_) > 0) return false;
+  const auto size = static_cast<std::uint32_t>(std::min<std::uint64_t>({unsent_.size(), most, peer_room()}));
+  window_closed_ = false;
+  if (ledger_.empty()) rto_from_ = sim_now();
+  data_.push_back({unsent_.take(size), size});
+  last_new_ = sim_now();
+  give(ledger_.send(size, sim_now()), size, false, true);
   return true;
 }
 
@@ -195,7 +218,7 @@ void Sender::before_sending() {
   fit_pace();
 }
 
-void Sender::give(Ledger::Sent sent, std::uint32_t size, bool again) {
+void Sender::give(Ledger::Sent sent, std::uint32_t size, bool again, bool coarse) {
   const TimePoint now = sim_now();
   const std::uint64_t segments = segments_of(size);
   segments_sent_ += segments;
@@ -204,10 +227,10 @@ void Sender::give(Ledger::Sent sent, std::uint32_t size, bool again) {
     if (sent.piece == ledger_.first_piece()) rto_from_ = now;
   }
   if (congestion_->in_episode()) congestion_->on_sent(Bytes(size));
-  if (const auto pacing = congestion_->pacing())
+  if (const auto pacing = congestion_->pacing(); pacing && !coarse)
     release_at_ = std::max(release_at_, now) + transfer_time(Bytes(size), std::max(*pacing, BitRate(1)));
   const Bytes wire(size + segments * tcp_header_size.value);
-  const auto given = network_.give(flow_, {sent.train, segments, wire});
+  const auto given = network_.give(flow_, {sent.train, segments, wire, coarse});
   if (given.lost || given.taken == 0) {
     gaps_ = true;
     return;
@@ -230,6 +253,7 @@ void Sender::fit_pace() {
 void Sender::load_passed(const Passed& load) {
   const Passage passage = passing_.front();
   passing_.pop_front();
+  if (load.coarse && passage.sent.piece == ledger_.first_piece()) rto_from_ = sim_now();
   const std::uint64_t here = load.cut ? 0 : passage.taken - load.packets_lost;
   const auto got = static_cast<std::uint32_t>(
       here == passage.segments ? passage.size : std::min<std::uint64_t>(passage.size, here * segment_));

@@ -53,8 +53,6 @@ class Sender final : private LoadSink {
   // Takes what there is room for; leaves at the end of what happens now.
   std::size_t write(const platform::WriteBuffers& buffers);
   std::size_t write_room() const;
-  // The same with bytes that mean nothing. Precondition: count <= write_room().
-  void write_blank(std::size_t count);
   // Of what was written; whoever writes is told when half of it is free.
   std::uint64_t unsent_max() const;
   Bytes unsent() const { return Bytes(unsent_.size()); }
@@ -110,10 +108,12 @@ class Sender final : private LoadSink {
   void pull_soon();
   void pull();
   bool pull_one();
+  bool pull_coarse(std::uint64_t most);
+  std::uint64_t coarse_train() const;
   void listen_for_ack();
   std::uint32_t train_size(std::uint32_t wanted, bool& limited) const;
   std::uint32_t peer_room() const;
-  void give(Ledger::Sent sent, std::uint32_t size, bool again);
+  void give(Ledger::Sent sent, std::uint32_t size, bool again, bool coarse = false);
   void before_sending();
   void fit_pace();
   double wire_share() const;
@@ -155,6 +155,7 @@ class Sender final : private LoadSink {
   bool window_closed_ = false;
   std::uint64_t segments_sent_ = 0, segments_again_ = 0;
   bool processing_ = false;
+  TimePoint coarse_from_{};  // not soon after a loss
 
   ns3::EventId pull_, release_, ack_, timer_;
   TimePoint timer_at_{};

@@ -22,6 +22,7 @@ std::optional<TimePoint> Sender::probe_deadline() const {
 }
 
 void Sender::arm_timer() {
+  if (network_.is_reserved(flow_)) return;  // until it has passed
   TimePoint at = TimePoint::max();
   if (!ledger_.empty()) {
     at = rto_from_ + rto_.timeout(options_.rto_min, timeouts_);
@@ -45,7 +46,7 @@ void Sender::on_timer() {
   if (!running_) return;
   const auto keep = port_.alive().lock();  // the end of the connection may be found within
   process_acks();
-  if (!running_) return;
+  if (!running_ || network_.is_reserved(flow_)) return;
   const TimePoint now = sim_now();
   // What is passing the bottleneck is not late, however long a whole train takes.
   if (network_.waiting(flow_) > 0 && network_.rate(flow_) > 0 && passing_.front().sent.piece == ledger_.first_piece())

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/platform/filler.hpp"
 #include "sim/flow/host.hpp"
 #include "sim/tcp/clock.hpp"
 
@@ -20,7 +21,6 @@ Socket::Socket(Host& host, Network& network, Address local, Address remote, Rout
       remote_(remote),
       route_(std::move(route)),
       options_(options),
-      out_(options.weight > 1 ? std::make_shared<Cargo>(options.weight) : nullptr),
       sender_(network, *this, route_.there, route_.back, options) {}
 
 void Socket::tell(Bytes size, std::function<void()> arrived) {
@@ -44,10 +44,7 @@ void Socket::ask() {
   retry_ = ns3::Simulator::Schedule(to_ns3(options_.connect_timeout * (1 << attempts_++)), &Socket::ask, this);
 }
 
-void Socket::asked_by(const std::shared_ptr<Socket>& client) {
-  peer_ = client;
-  in_ = client->out_;
-}
+void Socket::asked_by(const std::shared_ptr<Socket>& client) { peer_ = client; }
 
 void Socket::answer() {
   if (established_ || gone_) return;
@@ -68,7 +65,6 @@ void Socket::answered(const std::shared_ptr<Socket>& server) {
   const bool first = !std::exchange(established_, true);
   if (first) {
     peer_ = server;
-    in_ = server->out_;
     retry_.Cancel();
     handshake_rtt_ = sim_now() - asked_at_;
     edge();
@@ -87,13 +83,6 @@ void Socket::establish() {
   edge();
   sender_.start(handshake_rtt_);
   host_.established(shared_from_this());
-}
-
-std::size_t Socket::write(const platform::WriteBuffers& buffers) {
-  if (!out_) return sender_.write(buffers);
-  const Cargo::Moved moved = out_->load(buffers, sender_.write_room());
-  sender_.write_blank(moved.carried);
-  return moved.bytes;
 }
 
 // ---- receiving
@@ -126,7 +115,7 @@ void Socket::take(std::vector<Slice> bytes) {
   if (gone_) return;
   for (Slice& block : bytes) {
     received_total_ += block.size();
-    received_.push(std::move(block));
+    if (!options_.fleet || !platform::is_filler(block.bytes().data())) received_.push(std::move(block));
   }
   if (ended_by_peer()) acknowledge_fin();
   if (owner_) owner_->socket_readable();
@@ -143,16 +132,9 @@ std::uint64_t Socket::peer_edge() {
   return peer ? peer->edge() : 0;
 }
 
-std::size_t Socket::take_out(std::byte* bytes, std::size_t size) {
-  if (!in_) return received_.copy(bytes, size);
-  const Cargo::Moved moved = in_->unload(bytes, size, received_.size());
-  received_.drop(moved.carried);
-  return moved.bytes;
-}
-
 // Reading may open the window again: the sender is told when it has at least doubled, as in Linux.
 std::size_t Socket::read(std::byte* bytes, std::size_t size) {
-  const std::size_t count = take_out(bytes, size);
+  const std::size_t count = received_.copy(bytes, size);
   if (count == 0 || gone_ || fin_at_) return count;
   const std::uint64_t known = edge_told_ - received_total_, before = edge_told_;
   const std::uint64_t room = edge() - received_total_;
@@ -258,12 +240,7 @@ void Socket::forget() {
 
 platform::PathSample Socket::path_sample() {
   if (!gone_) sender_.catch_up();
-  platform::PathSample sample = sender_.path_sample();
-  // To whom its bytes are that many on the way, the way carries fewer.
-  sample.delivery_rate = sample.delivery_rate / options_.weight;
-  for (Bytes* bytes : {&sample.congestion_window, &sample.unacknowledged, &sample.unsent, &sample.delivered})
-    *bytes = *bytes / options_.weight;
-  return sample;
+  return sender_.path_sample();
 }
 
 }  // namespace dwcp::sim::flow

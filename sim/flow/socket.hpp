@@ -2,7 +2,6 @@
 // through SocketOwner; a connection that was closed lives on until its data has arrived.
 #pragma once
 
-#include "sim/flow/cargo.hpp"
 #include "sim/flow/sender.hpp"
 
 namespace dwcp::sim::flow {
@@ -42,7 +41,7 @@ class Socket final : private SenderPort, public std::enable_shared_from_this<Soc
 
   // Of the one who connects: asks, again and again.
   void connect();
-  std::size_t write(const platform::WriteBuffers& buffers);
+  std::size_t write(const platform::WriteBuffers& buffers) { return sender_.write(buffers); }
   // 0: nothing there now, or the end.
   std::size_t read(std::byte* bytes, std::size_t size);
   bool at_end() const { return ended_by_peer() && received_.size() == 0; }
@@ -95,7 +94,6 @@ class Socket final : private SenderPort, public std::enable_shared_from_this<Soc
   void tell_reset_from_peer();
   void establish();
   void take(std::vector<Slice> bytes);
-  std::size_t take_out(std::byte* bytes, std::size_t size);
   std::uint64_t edge();
   void send_fin();
   void on_fin(std::uint64_t at);
@@ -118,9 +116,6 @@ class Socket final : private SenderPort, public std::enable_shared_from_this<Soc
   TimePoint asked_at_{};
   Duration handshake_rtt_{0};
 
-  // What a byte stands for several of: its own, and the peer's. Null where it does not.
-  const std::shared_ptr<Cargo> out_;
-  std::shared_ptr<Cargo> in_;
   ByteQueue received_;
   std::uint64_t received_total_ = 0, edge_told_ = 0;
   bool shut_ = false, fin_sent_ = false, fin_acknowledged_ = false;

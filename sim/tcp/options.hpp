@@ -34,7 +34,7 @@ struct TcpOptions {
   unsigned connect_retries = 6;
   std::uint64_t seed = 0;      // of what a socket draws; each socket needs its own
   unsigned data_retries = 15;  // then the connection is reset; about 15 minutes, as in Linux
-  unsigned weight = 1;         // HostOptions::weight; of fluid flows only
+  bool fleet = false;          // HostOptions::fleet; of fluid flows only
 };
 
 // Options that let one flow fill `rate` at `rtt`: buffers of four bandwidth-delay products, within the bounds above.

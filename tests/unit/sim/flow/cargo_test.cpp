@@ -1,5 +1,4 @@
 // Bytes that stand for several on the way: all of them come out, in order, and only as the way has carried them.
-#include "sim/flow/cargo.hpp"
 
 #include <gtest/gtest.h>
 
