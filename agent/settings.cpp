@@ -4,6 +4,7 @@
 #include <set>
 
 #include "agent/credentials/voter_secret.hpp"
+#include "agent/membership/quorum_file.hpp"
 #include "agent/native/peers.hpp"
 #include "engine/acp/domain/domain.hpp"
 #include "engine/base/build_info.hpp"
@@ -50,6 +51,7 @@ class Maker {
       if (const std::string wrong = migration::objection_to(link); !wrong.empty())
         problem("/links/" + config::escape_step(name), "links." + name + ": " + wrong);
     take_part(out.node);
+    open_quorum_mark(out);
     stand(out.node);
     restrict_peers(out.node);
     out.warnings = std::move(warnings_);
@@ -188,6 +190,20 @@ class Maker {
       if (!wanted.domains.contains(domain))
         wrong("/" + config::escape_step(domain), "registry.domains names no domain '" + domain + "'");
     if (const auto fine = acp::check(wanted.groups); !fine) wrong("", fine.error().detail);
+  }
+
+  void open_quorum_mark(Settings& out) {
+    if (!out.node.registry || out.node.registry->etcd) return;
+    std::filesystem::path beside = document_.position("").file;
+    if (!system_.status(beside)) {  // the configuration is not from a file
+      if (!out.credential_files) return;
+      beside = out.credential_files->certificate;
+    }
+    if (const auto mark =
+            open_quorum_file(system_, "." / beside.replace_filename(out.node.agent.node.text + ".quorum")))
+      out.node.registry->quorum_mark = *mark;
+    else
+      problem("/registry", "registry: " + mark.error().detail);
   }
 
   void take_part(node::NodeConfig& node) {

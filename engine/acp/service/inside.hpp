@@ -109,6 +109,7 @@ struct Service::Inside final : std::enable_shared_from_this<Inside>, Lines::User
   State first_state() const;
   bool is_led() const;
   bool may_be_restored();
+  void mark_quorum();
   ServiceStatus status_here() const;
   std::string why_unknown(const std::string& what) const;
 

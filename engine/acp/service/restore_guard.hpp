@@ -5,6 +5,7 @@
 #include <algorithm>
 #include "engine/acp/raft/core.hpp"
 #include "engine/acp/service/letters.hpp"
+#include "engine/acp/service/quorum_mark.hpp"
 
 namespace dwcp::acp {
 
@@ -19,6 +20,28 @@ class RestoreGuard {
   // This host has been elected, or has just created the registry.
   void disarm() { armed_ = false; }
   bool is_armed() const { return armed_; }
+
+  // Whether this host is the only voter in a log that is older than the mark.
+  static bool predates(const QuorumMarkStore* store, const raft::Status& log, const Membership& membership) {
+    const auto mark = store != nullptr ? store->get() : std::nullopt;
+    return mark && mark->registry == membership.registry && log.members.voters.size() == 1 &&
+           log.members.votes(log.self) &&
+           std::pair(membership.life, log.last.value) < std::pair(mark->life, mark->index);
+  }
+
+  // Writes the mark each time the voters grow from one to several. A failed write is retried after a minute.
+  void update_mark(QuorumMarkStore& store, const raft::Status& log, const Membership& membership, TimePoint now) {
+    if (log.members.voters.size() <= 1) {
+      mark_due_ = now;
+      several_since_.reset();
+      return;
+    }
+    several_since_ = std::min(log.last, several_since_.value_or(log.last));
+    if (now < mark_due_ || std::min(log.commit, log.durable) < *several_since_) return;
+    mark_due_ = now + std::chrono::minutes(1);
+    store.set({membership.registry, membership.life, several_since_->value});
+    mark_due_ = TimePoint::max();
+  }
 
   // `news`: the latest that any peer has passed on.
   bool blocks_election(const raft::Status& log, const News& news, const Peers& peers, TimePoint now) {
@@ -35,6 +58,8 @@ class RestoreGuard {
 
  private:
   bool armed_ = true;
+  TimePoint mark_due_{};
+  std::optional<raft::Index> several_since_;
   std::optional<TimePoint> waits_until_;
 };
 

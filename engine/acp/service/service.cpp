@@ -153,11 +153,23 @@ Task<void> Service::Inside::keep_time() {
     look_for_upstream();
     enter_roster();
     tell_news();
+    mark_quorum();
     if (core) choose_lines();
   }
 }
 
+void Service::Inside::mark_quorum() {
+  if (!core || !config.quorum_mark) return;
+  try {
+    restore_guard.update_mark(*config.quorum_mark, core->status(), membership, platform.now());
+  } catch (const Error& error) {
+    platform.record("acp.quorum_mark_not_stored", {{"reason", error.detail()}});
+  }
+}
+
 bool Service::Inside::may_be_restored() {
+  if (core && restore_guard.is_armed() && RestoreGuard::predates(config.quorum_mark.get(), core->status(), membership))
+    return true;
   if (!core || config.voters == 1) return false;
   const bool is_new_log = config.log > 1 && core->term() == raft::Term(1);  // after a reconfiguration
   if (is_leader() || is_new_log) restore_guard.disarm();
@@ -358,6 +370,10 @@ ServiceStatus Service::Inside::status_here() const {
   status.no_majority_since = no_majority_since;
   status.commit = commit;
   status.trouble = trouble.empty() ? conflict : trouble;
+  if (core && election_blocked && RestoreGuard::predates(config.quorum_mark.get(), core->status(), membership))
+    status.trouble =
+        "the state directory was restored to a time when this host was the only voter; connect it to the other voters, "
+        "or run 'dwcp cluster recover' if their state is lost";
   return status;
 }
 

@@ -14,9 +14,12 @@
 // Any host may ask; the order goes to the leader. Everything on Platform::control().
 #pragma once
 
+#include <memory>
 #include "engine/acp/service/host.hpp"
 
 namespace dwcp::acp {
+
+class QuorumMarkStore;
 
 // A leader is missed after 10 to 20 ticks, and says that it is there every fourth one.
 struct ServiceConfig : HostConfig {
@@ -24,6 +27,7 @@ struct ServiceConfig : HostConfig {
   unsigned voters = 5;                                // at most so many vote: 1, 3, 5 or 7
   bool witness = false;                               // has no guests, and is here to vote
   Duration replace_after = std::chrono::minutes(10);  // a voter that is silent for so long loses its vote to another
+  std::shared_ptr<QuorumMarkStore> quorum_mark = {};
 };
 
 class Service final : public Log {

@@ -15,6 +15,10 @@
 #include "engine/node/assembly/host_wires.hpp"
 #include "engine/node/ha/watchdog.hpp"
 
+namespace dwcp::acp {
+class QuorumMarkStore;
+}
+
 namespace dwcp::node {
 
 // How hosts that are lost are switched off, and so confirmed dead.
@@ -44,6 +48,7 @@ struct RegistryConfig {
   std::optional<WatchdogConfig> watchdog = {};
   // Hosts that decide among themselves about their own guests, by domain (engine/acp/domain). The same on all hosts.
   std::map<std::string, std::vector<std::string>> groups = {};
+  std::shared_ptr<acp::QuorumMarkStore> quorum_mark = {};  // detects a restored state directory
 };
 
 struct NodeConfig {

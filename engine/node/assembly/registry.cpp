@@ -48,6 +48,7 @@ std::shared_ptr<acp::Realm> make_realm(platform::Platform& platform, const NodeC
   static_cast<acp::ServiceConfig&>(own) = host_of(config, std::move(neighbours));
   own.parties = config.registry->parties;
   own.secret = config.registry->secret;
+  own.quorum_mark = config.registry->quorum_mark;
   return std::make_shared<acp::Realm>(platform, std::move(own));
 }
 

@@ -114,6 +114,17 @@ class SplitBrain(Failover):
                 self.assert_never_restarted(run, "c")
                 self.assertEqual(run.findings(), set())
 
+    def test_a_host_restored_to_before_the_others_joined_starts_nothing_in_isolation(self):
+        for later in "bcd", "cd":
+            with self.subTest(later=later):
+                run = self.play(topology=star("abcd"), vms={"web": protected("a")},
+                                faults=[at(80, restore_state={"host": "a", "age": "65s"}),
+                                        *(cut(79, host, 60) for host in later)],
+                                events=[*(at(20, join=host) for host in later),
+                                        at(60, migrate={"vm": "web", "to": "c"}), at(250, doctor="a")])
+                self.assert_never_restarted(run, "c")
+                self.assertEqual(run.findings(), set())
+
     def test_a_restore_that_loses_a_hand_over(self):
         for host in "ac":
             for delay in range(50, 130, 10):
