@@ -125,6 +125,14 @@ void ControlChannel::tell_news() {
   wake();
 }
 
+bool ControlChannel::needs_heartbeat() const {
+  constexpr Duration rtt_interval = std::chrono::seconds(2);
+  if (!connection_) return false;
+  if (!by_answers_ || life_.config.silence_limit < rtt_interval) return true;
+  return life_.now() >=
+         std::min(connection_->written_at + life_.config.heartbeat, connection_->asked_at + rtt_interval);
+}
+
 void ControlChannel::send_heartbeat() {
   if (connection_) connection_->heartbeat_due = true;
   wake();
@@ -157,6 +165,7 @@ Task<void> ControlChannel::write(Connection connection) {
       }
       ByteVector bytes = compose(*connection);
       if (!bytes.empty()) {
+        connection->written_at = life_.now();
         co_await platform::on(lane, write_bytes(connection, std::move(bytes)));
         // Not before the peer's closing is answered: our user may end the process as soon as it knows.
         if (inbox_.closed() && !acknowledgement_due(*connection))
@@ -222,6 +231,7 @@ ByteVector ControlChannel::compose(ControlConnection& connection) {
   if (connection.reply_due) frame(out, FrameType::heartbeat_reply, 0, wire::write_number(*connection.reply_due));
   connection.reply_due.reset();
   if (std::exchange(connection.heartbeat_due, false)) {
+    connection.asked_at = life_.now();
     connection.asked.push_back(static_cast<std::uint64_t>(life_.now().time_since_epoch().count()));
     if (connection.asked.size() > ControlConnection::asked_max) connection.asked.pop_front();
     frame(out, FrameType::heartbeat, 0, wire::write_number(connection.asked.back()));

@@ -28,6 +28,7 @@ struct ControlConnection {
   bool told_all = false;      // ... and `synchronised` is written
   bool synchronised = false;  // the peer has told its whole state
   bool heartbeat_due = false;
+  TimePoint written_at = TimePoint::min(), asked_at = TimePoint::min();  // the last frame, and the last heartbeat
   static constexpr std::size_t asked_max = 64;
   std::deque<std::uint64_t> asked;  // heartbeats that are not answered yet
   std::optional<std::uint64_t> reply_due;
@@ -48,6 +49,7 @@ class ControlChannel {
   // The last message, by which this side closes in order. Returns when the peer has it.
   Task<void> say_goodbye();
   void acknowledge_by_answers() { by_answers_ = true; }
+  bool acknowledges_by_answers() const { return by_answers_; }
   // The session has ended, or is closing: whoever waits here looks again.
   void wake_users() { letters_.notify_all(); }
 
@@ -63,6 +65,8 @@ class ControlChannel {
   // The same after each chunk: not for what goes with an acknowledgement that waits for its time anyway.
   void tell_news();
   void send_heartbeat();
+  // In sessions that acknowledge by answers, any recent frame serves as a heartbeat.
+  bool needs_heartbeat() const;
   void send_abort(Failure reason) { abort_to_tell_ = std::move(reason); }
   // The user has released so much of the receive window.
   void released(Bytes amount);

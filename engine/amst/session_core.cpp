@@ -93,13 +93,18 @@ Stats SessionCore::stats() const {
 }
 
 Task<void> SessionCore::watch() {
-  TimePoint next_heartbeat = now();
+  TimePoint next_heartbeat = now(), next_poll = now();
   while (!ended_.code) {
-    if (control.connected() && now() >= next_heartbeat) {
+    if (control.connected() && now() >= next_heartbeat && control.needs_heartbeat()) {
       control.send_heartbeat();
       next_heartbeat = now() + config.heartbeat;
     }
     co_await platform::sleep_for(platform, std::min(look_every, config.heartbeat));
+    // The data streams of a registry session are nearly always idle.
+    const bool idle = control.acknowledges_by_answers() && sending.queue().chunks() == 0 &&
+                      state_ == State::connected && !control.silent();
+    if (idle && now() < next_poll) continue;
+    next_poll = now() + config.silence_limit;
     const bool came = co_await streams.look();
     if (came) control.data_came();
     judge();

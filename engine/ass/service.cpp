@@ -184,11 +184,24 @@ Task<void> Service::run() {
 
 void Service::publish(std::string_view section, ByteVector bytes) { inside_->core.publish(section, std::move(bytes)); }
 
+static Member as_member(const Host& host) {
+  return {host.record.host,
+          host.record.endpoints,
+          host.state,
+          host.record.left,
+          host.since,
+          host.known,
+          host.rtt > 0ns ? std::optional(host.rtt) : std::nullopt};
+}
+
+std::optional<Member> Service::member(std::string_view name) const {
+  const Host* const host = inside_->core.hosts().find(key_of(name));
+  return host && host->record.host == name ? std::optional(as_member(*host)) : std::nullopt;
+}
+
 std::vector<Member> Service::members() const {
   std::vector<Member> list;
-  for (const auto& host : inside_->core.hosts().all())
-    list.push_back({host->record.host, host->record.endpoints, host->state, host->record.left, host->since, host->known,
-                    host->rtt > 0ns ? std::optional(host->rtt) : std::nullopt});
+  for (const auto& host : inside_->core.hosts().all()) list.push_back(as_member(*host));
   std::ranges::sort(list, {}, &Member::name);
   return list;
 }

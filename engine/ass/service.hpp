@@ -55,6 +55,7 @@ class Service {
 
   // All that are known, this host too, by name. Of the dead, those of the last three days.
   std::vector<Member> members() const;
+  std::optional<Member> member(std::string_view name) const;
   // None: the host is not known, or has no such section.
   std::optional<Section> section(std::string_view host, std::string_view name) const;
   void on_change(OnChange callback);

@@ -118,10 +118,7 @@ std::string Neighbours::name_at(const platform::Endpoint& at) const {
 }
 
 std::optional<ass::Member> Neighbours::member(const std::string& name) const {
-  if (!found_) return std::nullopt;
-  for (ass::Member& member : found_->members())
-    if (member.name == name) return std::move(member);
-  return std::nullopt;
+  return found_ ? found_->member(name) : std::nullopt;
 }
 
 }  // namespace dwcp::node
