@@ -77,7 +77,7 @@ class ResultView {
   // "packet", "flow", or "flow 1:64" where one page stands for so many.
   std::string world() const {
     if (r_.world != "sim") return "live";
-    if (r_.fidelity.starts_with("fleet")) return "simulated at fleet fidelity";
+    if (r_.fidelity.starts_with("fleet") || !r_.not_verified.empty()) return "simulated at fleet fidelity";
     if (!r_.fidelity.starts_with("flow")) return "simulated";
     const std::size_t sample = r_.fidelity.find("1:");
     return "simulated as flows" +

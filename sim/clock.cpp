@@ -11,11 +11,13 @@ __extension__ using Wide = __int128;  // nanoseconds of 292 years, times a billi
 }  // namespace
 
 TimePoint Clock::local(TimePoint now) const {
+  if (drift_ == 0) return shown_ + (now - changed_);
   return shown_ + Duration(static_cast<std::int64_t>(Wide{(now - changed_).count()} * (billion + drift_) / billion));
 }
 
 TimePoint Clock::virtual_of(TimePoint local) const {
   if (local <= shown_) return changed_;
+  if (drift_ == 0) return changed_ + (local - shown_);
   const Wide rate = billion + drift_;
   return changed_ + Duration(static_cast<std::int64_t>((Wide{(local - shown_).count()} * billion + rate - 1) / rate));
 }

@@ -7,7 +7,8 @@
 
 namespace dwcp::sim {
 
-Compute::Compute(Context& context, unsigned cores, double speed) : context_(context), speed_(speed), free_at_(cores) {
+Compute::Compute(Context& context, unsigned cores, double speed, bool splits_jobs)
+    : context_(context), speed_(speed), splits_jobs_(splits_jobs), free_at_(cores) {
   if (cores == 0) throw Error(Errc::bad_value, "0 cores: a machine has at least 1");
   if (!(speed > 0)) throw Error(Errc::bad_value, "CPU speed " + std::to_string(speed) + ": must be above 0");
 }
@@ -15,10 +16,16 @@ Compute::Compute(Context& context, unsigned cores, double speed) : context_(cont
 // First come, first served, on the core that is free first. The job itself waits for nothing: what it computes does not
 // depend on when.
 Task<Duration> Compute::execute(std::function<platform::WorkList()> job) {
-  const Duration time = modelled_time(job(), speed_);
+  const platform::WorkList work = job();
+  const Duration time = modelled_time(work, speed_);
   job = nullptr;  // its buffers are free as soon as it has run, as on a real core
-  const auto core = std::min_element(free_at_.begin(), free_at_.end());
-  const TimePoint end = *core = std::max(*core, virtual_now()) + time;
+  const auto differ = [](const Work& a, const Work& b) {
+    return a.kind != b.kind || a.level != b.level || a.input != b.input;
+  };
+  const auto parts =
+      splits_jobs_ && !work.empty() && std::ranges::adjacent_find(work, differ) == work.end() ? std::ssize(work) : 1;
+  TimePoint end{};
+  for (auto left = parts; left > 0; --left) end = book_core(time / parts);
   platform::Timer done(std::make_unique<Timer>(context_, co_await asio::this_coro::executor));
   done.expires_at(end);
   co_await done.async_wait(asio::use_awaitable);
@@ -26,10 +33,16 @@ Task<Duration> Compute::execute(std::function<platform::WorkList()> job) {
 }
 
 TimePoint Compute::reserve(Duration parallel, Duration serial) {
-  const auto book = [this](TimePoint& free_at, Duration time) {
-    return free_at = std::max(free_at, virtual_now()) + from_seconds(to_seconds(time) / speed_);
-  };
-  return std::max(book(*std::ranges::min_element(free_at_), parallel), book(control_free_at_, serial));
+  const auto scaled = [this](Duration time) { return from_seconds(to_seconds(time) / speed_); };
+  control_free_at_ = std::max(control_free_at_, virtual_now()) + scaled(serial);
+  return std::max(book_core(scaled(parallel)), control_free_at_);
+}
+
+TimePoint Compute::book_core(Duration time) {
+  std::ranges::pop_heap(free_at_, std::greater());
+  const TimePoint end = free_at_.back() = std::max(free_at_.back(), virtual_now()) + time;
+  std::ranges::push_heap(free_at_, std::greater());
+  return end;
 }
 
 }  // namespace dwcp::sim

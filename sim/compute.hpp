@@ -11,7 +11,8 @@ namespace dwcp::sim {
 class Compute final : public platform::Compute {
  public:
   // `cores` >= 1; `speed` is that of each against the table's, > 0.
-  Compute(Context& context, unsigned cores, double speed);
+  // `splits_jobs`: a job that consists of equal parts uses a core for each.
+  Compute(Context& context, unsigned cores, double speed, bool splits_jobs = false);
 
   unsigned cores() const override { return static_cast<unsigned>(free_at_.size()); }
 
@@ -20,10 +21,12 @@ class Compute final : public platform::Compute {
 
  private:
   Task<Duration> execute(std::function<platform::WorkList()> job) override;
+  TimePoint book_core(Duration time);
 
   Context& context_;
   const double speed_;
-  std::vector<TimePoint> free_at_;  // by core: when it has done all that was given to it
+  const bool splits_jobs_;
+  std::vector<TimePoint> free_at_;  // a heap: when each core has done all that was given to it
   TimePoint control_free_at_{};
 };
 

@@ -5,6 +5,7 @@
 #include "sim/addresses.hpp"
 #include "sim/charged_stream.hpp"
 #include "sim/datagram.hpp"
+#include "sim/fluid_datagram.hpp"
 #include "sim/fluid_listener.hpp"
 #include "sim/packet_listener.hpp"
 #include "sim/queue_pair.hpp"
@@ -31,7 +32,7 @@ Process::Process(Run& run, Machine& machine, Disk& disk, std::string name, std::
       rare_(seed, stream_name(name_, life, "rare")),
       context_(machine.node()->GetId(), run),
       storage_(context_, disk),
-      compute_(context_, machine.options().cores, machine.options().cpu_speed) {}
+      compute_(context_, machine.options().cores, machine.options().cpu_speed, machine.options().fleet) {}
 
 platform::WallTime Process::wall_time() const {
   return std::chrono::floor<std::chrono::seconds>(first_day + now().time_since_epoch() +
@@ -76,6 +77,7 @@ std::unique_ptr<platform::Listener> Process::listen(platform::Endpoint at, platf
 }
 
 platform::Datagram Process::datagram(platform::Endpoint at) {
+  if (machine_.options().fleet && at.port != 0) return fluid_datagram(context_, *machine_.flow(), at);
   return platform::Datagram(std::make_shared<Datagram>(context_, control(), machine_.node(), at));
 }
 

@@ -6,7 +6,7 @@
 
 namespace dwcp::sim {
 
-TimePoint virtual_now() { return TimePoint(Duration(ns3::Simulator::Now().GetNanoSeconds())); }
+TimePoint virtual_now() { return TimePoint(Duration(ns3::Simulator::Now().GetTimeStep())); }
 
 void Run::begin_turn() {
   ++turns;

@@ -17,7 +17,7 @@ using LiveJson = nlohmann::ordered_json;
 constexpr double assumed_rate_bps = 1e9, assumed_rtt_s = 0.0005;
 constexpr double with_headers = 1.04;                                   // what a line carries for a path's payload
 constexpr std::uint64_t simulated_memory_max = std::uint64_t{1} << 30;  // of all guests; more is made coarser
-constexpr std::uint64_t guest_page = 4096, pages_min_of_guest = 256;    // of each guest, then
+constexpr std::uint64_t guest_page = 4096;
 // More is what streams that fill a short queue do to one another, and the simulated ones will again.
 constexpr double lines_lose_most = 0.01;
 constexpr double begins_s = 10;        // the hosts have found each other by then
@@ -133,8 +133,7 @@ class ScenarioText {
     line("name: live/" + name);
     line("about: " + quoted_text(kind + " " + subject));
     line("duration: " + time_text(std::max(lasts_s, 2 * (begins_s + live_.within_s))));
-    line("fidelity: flow");
-    line("one_page_in: " + std::to_string(one_page_in()));
+    line(total_memory() > simulated_memory_max ? "fidelity: fleet" : "fidelity: flow");
     write_rules();
     write_topology();
     write_guests();
@@ -154,15 +153,10 @@ class ScenarioText {
     return named_.at(name) == 1 ? name : name + "@" + text_at(guest, "host");
   }
 
-  unsigned one_page_in() const {
-    std::uint64_t all = 0, least = simulated_memory_max;
-    for (const auto& [uuid, bytes] : sizes_) {
-      all += bytes;
-      least = std::min(least, bytes);
-    }
-    unsigned share = 1;
-    while (all / share > simulated_memory_max && least / guest_page / (2 * share) >= pages_min_of_guest) share *= 2;
-    return share;
+  std::uint64_t total_memory() const {
+    std::uint64_t all = 0;
+    for (const auto& [uuid, bytes] : sizes_) all += bytes;
+    return all;
   }
 
   void write_rules() {

@@ -52,7 +52,7 @@ nav:
       - Consensus: docs/consensus.md
       - Byzantine fault tolerance: docs/byzantine.md
       - Determinism: docs/determinism.md
-      - Packet and flow simulation: docs/fidelity.md
+      - Simulation fidelity: docs/fidelity.md
       - Simulated RDMA: docs/rdma-simulation.md
   - Reference:
       - Glossary: docs/glossary.md

@@ -49,7 +49,7 @@ void Pacer::correct(Bytes planned, Bytes actual) {
 
 Bytes Pacer::piece() const {
   if (rate_ == BitRate(0)) return piece_max;
-  return std::clamp(bytes_in(burst_time, rate_), piece_min, piece_max);
+  return std::clamp(bytes_in(burst_time, rate_), piece_min, std::max(piece_max, bytes_in(burst_time / 10, rate_)));
 }
 
 }  // namespace dwcp::amst

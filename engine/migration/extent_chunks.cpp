@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include "engine/migration/page_sample.hpp"
+#include "engine/migration/pipe_chunks.hpp"
 #include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
@@ -86,6 +87,13 @@ ExtentWork parse_extent_chunk(ByteSpan chunk) {
         throw Error(Errc::protocol_error, "a chunk of extents is malformed");
     }
   return work;
+}
+
+WorkList in_segments(Work work) {
+  const std::uint64_t count = std::max<std::uint64_t>(1, work.input.value / PipePiece::size_max.value);
+  work.input = work.input / count;
+  WorkList parts(count, work);
+  return parts;
 }
 
 }  // namespace dwcp::migration

@@ -13,4 +13,7 @@ struct ExtentWork {
 // Throws Error(protocol_error).
 ExtentWork parse_extent_chunk(ByteSpan chunk);
 
+// A segment of filler represents several compressed segments. The simulator runs equal parts of a job in parallel.
+WorkList in_segments(Work work);
+
 }  // namespace dwcp::migration

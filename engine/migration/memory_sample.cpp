@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 #include <numbers>
 
 #include "engine/hde/codec.hpp"
@@ -15,7 +16,7 @@ constexpr Bytes thorough_from = MiB(2);
 constexpr double of_nine_in_ten = 1.645, at_least_unseen = 1.36;  // of a Poisson distribution: 0 seen, 3 may be
 
 bool is_blank(ByteSpan page) {
-  return std::ranges::all_of(page, [](std::byte byte) { return byte == std::byte{0}; });
+  return page.front() == std::byte{0} && std::memcmp(page.data(), page.data() + 1, page.size() - 1) == 0;
 }
 
 // As on lines that are slow enough for bytes to matter. A small sample is too far off for the codec to.

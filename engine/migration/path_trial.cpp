@@ -2,6 +2,7 @@
 #include "engine/migration/path_watch.hpp"
 #include "engine/migration/stream_chunks.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
 namespace {
@@ -12,11 +13,12 @@ constexpr int trial_round_trips = 15;
 constexpr Duration trial_connect_patience = std::chrono::seconds(5);
 
 // A destination forgets pages that come before an offer.
-Task<void> fill_session(std::shared_ptr<amst::Session> session) {
-  const auto blank = std::make_shared<ByteVector>(session->chunk_size().value);
+Task<void> fill_session(std::shared_ptr<amst::Session> session, bool uses_filler) {
+  const Slice blank =
+      uses_filler ? platform::filler(session->chunk_size()) : Slice::adopt(ByteVector(session->chunk_size().value));
   const amst::ChunkOptions options{.channel = pages_channel};
   for (;;) {
-    std::vector<Slice> payload(1, Slice(blank, ByteSpan(*blank)));
+    std::vector<Slice> payload(1, blank);
     co_await session->send(options, std::move(payload));
   }
 }
@@ -40,7 +42,7 @@ Task<void> Agent::try_path(NodeId node, std::vector<platform::Endpoint> at, Dura
   const TimePoint began = platform.now(), end = began + lasts;
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
     PathWatch watch(state, session);
-    scope.spawn(fill_session(session));
+    scope.spawn(fill_session(session, platform::uses_filler(platform)));
     while (platform.now() < end && !is_shown(state->paths.find(node), platform.now() - began)) {
       co_await platform::sleep_for(platform, trial_look_every);
       watch.look(true);

@@ -9,6 +9,7 @@
 #include "engine/hde/page.hpp"
 #include "engine/hde/sample.hpp"
 #include "engine/migration/compressing.hpp"
+#include "engine/migration/extent_chunks.hpp"
 #include "engine/migration/extents.hpp"
 #include "engine/migration/page_sample.hpp"
 #include "engine/migration/pipe_reader.hpp"
@@ -144,7 +145,7 @@ class PipeBoard::Line final : public Pipe,
 
 // The control thread's work is per piece, so pieces grow with the queue that the path needs.
 Bytes PipeBoard::Line::piece_size() const {
-  if (!traits_.gathered || compresses_) return PipePiece::size_max;
+  if (!traits_.gathered || (compresses_ && !side_->uses_filler)) return PipePiece::size_max;
   const Bytes wanted(std::bit_floor(std::min(side_->bulk_limit / 2, side_->session->chunk_max() / 2).value));
   return std::clamp(wanted, PipePiece::size_max, side_->piece_max());
 }
@@ -239,7 +240,8 @@ Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
   std::function<platform::WorkList()> work = [job, sample = sample_] {
     job->packed.bytes = compressed(job->codec, job->in, sample);
     if (!job->packed.bytes.empty()) job->packed.codec = hde::wire_codec(job->codec);
-    return platform::WorkList{hde::compress_work(job->codec, job->in.size())};
+    const Work done = hde::compress_work(job->codec, job->in.size());
+    return sample ? in_segments(done) : WorkList{done};
   };
   const Duration cpu = co_await side_->platform.compute().run("encode", std::move(work));
   const bool shrank = job->packed.codec != hde::WireCodec::stored;

@@ -1,4 +1,5 @@
 #include "engine/migration/pipe_reader.hpp"
+#include "engine/migration/extent_chunks.hpp"
 #include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
@@ -53,7 +54,8 @@ Task<void> PipeReader::decompress(std::shared_ptr<PipeReader> self, std::shared_
   const auto result = std::make_shared<Result<ByteVector>>();
   std::function<platform::WorkList()> job = [result, piece = segment->piece, memory = segment->delivery.payload] {
     if (!piece.filler) *result = unpack(piece);
-    return platform::WorkList{hde::decompress_work(piece.codec, piece.size)};
+    const Work work = hde::decompress_work(piece.codec, piece.size);
+    return piece.filler ? in_segments(work) : WorkList{work};
   };
   co_await self->platform_.compute().run("unpack", std::move(job));
   if (segment->piece.filler)

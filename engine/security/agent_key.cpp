@@ -8,6 +8,7 @@
 
 #include "engine/security/digest.hpp"
 #include "engine/security/openssl.hpp"
+#include "engine/security/shared_checks.hpp"
 
 namespace dwcp::security {
 namespace {
@@ -102,13 +103,16 @@ Result<PairSecret> AgentKey::secret_with(const AgentPublicKey& peer) const {
 }
 
 bool is_signed(ByteSpan bytes, const Signature& signature, const AgentPublicKey& by) {
-  const Key key(EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, chars(by.signing), by.signing.size()));
-  const DigestContext context(EVP_MD_CTX_new());
-  const bool good =
-      key && context && EVP_DigestVerifyInit(context.get(), nullptr, nullptr, nullptr, key.get()) == 1 &&
-      EVP_DigestVerify(context.get(), chars(signature), signature.size(), chars(bytes), bytes.size()) == 1;
-  if (!good) take_errors();
-  return good;
+  const auto describe = [&](FieldWriter& out) { out.put_bytes(by.signing).put_bytes(signature).put_bytes(bytes); };
+  return shared_check(describe, [&] {
+    const Key key(EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, chars(by.signing), by.signing.size()));
+    const DigestContext context(EVP_MD_CTX_new());
+    const bool good =
+        key && context && EVP_DigestVerifyInit(context.get(), nullptr, nullptr, nullptr, key.get()) == 1 &&
+        EVP_DigestVerify(context.get(), chars(signature), signature.size(), chars(bytes), bytes.size()) == 1;
+    if (!good) take_errors();
+    return good;
+  });
 }
 
 Tag tag_of(ByteSpan bytes, const PairSecret& secret) {

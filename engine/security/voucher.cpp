@@ -3,6 +3,7 @@
 #include <openssl/x509v3.h>
 
 #include "engine/security/credentials_data.hpp"
+#include "engine/security/shared_checks.hpp"
 
 namespace dwcp::security {
 namespace {
@@ -107,7 +108,7 @@ ByteVector vouch(const Credentials& credentials, ByteSpan statement) {
   return writer.take();
 }
 
-Result<Vouched> check_voucher(const Credentials& ours, ByteSpan voucher, WallTime now) {
+static Result<Vouched> verify_voucher(const Credentials& ours, ByteSpan voucher, WallTime now) {
   if (voucher.size() > voucher_size_max) return not_vouched("a voucher that is too long");
   FieldReader reader(voucher);
   const std::size_t count = reader.get<std::uint8_t>();
@@ -132,6 +133,23 @@ Result<Vouched> check_voucher(const Credentials& ours, ByteSpan voucher, WallTim
   if (!is_signed_by(certificate, signed_text(statement), signature))
     return not_vouched("a statement that " + uri + " did not sign");
   return Vouched{std::move(*name), statement, id_of(certificate)};
+}
+
+Result<Vouched> check_voucher(const Credentials& ours, ByteSpan voucher, WallTime now) {
+  const auto describe = [&](FieldWriter& out) {
+    const auto* trusted = X509_STORE_get0_objects(SSL_CTX_get_cert_store(ours.data().context.get()));
+    for (int i = 0; i < sk_X509_OBJECT_num(trusted); ++i)
+      if (X509* const ca = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(trusted, i))) out.put_bytes(der_of(ca));
+    out.put_text(ours.name().cluster)
+        .put(static_cast<std::uint64_t>(now.time_since_epoch().count()))
+        .put_bytes(voucher);
+  };
+  auto [vouched, statement_at] = shared_check(describe, [&] {
+    const auto result = verify_voucher(ours, voucher, now);
+    return std::pair(result, result ? static_cast<std::size_t>(result->statement.data() - voucher.data()) : 0);
+  });
+  if (vouched) vouched->statement = voucher.subspan(statement_at, vouched->statement.size());
+  return vouched;
 }
 
 }  // namespace dwcp::security

@@ -20,7 +20,9 @@ migration::MemorySample sample_of(const Guest& guest, TimePoint from, TimePoint 
   const Blueprint& blueprint = guest.blueprint();
   const std::vector<Frame> written = guest.would_write(from, to);
   MemorySample sample;
-  sample.before.resize(MemorySample::runs_of(blueprint.memory()) * MemorySample::run.value);
+  constexpr unsigned fleet_runs_max = 64;  // a plan samples hundreds of guests at once
+  const unsigned runs = MemorySample::runs_of(blueprint.memory());
+  sample.before.resize((blueprint.uses_extents() ? std::min(runs, fleet_runs_max) : runs) * MemorySample::run.value);
   sample.after.resize(written.empty() ? 0 : sample.before.size());
   for (std::size_t at = 0; at < sample.before.size(); at += page_size.value) {
     const Bytes run = MemorySample::place_of(static_cast<unsigned>(at / MemorySample::run.value), blueprint.memory());

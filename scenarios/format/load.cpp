@@ -122,6 +122,7 @@ Result<Scenario> read_valid(const Document& document, const std::filesystem::pat
   if (!root.contains("fidelity") && is_large(scenario)) {
     scenario.fidelity = Fidelity::fleet;
     if (!impossibilities(scenario, document).empty()) scenario.fidelity = Fidelity::packet;  // RDMA needs it
+    scenario.fidelity_by_size = scenario.fidelity == Fidelity::fleet;
   }
   for (const auto& more : {unknown_names(scenario, document), impossibilities(scenario, document),
                            problems_of_operations(scenario, document)})

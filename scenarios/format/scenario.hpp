@@ -87,6 +87,7 @@ struct Scenario {
   unsigned one_page_in = 1;      // above 1: as Fidelity::fleet
   std::optional<ClusterOfHosts> cluster = {};
   AgentKeys agent = {};
+  bool fidelity_by_size = false;  // fleet was chosen because the file names no fidelity
 };
 
 }  // namespace dwcp::scenarios

@@ -2,8 +2,7 @@ name: hybrid/lyon-evacuation
 about: Lyon's 46 GiB of guests leave before power works, over MPLS and an LTE backup, with a brown-out in the middle
 duration: 1h
 starts: 22:00
-fidelity: flow
-one_page_in: 64
+fidelity: fleet
 
 topology:
   sites: [lyon, paris, geneva]

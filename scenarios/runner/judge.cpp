@@ -2,6 +2,7 @@
 #include <zstd.h>
 
 #include "engine/base/build_info.hpp"
+#include "scenarios/format/fidelity.hpp"
 #include "scenarios/runner/job.hpp"
 #include "scenarios/runner/requests.hpp"
 
@@ -31,7 +32,12 @@ void describe_run(const Job& job, reports::Result& result) {
   result.file = job.scenario.file.string();
   result.world = word_of(job.scenario.world);
   result.fidelity = word_of(job.scenario.fidelity);
-  if (job.scenario.one_page_in > 1) result.fidelity += " 1:" + std::to_string(job.scenario.one_page_in);
+  if (job.scenario.fidelity == Fidelity::flow && job.scenario.one_page_in > 1)
+    result.fidelity += " 1:" + std::to_string(job.scenario.one_page_in);
+  if (is_fleet(job.scenario))
+    result.not_verified = {"memory contents (memory.wrong_pages is always 0)",
+                           "disk contents beyond each block's last write", "payload checksums and encryption",
+                           "congestion control on fast local paths"};
   result.seed = job.seed;
   for (const std::string& assignment : job.scenario.swept) {
     const std::size_t equals = assignment.find('=');

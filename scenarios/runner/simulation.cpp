@@ -6,6 +6,7 @@
 
 #include "engine/node/assembly/registry.hpp"
 #include "engine/security/authority.hpp"
+#include "engine/security/shared_checks.hpp"
 #include "scenarios/format/fidelity.hpp"
 #include "scenarios/format/operations.hpp"
 #include "scenarios/format/paths.hpp"
@@ -204,7 +205,13 @@ class Simulation : private HostControl {
       progress_at_ = now;
       show_progress(now - began_);
     }
-    world_.at(world_.now() + sample_interval, [this] { tick(); });
+    world_.at(world_.now() + tick_interval(), [this] { tick(); });
+  }
+
+  // Long fleet simulations are sampled less often.
+  Duration tick_interval() const {
+    return sample_interval *
+           (is_fleet(scenario_) ? std::clamp<Duration::rep>(now() / std::chrono::seconds(10), 1, 25) : 1);
   }
 
   // An agent ends only when it is killed, or when its storage fails.
@@ -318,6 +325,7 @@ bool has_simulator() { return true; }
 
 reports::Result run_simulated(const Job& job, const OnProgress& on_progress) {
   security::ignore_machine_settings();
+  security::share_checks = true;
   keep_freed_memory();
   return Simulation(job, on_progress).run();
 }

@@ -9,19 +9,20 @@
 namespace dwcp::scenarios {
 
 RunOutcome run_scenarios(const RunOptions& options) {
-  std::set<std::string> warned;
-  return run_scenarios(options, {.check =
-                                     [&warned](const Scenario& scenario) {
-                                       if (scenario.world == WorldKind::live) check_live(scenario);
-                                       for (const std::string& warning : scenario.warnings)
-                                         if (warned.insert(warning).second)
-                                           std::cerr << "dwcp: warning: " << warning << '\n';
-                                     },
-                                 .run =
-                                     [](const Job& job, const OnProgress& on_progress) {
-                                       return job.scenario.world == WorldKind::sim ? run_simulated(job, on_progress)
-                                                                                   : run_live(job, on_progress);
-                                     }});
+  std::set<std::string> printed;
+  const auto print_once = [&printed](const std::string& line) {
+    if (printed.insert(line).second) std::cerr << "dwcp: " << line << '\n';
+  };
+  const auto check = [&print_once](const Scenario& scenario) {
+    if (scenario.world == WorldKind::live) check_live(scenario);
+    for (const std::string& warning : scenario.warnings) print_once("warning: " + warning);
+    if (scenario.fidelity_by_size)
+      print_once("using fidelity: fleet for a large scenario; --set fidelity=flow simulates every byte");
+  };
+  return run_scenarios(options, {.check = check, .run = [](const Job& job, const OnProgress& on_progress) {
+                                   return job.scenario.world == WorldKind::sim ? run_simulated(job, on_progress)
+                                                                               : run_live(job, on_progress);
+                                 }});
 }
 
 }  // namespace dwcp::scenarios

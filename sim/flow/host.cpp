@@ -47,6 +47,20 @@ std::shared_ptr<Socket> Host::open(Address to, const TcpOptions& options) {
   return socket;
 }
 
+bool Host::send(Address from, Address to, ByteVector message) {
+  constexpr std::size_t udp_headers = 28;
+  const auto route = routes_(to.ip);
+  if (!route || !powered_) return route.has_value();
+  if (from.ip == 0) from.ip = route->source;
+  const Bytes size(message.size() + udp_headers);
+  network_.message(route->there, size, [peer = route->peer, from, to, message = std::move(message)]() mutable {
+    const auto bound = peer->bound_.find(to.port);
+    if (!peer->powered() || bound == peer->bound_.end()) return;
+    if (const auto& [ip, receiver] = bound->second; ip == 0 || ip == to.ip) receiver(from, std::move(message));
+  });
+  return true;
+}
+
 void Host::asked(const std::shared_ptr<Socket>& client) {
   forget_finished();
   if (client->gone()) return;

@@ -43,6 +43,12 @@ class Host {
   // The kernel's memory of all connections is gone.
   void forget_all();
 
+  // UDP. bind() returns false if the port is taken, and send() if there is no route.
+  using OnDatagram = std::function<void(Address from, ByteVector message)>;
+  bool bind(Address at, OnDatagram receiver) { return bound_.try_emplace(at.port, at.ip, std::move(receiver)).second; }
+  void unbind(std::uint16_t port) { bound_.erase(port); }
+  bool send(Address from, Address to, ByteVector message);
+
   bool powered() const { return powered_; }
 
   // For sockets.
@@ -64,6 +70,7 @@ class Host {
   Routes routes_;
   const bool& powered_;
   std::map<std::uint16_t, Listening> listening_;
+  std::map<std::uint16_t, std::pair<std::uint32_t, OnDatagram>> bound_;  // with the address; 0: any
   // By both addresses. A kernel keeps connections whether or not a process still knows them.
   using Key = std::pair<Address, Address>;
   std::map<Key, std::shared_ptr<Socket>> sockets_;

@@ -17,8 +17,13 @@ MaxMin::LinkId MaxMin::add_link(double capacity) {
 }
 
 void MaxMin::set_capacity(LinkId link, double capacity) {
-  links_[link].capacity = capacity;
+  const double change = capacity - std::exchange(links_[link].capacity, capacity);
   touch_link(link);
+  for (LinkId fed = 0; fed < links_.size(); ++fed) {
+    if (!links_[fed].feeders.contains(link)) continue;
+    links_[fed].demand_max += change;
+    touch_link(fed);
+  }
 }
 
 MaxMin::FlowId MaxMin::add_flow(std::vector<LinkId> route) {
@@ -34,6 +39,7 @@ MaxMin::FlowId MaxMin::add_flow(std::vector<LinkId> route) {
   flow = {};
   flow.touched = touched;
   flow.places.resize(route.size());
+  if (!route.empty()) flow.narrowest = std::ranges::min(route, {}, [this](LinkId link) { return capacity(link); });
   flow.route = std::move(route);
   return id;
 }
@@ -50,9 +56,14 @@ void MaxMin::set_active(FlowId id, bool active) {
     const LinkId on = flow.route[i];
     std::vector<FlowId>& list = links_[on].active;
     if (active) {
+      if (links_[on].feeders[flow.narrowest]++ == 0) links_[on].demand_max += capacity(flow.narrowest);
       flow.places[i] = static_cast<std::uint32_t>(list.size());
       list.push_back(id);
     } else {
+      if (--links_[on].feeders[flow.narrowest] == 0) {
+        links_[on].feeders.erase(flow.narrowest);
+        links_[on].demand_max -= capacity(flow.narrowest);
+      }
       const std::uint32_t place = flow.places[i];
       list[place] = list.back();
       list.pop_back();
@@ -106,8 +117,13 @@ const std::vector<MaxMin::FlowId>& MaxMin::update() {
 void MaxMin::gather() {
   component_links_.clear();
   component_flows_.clear();
-  const auto add_link = [this](LinkId link) {
-    if (!std::exchange(links_[link].seen, true)) component_links_.push_back(link);
+  const auto add_link = [this](LinkId id) {
+    Link& link = links_[id];
+    if (link.seen) return;
+    const bool can_fill = link.feeders.contains(id) || link.demand_max >= link.capacity * (1 - rounding);
+    link.seen = std::exchange(link.could_fill, can_fill) || can_fill;
+    link.left = unlimited;
+    if (link.seen) component_links_.push_back(id);
   };
   const auto add_flow = [this](FlowId flow) {
     if (!flows_[flow].active || std::exchange(flows_[flow].seen, true)) return;

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -54,13 +55,17 @@ class MaxMin {
     double left = 0;
     std::uint32_t rising = 0;
     bool touched = false, seen = false;
+    // A link that narrower ones keep from filling does not couple its flows.
+    std::map<LinkId, std::uint32_t> feeders;  // active flows, by Flow::narrowest
+    double demand_max = 0;                    // the capacity of the feeders
+    bool could_fill = false;                  // at the last update
   };
   struct Flow {
     std::vector<LinkId> route;
     std::vector<std::uint32_t> places;  // in `active` of each link of the route
     double limit = unlimited;
     double rate = 0;
-    LinkId bottleneck = none;
+    LinkId bottleneck = none, narrowest = none;
     bool active = false, touched = false, seen = false, rising = false;
   };
 

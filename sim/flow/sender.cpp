@@ -113,7 +113,7 @@ void Sender::pull() {
   while (running_ && pull_one()) {
   }
   if (!running_) return;
-  const bool waits = unsent_.size() > 0 || ledger_.first_lost() || gaps_;
+  const bool waits = unsent_.size() > 0 || ledger_.first_lost() || gaps_ || (options_.fleet && write_room() == 0);
   if (waits && network_.waiting(flow_) == 0 && !ack_.IsRunning()) listen_for_ack();
   arm_timer();
   if (unsent_.size() <= unsent_max() / 2) port_.sender_progressed();

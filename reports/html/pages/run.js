@@ -9,7 +9,7 @@ report.page('run', (data, main) => {
   const many = migrations.length > 1 ? 'longest' : null;
   const forecast = one && one.forecast && one.forecast.downtime_max_s > 0 ? `limit ${report.units.text(one.forecast.downtime_max_s, 's')}` : many;
 
-  const sample = /^flow 1:(\d+)$/.exec(result.fidelity);
+  const sample = !result.not_verified && /^flow 1:(\d+)$/.exec(result.fidelity);
   main.append(report.element('div', {class: 'head'},
     report.element('div', {}, report.element('h1', {}, result.scenario), report.element('p', {class: 'about'}, result.about),
       ...(sample ? [report.element('p', {class: 'about'}, `Sampled: one page represents ${sample[1]}. Individual downtimes are approximate.`)] : [])),

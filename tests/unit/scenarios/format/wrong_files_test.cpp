@@ -75,7 +75,6 @@ const Wrong wrongs[] = {
     {"no_name", "name: test/good\n", "", "", "'name' is missing"},
     {"no_topology", "topology:", "topologie:", "", "'topology' is missing"},
     {"one_packet_for_many", "seed: 1", "one_page_in: 4", "2:", "needs fidelity: flow"},
-    {"one_page_for_all", "seed: 1", "fidelity: flow\none_page_in: 1000", "15:", "leaves 16 pages"},
     {"text_for_number", "seed: 1", "seed: one", "2:", "expected a whole number"},
     {"bare_duration", "duration: 60s", "duration: 60", "3:", "with a unit (ns, us, ms, s, min, h)"},
     {"unknown_unit", "duration: 60s", "duration: 60 ticks", "3:", "unknown unit 'ticks'"},

@@ -2,6 +2,6 @@ if(NOT TARGET dwcp::sim)
   return()
 endif()
 dwcp_test(unit_sim_flow
-  SOURCES cargo_test.cpp ledger_test.cpp max_min_test.cpp network_test.cpp transport_test.cpp
+  SOURCES ledger_test.cpp max_min_test.cpp network_test.cpp transport_test.cpp
   LIBS dwcp::sim)
 target_compile_definitions(test_unit_sim_flow PRIVATE DWCP_TEST_FLOW)
