@@ -7,13 +7,14 @@
 #include "agent/config.hpp"
 #include "cli/agent_names.hpp"
 #include "cli/command.hpp"
+#include "engine/api/routes.hpp"
 #include "scenarios/format/reference.hpp"
 
 namespace dwcp::cli {
 namespace {
 
 struct SchemaCommand {
-  bool agent = false, markdown = false, write = false;
+  bool agent = false, api = false, markdown = false, write = false;
 };
 
 // What a checkout keeps of this.
@@ -41,9 +42,13 @@ Run setup_schema(CLI::App& app) {
   app.add_flag("--markdown", options->markdown,
                "print the Markdown reference (docs/reference/scenario.md, docs/reference/agent.md)");
   app.add_flag("--write", options->write, "regenerate the schemas and references in a checkout");
+  app.add_flag("--api", options->api, "print the OpenAPI description of the HTTP API")
+      ->excludes("--agent", "--markdown", "--write");
   return [options] {
     if (options->write)
       write_all();
+    else if (options->api)
+      std::cout << api::openapi("1");
     else if (options->agent)
       std::cout << (options->markdown ? agent_reference() : agent_schema_text());
     else

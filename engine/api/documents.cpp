@@ -6,7 +6,6 @@
 #include "engine/api/json_text.hpp"
 
 namespace dwcp::api {
-namespace {
 
 using node::Presence;
 using node::Running;
@@ -36,6 +35,8 @@ std::string_view name_of(Running state) {
   }
   return "off";
 }
+
+namespace {
 
 Json or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
 

@@ -8,6 +8,9 @@
 
 namespace dwcp::api {
 
+std::string_view name_of(node::Presence presence);
+std::string_view name_of(node::Running state);
+
 std::string text_of(const node::ClusterHost& host, TimePoint now);
 std::string text_of(const node::ClusterGuest& guest);
 std::string text_of(const node::ClusterPath& path);

@@ -87,11 +87,6 @@ Task<Response> get_state(Service& service, const Call& call) {
   co_return response;
 }
 
-Task<Response> get_hosts(Service& service, const Call& call) {
-  const node::ClusterStatePtr state = co_await state_for(service, call);
-  co_return list_response(documents_for(service, call).hosts(state->hosts, service.cluster.node().platform().now()));
-}
-
 Task<Response> get_host(Service& service, const Call& call) {
   const node::ClusterStatePtr state = co_await state_for(service, call);
   const std::string& name = call.names.at("name");
@@ -100,24 +95,9 @@ Task<Response> get_host(Service& service, const Call& call) {
   co_return text_response(text_of(*found, service.cluster.node().platform().now()));
 }
 
-Task<Response> get_guests(Service& service, const Call& call) {
-  const node::ClusterStatePtr state = co_await state_for(service, call);
-  co_return list_response(documents_for(service, call).guests(state->guests));
-}
-
 Task<Response> get_guest(Service& service, const Call& call) {
   const node::ClusterStatePtr state = co_await state_for(service, call);
   co_return text_response(text_of(node::find_guest(*state, call.names.at("guest"))));
-}
-
-Task<Response> get_paths(Service& service, const Call& call) {
-  const node::ClusterStatePtr state = co_await state_for(service, call);
-  co_return list_response(documents_for(service, call).paths(state->paths));
-}
-
-Task<Response> get_migrations(Service& service, const Call& call) {
-  const node::ClusterStatePtr state = co_await state_for(service, call);
-  co_return list_response(documents_for(service, call).migrations(state->migrations));
 }
 
 Task<Response> get_migration(Service& service, const Call& call) {
@@ -150,6 +130,16 @@ Task<Response> post_migration(Service& service, const Call& call) {
   node::Order order = node::parse_order(call.request.body).value();
   if (order.to.empty()) order.to = co_await best_place(service, order.vm.text);
   order.asked_by = call.caller.name;
+  // The source must store the idempotency key too, in case this agent fails.
+  if (!call.here && !find(call.request.headers, forwarded_key_header).empty()) {
+    const node::ClusterStatePtr state = co_await service.cluster.whole();
+    const node::ClusterGuest& guest = node::find_guest(*state, order.vm.text);
+    order.vm = VmId(guest.uuid);
+    Request request = call.request;
+    request.body = node::order_text(order);
+    const Call resolved{request, call.caller, call.names};
+    if (!is_here(service, call, guest.host)) co_return co_await pass_on(service, resolved, guest.host);
+  }
   node::ClusterMigration migration;
   if (call.here)
     migration = co_await service.cluster.migrate_here(std::move(order));
@@ -160,6 +150,9 @@ Task<Response> post_migration(Service& service, const Call& call) {
 
 Task<Response> delete_migration(Service& service, const Call& call) {
   const std::string& id = call.names.at("id");
+  const bool has_key = !find(call.request.headers, forwarded_key_header).empty();
+  if (const std::string host = node::host_in(id); has_key && !host.empty() && !is_here(service, call, host))
+    co_return co_await pass_on(service, call, host);
   node::ClusterMigration migration;
   if (call.here)
     migration = co_await service.cluster.cancel_here(id);

@@ -28,6 +28,10 @@ Task<std::string> best_place(Service& service, std::string guest);
 // Whether what belongs to `host` is this host's matter; if not, to whom the request goes on, as its own answer.
 bool is_here(const Service& service, const Call& call, const std::string& host);
 Task<Response> pass_on(Service& service, const Call& call, std::string host);
+// Runs `handler` on the host that "?host=" names.
+Task<Response> handle_on_chosen_host(Service& service, const Call& call, Handler handler);
+// Runs `handler`, unless a request with the same idempotency key has succeeded or is in progress.
+Task<Response> handle_once(Service& service, const Call& call, Handler handler);
 
 Task<Response> get_cluster(Service& service, const Call& call);
 Task<Response> get_state(Service& service, const Call& call);
@@ -71,6 +75,7 @@ Task<Response> finish_rotation(Service& service, const Call& call);
 Task<Response> get_backup(Service& service, const Call& call);
 Task<Response> post_restore(Service& service, const Call& call);
 Task<Response> post_join(Service& service, const Call& call);
+Task<Response> get_request(Service& service, const Call& call);
 Task<Response> get_events(Service& service, const Call& call);
 Task<Response> get_openapi(Service& service, const Call& call);
 Task<Response> get_metrics(Service& service, const Call& call);

@@ -5,6 +5,7 @@
 #include "engine/amst/tls_transport.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/api/reading.hpp"
+#include "engine/api/routes.hpp"
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/migration/peer_paths.hpp"
@@ -215,8 +216,12 @@ Task<std::string> HttpPeers::request(std::string host, std::string method, std::
 }
 
 Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::string asked_by) {
-  const std::string here = request.query.contains("here") ? "" : request.query.empty() ? "?here" : "&here";
+  const Route* route = match(request.method, request.path).route;
+  const bool is_complete = request.query.contains("here") || (route && !route->can_be_here);
+  const std::string here = is_complete ? "" : request.query.empty() ? "?here" : "&here";
   Question question{request.method, request.target + here, request.body, asked_by_header(asked_by)};
+  if (const std::string_view key = find(request.headers, forwarded_key_header); !key.empty())
+    question.headers.emplace_back(forwarded_key_header, key);
   co_return co_await ask_within(std::move(host), std::move(question), order_patience);
 }
 

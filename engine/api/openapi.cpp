@@ -1,6 +1,6 @@
 // The description of the API (OpenAPI 3.1.0), from the table of routes and the schemas.
+#include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
-#include "engine/api/routes.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -24,9 +24,9 @@ Json type_of(const Key& key) {
     case Kind::texts:
       return {{"type", "array"}, {"items", {{"type", "string"}}}};
     case Kind::whole:
-      return {{"type", "integer"}, {"minimum", 0}};
+      return {{"type", "integer"}, {"format", "int64"}, {"minimum", 0}};
     case Kind::number:
-      return {{"type", "number"}};
+      return {{"type", "number"}, {"format", "double"}};
     case Kind::flag:
       return {{"type", "boolean"}};
     case Kind::time:
@@ -45,6 +45,10 @@ Json described(const Schema& schema) {
   Json required = Json::array();
   for (const Key& key : schema.keys) {
     Json type = type_of(key);
+    if (schema.is_request && key.kind == Kind::object) {  // in place, so that a request shows all of its options
+      type = described(schema_named(key.of));
+      type["title"] = key.of;
+    }
     if (key.may_be_null) type = {{"anyOf", {std::move(type), {{"type", "null"}}}}};
     type["description"] = key.says;
     json["properties"][std::string(key.name)] = std::move(type);
@@ -56,18 +60,65 @@ Json described(const Schema& schema) {
   return json;
 }
 
-Json answer_of(const Route& route) {
-  Json answer{{"description", route.says}};
-  if (route.gives.empty()) return answer;
-  Json schema = reference_to(route.gives);
-  if (!route.list.empty()) {
-    const std::string key(route.list);
-    schema = {{"type", "object"}, {"required", Json::array({key})}};
-    schema["properties"][key] = {{"type", "array"}, {"items", reference_to(route.gives)}};
-  }
-  answer["content"]["application/json"]["schema"] = std::move(schema);
-  return answer;
+std::string list_name(const Route& route) { return std::string(route.gives) + "List"; }
+
+Json list_schema(const Route& route) {
+  Json schema = described({"", route.says, {{route.list, Kind::objects, "The items.", route.gives}}});
+  if (!route.query.empty())
+    schema["properties"]["next"] = {{"type", "string"}, {"description", "The next page's cursor; absent on the last."}};
+  return schema;
 }
+
+Json event_schema() {
+  Json schema{{"description", "One server-sent event, with its data parsed as JSON."}};
+  const std::pair<const char*, const char*> kinds[] = {
+      {"snapshot", "State"},      {"host", "Host"}, {"guest", "Guest"}, {"path", "Path"},
+      {"migration", "Migration"}, {"plan", "Plan"}, {"gone", "Gone"}};
+  for (const auto& [event, data] : kinds)
+    schema["oneOf"].push_back(described({"",
+                                         schema_named(data).says,
+                                         {{"id", Kind::text, "Send it as Last-Event-ID to resume."},
+                                          {"event", Kind::text, "The type of the data.", event},
+                                          {"data", Kind::object, "The whole object.", data}}}));
+  return schema;
+}
+
+Json answer_of(const Route& route) {
+  Json content;
+  if (!route.gives.empty())
+    content["application/json"]["schema"] =
+        route.list.empty() ? reference_to(route.gives) : reference_to(list_name(route));
+  else if (route.handle == get_events)
+    content["text/event-stream"]["schema"] = reference_to("Event");
+  else if (route.handle == get_openapi)
+    content["application/json"]["schema"]["type"] = "object";
+  else
+    content["text/plain"]["schema"]["type"] = "string";
+  return {{"description", route.says}, {"content", std::move(content)}};
+}
+
+Json component(const std::string& path) { return {{"$ref", "#/components/" + path}}; }
+
+constexpr std::string_view description_head = R"json({
+  "openapi": "3.1.0",
+  "info": {"title": "dwcp", "version": "", "description": "Monitor and manage the cluster through any of its agents.",
+           "license": {"name": "MIT", "identifier": "MIT"}},
+  "servers": [{"url": "https://{agent}", "variables": {"agent": {"default": "localhost:4700"}}}],
+  "security": [{"clientCertificate": []}],
+  "paths": {},
+  "components": {
+    "securitySchemes": {"clientCertificate": {"type": "mutualTLS",
+      "description": "A certificate from the cluster's CA, which names the role. The control socket needs none."}},
+    "responses": {"Problem": {"description": "Error details",
+      "content": {"application/problem+json": {"schema": {"$ref": "#/components/schemas/Problem"}}}}},
+    "parameters": {
+      "IdempotencyKey": {"name": "Idempotency-Key", "in": "header", "schema": {"type": "string", "maxLength": 255},
+        "description": "A retry with the same key returns the first successful response, through any agent."},
+      "LastEventId": {"name": "Last-Event-ID", "in": "header", "schema": {"type": "string"},
+        "description": "Resumes after this event, or with a new snapshot."}
+    }
+  }
+})json";
 
 Json parameters_of(const Route& route) {
   Json parameters = Json::array();
@@ -88,20 +139,26 @@ Json parameters_of(const Route& route) {
                           {"schema", {{"type", "string"}, {"maxLength", 0}}}});
   if (!route.query.empty())
     for (const Key& key : schema_named(route.query).keys)
-      parameters.push_back({{"name", key.name}, {"in", "query"}, {"description", key.says}, {"schema", type_of(key)}});
+      parameters.push_back({{"name", key.name},
+                            {"in", "query"},
+                            {"description", key.says},
+                            {"explode", false},
+                            {"schema", type_of(key)}});
+  if (route.takes_idempotency_key()) parameters.push_back(component("parameters/IdempotencyKey"));
+  if (route.handle == get_events) parameters.push_back(component("parameters/LastEventId"));
   return parameters;
 }
 
 }  // namespace
 
 std::string openapi(std::string_view version) {
-  Json json{{"openapi", "3.1.0"},
-            {"info",
-             {{"title", "dwcp"},
-              {"version", version},
-              {"description", "Monitor and manage the cluster through any of its agents."}}}};
+  Json json = Json::parse(description_head);
+  json["info"]["version"] = version;
+  json["components"]["schemas"]["Event"] = event_schema();
   for (const Route& route : routes()) {
-    Json operation{{"summary", route.says}};
+    if (!route.list.empty()) json["components"]["schemas"][list_name(route)] = list_schema(route);
+    Json operation{{"operationId", route.operation}, {"summary", route.says}};
+    if (!route.query.empty()) operation["x-query"] = reference_to(route.query);
     if (route.role != security::Role::unsaid)
       operation["description"] = "For the role " + std::string(security::name_of(route.role)) + " and above.";
     if (Json parameters = parameters_of(route); !parameters.empty()) operation["parameters"] = std::move(parameters);
@@ -109,9 +166,7 @@ std::string openapi(std::string_view version) {
       operation["requestBody"] = {{"required", true},
                                   {"content", {{"application/json", {{"schema", reference_to(route.takes)}}}}}};
     operation["responses"][std::to_string(route.status)] = answer_of(route);
-    operation["responses"]["default"] = {
-        {"description", "Error details"},
-        {"content", {{"application/problem+json", {{"schema", reference_to("Problem")}}}}}};
+    for (const char* status : {"4XX", "default"}) operation["responses"][status] = component("responses/Problem");
     std::string method(route.method);
     for (char& c : method) c = static_cast<char>(c - 'A' + 'a');
     json["paths"][std::string(route.path)][method] = std::move(operation);

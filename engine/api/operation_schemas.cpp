@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/api/client_schemas.hpp"
+
 namespace dwcp::api {
 namespace {
 
@@ -122,7 +124,8 @@ std::vector<Schema> migration_schemas() {
 }  // namespace
 
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
-  for (const std::vector<Schema>& more : {health_schemas(), pki_schemas(), backup_schemas(), migration_schemas()})
+  for (const std::vector<Schema>& more :
+       {health_schemas(), pki_schemas(), backup_schemas(), migration_schemas(), report_schemas(), query_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

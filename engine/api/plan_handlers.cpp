@@ -31,14 +31,21 @@ Task<Response> pass_on(Service& service, const Call& call, std::string host) {
   if (call.request.method != "GET") service.cluster.has_moved(host);
   Response response =
       text_response(std::move(answer.body), answer.status, std::string(find(answer.headers, "Content-Type")));
-  if (const std::string_view at = find(answer.headers, "Location"); !at.empty())
-    response.headers.emplace_back("Location", at);
+  for (const char* name : {"Location", "Retry-After", "Idempotent-Replayed"})
+    if (const std::string_view value = find(answer.headers, name); !value.empty())
+      response.headers.emplace_back(name, value);
   co_return response;
 }
 
-Task<Response> get_plans(Service& service, const Call& call) {
-  const node::ClusterStatePtr state = co_await state_for(service, call);
-  co_return list_response(documents_for(service, call).plans(state->plans));
+Task<Response> handle_on_chosen_host(Service& service, const Call& call, Handler handler) {
+  const auto host = call.request.query.find("host");
+  if (host == call.request.query.end() || host->second == service.cluster.name())
+    co_return co_await handler(service, call);
+  Request request = call.request;  // older agents do not know the parameter
+  request.target.erase(request.target.find('?'));
+  request.query.clear();
+  const Call forwarded{request, call.caller, call.names};
+  co_return co_await pass_on(service, forwarded, host->second);
 }
 
 namespace {
@@ -107,6 +114,8 @@ namespace {
 Task<Response> take_guests(Service& service, const Call& call, bool yes) {
   const std::string& host = call.names.at("name");
   if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
+  if (host != service.cluster.name())
+    throw Error(Errc::not_found, "this host is '" + service.cluster.name() + "', not '" + host + "'; omit '?here'");
   co_await service.cluster.take_guests(service.cluster.name(), yes, call.caller.name);
   const node::ClusterStatePtr state = co_await service.cluster.here();
   co_return text_response(text_of(state->hosts->front(), service.cluster.node().platform().now()));

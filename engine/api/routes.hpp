@@ -11,6 +11,7 @@
 #include "engine/api/channel.hpp"
 #include "engine/api/documents.hpp"
 #include "engine/api/http_peers.hpp"
+#include "engine/api/idempotency.hpp"
 #include "engine/api/message.hpp"
 #include "engine/api/metrics.hpp"
 #include "engine/node/health/host_health.hpp"
@@ -30,6 +31,7 @@ struct Service {
   StateTag tag = {};  // of what is here
   CertificateService* certificates = nullptr;
   node::HostHealth health{cluster.node()};
+  IdempotencyTable requests = {};
 };
 
 struct Call {
@@ -52,7 +54,10 @@ struct Route {
   unsigned status;         // when it went well
   Handler handle;
   bool can_be_here = false;
-  std::string_view query = {};  // schema of what may stand there beside "here"; empty: nothing
+  std::string_view query = {};      // schema of what may stand there beside "here"; empty: nothing
+  std::string_view operation = {};  // OpenAPI's operationId, from which SDKs name their methods
+
+  bool takes_idempotency_key() const { return method != "GET" && role != security::Role::unsaid; }
 };
 
 const std::vector<Route>& routes();

@@ -122,8 +122,8 @@ Schema migration() {
            {"movement", Kind::text, "Migration method.", "pre_copy|post_copy|carried"},
            {"copy_storage", Kind::flag, "Whether disks are copied too."},
            {"cancel_asked", Kind::flag, "Whether cancellation was requested."},
-           {"progress", Kind::object, "The control protocol's `progress`, while the migration runs.", "", null},
-           {"report", Kind::object, "The control protocol's `report`, once the migration has ended.", "", null}}};
+           {"progress", Kind::object, "Null unless the migration runs.", "Progress", null},
+           {"report", Kind::object, "Null until the migration ends.", "Report", null}}};
 }
 
 Schema plan() {

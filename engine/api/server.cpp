@@ -4,6 +4,7 @@
 
 #include "engine/api/audit_log.hpp"
 #include "engine/api/event_feed.hpp"
+#include "engine/api/handlers.hpp"
 #include "engine/api/problem.hpp"
 #include "engine/api/rates.hpp"
 #include "engine/api/reading.hpp"
@@ -45,10 +46,10 @@ bool may_ask(const Route& route, const std::string& key, const std::string& valu
 }
 
 std::string known_in_query(const Route& route) {
-  std::string known = route.can_be_here ? "'here' (without a value)" : "nothing";
+  std::string known = route.can_be_here ? "'here' (without a value)" : "";
   if (!route.query.empty())
-    for (const Key& key : schema_named(route.query).keys) known += ", " + std::string(key.name);
-  return known;
+    for (const Key& key : schema_named(route.query).keys) known += (known.empty() ? "" : ", ") + std::string(key.name);
+  return known.empty() ? "nothing" : known;
 }
 
 struct Counted {
@@ -167,6 +168,7 @@ Task<Response> Server::State::dispatch(const Request& request, const Caller& cal
     if (!may_ask(*found.route, key, value))
       throw Error(Errc::bad_value, "unknown query parameter '" + key + "'; expected " + known_in_query(*found.route));
   const Call call{request, caller, std::move(found.names), request.query.contains("here")};
+  if (found.route->takes_idempotency_key()) co_return co_await handle_once(service, call, found.route->handle);
   co_return co_await found.route->handle(service, call);
 }
 

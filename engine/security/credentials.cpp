@@ -98,6 +98,8 @@ bool speaks_http(const SSL* ssl) {
   const unsigned char* chosen = nullptr;
   unsigned size = 0;
   SSL_get0_alpn_selected(ssl, &chosen, &size);
+  // Agents of all releases offer ALPN; many HTTP libraries do not.
+  if (size == 0) return SSL_is_server(ssl) && static_cast<const Verdict*>(SSL_get_app_data(ssl))->http;
   return size + 1 == sizeof http_protocol;
 }
 
