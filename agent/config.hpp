@@ -87,6 +87,16 @@ struct LogSection {
   bool detail = false;
 };
 
+enum class TraceFormat { otlp, zipkin };
+
+struct TracingSection {
+  std::string endpoint;
+  TraceFormat format = TraceFormat::otlp;
+  std::string authorities;
+  std::map<std::string, config::AnyValue> headers;
+  bool log = false;
+};
+
 struct AgentFile {
   std::string node, cluster;
   std::vector<std::string> listen;
@@ -106,6 +116,7 @@ struct AgentFile {
   RegistrySection registry;
   std::map<std::string, migration::LinkConfig> links;
   PlaceSection place;
+  TracingSection tracing = {};
 };
 
 const config::Shape& agent_file_shape();

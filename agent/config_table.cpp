@@ -17,6 +17,10 @@ template <>
 struct Choices<RegistryKind> {
   static constexpr std::array<std::string_view, 3> names{"none", "hosts", "etcd"};
 };
+template <>
+struct Choices<TraceFormat> {
+  static constexpr std::array<std::string_view, 2> names{"otlp", "zipkin"};
+};
 DWCP_TABLE(amst::SessionConfig);
 DWCP_TABLE(migration::EncodingConfig);
 DWCP_TABLE(migration::UsualPolicy);
@@ -169,6 +173,21 @@ DWCP_TABLE(LogSection) {
   return table;
 }
 
+DWCP_TABLE(TracingSection) {
+  static const auto table =
+      ObjectTable<TracingSection>("tracing", "Distributed traces of plans and migrations (docs/tracing.md).")
+          .optional(
+              "endpoint", &TracingSection::endpoint,
+              "The collector's URL, such as `http://jaeger:4318`. Without a path, the format's standard path is used.")
+          .optional("format", &TracingSection::format,
+                    "`otlp`: OTLP/HTTP with JSON. `zipkin`: Zipkin's JSON, version 2.")
+          .optional("authorities", &TracingSection::authorities,
+                    "PEM file of the CAs to trust for an `https://` endpoint. Default: the system's.")
+          .optional("headers", &TracingSection::headers, "Additional HTTP headers, such as `Authorization`.")
+          .optional("log", &TracingSection::log, "Also log each span, as `trace.span`. This needs no endpoint.");
+  return table;
+}
+
 DWCP_TABLE(AgentFile) {
   static const auto table =
       ObjectTable<AgentFile>("agent", "One file for each host.")
@@ -202,7 +221,8 @@ DWCP_TABLE(AgentFile) {
           .optional("links", &AgentFile::links,
                     "Links shared by outgoing migrations, under names of your choice. Bandwidth is allocated by "
                     "deadline and priority, with a reserve for others.")
-          .optional("place", &AgentFile::place, "Location of this host.");
+          .optional("place", &AgentFile::place, "Location of this host.")
+          .optional("tracing", &AgentFile::tracing, "Export of distributed traces.");
   return table;
 }
 

@@ -2,6 +2,8 @@
 
 #include "agent/membership/admission.hpp"
 #include "agent/membership/identity.hpp"
+#include "agent/span_exporter.hpp"
+#include "engine/api/tracer.hpp"
 
 namespace dwcp::agent {
 namespace {
@@ -14,12 +16,22 @@ Services::Services(node::Node& node, const Settings& settings, System& system)
     : node_(node),
       system_(system),
       state_(settings.state),
-      api_(std::make_shared<api::Server>(node, [&system] { return system.time_of_day(); })) {
+      api_(std::make_shared<api::Server>(node, [&system] { return system.time_of_day(); })),
+      log_spans_(settings.log_spans) {
+  if (settings.collector) exporter_ = std::make_shared<SpanExporter>(node.platform(), settings.collector);
   if (settings.credential_files) api_->manage_certificates_by(certificates_.emplace(node, *api_, settings, system));
   if (settings.authority.empty()) return;
   const api::Admit admit =
       admission(settings.authority, Invitations(settings.state, system), node.config().agent.cluster, system);
   api_->admit_by(certificates_ ? certificates_->guard(admit) : admit);
+}
+
+void Services::start_tracing(platform::Scope& scope) {
+  if (exporter_) scope.spawn(exporter_->run());
+  api_->tracer().enable(scope, [this](api::Span span) {
+    if (log_spans_) node_.platform().record(api::span_record, api::span_fields(span));
+    if (exporter_) exporter_->add(std::move(span));
+  });
 }
 
 Task<void> Services::run(LocalClients* local) {
@@ -30,6 +42,7 @@ Task<void> Services::run(LocalClients* local) {
     co_await check_identity(platform, node_.config(), state_, id);
   }
   platform::Scope services(platform, platform.control());
+  if (exporter_ || log_spans_) start_tracing(services);
   services.spawn(api_->run());
   api::Server::serve_network(api_, services);
   if (local) {
@@ -45,6 +58,7 @@ Task<void> Services::run(LocalClients* local) {
   }
   co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
   if (local) co_await local->flush(flush_timeout);
+  if (exporter_) co_await exporter_->flush(flush_timeout);
   services.cancel();
   try {
     co_await services.join();

@@ -18,6 +18,8 @@ class LocalClients {
   virtual Task<void> flush(Duration limit) = 0;
 };
 
+class SpanExporter;
+
 class Services {
  public:
   // The node and the system outlive this object.
@@ -32,11 +34,15 @@ class Services {
   }
 
  private:
+  void start_tracing(platform::Scope& scope);
+
   node::Node& node_;
   System& system_;
   std::filesystem::path state_;
   std::shared_ptr<api::Server> api_;
   std::optional<CertificateManager> certificates_;
+  std::shared_ptr<SpanExporter> exporter_;
+  bool log_spans_;
 };
 
 }  // namespace dwcp::agent

@@ -6,6 +6,7 @@
 #include "agent/credentials/voter_secret.hpp"
 #include "agent/membership/quorum_file.hpp"
 #include "agent/native/peers.hpp"
+#include "agent/span_exporter.hpp"
 #include "engine/acp/domain/domain.hpp"
 #include "engine/base/build_info.hpp"
 #include "engine/migration/name_map.hpp"
@@ -54,6 +55,7 @@ class Maker {
     open_quorum_mark(out);
     stand(out.node);
     restrict_peers(out.node);
+    configure_tracing(out);
     out.warnings = std::move(warnings_);
     out.libvirt = file_.libvirt;
     if (const std::string& address = out.libvirt.direct.address; !address.empty()) {
@@ -323,6 +325,15 @@ class Maker {
     out.credential_files = files;
     const amst::Self self(amst::Identity(agent.node, agent.cluster), agent.credentials);
     if (const Failure wrong = amst::check(self); wrong.code) problem("/security", "security: " + wrong.detail);
+  }
+
+  void configure_tracing(Settings& out) {
+    out.log_spans = file_.tracing.log;
+    if (file_.tracing.endpoint.empty()) return;
+    if (auto collector = make_collector(file_.tracing, system_))
+      out.collector = std::move(*collector);
+    else
+      problem("/tracing", "tracing." + collector.error().detail);
   }
 
   // Who may send guests here, and where they may go.

@@ -11,6 +11,8 @@
 
 namespace dwcp::agent {
 
+struct Collector;
+
 struct Settings {
   node::NodeConfig node;
   libvirt::Config libvirt;
@@ -23,6 +25,8 @@ struct Settings {
   std::filesystem::path authority = {};             // the folder that lets hosts join
   bool renew_certificate = true;
   std::vector<std::string> fence_targets = {};  // the hosts that the configuration names
+  std::shared_ptr<Collector> collector = {};    // of spans; null: none
+  bool log_spans = false;
 };
 
 // Errors: bad_configuration with the place of what cannot work: an address that is none, a session that cannot be.

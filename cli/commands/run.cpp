@@ -53,6 +53,11 @@ Run setup_run(CLI::App& app) {
   app.add_flag("!--no-report", run.report, "do not write any report.html");
   app.add_flag("--netns", run.network_namespaces, "live worlds: a network namespace for each host (needs root)");
   app.add_option("--trace", run.trace, "single run: write a trace for Perfetto (ui.perfetto.dev), in virtual time");
+  auto* spans = app.add_option("--spans", run.spans, "single run: write the agents' distributed traces, for Jaeger");
+  app.add_option("--spans-format", run.spans_format, "format of that file")
+      ->check(CLI::IsMember({"otlp", "zipkin"}))
+      ->needs(spans)
+      ->capture_default_str();
   app.add_option("--pcap", run.captures, "single simulated run: directory for per-link packet captures, for Wireshark");
   app.add_option("--forecaster", run.forecaster,
                  "UNIX socket of your own bandwidth forecasting model (docs/forecasts.md)");
@@ -60,6 +65,7 @@ Run setup_run(CLI::App& app) {
     if (options->run.files.empty() && options->run.suites.empty())
       throw Error(Errc::bad_value, "nothing to run: name scenario files, or a suite with --suite");
     if (!options->seeds.empty()) options->run.seeds = scenarios::parse_seeds(options->seeds).value();
+    if (!options->run.spans.empty()) options->run.overrides.emplace_back("agent.tracing.log=true");
     if (options->run.json) options->run.quiet = true;
     return exit_code_of(scenarios::run_scenarios(options->run));
   };

@@ -113,7 +113,10 @@ TryHost::TryHost(TryHostLayout layout, platform::links::Network& network, const 
 TryHost::~TryHost() { kill(); }
 
 void TryHost::start() {
-  layout_.settings = load_settings((layout_.folder / "agent.yaml").string(), {}).value();
+  // Other variables, such as DWCP_NODE, cannot apply to all hosts.
+  agent::Environment tracing = agent::process_environment();
+  std::erase_if(tracing, [](const auto& variable) { return !variable.first.starts_with("DWCP_TRACING_"); });
+  layout_.settings = load_settings((layout_.folder / "agent.yaml").string(), tracing).value();
   life_ = std::make_unique<Life>(*this);
 }
 

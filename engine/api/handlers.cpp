@@ -130,6 +130,7 @@ Task<Response> post_migration(Service& service, const Call& call) {
   node::Order order = node::parse_order(call.request.body).value();
   if (order.to.empty()) order.to = co_await best_place(service, order.vm.text);
   order.asked_by = call.caller.name;
+  order.traceparent = find(call.request.headers, "traceparent");
   // The source must store the idempotency key too, in case this agent fails.
   if (!call.here && !find(call.request.headers, forwarded_key_header).empty()) {
     const node::ClusterStatePtr state = co_await service.cluster.whole();

@@ -76,6 +76,7 @@ Task<Response> get_backup(Service& service, const Call& call);
 Task<Response> post_restore(Service& service, const Call& call);
 Task<Response> post_join(Service& service, const Call& call);
 Task<Response> get_request(Service& service, const Call& call);
+Task<Response> get_trace(Service& service, const Call& call);
 Task<Response> get_events(Service& service, const Call& call);
 Task<Response> get_openapi(Service& service, const Call& call);
 Task<Response> get_metrics(Service& service, const Call& call);

@@ -73,6 +73,10 @@ std::string options_query(const node::Order& order) {
 
 Headers asked_by_header(const std::string& name) { return {{std::string(asked_by_name), percent_encoded(name)}}; }
 
+void add_traceparent(Headers& headers, std::string_view given) {
+  if (const auto context = parse_traceparent(given)) headers.emplace_back("traceparent", to_traceparent(*context));
+}
+
 Task<std::shared_ptr<amst::Transport>> dial(platform::Platform& platform, platform::Endpoint to, Executor lane,
                                             std::shared_ptr<const amst::Self> self) {
   platform::StreamOptions options;
@@ -222,6 +226,7 @@ Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::s
   Question question{request.method, request.target + here, request.body, asked_by_header(asked_by)};
   if (const std::string_view key = find(request.headers, forwarded_key_header); !key.empty())
     question.headers.emplace_back(forwarded_key_header, key);
+  add_traceparent(question.headers, find(request.headers, "traceparent"));
   co_return co_await ask_within(std::move(host), std::move(question), order_patience);
 }
 
@@ -240,6 +245,7 @@ Task<node::ClusterStatePtr> HttpPeers::part_of(std::string host, node::ClusterSt
 
 Task<node::ClusterMigration> HttpPeers::migrate(std::string host, node::Order order) {
   Question question{"POST", "/v1/migrations?here", node::order_text(order), asked_by_header(order.asked_by)};
+  add_traceparent(question.headers, order.traceparent);
   const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
   co_return read_migration(answer.body);
 }

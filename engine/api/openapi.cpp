@@ -114,6 +114,8 @@ constexpr std::string_view description_head = R"json({
     "parameters": {
       "IdempotencyKey": {"name": "Idempotency-Key", "in": "header", "schema": {"type": "string", "maxLength": 255},
         "description": "A retry with the same key returns the first successful response, through any agent."},
+      "Traceparent": {"name": "traceparent", "in": "header", "schema": {"type": "string"},
+        "description": "W3C Trace Context: the request's spans join this trace."},
       "LastEventId": {"name": "Last-Event-ID", "in": "header", "schema": {"type": "string"},
         "description": "Resumes after this event, or with a new snapshot."}
     }
@@ -145,6 +147,7 @@ Json parameters_of(const Route& route) {
                             {"explode", false},
                             {"schema", type_of(key)}});
   if (route.takes_idempotency_key()) parameters.push_back(component("parameters/IdempotencyKey"));
+  if (route.method != "GET") parameters.push_back(component("parameters/Traceparent"));
   if (route.handle == get_events) parameters.push_back(component("parameters/LastEventId"));
   return parameters;
 }

@@ -98,6 +98,7 @@ Task<Response> post_plan(Service& service, const Call& call) {
   if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
   co_await service.cluster.recheck();
   const node::PlanPtr plan = co_await service.plans.make(wanted.wish, call.caller.name, wanted.within);
+  service.tracer.plan_created(plan->id, find(call.request.headers, "traceparent"));
   co_return plan_response(*plan, 201);
 }
 
@@ -105,7 +106,9 @@ Task<Response> run_plan(Service& service, const Call& call) {
   const std::string& id = call.names.at("id");
   if (const std::string host = node::host_in(id); !is_here(service, call, host))
     co_return co_await pass_on(service, call, host);
+  const TimePoint requested = service.cluster.node().platform().now();
   const node::PlanPtr plan = co_await service.plans.begin(id);
+  service.tracer.plan_started(*plan, find(call.request.headers, "traceparent"), requested);
   co_return plan_response(*plan, 202);
 }
 

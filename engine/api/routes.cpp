@@ -138,6 +138,8 @@ const std::vector<Route>& routes() {
       named("joinCluster", {"POST", "/v1/join", Role::unsaid,
                             "Adds a host that authenticates with an invitation instead of a certificate", "JoinRequest",
                             "Membership", "", 201, post_join}),
+      named("getTrace", {"GET", "/v1/traces/{id}", Role::viewer, "The trace of a migration or plan, by its ID", "",
+                         "Trace", "", 200, get_trace, here}),
       named("getStoredRequest",
             {"GET", "/v1/requests/{id}", Role::admin, "For agents only: the stored response for an idempotency key", "",
              "StoredRequest", "", 200, get_request}),

@@ -14,6 +14,7 @@
 #include "engine/api/idempotency.hpp"
 #include "engine/api/message.hpp"
 #include "engine/api/metrics.hpp"
+#include "engine/api/tracer.hpp"
 #include "engine/node/health/host_health.hpp"
 #include "engine/node/plans/plans.hpp"
 
@@ -32,6 +33,7 @@ struct Service {
   CertificateService* certificates = nullptr;
   node::HostHealth health{cluster.node()};
   IdempotencyTable requests = {};
+  Tracer tracer{cluster, plans, peers};
 };
 
 struct Call {

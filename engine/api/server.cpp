@@ -85,7 +85,10 @@ struct Server::State {
         feed(service),
         audit(node.platform()),
         jobs(node.jobs()),
-        watch(jobs->watch([this](const node::Job& job) { note(job); })) {
+        watch(jobs->watch([this](const node::Job& job) {
+          note(job);
+          service.tracer.job_changed(job);
+        })) {
     if (node.has_registry() && (node.config().agent.credentials || node.config().plain_api_port != 0))
       node.registry().ask_through(peers);
   }
@@ -93,6 +96,7 @@ struct Server::State {
 
   platform::Platform& platform() { return cluster.node().platform(); }
   Task<Response> answer(const Request& request, const Caller& caller);
+  Task<Response> answer_traced(Request& request, const Caller& caller);
   Task<Response> dispatch(const Request& request, const Caller& caller);
   Task<void> send(ByteChannel& channel, const Response& response, bool keep_alive, bool with_body);
   Task<void> refuse(ByteChannel& channel, const Caller& caller, const BadRequest& bad);
@@ -198,6 +202,22 @@ Task<Response> Server::State::answer(const Request& request, const Caller& throu
   co_return response;
 }
 
+// Queries get no spans: a client that polls would flood its trace.
+Task<Response> Server::State::answer_traced(Request& request, const Caller& caller) {
+  Tracer& tracer = service.tracer;
+  const auto parent = parse_traceparent(find(request.headers, "traceparent"));
+  const Route* route = parent && tracer.enabled() ? match(request.method, request.path).route : nullptr;
+  if (!route || route->method == "GET") co_return co_await answer(request, caller);
+  const std::string path(route->path);
+  Tracer::OpenSpan open = tracer.begin(request.method + " " + path, parent);
+  request.headers.emplace(request.headers.begin(), "traceparent", to_traceparent(open.span.context));
+  Response response = co_await answer(request, caller);
+  tracer.end(
+      std::move(open), response.status >= 500 ? "status " + std::to_string(response.status) : "",
+      {{"http.request.method", request.method}, {"http.route", path}, {"http.response.status_code", response.status}});
+  co_return response;
+}
+
 // A client that still sends would lose the answer if the connection were closed at once.
 Task<void> Server::State::refuse(ByteChannel& channel, const Caller& caller, const BadRequest& bad) {
   const Response refusal = problem(bad.status, bad.detail);
@@ -253,7 +273,7 @@ Task<Response> Server::call(std::string method, std::string target, std::string 
   }
   if (!request) co_return problem(400, "'" + target + "' is not a request target");
   request->body = std::move(body);
-  co_return co_await state->answer(*request, caller);
+  co_return co_await state->answer_traced(*request, caller);
 }
 
 void Server::tell_of_process(LookAtProcess look) { state_->service.process = std::move(look); }
@@ -267,6 +287,8 @@ Task<std::string> Server::ask_peer(std::string host, std::string method, std::st
 }
 
 node::Cluster& Server::cluster() { return state_->cluster; }
+
+Tracer& Server::tracer() { return state_->service.tracer; }
 
 Task<void> Server::run() {
   const auto state = state_;
@@ -329,7 +351,7 @@ Task<void> Server::serve(std::shared_ptr<ByteChannel> channel, Caller caller, st
       open = request->keep_alive;
       Response response;
       if (state->rates.take(caller.name, platform.now())) {
-        response = co_await state->answer(*request, caller);
+        response = co_await state->answer_traced(*request, caller);
       } else {
         response = problem(429, "'" + caller.name + "' exceeds the limit of " +
                                     std::to_string(static_cast<unsigned>(Rates::each_second)) + " requests per second");

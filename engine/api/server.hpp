@@ -14,6 +14,8 @@
 
 namespace dwcp::api {
 
+class Tracer;
+
 class Server {
  public:
   static constexpr std::size_t connections_max = 256;                // at once; more are told so and closed
@@ -37,6 +39,7 @@ class Server {
   // As HttpPeers::request().
   Task<std::string> ask_peer(std::string host, std::string method, std::string target, std::string body);
   node::Cluster& cluster();
+  Tracer& tracer();
   // Before node.run(): clients that come over the network are served as well, each as a task of `clients`.
   static void serve_network(const std::shared_ptr<Server>& server, platform::Scope& clients);
   // Keeps what clients are told true, until cancelled.

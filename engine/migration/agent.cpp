@@ -193,4 +193,13 @@ void Agent::on_session(std::function<void(std::shared_ptr<amst::Session>, ByteVe
 
 void Agent::on_progress(std::function<void(const Progress&)> callback) { state_->on_progress = std::move(callback); }
 
+void Agent::on_phase(std::function<void(const PhaseChange&)> callback) { state_->on_phase = std::move(callback); }
+
+void Agent::State::enter_phase(const Entry& entry, std::string_view phase, std::string failure,
+                               std::optional<TimePoint> at) const {
+  if (!on_phase) return;
+  const NodeId source = entry.role == Role::destination ? entry.partner : NodeId();
+  on_phase({entry.vm, entry.epoch, source, phase, at.value_or(platform.now()), std::move(failure)});
+}
+
 }  // namespace dwcp::migration

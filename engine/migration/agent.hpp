@@ -128,6 +128,16 @@ struct Progress {
   std::string note = {};   // what was decided last for the guest's sake, and why: throttling, a longer downtime
 };
 
+// For traces: the previous phase of this host's side of a migration ends, and `phase` begins.
+struct PhaseChange {
+  VmId vm;
+  Epoch epoch{0};               // 0: not chosen yet
+  NodeId source = {};           // empty if this host is the source
+  std::string_view phase = {};  // a literal; empty: none begins
+  TimePoint at{};
+  std::string failure = {};  // of the previous phase
+};
+
 // A hand-over that is not settled. `decided`: it may only end with the guest at the destination, or with the
 // destination's word that it cannot run it; or by the verdict of the cluster, which was asked.
 struct HandOver {
@@ -175,6 +185,7 @@ class Agent {
   // Runs the checks of both hosts, and moves nothing.
   Task<Precheck> check(Request request);
   void on_progress(std::function<void(const Progress&)> callback);
+  void on_phase(std::function<void(const PhaseChange&)> callback);
   // Before run(): who takes connections from others that speak HTTP. Nobody: there are none.
   void on_http(amst::TakeHttp callback);
   // Before run(): who takes sessions that are no migration's. They are told by their first message, which comes along:

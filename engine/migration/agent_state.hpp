@@ -150,6 +150,9 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   // Lets a guest run that was handed over to this host (`owned`), and records what came of it: `serving`; or `refused`,
   // with the reason in what is returned: it never ran here, and never will.
   Task<Failure> let_run(Entry entry);
+  // Reports a PhaseChange, by default as of now.
+  void enter_phase(const Entry& entry, std::string_view phase, std::string failure = {},
+                   std::optional<TimePoint> at = {}) const;
   // The source's word, from node `from`.
   Task<Message> on_commit(Commit commit, NodeId from);
   Task<Message> on_abort(Abort abort, NodeId from);
@@ -183,6 +186,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   std::unique_ptr<Ledger> ledger;
   Turns deciding;  // one decision of a destination at a time for each guest
   std::function<void(const Progress&)> on_progress;
+  std::function<void(const PhaseChange&)> on_phase;
   amst::TakeHttp take_http;
   std::function<void(std::shared_ptr<amst::Session>, ByteVector first)> take_session;
   bool ready = false;

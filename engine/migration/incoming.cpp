@@ -271,6 +271,7 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
   entry.by_cluster = offer.version >= version_by_cluster;
   std::exception_ptr failed, unwritten;
   bool admitted = false, begun = false;
+  enter_phase(entry, "receive");
   try {
     co_await admit(offer, key.from);
     incoming.emplace(key, [arrival] { arrival->called_off = true; });
@@ -281,6 +282,7 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
   } catch (...) {
     failed = std::current_exception();
   }
+  enter_phase(entry, {}, failed ? failure_of(failed).message() : "");
   if (failed && begun) {
     // Even when the agent ends, or its journal cannot be written: nothing half-loaded stays behind. The intent does
     // until then, so that a restart in between finds it, and does the same.
@@ -341,6 +343,7 @@ Task<void> Agent::State::take_rest(std::shared_ptr<Arrival> arrival, Offer offer
 Task<Failure> Agent::State::let_run(Entry entry) {
   DWCP_ASSERT(entry.role == Role::destination && entry.step == Step::owned, entry.vm, entry.epoch, entry.role,
               entry.step);
+  enter_phase(entry, "resume");
   Failure failure;
   try {
     co_await resume(entry);
@@ -350,6 +353,7 @@ Task<Failure> Agent::State::let_run(Entry entry) {
     failure = Failure(error.code(), error.detail());
     entry.step = Step::refused;
   }
+  enter_phase(entry, {}, failure.detail);
   co_await ledger->record(entry);
   if (!failure.code) ++arrivals;
   if (!failure.code) platform.record("migration.owner", {{"vm", entry.vm.text}, {"epoch", entry.epoch.value}});

@@ -22,6 +22,8 @@ Task<Report> Outgoing::run() {
   platform::Platform& platform = attempt_.agent->platform;
   attempt_.started = platform.now();
   attempt_.owner = self;
+  attempt_.entry.vm = attempt_.request.vm;
+  attempt_.agent->enter_phase(attempt_.entry, "prepare");
   attempt_.watched->on_rescue = [weak = weak_from_this()] {
     if (const auto outgoing = weak.lock()) outgoing->attempt_.changed.notify_all();
   };
@@ -103,6 +105,7 @@ Task<void> Outgoing::begin() {
   }
   Offer terms{attempt_.request.vm, attempt_.entry.epoch,          attempt_.agent->config.node,
               std::move(guest),    attempt_.encoding.delta_cache, attempt_.encoding.match_window};
+  attempt_.agent->enter_phase(attempt_.entry, "negotiate");
   co_await attempt_.while_in_time(reach());
   co_await share_.take_turn();
   co_await attempt_.while_in_time(negotiate(std::move(terms)));
@@ -117,6 +120,7 @@ Task<void> Outgoing::reach() {
 Task<void> Outgoing::move() {
   platform::Platform& platform = attempt_.agent->platform;
   if (attempt_.agent->config.arbiter) expected_deciding_ = attempt_.agent->cluster_takes;
+  attempt_.agent->enter_phase(attempt_.entry, "transfer");
   switchover_.begin();
   share_.limit_rate();
   hde::KeptWindow window = handshake_.take_window();
@@ -173,6 +177,7 @@ Task<void> Outgoing::decide() {
   DWCP_ASSERT(attempt_.entry.step == Step::intent, attempt_.request.vm, attempt_.entry.epoch, attempt_.entry.step);
   attempt_.heed_user();  // who called it off a moment ago, and was told that it is
   decided_ = true;
+  attempt_.agent->enter_phase(attempt_.entry, attempt_.entry.by_cluster ? "consensus.commit" : "commit");
   if (attempt_.entry.by_cluster) co_return co_await vote_.ask_cluster();
   if (attempt_.agent->config.arbiter) co_await vote_.give_away();
   Entry committed = attempt_.entry;
@@ -186,6 +191,7 @@ Task<void> Outgoing::decide() {
 Task<void> Outgoing::hand_over() {
   DWCP_ASSERT(attempt_.entry.step == Step::committed, attempt_.request.vm, attempt_.entry.epoch, attempt_.entry.step);
   platform::Platform& platform = attempt_.agent->platform;
+  attempt_.agent->enter_phase(attempt_.entry, "hand_over");
   Settlement settlement = Settlement::destination_runs;
   bool answered = false;
   try {
@@ -214,6 +220,7 @@ Task<void> Outgoing::hand_over() {
   if (attempt_.request.movement == Movement::post_copy && attempt_.watched->pages_follow &&
       settlement == Settlement::destination_runs)
     co_await fetch_rest();
+  attempt_.agent->enter_phase(attempt_.entry, "cleanup");
   std::string not_concluded;
   const TimePoint concluding = platform.now();
   try {
@@ -249,6 +256,7 @@ Task<void> Outgoing::hand_over() {
 // The guest runs at the destination, and its last pages are still here: nothing may be discarded before they are there.
 // When this session does not bring them all, others do.
 Task<void> Outgoing::fetch_rest() {
+  attempt_.agent->enter_phase(attempt_.entry, "post_copy");
   monitor_.begin_fetching();
   try {
     std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
@@ -274,6 +282,7 @@ Task<void> Outgoing::roll_back(Failure why) {
   attempt_.guest.reset();
   attempt_.report.outcome = Outcome::rolled_back;
   attempt_.report.reason = why.message();
+  attempt_.agent->enter_phase(attempt_.entry, "rollback", why.message());
   try {
     Agent::State::Act act = [agent = attempt_.agent, entry = attempt_.entry] { return agent->resume(entry); };
     // Before describe(), the hypervisor does not know that a paused guest must stay paused.

@@ -125,6 +125,7 @@ void Switchover::notice_stop() {
   if (attempt_.stopped || !guest.guest_stopped) return;
   // A hypervisor that has not been told when says so by no time at all.
   attempt_.stopped = guest.stopped_at == TimePoint{} ? attempt_.agent->platform.now() : guest.stopped_at;
+  attempt_.agent->enter_phase(attempt_.entry, "switchover", {}, attempt_.stopped);
   attempt_.agent->platform.record("migration.guest_stopped",
                                   {{"vm", attempt_.request.vm.text}, {"round", guest.rounds}});
   // The default timeout must not undercut a long downtime limit.

@@ -31,6 +31,7 @@ Task<Epoch> ClusterVote::highest_epoch(const std::string& uuid) {
 // Between two who move the same guest the cluster decides now.
 Task<void> ClusterVote::intend() {
   intended_ = true;
+  attempt_.agent->enter_phase(attempt_.entry, "consensus.intent");
   const TimePoint before = attempt_.agent->platform.now();
   co_await platform::with_deadline(attempt_.agent->platform, cluster_answers_within, "a cluster quorum",
                                    attempt_.agent->config.arbiter->intend(attempt_.agent->move_of(attempt_.entry)));

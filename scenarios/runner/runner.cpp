@@ -11,6 +11,7 @@
 #include <list>
 #include <set>
 
+#include "engine/api/span.hpp"
 #include "reports/perfetto.hpp"
 #include "reports/progress_line.hpp"
 #include "reports/report.hpp"
@@ -45,16 +46,29 @@ void write_trace(const std::filesystem::path& folder, const std::filesystem::pat
   if (!trace) throw Error(Errc::storage_failed, "'" + file.string() + "' could not be written");
 }
 
+void write_spans(const std::filesystem::path& folder, const RunOptions& options) {
+  std::ifstream events(folder / "events.jsonl");
+  std::vector<api::Span> spans;
+  for (std::string line; std::getline(events, line);)
+    if (auto span = api::span_in_event(line)) spans.push_back(std::move(*span));
+  std::ofstream file(options.spans, std::ios::binary | std::ios::trunc);
+  file << (options.spans_format == "zipkin" ? api::zipkin_json(spans) : api::otlp_json(spans)) << '\n';
+  file.close();
+  if (!file) throw Error(Errc::storage_failed, "'" + options.spans.string() + "' could not be written");
+}
+
 // Throws Error(bad_value) when what is asked for needs one run, and there are several.
 void check_single(const RunOptions& options, const std::vector<std::vector<Scenario>>& loaded) {
-  if (options.trace.empty() && options.captures.empty()) return;
+  if (options.trace.empty() && options.captures.empty() && options.spans.empty()) return;
   std::uint64_t runs = 0;
   for (const auto& scenarios : loaded)
     for (const Scenario& scenario : scenarios)
       runs +=
           options.seeds ? options.seeds->second - options.seeds->first + 1 : options.repeat.value_or(scenario.repeat);
   if (runs != 1)
-    throw Error(Errc::bad_value, std::string(options.trace.empty() ? "--pcap" : "--trace") +
+    throw Error(Errc::bad_value, std::string(!options.spans.empty()  ? "--spans"
+                                             : options.trace.empty() ? "--pcap"
+                                                                     : "--trace") +
                                      " requires a single run, got " + std::to_string(runs) +
                                      "; name one file, with --seed and --set for one point of a sweep");
   if (!options.captures.empty() && loaded.front().front().world == WorldKind::live)
@@ -140,6 +154,7 @@ class Batch {
       results.push_back(finished.result);
       if (options_.json) std::cout << reports::to_json(finished.result);
       if (!options_.trace.empty()) write_trace(finished.folder, options_.trace);
+      if (!options_.spans.empty()) write_spans(finished.folder, options_);
     }
     if (!options_.json && alone_) {
       if (seeds_.size() == 1 && !finished_.empty())

@@ -30,6 +30,8 @@ struct RunOptions {
   std::filesystem::path trace;            // of the only run, for Perfetto; empty: none
   std::filesystem::path captures;         // folder for pcap files of the only run's links, in `world: sim`; empty: none
   std::filesystem::path forecaster = {};  // UNIX socket of a model of paths, in `world: sim`; empty: none
+  std::filesystem::path spans = {};       // file for the distributed traces of the only run; empty: none
+  std::string spans_format = "otlp";      // or "zipkin"
 };
 
 // The worst of all runs.

@@ -36,6 +36,7 @@ struct Order {
   std::optional<BitRate> bandwidth_max = {};
   bool allow_post_copy = false, offline = false;
   std::vector<std::string> map = {};
+  std::string traceparent = {};  // W3C Trace Context of the requester; empty: none
 };
 
 enum class JobState { waiting, running, ended };

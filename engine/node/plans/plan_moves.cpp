@@ -96,6 +96,7 @@ Task<Plans::Arrival> Plans::try_move(RunPtr run, std::string guest) {
   const PlannedMove move = move_of(*run, guest);
   Order order = order_for(move, wishes_.at(run->id).options);
   order.asked_by = plan->asked_by;
+  if (tracing_) order.traceparent = tracing_->traceparent(*plan);
   if (const Within deadline = left(*plan)) order.within = deadline;
   Failure failure;
   std::string migration;

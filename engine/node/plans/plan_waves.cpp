@@ -24,6 +24,7 @@ Task<void> Plans::carry_out(std::string id) {
     for (const PlannedMove& move : its.moves)
       if (move.state != MoveState::completed) std::erase(its.idle_hosts, move.from);
   });
+  if (tracing_) tracing_->ended(*find(id));
   busy_.erase(id);
   changed_.notify_all();
 }

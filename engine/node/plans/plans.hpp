@@ -58,6 +58,12 @@ class Plans {
   // Those of all hosts that are being carried out, by the registry; none without one.
   std::vector<KeptPlan> kept();
 
+  struct Tracing {
+    std::function<std::string(const Plan&)> traceparent;  // for each migration that a plan starts
+    std::function<void(const Plan&)> ended;
+  };
+  void trace_by(Tracing tracing) { tracing_ = std::move(tracing); }
+
  private:
   Task<std::shared_ptr<Plan>> plan_now(PlanWish wish, bool goes_on);
   PlanPtr add(Plan plan);
@@ -122,6 +128,7 @@ class Plans {
   Cluster& cluster_;
   Node& node_;
   RuleBook rules_;
+  std::optional<Tracing> tracing_;
   const std::shared_ptr<JobBoard> jobs_;
   platform::Event changed_;
   JobBoard::Watch watch_;
