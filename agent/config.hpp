@@ -40,6 +40,7 @@ struct SecuritySection {
   std::optional<std::vector<std::string>> offers_from;
   std::string authority = "/etc/dwcp/authority";
   bool renew = true;
+  bool require_post_quantum = false;
 };
 
 enum class RegistryKind { none, hosts, etcd };
@@ -58,6 +59,7 @@ struct FenceSection {
   std::string watchdog = {};
   Duration watchdog_timeout = std::chrono::minutes(1);
   std::optional<bool> test = {};
+  std::string password_file = {};
 };
 
 struct RegistrySection {

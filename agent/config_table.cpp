@@ -53,6 +53,9 @@ DWCP_TABLE(SecuritySection) {
           .optional("key_agreement", &SecuritySection::key_agreement,
                     "Accept only this key exchange, such as `X25519MLKEM768` (OpenSSL 3.5 or newer). Default: the best "
                     "that both sides support.")
+          .optional("require_post_quantum", &SecuritySection::require_post_quantum,
+                    "Accept only the key exchange X25519MLKEM768, from hosts and API clients. The agent does not start "
+                    "without OpenSSL 3.5, or with `libvirt.direct`, which bypasses TLS.")
           .optional("plain_text", &SecuritySection::plain_text,
                     "Disable encryption and authentication. Must be set on all hosts, and is shown in every report.")
           .optional("named_peers_only", &SecuritySection::named_peers_only,
@@ -97,6 +100,9 @@ DWCP_TABLE(FenceSection) {
                     "Parameters passed on standard input, one `KEY=VALUE` per line, after `action=off`, "
                     "`nodename=HOST` and `plug=HOST`.")
           .optional("hosts", &FenceSection::hosts, "Per-host parameters, such as `ip`.")
+          .optional("password_file", &FenceSection::password_file,
+                    "File with the parameter `password`, read at each use. `{host}` in the path stands for the host to "
+                    "fence. Other users must have no access to it.")
           .optional("after", &FenceSection::after,
                     "How long all other hosts must consider a host dead before it is fenced; at least its lease plus a "
                     "margin.")

@@ -311,6 +311,8 @@ class Maker {
     if (wanted.plain_text) {
       if (!wanted.key_agreement.empty())
         problem("/security/key_agreement", "security.key_agreement: cannot be used with plain_text");
+      if (wanted.require_post_quantum)
+        problem("/security/require_post_quantum", "security.require_post_quantum: cannot be used with plain_text");
       return;
     }
     migration::AgentConfig& agent = out.node.agent;
@@ -321,10 +323,28 @@ class Maker {
     if (file_.node.empty()) agent.node = name.node;
     if (file_.cluster.empty()) agent.cluster = name.cluster;
     agent.credentials = std::make_shared<security::CredentialStore>(std::move(*credentials));
-    agent.tls.group_required = wanted.key_agreement;
+    choose_key_exchange(agent);
     out.credential_files = files;
     const amst::Self self(amst::Identity(agent.node, agent.cluster), agent.credentials);
     if (const Failure wrong = amst::check(self); wrong.code) problem("/security", "security: " + wrong.detail);
+  }
+
+  void choose_key_exchange(migration::AgentConfig& agent) {
+    const SecuritySection& wanted = file_.security;
+    const std::string key = wanted.require_post_quantum ? "require_post_quantum" : "key_agreement";
+    const auto wrong = [&](const std::string& why) { problem("/security/" + key, "security." + key + ": " + why); };
+    agent.tls.group_required = wanted.require_post_quantum ? "X25519MLKEM768" : wanted.key_agreement;
+    if (agent.tls.group_required.empty()) return;
+    if (!wanted.key_agreement.empty() && wanted.key_agreement != agent.tls.group_required)
+      wrong("conflicts with key_agreement '" + wanted.key_agreement + "'; remove one of them");
+    if (wanted.require_post_quantum && !file_.libvirt.direct.address.empty())
+      wrong("the direct path bypasses TLS; remove libvirt.direct.address");
+    try {
+      const security::TlsChannel trial(agent.credentials->current(), security::Side::dialing, system_.wall_time(),
+                                       agent.tls);
+    } catch (const Error& error) {
+      wrong(error.detail());
+    }
   }
 
   void configure_tracing(Settings& out) {

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <chrono>
 #include <csignal>
@@ -25,6 +26,7 @@ namespace {
 
 constexpr std::size_t input_max = 32 * 1024;  // a pipe holds it, whether the program reads or not
 constexpr std::size_t words_kept = 512;       // of what it says of a failure
+constexpr std::size_t password_max = 1024;
 constexpr int look_every_ms = 100;
 
 using Parameters = std::map<std::string, config::AnyValue>;
@@ -35,6 +37,36 @@ std::string objection_to(const std::string& place, const Parameters& parameters)
       return place + ": '" + printable(key) + "' is not a valid parameter name; expected no spaces and no '='";
     if (value.text.find_first_of("\r\n") != std::string::npos || value.text == "null")
       return place + "." + key + ": expected a single-line value";
+  }
+  return {};
+}
+
+// Read at each use, so that a secret store can rotate it.
+Result<std::string> fence_password(const FenceSection& wanted, const std::string& host) {
+  std::string path = wanted.password_file;
+  if (host.find('/') != std::string::npos || host == "..")
+    return Failure(Errc::bad_value, "the host name '" + printable(host) + "' cannot be part of a path");
+  boost::algorithm::replace_all(path, "{host}", host);
+  auto text = read_text(path);
+  if (!text) return text;
+  if (const auto status = native_system().status(path); status && status->world_accessible)
+    return Failure(Errc::bad_value, "other users have access to " + path + "; run chmod o= on it");
+  if (text->starts_with("\xEF\xBB\xBF")) text->erase(0, 3);
+  while (text->ends_with('\n') || text->ends_with('\r')) text->pop_back();
+  if (text->empty() || text->size() > password_max ||
+      text->find_first_of(std::string_view("\r\n\0", 3)) != std::string::npos)
+    return Failure(Errc::bad_value, path + " is not a password; expected one line of UTF-8, of 1 to 1024 bytes");
+  return text;
+}
+
+std::string password_objection(const FenceSection& wanted) {
+  if (wanted.password_file.empty()) return {};
+  auto hosts = wanted.hosts;
+  if (wanted.password_file.find("{host}") == std::string::npos) hosts.try_emplace("");
+  for (const auto& [host, parameters] : hosts) {
+    if (parameters.contains("password") || wanted.parameters.contains("password"))
+      return "the parameter 'password' is set too; remove one of them";
+    if (const auto password = fence_password(wanted, host); !password) return password.error().detail;
   }
   return {};
 }
@@ -93,11 +125,12 @@ void listen_to(Descriptor& from, std::string& words) {
 
 // Blocks. Throws Error unless the program succeeds.
 void run_program(const FenceSection& wanted, const std::string& host, const std::string& action) {
+  std::string lines = fence_input(wanted, host, action);
+  if (!wanted.password_file.empty()) lines += "password=" + fence_password(wanted, host).value() + "\n";
   Pipe input, output;
   const pid_t pid = start(wanted.program, wanted.arguments, input, output);
   input.out.close();
   output.in.close();
-  const std::string lines = fence_input(wanted, host, action);
   [[maybe_unused]] const auto written = ::write(input.in.get(), lines.data(), lines.size());  // it need not read them
   input.in.close();
   const auto until = std::chrono::steady_clock::now() + wanted.timeout;
@@ -157,6 +190,7 @@ std::string fence_objection(const FenceSection& wanted) {
   }
   if (fence_input(wanted, "").size() > input_max)
     return ".parameters: more than " + to_string(Bytes(input_max)) + " of parameters";
+  if (const std::string why = password_objection(wanted); !why.empty()) return ".password_file: " + why;
   if (wanted.timeout < std::chrono::seconds(1)) return ".timeout: expected at least 1s";
   return {};
 }
