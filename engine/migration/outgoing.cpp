@@ -22,7 +22,6 @@ Task<Report> Outgoing::run() {
   platform::Platform& platform = attempt_.agent->platform;
   attempt_.started = platform.now();
   attempt_.owner = self;
-  attempt_.entry.vm = attempt_.request.vm;
   attempt_.agent->enter_phase(attempt_.entry, "prepare");
   attempt_.watched->on_rescue = [weak = weak_from_this()] {
     if (const auto outgoing = weak.lock()) outgoing->attempt_.changed.notify_all();
