@@ -65,7 +65,9 @@ std::string cluster_text(Service& service, const node::ClusterState& state, cons
 
 Task<Response> get_cluster(Service& service, const Call& call) {
   const node::ClusterStatePtr state = co_await state_for(service, call);
-  co_return text_response(cluster_text(service, *state, call.caller));
+  Response response = text_response(cluster_text(service, *state, call.caller));
+  response.headers.emplace_back("Dwcp-Features", "idempotency-keys");  // older agents ignore the keys
+  co_return response;
 }
 
 std::string state_text(Service& service, Documents& documents, const node::ClusterState& state, const Caller& caller) {
