@@ -1,9 +1,22 @@
 # shellcheck shell=bash disable=SC2154
 # ./dwcp test --nightly [PART...]: the checks that take too long for every commit. A failed part does not stop the others.
 
+integration_parts=(sdk jaeger vault post-quantum kubernetes)
+
+# ./dwcp test --integration PART [TEST...]
+run_integration() {
+  [[ " ${integration_parts[*]} " == *" ${1-} "* ]] || fail "unknown part '${1-}'; expected one of: ${integration_parts[*]}"
+  "$root/dwcp" build
+  lock_build
+  ensure_packages integration
+  exec 9>&-
+  DWCP_PROGRAM=$program exec /usr/bin/python3 -B "$root/tests/integration/run.py" "$@"
+}
+
 run_nightly() {
   local -A commands=([asan]="test --asan" [tsan]="test --tsan" [slow]="test --slow" [fuzz]="fuzz --time 10min" [lab]="test --lab")
-  local all=(asan tsan slow fuzz lab) part command began result results=() status=0
+  local all=(asan tsan slow fuzz lab "${integration_parts[@]}") part command began result results=() status=0
+  for part in "${integration_parts[@]}"; do commands[$part]="test --integration $part"; done
   [[ $# -gt 0 ]] || set -- "${all[@]}"
   for part in "$@"; do
     [[ -n $part && -n ${commands[$part]-} ]] || fail "unknown nightly part '$part'; expected one of: ${all[*]}"

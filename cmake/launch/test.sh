@@ -72,9 +72,9 @@ run_tests() {
   local preset=release excluded=slow arguments=()
   [[ ${1-} != --lab ]] || run_lab "${@:2}"
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
-  if [[ ${1-} == --nightly ]]; then
+  if [[ ${1-} == --nightly || ${1-} == --integration ]]; then
     source "$root/cmake/launch/nightly.sh"
-    run_nightly "${@:2}"
+    "run_${1#--}" "${@:2}"
   fi
   for argument in "$@"; do
     case $argument in

@@ -1,4 +1,4 @@
-"""Lint every C++, shell and Python file that cmake/lint/exempt.txt does not list."""
+"""Lint every C++, shell, Python, Go and Rust file that cmake/lint/exempt.txt does not list."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 EXEMPT = ROOT / "cmake/lint/exempt.txt"
 BASE_COMMIT = "cc020838"
-SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".sh": "shell", ".bash": "shell", ".py": "python", ".pyi": "python"}
+SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".sh": "shell", ".bash": "shell", ".py": "python", ".pyi": "python",
+            ".go": "go", ".rs": "rust"}
 
 
 def git(*arguments: str) -> list[str]:
@@ -63,7 +64,8 @@ def check(tool: list[str], *arguments: str | Path) -> str:
         result = subprocess.run([*tool, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     except FileNotFoundError:
         return f"{tool[0]} is not installed\n"
-    return f"{tool[0]} failed:\n{result.stdout}" if result.returncode else ""
+    failed = result.returncode or (tool[0] == "gofmt" and result.stdout)  # gofmt exits with 0 despite a difference
+    return f"{tool[0]} failed:\n{result.stdout}" if failed else ""
 
 
 def compiler_flags(files: list[Path]) -> list[str]:
@@ -97,12 +99,15 @@ def mypy(files: list[Path]) -> str:
 
 
 def lint(files: list[Path], flags: list[str]) -> str:
-    cpp, shell, python = ([path for path in files if language(path) == name] for name in ("c++", "shell", "python"))
+    cpp, shell, python, go, rust = ([path for path in files if language(path) == name]
+                                    for name in ("c++", "shell", "python", "go", "rust"))
     directories: dict[Path, list[Path]] = defaultdict(list)
     for path in cpp:
         directories[path.parent].append(path)
     tools = [(["clang-format-14", "--style=file:.clang-format", "--dry-run", "-Werror"], cpp),
              (["shellcheck", "--external-sources", "--exclude=SC1091"], shell),
+             (["gofmt", "-d"], go),
+             (["rustfmt", "--check", "--edition=2021"], [path for path in rust if path.stem != "generated"]),
              (["flake8", "--config=cmake/lint/python.cfg"], python)]
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         jobs = [pool.submit(check, tool, *paths) for tool, paths in tools if paths]
@@ -119,7 +124,7 @@ def main() -> int:
     options = parser.parse_args()
     for path in options.files:
         if not path.is_file() or not language(path):
-            parser.error(f"{path}: expected a C++, shell or Python file")
+            parser.error(f"{path}: expected a C++, shell, Python, Go or Rust file")
     named = [path.resolve() for path in options.files]
     os.chdir(ROOT)
     if options.record_moves:

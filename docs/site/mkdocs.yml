@@ -37,6 +37,9 @@ nav:
           - Fast networks: docs/fast-networks.md
           - RDMA: docs/rdma.md
           - Monitoring: docs/monitoring.md
+          - Tracing: docs/tracing.md
+          - Vault: docs/vault.md
+          - Kubernetes: docs/kubernetes.md
       - Work on dwcp:
           - Build, test, add: CONTRIBUTING.md
           - The lab: docs/lab.md
@@ -63,6 +66,7 @@ nav:
           - Python API: docs/reference/python.md
       - Formats and protocols:
           - The HTTP API: docs/api.md
+          - SDKs: docs/sdks.md
           - AMST on the wire: docs/wire.md
           - Page batches (HDE): docs/hde-format.md
           - File transfer: docs/transfer.md

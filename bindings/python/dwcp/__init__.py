@@ -35,6 +35,7 @@ from ._import import Imported, import_scenario
 from ._load import load
 from ._moving import Migration, Progress
 from ._program import find_program
+from ._request_options import request_options
 from ._result import Result
 from ._results import Results
 from ._scenario import Scenario, check_scenario
@@ -119,6 +120,7 @@ __all__ = [
     "hde",
     "import_scenario",
     "load",
+    "request_options",
     "simulate",
     "simulate_async",
     "sweep",

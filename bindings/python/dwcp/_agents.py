@@ -159,6 +159,8 @@ class Agents:
         self.tls = tls
         self.cluster: str | None = None
         """The cluster's name, from when it is known; agents of others are refused."""
+        self.idempotent = False
+        """Whether the agents honour idempotency keys, so that a request can be sent again."""
         self._others: list[Place] = []
         self._last = first
 
@@ -169,6 +171,12 @@ class Agents:
     def answered(self, place: Place) -> None:
         """Remembers who did."""
         self._last = place
+
+    def failed(self, place: Place | None) -> None:
+        """Prefers the next agent after one that accepted a connection but gave no response."""
+        ring = list(dict.fromkeys((self.first, *self._others)))
+        if place in ring:
+            self._last = ring[(ring.index(place) + 1) % len(ring)]
 
     def learn(self, hosts: Iterable[Mapping[str, Any]]) -> None:
         """Keeps the addresses of hosts that are alive. Over a UNIX socket there is no certificate to show to others."""

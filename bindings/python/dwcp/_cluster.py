@@ -7,7 +7,7 @@ import threading
 import time
 import urllib.parse
 import weakref
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from . import _frames, _html
@@ -149,6 +149,26 @@ class Cluster:
 
     def _frame(self, what: str) -> pandas.DataFrame:
         return frame(what, self._ask("GET", f"/v1/{what}")[what])
+
+    def find(self, what: str, *, limit: int = 1000, **filters: str | bool) -> Iterator[dict[str, Any]]:
+        """Yields the matching objects of a list: `cluster.find("guests", host="host-a", state="running")`.
+
+        :param what: "hosts", "guests", "paths", "migrations" or "plans".
+        :param limit: objects per request.
+        :param filters: as in the HTTP API; write `from_` for `from`.
+        """
+        query = {name.rstrip("_"): str(value).lower() if isinstance(value, bool) else value for name, value in filters.items()}
+        while True:
+            text = urllib.parse.urlencode({**query, "limit": limit}, quote_via=urllib.parse.quote)
+            page = self._ask("GET", f"/v1/{urllib.parse.quote(what, safe='')}?{text}")
+            yield from page[what]
+            if "next" not in page:
+                return
+            query["cursor"] = page["next"]
+
+    def trace_id(self, which: str) -> str:
+        """The ID of the distributed trace of a migration or plan, by its id. Raises NotFound unless the agents trace."""
+        return str(self._ask("GET", _path("traces", which))["trace_id"])
 
     def snapshot(self) -> dict[str, Any]:
         """The current state from the API: cluster, and lists of hosts, guests, paths, migrations and plans."""

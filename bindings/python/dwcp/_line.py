@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 from ._agents import Agents, check_peer, said_by
 from ._http import Connection, Head, NoHttp
 from ._printable import printable
+from ._request_options import first_attempt_headers
 from ._world import Place, World
 from .errors import ClusterError, Error, Unreachable, refusal
 
@@ -22,6 +23,9 @@ ANSWER_S = 30.0
 # Another host than the one that was named gets less patience: there may be many.
 OTHERS_CONNECT_S = 3.0
 _SHOWN_MAX = 3
+_RETRY_PAUSES_S = (0.1, 0.2, 0.4, 0.8, 1.6, 2.0, 2.0, 2.0, 2.0)
+# These are about the agent that receives them, so another agent must not get a retry.
+_LOCAL_TARGETS = ("/v1/registry/", "/v1/pki/rotation")
 
 
 class Line:
@@ -41,8 +45,9 @@ class Line:
 
     async def ask(self, method: str, target: str, body: Mapping[str, Any] | None = None) -> Any:
         """The answer's JSON. Raises ClusterError with the agent's words, Unreachable where none comes."""
-        head = await self.begin(method, target, body, {"Accept": "application/json"})
-        content = await self._guarded(self._rest())
+        head, content = await self._exchange(method, target, body)
+        if "idempotency-keys" in head.headers.get("dwcp-features", ""):
+            self.agents.idempotent = True
         try:
             answer = json.loads(content) if content else None
         except ValueError:
@@ -52,6 +57,27 @@ class Line:
         if head.status >= 400:
             raise refusal(head.status, answer)
         return answer
+
+    async def _exchange(self, method: str, target: str, body: Mapping[str, Any] | None) -> tuple[Head, bytes]:
+        headers = {"Accept": "application/json"}
+        pauses: list[float] = []
+        if method != "GET":
+            headers |= first_attempt_headers(method, target)
+            if self.agents.idempotent and not target.startswith(_LOCAL_TARGETS):
+                await self.connect()  # without any agent, fail at once
+                pauses = list(_RETRY_PAUSES_S)
+        while True:
+            try:
+                head = await self.begin(method, target, body, headers)
+                content = await self._guarded(self._rest())
+                if not pauses or "retry-after" not in head.headers:
+                    return head, content
+            except Unreachable:
+                if not pauses:
+                    raise
+                self.agents.failed(self.place)
+            headers.pop("Dwcp-Attempt", None)
+            await self.world.sleep(pauses.pop(0))
 
     async def begin(
         self, method: str, target: str, body: Mapping[str, Any] | None, headers: Mapping[str, str]

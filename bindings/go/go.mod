@@ -1,0 +1,3 @@
+module dwcp.internal/sdk
+
+go 1.19

@@ -1,0 +1,7 @@
+module dwcp.internal/controller
+
+go 1.19
+
+require dwcp.internal/sdk v0.1.0
+
+replace dwcp.internal/sdk => ../go

@@ -1,0 +1,112 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	dwcp "dwcp.internal/sdk"
+)
+
+// kind maps a custom resource to dwcp's API.
+type kind interface {
+	create(ctx context.Context, spec []byte, options ...dwcp.CallOption) (id string, err error)
+	// advance reads the current state, and runs or cancels as needed.
+	advance(ctx context.Context, id string, cancel bool) (current job, progress string, err error)
+}
+
+type job interface {
+	Ended() bool
+	Err() error
+}
+
+func decodeSpec(text []byte, spec any) error {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(spec); err != nil {
+		return fmt.Errorf("spec.options: %w; expected the options of POST /v1/migrations", err)
+	}
+	return nil
+}
+
+type migrations struct{ cluster *dwcp.Client }
+
+func (m migrations) create(ctx context.Context, text []byte, options ...dwcp.CallOption) (string, error) {
+	var spec struct {
+		Guest, To string
+		Options   dwcp.MigrationOrder
+	}
+	if err := decodeSpec(text, &spec); err != nil {
+		return "", err
+	}
+	if spec.Options.Guest != "" || spec.Options.To != "" {
+		return "", fmt.Errorf("spec.options has guest or to; use spec.guest and spec.to")
+	}
+	spec.Options.Guest, spec.Options.To = spec.Guest, spec.To
+	migration, err := m.cluster.CreateMigration(ctx, spec.Options, options...)
+	if err != nil {
+		return "", err
+	}
+	return migration.ID, nil
+}
+
+func (m migrations) advance(ctx context.Context, id string, cancel bool) (job, string, error) {
+	migration, err := m.cluster.GetMigration(ctx, id)
+	if err == nil && cancel && !migration.Ended() && !migration.CancelAsked {
+		migration, err = m.cluster.CancelMigration(ctx, id)
+	}
+	switch {
+	case err != nil:
+		return nil, "", err
+	case migration.Progress != nil:
+		return migration, fmt.Sprintf("%s, round %d", migration.Progress.Phase, migration.Progress.Round), nil
+	case migration.Ended():
+		return migration, string(migration.Outcome), nil
+	}
+	return migration, "queued", nil
+}
+
+type evacuations struct{ cluster *dwcp.Client }
+
+func (e evacuations) create(ctx context.Context, text []byte, options ...dwcp.CallOption) (string, error) {
+	var spec struct {
+		Host, Rack, Site string
+		To               []string
+		AtOnce           *int64
+		WithinSeconds    *float64
+		Options          *dwcp.MigrationOptions
+	}
+	if err := decodeSpec(text, &spec); err != nil {
+		return "", err
+	}
+	plan, err := e.cluster.CreatePlan(ctx, dwcp.PlanOrder{
+		Evacuate: spec.Host, EvacuateRack: spec.Rack, EvacuateSite: spec.Site,
+		To: spec.To, AtOnce: spec.AtOnce, WithinS: spec.WithinSeconds, Migration: spec.Options,
+	}, options...)
+	if err != nil {
+		return "", err
+	}
+	return plan.ID, nil
+}
+
+func (e evacuations) advance(ctx context.Context, id string, cancel bool) (job, string, error) {
+	plan, err := e.cluster.GetPlan(ctx, id)
+	switch {
+	case err != nil:
+	case cancel && (plan.State == dwcp.PlanStatePlanned || plan.State == dwcp.PlanStateRunning):
+		plan, err = e.cluster.CancelPlan(ctx, id)
+	case plan.State == dwcp.PlanStatePlanned:
+		plan, err = e.cluster.RunPlan(ctx, id)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	completed := 0
+	for _, move := range plan.Moves {
+		if move.State == dwcp.PlannedMoveStateCompleted {
+			completed++
+		}
+	}
+	return plan, fmt.Sprintf("%d/%d", completed, len(plan.Moves)+len(plan.Stay)), nil
+}

@@ -1,0 +1,94 @@
+"""Every route works through any agent, and responds as the OpenAPI description says."""
+
+from demo_cluster import CRAWL, ClusterCase, eventually
+
+# They authenticate a host to the CA's host, or serve other agents; their features' tests cover them.
+FOR_AGENTS = {"joinCluster", "renewCertificate", "getStoredRequest"}
+TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
+         "object": [dict]}
+
+
+class Routes(ClusterCase):
+    def check(self, value, schema, where):
+        """Stricter than JSON Schema: a field that is not described would be missing from the SDKs."""
+        if "$ref" in schema:
+            return self.check(value, self.api["components"]["schemas"][schema["$ref"].split("/")[-1]], where)
+        if "anyOf" in schema:
+            return value is None or self.check(value, schema["anyOf"][0], where)
+        self.assertIn(type(value), TYPES[schema["type"]], where)
+        self.assertIn(value, schema.get("enum", [value]), where)
+        for item in value if "items" in schema else ():
+            self.check(item, schema["items"], where)
+        if "properties" in schema:
+            self.assertEqual(set(value), set(schema["required"]), where)
+            for name, field in value.items():
+                self.check(field, schema["properties"][name], f"{where}.{name}")
+
+    def use(self, name, body=None, query="", id=None):
+        """Asks host-c about host-b, which is neither the CA's host nor the first leader."""
+        method, path, operation = self.operations[name]
+        target = path.format(name="host-b", guest="web-2", id=id) + query
+        response = self.request(method, target, body)
+        self.assertIn(str(response.status), operation["responses"], f"{name}: {response.json}")
+        content = operation["responses"][str(response.status)]["content"][response.headers.get_content_type()]
+        if response.json is not None:
+            self.check(response.json, content["schema"], name)
+        self.unused.discard(name)
+        return response.json
+
+    def test_every_route_through_another_agent(self):
+        self.start_cluster(DWCP_TRACING_LOG="true")
+        self.api = self.get("/v1/openapi.json")
+        self.operations = {operation["operationId"]: (method.upper(), path, operation)
+                           for path, methods in self.api["paths"].items() for method, operation in methods.items()}
+        self.assertEqual(len(self.operations), sum(map(len, self.api["paths"].values())))
+        self.unused = set(self.operations) - FOR_AGENTS
+        self.move_guests()
+        for name, (method, path, _) in self.operations.items():
+            if method == "GET" and "{id}" not in path:
+                self.use(name)
+        self.administer()
+        self.change_members()
+        self.assertEqual(self.unused, set())
+
+    def move_guests(self):
+        self.use("probeForecast", query="?to=host-a")
+        id = self.use("createMigration", {"guest": "web-2", "to": "host-a", **CRAWL})["id"]
+        eventually(lambda: self.use("getMigration", id=id)["progress"])
+        self.use("getTrace", id=id)
+        self.use("tuneMigration", {"downtime_max_s": 0.2}, id=id)
+        self.use("cancelMigration", id=id)
+        eventually(lambda: self.use("getMigration", id=id)["report"])
+        id = self.use("createPlan", {"evacuate": "host-b", "migration": CRAWL})["id"]
+        self.use("runPlan", id=id)
+        self.use("cancelPlan", id=id)
+        eventually(lambda: self.use("getPlan", id=id)["took_s"] is not None)
+
+    def administer(self):
+        for name, is_open in (("releaseHost", True), ("closeHost", False)):
+            self.use(name)
+            self.assertEqual(self.get("/v1/hosts/host-b", via="host-b")["takes_guests"], is_open)
+        self.assertEqual(self.request("POST", "/v1/hosts/host-b/close?here").status, 404)
+        self.assertTrue(self.use("protectGuest")["protected"])
+        self.assertFalse(self.use("unprotectGuest")["protected"])
+        self.use("deleteRule", id=self.use("createRule", {"rule": "apart db-1 db-2"})["id"])
+        self.use("restoreBackup", self.use("getBackup"))
+        self.use("revokeCertificates", {"serial": "0A"})
+        # A cluster with a quorum refuses these. The refusal must be the chosen host's.
+        for name in ("beginRegistry", "recoverRegistry"):
+            path = self.operations[name][1]
+            forwarded = self.request("POST", path + "?host=host-b")
+            self.assertEqual((forwarded.status, forwarded.json), (409, self.request("POST", path, via="host-b").json))
+            self.assertEqual(self.request("POST", path + "?host=nobody").status, 404)
+            self.unused.remove(name)
+
+    def change_members(self):
+        self.order("kill host-b")
+        for name in ("markHostLost", "markHostBack", "markHostLost", "removeHost"):
+            self.use(name)
+        self.assertIn("no rotation", self.request("POST", "/v1/pki/rotation/finish").json["detail"])
+        self.unused.remove("finishRotation")  # a whole rotation takes too long for this test
+        self.use("startRotation", query="?host=host-a")
+        self.assertFalse((self.folder / "c/host-c/authority").exists())
+        self.assertEqual(self.use("leaveRegistry", query="?host=host-a")["part"], "none")
+        self.assertEqual(self.use("getRegistry")["part"], "votes")
