@@ -40,9 +40,9 @@ std::optional<RequestKey> request_key(const Call& call) {
 
 Response replay(const StoredRequest& stored, const RequestKey& key) {
   if (stored.digest != key.digest)
-    return problem(422, "this Idempotency-Key was used for a different request; use a new key for each request");
+    return api::problem(422, "this Idempotency-Key was used for a different request; use a new key for each request");
   Response response =
-      stored.response.value_or(problem(409, "a request with this Idempotency-Key is in progress; retry"));
+      stored.response.value_or(api::problem(409, "a request with this Idempotency-Key is in progress; retry"));
   if (stored.response)
     response.headers.emplace_back("Idempotent-Replayed", "true");
   else
