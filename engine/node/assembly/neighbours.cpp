@@ -1,7 +1,6 @@
 #include "engine/node/assembly/neighbours.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "engine/node/assembly/state_file.hpp"
 #include "engine/platform/deadline.hpp"
@@ -93,15 +92,16 @@ Task<void> Neighbours::run() {
 }
 
 std::vector<std::string> Neighbours::names() const {
-  std::set<std::string> names;
-  for (const auto& [name, paths] : peers_) names.insert(name);
+  std::vector<std::string> names = addresses_.names();
+  for (const auto& [name, paths] : peers_) names.push_back(name);
   if (found_)
-    for (const ass::Member& member : found_->members())
-      if (!member.left) names.insert(member.name);
-  for (std::string& name : addresses_.names()) names.insert(std::move(name));
-  names.erase(own_);
+    for (ass::Member& member : found_->members())
+      if (!member.left) names.push_back(std::move(member.name));
+  std::ranges::stable_sort(names);
+  names.erase(std::ranges::unique(names).begin(), names.end());
+  std::erase(names, own_);
   if (is_hidden_) std::erase_if(names, is_hidden_);
-  return {names.begin(), names.end()};
+  return names;
 }
 
 std::vector<platform::Endpoint> Neighbours::paths(const std::string& name) const {

@@ -18,6 +18,21 @@ const std::string& kept_id(const Plan& plan) { return plan.instead_of.empty() ? 
 // Each heir has its time to begin.
 std::pair<std::string, std::string> at_work(const KeptPlan& plan) { return {plan.id, plan.host}; }
 
+// Watching a plan polls all hosts. In a large cluster only the first few live hosts do that, and only now and then
+// while gossip hears from the plan's host.
+bool must_watch(const Neighbours& neighbours, const std::string& self, const KeptPlan& plan, bool is_due) {
+  constexpr std::size_t small_cluster_max = 16;
+  constexpr std::ptrdiff_t watchers = 4;
+  const std::vector<std::string> names = neighbours.names();
+  if (plan.host == self || names.size() < small_cluster_max) return true;
+  const auto is_alive = [&](const std::string& host) {
+    const auto member = neighbours.member(host);
+    return member && member->state == ass::State::alive;
+  };
+  return (is_due || !is_alive(plan.host)) &&
+         std::count_if(names.begin(), std::ranges::lower_bound(names, self), is_alive) < watchers;
+}
+
 }  // namespace
 
 // One guest's way is its host's own matter, and goes on without a plan.
@@ -79,13 +94,21 @@ void Plans::leave_to_heir(const std::string& id) {
 }
 
 Task<void> Plans::watch_kept() {
-  for (;;) {
+  constexpr unsigned rounds_per_routine_check = 15;
+  for (unsigned round = 0;; ++round) {
     co_await changed_.wait_until(node_.platform().now() + look_at_kept_every);
     const std::vector<KeptPlan> plans = kept();
     std::erase_if(silent_, [&](const auto& entry) {
       return std::ranges::none_of(plans, [&](const KeptPlan& plan) { return at_work(plan) == entry.first; });
     });
     if (plans.empty() || !node_.ready() || !node_.registry().arbiter().can_decide()) continue;
+    const bool is_due = !silent_.empty() || round % rounds_per_routine_check == 0;
+    if (std::ranges::none_of(plans, [&](const KeptPlan& plan) {
+          return must_watch(node_.neighbours(), cluster_.name(), plan, is_due);
+        })) {
+      silent_.clear();
+      continue;
+    }
     const ClusterStatePtr state = co_await cluster_.whole();
     for (const KeptPlan& plan : plans) {
       try {

@@ -98,10 +98,11 @@ bool Cluster::ask_as_needed() {
   if (!others_) return true;
   const TimePoint now = node_.platform().now();
   if (enough_until_ > now) return true;
-  const std::vector<std::string> names = others_->names();
+  std::vector<std::string> names = others_->names();
+  if (!std::ranges::is_sorted(names)) std::ranges::sort(names);
   const std::size_t known = parts_.size();
   std::erase_if(parts_, [&](const auto& entry) {
-    return !entry.second.asking && std::ranges::find(names, entry.first) == names.end();
+    return !entry.second.asking && !std::ranges::binary_search(names, entry.first);
   });
   has_answers_ = has_answers_ || parts_.size() != known;
   bool is_enough = true;

@@ -51,6 +51,14 @@ class Fleet(ScenarioTest):
         run = self.play(faults=[outage(3.4, "kill", "b", 2)], expect=["migrations.completed == 0"])
         self.assertEqual(run.copies("db"), {"a": "running"})
 
+    def test_few_hosts_of_a_large_cluster_watch_a_plan_and_one_resumes_it(self):
+        hosts = [f"h{number:02}" for number in range(20)]
+        run = self.play(topology=star(hosts), vms={"db": vm("h19", "128MiB", count=4)},
+                        events=[at(10, evacuate={"host": "h19", "at_once": 1}, via="h00")],
+                        faults=[outage(15, "kill", "h00", 60)])
+        self.assertEqual((len(run.moves), len(run.events("plans.goes_on"))), (4, 1))
+        self.assertLessEqual(len({seen["source"] for seen in run.events("cluster.host_seen")}), 7)
+
     def test_random_faults_violate_no_invariant(self):
         for seed in range(1, 9):
             run = Run(ROOT / "scenarios/chaos/cluster.yaml", "--set", "fidelity=fleet", "--seed", str(seed))
