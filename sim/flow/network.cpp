@@ -270,6 +270,7 @@ void Network::set_rate(FlowId id, double rate) {
 
 void Network::schedule(FlowId id) {
   Flow& flow = flows_[id];
+  if (flow.reserved) return;  // `end` belongs to the coarse load
   if (flow.end.IsRunning()) ns3::Simulator::Remove(flow.end);
   if (flow.loads.empty() || flow.rate <= 0) return;
   Waiting& first = flow.loads.front();

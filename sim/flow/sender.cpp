@@ -253,6 +253,7 @@ void Sender::fit_pace() {
 void Sender::load_passed(const Passed& load) {
   const Passage passage = passing_.front();
   passing_.pop_front();
+  if (load.coarse) last_new_ = sim_now();
   if (load.coarse && passage.sent.piece == ledger_.first_piece()) rto_from_ = sim_now();
   const std::uint64_t here = load.cut ? 0 : passage.taken - load.packets_lost;
   const auto got = static_cast<std::uint32_t>(
