@@ -191,8 +191,11 @@ class Simulation : private HostControl {
 
   void tick() {
     check_agents();
+    // Comparing a registry costs its whole size, so the hosts of a fleet take turns.
+    const std::size_t stride = is_fleet(scenario_) ? 1 + hosts_.size() / 16 : 1;
+    std::size_t turn = ticks_++;
     for (const auto& [name, host] : hosts_)
-      if (node::Node* const node = host->node(); node && node->has_registry())
+      if (node::Node* const node = host->node(); turn++ % stride == 0 && node && node->has_registry())
         experiment_.on_registry(name, world_.now().time_since_epoch(), node->registry().agreed());
     resident_.look(world_.now().time_since_epoch());
     series_.look(world_.now().time_since_epoch());
@@ -313,7 +316,7 @@ class Simulation : private HostControl {
   Player player_{{scenario_, ids_, *this, experiment_, tracker_}, job_.seed};
   std::optional<SimFaults> faults_;
   std::set<std::string> failed_;
-  std::size_t faults_to_come_ = 0;
+  std::size_t faults_to_come_ = 0, ticks_ = 0;
   std::optional<TimePoint> settled_at_;
   double progress_at_ = 0;
   Resident resident_;

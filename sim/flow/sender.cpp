@@ -14,6 +14,7 @@ constexpr std::uint64_t unsent_min_segments = 8;
 // A train of so many segments tells by itself what is missing of it, by those that came after (RFC 6675's threshold).
 constexpr std::uint64_t telling_segments = 4;
 constexpr Duration pacing_slack = std::chrono::microseconds(1);  // of rounding
+constexpr std::uint64_t fleet_trains_per_window = 4;
 // Fleet simulations skip congestion control on paths where it keeps the bottleneck full anyway.
 constexpr BitRate coarse_rate_min(2'000'000'000);
 constexpr Duration coarse_delay_max = std::chrono::milliseconds(1), coarse_train_time = std::chrono::milliseconds(2);
@@ -195,8 +196,8 @@ std::uint32_t Sender::peer_room() const {
 // 0: wait for the window. Whole segments but at the end of what there is.
 std::uint32_t Sender::train_size(std::uint32_t wanted, bool& limited) const {
   const std::uint64_t window = congestion_->window().value, flying = ledger_.in_flight().value;
-  const std::uint64_t most =
-      std::clamp(window / trains_per_window, train_min_segments * segment_, std::max(train_max, 2 * segment_));
+  const std::uint64_t most = std::clamp(window / (options_.fleet ? fleet_trains_per_window : trains_per_window),
+                                        train_min_segments * segment_, std::max(train_max, 2 * segment_));
   const std::uint64_t target = std::min<std::uint64_t>(wanted, most - most % segment_);
   const std::uint64_t room = window > flying ? window - flying : 0;
   if (target <= room) return static_cast<std::uint32_t>(target);

@@ -20,10 +20,11 @@ std::pair<std::string, std::string> at_work(const KeptPlan& plan) { return {plan
 
 // Watching a plan polls all hosts. In a large cluster only the first few live hosts do that, and only now and then
 // while gossip hears from the plan's host.
-bool must_watch(const Neighbours& neighbours, const std::string& self, const KeptPlan& plan, bool is_due) {
+bool must_watch(const Neighbours& neighbours, const std::vector<std::string>& names, const std::string& self,
+                const KeptPlan& plan, bool is_due) {
   constexpr std::size_t small_cluster_max = 16;
   constexpr std::ptrdiff_t watchers = 4;
-  const std::vector<std::string> names = neighbours.names();
+
   if (plan.host == self || names.size() < small_cluster_max) return true;
   const auto is_alive = [&](const std::string& host) {
     const auto member = neighbours.member(host);
@@ -95,6 +96,7 @@ void Plans::leave_to_heir(const std::string& id) {
 
 Task<void> Plans::watch_kept() {
   constexpr unsigned rounds_per_routine_check = 15;
+  std::vector<std::string> names;
   for (unsigned round = 0;; ++round) {
     co_await changed_.wait_until(node_.platform().now() + look_at_kept_every);
     const std::vector<KeptPlan> plans = kept();
@@ -103,8 +105,9 @@ Task<void> Plans::watch_kept() {
     });
     if (plans.empty() || !node_.ready() || !node_.registry().arbiter().can_decide()) continue;
     const bool is_due = !silent_.empty() || round % rounds_per_routine_check == 0;
+    if (is_due || names.empty()) names = node_.neighbours().names();
     if (std::ranges::none_of(plans, [&](const KeptPlan& plan) {
-          return must_watch(node_.neighbours(), cluster_.name(), plan, is_due);
+          return must_watch(node_.neighbours(), names, cluster_.name(), plan, is_due);
         })) {
       silent_.clear();
       continue;

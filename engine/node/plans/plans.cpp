@@ -156,14 +156,24 @@ Task<PlanPtr> Plans::begin(std::string id) {
 Task<void> Plans::close_hosts(std::vector<std::string> hosts, std::string asked_by) {
   std::vector<std::string> closed;
   std::exception_ptr failure;
-  try {
-    for (const std::string& host : hosts) {
-      co_await cluster_.take_guests(host, false, asked_by);
-      closed.push_back(host);
+  std::size_t next = 0;
+  const auto close_next = [&]() -> Task<void> {
+    try {
+      while (!failure && next < hosts.size()) {
+        const std::string& host = hosts[next++];
+        co_await cluster_.take_guests(host, false, asked_by);
+        closed.push_back(host);
+      }
+    } catch (const Error&) {
+      if (!failure) failure = std::current_exception();
     }
-  } catch (const Error&) {
-    failure = std::current_exception();
-  }
+  };
+  std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
+    constexpr std::size_t hosts_per_worker = 8;
+    for (std::size_t i = 0; i < hosts.size(); i += hosts_per_worker) scope.spawn(close_next());
+    co_return;
+  };
+  co_await platform::in_scope(node_.platform(), std::move(body));
   if (!failure) co_return;
   for (const std::string& host : closed) {
     try {
