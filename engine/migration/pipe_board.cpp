@@ -145,7 +145,9 @@ class PipeBoard::Line final : public Pipe,
 
 // The control thread's work is per piece, so pieces grow with the queue that the path needs.
 Bytes PipeBoard::Line::piece_size() const {
-  if (!traits_.gathered || (compresses_ && !side_->uses_filler)) return PipePiece::size_max;
+  // Merging pieces of filler would slow a short queue, which waits for each of them.
+  const bool merges = side_->uses_filler && side_->bulk_limit >= MiB(4);
+  if (!traits_.gathered || (compresses_ && !merges)) return PipePiece::size_max;
   const Bytes wanted(std::bit_floor(std::min(side_->bulk_limit / 2, side_->session->chunk_max() / 2).value));
   return std::clamp(wanted, PipePiece::size_max, side_->piece_max());
 }

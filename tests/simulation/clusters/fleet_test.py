@@ -27,6 +27,12 @@ class Fleet(ScenarioTest):
                 for figure in "total_time_s", "bytes_wire":
                     self.assertAlmostEqual(fleet[figure] / flow[figure], 1, delta=0.1)
 
+    def test_a_fast_link_agrees_with_flow(self):
+        world = {"topology": star("ab", "25Gbit/s", a={"cores": 32}, b={"cores": 32}), "cluster": None,
+                 "vms": {"db": vm("a", "256MiB")}}
+        flow, fleet = (self.play(fidelity=fidelity, **world).result["migrations"][0] for fidelity in ("flow", "fleet"))
+        self.assertAlmostEqual(fleet["total_time_s"] / flow["total_time_s"], 1, delta=0.1)
+
     def test_a_large_scenario_gets_it_and_reports_true_rates(self):
         large = {"memory": "64GiB", "cores": 32}
         run = self.play(fidelity=None, topology=star("ab", "25Gbit/s", a=large, b=large), vms={"db": vm("a", "16GiB")})
@@ -34,6 +40,7 @@ class Fleet(ScenarioTest):
         self.assertIn("fleet", run.errors)
         self.assertTrue(run.result["not_verified"])
         self.assertAlmostEqual(run.result["migrations"][0]["goodput_bps"], 23e9, delta=2e9)
+        self.assertEqual(run.events("amst.stream_lost"), [])
 
     def test_a_small_scenario_verifies_everything(self):
         run = self.play(fidelity=None, vms={"db": vm("a")})
@@ -53,8 +60,9 @@ class Fleet(ScenarioTest):
 
     def test_few_hosts_of_a_large_cluster_watch_a_plan_and_one_resumes_it(self):
         hosts = [f"h{number:02}" for number in range(20)]
-        run = self.play(topology=star(hosts), vms={"db": vm("h19", "128MiB", count=4)},
-                        events=[at(10, evacuate={"host": "h19", "at_once": 1}, via="h00")],
+        run = self.play(topology=star(hosts, h18={"rack": "r"}, h19={"rack": "r"}),
+                        vms={"db": vm("h19", "128MiB", count=4)},
+                        events=[at(10, evacuate={"rack": "r", "at_once": 1}, via="h00")],
                         faults=[outage(15, "kill", "h00", 60)])
         self.assertEqual((len(run.moves), len(run.events("plans.goes_on"))), (4, 1))
         self.assertLessEqual(len({seen["source"] for seen in run.events("cluster.host_seen")}), 7)

@@ -79,6 +79,18 @@ TEST(MaxMin, OnlyWhatIsJoinedToAChangeIsComputedAnew) {
   EXPECT_TRUE(shares.update().empty());
 }
 
+TEST(MaxMin, AHubLimitsItsFlowsOnlyWhileTheirPortsCanFillIt) {
+  MaxMin shares;
+  const auto hub = shares.add_link(30), port = shares.add_link(10), other = shares.add_link(18);
+  const auto a = start(shares, {port, hub}), b = start(shares, {other, hub});
+  for (const auto& [capacity, of_a, of_b] : {std::tuple(10, 10, 18), {100, 15, 15}, {5, 5, 18}}) {
+    shares.set_capacity(port, capacity);
+    shares.update();
+    EXPECT_DOUBLE_EQ(shares.rate(a), of_a);
+    EXPECT_DOUBLE_EQ(shares.rate(b), of_b);
+  }
+}
+
 TEST(MaxMin, ALimitThatNobodyNoticesChangesNothing) {
   MaxMin shares;
   const auto link = shares.add_link(100);
