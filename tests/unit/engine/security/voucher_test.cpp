@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/security/agent_key.hpp"
+#include "engine/security/shared_checks.hpp"
 #include "tests/unit/engine/security/cluster.hpp"
 
 namespace dwcp::security {
@@ -41,6 +42,17 @@ TEST(Voucher, IsRefusedWithAReason) {
   EXPECT_THAT(reason(*ours, ByteSpan(good).first(40)), HasSubstr("cannot be read"));
   const auto person = Credentials::load(cluster.pem("ann", this_year, "prod", Role::admin), today).value();
   EXPECT_THAT(reason(*ours, vouch(*person, as_bytes("a key"))), HasSubstr("not a host identity"));
+}
+
+TEST(Voucher, ASharedCheckHoldsOnlyForTheSameTrustAndTime) {
+  const Cluster cluster, other(2);
+  const ByteVector voucher = vouch(*cluster.node("host-a"), as_bytes("a key"));
+  share_checks = true;
+  EXPECT_TRUE(check_voucher(*cluster.node("host-b"), ByteVector(voucher), today));
+  EXPECT_EQ(as_text(check_voucher(*cluster.node("host-c"), voucher, today).value().statement), "a key");
+  EXPECT_FALSE(check_voucher(*other.node("host-b"), voucher, today));
+  EXPECT_FALSE(check_voucher(*cluster.node("host-b"), voucher, today + 24h * 400));
+  share_checks = false;
 }
 
 TEST(AgentKey, SignsAndAgrees) {
