@@ -94,9 +94,9 @@ Tracer::OpenSpan& Tracer::span_of(const node::Plan& plan) {
 }
 
 void Tracer::plan_ended(const node::Plan& plan) {
-  const auto left =
-      std::ssize(plan.moves) - std::ranges::count(plan.moves, node::MoveState::completed, &node::PlannedMove::state);
-  end(std::move(span_of(plan)), left == 0 ? "" : "migrations not completed: " + std::to_string(left),
+  const auto left = std::ssize(plan.stay) + std::ssize(plan.moves) -
+                    std::ranges::count(plan.moves, node::MoveState::completed, &node::PlannedMove::state);
+  end(std::move(span_of(plan)), left == 0 ? "" : "guests not moved: " + std::to_string(left),
       {{"dwcp.plan.id", plan.id},
        {"dwcp.plan.kind", std::string(node::name_of(plan.kind))},
        {"dwcp.plan.subject", plan.subject},

@@ -33,7 +33,8 @@ class Tracing(ClusterCase):
         self.assertEqual(len({span["traceId"] for span in spans}), 1)
         self.assertEqual(len({span["spanId"] for span in spans}), len(spans))
         (plan,) = (span for span in spans if span["name"] == "plan")
-        migrations = [span for span in children(plan) if span["name"] == "migration"]
+        requests = [span for span in children(plan) if span["name"] == "POST /v1/migrations"]  # to other sources
+        migrations = [span for parent in (plan, *requests) for span in children(parent) if span["name"] == "migration"]
         self.assertEqual(len(migrations), count)
         for migration in migrations:
             source = [span["name"] for span in children(migration) if span["host"] == migration["host"]]
@@ -54,6 +55,10 @@ class Tracing(ClusterCase):
         self.assertEqual(collector.spans("plan")[0]["parentSpanId"], request["spanId"])
         self.assertEqual(self.get(f"/v1/traces/{plan['id']}", via="host-a")["trace_id"], TRACE)
         self.assertEqual(collector.requests[0][0], "/v1/traces")
+        self.assertNotIn("status", collector.spans("plan")[0])
+        self.start_plan({"evacuate": "host-c"})  # all other hosts are closed by now
+        (stuck,) = eventually(lambda: collector.spans("plan")[1:])
+        self.assertEqual(stuck.get("status"), {"code": 2, "message": "guests not moved: 6"})
 
     def test_sampling_and_failures_over_https(self):
         run(PROGRAM, "pki", "init", "--cluster", "other", cwd=self.folder)
