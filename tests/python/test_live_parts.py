@@ -121,6 +121,14 @@ class Lines(unittest.TestCase):
         self.assertEqual(_world.run(line.get("/v1/cluster")), {})
         self.assertEqual(world.opened, ["a", "b", "b"])
 
+    def test_a_retry_skips_silent_and_dead_agents(self) -> None:
+        world = World(a=b"", c=b"", d=SIZED)
+        line = self.line(world)
+        line.agents.learn([{"state": "alive", "endpoints": ["b:1", "c:1", "d:1"]}])
+        line.agents.idempotent = True
+        self.assertEqual(_world.run(line.ask("POST", "/v1/migrations", {})), {})
+        self.assertEqual(world.opened, ["a", "b", "c", "b", "d"])
+
     def test_none_answers(self) -> None:
         with self.assertRaisesRegex(dwcp.Unreachable, "at a:4700: Connection refused; no agent answers at b:1"):
             _world.run(self.line(World()).get("/v1/cluster"))

@@ -163,20 +163,22 @@ class Agents:
         """Whether the agents honour idempotency keys, so that a request can be sent again."""
         self._others: list[Place] = []
         self._last = first
+        self._failed: list[Place] = []
 
     def places(self) -> list[Place]:
         """In the order in which they are to be tried: first the one that answered last."""
-        return list(dict.fromkeys((self._last, self.first, *self._others)))
+        known, failed = dict.fromkeys((self._last, self.first, *self._others)), self._failed
+        return [place for place in known if place not in failed] + [place for place in failed if place in known]
 
     def answered(self, place: Place) -> None:
         """Remembers who did."""
         self._last = place
+        self._failed = [other for other in self._failed if other != place]
 
     def failed(self, place: Place | None) -> None:
-        """Prefers the next agent after one that accepted a connection but gave no response."""
-        ring = list(dict.fromkeys((self.first, *self._others)))
-        if place in ring:
-            self._last = ring[(ring.index(place) + 1) % len(ring)]
+        """Puts an agent last that accepted a connection but gave no response."""
+        if place is not None:
+            self._failed = [other for other in self._failed[-OTHERS_MAX:] if other != place] + [place]
 
     def learn(self, hosts: Iterable[Mapping[str, Any]]) -> None:
         """Keeps the addresses of hosts that are alive. Over a UNIX socket there is no certificate to show to others."""
