@@ -81,7 +81,8 @@ class Conformance:
         self.assertEqual(self.drive("list", self.hosts["host-a"]["socket"]), ["db-2", "web-2"])
 
     def test_migrate(self):
-        self.assertEqual(self.drive("migrate"), ["completed", str(16 << 20)])
+        memory = self.get("/v1/guests/web-2")["memory_bytes"]
+        self.assertEqual(self.drive("migrate"), ["completed", str(memory)])
         self.assertEqual(self.get("/v1/guests/web-2")["host"], "host-c")
 
     def test_follow_across_a_failover(self):
