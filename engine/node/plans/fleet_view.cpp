@@ -45,6 +45,9 @@ struct Ways {
   explicit Ways(const ClusterState& cluster) {
     for (const Plan& plan : *cluster.plans) {
       if (plan.state != PlanState::running) continue;
+      // The last report of a failed agent must not keep its guests from the agent that resumes the plan.
+      const auto host = std::ranges::find(*cluster.hosts, plan.host, &ClusterHost::name);
+      if (host != cluster.hosts->end() && host->presence != Presence::alive) continue;
       const unsigned wave = wave_of(plan);
       for (const PlannedMove& move : plan.moves)
         if (move.wave == wave && move.state == MoveState::planned) by_guest[move.uuid] = {move.to};
