@@ -31,6 +31,10 @@ if(DWCP_SANITIZE)
   add_compile_options(-fsanitize=${DWCP_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${DWCP_SANITIZE})
 endif()
+if(DWCP_SANITIZE MATCHES thread)
+  add_library(dwcp_tsan_suppressions OBJECT ${CMAKE_CURRENT_LIST_DIR}/tsan_suppressions.cpp)
+  target_sources(dwcp_options INTERFACE $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:$<TARGET_OBJECTS:dwcp_tsan_suppressions>>)
+endif()
 
 # Several sources of a folder are compiled as one: most of the time goes into the same headers and templates again and again
 # (docs/decisions/0007-unity-builds.md). Private names are therefore unique within a folder. OFF while one file is worked on.
