@@ -9,8 +9,6 @@ namespace dwcp::migration {
 namespace {
 
 constexpr Duration worth_beginning_anew = std::chrono::seconds(3);  // that the rest would take as it goes
-// Where processors were what limited, a path next door that carries so much is taken to carry a datacenter's gigabit.
-constexpr BitRate worth_trying(300'000'000);
 constexpr std::uint64_t probe_share = 64;  // of the guest's memory, at most, goes into knowing the path
 
 constexpr unsigned compressing_cores_max = 4;  // more would take too much from the guests

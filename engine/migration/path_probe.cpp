@@ -120,6 +120,13 @@ Task<bool> fill(platform::Platform& platform, amst::Session& session, Arrivals& 
 
 }  // namespace
 
+bool bursts_were_fast(const amst::Stats& stats) {
+  unsigned fast = 0, slow = 0;
+  for (const amst::StreamInfo& stream : stats.streams)
+    if (stream.sent >= chunk_first) ++(stream.path.delivery_rate >= mode::Detector::fast ? fast : slow);
+  return fast >= 2 && fast > slow;
+}
+
 Task<bool> probe_path(Agent::State& agent, amst::Session& session, Bytes most) {
   const NodeId peer = session.peer().node;
   platform::Platform& platform = agent.platform;
@@ -134,6 +141,11 @@ Task<bool> probe_path(Agent::State& agent, amst::Session& session, Bytes most) {
   const bool filled = co_await fill(platform, session, arrivals, most, path.rtt_min);
   co_await session.drained();  // what comes after an offer is the guest's
   sample.rate = arrivals.rate();
+  // A rate that the operator has limited is as real as a slow link.
+  if (!filled && sample.rate < worth_trying && session.rate() == BitRate(0)) {
+    co_await session.look_at_path();
+    if (bursts_were_fast(session.stats())) sample.rate = worth_trying;
+  }
   sample.time = platform.now();
   sample.decides = true;
   platform.record(

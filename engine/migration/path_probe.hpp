@@ -11,7 +11,11 @@ namespace dwcp::migration {
 // takes and forgets pages that come before an offer: so this is nothing new to any agent. True: the line held it back,
 // and no processor.
 Task<bool> probe_path(Agent::State& agent, amst::Session& session, Bytes most);
+// The transport times each burst itself, so it sees a fast link even while the agents wait for a CPU.
+bool bursts_were_fast(const amst::Stats& stats);
 
+// Where processors were what limited, a path next door that carries so much is taken to carry a datacenter's gigabit.
+constexpr BitRate worth_trying(300'000'000);
 constexpr Bytes probe_bytes = MiB(16);
 constexpr Duration probe_time = std::chrono::milliseconds(35);
 constexpr int probe_round_trips = 4;

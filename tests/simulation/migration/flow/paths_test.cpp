@@ -173,6 +173,21 @@ TEST(AProbe, SendsBetweenOneAndSixteenMebibytesOrNothing) {
   }
 }
 
+TEST(AProbe, BelievesTheBurstsOfMostStreams) {
+  const auto fast = [](std::initializer_list<std::uint64_t> mbits) {
+    amst::Stats stats;
+    stats.streams.resize(4);  // unused ones do not count
+    for (const std::uint64_t mbit : mbits) {
+      stats.streams.emplace_back().sent = KiB(16);
+      stats.streams.back().path.delivery_rate = Mbit(mbit);
+    }
+    return bursts_were_fast(stats);
+  };
+  EXPECT_TRUE(fast({9000, 4000, 20}));
+  EXPECT_FALSE(fast({9000}));
+  EXPECT_FALSE(fast({9000, 4000, 95, 90})) << "a shaper's first burst";
+}
+
 TEST(AProbe, EndsSoonOnASlowLine) {
   Dialed ends({.rate = Mbit(20), .delay = 1ms, .queue = MiB(1)});
   const TimePoint began = ends.world.now();
