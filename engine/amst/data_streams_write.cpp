@@ -10,6 +10,8 @@ namespace {
 
 // Below, the transport's own queue lasts longer than the crossing, and what is given ahead cannot be overtaken.
 constexpr BitRate ahead_from(4'000'000'000);
+// A larger batch outlasts the crossing so far that saving it is not worth waking control() once more.
+constexpr Bytes ahead_below = MiB(2);
 
 // On the lane.
 Task<Look> write_piece(std::shared_ptr<DataStream> stream, ChunkEncoder* batch, Bytes piece) {
@@ -111,7 +113,7 @@ Task<DataStreams::OnLane> DataStreams::write_on_lane(std::shared_ptr<DataStreams
   for (;;) {
     while (!batch->done()) {
       const auto buffers = batch->next(piece);
-      if (batch->done())
+      if (batch->done() && batch->wire_size() < ahead_below)
         asio::post(control, [self, stream, number, look = stream->seen()] { self->give_ahead(stream, number, look); });
       co_await write_all(*stream->transport, buffers, stream->written);
     }

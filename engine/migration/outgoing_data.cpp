@@ -14,6 +14,9 @@ constexpr double near_end_of_round = 0.5;                       // seconds that 
 constexpr Duration line_least = std::chrono::milliseconds(80);  // batches are encoded, applied and acknowledged
 constexpr Duration line_of_pipes = std::chrono::milliseconds(20);
 constexpr Duration line_of_slow_pipes = std::chrono::milliseconds(80);  // where the usual one would take longer
+// Far from the switchover, lanes get a queue of several large pieces.
+constexpr Duration line_of_lanes = std::chrono::milliseconds(80);
+constexpr Bytes lane_line_most = MiB(16);
 constexpr Bytes pipe_line_least = KiB(128);
 constexpr Bytes hypervisors_say = KiB(256);  // to each other, at most, before the guest travels
 
@@ -155,6 +158,10 @@ void DataPath::size_pipe_line(const Decision& decision, const Measurement& now) 
   if (const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner);
       !known && path && strategy_.path_is_fast())
     of_fast_path = std::min(bytes_in(line, path->rate()), now.wire_bytes_acked / 2);
+  platform::Platform& platform = attempt_.agent->platform;
+  if (platform.lane(0) != platform.control() && attempt_.movement == Movement::carried && strategy_.path_is_fast())
+    of_fast_path =
+        std::max(of_fast_path, std::min({bytes_in(line_of_lanes, now.link), lane_line_most, now.remaining / 16}));
   pipe_line_ = std::max(std::clamp(of_slow_path, pipe_line_least, pipe_line_usual), of_fast_path);
   attempt_.pipes->set_bulk_limit(pipe_line_);
 }

@@ -148,7 +148,8 @@ Bytes PipeBoard::Line::piece_size() const {
   // Merging pieces of filler would slow a short queue, which waits for each of them.
   const bool merges = side_->uses_filler && side_->bulk_limit >= MiB(4);
   if (!traits_.gathered || (compresses_ && !merges)) return PipePiece::size_max;
-  const Bytes wanted(std::bit_floor(std::min(side_->bulk_limit / 2, side_->session->chunk_max() / 2).value));
+  const Bytes fits = std::max(side_->session->chunk_max(), PipePiece::head_room) - PipePiece::head_room;
+  const Bytes wanted = std::min(Bytes(std::bit_floor(side_->bulk_limit.value / 2)), fits);
   return std::clamp(wanted, PipePiece::size_max, side_->piece_max());
 }
 

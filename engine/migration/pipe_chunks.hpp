@@ -13,7 +13,8 @@ using PipeId = std::uint32_t;  // odd: opened by the side that dialed the sessio
 
 struct PipePiece {
   static constexpr Bytes size_max = KiB(256);
-  static constexpr Bytes large_size_max = MiB(2);  // with amst::feature_large_pieces
+  static constexpr Bytes head_room = KiB(4);                   // of a chunk; leaves whole pages
+  static constexpr Bytes large_size_max = MiB(4) - head_room;  // with amst::feature_large_pieces
 
   PipeId pipe = 0;
   PipeTraits traits;  // the same in each piece of one direction: pieces overtake each other, and any may come first

@@ -148,7 +148,7 @@ Task<void> Departure::accept_streams() {
 // Its end is that of the migration: the guest stands still, or it was given up.
 Task<void> Departure::carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe) {
   const auto self = shared_from_this();
-  co_await relay(platform_, std::move(socket), lane_view(platform_, std::move(pipe)));
+  co_await relay(platform_, std::move(socket), lane_view(platform_, std::move(pipe)), &in_bulk_);
   if (!call_.ended() && !called_off_) co_await look();
 }
 

@@ -103,6 +103,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Rounds rounds_;
   std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
   bool has_stats_ = false;
+  InBulk in_bulk_ = true;
   TimePoint looked_{};  // when look() last returned
   bool at_rest_ = false, called_off_ = false;
 

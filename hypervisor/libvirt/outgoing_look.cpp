@@ -11,6 +11,7 @@ constexpr std::int64_t longest_downtime_ms = 2'000'000;  // that QEMU takes (MAX
 // QEMU reckons with what is dirty as if none of it would shrink. After so many rounds the engine's reckoning counts,
 // too.
 constexpr unsigned compressed_rounds_left_to_qemu = 4;
+constexpr Duration bulk_ends_within = std::chrono::milliseconds(200);  // two looks
 
 struct JobStats {
   int type = VIR_DOMAIN_JOB_NONE, count = 0;
@@ -116,7 +117,8 @@ void Departure::set_held(bool held) {
 }
 
 Task<bool> Departure::look() {
-  const auto by_itself = std::chrono::duration_cast<std::chrono::milliseconds>(options_.downtime).count();
+  const auto by_itself =
+      std::chrono::duration_cast<std::chrono::milliseconds>(downtime_aim(options_.downtime, status_.rounds)).count();
   const std::int64_t downtime_ms = stops_by_itself()
                                        ? std::clamp<std::int64_t>(by_itself, natural_downtime_ms, longest_downtime_ms)
                                        : natural_downtime_ms;
@@ -139,6 +141,7 @@ Task<bool> Departure::look() {
   if (sight.copying) {
     downtime_set_ms_ = downtime_ms;
     has_stats_ = true;
+    in_bulk_ = sight.status.rounds == 1 && sight.status.remaining > bytes_in(bulk_ends_within, sight.rate);
     status_.rounds = sight.status.rounds;
     status_.sent = sight.sent;
     status_.remaining = sight.status.remaining;

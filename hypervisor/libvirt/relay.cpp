@@ -12,21 +12,30 @@ namespace {
 constexpr Bytes relay_buffer = KiB(256), relay_buffers = MiB(256);  // each, and all of one connection
 constexpr std::byte announcement{1};
 
-// QEMU's socket holds less than a large piece. Reads on until `into` is full, or QEMU has paused.
-Task<std::size_t> gather(platform::Platform& platform, Socket& socket, MutableByteSpan into) {
-  using namespace asio::experimental::awaitable_operators;
-  constexpr Duration pause = std::chrono::milliseconds(1);
-  std::size_t size = co_await read_some(socket, into);
-  while (size > 0 && size < into.size()) {
-    ErrorCode ignored;  // the next read reports it
-    if (socket.available(ignored) == 0) {
-      co_await (socket.async_wait(Socket::wait_read, asio::use_awaitable) || platform::sleep_for(platform, pause));
-      if (socket.available(ignored) == 0) break;
-    }
+// A pause this long ends a piece. In bulk it is most likely QEMU's wait for a CPU; later, waiting is downtime.
+constexpr Duration pause_in_bulk = std::chrono::milliseconds(20), pause_near_end = std::chrono::milliseconds(1);
+
+Task<void> fill_piece(Socket& socket, MutableByteSpan into, std::size_t& size) {
+  while (size < into.size()) {
     const std::size_t count = co_await read_some(socket, into.subspan(size));
     if (count == 0) break;
     size += count;
   }
+}
+
+Task<void> until_unchanged(platform::Platform& platform, const std::size_t& size, Duration pause) {
+  for (std::size_t seen = 0; std::exchange(seen, size) != size;) co_await platform::sleep_for(platform, pause);
+}
+
+// QEMU's socket holds less than a large piece. Reads on until `into` is full, or QEMU has paused.
+Task<std::size_t> gather(platform::Platform& platform, Socket& socket, MutableByteSpan into, const InBulk* in_bulk) {
+  using namespace asio::experimental::awaitable_operators;
+  std::size_t size = co_await read_some(socket, into);
+  if (size == 0) co_return 0;
+  const Duration pause = in_bulk != nullptr && *in_bulk ? pause_in_bulk : pause_near_end;
+  const auto first = co_await (shielded(platform::outcome_of(fill_piece(socket, into, size))) ||
+                               until_unchanged(platform, size, pause));
+  if (const auto* filled = std::get_if<0>(&first); filled && filled->failure) std::rethrow_exception(filled->failure);
   co_return size;
 }
 
@@ -54,7 +63,7 @@ Task<void> take_announcement(migration::Pipe& pipe) {
 }
 
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,
-                          std::shared_ptr<migration::Pipe> pipe) {
+                          std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk) {
   // What was sent is read into again: memory that is in the processor's cache, and that the kernel need not clear.
   std::optional<platform::BufferPool> buffers;
   for (;;) {
@@ -62,10 +71,13 @@ Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> 
     if (!buffers || buffers->block() < piece) buffers.emplace(platform, socket->get_executor(), piece, relay_buffers);
     platform::Buffer buffer = co_await buffers->acquire();
     const MutableByteSpan room = buffer.bytes().first(piece.value);
-    Task<std::size_t> read = piece > relay_buffer ? gather(platform, *socket, room) : read_some(*socket, room);
+    Task<std::size_t> read = piece > relay_buffer ? gather(platform, *socket, room, in_bulk) : read_some(*socket, room);
     const std::size_t count = co_await std::move(read);
     if (count == 0) break;
-    co_await pipe->give(std::move(buffer).freeze(count));
+    Slice bytes = std::move(buffer).freeze(count);
+    // The queue is limited in bytes, so short pieces must not each hold a large block.
+    if (buffers->block() > relay_buffer && Bytes(count) < buffers->block() / 4) bytes = Slice::copy_of(bytes.bytes());
+    co_await pipe->give(std::move(bytes));
   }
   co_await pipe->end();
 }
@@ -87,9 +99,10 @@ Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr
   socket->shutdown(Socket::shutdown_send, ignored);
 }
 
-Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe) {
+Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe,
+                 const InBulk* in_bulk) {
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
-    scope.spawn(socket_to_pipe(platform, socket, pipe));
+    scope.spawn(socket_to_pipe(platform, socket, pipe, in_bulk));
     co_await pipe_to_socket(pipe, socket);
   };
   co_await platform::on(socket->get_executor(), platform::in_scope(platform, std::move(body)));

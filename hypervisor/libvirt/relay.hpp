@@ -1,6 +1,8 @@
 // Carries the bytes of one socket through one pipe, both ways, until both directions have ended.
 #pragma once
 
+#include <atomic>
+
 #include "engine/migration/hypervisor.hpp"
 #include "hypervisor/libvirt/sockets.hpp"
 
@@ -18,12 +20,16 @@ enum class Purpose : std::uint8_t { rpc = 1, return_path = 2, disk = 3, stream =
 Task<void> announce(migration::Pipe& pipe);
 Task<void> take_announcement(migration::Pipe& pipe);
 
+// True while the switchover is far away, so that full pieces matter more than latency.
+using InBulk = std::atomic<bool>;
+
 // Of two announced sides. A broken socket ends its direction, and what the peer still sends is read and dropped.
 // Runs on the socket's executor, where `pipe` must be usable (lanes.hpp).
-Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe);
+Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe,
+                 const InBulk* in_bulk = nullptr);
 // One direction of it.
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,
-                          std::shared_ptr<migration::Pipe> pipe);
+                          std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk = nullptr);
 Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
 
 }  // namespace dwcp::libvirt

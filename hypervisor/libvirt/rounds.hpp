@@ -9,6 +9,13 @@
 
 namespace dwcp::libvirt {
 
+// The downtime limit to give QEMU, which pauses the guest as soon as the rest fits. A further round takes about as long
+// as the downtime that it saves, so the first rounds aim lower. A limit of seconds asks for an early end instead.
+inline Duration downtime_aim(Duration limit, unsigned round) {
+  constexpr unsigned ambitious_rounds = 3;
+  return round <= ambitious_rounds && limit < std::chrono::seconds(1) ? limit / 8 : limit;
+}
+
 class Rounds {
  public:
   // A look at the migration: `sent` is all memory that went into the stream so far.

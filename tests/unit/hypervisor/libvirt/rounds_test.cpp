@@ -50,5 +50,11 @@ TEST_F(QemusRounds, SeveralBetweenTwoLooksShareWhatWasFound) {
   EXPECT_LT(left, MiB(6));
 }
 
+TEST(DowntimeAim, IsLowerOnlyInTheFirstRoundsOfAShortLimit) {
+  EXPECT_LT(downtime_aim(200ms, 2), 50ms);
+  EXPECT_EQ(downtime_aim(200ms, 4), 200ms);
+  EXPECT_EQ(downtime_aim(20s, 1), 20s);
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt
