@@ -16,6 +16,7 @@ from hosts import Failed, cache  # noqa: E402
 from hosts.process import run  # noqa: E402
 
 COMMIT = "2d530bf"
+LATEST = "cc020838"
 ROOT = cache.repository
 LIMIT_S = 5400
 
@@ -28,30 +29,30 @@ cmake --preset release -DDWCP_BUILD_TESTS=OFF -DDWCP_BUILD_BENCHES=OFF
 ninja -C build/release -j "$3" dwcp_program"""
 
 
-def unpack(into: Path):
+def unpack(into: Path, commit: str):
     shutil.rmtree(into, ignore_errors=True)
     into.mkdir(parents=True)
-    if run(["git", "-C", ROOT, "cat-file", "-e", f"{COMMIT}^{{commit}}"], check=False).returncode != 0:
-        raise Failed(f"this clone has no commit {COMMIT}; git fetch --unshallow gets it")
-    with subprocess.Popen(["git", "-C", ROOT, "archive", COMMIT], stdout=subprocess.PIPE) as archive:
+    if run(["git", "-C", ROOT, "cat-file", "-e", f"{commit}^{{commit}}"], check=False).returncode != 0:
+        raise Failed(f"this clone has no commit {commit}; git fetch --unshallow gets it")
+    with subprocess.Popen(["git", "-C", ROOT, "archive", commit], stdout=subprocess.PIPE) as archive:
         subprocess.run(["tar", "-x", "-C", into], stdin=archive.stdout, check=True)
 
 
-def program(jobs=None) -> Path:
+def program(jobs=None, commit: str = COMMIT) -> Path:
     """Minutes at its first use."""
-    folder = ROOT / "build/released" / COMMIT
+    folder = ROOT / "build/released" / commit
     built = folder / "dwcp"
     folder.mkdir(parents=True, exist_ok=True)
-    with cache.alone(f"released-{COMMIT}"):
+    with cache.alone(f"released-{commit}"):
         if not built.exists():
-            print(f"lab: building dwcp {COMMIT}; the log is {folder}/build.log", file=sys.stderr, flush=True)
+            print(f"lab: building dwcp {commit}; the log is {folder}/build.log", file=sys.stderr, flush=True)
             sources = folder / "sources"
-            unpack(sources)
+            unpack(sources, commit)
             command = ["unshare", "--mount", "--propagation", "private", "bash", "-c", BUILD, "build", ROOT, sources,
                        jobs or os.cpu_count()]
             with open(folder / "build.log", "w") as log:
                 if subprocess.run(list(map(str, command)), stdin=subprocess.DEVNULL, stdout=log, stderr=log, timeout=LIMIT_S).returncode:
-                    raise Failed(f"dwcp {COMMIT} does not build: {(folder / 'build.log').read_text()[-1500:]}")
+                    raise Failed(f"dwcp {commit} does not build: {(folder / 'build.log').read_text()[-1500:]}")
             (sources / "build/release/cli/dwcp").rename(built)
             shutil.rmtree(sources)
     return built
