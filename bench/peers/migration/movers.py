@@ -4,6 +4,7 @@ import re
 import subprocess
 
 from hosts import Failed
+from phases import phases
 
 
 class Stopped(Exception):
@@ -72,7 +73,8 @@ class Dwcp:
 
     def carry(self, guest, lab, seconds: float):
         flags = [*self.flags, *(["--copy-storage"] if guest.disk else [])]
-        return json.loads(finish(self._agents[lab.a].begin(guest.name, lab.b, *flags), seconds, "dwcp migrate"))
+        report = json.loads(finish(self._agents[lab.a].begin(guest.name, lab.b, *flags), seconds, "dwcp migrate"))
+        return {**report, "phases": phases(self._agents[lab.a].log(), report)}
 
     def stages(self, lab):
         """Processor seconds of either side by stage, as the agents count them, since ready()."""

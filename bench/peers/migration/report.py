@@ -128,6 +128,8 @@ def stages(case, memory: int):
         for program, threads in case[side].get("by_thread", {}).items():
             yield f"    {'':12} threads of {program}: " + ", ".join(f"{name} {used:.2f} s" for name, used in threads.items())
     yield ceiling(case)
+    if phases := case["told"].get("phases"):
+        yield f"    {'phases':<12} " + ", ".join(f"{name} {span(seconds)}" for name, seconds in phases.items())
     both = sum(sum(side.values()) for side in case["stages"].values())
     yield f"    {'both':<12} agents {both * per_gb:.2f} s per GB, as they count it"
     if by_cause := case.get("causes"):

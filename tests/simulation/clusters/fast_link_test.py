@@ -26,11 +26,17 @@ class FastLinks(ScenarioTest):
         result = self.move(32, "10Gbit/s", engine={"compress": False})
         self.assertGreater(result["bytes_wire"], 0.9 * (256 << 20))
 
+    def goodput(self, cores, rate, memory="512MiB"):
+        return self.move(cores, rate, memory, cost=True, engine={"streams": 32, "compress": False})["goodput_bps"]
+
     def test_few_cores_limit_the_rate_and_then_the_control_thread_does(self):
-        """Ceilings of uncompressed data, from the costs in sim/charged_stream.cpp. Neither fills the link yet."""
-        for cores, ceiling in (4, 4 * 8e9 / 1.66), (32, 8e9 / 0.17):
-            result = self.move(cores, "100Gbit/s", "512MiB", cost=True, engine={"streams": 32, "compress": False})
-            self.assertTrue(0.8 * ceiling < result["goodput_bps"] <= ceiling, (cores, result["goodput_bps"]))
+        """Ceilings of uncompressed data, from the costs in sim/charged_stream.cpp."""
+        for cores, ceiling in (4, 4 * 8e9 / 1.66), (32, 8e9 / 0.074):
+            goodput = self.goodput(cores, "200Gbit/s")
+            self.assertTrue(0.8 * ceiling < goodput <= ceiling, (cores, goodput))
+
+    def test_32_cores_fill_100_gigabits(self):
+        self.assertGreater(self.goodput(32, "100Gbit/s", "2GiB"), 90e9)
 
     def test_an_agent_is_killed_while_its_cpus_are_busy(self):
         self.move(2, "100Gbit/s", cost=True, faults=[outage(0.05, "kill", "b", 1)], expect=["vms.lost == 0"])
