@@ -1,4 +1,4 @@
-"""Pass-through on a fast link, where lanes carry large segments: between today's agents, and with the latest release."""
+"""Pass-through on a fast link, with large segments: between today's agents, and with the latest release."""
 import json
 import re
 import time
@@ -17,7 +17,7 @@ SETTINGS = "session: {resume_timeout: 10s}\nencoding: {compress: false}\n"
 def in_the_middle(action):
     def act(stage, source, *others):
         sent = source.bytes_sent()
-        wait_until(lambda: source.bytes_sent() > sent + 80e6, 60, "memory to be sent", step=0.005)
+        wait_until(lambda: source.bytes_sent() > sent + 80e6, 60, "memory to be sent", step=0.02)
         action(stage, source, *others)
     return act
 

@@ -26,17 +26,22 @@ class FastLinks(ScenarioTest):
         result = self.move(32, "10Gbit/s", engine={"compress": False})
         self.assertGreater(result["bytes_wire"], 0.9 * (256 << 20))
 
-    def goodput(self, cores, rate, memory="512MiB"):
-        return self.move(cores, rate, memory, cost=True, engine={"streams": 32, "compress": False})["goodput_bps"]
+    def uncompressed(self, cores, rate, memory):
+        return self.move(cores, rate, memory, cost=True, engine={"streams": 32, "compress": False})
+
+    def sustained(self, rate):
+        """Of a second GiB. goodput_bps ends at the pause, which at these rates comes while the queue still grows."""
+        one, two = (self.uncompressed(32, rate, memory) for memory in ("1GiB", "2GiB"))
+        return 8 * (two["bytes_wire"] - one["bytes_wire"]) / (two["total_time_s"] - one["total_time_s"])
 
     def test_few_cores_limit_the_rate_and_then_the_control_thread_does(self):
-        """Ceilings of uncompressed data, from the costs in sim/charged_stream.cpp."""
-        for cores, ceiling in (4, 4 * 8e9 / 1.66), (32, 8e9 / 0.074):
-            goodput = self.goodput(cores, "200Gbit/s")
-            self.assertTrue(0.8 * ceiling < goodput <= ceiling, (cores, goodput))
+        """Ceilings from the costs in sim/charged_stream.cpp."""
+        few, ceiling = self.uncompressed(4, "100Gbit/s", "512MiB")["goodput_bps"], 4 * 8e9 / 1.66
+        self.assertTrue(0.8 * ceiling < few <= ceiling, few)
+        self.assertAlmostEqual(self.sustained("200Gbit/s") / (8e9 / 0.074), 1, delta=0.02)
 
     def test_32_cores_fill_100_gigabits(self):
-        self.assertGreater(self.goodput(32, "100Gbit/s", "2GiB"), 90e9)
+        self.assertGreater(self.sustained("100Gbit/s"), 90e9)
 
     def test_an_agent_is_killed_while_its_cpus_are_busy(self):
         self.move(2, "100Gbit/s", cost=True, faults=[outage(0.05, "kill", "b", 1)], expect=["vms.lost == 0"])

@@ -9,7 +9,8 @@ class SharedLink(ScenarioTest):
         link = {"name": "wan", "between": ["a", "b"], "rate": "10Mbit/s", "delay": "5ms"}
         dirty = {"pattern": "zipf", "rate": "100kB/s", "working_set": "2MiB"}
         guests = {f"g{n}": vm("a", "16MiB", dirty=dirty) for n in range(4)}
-        run = self.play(cluster=None, mode=None, fidelity="packet", topology={"hosts": {"a": {}, "b": {}}, "links": [link]},
+        run = self.play(cluster=None, mode=None, fidelity="packet",
+                        topology={"hosts": {"a": {}, "b": {}}, "links": [link]},
                         engine={"congestion": congestion, "compress": False}, vms=guests,
                         events=[at(0.1, migrate={"vm": guest, "to": "b"}) for guest in guests])
         self.assertEqual(len(run.moves), 4)
