@@ -94,9 +94,10 @@ class KeyAudit {
     if (topology.switches.empty()) warn("/topology", {"reroute"}, "without switches");
     if (!has_disk(true)) warn("/topology", {"shared_storage"}, "unless a VM has a disk with 'shared: true'");
     if (!live) return;
-    warn("/topology/fabric/host", {"transport_cost"}, needs_sim);
+    for (const char* at : {"/topology/fabric/host", "/topology/host_profile"})
+      warn(at, {"cpu_speed", "transport_cost"}, needs_sim);
     for (const auto& [name, host] : topology.hosts)
-      warn("/topology/hosts/" + escape_step(name), {"transport_cost"}, needs_sim);
+      warn("/topology/hosts/" + escape_step(name), {"cpu_speed", "transport_cost"}, needs_sim);
   }
 
   void engine() {

@@ -47,6 +47,15 @@ void apply_mode(Json& root) {
   engine.emplace("congestion", datacenter ? "cubic" : "bbr");
 }
 
+void apply_host_profile(Json& topology) {
+  const Json profile = topology.value("host_profile", Json::object());
+  for (const auto& [key, value] : profile.items()) {
+    if (topology.contains("fabric")) topology["fabric"]["host"].emplace(key, value);
+    if (topology.contains("hosts"))
+      for (Json& host : topology["hosts"]) host.emplace(key, value);
+  }
+}
+
 // Rounds down, so that VMs whose decimal sizes add up to their host's memory still fit.
 void round_to_pages(Vm& vm) {
   if (vm.memory > page_size) vm.memory.value -= vm.memory.value % page_size.value;
@@ -85,6 +94,7 @@ void load_traces(Scenario& scenario, const Document& document, std::vector<Probl
 Result<Scenario> read_valid(const Document& document, const std::filesystem::path& file) {
   Json root = without_times_of_day(document.root, scenario_shape());
   apply_mode(root);
+  apply_host_profile(root["topology"]);
   Scenario scenario = table_of<Scenario>().read(root);
   scenario.file = file;
   scenario.hash = document.hash;

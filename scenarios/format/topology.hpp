@@ -26,6 +26,14 @@ struct Host {
   std::optional<Duration> setup = {}, switchover = {};  // of its hypervisor
   AgentKeys agent = {};
   bool transport_cost = false;
+  double cpu_speed = 1;
+};
+
+// Defaults for the members of Host that have the same names.
+struct HostProfile {
+  double cpu_speed = 1;
+  bool transport_cost = false;
+  std::optional<Duration> setup = {}, switchover = {};
 };
 
 struct Link {
@@ -65,6 +73,7 @@ struct Topology {
   std::vector<Link> links;
   Duration reroute = std::chrono::seconds(1);  // after a cut, or its end, until switches take the best way that is left
   StorageScope shared_storage = StorageScope::everywhere;
+  HostProfile host_profile = {};  // already applied to `hosts`, once the scenario is read
 };
 
 }  // namespace dwcp::scenarios

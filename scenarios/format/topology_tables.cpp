@@ -17,6 +17,9 @@ DWCP_TABLE(Host) {
           .optional("site", &Host::site, "The host's site, one of `topology.sites`.", StandsFor{a_site})
           .optional("memory", &Host::memory, "Memory for VMs; those placed on it must fit.")
           .optional("cores", &Host::cores, "CPU cores for encoding and decoding.", Range{1, 1024})
+          .optional("cpu_speed", &Host::cpu_speed,
+                    "Speed of each core relative to the simulator's reference; 2 halves all CPU times. In `sim` only.",
+                    Range{0.01, 100})
           .optional("transport_cost", &Host::transport_cost,
                     "Whether TCP traffic costs the CPU time measured for TLS, sockets and the control thread; in `sim` "
                     "only. Set it for links faster than 10 Gbit/s.")
@@ -33,6 +36,16 @@ DWCP_TABLE(Host) {
                     "Time to load an incoming guest, which counts as downtime. The default is 5 ms.")
           .optional("agent", &Host::agent,
                     "Keys of [the agent's file](agent.md) for this host; they override the scenario's `agent`.");
+  return table;
+}
+
+DWCP_TABLE(HostProfile) {
+  static const auto table =
+      ObjectTable<HostProfile>("host profile", "Defaults for these keys of every [host](#host).")
+          .optional("cpu_speed", &HostProfile::cpu_speed, "Relative speed of each core.", Range{0.01, 100})
+          .optional("transport_cost", &HostProfile::transport_cost, "Whether TCP traffic costs CPU time.")
+          .optional("setup", &HostProfile::setup, "Hypervisor setup time.")
+          .optional("switchover", &HostProfile::switchover, "Time to load an incoming guest.");
   return table;
 }
 
@@ -91,6 +104,8 @@ DWCP_TABLE(Topology) {
           .optional("sites", &Topology::sites, "Site names, for `host.site`.")
           .optional("hosts", &Topology::hosts, "The hosts by name; at least one, or a fabric.")
           .optional("fabric", &Topology::fabric, "Racks of identical hosts, which need not be named one by one.")
+          .optional("host_profile", &Topology::host_profile,
+                    "Costs of all hosts, as [`dwcp calibrate`](../calibration.md) fits them. A host's own keys win.")
           .optional("switches", &Topology::switches,
                     "Switch names. Switches forward packets; hosts do not. Not supported with `--netns`.")
           .optional("links", &Topology::links, "Links between hosts and switches.")

@@ -81,6 +81,7 @@ class Simulation : private HostControl {
     for (const auto& [name, host] : scenario_.topology.hosts) {
       sim::HostOptions options{
           .cores = host.cores, .rdma = host.rdma, .transport_cost = host.transport_cost, .fleet = is_fleet(scenario_)};
+      options.cpu_speed = host.cpu_speed;
       if (host.sync) options.disk.sync = *host.sync;
       sim::Machine& machine = world_.add_host(name, options);
       hosts_.emplace(name, std::make_unique<SimHost>(world_, machine, name, experiment_, tracker_));
