@@ -64,7 +64,11 @@ void JobBoard::begin(JobId id, TimePoint now) {
 
 void JobBoard::progress(JobId id, const migration::Progress& progress) {
   Job& moving = job(id);
+  const BitRate dirty_rate = moving.progress.dirty_rate;
   moving.progress = progress;
+  // QEMU stops reporting the dirty rate at the switchover, and the final report needs it.
+  if (progress.phase > migration::Phase::copying && progress.dirty_rate == BitRate(0))
+    moving.progress.dirty_rate = dirty_rate;
   tell(moving);
 }
 
