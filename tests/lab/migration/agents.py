@@ -1,6 +1,8 @@
 """dwcp's agents on the lab's two hosts, and its commands."""
+import http.client
 import json
 import os
+import socket
 import subprocess
 from pathlib import Path
 
@@ -86,6 +88,15 @@ class Agent:
 
     def status(self):
         return self.ask("status", "--json")
+
+    def get(self, target):
+        """A document of the HTTP API."""
+        connection = http.client.HTTPConnection("dwcp")
+        with socket.socket(socket.AF_UNIX) as connection.sock:
+            connection.sock.settimeout(60)
+            connection.sock.connect(str(self.host.path("/run/dwcp/control.sock")))
+            connection.request("GET", target)
+            return json.load(connection.getresponse())
 
     def with_kind(self, options):
         has_one = {"--post-copy", "post-copy", "--carry", "--encode"} & set(options)
