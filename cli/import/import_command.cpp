@@ -1,10 +1,9 @@
 #include "cli/import/import_command.hpp"
 
-#include <fstream>
 #include <iostream>
 
-#include "agent/native/written_files.hpp"
 #include "cli/agent/control_client.hpp"
+#include "cli/import/files.hpp"
 #include "cli/import/live_fleet.hpp"
 #include "engine/base/printable.hpp"
 #include "scenarios/import/cells.hpp"
@@ -21,23 +20,6 @@ struct ImportCommand {
   std::string name, socket = default_control_socket;
   bool cluster = false, measure = false, force = false, json = false;
 };
-
-// Also reads pipes, whose size is unknown.
-std::string read_source_file(const std::filesystem::path& file) {
-  std::ifstream stream;
-  if (file != "-") stream.open(file, std::ios::binary);
-  std::istream& in = file == "-" ? std::cin : stream;
-  if (!in) throw Error(Errc::not_found, "file '" + file.string() + "' does not exist or cannot be read");
-  std::string bytes, block(1 << 16, '\0');
-  while (in.read(block.data(), std::ssize(block)) || in.gcount() > 0) {
-    bytes.append(block, 0, static_cast<std::size_t>(in.gcount()));
-    if (bytes.size() > importer::source_size_max.value)
-      importer::reject(file.string(),
-                       "larger than " + to_string(importer::source_size_max) + "; remove unused columns or rows");
-  }
-  if (in.bad()) throw Error(Errc::storage_failed, "reading '" + file.string() + "' failed");
-  return bytes;
-}
 
 std::set<std::filesystem::path> source_files_at(const std::filesystem::path& path) {
   std::error_code error;
@@ -65,13 +47,13 @@ std::vector<importer::Source> import_sources(const ImportCommand& command) {
     std::error_code error;
     const std::size_t equals = std::filesystem::exists(argument, error) ? std::string::npos : argument.find('=');
     for (const auto& file : source_files_at(argument.substr(equals + 1))) {
-      if (std::filesystem::equivalent(file, command.out, error))
-        importer::reject(file.string(), "--out would overwrite this input; choose another name");
+      check_not_output(file, command.out);
       std::string host =
           equals == std::string::npos ? file.parent_path().filename().string() : argument.substr(0, equals);
       if (host.starts_with('.')) host.clear();
       if (seen.emplace(host, file.lexically_normal()).second)
-        sources.push_back({file.string(), read_source_file(file), host});
+        sources.push_back(
+            {file.string(), read_input(file, importer::source_size_max, "remove unused columns or rows"), host});
     }
   }
   return sources;
@@ -97,11 +79,7 @@ void print_import(const ImportCommand& command, const importer::Imported& import
 ExitCode run_import(ImportCommand command) {
   if (command.paths.empty() && !command.cluster)
     throw Error(Errc::bad_value, "there is nothing to import; name files, or pass --cluster");
-  std::error_code error;
-  if (!command.force && std::filesystem::exists(command.out, error))
-    throw Error(Errc::already_exists, "'" + command.out.string() + "'; pass --force to overwrite it");
-  if (std::filesystem::exists(command.out, error) && !std::filesystem::is_regular_file(command.out, error))
-    importer::reject(command.out.string(), "not a regular file; leave out --out to print the scenario");
+  check_output(command.out, command.force);
   importer::Options& options = command.options;
   if (!command.out.empty()) options.name = "imported/" + importer::identifier(command.out.stem().string());
   if (!command.name.empty()) options.name = command.name;
@@ -109,10 +87,7 @@ ExitCode run_import(ImportCommand command) {
       importer::write_scenario(command.cluster ? read_live_fleet(command.socket, command.measure, options)
                                                : importer::read_sources(import_sources(command), options),
                                options);
-  if (!command.out.empty()) {
-    std::filesystem::create_directories(command.out.parent_path(), error);  // write_file() reports a failure
-    agent::write_file(command.out, imported.yaml, false);
-  }
+  if (!command.out.empty()) write_output(command.out, imported.yaml);
   print_import(command, imported);
   return ExitCode::passed;
 }
