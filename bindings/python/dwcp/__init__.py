@@ -23,6 +23,7 @@ __path__ = _pkgutil.extend_path(__path__, __name__)
 from . import errors
 from ._administration import Administration
 from ._array import write_job_array
+from ._calibrate import Calibration, calibrate
 from ._cluster import Cluster, connect, connect_async
 from ._compare import Comparison, Gate, compare, gate
 from ._evacuation import Move, Plan
@@ -72,6 +73,7 @@ __version__ = "0.1.0"
 __all__ = [
     "Aborted",
     "Administration",
+    "Calibration",
     "Cluster",
     "ClusterError",
     "Comparison",
@@ -109,6 +111,7 @@ __all__ = [
     "TrialCluster",
     "UnderWay",
     "Unreachable",
+    "calibrate",
     "check_scenario",
     "compare",
     "connect",
