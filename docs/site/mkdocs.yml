@@ -20,6 +20,7 @@ nav:
       - Install: docs/install.md
       - Scenarios:
           - Import a fleet: docs/import.md
+          - Calibrate the simulator: docs/calibration.md
           - Simulate a cluster: docs/scenario-clusters.md
           - Find seeds that fail: docs/explore.md
           - Read reports: docs/reports.md

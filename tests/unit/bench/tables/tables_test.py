@@ -22,7 +22,8 @@ exit $(cat "canned/$name.status" 2>/dev/null || echo 0)
 FILES = {"peers/migration": "bench/peers/migration/README.md", "sim/first-migration": "bench/sim/first-migration/README.md",
          "peers/transfer": "bench/peers/transfer/README.md",
          "peers/transport": "bench/peers/transport/README.md", "peers/encoding": "bench/peers/encoding/README.md",
-         "sim/fidelity": "docs/fidelity.md"}
+         "sim/fidelity": "docs/fidelity.md",
+         "sim/calibration": "docs/calibration.md"}
 
 
 def canned(name):
@@ -110,6 +111,7 @@ After.
                                "| 1 Gbit/s | 10.0 % | 10.0 % |  |", "| XBZRLE | 20.0 % | 60.0 % |  |",
                                "| fewer than the better of QEMU's two, 1 Gbit/s | 2.0 × | 3.0 × | 2.5 × |",
                                "| returns | 1.2 % |  |  |", "| after idle |  | 0.50 |  |"),
+            "sim/calibration": ("| 201 ms | 206 ms | +2 % |",),
             "sim/fidelity": ("| LAN | 1.728 s | 1.729 s | +0.1 % | 3.35 s | 0.27 s | 12.5 × | 481 | 108 |", "1 of 2 within 10 %"),
         }.items():
             text = self.document(name)
