@@ -34,7 +34,8 @@ class Search {
   // Real transfer times exclude the setup, so the speed is fitted without one. False: no other speed is better.
   bool fit_speed() {
     for (const double factor : {0.25, 4.0}) {
-      while (improves(best_.profile.cpu_speed * factor)) continue;
+      double speed = factor;
+      while (improves(speed) || (factor < 1 && is_far_too_fast(speed))) speed = to_thousandths(speed) * factor;
       if (best_.profile.cpu_speed != 1) break;
     }
     for (int step = 0; step < refinements_max; ++step) improves(interpolated_best());
@@ -81,6 +82,13 @@ class Search {
         speed = low->first * std::pow(high->first / low->first, share);
       }
     return speed;
+  }
+
+  // With many cores the link limits a replay over a wide range of speeds, which the search has to cross.
+  bool is_far_too_fast(double speed) const {
+    const auto pass = tried_.find(to_thousandths(speed));
+    return pass != tried_.end() &&
+           median_of(migrations_.size(), [&](std::size_t i) { return log_error(pass->second, i); }) < std::log(0.8);
   }
 
   bool improves(double speed) {

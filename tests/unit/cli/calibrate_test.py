@@ -101,6 +101,11 @@ class Calibrate(ProgramCase):
         self.assertLess(usual["errors"]["total_time"], 0.05)
         self.assertAlmostEqual(slow["errors"]["total_time"], 0.9, delta=0.01)
 
+    def test_a_slow_cpu_is_found_although_the_link_limits_faster_ones(self):
+        slow = {"bytes_memory": 8 << 20, "bytes_wire": 8e6, "bytes_acknowledged": 8e6, "goodput_bps": 8e7}
+        history = [record(n, path="hybrid: 100 us, at least 80.0 Mbit/s, no loss", **slow) for n in range(3)]
+        self.assertLess(self.fitted(history, "--cores 1 --port-rate 200Mbps")["profile"]["cpu_speed"], 0.1)
+
     def test_appended_snapshots_and_reports_count_once(self):
         state = {
             "hosts": [{"name": name, "processors": 2} for name in "ab"],
