@@ -50,6 +50,9 @@ Schema report_schema() {
            {"bytes_resent", Kind::whole, "Bytes sent again after a stream failed."},
            {"goodput_bps", Kind::whole, "Payload throughput until the guest was paused."},
            {"bytes_acknowledged", Kind::whole, "Encoded bytes acknowledged until the guest was paused."},
+           {"disk_bytes", Kind::whole, "Disk data to copy."},
+           {"dirty_rate_bps", Kind::whole, "The last measured dirty rate."},
+           {"bandwidth_max_bps", Kind::whole, "The bandwidth limit; 0: none."},
            {"forecast", Kind::object, "What was predicted.", "ReportForecast"},
            {"classes", Kind::object, "Memory by encoding.", "PageClasses"}}};
 }
