@@ -1271,6 +1271,12 @@ type Report struct {
 	GoodputBps int64 `json:"goodput_bps"`
 	// Encoded bytes acknowledged until the guest was paused.
 	BytesAcknowledged int64 `json:"bytes_acknowledged"`
+	// Disk data to copy.
+	DiskBytes int64 `json:"disk_bytes"`
+	// The last measured dirty rate.
+	DirtyRateBps int64 `json:"dirty_rate_bps"`
+	// The bandwidth limit; 0: none.
+	BandwidthMaxBps int64 `json:"bandwidth_max_bps"`
 	// What was predicted.
 	Forecast ReportForecast `json:"forecast"`
 	// Memory by encoding.

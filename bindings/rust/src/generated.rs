@@ -1649,6 +1649,12 @@ pub struct Report {
     pub goodput_bps: u64,
     /// Encoded bytes acknowledged until the guest was paused.
     pub bytes_acknowledged: u64,
+    /// Disk data to copy.
+    pub disk_bytes: u64,
+    /// The last measured dirty rate.
+    pub dirty_rate_bps: u64,
+    /// The bandwidth limit; 0: none.
+    pub bandwidth_max_bps: u64,
     /// What was predicted.
     pub forecast: ReportForecast,
     /// Memory by encoding.
