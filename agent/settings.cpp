@@ -201,8 +201,7 @@ class Maker {
       if (!out.credential_files) return;
       beside = out.credential_files->certificate;
     }
-    if (const auto mark =
-            open_quorum_file(system_, "." / beside.replace_filename(out.node.agent.node.text + ".quorum")))
+    if (const auto mark = open_quorum_file(system_, "." / beside.replace_extension(".quorum")))
       out.node.registry->quorum_mark = *mark;
     else
       problem("/registry", "registry: " + mark.error().detail);

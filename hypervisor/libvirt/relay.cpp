@@ -15,10 +15,10 @@ constexpr std::byte announcement{1};
 // A pause this long ends a piece. In bulk it is most likely QEMU's wait for a CPU; later, waiting is downtime.
 constexpr Duration pause_in_bulk = std::chrono::milliseconds(20), pause_near_end = std::chrono::milliseconds(1);
 
-Task<void> fill_piece(Socket& socket, MutableByteSpan into, std::size_t& size) {
-  while (size < into.size()) {
+Task<void> fill_piece(Socket& socket, MutableByteSpan into, std::size_t& size, bool& ended) {
+  while (size < into.size() && !ended) {
     const std::size_t count = co_await read_some(socket, into.subspan(size));
-    if (count == 0) break;
+    ended = count == 0;
     size += count;
   }
 }
@@ -28,12 +28,14 @@ Task<void> until_unchanged(platform::Platform& platform, const std::size_t& size
 }
 
 // QEMU's socket holds less than a large piece. Reads on until `into` is full, or QEMU has paused.
-Task<std::size_t> gather(platform::Platform& platform, Socket& socket, MutableByteSpan into, const InBulk* in_bulk) {
+// Sets `ended` at the end of the stream: Asio reports that once, and another read could wait forever.
+Task<std::size_t> gather(platform::Platform& platform, Socket& socket, MutableByteSpan into, const InBulk* in_bulk,
+                         bool& ended) {
   using namespace asio::experimental::awaitable_operators;
   std::size_t size = co_await read_some(socket, into);
   if (size == 0) co_return 0;
   const Duration pause = in_bulk != nullptr && *in_bulk ? pause_in_bulk : pause_near_end;
-  const auto first = co_await (shielded(platform::outcome_of(fill_piece(socket, into, size))) ||
+  const auto first = co_await (shielded(platform::outcome_of(fill_piece(socket, into, size, ended))) ||
                                until_unchanged(platform, size, pause));
   if (const auto* filled = std::get_if<0>(&first); filled && filled->failure) std::rethrow_exception(filled->failure);
   co_return size;
@@ -66,12 +68,13 @@ Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> 
                           std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk) {
   // What was sent is read into again: memory that is in the processor's cache, and that the kernel need not clear.
   std::optional<platform::BufferPool> buffers;
-  for (;;) {
+  for (bool ended = false; !ended;) {
     const Bytes piece = pipe->piece_size();
     if (!buffers || buffers->block() < piece) buffers.emplace(platform, socket->get_executor(), piece, relay_buffers);
     platform::Buffer buffer = co_await buffers->acquire();
     const MutableByteSpan room = buffer.bytes().first(piece.value);
-    Task<std::size_t> read = piece > relay_buffer ? gather(platform, *socket, room, in_bulk) : read_some(*socket, room);
+    Task<std::size_t> read =
+        piece > relay_buffer ? gather(platform, *socket, room, in_bulk, ended) : read_some(*socket, room);
     const std::size_t count = co_await std::move(read);
     if (count == 0) break;
     Slice bytes = std::move(buffer).freeze(count);

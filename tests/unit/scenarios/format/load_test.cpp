@@ -130,7 +130,7 @@ TEST(Load, AFlowWorldHasNoRdma) {
   EXPECT_EQ(read(minimal, {"fidelity=flow"}).value().fidelity, Fidelity::flow);
   EXPECT_THAT(refused(minimal, {"fidelity=flow", "topology.hosts.a.rdma=true"}),
               HasSubstr("host 'a' has rdma: true, which fidelity: flow"));
-  EXPECT_THAT(with("fidelity=fluid"), HasSubstr("expected one of packet, flow, got 'fluid'"));
+  EXPECT_THAT(with("fidelity=fluid"), HasSubstr("expected one of packet, flow, fleet, got 'fluid'"));
 }
 
 TEST(Load, UnknownKeysSuggestTheNearest) {
