@@ -955,6 +955,8 @@ type ForecastOptions struct {
 	Offline *bool `json:"offline,omitempty"`
 	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
 	Map []string `json:"map,omitempty"`
+	// Deprecated: leave it out, and use POST to measure the path first.
+	TryPath *bool `json:"try_path,omitempty"`
 	// Number of other migrations that share the path.
 	Beside *int64 `json:"beside,omitempty"`
 }

@@ -7,6 +7,12 @@ namespace {
 
 Json reference_to(std::string_view schema) { return {{"$ref", "#/components/schemas/" + std::string(schema)}}; }
 
+// Clients of earlier releases read these schemas in place, and generators need the name.
+Json with_reference(Json schema, std::string_view name) {
+  schema.update(reference_to(name));
+  return schema;
+}
+
 Json words_of(std::string_view text) {
   Json words = Json::array();
   for (;;) {
@@ -32,7 +38,7 @@ Json type_of(const Key& key) {
     case Kind::time:
       return {{"type", "string"}, {"format", "date-time"}};
     case Kind::object:
-      return key.of.empty() ? Json{{"type", "object"}} : reference_to(key.of);
+      return key.of.empty() ? Json{{"type", "object"}} : with_reference({{"type", "object"}}, key.of);
     case Kind::objects:
       break;
   }
@@ -87,7 +93,7 @@ Json answer_of(const Route& route) {
   Json content;
   if (!route.gives.empty())
     content["application/json"]["schema"] =
-        route.list.empty() ? reference_to(route.gives) : reference_to(list_name(route));
+        route.list.empty() ? reference_to(route.gives) : with_reference(list_schema(route), list_name(route));
   else if (route.handle == get_events)
     content["text/event-stream"]["schema"] = reference_to("Event");
   else if (route.handle == get_openapi)
@@ -110,16 +116,17 @@ constexpr std::string_view description_head = R"json({
     "securitySchemes": {"clientCertificate": {"type": "mutualTLS",
       "description": "A certificate from the cluster's CA, which names the role. The control socket needs none."}},
     "responses": {"Problem": {"description": "Error details",
-      "content": {"application/problem+json": {"schema": {"$ref": "#/components/schemas/Problem"}}}}},
-    "parameters": {
+      "content": {"application/problem+json": {"schema": {"$ref": "#/components/schemas/Problem"}}}}}
+  }
+})json";
+
+constexpr std::string_view header_parameters = R"json({
       "IdempotencyKey": {"name": "Idempotency-Key", "in": "header", "schema": {"type": "string", "maxLength": 255},
         "description": "A retry with the same key returns the first successful response, through any agent."},
       "Traceparent": {"name": "traceparent", "in": "header", "schema": {"type": "string"},
         "description": "W3C Trace Context: the request's spans join this trace."},
       "LastEventId": {"name": "Last-Event-ID", "in": "header", "schema": {"type": "string"},
         "description": "Resumes after this event, or with a new snapshot."}
-    }
-  }
 })json";
 
 Json parameters_of(const Route& route) {
@@ -146,9 +153,10 @@ Json parameters_of(const Route& route) {
                             {"description", key.says},
                             {"explode", false},
                             {"schema", type_of(key)}});
-  if (route.takes_idempotency_key()) parameters.push_back(component("parameters/IdempotencyKey"));
-  if (route.method != "GET") parameters.push_back(component("parameters/Traceparent"));
-  if (route.handle == get_events) parameters.push_back(component("parameters/LastEventId"));
+  const Json headers = Json::parse(header_parameters);
+  if (route.takes_idempotency_key()) parameters.push_back(headers.at("IdempotencyKey"));
+  if (route.method != "GET") parameters.push_back(headers.at("Traceparent"));
+  if (route.handle == get_events) parameters.push_back(headers.at("LastEventId"));
   return parameters;
 }
 

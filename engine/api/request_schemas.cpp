@@ -63,6 +63,7 @@ Schema forecast_options() {
   schema.name = "ForecastOptions";
   schema.says = "The migration options to forecast, as in a migration request.";
   std::erase_if(schema.keys, [](const Key& key) { return key.name == "guest"; });
+  schema.keys.push_back({"try_path", Kind::flag, "Deprecated: leave it out, and use POST to measure the path first."});
   schema.keys.push_back({"beside", Kind::whole, "Number of other migrations that share the path."});
   return schema;
 }

@@ -1276,6 +1276,9 @@ pub struct ForecastOptions {
     /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<String>>,
+    /// Deprecated: leave it out, and use POST to measure the path first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub try_path: Option<bool>,
     /// Number of other migrations that share the path.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub beside: Option<u64>,
