@@ -10,6 +10,7 @@
 #include "engine/amst/session_config.hpp"
 #include "engine/base/units.hpp"
 #include "engine/platform/endpoint.hpp"
+#include "engine/platform/endpoint_limit.hpp"
 #include "engine/platform/stream.hpp"
 #include "engine/security/tls_channel.hpp"
 
@@ -61,7 +62,7 @@ struct Limits {
   static constexpr std::size_t handshakes_max = 128;            // per acceptor, at once
   static constexpr std::size_t sessions_max = 256;              // per acceptor, alive
   static constexpr std::size_t sessions_unaccepted_max = 16;    // waiting for accept()
-  static constexpr std::size_t endpoints_max = 16;              // alternative paths
+  static constexpr std::size_t endpoints_max = platform::endpoints_max;
 };
 
 // What carries the bytes of a data stream.

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "engine/platform/endpoint_limit.hpp"
+
 namespace dwcp::node {
 namespace {
-
-constexpr std::size_t paths_max = 16;  // the most that a session accepts
 
 bool has_endpoint(const AddressTable::Endpoints& all, const platform::Endpoint& one) {
   return std::ranges::find(all, one) != all.end();
@@ -35,7 +35,7 @@ AddressTable::Endpoints AddressTable::with_fallback(const std::string& host, con
   const Endpoints announced = find(host, {});
   if (std::ranges::find_first_of(all, announced) != all.end()) return all;
   for (const platform::Endpoint& at : announced)
-    if (all.size() < paths_max) all.push_back(at);
+    if (all.size() < platform::endpoints_max) all.push_back(at);
   return all;
 }
 
