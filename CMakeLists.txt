@@ -13,15 +13,15 @@ include(BuildInfo)
 foreach(folder IN ITEMS
     engine/base engine/platform engine/platform/native engine/platform/links engine/security engine/ass
     engine/acp/core engine/acp/raft engine/acp/simplex engine/acp/succession
-    engine/amst engine/hde engine/qemu_stream engine/mode engine/pba engine/itp engine/acp/service engine/acp/council engine/acp/realm engine/acp/domain engine/migration engine/transfer engine/node engine/api
+    engine/amst engine/hde engine/qemu_stream engine/mode engine/pba engine/itp engine/acp/service engine/acp/council engine/acp/realm engine/acp/domain engine/migration engine/transfer engine/replication engine/node engine/api
     engine/acp/etcd
     hypervisor/model hypervisor/libvirt
     config agent sim/tcp sim/rdma sim/flow sim reports scenarios cli/allocator cli)
   if(folder STREQUAL sim AND NOT TARGET dwcp_ns3)
     continue()
   endif()
-  if(folder STREQUAL hypervisor/libvirt AND NOT (libvirt_FOUND AND pugixml_FOUND))
-    message(STATUS "libvirt or pugixml not found: hypervisor/libvirt is left out (packages libvirt-dev libpugixml-dev)")
+  if(folder STREQUAL hypervisor/libvirt AND NOT (libvirt_FOUND AND libnbd_FOUND AND pugixml_FOUND))
+    message(STATUS "libvirt, libnbd or pugixml not found: hypervisor/libvirt is left out (packages libvirt-dev libnbd-dev libpugixml-dev)")
     continue()
   endif()
   if(folder STREQUAL cli/allocator AND (DWCP_SANITIZE OR NOT jemalloc_FOUND))

@@ -1,8 +1,8 @@
 #include "agent/membership/identity.hpp"
 
 #include "engine/amst/tls_transport.hpp"
-#include "engine/node/assembly/state_file.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::agent {
 namespace {
@@ -45,7 +45,7 @@ Task<void> check_identity(platform::Platform& platform, const node::NodeConfig& 
   const ByteVector current = FieldWriter().put_text(name).put_text(machine).put_text(address).take();
   std::optional<ByteVector> stored;
   try {
-    stored = co_await node::read_state_file(platform, identity_file, identity_version);
+    stored = co_await platform::read_state_file(platform.storage(), identity_file, identity_version);
   } catch (const Error& error) {
     platform.record("agent.identity_not_loaded", {{"reason", error.detail()}});
   }
@@ -67,7 +67,7 @@ Task<void> check_identity(platform::Platform& platform, const node::NodeConfig& 
                   subject + ", which is running at " + old_address + "; on this clone, " + rejoin);
   }
   try {
-    co_await node::write_state_file(platform, identity_file, identity_version, current);
+    co_await platform::write_state_file(platform.storage(), identity_file, identity_version, current);
   } catch (const Error& error) {
     platform.record("agent.identity_not_stored", {{"reason", error.detail()}});
   }

@@ -82,8 +82,9 @@ std::string watchdog_objection(const FenceSection& wanted) {
            "; without a hardware watchdog, run 'modprobe softdog'";
   if (!S_ISCHR(about.st_mode))
     return ".watchdog: '" + wanted.watchdog + "' is not a device; expected one such as '/dev/watchdog'";
-  if (wanted.watchdog_timeout < count_least || wanted.watchdog_timeout > count_most)
-    return ".watchdog_timeout: " + to_string(wanted.watchdog_timeout) + "; " + to_string(count_least) + " to " +
+  const Duration least = wanted.profile == FenceProfile::fast ? std::chrono::seconds(2) : count_least;
+  if (wanted.watchdog_timeout < least || wanted.watchdog_timeout > count_most)
+    return ".watchdog_timeout: " + to_string(wanted.watchdog_timeout) + "; " + to_string(least) + " to " +
            to_string(count_most) + " is the valid range";
   return {};
 }

@@ -22,6 +22,8 @@
 
 namespace dwcp::migration {
 
+class LinkShares;
+
 // All paths to the agent of a node, as they are now; empty: whoever asks knows as much. Throws Error(not_found).
 using FindPeer = std::function<Task<std::vector<platform::Endpoint>>(NodeId)>;
 
@@ -209,6 +211,8 @@ class Agent {
   // How a guest would go to `node` as things are now, where `request` leaves that to the engine.
   Movement movement_to(const NodeId& node, const Request& request) const;
   const NodeId& node() const;
+  // For other transfers that share links with migrations.
+  LinkShares& link_shares();
   // Whether run() has recovered, and accepts migrations.
   bool ready() const;
 

@@ -54,6 +54,8 @@ Task<void> Agent::try_path(NodeId node, std::vector<platform::Endpoint> at, Dura
 
 const NodeId& Agent::node() const { return state_->config.node; }
 
+LinkShares& Agent::link_shares() { return state_->shares; }
+
 SwitchoverTakes Agent::switchover_takes() const {
   return {
       .hypervisors = state_->switchover.expected(), .decision = state_->cluster_takes, .setup = state_->setup_takes};

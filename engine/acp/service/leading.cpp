@@ -20,6 +20,7 @@ std::vector<Candidate> Service::Inside::candidates(const raft::Status& status) {
   std::vector<Candidate> all;
   for (const auto& [name, host] : state.roster().hosts()) {
     Candidate candidate{.host = name, .witness = host.witness, .since = host.since, .member = host.member};
+    if (const Setting* site = state.registry().setting(site_key(name))) candidate.site = as_text(site->value);
     if (name == config.self) {
       candidate.reachable = candidate.ready = candidate.caught_up = true;
       all.push_back(std::move(candidate));

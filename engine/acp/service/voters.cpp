@@ -21,13 +21,43 @@ auto rank(const Candidate& host, const raft::Members& members, Duration replace_
   return std::tuple(gone, !host.witness, !votes, !knows, host.since.value, host.host);
 }
 
+// With three sites or more, no site gets a majority of the `seats` at the front. Voters change only for that.
+void spread_over_sites(std::span<Candidate> hosts, std::size_t seats) {
+  std::map<std::string, std::size_t> taken;
+  for (const Candidate& host : hosts)
+    if (!host.site.empty()) taken[host.site];
+  if (taken.size() < 3 || seats < 3) return;
+  const auto has_seat = [&](const Candidate& host) { return host.site.empty() || taken[host.site] < seats / 2; };
+  for (auto next = hosts.begin(); next != hosts.end(); ++next) {
+    const auto chosen = std::find_if(next, hosts.end(), has_seat);
+    if (chosen == hosts.end()) return;
+    std::rotate(next, chosen, chosen + 1);
+    ++taken[next->site];
+  }
+}
+
+// Fewer voters may survive the loss of any site where more would not, as with sites of three, one and one hosts.
+std::size_t seats_for_sites(const std::vector<Candidate>& hosts, std::size_t seats) {
+  std::map<std::string, std::size_t> sizes;
+  for (const Candidate& host : hosts) ++sizes[host.site];
+  if (sizes.size() < 3 || sizes.contains("")) return seats;
+  for (; seats > 3; seats -= 2) {
+    std::size_t available = 0;
+    for (const auto& [site, size] : sizes) available += std::min(size, seats / 2);
+    if (available >= seats) break;
+  }
+  return seats;
+}
+
 }  // namespace
 
 std::optional<Step> next_step(std::vector<Candidate> hosts, const raft::Members& members, MemberId self,
                               unsigned voters_max, Duration replace_after) {
   if (hosts.empty() || members.joint()) return std::nullopt;
   std::ranges::sort(hosts, {}, [&](const Candidate& host) { return rank(host, members, replace_after); });
-  const std::size_t odd = (std::min<std::size_t>(voters_max, hosts.size()) + 1) / 2 * 2 - 1;
+  const std::size_t odd = seats_for_sites(hosts, (std::min<std::size_t>(voters_max, hosts.size()) + 1) / 2 * 2 - 1);
+  const auto is_gone = [&](const Candidate& host) { return std::get<0>(rank(host, members, replace_after)); };
+  spread_over_sites({hosts.begin(), std::ranges::find_if(hosts, is_gone)}, odd);
   const std::size_t copies = std::max(odd, std::min<std::size_t>(2, hosts.size()));
 
   for (std::size_t i = 0; i < copies; ++i) {

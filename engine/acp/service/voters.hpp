@@ -20,7 +20,11 @@ struct Candidate {
   bool ready = false;      // it keeps the log under that number
   bool caught_up = false;  // ... nearly up to its end
   Duration silent_for{0};
+  std::string site = {};
 };
+
+// The setting in which a host publishes its site.
+inline std::string site_key(const NodeId& host) { return "sites/" + host.text; }
 
 // The host is to keep the log, under a number that nobody had.
 struct GiveNumber {

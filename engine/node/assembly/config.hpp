@@ -31,6 +31,7 @@ struct FenceConfig {
   std::function<Task<void>(std::string host)> switch_off = {};
   // Throws Error unless that host's fence device responds. It switches nothing. Null: there is no safe test.
   std::function<Task<void>(std::string host)> test = {};
+  bool fast = false;  // short timeouts and margins: see FenceTiming
 };
 
 // How this host takes part in what the cluster decides.
@@ -51,6 +52,10 @@ struct RegistryConfig {
   std::shared_ptr<acp::QuorumMarkStore> quorum_mark = {};  // detects a restored state directory
 };
 
+// A program that this host's configuration names. It gets `variables` as its environment. Throws Error unless it
+// succeeds within `timeout`.
+using Hook = std::function<Task<void>(std::map<std::string, std::string> variables, Duration timeout)>;
+
 struct NodeConfig {
   migration::AgentConfig agent;
   // All paths to the agent of each peer, by the peer's name; none of one that only agent.find_peer can tell of.
@@ -66,6 +71,7 @@ struct NodeConfig {
   HostWires wires = {};
   // For test networks without certificates: agents serve and query the API at this port, unauthenticated. 0: off.
   std::uint16_t plain_api_port = 0;
+  std::map<std::string, Hook> hooks = {};
 };
 
 }  // namespace dwcp::node

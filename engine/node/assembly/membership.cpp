@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/acp/service/voters.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/view/others.hpp"
 #include "engine/platform/deadline.hpp"
@@ -44,6 +45,7 @@ Task<void> Members::run() {
         platform_.record("registry.not_back", {{"failure", error.what()}});
       }
     }
+    if (!left_ && registry_.text(acp::site_key(self_)) != site_) co_await publish_site();
     if (!registry_.fence() || !others_) continue;
     std::function<Task<void>(platform::Scope&)> probe_all = [this](platform::Scope& scope) {
       for (const NodeId& host : guest_hosts())
@@ -84,6 +86,22 @@ bool Members::is_silent(const NodeId& host) const {
   return std::ranges::none_of(registry_.status().hosts, [&](const acp::HostStatus& one) {
     return one.host == host && one.part != acp::Part::asks && one.silent_for < voter_silence;
   });
+}
+
+Task<Census> Members::census_of_reachable() {
+  std::vector<std::string> hosts = neighbours_.names();
+  std::erase_if(hosts, [this](const std::string& host) { return neighbours_.member(host) && is_silent(NodeId(host)); });
+  return take_census(platform_, *others_, std::move(hosts));
+}
+
+// The Raft leader spreads the voters over the sites.
+Task<void> Members::publish_site() {
+  if (!registry_.arbiter().can_decide() || registry_.status().protocol != "raft") co_return;
+  try {
+    co_await registry_.put(acp::site_key(self_), site_);
+  } catch (const Error& error) {
+    platform_.record("registry.not_tidied", {{"failure", error.what()}});
+  }
 }
 
 }  // namespace dwcp::node

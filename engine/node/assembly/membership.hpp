@@ -18,8 +18,13 @@ class Members {
   static constexpr const char* left_mark = "registry.left";
 
   // The references outlive this object.
-  Members(platform::Platform& platform, Registry& registry, const Neighbours& neighbours, NodeId self)
-      : platform_(platform), registry_(registry), neighbours_(neighbours), self_(std::move(self)) {}
+  Members(platform::Platform& platform, Registry& registry, const Neighbours& neighbours, NodeId self,
+          std::string site = {})
+      : platform_(platform),
+        registry_(registry),
+        neighbours_(neighbours),
+        self_(std::move(self)),
+        site_(std::move(site)) {}
   void ask_through(std::shared_ptr<Others> others) { others_ = std::move(others); }
   bool can_ask() const { return others_ != nullptr; }
   Task<void> load();
@@ -33,6 +38,9 @@ class Members {
   // Precondition: can_ask().
   Task<Census> census() { return take_census(platform_, *others_, neighbours_.names()); }
 
+  // The same without waiting for silent hosts.
+  Task<Census> census_of_reachable();
+
   bool is_removed(const std::string& host) const;
   Task<void> mark_removed(std::string host);
   bool has_left() const { return left_; }
@@ -40,11 +48,13 @@ class Members {
 
  private:
   Task<void> probe(NodeId host);
+  Task<void> publish_site();
 
   platform::Platform& platform_;
   Registry& registry_;
   const Neighbours& neighbours_;
   NodeId self_;
+  std::string site_;
   std::shared_ptr<Others> others_;
   HostBook records_;
   std::set<NodeId> answering_;  // of those that gossip does not know

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "engine/node/assembly/state_file.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -40,7 +40,8 @@ Neighbours::Neighbours(platform::Platform& platform, const NodeConfig& config)
 
 Task<void> Neighbours::load() {
   try {
-    const auto bytes = co_await read_state_file(platform_, AddressTable::file, AddressTable::version);
+    const auto bytes =
+        co_await platform::read_state_file(platform_.storage(), AddressTable::file, AddressTable::version);
     if (bytes) addresses_ = stored_ = AddressTable::parse(*bytes).value();
   } catch (const Error& error) {
     platform_.record("node.addresses_not_loaded", {{"reason", error.detail()}});  // gossip provides them again
@@ -68,7 +69,8 @@ Task<void> Neighbours::store_addresses() {
     while (addresses_ == stored_) co_await addresses_changed_.wait();
     const AddressTable table = addresses_;
     try {
-      co_await write_state_file(platform_, AddressTable::file, AddressTable::version, table.serialize());
+      co_await platform::write_state_file(platform_.storage(), AddressTable::file, AddressTable::version,
+                                          table.serialize());
       stored_ = table;
     } catch (const Error& error) {
       platform_.record("node.addresses_not_stored", {{"reason", error.detail()}});

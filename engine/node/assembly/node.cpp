@@ -6,6 +6,7 @@
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/assembly/revocation_list.hpp"
 #include "engine/node/forecasts/forecast.hpp"
+#include "engine/node/replication/service.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -72,11 +73,14 @@ Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, Node
   if (registry_ && config_.agent.credentials)
     revocations_ = std::make_unique<RevocationList>(platform, *registry_, *config_.agent.credentials);
   if (registry_) {
+    replication_ = std::make_unique<ReplicationService>(*this);
     Restarts::Here here = Restarts::here(agent_, config_.agent.closed, config_.place);
     here.is_migrating = [jobs = jobs_](const VmId& vm) { return jobs->under_way(vm) != nullptr; };
+    here.is_promoting = [this](const std::string& guest) { return replication_->is_failing_over(guest); };
     registry_->restarts().know(std::move(here));
     neighbours_->hide([this](const std::string& host) { return registry_->members().is_removed(host); });
     agent_.on_session([this](std::shared_ptr<amst::Session> session, ByteVector first) {
+      if (ReplicationService::accepts(first)) return replication_->accept(std::move(session), first);
       registry_->accept(std::move(session), std::move(first));
     });
   }
@@ -102,6 +106,7 @@ Task<void> Node::run() {
   agent_scope_.spawn(neighbours_->run());
   if (registry_) agent_scope_.spawn(run_registry());
   agent_scope_.spawn(agent_.run());
+  if (replication_) agent_scope_.spawn(replication_->run());
   std::exception_ptr ended;
   try {
     while (!agent_failure_) co_await changed_.wait();
@@ -143,6 +148,11 @@ Registry& Node::registry() {
   throw Error(Errc::refused, "node '" + config_.agent.node.text +
                                  "' has no registry, so hosts resolve hand-overs directly; set 'registry: {kind: "
                                  "hosts}' in each host's configuration");
+}
+
+ReplicationService& Node::replication() {
+  registry();  // throws
+  return *replication_;
 }
 
 RevocationList& Node::revocations() {
@@ -259,6 +269,7 @@ Task<void> Node::move(JobId id) {
   jobs_->begin(id, platform_.now());
   foretell(*job, job->began);
 
+  if (replication_) co_await replication_->yield_to_migration(job->order.uuid);
   migration::Request request = co_await request_for(job->order);
   request.policy = job->policy;
   migration::Report report = co_await agent_.migrate(std::move(request));

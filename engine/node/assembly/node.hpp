@@ -15,6 +15,7 @@ namespace dwcp::node {
 
 class Forecaster;
 class Registry;
+class ReplicationService;
 class RevocationList;
 
 struct GuestStatus {
@@ -107,6 +108,8 @@ class Node {
   Registry& registry();
   // Throws Error(refused) without a registry or without certificates.
   RevocationList& revocations();
+  // Throws Error(refused) without a registry.
+  ReplicationService& replication();
   bool has_registry() const { return registry_ != nullptr; }
   Forecaster& forecaster() { return *forecaster_; }
   migration::Hypervisor& hypervisor() { return hypervisor_; }
@@ -138,7 +141,8 @@ class Node {
   const std::shared_ptr<JobBoard> jobs_ = std::make_shared<JobBoard>();
   const std::unique_ptr<Forecaster> forecaster_;
   migration::Agent agent_;
-  platform::Event changed_;  // a place became free, a waiting job is unwanted, the agent failed
+  std::unique_ptr<ReplicationService> replication_;  // null without a registry
+  platform::Event changed_;                          // a place became free, a waiting job is unwanted, the agent failed
   std::exception_ptr agent_failure_;
   bool ending_ = false;
   platform::Scope job_scope_, agent_scope_;  // last: they end first

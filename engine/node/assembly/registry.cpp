@@ -98,7 +98,7 @@ Registry::Registry(platform::Platform& platform, migration::Hypervisor& hypervis
                  : nullptr),
       byzantine_(config.registry->parties.has_value()),
       can_fence_(config.registry->fence && config.registry->fence->switch_off),
-      members_(platform, *this, *neighbours_, self_) {
+      members_(platform, *this, *neighbours_, self_, config.place.site) {
   if (!fence_) return;
   restarts_->hold_lease(config.registry->lease, config.registry->watchdog);
   const auto has_valid_certificate = [&platform, store = config.agent.credentials] {

@@ -3,8 +3,8 @@
 #include <charconv>
 
 #include "engine/node/assembly/registry.hpp"
-#include "engine/node/assembly/state_file.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -33,7 +33,7 @@ void add_setting(security::Revocations& revocations, std::string_view key, std::
 
 Task<void> RevocationList::load() {
   try {
-    const auto bytes = co_await read_state_file(platform_, revoked_file, revoked_version);
+    const auto bytes = co_await platform::read_state_file(platform_.storage(), revoked_file, revoked_version);
     if (!bytes) co_return;
     for (FieldReader reader(*bytes); reader.ok() && !reader.at_end();) {
       const std::string_view key = reader.get_text();
@@ -69,7 +69,7 @@ Task<void> RevocationList::run() {
       if (now != stored_) {
         FieldWriter writer;
         for (const auto& [key, value] : as_settings(now)) writer.put_text(key).put_text(value);
-        co_await write_state_file(platform_, revoked_file, revoked_version, writer.take());
+        co_await platform::write_state_file(platform_.storage(), revoked_file, revoked_version, writer.take());
         stored_ = now;
         platform_.record("security.revoked", {{"entries", now.size()}});
       }

@@ -1,6 +1,7 @@
 #include "engine/node/ha/actuator.hpp"
 
 #include "engine/base/assert.hpp"
+#include "engine/replication/port.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -81,7 +82,7 @@ Task<std::string> Actuator::record_running(acp::Guest entry, VmId vm) {
   try {
     const auto mutex = describing_;  // a kill destroys frames in any order
     const auto turn = co_await mutex->lock();
-    record = co_await ha_.guests.describe(vm, record.packed);
+    record = co_await ha_.guests.describe(vm, record.packed, store.replication(entry.id) != nullptr);
   } catch (const Error& error) {
     if (error.code() == Errc::not_found) co_return "";  // the next survey shows why
     if (error.code() != Errc::refused && error.code() != Errc::bad_value) throw;
@@ -110,6 +111,7 @@ Task<void> Actuator::record_off(acp::Guest entry, std::string reason) {
 
 // The local definition of a guest that ran here last may be newer than the registry's.
 Task<std::string> Actuator::definition_for(const ReconcileStep& step) {
+  if (ha_.store.replication(step.entry.id)) co_return std::string(replicated_definition);
   if (!step.facts.newly_owned && step.facts.local.defined) {
     try {
       co_return co_await restarting_of(ha_.guests.hypervisor()).definition(step.facts.local.vm);
@@ -127,7 +129,8 @@ Task<void> Actuator::start(ReconcileStep step) {
               entry.owner);
   RestartRecord record = record_of(entry);
   // Hosts that took guests over at the same time did not know of each other.
-  if (const std::string rule = step.facts.newly_owned ? store.violated_rule(entry.id) : ""; !rule.empty()) {
+  const bool is_placeable = step.facts.newly_owned && !store.replication(entry.id);
+  if (const std::string rule = is_placeable ? store.violated_rule(entry.id) : ""; !rule.empty()) {
     co_await store.give_back(entry.id);
     co_return ha_.platform.record("registry.given_back", {{"vm", record.vm.text}, {"rule", rule}});
   }
@@ -159,13 +162,17 @@ Task<void> Actuator::boot(RestartRecord record, std::string definition) {
   for (const auto& [id, guest] : ha_.guests.last().guests)
     if (guest.vm == record.vm && id != record.guest && guest.state != migration::GuestState::absent)
       throw Error(Errc::refused, "another guest '" + record.vm.text + "' runs here, with the UUID " + id);
+  auto* const replicating = dynamic_cast<replication::Replicating*>(&ha_.guests.hypervisor());
+  if (replicating && ha_.store.replication(record.guest))
+    co_return co_await replicating->start_defined(record.vm, record.guest);
   co_await restarting_of(ha_.guests.hypervisor()).start(record.vm, std::move(definition));
 }
 
 // Throws `failure`, unless the guest runs nevertheless.
 Task<void> Actuator::handle_failed_start(RestartRecord record, Failure failure, unsigned failures) {
   const bool permanent = failure.code == Errc::refused;
-  if (failure.code == Errc::ownership_conflict) {  // a locked disk, which no other host could open either
+  // No other host could open a locked disk either, or the disks of a replicated guest.
+  if (failure.code == Errc::ownership_conflict || ha_.store.replication(record.guest)) {
     co_await ha_.store.report(record.guest, failure.detail, true);
   } else if (proves_not_started(failure.code) && (permanent || failures + 1 >= Restarts::tries_most)) {
     const migration::GuestInfo info = co_await ha_.guests.hypervisor().find(record.vm);

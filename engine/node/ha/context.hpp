@@ -16,6 +16,7 @@ struct FailoverContext {
   Restarts::Here here = {};
   Restarts::Peers peers = {};
 
+  bool is_promoting(const std::string& guest) const { return here.is_promoting && here.is_promoting(guest); }
   bool can_act() const { return here.is_ready && here.is_ready() && store.has_quorum(); }
 };
 

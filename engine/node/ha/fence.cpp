@@ -7,22 +7,19 @@
 #include "engine/node/ha/doubt.hpp"
 #include "engine/node/ha/protection_store.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/scope.hpp"
 
 namespace dwcp::node {
 namespace {
 
-// A tenth for clocks that run fast or slow, and this for whoever notices late, or stands still for a while.
-constexpr Duration pauses_most = std::chrono::seconds(15);
-// A host that still reaches the quorum refutes a doubt within this time, and is not powered off.
-constexpr Duration refutation_time = std::chrono::seconds(15);
-constexpr int clocks_part = 10;
+constexpr Duration fast_look_every = std::chrono::milliseconds(500);
 
 std::string fence_key(const NodeId& host) { return std::string(Fence::keys) + host.text; }
 
 }  // namespace
 
 Duration silence_needed(Duration after, Duration lease) {
-  return std::max(after, lease + lease / clocks_part + pauses_most);
+  return std::max(after, FenceTiming::of(false).certainly(lease));
 }
 
 Fence::Fence(platform::Platform& platform, FenceConfig config, Duration lease,
@@ -38,32 +35,56 @@ Fence::Fence(platform::Platform& platform, FenceConfig config, Duration lease,
 Task<void> Fence::run() {
   const auto self = shared_from_this();
   for (;;) {
-    co_await platform::sleep_for(platform_, look_every);
+    co_await platform::sleep_for(platform_, config_.fast ? fast_look_every : look_every);
     const std::vector<NodeId> lost = suspects();
     if (std::ranges::find(lost, troubled_) == lost.end()) trouble_.clear();
-    for (const NodeId& host : lost) {
-      try {
-        co_await doubt(host);
-      } catch (const Error& error) {
-        if (error.code() == Errc::ownership_conflict) continue;  // another host was faster
-        platform_.record("registry.not_doubted", {{"host", host.text}, {"reason", error.detail()}});
-      }
-    }
-    for (const NodeId& host : lost) {
-      if (!is_due(host)) continue;
-      std::string failure;
-      try {
-        co_await switch_off(host);
-      } catch (const Error& error) {
-        failure = error.detail();
-      }
-      if (failure.empty()) continue;
-      trouble_ = "host '" + host.text + "' could not be fenced: " + failure;
-      troubled_ = host;
-      again_[host] = platform_.now() + again_after;
-      platform_.record("registry.not_fenced", {{"host", host.text}, {"reason", failure}});
-    }
+    if (lost.empty()) continue;
+    co_await for_each(lost, &Fence::try_doubt);
+    co_await for_each(lost, &Fence::try_fence);
   }
+}
+
+// The fast profile handles the hosts of a lost site in parallel.
+Task<void> Fence::for_each(const std::vector<NodeId>& hosts, Task<void> (Fence::*step)(NodeId)) {
+  return platform::in_scope(platform_, [this, &hosts, step](platform::Scope& scope) -> Task<void> {
+    for (const NodeId& host : hosts) {
+      Task<void> task = (this->*step)(host);
+      if (config_.fast)
+        scope.spawn(std::move(task));
+      else
+        co_await std::move(task);
+    }
+  });
+}
+
+Task<void> Fence::try_doubt(NodeId host) {
+  try {
+    co_await doubt(host);
+  } catch (const Error& error) {
+    if (error.code() == Errc::ownership_conflict) co_return;  // another host was faster
+    platform_.record("registry.not_doubted", {{"host", host.text}, {"reason", error.detail()}});
+  }
+}
+
+Task<void> Fence::try_fence(NodeId host) {
+  if (!is_due(host)) co_return;
+  try {
+    co_await switch_off(host);
+  } catch (const Error& error) {
+    trouble_ = "host '" + host.text + "' could not be fenced: " + error.detail();
+    troubled_ = host;
+    again_[host] = platform_.now() + (is_fast(host) ? look_every : again_after);
+    platform_.record("registry.not_fenced", {{"host", host.text}, {"reason", error.detail()}});
+  }
+}
+
+Duration Fence::silence_of(const NodeId& host) const {
+  return std::max(config_.after, timing_of(host).certainly(lease_of(host)));
+}
+
+// The power switches of a lost site would have to time out first.
+bool Fence::relies_on_watchdog(const NodeId& host) {
+  return (!config_.switch_off || is_fast(host)) && watchdog_of(host) > Duration(0);
 }
 
 Duration Fence::lease_of(const NodeId& host) const { return published_lease(known(), host).value_or(lease_); }
@@ -96,9 +117,8 @@ std::vector<NodeId> Fence::suspects() {
 bool Fence::is_due(const NodeId& host) {
   const TimePoint now = platform_.now();
   if (known().is_dead(host) || !is_silent_(host) || now < again_[host]) return false;
-  if (now - silent_.at(host) < silence_needed(config_.after, lease_of(host))) return false;
-  const bool relies_on_watchdog = !config_.switch_off && watchdog_of(host) > Duration(0);
-  return relies_on_watchdog ? watchdog_has_expired(host) : has_stood(host, refutation_time);
+  if (now - silent_.at(host) < silence_of(host)) return false;
+  return relies_on_watchdog(host) ? watchdog_has_expired(host) : has_stood(host, timing_of(host).refutation);
 }
 
 Task<void> Fence::switch_off(NodeId host) {
@@ -123,7 +143,7 @@ Task<void> Fence::switch_off(NodeId host) {
 Task<void> Fence::make_sure(NodeId host) {
   std::exception_ptr failure;
   try {
-    if (!config_.switch_off)
+    if (!config_.switch_off || relies_on_watchdog(host))
       throw Error(Errc::refused,
                   "it has no usable watchdog, and 'registry.fence' names no fence agent; power it off, then run 'dwcp "
                   "cluster lost " +
@@ -156,7 +176,7 @@ Task<void> Fence::doubt(NodeId host) {
     seen->second = {now.version, platform_.now()};
     if (now.state == Doubt::State::none) since->second = platform_.now();
   }
-  const Duration wait = std::min(doubt_after, silence_needed(config_.after, lease_of(host)) - refutation_time);
+  const Duration wait = std::min(timing_of(host).doubt_after, silence_of(host) - timing_of(host).refutation);
   if (now.state != Doubt::State::none || platform_.now() - since->second < wait) co_return;
   acp::Order open = now.to(host, Doubt::State::open);
   const acp::Answer answer = co_await arbiter_.order(std::move(open));
@@ -166,7 +186,7 @@ Task<void> Fence::doubt(NodeId host) {
 // Nothing that hangs on its lease runs there, whatever it has heard, from when a doubt has stood for lease and
 // watchdog.
 bool Fence::watchdog_has_expired(const NodeId& host) {
-  return has_stood(host, silence_needed(Duration(0), lease_of(host) + watchdog_of(host)));
+  return has_stood(host, timing_of(host).certainly(lease_of(host) + watchdog_of(host)));
 }
 
 bool Fence::has_stood(const NodeId& host, Duration time) {
@@ -195,7 +215,8 @@ Task<std::optional<Version>> Fence::take_turn(NodeId host) {
     // Whoever is at it may have died: then its turn is over when its program must be.
     Turn& seen = turns_[host];
     if (seen.version != version) seen = {version, platform_.now()};
-    if (platform_.now() - seen.seen < config_.patience * 3) co_return std::nullopt;
+    if (platform_.now() - seen.seen < (is_fast(host) && relies_on_watchdog(host) ? look_every : config_.patience * 3))
+      co_return std::nullopt;
   }
   turns_.erase(host);
   const ByteSpan name = as_bytes(self_.text);

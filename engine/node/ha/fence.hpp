@@ -12,6 +12,7 @@
 
 #include "engine/node/assembly/config.hpp"
 #include "engine/node/assembly/registry_arbiter.hpp"
+#include "engine/node/ha/fence_timing.hpp"
 #include "engine/node/ha/host_book.hpp"
 #include "engine/node/ha/restart_book.hpp"
 
@@ -51,6 +52,13 @@ class Fence : public std::enable_shared_from_this<Fence> {
   const acp::Registry& known() const { return decisions_->known(); }
   std::vector<NodeId> suspects();
   bool is_due(const NodeId& host);
+  bool is_fast(const NodeId& host) const { return config_.fast && lease_of(host) < FenceTiming::standard_lease_min; }
+  FenceTiming timing_of(const NodeId& host) const { return FenceTiming::of(is_fast(host)); }
+  Duration silence_of(const NodeId& host) const;  // that is needed
+  bool relies_on_watchdog(const NodeId& host);
+  Task<void> try_doubt(NodeId host);
+  Task<void> try_fence(NodeId host);
+  Task<void> for_each(const std::vector<NodeId>& hosts, Task<void> (Fence::*step)(NodeId));
   Duration lease_of(const NodeId& host) const;
   Task<void> switch_off(NodeId host);
   Task<void> make_sure(NodeId host);

@@ -43,7 +43,8 @@ Duration retention(const NodeId& self, const std::string& guest) {
 Task<void> Housekeeping::run() {
   for (TimePoint due;;) {
     co_await platform::sleep_for(ha_.platform, Restarts::look_every);
-    if (ha_.platform.now() < due || !ha_.can_act() || ha_.store.book().guests().empty()) continue;
+    if (ha_.platform.now() < due || !ha_.can_act()) continue;
+    if (ha_.store.book().guests().empty() && ha_.store.policies().all().empty()) continue;
     due = ha_.platform.now() + Restarts::tell_every;
     try {
       co_await publish_host();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/node/ha/doubt.hpp"
+#include "engine/node/ha/fence_timing.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -25,6 +26,7 @@ void Lease::start(platform::Scope& scope) {
   renewed_at_ = ha_.platform.now() - std::clamp<Duration>(now - since, Duration(0), *duration_);
   if (!ha_.state.get().protected_guests.empty()) ha_.state.edit().unrenewed_since = since;
   scope.spawn(keep_renewing());
+  if (*duration_ < FenceTiming::standard_lease_min) scope.spawn(keep_renewing_slowly());
   if (watchdog_) scope.spawn(keep_feeding());
 }
 
@@ -59,6 +61,19 @@ Task<void> Lease::keep_renewing() {
     if (platform.now() + timeout < renewed_at_ + *duration_) continue;  // there is time for another attempt
     const bool all_off = co_await power_off_protected();
     if (all_off) safe_at_ = began;
+  }
+}
+
+// On a lossy WAN a reply can take longer than a short lease allows one attempt. It still renews the lease.
+Task<void> Lease::keep_renewing_slowly() {
+  for (;;) {
+    co_await platform::sleep_for(ha_.platform, *duration_ / (4 * renewals_per_lease));
+    if (ha_.platform.now() - renewed_at_ < *duration_ / 4) continue;
+    try {
+      co_await platform::with_deadline(ha_.platform, *duration_ / 2, "renewing the lease", renew());
+    } catch (const Error&) {
+      continue;  // keep_renewing() acts on the expiry
+    }
   }
 }
 

@@ -24,6 +24,7 @@ class Lease {
 
  private:
   Task<void> keep_renewing();
+  Task<void> keep_renewing_slowly();
   Task<void> renew();
   Task<void> refute_doubt();
   Task<bool> power_off_protected();

@@ -30,10 +30,11 @@ Task<void> LocalGuests::power_off(std::string id, VmId vm) {
   last_.guests.erase(id);
 }
 
-Task<RestartRecord> LocalGuests::describe(VmId vm, ByteVector packed) {
+Task<RestartRecord> LocalGuests::describe(VmId vm, ByteVector packed, bool replicated) {
   const migration::GuestInfo info = co_await hypervisor_.find(vm);
   if (info.state == migration::GuestState::absent) throw Error(Errc::not_found, "guest '" + vm.text + "' has stopped");
-  const std::string definition = co_await restarting_of(hypervisor_).definition(vm);
+  std::string definition(replicated_definition);
+  if (!replicated) definition = co_await restarting_of(hypervisor_).definition(vm);
   if (const auto before = unpack_definition(packed); !before || *before != definition)
     packed = pack_definition(vm, definition).value();
   RestartRecord record{info.uuid.empty() ? vm.text : info.uuid, vm, info.memory, info.vcpus};

@@ -8,6 +8,9 @@
 
 namespace dwcp::node {
 
+// In place of the definition of a replicated guest, so that no host can start it from disks of an earlier stay.
+constexpr std::string_view replicated_definition = "replicated";
+
 struct LocalSurvey {
   std::map<std::string, migration::SurveyedGuest, std::less<>> guests;  // by their key in the registry
   bool shutting_down = false;
@@ -24,7 +27,7 @@ class LocalGuests {
   Task<void> power_off(std::string id, VmId vm);
   // The restart record of an active guest, without an epoch. `packed`: its last definition, to save the compression.
   // Throws Error: not_found, and refused or bad_value if it cannot start elsewhere.
-  Task<RestartRecord> describe(VmId vm, ByteVector packed);
+  Task<RestartRecord> describe(VmId vm, ByteVector packed, bool replicated = false);
 
  private:
   Task<migration::HostSurvey> survey_by_listing();

@@ -1,7 +1,7 @@
 #include "engine/node/ha/local_state.hpp"
 
-#include "engine/node/assembly/state_file.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -40,7 +40,7 @@ FailoverState parse_failover_state(ByteSpan bytes) {
 
 Task<void> LocalState::load() {
   try {
-    const auto bytes = co_await read_state_file(platform_, failover_file, failover_version);
+    const auto bytes = co_await platform::read_state_file(platform_.storage(), failover_file, failover_version);
     if (bytes) state_ = stored_ = parse_failover_state(*bytes);
   } catch (const Error& error) {
     platform_.record("ha.state_not_loaded", {{"reason", error.detail()}});
@@ -53,7 +53,7 @@ Task<void> LocalState::run() {
     while (state_ == stored_) co_await changed_.wait();
     const FailoverState state = state_;
     try {
-      co_await write_state_file(platform_, failover_file, failover_version, serialize(state));
+      co_await platform::write_state_file(platform_.storage(), failover_file, failover_version, serialize(state));
       stored_ = state;
     } catch (const Error& error) {
       platform_.record("ha.state_not_stored", {{"reason", error.detail()}});

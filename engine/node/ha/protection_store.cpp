@@ -40,6 +40,11 @@ const HostBook& ProtectionStore::hosts() {
   return hosts_;
 }
 
+const PolicyTable& ProtectionStore::policies() {
+  policies_.read(known());
+  return policies_;
+}
+
 const StartPlan& ProtectionStore::plan() {
   if (planned_at_ != known().revision()) plan_ = plan_starts(known(), book(), hosts());
   planned_at_ = known().revision();

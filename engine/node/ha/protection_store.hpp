@@ -4,6 +4,7 @@
 
 #include "engine/node/assembly/registry_arbiter.hpp"
 #include "engine/node/ha/start_plan.hpp"
+#include "engine/node/replication/policy.hpp"
 #include "engine/platform/mutex.hpp"
 
 namespace dwcp::node {
@@ -26,6 +27,9 @@ class ProtectionStore {
   const RestartBook& book();
   const HostBook& hosts();
   const StartPlan& plan();
+  // Null unless the guest is replicated. Then no other host has its current disks.
+  const ReplicationPolicy* replication(std::string_view guest) { return policies().active(guest); }
+  const PolicyTable& policies();
   bool is_protected(std::string_view guest) const;
   // Null unless the guest is protected and belongs to this host.
   const acp::Guest* own(std::string_view guest) const;
@@ -63,6 +67,7 @@ class ProtectionStore {
   bool refreshed_ = false;
   RestartBook book_;
   HostBook hosts_;
+  PolicyTable policies_;
   StartPlan plan_;
   std::optional<acp::Revision> planned_at_;
   std::shared_ptr<platform::Mutex> allocating_;  // new records would compete for one key

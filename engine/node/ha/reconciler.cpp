@@ -113,7 +113,7 @@ GuestFacts Reconciler::facts_about(const acp::Guest& entry, const LocalSurvey& s
   facts.migrated_in = !entry.came_from.text.empty();
   facts.source_may_undo = facts.migrated_in && !store.known().is_dead(entry.came_from);
   if (const auto local = survey.guests.find(entry.id); local != survey.guests.end()) facts.local = local->second;
-  facts.in_hand_over = ha_.here.is_moving && ha_.here.is_moving(facts.local.vm);
+  facts.in_hand_over = (ha_.here.is_moving && ha_.here.is_moving(facts.local.vm)) || ha_.is_promoting(entry.id);
   facts.migrating = ha_.here.is_migrating && ha_.here.is_migrating(facts.local.vm);
   facts.host_shutting_down = survey.shutting_down;
   const auto& stored = ha_.state.get().protected_guests;

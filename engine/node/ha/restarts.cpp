@@ -65,6 +65,8 @@ Task<void> Restarts::run() {
   co_await platform::in_scope(parts->ha.platform, std::move(body));
 }
 
+ProtectionStore& Restarts::store() { return parts_->ha.store; }
+Task<std::shared_ptr<void>> Restarts::permit_start() { return parts_->lease.permit_start(); }
 Task<void> Restarts::lay_down() { return parts_->lease.release(); }
 const std::string& Restarts::watchdog_trouble() const { return parts_->lease.watchdog_error(); }
 bool Restarts::watchdog_armed() const { return parts_->lease.watchdog_armed(); }
@@ -79,6 +81,7 @@ bool Restarts::is_quarantined(const std::string& guest) const {
 }
 
 bool Restarts::is_awaited(const std::string& guest) {
+  if (parts_->ha.is_promoting(guest)) return true;
   ProtectionStore& store = parts_->ha.store;
   const RestartRecord* record = store.book().find(guest);
   const Refusals* refusals = store.book().refusals(guest);
@@ -93,7 +96,11 @@ Task<void> Restarts::protect(VmId vm) {
   if (ha.here.is_moving(vm))
     throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is being migrated; protect it afterwards");
   co_await ha.guests.survey();  // the hypervisor notes that the guest has run
-  RestartRecord record = co_await ha.guests.describe(vm, ByteVector());
+  const ReplicationPolicy* replicated = ha.store.replication(info.uuid);
+  if (replicated && replicated->settings.max_data_loss == Duration(0))
+    throw Error(Errc::refused, "guest '" + vm.text + "' is replicated; protect it with 'dwcp replicate " + vm.text +
+                                   " --max-data-loss TIME'");
+  RestartRecord record = co_await ha.guests.describe(vm, ByteVector(), replicated != nullptr);
   const std::string id = record.guest;
   co_await ha.store.refresh();
   if (!ha.store.known().guest(id)) {
@@ -141,6 +148,9 @@ std::vector<Restarts::Waiting> Restarts::waiting() {
     if (!record.wanted || !is_homeless(store.known(), store.book(), *guest)) {
       if (one.refusals.empty()) continue;  // the owner clears them once the guest runs
       if (record.wanted) one.next = guest->owner;
+    } else if (const ReplicationPolicy* policy = store.replication(id)) {
+      one.why = "only its replica on host '" + policy->replica.text + "' can take over; see 'dwcp replicate " +
+                one.name + "'";
     } else if (const auto found = store.plan().find(id); found != store.plan().end()) {
       one.next = found->second.host;
       one.why = found->second.why;

@@ -19,6 +19,8 @@
 
 namespace dwcp::node {
 
+class ProtectionStore;
+
 // When a host may take a guest of a dead one, counted from when it saw that guest without a host; none: it has no room
 // for it. `promised`: of its memory, to guests that are not started yet.
 std::optional<Duration> turn_to_take(Bytes guest, Bytes promised, const migration::HostResources& room);
@@ -42,7 +44,8 @@ class Restarts : public std::enable_shared_from_this<Restarts> {
     std::function<bool()> takes_guests;
     std::function<bool(const VmId&)> is_moving;  // it is decided that it leaves, or it is on its way here
     HostPlace place = {};
-    std::function<bool(const VmId&)> is_migrating = {};  // from here, in any phase
+    std::function<bool(const VmId&)> is_migrating = {};         // from here, in any phase
+    std::function<bool(const std::string&)> is_promoting = {};  // from a replica; by UUID
   };
   // `closed`: why this host takes no guests; empty: it does. The agent outlives who asks.
   static Here here(const migration::Agent& agent, std::function<std::string()> closed, HostPlace place = {});
@@ -69,6 +72,9 @@ class Restarts : public std::enable_shared_from_this<Restarts> {
   // Why the watchdog does not do its part; empty: it does, or there is none.
   const std::string& watchdog_trouble() const;
   bool watchdog_armed() const;
+  // For failovers to replicas. The second is Lease::permit_start().
+  ProtectionStore& store();
+  Task<std::shared_ptr<void>> permit_start();
 
   // A guest that is here. From when this returns it starts elsewhere when this host is confirmed dead. Throws Error:
   // not_found, refused naming what ties it to this host, bad_value for a definition that the registry cannot keep.

@@ -41,6 +41,7 @@ bool Takeover::may_take(const acp::Guest& guest) {
   ProtectionStore& store = ha_.store;
   if (!guest.restart || store.known().is_dead(store.self()) || !is_homeless(store.known(), store.book(), guest))
     return false;
+  if (guest.owner != store.self() && store.replication(guest.id)) return false;
   const Refusals* refusals = store.book().refusals(guest.id);
   return !refusals || !refusals->has(store.self());
 }

@@ -82,6 +82,17 @@ struct World {
   std::uint64_t last_number = 1;
 };
 
+TEST(Voters, NoSiteHasAMajority) {
+  for (const auto& [sites, names] : std::vector<std::pair<std::string, std::string>>{
+           {"aaaaabbcc", "01567"}, {"aaabc", "034"}, {"aabbccdde", "01234"}, {"aaaaabb", "01234"}}) {
+    World world(static_cast<unsigned>(sites.size()), 5);
+    world.settle();
+    for (std::size_t host = 0; host < sites.size(); ++host) world.hosts[host].site = sites.substr(host, 1);
+    world.settle();
+    EXPECT_EQ(world.voters(), names) << sites;
+  }
+}
+
 TEST(Voters, AsManyVoteAsAreOddAndWanted) {
   for (const auto& [hosts, voters, names] : std::vector<std::tuple<unsigned, unsigned, std::string>>{
            {1, 5, "0"}, {2, 5, "0"}, {3, 5, "012"}, {4, 5, "012"}, {5, 5, "01234"}, {9, 5, "01234"}, {9, 3, "012"}}) {

@@ -1,15 +1,15 @@
-#include "engine/node/assembly/state_file.hpp"
+#include "engine/platform/state_file.hpp"
 
 #include "engine/base/checksum.hpp"
 
-namespace dwcp::node {
+namespace dwcp::platform {
 
-Task<std::optional<ByteVector>> read_state_file(platform::Platform& platform, std::string name, std::uint8_t version) {
+Task<std::optional<ByteVector>> read_state_file(Storage& storage, std::string name, std::uint8_t version) {
   constexpr Bytes size_max = MiB(16);
   constexpr std::size_t hash_size = sizeof(std::uint64_t);
-  const bool exists = co_await platform.storage().exists(name);
+  const bool exists = co_await storage.exists(name);
   if (!exists) co_return std::nullopt;
-  const auto file = co_await platform.storage().open(name, platform::OpenMode::read);
+  const auto file = co_await storage.open(name, OpenMode::read);
   const Bytes size = co_await file->size();
   ByteVector bytes(std::min(size, size_max).value);
   const std::size_t count = co_await file->read_at(0, bytes);
@@ -25,16 +25,16 @@ Task<std::optional<ByteVector>> read_state_file(platform::Platform& platform, st
   co_return bytes;
 }
 
-Task<void> write_state_file(platform::Platform& platform, std::string name, std::uint8_t version, ByteVector payload) {
+Task<void> write_state_file(Storage& storage, std::string name, std::uint8_t version, ByteVector payload) {
   payload.insert(payload.begin(), std::byte{version});
   const ByteVector hash = FieldWriter().put(hash64(payload)).take();
   payload.insert(payload.end(), hash.begin(), hash.end());
   const std::string staged = name + ".new";
-  const auto file = co_await platform.storage().open(staged, platform::OpenMode::create);
+  const auto file = co_await storage.open(staged, OpenMode::create);
   co_await file->resize(Bytes(0));
   co_await file->write_at(0, payload);
   co_await file->sync();
-  co_await platform.storage().rename(staged, name);
+  co_await storage.rename(staged, name);
 }
 
-}  // namespace dwcp::node
+}  // namespace dwcp::platform

@@ -1,0 +1,108 @@
+#include "engine/node/replication/context.hpp"
+
+#include "engine/platform/deadline.hpp"
+
+namespace dwcp::node {
+
+replication::StoredPoint HostedReplica::point_at(std::optional<replication::PointTime> time) const {
+  const std::vector<replication::StoredPoint> points = index().points();
+  if (points.empty())
+    throw Error(Errc::not_found, "the replica has no recovery point, because its first copy is not complete");
+  for (auto stored = points.rbegin(); stored != points.rend(); ++stored)
+    if (!time || stored->point.time <= *time) return *stored;
+  throw Error(Errc::not_found, "no recovery point is that old; 'dwcp replicate " + index().vm.text + "' lists them");
+}
+
+replication::Replicating& ReplicationContext::hypervisor() const {
+  if (auto* const able = dynamic_cast<replication::Replicating*>(&node.hypervisor())) return *able;
+  throw Error(Errc::refused, "the hypervisor of host '" + self.text + "' does not support replication");
+}
+
+ReplicationPolicy ReplicationContext::policy(const std::string& guest) {
+  if (const ReplicationPolicy* found = policies().active(guest)) return *found;
+  throw Error(Errc::not_found, "guest '" + guest + "' is not replicated; 'dwcp replicate' lists those that are");
+}
+
+Task<void> ReplicationContext::update_policy(std::string guest, PolicyEdit edit) {
+  return registry.restarts().store().update(
+      [this, guest = std::move(guest), edit = std::move(edit)]() -> std::optional<acp::Set> {
+        std::optional<ReplicationPolicy> before;
+        if (policies().all().contains(guest)) before = policies().all().at(guest);
+        std::optional<ReplicationPolicy> after = before;
+        edit(after);
+        if (after == before) return {};
+        return after ? policies().store(*after) : policies().remove(guest);
+      });
+}
+
+Task<void> ReplicationContext::become_primary(std::string guest) {
+  return update_policy(std::move(guest), [this](std::optional<ReplicationPolicy>& stored) {
+    if (!stored || !owns(stored->guest)) return;
+    if (stored->replica == self) {
+      stored->replica = stored->primary;
+      stored->seeded = false;
+    }
+    stored->primary = self;
+  });
+}
+
+bool ReplicationContext::owns(const std::string& guest) const {
+  const acp::Guest* entry = registry.known().guest(guest);
+  return entry && entry->owner == self;
+}
+
+bool ReplicationContext::is_migrating(const VmId& vm) const {
+  const JobPtr job = node.jobs()->under_way(vm);
+  return (job && job->state == JobState::running) || std::ranges::count(node.moving_in(), vm) > 0 ||
+         std::ranges::any_of(node.agent().unsettled(),
+                             [&](const migration::HandOver& over) { return over.vm == vm && over.decided; });
+}
+
+bool ReplicationContext::is_promoting(const std::string& guest) const {
+  return replicas.contains(guest) && replicas.at(guest)->index().promotion;
+}
+
+HostedReplicaPtr ReplicationContext::replica_of(const std::string& guest) {
+  const ReplicationPolicy wanted = policy(guest);
+  if (wanted.replica != self)
+    throw Error(Errc::refused,
+                "the replica of guest '" + wanted.vm.text + "' is on host '" + wanted.replica.text + "'");
+  if (!replicas.contains(guest))
+    replicas[guest] = std::make_shared<HostedReplica>(platform, hypervisor(), replication::ReplicaIndex{guest});
+  replicas.at(guest)->replica.retain({wanted.settings.keep, wanted.settings.keep_space});
+  return replicas.at(guest);
+}
+
+Task<void> ReplicationContext::end_drill(HostedReplicaPtr hosted) const {
+  hosted->drill_unwanted = true;
+  while (hosted->replica.is_frozen()) co_await platform::sleep_for(platform, std::chrono::milliseconds(100));
+}
+
+Task<void> ReplicationContext::remove_replica(HostedReplicaPtr hosted) const {
+  co_await end_drill(hosted);
+  hosted->receiver.end_round();
+  co_await hosted->replica.remove();
+}
+
+const Hook& ReplicationContext::hook(const std::string& name) const {
+  if (node.config().hooks.contains(name)) return node.config().hooks.at(name);
+  throw Error(Errc::not_found,
+              "host '" + self.text + "' has no hook '" + name + "'; add it to 'hooks' in its configuration");
+}
+
+std::map<std::string, std::string> ReplicationContext::hook_variables(const std::string& event,
+                                                                      const replication::ReplicaIndex& of) const {
+  return {{"DWCP_EVENT", event},
+          {"DWCP_VM", of.vm.text},
+          {"DWCP_UUID", of.uuid},
+          {"DWCP_HOST", self.text},
+          {"DWCP_SITE", node.config().place.site}};
+}
+
+void ReplicationContext::report(const VmId& vm, std::string& problem, const std::string& reason) const {
+  if (!reason.empty() && reason != problem)
+    platform.record("replication.failed", {{"vm", vm.text}, {"reason", reason}});
+  problem = reason;
+}
+
+}  // namespace dwcp::node

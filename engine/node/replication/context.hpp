@@ -1,0 +1,76 @@
+// What the parts of this directory share.
+#pragma once
+
+#include "engine/node/assembly/node.hpp"
+#include "engine/node/assembly/registry.hpp"
+#include "engine/node/ha/protection_store.hpp"
+#include "engine/node/replication/service.hpp"
+#include "engine/replication/attempt.hpp"
+#include "engine/replication/receiver.hpp"
+
+namespace dwcp::node {
+
+// A replica on this host. Whoever awaits one of its calls holds the mutex and a shared pointer.
+struct HostedReplica {
+  HostedReplica(platform::Platform& platform, replication::Replicating& hypervisor, replication::ReplicaIndex index)
+      : replica(platform, hypervisor, std::move(index)),
+        receiver(platform, hypervisor, replica),
+        mutex(platform, platform.control()) {}
+
+  const replication::ReplicaIndex& index() const { return replica.index(); }
+  // The newest point at or before `time`. Throws Error(not_found).
+  replication::StoredPoint point_at(std::optional<replication::PointTime> time) const;
+
+  replication::Replica replica;
+  replication::Receiver receiver;
+  platform::Mutex mutex;
+  std::optional<replication::DrillResult> drill;  // in progress
+  bool drill_unwanted = false;
+  std::optional<std::pair<Epoch, platform::WallTime>> owner_dead_since;
+  std::string problem, obstacle;
+  bool tending = false;
+  TimePoint next_attempt, next_inspection;
+};
+using HostedReplicaPtr = std::shared_ptr<HostedReplica>;
+
+class ReplicationContext {
+ public:
+  explicit ReplicationContext(Node& host)
+      : node(host), platform(host.platform()), registry(host.registry()), self(host.config().agent.node) {}
+
+  // Throws Error(refused) if the hypervisor cannot replicate.
+  replication::Replicating& hypervisor() const;
+  const PolicyTable& policies() const { return registry.restarts().store().policies(); }
+  // Throws Error(not_found) unless the guest is replicated.
+  ReplicationPolicy policy(const std::string& guest);
+  // Compare-and-set with retries. None: there is no policy.
+  using PolicyEdit = std::function<void(std::optional<ReplicationPolicy>&)>;
+  Task<void> update_policy(std::string guest, PolicyEdit edit);
+  // Records that the guest runs here now. That reverses the replication if its replica was here.
+  Task<void> become_primary(std::string guest);
+
+  bool owns(const std::string& guest) const;
+  bool is_migrating(const VmId& vm) const;
+  bool is_promoting(const std::string& guest) const;
+  // Throws Error(refused) unless the policy names this host.
+  HostedReplicaPtr replica_of(const std::string& guest);
+  // Cancels a drill, and waits until it has released the images. The caller holds the mutex.
+  Task<void> end_drill(HostedReplicaPtr hosted) const;
+  Task<void> remove_replica(HostedReplicaPtr hosted) const;
+
+  // Throws Error(not_found).
+  const Hook& hook(const std::string& name) const;
+  std::map<std::string, std::string> hook_variables(const std::string& event,
+                                                    const replication::ReplicaIndex& of) const;
+  // Stores `reason` in `problem`, and records it if it is new.
+  void report(const VmId& vm, std::string& problem, const std::string& reason) const;
+
+  Node& node;
+  platform::Platform& platform;
+  Registry& registry;
+  const NodeId self;
+  std::map<std::string, HostedReplicaPtr> replicas;
+  std::map<std::string, std::string> hook_failures;  // by guest, until its settings are stored again
+};
+
+}  // namespace dwcp::node

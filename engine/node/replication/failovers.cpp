@@ -1,0 +1,228 @@
+#include "engine/node/replication/failovers.hpp"
+
+#include "engine/node/ha/doubt.hpp"
+#include "engine/platform/deadline.hpp"
+
+namespace dwcp::node {
+namespace {
+
+using replication::Promotion;
+
+constexpr Duration census_lifetime = std::chrono::seconds(3), start_order_timeout = std::chrono::minutes(1);
+constexpr Duration failover_hook_timeout = std::chrono::seconds(30);
+constexpr unsigned failover_hook_attempts = 3;
+
+}  // namespace
+
+bool ReplicaFailovers::is_orphaned(const ReplicationPolicy& policy) {
+  const acp::Guest* entry = context_.registry.known().guest(policy.guest);
+  if (policy.stopped || policy.settings.max_data_loss == Duration(0) || !entry || !entry->restart) return false;
+  if (entry->owner == policy.replica || !context_.registry.known().is_dead(entry->owner)) return false;
+  const RestartRecord* record = context_.registry.restarts().store().book().find(policy.guest);
+  return record && record->wanted;
+}
+
+// The guest may have been migrated without dwcp, or the destination of an open migration may hold it.
+Task<void> ReplicaFailovers::require_no_copy(const replication::ReplicaIndex& index) {
+  if (context_.is_migrating(index.vm))
+    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is migrating to this host");
+  if (!context_.registry.members().can_ask()) co_return;
+  const auto mutex = counting_;  // a kill destroys frames in any order
+  const auto turn = co_await mutex->lock();
+  if (context_.platform.now() >= census_expires_) {
+    census_ = co_await context_.registry.members().census_of_reachable();
+    census_expires_ = context_.platform.now() + census_lifetime;
+  }
+  if (census_.copies.contains(index.uuid))
+    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is active on host '" +
+                                              census_.copies.at(index.uuid).front().host.text +
+                                              "'; move it with 'dwcp migrate', or shut it down first");
+}
+
+Task<void> ReplicaFailovers::store(HostedReplicaPtr hosted, std::optional<Promotion> promotion) {
+  replication::ReplicaIndex index = hosted->index();
+  index.promotion = std::move(promotion);
+  hosted->receiver.end_round();
+  co_await hosted->replica.files().sweep();
+  co_await hosted->replica.files().save(std::move(index));
+}
+
+Task<void> ReplicaFailovers::begin_automatic(HostedReplicaPtr hosted) {
+  const std::string guest = hosted->index().uuid;
+  co_await require_no_copy(hosted->index());
+  co_await context_.registry.refresh();
+  const ReplicationPolicy policy = context_.policy(guest);
+  if (!is_orphaned(policy) || policy.replica != context_.self) co_return;
+  const acp::Guest entry = *context_.registry.known().guest(guest);
+  if (!hosted->owner_dead_since || hosted->owner_dead_since->first != entry.epoch) co_return;
+  const Promotion promotion{entry.highest + Epoch(1), entry.owner, hosted->point_at({})};
+  // A guest whose agent hangs keeps writing until its host is fenced.
+  const Duration loss = hosted->owner_dead_since->second - promotion.target.point.time;
+  if (loss > policy.settings.max_data_loss)
+    throw Error(Errc::refused, "a failover could lose " + to_string(loss) + " of writes, and " +
+                                   to_string(policy.settings.max_data_loss) + " are allowed; 'dwcp failover " +
+                                   policy.vm.text + "' accepts that");
+  if (const std::string closed = context_.node.config().agent.closed(); !closed.empty())
+    throw Error(Errc::refused, closed);
+  if (const std::string rule = context_.registry.restarts().store().violated_rule(guest); !rule.empty())
+    throw Error(Errc::refused,
+                "a failover would break the rule '" + rule + "'; 'dwcp failover " + policy.vm.text + "' overrides it");
+  co_await store(hosted, promotion);
+  acp::Order take_over = acp::TakeOver{guest, entry.owner, context_.self, promotion.epoch};
+  co_await context_.registry.order(std::move(take_over));
+}
+
+// Makes sure that another host, the owner, does not run the guest. Returns whether that host is alive.
+Task<bool> ReplicaFailovers::release_from_owner(acp::Guest entry, VmId vm, bool confirm_lost) {
+  Registry& registry = context_.registry;
+  const bool dead = registry.known().is_dead(entry.owner);
+  if (census_.answered.contains(entry.owner)) {
+    const RestartBook& book = registry.restarts().store().book();
+    if (!dead && (entry.intent ||
+                  (entry.restart && book.find(entry.id) && book.find(entry.id)->wanted && !book.is_given_back(entry))))
+      throw Error(Errc::ownership_conflict, "host '" + entry.owner.text + "' may be about to start guest '" + vm.text +
+                                                "'; retry, or run 'dwcp protect " + vm.text + " --off' first");
+    co_return !dead;
+  }
+  // Self-fencing confirms the death of a host whose unprotected guests may still run.
+  if (!confirm_lost && !(dead && entry.restart))
+    throw Error(Errc::refused, "guest '" + vm.text + "' may still run on host '" + entry.owner.text +
+                                   "'; power that host off, then add --confirm-lost");
+  if (!dead) co_await registry.bury(entry.owner.text);
+  co_return false;
+}
+
+Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr hosted, FailoverRequest request) {
+  Registry& registry = context_.registry;
+  const replication::ReplicaIndex& index = hosted->index();
+  Promotion promotion{{}, context_.policy(index.uuid).primary, hosted->point_at(request.point)};
+  if (index.promotion && is_granted(index) && (index.promotion->restored || index.rewind_to != 0)) {
+    if (!request.point || promotion.target.mark == index.promotion->target.mark)
+      co_return index.promotion->target.point;
+    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is already failing over to another point");
+  }
+  if (index.promotion && index.promotion->restored)
+    throw Error(Errc::ownership_conflict, "another host has taken the guest over");
+  const migration::GuestInfo local = co_await context_.node.hypervisor().find(index.vm);
+  if (!local.uuid.empty())
+    throw Error(Errc::already_exists,
+                "host '" + context_.self.text + "' already has a guest '" + index.vm.text + "'; start or undefine it");
+  if (std::ranges::count(index.history, promotion.target.mark, &replication::StoredPoint::mark) > 0)
+    co_await hosted->replica.undo(nullptr, promotion.target.mark);
+
+  // The entry is read before the census, so the registry rejects the claim if the guest moves meanwhile.
+  const acp::Guest* known = registry.known().guest(index.uuid);
+  const acp::Guest entry = known ? *known : acp::Guest{index.uuid, context_.self};
+  promotion.epoch = registry.known().highest(index.uuid) + Epoch(1);
+  if (!registry.known().is_dead(entry.owner)) census_expires_ = {};
+  co_await require_no_copy(index);
+  if (entry.owner != context_.self) {
+    promotion.from = entry.owner;
+    promotion.planned = co_await release_from_owner(entry, index.vm, request.confirm_lost);
+  }
+  co_await store(hosted, promotion);
+  std::vector<acp::Order> orders;
+  if (promotion.planned) {
+    orders.emplace_back(acp::Intend{index.uuid, entry.owner, context_.self, promotion.epoch});
+    orders.emplace_back(
+        acp::Settle{index.uuid, promotion.epoch, context_.self, acp::Side::destination, acp::Verdict::handed_over});
+  } else {
+    orders.emplace_back(acp::Claim{index.uuid, context_.self, promotion.epoch});
+  }
+  for (const acp::Order& order : orders) co_await registry.order(order);
+  co_await registry.refresh();
+  if (!is_granted(index))
+    throw Error(Errc::ownership_conflict, "the registry entry of guest '" + index.vm.text + "' has changed; retry");
+  co_return promotion.target.point;
+}
+
+// Ownership that has come by a migration brings newer disks, and grants no promotion.
+bool ReplicaFailovers::is_granted(const replication::ReplicaIndex& index) const {
+  if (!context_.owns(index.uuid)) return false;
+  const acp::Guest& entry = *context_.registry.known().guest(index.uuid);
+  return index.promotion->planned ? entry.epoch == index.promotion->epoch
+                                  : entry.epoch >= index.promotion->epoch && entry.came_from.text.empty();
+}
+
+Task<void> ReplicaFailovers::complete(HostedReplicaPtr hosted) {
+  const replication::ReplicaIndex& index = hosted->index();
+  Promotion promotion = *index.promotion;
+  co_await context_.registry.refresh();
+  const migration::GuestInfo local = co_await context_.node.hypervisor().find(index.vm);
+  const bool superseded = !promotion.restored && (local.uuid == index.uuid || context_.is_migrating(index.vm));
+  if (!is_granted(index) || superseded) {
+    if (promotion.restored) co_return co_await context_.remove_replica(hosted);
+    co_return co_await store(hosted, std::nullopt);
+  }
+  if (!promotion.restored) {
+    co_await context_.end_drill(hosted);
+    co_await hosted->replica.restore(promotion.target.mark);
+    promotion.restored = true;
+    co_await store(hosted, promotion);
+  }
+  if (!promotion.defined) {
+    replication::Manifest manifest = co_await hosted->replica.files().manifest(promotion.target.manifest_hash);
+    context_.platform.record(
+        "replication.promoted",
+        {{"vm", index.vm.text}, {"point_ms", promotion.target.point.time.time_since_epoch().count()}});
+    co_await context_.hypervisor().promote(std::move(manifest));
+    promotion.defined = true;
+    co_await store(hosted, promotion);
+  }
+  if (context_.policies().active(index.uuid) && context_.policy(index.uuid).replica == context_.self) {
+    const ReplicationSettings settings = context_.policy(index.uuid).settings;
+    if (local.uuid != index.uuid || local.state == migration::GuestState::absent) {
+      co_await wait_for_start_order(settings.start_order);
+      co_await start(hosted);
+    }
+    if (!settings.hook.empty()) co_await run_hook(index, settings.hook);
+    co_await context_.become_primary(index.uuid);
+  }
+  co_await context_.remove_replica(hosted);
+}
+
+Task<void> ReplicaFailovers::wait_for_start_order(unsigned order) {
+  const auto comes_first = [&](const auto& other) {
+    const ReplicationPolicy& policy = other.second;
+    const acp::Guest* entry = context_.registry.known().guest(policy.guest);
+    if (policy.settings.start_order >= order || policy.stopped || !policy.seeded || !entry) return false;
+    if (context_.registry.known().is_dead(policy.replica)) return false;
+    // The hosts of one site are not confirmed dead at the same instant.
+    const bool in_doubt = entry->restart &&
+                          Doubt::about(context_.registry.known(), entry->owner).state != Doubt::State::none &&
+                          !context_.registry.known().is_dead(entry->owner);
+    return entry->owner == policy.replica || in_doubt || is_orphaned(policy);
+  };
+  const TimePoint deadline = context_.platform.now() + start_order_timeout;
+  while (std::ranges::any_of(context_.policies().all(), comes_first) && context_.platform.now() < deadline)
+    co_await platform::sleep_for(context_.platform, Restarts::hurry_every);
+}
+
+Task<void> ReplicaFailovers::start(HostedReplicaPtr hosted) {
+  const replication::ReplicaIndex& index = hosted->index();
+  if (index.promotion->planned) census_expires_ = {};
+  co_await require_no_copy(index);
+  const std::shared_ptr<void> permit = co_await context_.registry.restarts().permit_start();
+  if (!is_granted(index)) throw Error(Errc::ownership_conflict, "another host has taken the guest over");
+  co_await context_.hypervisor().start_defined(index.vm, index.uuid);
+  context_.platform.record("replication.failed_over",
+                           {{"vm", index.vm.text},
+                            {"point_ms", index.promotion->target.point.time.time_since_epoch().count()},
+                            {"from", index.promotion->from.text}});
+  context_.platform.record("registry.restarted", {{"vm", index.vm.text}});
+}
+
+Task<void> ReplicaFailovers::run_hook(const replication::ReplicaIndex& index, std::string name) {
+  auto variables = context_.hook_variables("failover", index);
+  variables["DWCP_FROM"] = index.promotion->from.text;
+  const auto call = [&]() -> Task<void> { co_await context_.hook(name)(variables, failover_hook_timeout); };
+  for (unsigned attempts = 1;; ++attempts) {
+    const Failure failure = co_await replication::attempt(call());
+    context_.report(index.vm, context_.hook_failures[index.uuid],
+                    failure.code ? "the failover hook failed: " + failure.detail : "");
+    if (!failure.code || attempts == failover_hook_attempts) co_return;
+    co_await platform::sleep_for(context_.platform, std::chrono::seconds(attempts));
+  }
+}
+
+}  // namespace dwcp::node

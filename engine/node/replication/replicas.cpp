@@ -1,0 +1,152 @@
+#include "engine/node/replication/replicas.hpp"
+
+namespace dwcp::node {
+namespace {
+
+constexpr Duration replica_retry = std::chrono::seconds(3), inspection_interval = std::chrono::seconds(30);
+
+// The replica's host removes a stopped policy last, unless it has left the cluster.
+bool removes_policy(ReplicationContext& context, const ReplicationPolicy& policy) {
+  return policy.replica == context.self ||
+         (policy.primary == context.self && context.registry.members().is_removed(policy.replica.text));
+}
+
+}  // namespace
+
+Task<void> ReplicaKeeper::load() {
+  replication::Replicating& hypervisor = context_.hypervisor();
+  const auto indexes = co_await replication::load_indexes(context_.platform, hypervisor.spool_storage());
+  for (const replication::ReplicaIndex& index : indexes) {
+    const auto hosted = context_.replicas[index.uuid] =
+        std::make_shared<HostedReplica>(context_.platform, hypervisor, index);
+    co_await hosted->replica.files().sweep();
+  }
+  preserved_ = co_await hypervisor.preserved();
+}
+
+// A missing policy deletes nothing, because the registry may have been restored or recreated.
+bool ReplicaKeeper::is_obsolete(const std::string& guest) {
+  const auto found = context_.policies().all().find(guest);
+  return found != context_.policies().all().end() &&
+         (found->second.stopped || (found->second.replica != context_.self && found->second.seeded));
+}
+
+void ReplicaKeeper::tick(platform::Scope& scope) {
+  std::erase_if(context_.replicas, [](const auto& entry) {
+    return entry.second.use_count() == 1 && entry.second->index().vm.text.empty();
+  });
+  const bool has_quorum = context_.registry.arbiter().can_decide();
+  for (const auto& [guest, policy] : context_.policies().all())
+    if (policy.stopped && has_quorum && !context_.replicas.contains(guest) && removes_policy(context_, policy))
+      context_.replicas[guest] = std::make_shared<HostedReplica>(context_.platform, context_.hypervisor(),
+                                                                 replication::ReplicaIndex{guest, policy.vm});
+
+  const TimePoint now = context_.platform.now();
+  for (const auto& [guest, hosted] : context_.replicas) {
+    const ReplicationPolicy* policy = context_.policies().active(guest);
+    // Without a quorum this host could miss that the owner has returned, and died again later.
+    if (!has_quorum || !policy || policy->replica != context_.self || !failovers_.is_orphaned(*policy)) {
+      hosted->owner_dead_since.reset();
+    } else if (const Epoch epoch = context_.registry.known().guest(guest)->epoch;
+               !hosted->owner_dead_since || hosted->owner_dead_since->first != epoch) {
+      hosted->owner_dead_since.emplace(epoch, context_.platform.wall_time() + std::chrono::seconds(1));
+    }
+    const bool has_work = hosted->index().promotion || hosted->owner_dead_since || is_obsolete(guest) ||
+                          !hosted->problem.empty() || now >= hosted->next_inspection;
+    if (!has_work || !has_quorum || hosted->tending || now < hosted->next_attempt) continue;
+    hosted->tending = true;
+    scope.spawn(tend(hosted));
+  }
+}
+
+Task<void> ReplicaKeeper::tend(HostedReplicaPtr hosted) {
+  const auto lock = co_await hosted->mutex.lock();
+  const Failure failure = co_await replication::attempt(step(hosted));
+  context_.report(hosted->index().vm, hosted->problem, failure.detail);
+  if (failure.code) hosted->next_attempt = context_.platform.now() + replica_retry;
+  hosted->tending = false;
+}
+
+Task<void> ReplicaKeeper::step(HostedReplicaPtr hosted) {
+  const std::string guest = hosted->index().uuid;
+  if (!hosted->index().promotion && hosted->owner_dead_since) co_await failovers_.begin_automatic(hosted);
+  if (hosted->index().promotion) co_return co_await failovers_.complete(hosted);
+  if (is_obsolete(guest)) co_await context_.registry.refresh();
+  if (!is_obsolete(guest)) {
+    hosted->next_inspection = context_.platform.now() + (hosted->index().current ? inspection_interval : replica_retry);
+    hosted->obstacle = co_await find_obstacle(hosted);
+    co_return;
+  }
+  co_await context_.remove_replica(hosted);
+  ReplicationContext::PolicyEdit remove = [this](std::optional<ReplicationPolicy>& policy) {
+    if (policy && policy->stopped && removes_policy(context_, *policy)) policy.reset();
+  };
+  co_await context_.update_policy(guest, std::move(remove));
+}
+
+Task<std::string> ReplicaKeeper::find_obstacle(HostedReplicaPtr hosted) {
+  const replication::ReplicaIndex& index = hosted->index();
+  const ReplicationPolicy* policy = context_.policies().active(index.uuid);
+  if (!policy)
+    co_return "no policy refers to this replica; 'dwcp replicate " + index.vm.text + " --discard' deletes it";
+  if (!index.newest() || context_.is_migrating(index.vm)) co_return "";
+  if (!policy->settings.hook.empty()) context_.hook(policy->settings.hook);  // throws
+  if (policy->settings.max_data_loss > Duration(0) && !context_.registry.restarts().is_protected(index.uuid))
+    throw Error(Errc::refused, "failover is not automatic, because the guest is not protected; run 'dwcp protect " +
+                                   index.vm.text + "'");
+  replication::Manifest manifest = co_await hosted->replica.files().manifest(index.newest()->manifest_hash);
+  co_return co_await context_.hypervisor().failover_obstacle(std::move(manifest));
+}
+
+bool ReplicaKeeper::may_send(const NodeId& peer, const std::string& guest) {
+  const acp::Guest* entry = context_.registry.known().guest(guest);
+  const ReplicationPolicy* policy = context_.policies().active(guest);
+  return entry && entry->owner == peer && policy && policy->replica == context_.self;
+}
+
+// Rounds continue without a quorum. Only this host starts the guest from this replica, so it knows of every failover.
+Task<ByteVector> ReplicaKeeper::handle(NodeId peer, replication::RequestHeader header, Slice body) {
+  if (!may_send(peer, header.guest)) co_await context_.registry.refresh();
+  const HostedReplicaPtr hosted = context_.replica_of(header.guest);
+  const auto lock = co_await hosted->mutex.lock();
+  const bool demotes = header.kind == replication::RequestKind::manifest && !hosted->index().current;
+  if (demotes) co_await context_.registry.refresh();
+  if (!may_send(peer, header.guest))
+    throw Error(Errc::ownership_conflict, "host '" + peer.text + "' does not own the guest");
+  if (demotes && context_.is_migrating(context_.policy(header.guest).vm))
+    throw Error(Errc::ownership_conflict, "the guest's migration is not resolved yet");
+  const Epoch epoch = context_.registry.known().guest(header.guest)->epoch;
+  ByteVector reply = co_await hosted->receiver.handle(header, std::move(body), epoch);
+  if (demotes) preserved_ = co_await context_.hypervisor().preserved();
+  co_return reply;
+}
+
+Task<void> ReplicaKeeper::discard(std::string guest) {
+  co_await context_.hypervisor().discard_preserved(guest);
+  preserved_ = co_await context_.hypervisor().preserved();
+  if (!context_.replicas.contains(guest)) co_return;
+  const HostedReplicaPtr hosted = context_.replicas.at(guest);
+  const auto lock = co_await hosted->mutex.lock();
+  co_await context_.registry.refresh();
+  if (!context_.policies().active(guest) && !hosted->index().promotion) co_await context_.remove_replica(hosted);
+}
+
+std::map<std::string, ReplicaStatus> ReplicaKeeper::status() const {
+  std::map<std::string, ReplicaStatus> all;
+  for (const auto& [guest, hosted] : context_.replicas) {
+    const replication::ReplicaIndex& index = hosted->index();
+    if (index.vm.text.empty()) continue;
+    ReplicaStatus& status = all[guest] = {index.vm,
+                                          {},
+                                          index.history_size(),
+                                          index.promotion.has_value(),
+                                          hosted->problem.empty() ? hosted->obstacle : hosted->problem,
+                                          index.drills};
+    for (const replication::StoredPoint& stored : index.points()) status.points.push_back(stored.point);
+    if (hosted->drill && (index.drills.empty() || index.drills.back().id != hosted->drill->id))
+      status.drills.push_back(*hosted->drill);
+  }
+  return all;
+}
+
+}  // namespace dwcp::node

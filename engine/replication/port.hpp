@@ -1,0 +1,151 @@
+// What replication needs from a hypervisor. A hypervisor that supports it implements this beside migration::Hypervisor.
+// Calls are made on the control executor, may be cancelled, and throw Error. The agent may be killed during any call,
+// so each one must also complete or clean up what an interrupted call has left.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "engine/platform/platform.hpp"
+
+namespace dwcp::replication {
+
+struct Extent {
+  std::uint64_t offset = 0, length = 0;
+  std::uint64_t end() const { return offset + length; }
+  friend bool operator==(const Extent&, const Extent&) = default;
+};
+
+// One part of a disk's extent list. Extents are ascending, and may cover more than necessary.
+struct ExtentPage {
+  std::vector<Extent> extents;
+  std::uint64_t end = 0;  // of the range that was examined; greater than its start
+};
+
+struct DiskLayout {
+  std::string name;  // "vda"
+  Bytes size{0};     // as the guest sees it
+  // Opaque. If it changes, the disk is a new one and its replica starts empty. It does not depend on the host.
+  std::string identity = {};
+  bool encrypted = false;
+  friend bool operator==(const DiskLayout&, const DiskLayout&) = default;
+};
+
+// Everything in a recovery point except the contents of the disks. It comes from a peer, so it must be validated.
+struct Manifest {
+  static constexpr std::size_t disks_max = 64, state_max = std::size_t{512} * 1024;
+
+  VmId vm;
+  std::string uuid;
+  std::vector<DiskLayout> disks = {};
+  // Opaque: the definition, UEFI variables and TPM state. It is sent whenever it changes, so it must be reproducible.
+  ByteVector state = {};
+  friend bool operator==(const Manifest&, const Manifest&) = default;
+};
+
+// A guest's disks as the guest sees them. `disk` indexes Manifest::disks. Calls on one object do not overlap.
+class Disks {
+ public:
+  virtual ~Disks() = default;
+  // Fills `into` with the extents' contents, one after the other: at most 4 MiB.
+  virtual Task<void> read(std::size_t disk, std::vector<Extent> extents, std::shared_ptr<ByteVector> into) = 0;
+  // What may be nonzero, from `offset` on.
+  virtual Task<ExtentPage> allocated(std::size_t disk, std::uint64_t offset) = 0;
+  // Releases the disks. Destruction without this call releases them soon.
+  virtual Task<void> close() = 0;
+};
+
+// Names the instant of a snapshot. Random; 0: none.
+using Mark = std::uint64_t;
+
+struct SnapshotOptions {
+  Mark mark = 0;         // writes are tracked under this name from the snapshot's instant on, or from slightly earlier
+  Mark since = 0;        // for Snapshot::changed()
+  Mark keep = 0;         // tracking ends for all marks except these three
+  bool quiesce = false;  // freeze the guest's file systems for the instant, or fail
+};
+
+// All disks at one instant. It never blocks or fails the guest's writes: it fails itself instead, in read() or close().
+class Snapshot : public Disks {
+ public:
+  virtual const Manifest& manifest() const = 0;
+  // Whether every write since SnapshotOptions::since is known. Tracking outlives the agent, but not the guest's
+  // process.
+  virtual bool is_tracked(std::size_t disk) const = 0;
+  virtual Task<ExtentPage> changed(std::size_t disk, std::uint64_t offset) = 0;
+};
+
+struct DiskWrite {
+  Extent extent;
+  Slice data;  // empty: zeros
+};
+
+class Images : public Disks {
+ public:
+  // The writes are disjoint. A crash before flush() leaves any mix of old and new contents in their extents.
+  virtual Task<void> write(std::size_t disk, std::vector<DiskWrite> writes) = 0;
+  virtual Task<void> flush() = 0;
+};
+
+// Throwaway overlays on a replica. close() removes them and the guest that runs on them.
+class DrillGuest : public Images {
+ public:
+  // Starts a guest without a network, and returns its name. Hypervisor::list() and surveys do not show it.
+  // `point` has the overlays' disks or fewer, and none that is larger.
+  virtual Task<VmId> boot(Manifest point) = 0;
+  // Returns what it has verified, such as a reply of the guest agent. Throws if the guest is not healthy in time.
+  virtual Task<std::string> check(Duration timeout) = 0;
+};
+
+// The disks that a host had when its guest failed over to another host, with the writes that were never replicated.
+struct PreservedDisks {
+  VmId vm;
+  std::string uuid;
+  platform::WallTime time{};
+  std::vector<std::string> paths = {};
+  Bytes size{0};
+};
+
+class Replicating {
+ public:
+  virtual ~Replicating() = default;
+
+  // Once per run of the agent, before other calls: ends the snapshots, freezes and drills of earlier runs.
+  virtual Task<void> recover_replication() = 0;
+  // Where spools, undo logs and the index of recovery points are stored, under "replication/".
+  virtual platform::Storage& spool_storage() = 0;
+  // 32 bytes derived from the secret of an encrypted disk.
+  virtual Task<ByteVector> spool_key(Manifest manifest, std::size_t disk) = 0;
+
+  // On the guest's host. The first throws Error(refused) with the reason if the guest cannot be replicated.
+  virtual Task<void> check_replicable(VmId vm) = 0;
+  // Of a running or paused guest. Throws Error(ownership_conflict) at once while a backup or migration is in progress.
+  virtual Task<std::shared_ptr<Snapshot>> snapshot(VmId vm, SnapshotOptions options) = 0;
+  virtual Task<void> stop_tracking(VmId vm) = 0;
+
+  // On the replica's host. Creates, resizes and deletes the replica's images durably so that they match `manifest`; new
+  // space reads as zeros. Throws Error(not_found) and changes nothing if the image of a disk in `required` is gone.
+  // No guest definition refers to these images.
+  virtual Task<std::shared_ptr<Images>> open_replica(Manifest manifest, std::vector<std::string> required) = 0;
+  // Called before open_replica() while there is no recovery point. Disks from an earlier stay of the guest become the
+  // replica's initial contents. If the guest is still defined here, a copy is preserved and the guest is undefined.
+  // Throws Error(ownership_conflict) if it is active here.
+  virtual Task<void> demote(Manifest manifest) = 0;
+  // Why the guest could not start here, such as a missing bridge; empty if nothing is known.
+  virtual Task<std::string> failover_obstacle(Manifest manifest) = 0;
+  // The closed images become the guest's disks, its firmware state is installed, and it is defined. Idempotent,
+  // durable.
+  virtual Task<void> promote(Manifest manifest) = 0;
+  // Starts a guest from its local definition and disks. Errors are those of migration::Restarting::start().
+  virtual Task<void> start_defined(VmId vm, std::string uuid) = 0;
+  // Never touches promoted or preserved disks. Absence is no error.
+  virtual Task<void> remove_replica(std::string uuid) = 0;
+  virtual Task<std::vector<PreservedDisks>> preserved() = 0;
+  virtual Task<void> discard_preserved(std::string uuid) = 0;
+  // The images are closed, and stay so until the drill is closed.
+  virtual Task<std::shared_ptr<DrillGuest>> open_drill(Manifest manifest) = 0;
+};
+
+}  // namespace dwcp::replication

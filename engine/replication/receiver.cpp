@@ -1,0 +1,180 @@
+#include "engine/replication/receiver.hpp"
+
+#include <set>
+#include "engine/replication/attempt.hpp"
+
+namespace dwcp::replication {
+namespace {
+
+constexpr Bytes disk_size_max = GiB(65536);
+constexpr std::size_t pending_points_max = 4096, window_digests_max = 32768;
+constexpr Duration digest_time_max = std::chrono::seconds(5);
+
+}  // namespace
+
+Result<Manifest> parse_manifest(ByteSpan bytes) {
+  auto manifest = deserialize<Manifest>(bytes);
+  if (!manifest) return manifest;
+  if (manifest->disks.size() > Manifest::disks_max || manifest->state.size() > Manifest::state_max)
+    return Failure(Errc::bad_value,
+                   "a replicated guest may have 64 disks, and 512 KiB of definition and firmware state");
+  std::set<std::string> names;
+  for (const DiskLayout& disk : manifest->disks) {
+    if (disk.size > disk_size_max)
+      return Failure(Errc::bad_value, "disk '" + disk.name + "' exceeds " + to_string(disk_size_max));
+    if (!names.insert(disk.name).second)
+      return Failure(Errc::protocol_error, "disk '" + disk.name + "' is listed twice");
+  }
+  if (manifest->vm.text.empty()) return Failure(Errc::protocol_error, "a replicated guest has no name");
+  return manifest;
+}
+
+Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch) {
+  if (replica_.index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over");
+  if (header.kind == RequestKind::begin) {
+    const Epoch claimed = deserialize<Epoch>(body.bytes()).value();
+    if (claimed != epoch || claimed < replica_.index().epoch)
+      throw Error(Errc::ownership_conflict,
+                  "the source's epoch " + std::to_string(claimed.value) +
+                      " is outdated; if the registry was restored, turn replication off and on again");
+  } else if (header.round == failed_round_.first && failed_round_.second.code) {
+    throw Error(failed_round_.second);
+  } else if (!round_ || round_->id != header.round || round_->epoch != epoch || round_->base != newest_mark()) {
+    throw Error(Errc::not_found, "the round was interrupted");
+  }
+  ByteVector reply;
+  Task<void> step = header.kind == RequestKind::begin ? begin(header.round, epoch, reply)
+                                                      : dispatch(header.kind, std::move(body), reply);
+  const Failure failure = co_await attempt(std::move(step));
+  if (!failure.code) co_return reply;
+  round_.reset();
+  failed_round_ = {header.round, failure};
+  co_await attempt(replica_.close_images());
+  co_await attempt(replica_.files().sweep());  // the next round repeats both, and reports their errors
+  if (failure.code == Errc::storage_full) co_await attempt(replica_.drop_oldest_point());
+  throw Error(failure);
+}
+
+Task<void> Receiver::begin(std::uint64_t id, Epoch epoch, ByteVector& reply) {
+  if (std::exchange(round_, std::nullopt)) co_await replica_.files().sweep();
+  co_await replica_.settle();
+  if (replica_.index().pending.size() >= pending_points_max)
+    throw Error(Errc::out_of_budget, "a drill is using the replica");
+  OpenRound round{id, epoch, {}, newest_mark()};
+  ReplicaHead head;
+  if (const StoredPoint* newest = replica_.index().newest()) {
+    round.manifest = co_await replica_.files().manifest(newest->manifest_hash);
+    head = {newest->mark, platform_.wall_time() + std::chrono::seconds(1) - newest->point.time, newest->manifest_hash,
+            round.manifest->disks};
+  }
+  round.began = platform_.now();
+  round_ = std::move(round);
+  reply = serialize(head);
+}
+
+Task<void> Receiver::dispatch(RequestKind kind, Slice body, ByteVector& reply) {
+  if (kind == RequestKind::manifest) co_return co_await take_manifest(parse_manifest(body.bytes()).value());
+  if (!round_->manifest) throw Error(Errc::protocol_error, "the round has no manifest");
+  if (kind == RequestKind::data) co_return co_await take_batch(deserialize<Batch>(body.bytes()).value());
+  if (kind == RequestKind::commit) co_return co_await commit(deserialize<Commit>(body.bytes()).value());
+  if (kind != RequestKind::digests) throw Error(Errc::protocol_error, "unknown replication request");
+  reply = co_await digests(deserialize<DigestRequest>(body.bytes()).value());
+}
+
+Task<void> Receiver::take_manifest(Manifest manifest) {
+  if (manifest.uuid != replica_.index().uuid ||
+      (round_->received > Bytes(0) && manifest.disks != round_->manifest->disks))
+    throw Error(Errc::protocol_error, "the manifest does not belong to this round");
+  if (!round_->manifest) {
+    // The index comes first: it replaces an unreadable one, and lets the images be found and removed later.
+    ReplicaIndex index = replica_.index();
+    index.vm = manifest.vm;
+    co_await replica_.files().save(std::move(index));
+    co_await replica_.close_images();
+    co_await hypervisor_.demote(manifest);
+  }
+  round_->manifest = std::move(manifest);
+}
+
+Task<ByteVector> Receiver::digests(DigestRequest request) {
+  if (replica_.is_frozen()) throw Error(Errc::refused, "a drill is using the replica; the comparison follows it");
+  co_await replica_.settle();
+  Manifest base = *round_->manifest;
+  const DiskLayout disk = base.disks[disk_index(base, request.disk)];
+  if (request.offset % chunk_size != 0) throw Error(Errc::protocol_error, "digests start at an unaligned offset");
+  if (round_->base != 0) base = co_await replica_.files().manifest(replica_.index().current->manifest_hash);
+  const DigestWindow whole{{}, round_up(disk.size.value, chunk_size)};
+  const auto existing = find_same_disk(base.disks, disk);
+  if (!existing) co_return serialize(whole);
+
+  const auto images = co_await replica_.images(base);
+  DiskView view{images.get(), *existing, disk};
+  view.layout.size = std::min(disk.size, base.disks[*existing].size);
+  ChunkScanner scanner(platform_.compute(), view, request.offset, whole);
+  const TimePoint deadline = platform_.now() + std::clamp(request.time_limit, Duration(1), digest_time_max);
+  DigestWindow window;
+  while (!scanner.done() && window.digests.size() < window_digests_max && platform_.now() < deadline) {
+    const ScannedChunks chunks = co_await scanner.next();
+    std::ranges::remove_copy_if(chunks.digests, std::back_inserter(window.digests), &ChunkDigest::is_zero);
+  }
+  window.end = scanner.position();
+  co_return serialize(window);
+}
+
+Task<void> Receiver::take_batch(Batch batch) {
+  OpenRound& round = *round_;
+  const Manifest& manifest = *round.manifest;
+  const std::size_t disk = disk_index(manifest, batch.disk);
+  round.received += Bytes(batch.payload.size());
+  Bytes limit = GiB(1);
+  for (const DiskLayout& layout : manifest.disks) limit += layout.size * 2;
+  if (round.received > limit)
+    throw Error(Errc::not_converging, "the guest writes faster than its disks can be replicated");
+  // Spooled batches are decoded too: one that is invalid must not be committed.
+  std::vector<DiskWrite> writes = co_await decode_batch(platform_.compute(), batch, manifest.disks[disk].size);
+  if (round.base == 0) {
+    const auto images = co_await replica_.images(manifest);
+    co_return co_await images->write(disk, std::move(writes));
+  }
+  if (!round.spool) {
+    round.point.log = random_id(platform_);
+    round.spool = co_await replica_.files().log(round.point, manifest);
+  }
+  co_await round.spool->append(std::move(batch));
+}
+
+Task<void> Receiver::commit(Commit commit) {
+  OpenRound round = *std::exchange(round_, std::nullopt);
+  if (commit.mark == 0 || commit.mark == round.base)
+    throw Error(Errc::protocol_error, "a recovery point needs a new mark");
+  const Duration elapsed = platform_.now() - round.began;
+  const Duration age = elapsed - std::clamp(commit.taken_after, Duration(0), elapsed);
+  StoredPoint& point = round.point;
+  point.point = {platform_.wall_time() - std::chrono::ceil<std::chrono::milliseconds>(age), commit.quiesced};
+  point.mark = commit.mark;
+  point.manifest_hash = hash_of(*round.manifest);
+  if (round.spool) {
+    co_await round.spool->sync();
+    point.log_size = round.spool->size();
+  }
+  co_await replica_.files().store_manifest(*round.manifest);
+  ReplicaIndex index = replica_.index();
+  index.vm = round.manifest->vm;
+  index.epoch = round.epoch;
+  if (round.base == 0) {
+    const auto images = co_await replica_.images(*round.manifest);
+    co_await images->flush();
+    index.current = point;
+    for (const DiskLayout& disk : round.manifest->disks) index.required.push_back(disk.name);
+  } else {
+    index.pending.push_back(point);
+  }
+  co_await replica_.files().save(std::move(index));
+  platform_.record("replication.point", {{"vm", round.manifest->vm.text},
+                                         {"time_ms", point.point.time.time_since_epoch().count()},
+                                         {"bytes", round.received}});
+  co_await replica_.settle();
+  co_await replica_.files().sweep();
+}
+
+}  // namespace dwcp::replication

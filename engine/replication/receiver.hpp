@@ -1,0 +1,50 @@
+// The replica's side of a guest's rounds. The first copy goes straight to the images. Once there is a recovery point, a
+// round is spooled until it commits.
+#pragma once
+
+#include "engine/replication/replica.hpp"
+
+namespace dwcp::replication {
+
+// Errors: protocol_error, or bad_value above the limits of Manifest.
+Result<Manifest> parse_manifest(ByteSpan bytes);
+
+// Calls do not overlap, with each other or with those of the replica.
+class Receiver {
+ public:
+  // The references outlive this object.
+  Receiver(platform::Platform& platform, Replicating& hypervisor, Replica& replica)
+      : platform_(platform), hypervisor_(hypervisor), replica_(replica) {}
+
+  // The caller has checked that the sender owns the guest under `epoch`. A failure ends the round.
+  Task<ByteVector> handle(RequestHeader header, Slice body, Epoch epoch);
+  void end_round() { round_.reset(); }
+
+ private:
+  struct OpenRound {
+    std::uint64_t id;
+    Epoch epoch;
+    TimePoint began;
+    Mark base;  // 0: the first copy
+    StoredPoint point = {};
+    std::optional<Manifest> manifest = {};
+    std::shared_ptr<BatchLog> spool = {};
+    Bytes received{0};
+  };
+
+  Mark newest_mark() const { return replica_.index().newest() ? replica_.index().newest()->mark : 0; }
+  Task<void> begin(std::uint64_t id, Epoch epoch, ByteVector& reply);
+  Task<void> dispatch(RequestKind kind, Slice body, ByteVector& reply);
+  Task<void> take_manifest(Manifest manifest);
+  Task<ByteVector> digests(DigestRequest request);
+  Task<void> take_batch(Batch batch);
+  Task<void> commit(Commit commit);
+
+  platform::Platform& platform_;
+  Replicating& hypervisor_;
+  Replica& replica_;
+  std::optional<OpenRound> round_;
+  std::pair<std::uint64_t, Failure> failed_round_;  // for its other requests in flight
+};
+
+}  // namespace dwcp::replication
