@@ -6,7 +6,7 @@
 namespace dwcp::sim {
 namespace {
 
-// CPU seconds per GB of a pass-through migration under TLS (bench/peers/migration).
+// CPU seconds per GB of a pass-through migration under TLS (bench/migration/control-thread).
 constexpr double lane_cost = 1.66, control_cost = 0.074;
 
 class ChargedStream final : public platform::StreamBackend {

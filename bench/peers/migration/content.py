@@ -24,7 +24,7 @@ def measure(guest) -> Content:
     dump = host.path(DUMP)
     try:
         save = {"execute": "pmemsave", "arguments": {"val": 0, "size": size + hole, "filename": DUMP}}
-        host.virsh("qemu-monitor-command", guest.name, json.dumps(save))
+        host.virsh("qemu-monitor-command", guest.name, json.dumps(save), timeout=600)
         filled = without_zero_pages(dump)
         return Content(size, filled.stat().st_size, compressed(filled))
     finally:
