@@ -13,9 +13,24 @@ run_integration() {
   DWCP_PROGRAM=$program exec /usr/bin/python3 -B "$root/tests/integration/run.py" "$@"
 }
 
+# ./dwcp test --chaos [--short]: random faults must never lose, duplicate, damage or stall a guest.
+run_chaos() {
+  local share scenario divisor=1 output
+  [[ $# -eq 0 || $* == --short ]] || fail "unknown option '$*'; expected --short"
+  [[ $# -eq 0 ]] || divisor=10
+  for share in chaos/three-hosts:500 chaos/random-faults:500 chaos/cluster:800 chaos/fenced-cluster:200; do
+    scenario=${share%:*}
+    output=$("$root/dwcp" explore "$root/scenarios/$scenario.yaml" --seeds "1..$((${share#*:} / divisor))" --time 60min \
+      --jobs "$(nproc)" --quiet --out "$root/build/explored") || fail "$output"
+    sed -n "s|^ *✓ |$scenario: |p" <<<"$output"
+  done
+  exit 0
+}
+
 run_nightly() {
-  local -A commands=([asan]="test --asan" [tsan]="test --tsan" [slow]="test --slow" [fuzz]="fuzz --time 10min" [lab]="test --lab")
-  local all=(asan tsan slow fuzz lab "${integration_parts[@]}") part command began result results=() status=0
+  local -A commands=([asan]="test --asan" [tsan]="test --tsan" [slow]="test --slow" [fuzz]="fuzz --time 10min" [lab]="test --lab"
+    [chaos]="test --chaos")
+  local all=(asan tsan slow fuzz lab chaos "${integration_parts[@]}") part command began result results=() status=0
   for part in "${integration_parts[@]}"; do commands[$part]="test --integration $part"; done
   [[ $# -gt 0 ]] || set -- "${all[@]}"
   for part in "$@"; do

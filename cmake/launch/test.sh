@@ -72,7 +72,7 @@ run_tests() {
   local preset=release excluded=slow arguments=()
   [[ ${1-} != --lab ]] || run_lab "${@:2}"
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
-  if [[ ${1-} == --nightly || ${1-} == --integration ]]; then
+  if [[ ${1-} == --nightly || ${1-} == --integration || ${1-} == --chaos ]]; then
     source "$root/cmake/launch/nightly.sh"
     "run_${1#--}" "${@:2}"
   fi

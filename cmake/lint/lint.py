@@ -85,10 +85,17 @@ def clang_tidy(files: list[Path], flags: list[str]) -> str:
         unit.flush()
         findings = check(["clang-tidy-19", "--quiet", "--config-file=.clang-tidy"],
                          f"--header-filter=^({'|'.join(map(re.escape, paths))})$", unit.name, "--", *flags)
-    # Sources of different programs in one directory may define the same name.
-    if len(files) > 1 and re.search(r"error: (redefinition|conflicting types|.* is ambiguous)", findings):
-        return "".join(clang_tidy([path], flags) for path in files)
+    # Sources that are compiled apart may define the same name.
+    if len(files) > 1 and "[clang-diagnostic-error]" in findings:
+        return clang_tidy(files[:len(files) // 2], flags) + clang_tidy(files[len(files) // 2:], flags)
     return findings
+
+
+def lint_unit(path: Path) -> Path:
+    """Return the directory whose sources are checked together. Most tests and benches are separate programs."""
+    if path.parts[0] in ("tests", "bench"):
+        return path.parent
+    return Path(*path.parent.parts[:2 if path.parts[0] == "hypervisor" else 1])
 
 
 def mypy(files: list[Path]) -> str:
@@ -103,7 +110,7 @@ def lint(files: list[Path], flags: list[str]) -> str:
                                     for name in ("c++", "shell", "python", "go", "rust"))
     directories: dict[Path, list[Path]] = defaultdict(list)
     for path in cpp:
-        directories[path.parent].append(path)
+        directories[lint_unit(path)].append(path)
     tools = [(["clang-format-14", "--style=file:.clang-format", "--dry-run", "-Werror"], cpp),
              (["shellcheck", "--external-sources", "--exclude=SC1091"], shell),
              (["gofmt", "-d"], go),

@@ -16,10 +16,10 @@ status=0
 grep -qxF -- "$1 ${2-}" fails && status=1
 case "$1 ${2-}" in
   "test --lab") echo "passed  a.case"; echo "$3: 2 passed, $status failed" ;;
+  "test --chaos") echo "three-hosts: 50 seeds passed" ;;
   "test "*) echo "100% tests passed, $status tests failed out of 7" ;;
   "run "*) echo "  4 of 4 runs passed" ;;
   "gate "*) echo "all is well" ;;
-  "explore "*) echo "  ✓ 1000 seeds passed" ;;
 esac
 exit "$status"
 FAKE
@@ -43,16 +43,14 @@ says() { grep -qxF -- "$1" "$work/said"; }
 
 expect "all is well" ci ""
 expect "the last line is ctest's" test "$(tail -n 1 "$work/said")" = "100% tests passed, 0 tests failed out of 7"
-for line in "suites: 4 of 4 runs passed" "gate: all is well" "three-hosts: 1000 seeds passed" "random-faults: 1000 seeds passed"; do
+for line in "suites: 4 of 4 runs passed" "gate: all is well" "three-hosts: 50 seeds passed"; do
   expect "it says: $line" says "$line"
 done
 expect "ctest's options are passed on" grep -qx "test -R none" "$work/calls"
-parts=("test -R" "run --suite" "gate --baseline" "explore scenarios/chaos/three-hosts.yaml" "explore scenarios/chaos/random-faults.yaml"
-  "explore scenarios/chaos/cluster.yaml" "explore scenarios/chaos/fenced-cluster.yaml")
+parts=("test -R" "run --suite" "gate --baseline" "test --chaos")
 if [[ $EUID -eq 0 ]]; then
   parts+=("test --lab")
-  expect "both labs count" says "lab: migration: 2 passed, 0 failed"
-  expect "each in a line" says "lab: rdma: 2 passed, 0 failed"
+  expect "the lab counts" says "lab: migration: 2 passed, 0 failed"
 else
   expect "without root there is no lab" says "lab: SKIPPED: it needs root"
 fi

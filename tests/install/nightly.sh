@@ -1,5 +1,5 @@
 #!/bin/bash
-# Tests ./dwcp test --nightly against a fake launcher whose tsan part fails. $1 is the project directory.
+# Tests ./dwcp test --nightly against a fake launcher whose tsan part and one chaos scenario fail. $1 is the project directory.
 set -euo pipefail
 project=$1
 root=$(mktemp -d)
@@ -8,7 +8,7 @@ cd "$root"
 cat >dwcp <<'FAKE'
 #!/bin/bash
 echo "$*" >>calls
-[[ $2 != --tsan ]]
+[[ $2 != --tsan && $2 != */fenced-cluster.yaml ]]
 FAKE
 chmod +x dwcp
 say() { echo "$*"; }
@@ -26,6 +26,9 @@ expect() {
 }
 
 integration=$(printf ",test --integration %s" sdk jaeger vault post-quantum kubernetes)
-expect 1 "test --asan,test --tsan,test --slow,fuzz --time 10min,test --lab$integration" "tsan FAILED"
+expect 1 "test --asan,test --tsan,test --slow,fuzz --time 10min,test --lab,test --chaos$integration" "tsan FAILED"
 expect 0 "test --lab,test --asan" "lab passed" lab asan
 expect 1 "" "unknown nightly part 'msan'" asan msan
+
+if (run_tests --chaos --short) >output; then fail "--chaos passes despite a failing scenario"; fi
+grep -q 'three-hosts.yaml --seeds 1..50 ' calls || fail "--chaos --short: $(<calls)"

@@ -3,7 +3,8 @@ if(NOT TARGET dwcp::sim)
 endif()
 dwcp_test(simulation_platform
   SOURCES cut_test.cpp chaos_test.cpp determinism_test.cpp
-  LIBS dwcp::sim)
+  LIBS dwcp::sim
+  SLOW Chaos.TwentySeeds)
 # The same for the flow model.
 dwcp_test(simulation_platform_flow
   SOURCES cut_test.cpp chaos_test.cpp determinism_test.cpp

@@ -10,3 +10,4 @@ add_test(NAME promises.of_narrow_lines COMMAND ${DWCP_PYTHON} -B ${CMAKE_CURRENT
 add_test(NAME promises.of_shared_lines COMMAND ${DWCP_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py --only 96,122,203,234)
 set_tests_properties(promises.of_every_path promises.of_narrow_lines promises.of_shared_lines PROPERTIES TIMEOUT 600
   ENVIRONMENT "DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>")
+set_tests_properties(promises.of_every_path PROPERTIES LABELS slow)
