@@ -4,7 +4,7 @@ if(NOT TARGET dwcp_program OR NOT TARGET dwcp::sim OR DWCP_SANITIZE)
 endif()
 
 # ---- the program for hosts: of each command that it does not have itself, one that starts the workbench
-set(own_commands agent audit cancel cluster evacuate migrate page pki protect rebalance receive release schema send status try)
+set(own_commands agent audit cancel cluster doctor drill evacuate failover migrate page pki protect rebalance receive release replicate schema send status try tune)
 set(host_sources host/workbench.cpp ${PROJECT_SOURCE_DIR}/cli/main.cpp ${PROJECT_SOURCE_DIR}/cli/commands/table.cpp
   ${PROJECT_SOURCE_DIR}/cli/security/transfer_options.cpp)
 file(GLOB transfer_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cli/transfer/*.cpp)
@@ -95,7 +95,7 @@ set(CPACK_COMPONENTS_ALL host workbench)
 
 set(CPACK_DEBIAN_HOST_PACKAGE_NAME dwcp)
 set(CPACK_DEBIAN_HOST_PACKAGE_SECTION admin)
-set(CPACK_DEBIAN_HOST_PACKAGE_RECOMMENDS ibverbs-providers)
+set(CPACK_DEBIAN_HOST_PACKAGE_RECOMMENDS "ibverbs-providers, qemu-utils")
 set(CPACK_DEBIAN_HOST_PACKAGE_SUGGESTS "dwcp-workbench, libvirt-daemon-system")
 set(CPACK_COMPONENT_HOST_DESCRIPTION "live migration of virtual machines between hosts
 The agent for libvirt hosts, and its command-line client.")

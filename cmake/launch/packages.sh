@@ -3,7 +3,7 @@
 
 # The program's build takes the least; tests and benches ask for theirs when they are wanted.
 program_packages=(cmake ninja-build g++ pkg-config libns3-dev nlohmann-json3-dev libyaml-cpp-dev libcli11-dev
-  libzstd-dev liblz4-dev libxxhash-dev libssl-dev libibverbs-dev libvirt-dev libpugixml-dev libjemalloc-dev libjs-dygraphs)
+  libzstd-dev liblz4-dev libxxhash-dev libssl-dev libibverbs-dev libvirt-dev libnbd-dev libpugixml-dev libjemalloc-dev libjs-dygraphs)
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev iproute2 qemu-utils)
 bench_packages=(libbenchmark-dev zlib1g-dev libglpk-dev)
 python_packages=(python3 python3-dev pybind11-dev)

@@ -5,11 +5,19 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/units.hpp"
+
 namespace dwcp::libvirt {
 
 struct DirectConfig {
   std::string address;  // where incoming QEMUs listen; empty: the direct path is off
   unsigned first_port = 4710, ports = 16;
+};
+
+struct ReplicationConfig {
+  std::filesystem::path spool = {};    // empty: Config::state
+  std::filesystem::path scratch = {};  // empty: the first of Config::disk_folders
+  Bytes reserve{0};                    // 0: 5 % of the file system, at most 10 GiB
 };
 
 struct Config {
@@ -29,6 +37,7 @@ struct Config {
   // Applied to every incoming guest (engine/migration/name_map.hpp).
   std::vector<std::string> map = {};
   DirectConfig direct = {};
+  ReplicationConfig replication = {};
 };
 
 }  // namespace dwcp::libvirt

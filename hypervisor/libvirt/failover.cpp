@@ -1,6 +1,7 @@
 #include "hypervisor/libvirt/failover.hpp"
 
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/replication/drill_name.hpp"
 #include "hypervisor/libvirt/restart.hpp"
 
 namespace dwcp::libvirt {
@@ -19,6 +20,7 @@ std::vector<DomainStatus> domain_statuses(virConnectPtr connection) {
       records, virDomainStatsRecordListFree);
   std::vector<DomainStatus> all;
   for (const virDomainStatsRecord* record : std::span(records, static_cast<std::size_t>(count))) {
+    if (replicas::is_drill_name(virDomainGetName(record->dom))) continue;
     DomainStatus& domain = all.emplace_back(identify_domain(record->dom));
     virTypedParamsGetInt(record->params, record->nparams, "state.state", &domain.state);
     virTypedParamsGetInt(record->params, record->nparams, "state.reason", &domain.reason);
@@ -42,6 +44,19 @@ Task<void> Failover::start(VmId vm, std::string definition) {
   return calls().run([this, vm, definition](virConnectPtr connection) {
     history_.set_migrating(vm, false);
     start_anew(connection, vm, definition);
+    mark_active(connection, vm, GuestHistory::Mark::ran);
+  });
+}
+
+Task<void> Failover::start_local(const VmId& vm, const std::string& uuid) {
+  return calls().run([this, vm, uuid](virConnectPtr connection) {
+    const Domain domain = must_find(connection, vm);
+    if (uuid_of(domain.get()) != uuid)
+      throw Error(Errc::refused, "another guest called '" + vm.text + "' is defined here");
+    const std::string xml = text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
+    if (xml.empty()) throw_last(Errc::hypervisor_failed, "reading the definition of guest '" + vm.text + "'");
+    history_.set_migrating(vm, false);
+    start_anew(connection, vm, xml, FirmwareState::local);
     mark_active(connection, vm, GuestHistory::Mark::ran);
   });
 }

@@ -18,6 +18,8 @@ class Failover : public migration::Restarting {
   Task<void> cut_off(VmId vm) override;
   Task<std::optional<migration::HostSurvey>> survey() override;
   Task<void> quarantine(VmId vm) override;
+  // Starts a replicated guest from the definition that this host has.
+  Task<void> start_local(const VmId& vm, const std::string& uuid);
 
  protected:
   virtual Calls& calls() = 0;

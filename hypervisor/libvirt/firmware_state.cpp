@@ -11,10 +11,7 @@
 namespace dwcp::libvirt {
 namespace {
 
-// The defaults of qemu:///system. No libvirt call reports them.
 constexpr const char* qemu_conf_path = "/etc/libvirt/qemu.conf";
-constexpr const char* default_tpm_directory = "/var/lib/libvirt/swtpm";
-constexpr const char* default_nvram_directory = "/var/lib/libvirt/qemu/nvram";
 
 struct StateLocation {
   std::string path;    // empty: nothing is stored on the host
@@ -32,6 +29,19 @@ StateLocation tpm_location(const pugi::xml_node& domain, const pugi::xml_node& b
       "move " + directory + " to shared storage and mount it there on every host"};
 }
 
+std::string location_error(const std::string& what, const StateLocation& location, const LocateState& locate) {
+  if (location.path.empty()) return {};
+  const StateStorage storage = locate(location.path);
+  if (storage == StateStorage::shared) return {};
+  const std::string subject = what + " (" + location.path + ")";
+  if (storage == StateStorage::local)
+    return subject + " is on this host's local storage and does not survive a failover; " + location.remedy;
+  return subject +
+         " is missing on this host, and libvirt would create an empty one; mount the shared storage that holds it";
+}
+
+}  // namespace
+
 std::string uefi_variables_path(const pugi::xml_node& domain) {
   const auto os = domain.child("os"), loader = os.child("loader"), nvram = os.child("nvram");
   if (attribute_of(loader, "stateless") == "yes" || attribute_of(nvram, "type") == "network") return {};
@@ -46,18 +56,9 @@ std::string uefi_variables_path(const pugi::xml_node& domain) {
   return std::string(default_nvram_directory) + "/" + domain.child_value("name") + "_VARS.fd";
 }
 
-std::string location_error(const std::string& what, const StateLocation& location, const LocateState& locate) {
-  if (location.path.empty()) return {};
-  const StateStorage storage = locate(location.path);
-  if (storage == StateStorage::shared) return {};
-  const std::string subject = what + " (" + location.path + ")";
-  if (storage == StateStorage::local)
-    return subject + " is on this host's local storage and does not survive a failover; " + location.remedy;
-  return subject +
-         " is missing on this host, and libvirt would create an empty one; mount the shared storage that holds it";
+std::string tpm_state_directory(const pugi::xml_node& domain, const pugi::xml_node& backend) {
+  return tpm_location(domain, backend).path;
 }
-
-}  // namespace
 
 bool is_declared_shared(const std::filesystem::path& path, const std::string& qemu_conf) {
   std::vector<std::filesystem::path> directories;

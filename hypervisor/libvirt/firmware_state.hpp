@@ -6,7 +6,19 @@
 #include <functional>
 #include <string>
 
+namespace pugi {
+class xml_node;
+}  // namespace pugi
+
 namespace dwcp::libvirt {
+
+// The defaults of qemu:///system. No libvirt call reports them.
+inline constexpr const char* default_tpm_directory = "/var/lib/libvirt/swtpm";
+inline constexpr const char* default_nvram_directory = "/var/lib/libvirt/qemu/nvram";
+
+// Empty if the guest stores none on the host.
+std::string uefi_variables_path(const pugi::xml_node& domain);
+std::string tpm_state_directory(const pugi::xml_node& domain, const pugi::xml_node& backend);
 
 enum class StateStorage { missing, local, shared };
 using LocateState = std::function<StateStorage(const std::filesystem::path&)>;

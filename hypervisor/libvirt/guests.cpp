@@ -2,6 +2,8 @@
 
 #include <libvirt/virterror.h>
 
+#include "hypervisor/libvirt/replication/drill_name.hpp"
+
 namespace dwcp::libvirt {
 namespace {
 
@@ -31,7 +33,7 @@ std::vector<VmId> listed_guests(virConnectPtr connection, unsigned which) {
   if (count < 0) throw_last(Errc::hypervisor_failed, "listing this host's guests");
   std::vector<VmId> vms;
   for (int i = 0; i < count; ++i) {
-    vms.emplace_back(virDomainGetName(domains[i]));
+    if (const char* name = virDomainGetName(domains[i]); !replicas::is_drill_name(name)) vms.emplace_back(name);
     virDomainFree(domains[i]);
   }
   std::free(domains);

@@ -20,6 +20,7 @@
 #include "hypervisor/libvirt/objections.hpp"
 #include "hypervisor/libvirt/offers.hpp"
 #include "hypervisor/libvirt/outgoing.hpp"
+#include "hypervisor/libvirt/replication/host_replication.hpp"
 #include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
@@ -42,11 +43,12 @@ std::string token(platform::Platform& platform) {
   return to_hex(random);
 }
 
-class LibvirtHypervisor final : public HostQueries, public Failover {
+class LibvirtHypervisor final : public HostQueries, public Failover, public HostReplication {
  public:
   LibvirtHypervisor(platform::native::NativePlatform& platform, Config config)
       : HostQueries(platform),
         Failover(platform, config.runtime),
+        HostReplication(platform, config, *this),
         platform_(platform),
         config_(std::move(config)),
         daemon_(daemon_socket(config_)),
@@ -202,6 +204,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
       direct_.accept(options, described.mapped().description.direct, pipes.is_encrypted(), agreed);
   auto departure = std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths,
                                                described.mapped().qemu, held(), direct);
+  if (agreed.difference) departure->send_disk_differences();
   departure->start(scope_, pipes, definitions);
   departures_[vm] = departure;
   history().set_migrating(vm, true);
@@ -245,6 +248,9 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   std::vector<Disk> coming;
   std::ranges::copy_if(description.disks, std::back_inserter(coming),
                        [&copied = agreed.copy](const Disk& disk) { return std::ranges::count(copied, disk.target); });
+  const auto replica = co_await difference::ReplicaBlocks::open(platform_, *this, vm, description.xml, coming);
+  agreed.difference = replica != nullptr;
+  landing->use_replica(replica);
   if (description.direct) direct_.answer(offer.options.movement, pipes.is_encrypted(), agreed);
   if (!agreed.direct.empty()) landing->listen_at(platform::parse_endpoint(agreed.direct).value());
   landing->expect_disks(std::move(coming));

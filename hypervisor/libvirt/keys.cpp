@@ -16,6 +16,22 @@ DWCP_TABLE(libvirt::DirectConfig) {
   return table;
 }
 
+DWCP_TABLE(libvirt::ReplicationConfig) {
+  using Settings = libvirt::ReplicationConfig;
+  static const auto table =
+      ObjectTable<Settings>("replication", "Where disk replication stores its working files.")
+          .optional("spool", &Settings::spool,
+                    "Directory for rounds in transit and for recovery points; not shared with other hosts. Default: "
+                    "`disks` in the agent's state directory.")
+          .optional("scratch", &Settings::scratch,
+                    "Directory for the blocks that guests overwrite during a round. Must be accessible to QEMU's user. "
+                    "Default: the first of `disk_folders`.")
+          .optional("reserve", &Settings::reserve,
+                    "Replication stops when a file system has only this much free space. 0 means 5 % of its size, at "
+                    "most 10 GiB.");
+  return table;
+}
+
 DWCP_TABLE(libvirt::Config) {
   using libvirt::Config;
   static const auto table =
@@ -36,6 +52,7 @@ DWCP_TABLE(libvirt::Config) {
                     "This host's names for the resources of incoming guests, as in `--map`: `bridge:br0=br1`, "
                     "`network:a=b`, `pool:a=b`, `path:/from=/to`. Give all hosts of a site the same list.")
           .optional("direct", &Config::direct, "The direct path between QEMU processes.")
+          .optional("replication", &Config::replication, "Directories and free space for disk replication.")
           .optional("overcommit", &Config::overcommit,
                     "Accept guests whose disks may outgrow the free disk space. If space runs out, guests on this host "
                     "stop with I/O errors.");

@@ -85,7 +85,8 @@ std::string definition_of(virConnectPtr connection, const VmId& vm) {
   return without_own_media(xml, network_of_disk);
 }
 
-std::string start_objection(virConnectPtr connection, const VmId& vm, const std::string& definition) {
+std::string start_objection(virConnectPtr connection, const VmId& vm, const std::string& definition,
+                            FirmwareState firmware) {
   DomainFacts facts = read_domain(definition).value();
   pugi::xml_document document;
   document.load_buffer(definition.data(), definition.size());
@@ -98,7 +99,9 @@ std::string start_objection(virConnectPtr connection, const VmId& vm, const std:
       if (!is_medium(disk) && there == std::filesystem::file_type::not_found)
         refuse(name_of(disk) + " of guest '" + vm.text + "' is missing here");
     }
-    if (const std::string error = firmware_state_error(definition, false, locate_state); !error.empty()) refuse(error);
+    if (firmware == FirmwareState::shared)
+      if (const std::string error = firmware_state_error(definition, false, locate_state); !error.empty())
+        refuse(error);
     check_surroundings(connection, vm, facts, memory);
   } catch (const Error& error) {
     if (virConnectIsAlive(connection) != 1) throw;
@@ -107,11 +110,11 @@ std::string start_objection(virConnectPtr connection, const VmId& vm, const std:
   return {};
 }
 
-void start_anew(virConnectPtr connection, const VmId& vm, const std::string& definition) {
+void start_anew(virConnectPtr connection, const VmId& vm, const std::string& definition, FirmwareState firmware) {
   const std::string uuid = read_domain(definition).value().uuid;
   const Domain before(virDomainLookupByUUIDString(connection, uuid.c_str()));
   if (before && state_of(before.get()) != GuestState::absent) return;
-  if (const std::string why = start_objection(connection, vm, definition); !why.empty()) refuse(why);
+  if (const std::string why = start_objection(connection, vm, definition, firmware); !why.empty()) refuse(why);
   const Domain domain(virDomainDefineXML(connection, definition.c_str()));
   if (!domain) throw_last(Errc::hypervisor_failed, "defining guest '" + vm.text + "'");
   // What was saved of it here is older than its disks.

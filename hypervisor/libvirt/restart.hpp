@@ -24,10 +24,14 @@ bool says_locked(int code, std::string_view why);
 
 // The guest's XML, with the passwords of its displays. Throws Error(refused) naming what ties it to this host.
 std::string definition_of(virConnectPtr connection, const VmId& vm);
+// Where UEFI variables and TPM state are expected. Replication copies them.
+enum class FirmwareState : std::uint8_t { shared, local };
 // Defined and started, unless it runs here. Throws Error: then it is as it was.
-void start_anew(virConnectPtr connection, const VmId& vm, const std::string& definition);
+void start_anew(virConnectPtr connection, const VmId& vm, const std::string& definition,
+                FirmwareState firmware = FirmwareState::shared);
 // What start_anew() would refuse; empty: nothing.
-std::string start_objection(virConnectPtr connection, const VmId& vm, const std::string& definition);
+std::string start_objection(virConnectPtr connection, const VmId& vm, const std::string& definition,
+                            FirmwareState firmware = FirmwareState::shared);
 // Ended, whatever it does.
 void cut_off_guest(virConnectPtr connection, const VmId& vm);
 

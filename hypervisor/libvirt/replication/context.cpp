@@ -1,0 +1,56 @@
+#include "hypervisor/libvirt/replication/context.hpp"
+
+#include "engine/base/hex.hpp"
+#include "engine/platform/native/native_platform.hpp"
+
+namespace dwcp::libvirt::replicas {
+
+void rethrow_as_error() {
+  try {
+    throw;
+  } catch (const Error&) {
+    throw;
+  } catch (const fs::filesystem_error& error) {
+    throw_io_error(error.path1().string(), error.code().value());
+  } catch (const std::exception& error) {
+    throw Error(Errc::hypervisor_failed, error.what());
+  }
+}
+
+std::string random_hex(std::size_t bytes) {
+  ByteVector random(bytes);
+  platform::native::fill_with_entropy(random);
+  return to_hex(random);
+}
+
+std::string domain_xml(virDomainPtr domain, unsigned flags) {
+  std::string xml = text_of(virDomainGetXMLDesc(domain, flags));
+  if (xml.empty()) throw_last(Errc::hypervisor_failed, "reading a guest's definition");
+  return xml;
+}
+
+Domain find_by_uuid(virConnectPtr connection, const std::string& uuid) {
+  Domain domain(virDomainLookupByUUIDString(connection, uuid.c_str()));
+  if (!domain && !last_is_no_domain()) throw_last(Errc::hypervisor_failed, "looking up guest " + uuid);
+  return domain;
+}
+
+Context::Context(platform::Platform& host, Config settings, const std::string& uri)
+    : platform(host), config(std::move(settings)), reserve(config.replication.reserve), calls(uri) {}
+
+Task<void> Context::with_disks(const std::function<void()>& job) {
+  return disk_threads.run([job] {
+    try {
+      job();
+    } catch (...) {
+      rethrow_as_error();
+    }
+  });
+}
+
+fs::path Context::default_directory() const {
+  if (config.disk_folders.empty()) throw Error(Errc::refused, "replication needs a directory in libvirt.disk_folders");
+  return fs::weakly_canonical(config.disk_folders.front());
+}
+
+}  // namespace dwcp::libvirt::replicas

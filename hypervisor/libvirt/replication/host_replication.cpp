@@ -1,0 +1,166 @@
+#include "hypervisor/libvirt/replication/host_replication.hpp"
+
+#include "hypervisor/libvirt/failover.hpp"
+#include "hypervisor/libvirt/replication/drills.hpp"
+#include "hypervisor/libvirt/replication/local_guest.hpp"
+#include "hypervisor/libvirt/replication/preserved.hpp"
+#include "hypervisor/libvirt/replication/replica.hpp"
+#include "hypervisor/libvirt/replication/snapshots.hpp"
+#include "hypervisor/libvirt/replication/spool_storage.hpp"
+#include "hypervisor/libvirt/uris.hpp"
+
+namespace dwcp::libvirt {
+
+using replicas::Replica;
+using replication::Manifest;
+
+struct HostReplication::Parts : replicas::Context {
+  using Context::Context;
+  replicas::SpoolStorage spool{*this};
+  replicas::Snapshots snapshots{*this};
+  replicas::Drills drills{*this};
+
+  Task<void> change_replica(std::string uuid, std::function<void(Replica&)> change) {
+    co_await drills.end(uuid);
+    const auto call = [&](virConnectPtr connection) {
+      Replica replica(connection, *this, uuid);
+      change(replica);
+    };
+    co_await with_libvirt(call);
+  }
+};
+
+HostReplication::HostReplication(platform::Platform& platform, Config config, Failover& failover)
+    : failover_(failover) {
+  if (config.state.empty()) config.state = config.runtime / "disks";
+  make_parts_ = [&platform, config] {
+    return std::make_unique<Parts>(platform, config, uri_of_daemon(config.uri, config.socket.string()).value());
+  };
+}
+
+HostReplication::~HostReplication() = default;
+
+HostReplication::Parts& HostReplication::parts() {
+  if (!parts_) parts_ = make_parts_();
+  return *parts_;
+}
+
+Task<void> HostReplication::recover_replication() {
+  Parts& host = parts();
+  co_await host.snapshots.recover();
+  const auto remove_drills = [&host](virConnectPtr connection) {
+    std::vector<std::string> failures;
+    for (const std::string& uuid : replicas::replica_uuids(host)) {
+      try {
+        replicas::remove_drill(connection, host, uuid);
+      } catch (const Error& error) {
+        failures.push_back(error.detail());
+      }
+    }
+    return failures;
+  };
+  const std::vector<std::string> failures = co_await host.with_libvirt(remove_drills);
+  for (const std::string& failure : failures) host.platform.record("libvirt.not_settled", {{"reason", failure}});
+}
+
+platform::Storage& HostReplication::spool_storage() { return parts().spool; }
+
+Task<ByteVector> HostReplication::spool_key(Manifest manifest, std::size_t disk) {
+  return parts().with_libvirt([&host = parts(), manifest, disk](virConnectPtr connection) {
+    const Disk source = replicas::decode_manifest(manifest).disks.at(disk);
+    return host.keys.spool_key(manifest.uuid, replicas::matching_passphrase(connection, host, manifest, source));
+  });
+}
+
+Task<void> HostReplication::check_replicable(VmId vm) {
+  return parts().with_libvirt([vm](virConnectPtr connection) { replicas::check_replicable(connection, vm); });
+}
+
+Task<std::shared_ptr<replication::Snapshot>> HostReplication::snapshot(VmId vm, replication::SnapshotOptions options) {
+  return parts().snapshots.take(std::move(vm), options);
+}
+
+Task<void> HostReplication::stop_tracking(VmId vm) { return parts().snapshots.stop_tracking(std::move(vm)); }
+
+Task<std::shared_ptr<replication::Images>> HostReplication::open_replica(Manifest manifest,
+                                                                         std::vector<std::string> required) {
+  std::vector<std::shared_ptr<replicas::OpenImage>> images;
+  const std::function<void(Replica&)> open = [&](Replica& replica) { images = replica.open(manifest, required); };
+  co_await parts().change_replica(manifest.uuid, open);
+  co_return std::make_shared<replicas::ImageSet>(parts(), std::move(images));
+}
+
+Task<void> HostReplication::demote(Manifest manifest) {
+  Parts& host = parts();
+  replicas::decode_manifest(manifest);
+  std::vector<replicas::Seed> seeds;
+  const auto preserve = [&](virConnectPtr connection) {
+    Replica replica(connection, host, manifest.uuid);
+    replicas::preserve_guest(connection, host, manifest.uuid);
+    seeds = replica.find_seeds(manifest);
+  };
+  co_await host.with_libvirt(preserve);
+  for (const replicas::Seed& seed : seeds) {
+    std::string failure;
+    const std::function<void()> fill = [&] {
+      try {
+        Replica(open_connection(host.calls.uri()).get(), host, manifest.uuid).fill_from(seed, manifest);
+      } catch (const std::exception& error) {
+        failure = "disk " + seed.disk.target + " is sent in full: " + error.what();
+      }
+    };
+    co_await host.copy_threads.run(fill);
+    if (!failure.empty()) host.platform.record("libvirt.seed_failed", {{"vm", manifest.vm.text}, {"reason", failure}});
+  }
+}
+
+Task<std::string> HostReplication::failover_obstacle(Manifest manifest) {
+  return parts().with_libvirt([&host = parts(), manifest](virConnectPtr connection) {
+    return replicas::failover_obstacle(connection, host, manifest);
+  });
+}
+
+Task<void> HostReplication::promote(Manifest manifest) {
+  return parts().change_replica(manifest.uuid, [manifest](Replica& replica) { replica.promote(manifest); });
+}
+
+Task<void> HostReplication::start_defined(VmId vm, std::string uuid) { return failover_.start_local(vm, uuid); }
+
+Task<void> HostReplication::remove_replica(std::string uuid) {
+  return parts().change_replica(std::move(uuid), &Replica::remove);
+}
+
+Task<std::vector<replication::PreservedDisks>> HostReplication::preserved() {
+  Parts& host = parts();
+  std::vector<replication::PreservedDisks> all;
+  const std::function<void()> list = [&] { all = replicas::list_preserved(host); };
+  co_await host.with_disks(list);
+  co_return all;
+}
+
+Task<void> HostReplication::discard_preserved(std::string uuid) {
+  return parts().with_libvirt(
+      [&host = parts(), uuid](virConnectPtr connection) { replicas::discard_preserved(connection, host, uuid); });
+}
+
+Task<std::shared_ptr<replication::DrillGuest>> HostReplication::open_drill(Manifest manifest) {
+  return parts().drills.open(std::move(manifest));
+}
+
+Task<std::shared_ptr<replication::Disks>> HostReplication::read_replica(std::string uuid, std::string disk,
+                                                                        Bytes size) {
+  Parts& host = parts();
+  std::shared_ptr<replication::Disks> result;
+  const auto open = [&](virConnectPtr connection) {
+    replicas::ImageRecord record = replicas::load_record(replicas::replica_record(host, uuid));
+    const replicas::RecordedImage* found = replicas::find_image(record, disk);
+    if (found == nullptr || !replicas::is_occupied(found->disk.path)) return;
+    const replicas::Image file{found->disk.path, found->disk.format, replicas::passphrase_of(connection, found->disk)};
+    const auto image = std::make_shared<replicas::OpenImage>(host, file, replicas::OpenImage::Mode::read);
+    if (image->client().size() == size) result = std::make_shared<replicas::ImageSet>(host, std::vector{image});
+  };
+  co_await host.with_libvirt(open);
+  co_return result;
+}
+
+}  // namespace dwcp::libvirt

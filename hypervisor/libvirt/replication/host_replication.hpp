@@ -1,0 +1,48 @@
+// The Replicating port over libvirt.
+#pragma once
+
+#include "engine/replication/port.hpp"
+#include "hypervisor/libvirt/config.hpp"
+
+namespace dwcp::libvirt {
+
+class Failover;
+
+class HostReplication : public replication::Replicating {
+ public:
+  HostReplication(platform::Platform& platform, Config config, Failover& failover);
+  ~HostReplication() override;
+  HostReplication(const HostReplication&) = delete;
+  HostReplication& operator=(const HostReplication&) = delete;
+
+  Task<void> recover_replication() override;
+  platform::Storage& spool_storage() override;
+  Task<ByteVector> spool_key(replication::Manifest manifest, std::size_t disk) override;
+  Task<void> check_replicable(VmId vm) override;
+  Task<std::shared_ptr<replication::Snapshot>> snapshot(VmId vm, replication::SnapshotOptions options) override;
+  Task<void> stop_tracking(VmId vm) override;
+  Task<std::shared_ptr<replication::Images>> open_replica(replication::Manifest manifest,
+                                                          std::vector<std::string> required) override;
+  Task<void> demote(replication::Manifest manifest) override;
+  Task<std::string> failover_obstacle(replication::Manifest manifest) override;
+  Task<void> promote(replication::Manifest manifest) override;
+  Task<void> start_defined(VmId vm, std::string uuid) override;
+  Task<void> remove_replica(std::string uuid) override;
+  Task<std::vector<replication::PreservedDisks>> preserved() override;
+  Task<void> discard_preserved(std::string uuid) override;
+  Task<std::shared_ptr<replication::DrillGuest>> open_drill(replication::Manifest manifest) override;
+
+  // One image of a replica as disk 0, decrypted. It takes no lock, so the engine may have the image open, but idle.
+  // Null if there is no such image, or if it has another size.
+  Task<std::shared_ptr<replication::Disks>> read_replica(std::string uuid, std::string disk, Bytes size);
+
+ private:
+  struct Parts;
+  Parts& parts();  // starts the threads at its first call
+
+  std::function<std::unique_ptr<Parts>()> make_parts_;
+  std::unique_ptr<Parts> parts_;
+  Failover& failover_;
+};
+
+}  // namespace dwcp::libvirt

@@ -1,0 +1,97 @@
+#include "hypervisor/libvirt/replication/preserved.hpp"
+
+#include "hypervisor/libvirt/description.hpp"
+#include "hypervisor/libvirt/disk_users.hpp"
+#include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/objections.hpp"
+#include "hypervisor/libvirt/replication/firmware.hpp"
+#include "hypervisor/libvirt/replication/local_guest.hpp"
+#include "hypervisor/libvirt/room.hpp"
+#include "hypervisor/libvirt/shared_marks.hpp"
+
+namespace dwcp::libvirt::replicas {
+namespace {
+
+constexpr std::array companion_extensions{".xml", ".nvram", ".tpm"};
+
+fs::path companion(const Context& context, const ImageRecord& record, const char* extension) {
+  return preserved_record(context, record).replace_extension(extension);
+}
+
+// Renaming frees the path for the guest's return. Anything that another guest or host may be using stays in place.
+ImageRecord plan_preservation(virConnectPtr connection, const Context& context, const Definition& definition,
+                              std::int64_t time) {
+  ImageRecord record{definition.name(), definition.uuid(), {}, true, time};
+  std::vector<DiskUser> others = disk_users(connection);
+  std::erase_if(others, [&](const DiskUser& user) { return user.vm == record.vm; });
+  for (const Disk& disk : located_disks(connection, definition)) {
+    if (disk.path.empty()) continue;
+    const bool own = may_lie_at(disk.path, context.config.disk_folders) &&
+                     fs::is_regular_file(fs::symlink_status(disk.path)) && network_file_system(disk.path).empty() &&
+                     !user_of(disk.path, others);
+    record.images.push_back({disk, {}, own ? disk.path + ".dwcp-preserved-" + std::to_string(time) : ""});
+  }
+  return record;
+}
+
+}  // namespace
+
+void preserve_guest(virConnectPtr connection, const Context& context, const std::string& uuid) {
+  const std::vector<ImageRecord> earlier = preserved_records(context, uuid);
+  ImageRecord record = earlier.empty() ? ImageRecord{} : earlier.back();
+  if (const Domain domain = find_by_uuid(connection, uuid)) {
+    const std::string xml = domain_xml(domain.get(), VIR_DOMAIN_XML_SECURE);
+    const Definition definition(xml);
+    if (virDomainIsActive(domain.get()) != 0)
+      throw Error(Errc::ownership_conflict, "guest '" + definition.name() + "' is active on the host of its replica");
+    if (!record.renaming) {
+      const std::int64_t now = context.platform.wall_time().time_since_epoch().count();
+      record = plan_preservation(connection, context, definition, std::max(now, record.time + 1));
+      store_record(preserved_record(context, record), record);
+    }
+    replace_file(companion(context, record, ".xml"), xml);
+    const FirmwareFiles firmware = firmware_files(definition);
+    if (fs::is_regular_file(firmware.nvram))
+      replace_file(companion(context, record, ".nvram"), read_file(firmware.nvram));
+    if (fs::is_regular_file(firmware.tpm)) replace_file(companion(context, record, ".tpm"), read_file(firmware.tpm));
+    for (const RecordedImage& image : record.images)
+      if (!image.renamed.empty() && !is_occupied(image.renamed) && is_occupied(image.disk.path))
+        move_file(image.disk.path, image.renamed);
+    if (virDomainUndefineFlags(domain.get(), undefine_flags) < 0)
+      throw_last(Errc::hypervisor_failed, "undefining guest '" + record.vm + "'");
+  }
+  if (std::exchange(record.renaming, false)) store_record(preserved_record(context, record), record);
+}
+
+std::vector<replication::PreservedDisks> list_preserved(const Context& context) {
+  std::vector<replication::PreservedDisks> all;
+  for (const ImageRecord& record : preserved_records(context, "")) {
+    if (record.uuid.empty() || record.renaming) continue;
+    replication::PreservedDisks disks{VmId(record.vm), record.uuid,
+                                      platform::WallTime(std::chrono::seconds(record.time))};
+    for (const RecordedImage& image : record.images)
+      disks.paths.push_back(image.renamed.empty() ? image.disk.path : image.renamed);
+    for (const char* extension : companion_extensions)
+      if (const fs::path file = companion(context, record, extension); is_occupied(file)) disks.paths.push_back(file);
+    for (const std::string& path : disks.paths) disks.size += taken(path);
+    all.push_back(std::move(disks));
+  }
+  return all;
+}
+
+void discard_preserved(virConnectPtr connection, const Context& context, const std::string& uuid) {
+  const std::vector<DiskUser> users = disk_users(connection);
+  for (ImageRecord& record : preserved_records(context, uuid)) {
+    if (record.uuid != uuid || record.renaming) continue;
+    std::erase_if(record.images, [](const RecordedImage& image) { return image.renamed.empty(); });
+    for (const RecordedImage& image : record.images)
+      if (const auto user = user_of(image.renamed, users))
+        refuse("guest '" + user->vm + "' uses the preserved disk " + image.renamed + "; detach it first");
+    for (const RecordedImage& image : record.images) remove_file(image.renamed);
+    for (const char* extension : companion_extensions) remove_file(companion(context, record, extension));
+    erase_record(preserved_record(context, record));
+  }
+}
+
+}  // namespace dwcp::libvirt::replicas

@@ -1,0 +1,243 @@
+#include "hypervisor/libvirt/replication/replica.hpp"
+
+#include <thread>
+
+#include "hypervisor/libvirt/description.hpp"
+#include "hypervisor/libvirt/disk_records.hpp"
+#include "hypervisor/libvirt/disk_users.hpp"
+#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/replication/firmware.hpp"
+#include "hypervisor/libvirt/replication/local_guest.hpp"
+#include "hypervisor/libvirt/replication/preserved.hpp"
+#include "hypervisor/libvirt/room.hpp"
+#include "hypervisor/libvirt/shared_marks.hpp"
+
+namespace dwcp::libvirt::replicas {
+namespace {
+
+constexpr const char* definitions_directory = "/etc/libvirt/qemu";
+constexpr const char* unfinished_suffix = ".new";
+constexpr auto departure_interval = std::chrono::milliseconds(100);
+constexpr int departure_checks_max = 50;
+
+std::string replica_format(const Disk& disk) { return disk.format == "raw" && !is_encrypted(disk) ? "raw" : "qcow2"; }
+
+// The source's file name, or a variant that nobody uses.
+std::string promoted_path(const std::string& vm, const Disk& source, const Disk& image,
+                          const std::vector<DiskUser>& users) {
+  fs::path name = fs::path(source.path).filename();
+  if (name.empty() || name.string().starts_with('.')) name = vm + "-" + image.target + "." + image.format;
+  if (source.format != image.format) name.replace_extension(image.format);
+  const fs::path directory = fs::path(image.path).parent_path();
+  fs::path path = directory / name;
+  for (int number = 2; is_occupied(path) || user_of(path, users); ++number)
+    path = directory / (name.stem().string() + "-" + std::to_string(number) + name.extension().string());
+  return path;
+}
+
+// The unchanged files that the guest left when it migrated away. They are recorded just after it has gone.
+std::vector<fs::path> left_by_migration(virConnectPtr connection, const Context& context, const std::string& uuid) {
+  const DiskRecords records(context.config.state / "guests");
+  std::optional<DiskRecord> record = records.find(uuid);
+  for (int checks = 0; record && record->step == DiskStep::leaving && checks < departure_checks_max; ++checks) {
+    std::this_thread::sleep_for(departure_interval);
+    record = records.find(uuid);
+  }
+  if (!record || record->step != DiskStep::left) return {};
+  const std::vector<DiskUser> users = disk_users(connection);
+  std::vector<fs::path> files;
+  for (const RecordedFile& file : record->files)
+    if (file.stamp == stamp_of(file.path) && !user_of(file.path, users)) files.emplace_back(file.path);
+  return files;
+}
+
+}  // namespace
+
+Replica::Replica(virConnectPtr connection, Context& context, const std::string& uuid)
+    : connection_(connection), context_(context), file_(replica_record(context, uuid)), record_(load_record(file_)) {
+  if (!record_.renaming) return;
+  if (find_by_uuid(connection, uuid)) {
+    erase_record(file_);
+    record_ = {};
+    return;
+  }
+  const std::vector<DiskUser> users = disk_users(connection);
+  for (RecordedImage& image : record_.images) {
+    if (!is_occupied(image.disk.path) && is_occupied(image.renamed) && !user_of(image.renamed, users))
+      move_file(image.renamed, image.disk.path);
+    image.renamed.clear();
+  }
+  record_.renaming = false;
+  store_record(file_, record_);
+}
+
+bool Replica::has(const replication::DiskLayout& layout) {
+  const RecordedImage* image = find_image(record_, layout.name);
+  return image != nullptr && image->identity == layout.identity && is_occupied(image->disk.path);
+}
+
+RecordedImage& Replica::existing(const replication::DiskLayout& layout) {
+  if (!has(layout)) throw Error(Errc::not_found, "the replica image of disk " + layout.name + " is missing");
+  return *find_image(record_, layout.name);
+}
+
+fs::path Replica::directory_for(const Disk& disk) const {
+  const fs::path directory = fs::path(disk.path).parent_path();
+  const bool usable =
+      may_lie_at(directory / ".dwcp-replica", context_.config.disk_folders) && fs::is_directory(directory);
+  return usable ? directory.lexically_normal() : context_.default_directory();
+}
+
+// The random part keeps two hosts apart that share a directory.
+RecordedImage& Replica::add(const Manifest& manifest, const Disk& disk, const fs::path& directory) {
+  RecordedImage image{disk, std::ranges::find(manifest.disks, disk.target, &replication::DiskLayout::name)->identity};
+  image.disk.format = replica_format(disk);
+  image.disk.path = directory / (".dwcp-replica-" + manifest.uuid + "-" + disk.target + "-" + random_hex(4));
+  record_.vm = manifest.vm.text;
+  record_.uuid = manifest.uuid;
+  record_.images.push_back(std::move(image));
+  store_record(file_, record_);
+  return record_.images.back();
+}
+
+void Replica::create(const Image& image, Bytes size, const Image* contents) const {
+  const Disk disk{.format = image.format, .capacity = size, .allocation = contents != nullptr ? size : Bytes(0)};
+  context_.reserve.require(image.path.parent_path(), needed(disk, context_.config.overcommit));
+  Image unfinished = image;
+  unfinished.path += unfinished_suffix;
+  create_image(context_, unfinished, size);
+  if (contents != nullptr) copy_image(*contents, unfinished);
+  sync_path(unfinished.path);
+  move_file(unfinished.path, image.path);
+}
+
+// Also forgets the images that are gone or unfinished.
+void Replica::remove_unlisted(const Manifest& manifest) {
+  std::vector<RecordedImage> kept;
+  for (const RecordedImage& image : record_.images) {
+    const auto layout = std::ranges::find(manifest.disks, image.disk.target, &replication::DiskLayout::name);
+    if (layout != manifest.disks.end() && has(*layout)) {
+      kept.push_back(image);
+      continue;
+    }
+    remove_file(image.disk.path);
+    remove_file(image.disk.path + unfinished_suffix);
+  }
+  record_.images = std::move(kept);
+}
+
+std::vector<std::shared_ptr<OpenImage>> Replica::open(const Manifest& manifest,
+                                                      const std::vector<std::string>& required) {
+  const ReplicatedGuest guest = localize(context_, manifest);
+  std::vector<std::string> passphrases;
+  for (std::size_t i = 0; i < guest.disks.size(); ++i) {
+    if (std::ranges::count(required, manifest.disks[i].name) > 0) existing(manifest.disks[i]);
+    passphrases.push_back(matching_passphrase(connection_, context_, manifest, guest.disks[i]));
+  }
+  remove_unlisted(manifest);
+  std::vector<std::shared_ptr<OpenImage>> images;
+  for (std::size_t i = 0; i < guest.disks.size(); ++i) {
+    const Disk& wanted = guest.disks[i];
+    const bool is_new = !has(manifest.disks[i]);
+    Disk& disk = (is_new ? add(manifest, wanted, directory_for(wanted)) : existing(manifest.disks[i])).disk;
+    const Image image{disk.path, disk.format, passphrases[i]};
+    if (is_new) create(image, wanted.capacity, nullptr);
+    if (disk.capacity != wanted.capacity) {
+      disk.capacity = Bytes(0);  // unknown, if the agent is killed now
+      store_record(file_, record_);
+    }
+    images.push_back(open_with_size(context_, image, wanted.capacity));
+    disk.capacity = wanted.capacity;
+    disk.encryption = wanted.encryption;
+  }
+  store_record(file_, record_);
+  return images;
+}
+
+void Replica::promote(const Manifest& manifest) {
+  const ReplicatedGuest guest = localize(context_, manifest);
+  if (record_.images.empty() && find_by_uuid(connection_, manifest.uuid)) return;
+  bool sizes_match = true;
+  for (const replication::DiskLayout& layout : manifest.disks)
+    sizes_match = existing(layout).disk.capacity == layout.size && sizes_match;
+  preserve_guest(connection_, context_, manifest.uuid);
+  if (!sizes_match)
+    for (const auto& image : open(manifest, {})) image->close();
+  remove_unlisted(manifest);
+
+  Definition definition(guest.definition);
+  const QemuProcess qemu = qemu_user(connection_, context_, definition);
+  std::vector<DiskUser> users = disk_users(connection_);
+  for (const Disk& source : guest.disks) {
+    RecordedImage& image = *find_image(record_, source.target);
+    image.renamed = promoted_path(manifest.vm.text, source, image.disk, users);
+    users.push_back({manifest.vm.text, image.renamed});
+    definition.set_source(
+        {.target = source.target, .path = image.renamed, .format = image.disk.format, .encryption = source.encryption});
+  }
+  eject_missing_media(connection_, definition);
+  install_firmware(connection_, definition, guest, qemu);
+  record_.renaming = true;
+  store_record(file_, record_);
+  for (const RecordedImage& image : record_.images) {
+    give_to_qemu(image.disk.path, qemu);
+    move_file(image.disk.path, image.renamed);
+  }
+  if (!Domain(virDomainDefineXML(connection_, definition.xml().c_str())))
+    throw_last(Errc::hypervisor_failed, "defining guest '" + manifest.vm.text + "'");
+  if (::access(definitions_directory, R_OK) == 0) sync_path(definitions_directory);  // libvirt syncs only the file
+  erase_record(file_);
+}
+
+void Replica::remove() {
+  remove_unlisted({});
+  erase_record(file_);
+}
+
+std::vector<Seed> Replica::find_seeds(const Manifest& manifest) {
+  const ReplicatedGuest guest = localize(context_, manifest);
+  const std::vector<fs::path> left = left_by_migration(connection_, context_, manifest.uuid);
+  std::vector<ImageRecord> preserved = preserved_records(context_, manifest.uuid);
+  std::vector<Seed> seeds;
+  for (std::size_t i = 0; i < guest.disks.size(); ++i) {
+    if (has(manifest.disks[i])) continue;
+    Seed seed{guest.disks[i]};
+    const fs::path path = seed.disk.path;
+    auto file = std::ranges::find(left, path);
+    if (file == left.end()) file = std::ranges::find(left, path.filename(), &fs::path::filename);  // after --map
+    const RecordedImage* image = preserved.empty() ? nullptr : find_image(preserved.back(), seed.disk.target);
+    if (file != left.end()) {
+      seed.disk.path = *file;
+      // Internal snapshots do not migrate, so they exist only here.
+      seed.expendable =
+          may_lie_at(*file, context_.config.disk_folders) && !fs::is_symlink(*file) && read_image(*file).snapshots == 0;
+    } else if (image != nullptr) {
+      seed.disk = image->disk;
+      if (!image->renamed.empty()) seed.disk.path = image->renamed;
+    } else {
+      continue;
+    }
+    if (is_encrypted(seed.disk) == manifest.disks[i].encrypted) seeds.push_back(std::move(seed));
+  }
+  return seeds;
+}
+
+void Replica::fill_from(const Seed& seed, const Manifest& manifest) {
+  const ReplicatedGuest guest = localize(context_, manifest);
+  Disk wanted = *std::ranges::find(guest.disks, seed.disk.target, &Disk::target);
+  const std::string passphrase = matching_passphrase(connection_, context_, manifest, wanted);
+  const Image source{seed.disk.path, seed.disk.format, passphrase_of(connection_, seed.disk)};
+  wanted.capacity = OpenImage(context_, source, OpenImage::Mode::read).client().size();
+  remove_unlisted(manifest);
+  if (find_image(record_, wanted.target) != nullptr) return;
+  const Disk& disk = add(manifest, wanted, directory_for(seed.expendable ? seed.disk : wanted)).disk;
+  if (seed.expendable && disk.format == source.format &&
+      (disk.format == "raw" || read_image(source.path).backing.empty())) {
+    move_file(source.path, disk.path);
+    return;
+  }
+  create({disk.path, disk.format, passphrase}, disk.capacity, &source);
+  if (seed.expendable) remove_file(source.path);
+}
+
+}  // namespace dwcp::libvirt::replicas

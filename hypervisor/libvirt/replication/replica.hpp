@@ -1,0 +1,45 @@
+// The images of one guest's replica on this host. Blocking; an object lasts for one call of the port.
+#pragma once
+
+#include "hypervisor/libvirt/replication/guest_state.hpp"
+#include "hypervisor/libvirt/replication/images.hpp"
+#include "hypervisor/libvirt/replication/records.hpp"
+
+namespace dwcp::libvirt::replicas {
+
+// A disk from an earlier stay of the guest.
+struct Seed {
+  Disk disk;
+  bool expendable = false;  // left by a migration, so it holds no unreplicated writes
+};
+
+class Replica {
+ public:
+  // Completes or undoes an interrupted promotion, depending on whether the guest is defined.
+  Replica(virConnectPtr connection, Context& context, const std::string& uuid);
+
+  // As in replication::Replicating.
+  std::vector<std::shared_ptr<OpenImage>> open(const Manifest& manifest, const std::vector<std::string>& required);
+  void promote(const Manifest& manifest);
+  void remove();
+
+  // For the disks that have no image yet.
+  std::vector<Seed> find_seeds(const Manifest& manifest);
+  void fill_from(const Seed& seed, const Manifest& manifest);
+  // Throws Error(not_found).
+  RecordedImage& existing(const replication::DiskLayout& layout);
+
+ private:
+  bool has(const replication::DiskLayout& layout);
+  RecordedImage& add(const Manifest& manifest, const Disk& disk, const fs::path& directory);
+  void create(const Image& image, Bytes size, const Image* contents) const;
+  void remove_unlisted(const Manifest& manifest);
+  fs::path directory_for(const Disk& disk) const;
+
+  virConnectPtr connection_;
+  Context& context_;
+  fs::path file_;
+  ImageRecord record_;
+};
+
+}  // namespace dwcp::libvirt::replicas

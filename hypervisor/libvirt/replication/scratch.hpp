@@ -1,0 +1,27 @@
+// Scratch files receive the blocks that a guest overwrites during a snapshot. QEMU fails the guest's write if it cannot
+// write to the scratch file, so space is allocated ahead and the snapshot ends when no more is available. Blocking.
+#pragma once
+
+#include "hypervisor/libvirt/replication/context.hpp"
+
+namespace dwcp::libvirt::replicas {
+
+// Thread-safe.
+class ScratchDirectory {
+ public:
+  explicit ScratchDirectory(Context& context) : context_(context) {}
+  // An empty qcow2 image, encrypted with the temporary passphrase if the disk is encrypted.
+  fs::path create(const std::string& uuid, const Disk& disk);
+  // Throws Error(storage_full).
+  void allocate_ahead(const fs::path& file, Bytes disk_size) const;
+  void remove(const std::string& uuid) const;
+
+ private:
+  fs::path directory() const;
+
+  Context& context_;
+  std::mutex mutex_;
+  std::map<std::pair<Bytes, bool>, std::string> templates_;  // packed empty images, by size and encryption
+};
+
+}  // namespace dwcp::libvirt::replicas

@@ -1,0 +1,32 @@
+// The snapshots of this host's guests. A guard ends each one that is abandoned, too old or short of scratch space.
+#pragma once
+
+#include "engine/platform/scope.hpp"
+#include "hypervisor/libvirt/replication/backup.hpp"
+
+namespace dwcp::libvirt::replicas {
+
+struct GuardedBackup;
+
+class Snapshots {
+ public:
+  explicit Snapshots(Context& context);
+  // Blocks until no backup is left: nobody would watch its scratch space.
+  ~Snapshots();
+  Snapshots(const Snapshots&) = delete;
+  Snapshots& operator=(const Snapshots&) = delete;
+
+  Task<void> recover();
+  Task<std::shared_ptr<replication::Snapshot>> take(VmId vm, replication::SnapshotOptions options);
+  Task<void> stop_tracking(VmId vm);
+
+ private:
+  Task<void> end_previous(VmId vm);
+
+  Context& context_;
+  ScratchDirectory scratch_;
+  std::map<VmId, std::weak_ptr<GuardedBackup>> latest_;
+  platform::Scope guards_;
+};
+
+}  // namespace dwcp::libvirt::replicas
