@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,20 +22,41 @@ struct DiskConfig {
   double writes = 0;    // a second, of one block each, evenly over what is filled
   static constexpr Bytes block_least = KiB(64), size_max{std::uint64_t{1} << 46};
   static constexpr std::uint64_t blocks_max = 65'536;
+  Bytes write_size = block_least;  // the smallest block: 4, 8, 16, 32 or 64 KiB
+  // The disk has a smaller size at first. New space is empty.
+  struct Growth {
+    TimePoint at;
+    Bytes from{0};  // 0: the disk is attached then
+  };
+  std::optional<Growth> growth = {};
 
   // Errors: bad_value, naming the disk and the field.
   Result<void> check() const;
   Bytes block() const;
   std::uint64_t blocks() const;
   std::uint64_t blocks_filled() const;  // the first ones
+  std::uint64_t blocks_at(TimePoint time) const;
+  std::uint64_t blocks_filled_at(TimePoint time) const;
 };
+
+// Why a guest with these disks cannot be replicated, with a remedy; empty if it can.
+std::string replication_obstacle(const std::vector<DiskConfig>& disks, bool fleet_fidelity);
 
 // The number of the write that a block holds, from 1 on; 0: it was never written.
 using Writes = std::vector<std::uint32_t>;
 
+// Identifies a disk's contents. The digest of several disks is the XOR of theirs.
+std::uint64_t digest_of(const std::string& disk, const Writes& writes);
+struct TimedWrite {
+  TimePoint time;
+  std::uint64_t digest_change = 0;  // to XOR
+};
+
 // What lies on a storage.
 class DiskImage {
  public:
+  static constexpr std::uint32_t torn = 0xffff'ffff;  // the number of no write
+
   explicit DiskImage(std::uint64_t blocks) : holds_(blocks) {}
 
   const Writes& holds() const { return holds_; }
@@ -43,11 +65,15 @@ class DiskImage {
   // A guest writes to it for as long as it holds what this returns. As QEMU's image locking, but it only takes note.
   std::shared_ptr<const void> open();
   bool had_two_writers() const { return had_two_writers_; }
+  // Later writes get random numbers, so that two histories that diverge after a failover differ.
+  void set_replicated() { replicated_ = true; }
+  bool is_replicated() const { return replicated_; }
 
  private:
   Writes holds_;
   std::weak_ptr<const void> writer_;
   bool had_two_writers_ = false;
+  bool replicated_ = false;
 };
 
 // Images by UUID of their guest and name of the disk.
@@ -68,10 +94,12 @@ class GuestDisk {
   void open() { open_ = image_->open(); }
   void close() { open_.reset(); }
   // The guest ran for so long.
-  void run(Duration time);
+  void run(Duration time, TimePoint from = {}, std::vector<TimedWrite>* log = nullptr);
 
   // Blocks that are to be mirrored: at first all that were ever written.
   void track();
+  // At first those that differ from `there`. Precondition: it has as many blocks.
+  void track(const Writes& there);
   void stop_tracking();
   std::uint64_t dirty_blocks() const { return dirty_count_; }
   // One of them, made clean. Precondition: there is one.

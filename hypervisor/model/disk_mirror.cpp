@@ -11,6 +11,9 @@ namespace {
 constexpr Duration mirror_interval = std::chrono::milliseconds(20);  // between two looks at what the guest wrote
 constexpr Bytes receipt_every = KiB(256), under_way_most = MiB(16);  // the latter as QEMU's
 constexpr std::size_t contents_piece = DiskConfig::block_least.value;
+// As in hypervisor/libvirt/difference.
+constexpr Bytes compared_at_once = MiB(32), compare_message_max = MiB(1);
+constexpr std::size_t digest_size = 32;
 
 struct BlockHead {
   std::uint8_t disk = 0;
@@ -26,14 +29,42 @@ BlockHead read_head(FieldReader& fields, const std::vector<DiskConfig>& disks) {
 }
 
 // What a block holds after a write: nothing is kept, so it is made from the write's number, and no codec shrinks it.
-ByteSpan contents_of(const BlockHead& head) {
+ByteSpan contents_of(const BlockHead& head, Bytes block) {
   static const ByteVector noise = [] {
     ByteVector bytes(2 * contents_piece);
     fill_random(1, bytes);
     return bytes;
   }();
   const std::size_t at = (head.block * std::size_t{64} + head.number * std::size_t{8}) % contents_piece;
-  return ByteSpan(noise).subspan(at, contents_piece);
+  return ByteSpan(noise).subspan(at, std::min(contents_piece, block.value));
+}
+
+Task<void> spend_on_hashing(platform::Platform& platform, Bytes size) {
+  std::function<WorkList()> job = [size] { return WorkList{{WorkKind::hash, 0, size}}; };
+  co_await platform.compute().run("compare", std::move(job));
+}
+
+struct ReplicaMatches {
+  ByteVector heads;
+  Bytes compared{0}, reused{0};
+};
+
+ReplicaMatches copy_from_replica(FieldReader& offer, const std::vector<DiskConfig>& disks,
+                                 const std::vector<std::shared_ptr<DiskImage>>& images, const FindReplica& replica) {
+  ReplicaMatches matches;
+  FieldWriter heads;
+  for (auto count = offer.get<std::uint32_t>(); count > 0; --count) {
+    const BlockHead head = read_head(offer, disks);
+    const DiskImage* const image = replica(disks[head.disk].name);
+    if (image == nullptr || head.block >= image->holds().size()) continue;
+    matches.compared += disks[head.disk].block();
+    if (image->holds()[head.block] != head.number) continue;
+    matches.reused += disks[head.disk].block();
+    images[head.disk]->write(head.block, head.number);
+    heads.put(head.disk).put(head.block).put(head.number);
+  }
+  matches.heads = heads.take();
+  return matches;
 }
 
 }  // namespace
@@ -85,7 +116,41 @@ Task<void> DiskMirror::run() {
   if (thrown) std::rethrow_exception(thrown);
 }
 
+// A write's number identifies its contents, so the digests only add their size.
+Task<void> DiskMirror::compare(std::size_t disk) {
+  GuestDisk& from = guest_->disks()[disk];
+  const Bytes block_size = from.config().block();
+  Writes there(from.made().size());
+  for (std::uint32_t block = 0; block < there.size() && !cancelled_;) {
+    guest_->sync_disks(now_());
+    FieldWriter heads;
+    std::uint32_t count = 0;
+    for (; block < there.size() && block_size * count < compared_at_once; ++block) {
+      if (from.made()[block] == 0) continue;
+      heads.put(static_cast<std::uint8_t>(disk)).put(block).put(from.made()[block]);
+      ++count;
+    }
+    if (count == 0) break;
+    ByteVector offer = FieldWriter().put(count).put_bytes(heads.take()).take();
+    offer.resize(offer.size() + block_size.value * count / contents_piece * digest_size);
+    co_await spend_on_hashing(platform_, block_size * count);
+    co_await say(*pipe_, Saying::digests, offer);
+    const auto answer = co_await hear(*pipe_, compare_message_max.value);
+    if (!answer || answer->saying != Saying::digests)
+      throw Error(Errc::hypervisor_failed, "the destination aborted the disk copy");
+    for (FieldReader fields(answer->body); !fields.at_end();) {
+      const BlockHead head = read_head(fields, guest_->blueprint().config().disks);
+      if (head.disk != disk) throw Error(Errc::protocol_error, "received a block that was not offered");
+      there[head.block] = head.number;
+      copied_ = std::min(total_, copied_ + block_size);
+    }
+  }
+  if (!cancelled_) from.track(there);
+}
+
 Task<void> DiskMirror::mirror() {
+  if (uses_replica_)
+    for (const std::size_t disk : disks_) co_await compare(disk);
   std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
     scope.spawn(hear_receipts());
     co_await send_passes();
@@ -153,7 +218,7 @@ Task<void> DiskMirror::send_block(std::size_t disk) {
   FieldWriter fields;
   fields.put(head.disk).put(head.block).put(head.number);
   for (Bytes written{0}; written < from.config().block(); written += Bytes(contents_piece))
-    fields.put_bytes(contents_of(head));
+    fields.put_bytes(contents_of(head, from.config().block()));
   const ByteVector body = fields.take();
   unconfirmed_ += from.config().block();
   unasked_ += from.config().block();
@@ -201,18 +266,29 @@ void DiskMirror::cancel() {
   changed_.notify_all();
 }
 
-Task<void> take_disks(std::shared_ptr<const Blueprint> blueprint, std::vector<std::shared_ptr<DiskImage>> images,
+Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<const Blueprint> blueprint,
+                      std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
                       std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end) {
   const auto& disks = blueprint->config().disks;
-  std::size_t body_max = 0;
+  std::optional<Bytes> reused;
+  std::size_t body_max = compare_message_max.value;
   for (const DiskConfig& disk : disks) body_max = std::max(body_max, disk.block().value + BlockHead::size);
   while (const auto message = co_await hear(*pipe, body_max)) {
     if (message->saying == Saying::receipt || message->saying == Saying::disks_end) {
       if (message->saying == Saying::disks_end) on_end();
+      if (message->saying == Saying::disks_end && reused)
+        platform.record("migration.replica_reused", {{"vm", vm.text}, {"bytes", *reused}});
       co_await say(*pipe, Saying::receipt);
       continue;
     }
     FieldReader fields(message->body);
+    if (message->saying == Saying::digests) {
+      const ReplicaMatches matches = copy_from_replica(fields, disks, images, replica);
+      reused = reused.value_or(Bytes(0)) + matches.reused;
+      co_await spend_on_hashing(platform, matches.compared);
+      co_await say(*pipe, Saying::digests, matches.heads);
+      continue;
+    }
     if (message->saying == Saying::block_extent && blueprint->uses_extents()) {
       while (!fields.at_end()) {
         const BlockHead head = read_head(fields, disks);
@@ -224,8 +300,9 @@ Task<void> take_disks(std::shared_ptr<const Blueprint> blueprint, std::vector<st
     const BlockHead head = read_head(fields, disks);
     if (message->saying != Saying::block || fields.rest().size() != disks[head.disk].block().value)
       throw Error(Errc::protocol_error, "received a block outside the guest's disks");
-    for (ByteSpan rest = fields.rest(); !rest.empty(); rest = rest.subspan(contents_piece))
-      if (std::memcmp(rest.data(), contents_of(head).data(), contents_piece) != 0)
+    const ByteSpan expected = contents_of(head, disks[head.disk].block());
+    for (ByteSpan rest = fields.rest(); !rest.empty(); rest = rest.subspan(expected.size()))
+      if (std::memcmp(rest.data(), expected.data(), expected.size()) != 0)
         throw Error(Errc::protocol_error, "block " + std::to_string(head.block) + " of disk '" + disks[head.disk].name +
                                               "' was corrupted in transit");
     images[head.disk]->write(head.block, head.number);

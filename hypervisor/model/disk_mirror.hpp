@@ -17,6 +17,8 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
   DiskMirror(platform::Platform& platform, std::shared_ptr<Guest> guest, std::vector<std::size_t> disks, Clock now,
              std::shared_ptr<migration::Pipe> pipe);
 
+  // Before run(): blocks that the destination finds in its replica are not sent.
+  void use_replica() { uses_replica_ = true; }
   // Lasts until the disks are handed over, or cancel(). What ends it early is thrown by those who wait, too.
   Task<void> run();
   // Returns when the destination has all that was written by some moment after the call.
@@ -33,6 +35,7 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
   enum class Receipt { of_blocks, of_pass, of_all };
 
   Task<void> mirror();
+  Task<void> compare(std::size_t disk);
   Task<void> send_passes();
   Task<void> ask_for_receipt(Receipt kind);
   Task<void> hear_receipts();
@@ -51,13 +54,17 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
   Bytes total_{0}, copied_{0};
   Bytes unconfirmed_{0}, unasked_{0};  // sent without a receipt so far; and of that, none was asked for
   std::deque<std::pair<Receipt, Bytes>> asked_;
-  bool in_step_ = false, last_ = false, handed_over_ = false, cancelled_ = false;
+  bool in_step_ = false, last_ = false, handed_over_ = false, cancelled_ = false, uses_replica_ = false;
   std::optional<Failure> failure_;
 };
 
+// Null: the host has no replica of that disk.
+using FindReplica = std::function<const DiskImage*(const std::string& disk)>;
+
 // The destination's end, until the pipe's. `images`: of all disks of the blueprint; `on_end` is called when all that
 // travel are here. Throws Error(protocol_error) for a block that none has, or with contents that were not sent.
-Task<void> take_disks(std::shared_ptr<const Blueprint> blueprint, std::vector<std::shared_ptr<DiskImage>> images,
+Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<const Blueprint> blueprint,
+                      std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
                       std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end);
 
 }  // namespace dwcp::model

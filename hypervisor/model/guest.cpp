@@ -16,8 +16,11 @@ Guest::Guest(std::shared_ptr<const Blueprint> blueprint, std::uint64_t seed,
 
 void Guest::advance(TimePoint now) {
   if (running_) dirtying_.run(ran_until_, now, 1 - throttle_percent_ / 100.0);
+  std::vector<TimedWrite> log;
   if (running_ && now > ran_until_)
-    for (GuestDisk& disk : disks_) disk.run(now - ran_until_);
+    for (GuestDisk& disk : disks_) disk.run(now - ran_until_, ran_until_, disk_watcher_ ? &log : nullptr);
+  std::ranges::stable_sort(log, {}, &TimedWrite::time);
+  for (const TimedWrite& write : log) disk_watcher_(write.time, disk_digest_ ^= write.digest_change);
   ran_until_ = std::max(ran_until_, now);
 }
 
@@ -26,6 +29,10 @@ void Guest::run(TimePoint now) {
   if (!running_)
     for (GuestDisk& disk : disks_) disk.open();
   running_ = true;
+  if (!disk_watcher_) return;
+  disk_digest_ = 0;
+  for (const GuestDisk& disk : disks_) disk_digest_ ^= digest_of(disk.config().name, disk.made());
+  disk_watcher_(now, disk_digest_);
 }
 
 void Guest::pause(TimePoint now) {

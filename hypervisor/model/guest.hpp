@@ -1,6 +1,7 @@
 // A modelled guest on one host: which version each page of its memory has, and the running of its vCPUs.
 #pragma once
 
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -31,6 +32,9 @@ class Guest {
   std::uint64_t sync(TimePoint now, std::vector<Frame>* written = nullptr);
   // Brings the disks up to `now`.
   void sync_disks(TimePoint now) { advance(now); }
+  // `watcher` gets the digest of all disks when the guest starts to run, and after each write.
+  using DiskWatcher = std::function<void(TimePoint, std::uint64_t digest)>;
+  void watch_disks(DiskWatcher watcher) { disk_watcher_ = std::move(watcher); }
   std::vector<GuestDisk>& disks() { return disks_; }
   const std::vector<GuestDisk>& disks() const { return disks_; }
 
@@ -73,6 +77,8 @@ class Guest {
   bool running_ = false;
   unsigned throttle_percent_ = 0;
   TimePoint ran_until_{};
+  DiskWatcher disk_watcher_;
+  std::uint64_t disk_digest_ = 0;
 
   void advance(TimePoint now);
 };

@@ -18,12 +18,7 @@ GuestHost::GuestHost(Catalogue catalogue, HostOptions options, Clock now) : stat
 
 GuestHost::~GuestHost() = default;
 
-void GuestHost::boot(const VmId& vm) {
-  state_->check_room(vm);
-  auto images = state_->images_to_boot(vm);
-  state_->defined.erase(state_->name_of(vm));
-  state_->run(state_->add(vm, std::move(images)));
-}
+void GuestHost::boot(const VmId& vm) { state_->boot(vm); }
 
 void GuestHost::destroy(const VmId& vm) {
   if (state_->find_listed(vm)) state_->end(state_->name_of(vm), migration::StopCause::shut_down);
@@ -48,10 +43,7 @@ bool GuestHost::resume(const VmId& vm) {
   return true;
 }
 
-bool GuestHost::is_shut_off(const VmId& vm) const {
-  const auto off = state_->defined.find(state_->name_of(vm));
-  return off != state_->defined.end() && off->second.listed == vm;
-}
+bool GuestHost::is_shut_off(const VmId& vm) const { return state_->is_defined(vm); }
 
 void GuestHost::crash(const VmId& vm) {
   if (state_->find_listed(vm)) state_->end(state_->name_of(vm), migration::StopCause::crashed);
@@ -111,7 +103,19 @@ void GuestHost::restart_daemon() {
   state_->end_migrations();
 }
 
+void GuestHost::lose_unflushed() {
+  Random random(state_->options.seed + static_cast<std::uint64_t>(state_->now().time_since_epoch().count()));
+  for (auto& [uuid, replica] : state_->replicas)
+    for (auto& [name, image] : *replica.images) image.lose_unflushed(random);
+}
+
+void GuestHost::corrupt_replica(const VmId& vm) {
+  if (const auto replica = state_->replicas.find(state_->uuid(vm)); replica != state_->replicas.end())
+    for (auto& [name, image] : *replica->second.images) image.corrupt();
+}
+
 void GuestHost::power_off() {
+  lose_unflushed();
   state_->drop_arrivals();
   while (!state_->residents.empty()) {
     const VmId name = state_->residents.begin()->first;

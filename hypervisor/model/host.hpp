@@ -11,6 +11,22 @@
 
 namespace dwcp::model {
 
+enum class ImageOperation { read, write, flush };
+
+// Connects one host's replication to a simulated disk and to a checker. Digests cover all disks of a guest.
+class DiskWorld {
+ public:
+  virtual ~DiskWorld() = default;
+  // Returns the operation's duration. `stored`: the space of all replicas. Throws Error(storage_full).
+  virtual Duration begin(ImageOperation operation, Bytes size, Bytes stored) = 0;
+  virtual bool watches(const VmId& vm) const = 0;
+  // Writes are computed lazily, so `time` may be in the past. GuestHost::report() brings them up to date.
+  virtual void written(const VmId& vm, TimePoint time, std::uint64_t digest) = 0;
+  virtual void flushed(const VmId& vm, std::uint64_t digest) = 0;  // its replica
+  virtual void promoted(const VmId& vm, std::uint64_t digest) = 0;
+  virtual void drill_booted(const VmId& vm, std::uint64_t digest) = 0;
+};
+
 struct HostOptions {
   Bytes memory = GiB(64);                             // of all guests together
   Duration load_time = std::chrono::milliseconds(5);  // from a stream's end to the guest being loaded
@@ -24,6 +40,7 @@ struct HostOptions {
   Duration setup_time{0};  // until the first page of a guest leaves
   // If set, the host reports this capacity, and sizes guests as libvirt does: without firmware and video memory.
   std::optional<Bytes> reported_memory = {};
+  std::shared_ptr<DiskWorld> disk_world = {};
 };
 
 // How the hypervisor answers its agent. What it is told to do is done at once all the same, or never.
@@ -92,6 +109,10 @@ class GuestHost {
   void agent_died();
   // The machine failed: all guests are gone. They stay defined here, with their disks.
   void power_off();
+  // Writes to replicas that were not flushed are kept, lost or torn. power_off() includes this.
+  void lose_unflushed();
+  // Silently damages one block of each disk of the guest's replica, if there is one.
+  void corrupt_replica(const VmId& vm);
 
   void set_answers(Answers answers);
   Answers answers() const;
@@ -125,6 +146,7 @@ class GuestHost {
   struct State;
   class Trouble;
   class Port;
+  class ReplicationPort;
   class Outgoing;
   class Incoming;
   class Giver;

@@ -69,7 +69,21 @@ GuestHost::State::Resident& GuestHost::State::add(const VmId& listed, std::vecto
   departed.erase(listed);
   added.listed = listed;
   added.guest = std::make_shared<Guest>(blueprint(listed), options.seed + ++guests_made, std::move(images));
+  if (options.disk_world && options.disk_world->watches(listed))
+    added.guest->watch_disks(std::bind_front(&DiskWorld::written, options.disk_world, listed));
   return added;
+}
+
+void GuestHost::State::boot(const VmId& listed) {
+  check_room(listed);
+  auto images = images_to_boot(listed);
+  defined.erase(name_of(listed));
+  run(add(listed, std::move(images)));
+}
+
+bool GuestHost::State::is_defined(const VmId& listed) const {
+  const auto off = defined.find(name_of(listed));
+  return off != defined.end() && off->second.listed == listed;
 }
 
 GuestState GuestHost::State::state_of(const VmId& name) const {
@@ -120,6 +134,8 @@ void GuestHost::State::discard(const VmId& name) {
     throw Error(Errc::hypervisor_failed,
                 "guest '" + name.text + "' may run at its destination, and its last pages are still here");
   const VmId listed = found->second.listed;
+  for (const GuestDisk& disk : found->second.guest->disks())
+    if (disk.image()->is_replicated()) left_behind[{uuid(listed), disk.config().name}] = disk.image();
   remove_local_images(listed);
   residents.erase(found);
   tell(listed);
@@ -193,6 +209,20 @@ void GuestHost::State::drop_arrival(const VmId& name, const std::shared_ptr<Arri
 void GuestHost::State::drop_arrivals() {
   const auto coming = incoming;
   for (const auto& [name, arrival] : coming) drop_arrival(name, arrival);
+}
+
+const DiskImage* GuestHost::State::replica_image(const std::string& guest_uuid, const std::string& disk) const {
+  const auto replica = replicas.find(guest_uuid);
+  if (replica == replicas.end() || !replica->second.images->contains(disk)) return nullptr;
+  return &replica->second.images->at(disk).blocks();
+}
+
+Duration GuestHost::State::begin_image_operation(ImageOperation operation, Bytes size) const {
+  if (!options.disk_world) return Duration(0);
+  Bytes stored{0};
+  for (const auto& [guest, replica] : replicas)
+    for (const auto& [name, image] : *replica.images) stored += image.allocated();
+  return options.disk_world->begin(operation, size, stored);
 }
 
 // ---- post-copy

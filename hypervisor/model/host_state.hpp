@@ -5,10 +5,12 @@
 #include <set>
 
 #include "engine/migration/restarting.hpp"
+#include "engine/replication/port.hpp"
 #include "hypervisor/model/host.hpp"
 #include "hypervisor/model/incoming.hpp"
 #include "hypervisor/model/late_memory.hpp"
 #include "hypervisor/model/outgoing.hpp"
+#include "hypervisor/model/replica_image.hpp"
 
 namespace dwcp::model {
 
@@ -36,6 +38,7 @@ struct GuestHost::State {
     std::uint64_t runs = 0;
     std::vector<Frame> wrong_pages;  // ascending
     Hold hold = Hold::none;
+    std::map<replication::Mark, std::map<std::string, Writes>> marks = {};  // its disks at each snapshot
   };
 
   // Of a guest on its way in.
@@ -58,6 +61,11 @@ struct GuestHost::State {
     bool was_held = false;  // it was off before its last migration, too
   };
 
+  struct Replica {
+    std::shared_ptr<ReplicaImages> images = std::make_shared<ReplicaImages>();
+    std::weak_ptr<const void> lock;  // held by open images or a drill
+  };
+
   Catalogue catalogue;
   bool has_names = false;  // some guest of it goes by another name here
   HostOptions options;
@@ -73,7 +81,10 @@ struct GuestHost::State {
   std::uint64_t guests_made = 0;
   Answers answers;
   unsigned daemon_lives = 0;
-  std::optional<Random> chances;  // of calls that are not answered; made when they are needed
+  std::optional<Random> chances;            // of calls that are not answered; made when they are needed
+  std::map<std::string, Replica> replicas;  // by UUID
+  Storage left_behind;                      // by replicated guests that have migrated away
+  std::vector<replication::PreservedDisks> preserved;
 
   // ---- the catalogue
   const std::shared_ptr<const Blueprint>& blueprint(const VmId& listed) const;
@@ -89,6 +100,8 @@ struct GuestHost::State {
   // Throws unless a guest of that size and name can come here.
   void check_room(const VmId& listed) const;
   Resident& add(const VmId& listed, std::vector<std::shared_ptr<DiskImage>> images);
+  void boot(const VmId& listed);
+  bool is_defined(const VmId& listed) const;  // and off
   void tell(const VmId& listed);
   migration::GuestState state_of(const VmId& name) const;
   migration::GuestInfo look_up(const VmId& name) const;
@@ -111,6 +124,8 @@ struct GuestHost::State {
   void remove_local_images(const VmId& listed);
   void drop_arrival(const VmId& name, const std::shared_ptr<Arrival>& arrival);
   void drop_arrivals();
+  const DiskImage* replica_image(const std::string& guest_uuid, const std::string& disk) const;  // null: none
+  Duration begin_image_operation(ImageOperation operation, Bytes size) const;
 
   // ---- post-copy
   bool gives(const VmId& name, const std::shared_ptr<Giving>& giving) const;

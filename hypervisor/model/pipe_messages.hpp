@@ -25,6 +25,7 @@ enum class Saying : std::uint8_t {
   complete = 9,       // the last page has come
   extent = 10,        // with filler: ranges of frames that post-copy still owed
   block_extent = 11,  // with filler: several blocks without their contents, and a request for a receipt
+  digests = 12,       // blocks and their digests; in the answer, those that the replica had
 };
 
 struct PipeMessage {

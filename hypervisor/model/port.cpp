@@ -138,6 +138,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
                             .disk = true,
                             .gathered = resident.guest->blueprint().uses_extents()});
     mirror = std::make_shared<DiskMirror>(platform_, resident.guest, std::move(disks), state_->now, std::move(pipe));
+    if (options.agreed.ends_with(replica_word)) mirror->use_replica();
     spawn(vm, mirror->run());
   }
   if (options.movement != Movement::pre_copy) {
@@ -164,7 +165,8 @@ void GuestHost::Port::place_disks(State::Arrival& arrival, const migration::Gues
       throw Error(Errc::hypervisor_failed, who + "is shared by both hosts: it would be copied onto itself");
     const bool stays = said == DiskPlace::keep || (said == DiskPlace::shared && seen);
     if (stays && !seen) throw Error(Errc::hypervisor_failed, who + "is kept in place but is not accessible here");
-    if (!stays && said != DiskPlace::copy && !offer.options.copy_disks)
+    const bool selected = said == DiskPlace::copy || offer.options.copy_disks || state_->replicas.contains(papers.uuid);
+    if (!stays && !selected)
       throw Error(Errc::hypervisor_failed, who + "is not accessible here and was not selected for copying");
     arrival.images.push_back(stays ? state_->options.shared->at(place)
                                    : std::make_shared<DiskImage>(disks[i].blocks()));
@@ -238,7 +240,9 @@ Task<void> GuestHost::Port::take_pipes(VmId vm, std::shared_ptr<State::Arrival> 
     const auto purpose = static_cast<Purpose>(pipe->purpose());
     if (purpose == Purpose::disks && arrival && !arrival->travelling.empty()) {
       std::function<void()> on_end = [arrival] { arrival->disks_here = true; };
-      spawn(vm, take_disks(state_->blueprint(arrival->listed), arrival->images, pipe, std::move(on_end)));
+      FindReplica replica = std::bind_front(&State::replica_image, state_, state_->uuid(arrival->listed));
+      spawn(vm, take_disks(platform_, vm, state_->blueprint(arrival->listed), arrival->images, std::move(replica), pipe,
+                           std::move(on_end)));
     } else if (purpose == Purpose::pages && taker) {
       spawn(vm, taker->take_pages(pipe));
     } else if (purpose == Purpose::urgent && taker) {

@@ -6,6 +6,7 @@
 #include "engine/platform/scope.hpp"
 #include "hypervisor/model/disk_mirror.hpp"
 #include "hypervisor/model/host_state.hpp"
+#include "hypervisor/model/port_replication.hpp"
 
 namespace dwcp::model {
 
@@ -30,9 +31,12 @@ class GuestHost::Trouble {
   platform::Platform& platform_;
 };
 
-class GuestHost::Port final : public migration::Hypervisor, public migration::Restarting {
+class GuestHost::Port final : public migration::Hypervisor,
+                              public migration::Restarting,
+                              public GuestHost::ReplicationPort {
  public:
-  Port(std::shared_ptr<State> state, platform::Platform& platform) : state_(std::move(state)), platform_(platform) {}
+  Port(std::shared_ptr<State> state, platform::Platform& platform)
+      : ReplicationPort(state, platform), state_(std::move(state)), platform_(platform) {}
 
   Task<std::vector<VmId>> list() override;
   Task<std::vector<VmId>> list_off() override;

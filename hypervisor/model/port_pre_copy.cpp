@@ -106,7 +106,9 @@ void GuestHost::Incoming::check_under_way() const {
 
 std::string GuestHost::Incoming::agreed() const {
   const auto& disks = state_->blueprint(arrival_->listed)->config().disks;
-  return disks.empty() ? std::string() : agreement(arrival_->travelling, disks);
+  if (disks.empty()) return {};
+  const bool has_replica = state_->replicas.contains(state_->uuid(arrival_->listed));
+  return agreement(arrival_->travelling, disks) + (has_replica ? " " + std::string(replica_word) : "");
 }
 
 Task<void> GuestHost::Incoming::write(ByteSpan stream) {

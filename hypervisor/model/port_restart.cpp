@@ -38,10 +38,7 @@ void GuestHost::Port::start_now(const VmId& vm, const std::string& definition) {
     throw Error(Errc::ownership_conflict, "another host still holds the disks of guest '" + vm.text + "'");
   if (!state_->answers.no_start.empty())
     throw Error(Errc::hypervisor_failed, "starting guest '" + vm.text + "': " + state_->answers.no_start);
-  state_->check_room(listed);
-  auto images = state_->images_to_boot(listed);
-  state_->defined.erase(vm);
-  state_->run(state_->add(listed, std::move(images)));
+  state_->boot(listed);
 }
 
 std::string GuestHost::Port::start_objection(const VmId& listed) const {

@@ -1,0 +1,253 @@
+#include "hypervisor/model/port_replication.hpp"
+
+#include <algorithm>
+
+#include "hypervisor/model/port.hpp"
+
+namespace dwcp::model {
+namespace {
+
+using replication::Manifest;
+
+// Every host has the catalogue, so the UUID is the whole definition.
+ByteVector definition_bytes(const std::string& uuid) {
+  const ByteSpan bytes = std::as_bytes(std::span(uuid));
+  return {bytes.begin(), bytes.end()};
+}
+
+Error replica_in_use(const Manifest& manifest) {
+  return Error(Errc::ownership_conflict, "the replica of guest '" + manifest.vm.text + "' is in use");
+}
+
+}  // namespace
+
+Task<void> GuestHost::ReplicationPort::through_daemon(std::function<void()> action) {
+  Trouble trouble(host_, agent_);
+  co_await trouble.before();
+  action();
+  co_await trouble.after();
+}
+
+Task<void> GuestHost::ReplicationPort::recover_replication() {
+  for (auto& entry : host_->replicas) entry.second.lock.reset();
+  co_return;
+}
+
+Task<ByteVector> GuestHost::ReplicationPort::spool_key(Manifest manifest, std::size_t disk) {
+  throw Error(Errc::refused, "modelled disk '" + manifest.disks.at(disk).name + "' is not encrypted");
+}
+
+// ---- on the guest's host
+
+Task<void> GuestHost::ReplicationPort::check_replicable(VmId vm) {
+  return through_daemon([this, vm = std::move(vm)] {
+    const VmId listed = host_->defined.contains(vm) ? host_->defined.at(vm).listed : host_->resident(vm).listed;
+    const Blueprint& blueprint = *host_->blueprint(listed);
+    const std::string why = replication_obstacle(blueprint.config().disks, blueprint.uses_extents());
+    if (!why.empty()) throw Error(Errc::refused, "guest '" + vm.text + "' cannot be replicated: " + why);
+  });
+}
+
+Task<std::shared_ptr<replication::Snapshot>> GuestHost::ReplicationPort::snapshot(
+    VmId vm, replication::SnapshotOptions options) {
+  std::shared_ptr<replication::Snapshot> taken;
+  const std::function<void()> take = [&] { taken = take_snapshot(vm, options); };
+  co_await through_daemon(take);
+  co_return taken;
+}
+
+std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot(
+    const VmId& vm, const replication::SnapshotOptions& options) {
+  State::Resident& resident = host_->resident(vm);
+  if (resident.outgoing || resident.giving || resident.runs == 0)
+    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is migrating");
+  if (options.quiesce && !resident.guest->running())
+    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is paused and cannot freeze its file systems");
+  const TimePoint now = host_->now();
+  resident.guest->sync_disks(now);
+  const std::string uuid = host_->uuid(resident.listed);
+  const auto begin = [host = host_, vm, process = std::weak_ptr(resident.guest)](ImageOperation operation, Bytes size) {
+    if (host->resident(vm).guest != process.lock())
+      throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' has restarted since the snapshot");
+    return host->begin_image_operation(operation, size);
+  };
+  ImageAccess access{agent_, {vm, uuid, {}, definition_bytes(uuid)}, std::make_shared<ReplicaImages>(), begin};
+  std::map<std::string, Writes> since = resident.marks[options.since];
+  std::erase_if(resident.marks,
+                [&](const auto& mark) { return mark.first != options.since && mark.first != options.keep; });
+  for (const GuestDisk& disk : resident.guest->disks()) {
+    const DiskConfig& config = disk.config();
+    const Bytes size = config.block() * config.blocks_at(now);
+    disk.image()->set_replicated();
+    if (size.value == 0) continue;
+    access.manifest.disks.push_back({config.name, size});
+    access.images->try_emplace(config.name, uuid, config, *disk.image(), size);
+    if (options.mark != 0) resident.marks[options.mark][config.name] = disk.image()->holds();
+  }
+  return make_snapshot(std::move(access), std::move(since));
+}
+
+Task<void> GuestHost::ReplicationPort::stop_tracking(VmId vm) {
+  return through_daemon([this, vm = std::move(vm)] {
+    if (host_->residents.contains(vm)) host_->resident(vm).marks.clear();
+  });
+}
+
+// ---- on the replica's host
+
+VmId GuestHost::ReplicationPort::validate(const Manifest& manifest) const {
+  VmId listed = host_->listed(manifest.vm, manifest.uuid);
+  if (manifest.state != definition_bytes(manifest.uuid))
+    throw Error(Errc::bad_value, "the definition of guest '" + manifest.vm.text + "' is damaged");
+  const std::vector<DiskConfig>& configs = host_->blueprint(listed)->config().disks;
+  for (const replication::DiskLayout& disk : manifest.disks) {
+    const auto config = std::ranges::find(configs, disk.name, &DiskConfig::name);
+    if (config == configs.end() || disk.size.value == 0 || disk.size.value % config->block().value != 0 ||
+        disk.size > config->block() * config->blocks())
+      throw Error(Errc::bad_value,
+                  "guest '" + manifest.vm.text + "' has no disk '" + disk.name + "' of " + to_string(disk.size));
+  }
+  return listed;
+}
+
+GuestHost::State::Replica& GuestHost::ReplicationPort::closed_replica(const Manifest& manifest) {
+  const auto found = host_->replicas.find(manifest.uuid);
+  const auto exists = [&](const replication::DiskLayout& disk) {
+    const ReplicaImages& images = *found->second.images;
+    return images.contains(disk.name) && images.at(disk.name).size() == disk.size;
+  };
+  if (found == host_->replicas.end() || !std::ranges::all_of(manifest.disks, exists))
+    throw Error(Errc::not_found, "this host has no replica with the disks of guest '" + manifest.vm.text + "'");
+  if (!found->second.lock.expired()) throw replica_in_use(manifest);
+  return found->second;
+}
+
+ImageAccess GuestHost::ReplicationPort::lock_replica(const Manifest& manifest) {
+  State::Replica& replica = closed_replica(manifest);
+  ImageAccess access{agent_, manifest, replica.images, std::bind_front(&State::begin_image_operation, host_),
+                     std::make_shared<int>()};
+  replica.lock = access.lock;
+  return access;
+}
+
+void GuestHost::ReplicationPort::check_inactive(const VmId& vm) const {
+  if (host_->residents.contains(vm) || host_->incoming.contains(vm))
+    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is active on this host");
+}
+
+Task<std::shared_ptr<replication::Images>> GuestHost::ReplicationPort::open_replica(Manifest manifest,
+                                                                                    std::vector<std::string> required) {
+  const VmId listed = validate(manifest);
+  for (const std::string& disk : required)
+    if (host_->replica_image(manifest.uuid, disk) == nullptr)
+      throw Error(Errc::not_found, "the replica of disk '" + disk + "' of guest '" + manifest.vm.text + "' is gone");
+  const State::Replica& replica = host_->replicas[manifest.uuid];
+  if (!replica.lock.expired()) throw replica_in_use(manifest);
+  for (const DiskConfig& config : host_->blueprint(listed)->config().disks) {
+    const auto disk = std::ranges::find(manifest.disks, config.name, &replication::DiskLayout::name);
+    if (disk == manifest.disks.end())
+      replica.images->erase(config.name);
+    else if (replica.images->contains(config.name))
+      replica.images->at(config.name).resize(disk->size);
+    else
+      replica.images->try_emplace(config.name, manifest.uuid, config, DiskImage(config.blocks()), disk->size);
+  }
+  ImageAccess access = lock_replica(manifest);
+  if (const auto& world = host_->options.disk_world)
+    access.on_flush = std::bind_front(&DiskWorld::flushed, world, listed);
+  co_return make_images(std::move(access));
+}
+
+Task<void> GuestHost::ReplicationPort::demote(Manifest manifest) {
+  return through_daemon([this, manifest = std::move(manifest)] {
+    const VmId listed = validate(manifest);
+    check_inactive(manifest.vm);
+    replication::PreservedDisks copy{manifest.vm, manifest.uuid, agent_.wall_time()};
+    for (const DiskConfig& config : host_->blueprint(listed)->config().disks) {
+      const std::pair place(manifest.uuid, config.name);
+      const auto current = host_->storage.extract(place), left = host_->left_behind.extract(place);
+      if (!current && !left) continue;
+      ReplicaImage image(manifest.uuid, config, *(current ? current : left).mapped(), config.block() * config.blocks());
+      copy.paths.push_back("modelled:" + config.name);
+      copy.size += image.allocated();
+      host_->replicas[manifest.uuid].images->insert_or_assign(config.name, std::move(image));
+    }
+    if (!host_->is_defined(listed)) return;
+    host_->defined.erase(manifest.vm);
+    host_->preserved.push_back(std::move(copy));
+  });
+}
+
+std::string GuestHost::ReplicationPort::memory_obstacle(const VmId& listed) const {
+  const Bytes needed = host_->blueprint(listed)->config().memory;
+  Bytes available = host_->options.reported_memory.value_or(host_->options.memory);
+  for (const auto& [name, resident] : host_->residents)
+    available -= std::min(available, resident.guest->blueprint().config().memory);
+  if (needed <= available) return {};
+  return "the guest needs " + to_string(needed) + " of memory, and " + to_string(available) + " are free";
+}
+
+Task<std::string> GuestHost::ReplicationPort::failover_obstacle(Manifest manifest) {
+  co_return memory_obstacle(validate(manifest));
+}
+
+Task<void> GuestHost::ReplicationPort::promote(Manifest manifest) {
+  return through_daemon([this, manifest = std::move(manifest)] {
+    const VmId listed = validate(manifest);
+    if (!host_->replicas.contains(manifest.uuid) && (host_->is_defined(listed) || host_->find_listed(listed))) return;
+    check_inactive(manifest.vm);
+    if (host_->defined.contains(manifest.vm) && !host_->is_defined(listed))
+      throw Error(Errc::already_exists, "another guest '" + manifest.vm.text + "' is defined on this host");
+    const ReplicaImages& images = *closed_replica(manifest).images;
+    State::Off off{listed, false, {}};
+    for (const DiskConfig& config : host_->blueprint(listed)->config().disks) {
+      const auto image = std::make_shared<DiskImage>(images.contains(config.name) ? images.at(config.name).blocks()
+                                                                                  : DiskImage(config.blocks()));
+      image->set_replicated();
+      off.images.push_back(image);
+      host_->storage[{manifest.uuid, config.name}] = image;
+    }
+    host_->defined[manifest.vm] = std::move(off);
+    if (host_->options.disk_world) host_->options.disk_world->promoted(listed, digest_of(images));
+    host_->replicas.erase(manifest.uuid);
+  });
+}
+
+Task<void> GuestHost::ReplicationPort::start_defined(VmId vm, std::string uuid) {
+  const std::function<void()> start = [&] {
+    const VmId listed = host_->listed(vm, uuid);
+    if (host_->find_listed(listed)) return;
+    if (!host_->is_defined(listed)) throw Error(Errc::refused, "guest '" + vm.text + "' is not defined on this host");
+    if (const std::string why = memory_obstacle(listed); !why.empty()) throw Error(Errc::refused, why);
+    host_->boot(listed);
+  };
+  try {
+    co_await through_daemon(start);
+  } catch (const Unanswered& error) {
+    throw Error(Errc::unreachable, error.detail());
+  }
+}
+
+Task<void> GuestHost::ReplicationPort::remove_replica(std::string uuid) {
+  host_->replicas.erase(uuid);
+  co_return;
+}
+
+Task<std::vector<replication::PreservedDisks>> GuestHost::ReplicationPort::preserved() { co_return host_->preserved; }
+
+Task<void> GuestHost::ReplicationPort::discard_preserved(std::string uuid) {
+  std::erase_if(host_->preserved, [&](const replication::PreservedDisks& disks) { return disks.uuid == uuid; });
+  co_return;
+}
+
+Task<std::shared_ptr<replication::DrillGuest>> GuestHost::ReplicationPort::open_drill(Manifest manifest) {
+  const auto on_boot = [this, listed = validate(manifest)](const ReplicaImages& disks) {
+    if (const std::string why = memory_obstacle(listed); !why.empty()) throw Error(Errc::refused, why);
+    if (host_->options.disk_world) host_->options.disk_world->drill_booted(listed, digest_of(disks));
+  };
+  ImageAccess access = lock_replica(manifest);
+  access.images = std::make_shared<ReplicaImages>(*access.images);
+  co_return make_drill(std::move(access), on_boot);
+}
+
+}  // namespace dwcp::model
