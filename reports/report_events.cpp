@@ -47,6 +47,12 @@ const std::set<std::string, std::less<>> shown_kinds{"scenario.fault",
                                                      "migration.no_majority",
                                                      "migration.owned_elsewhere",
                                                      "acp.leader",
+                                                     "replication.failed",
+                                                     "replication.rpo_missed",
+                                                     "replication.resync",
+                                                     "replication.verified",
+                                                     "replication.failed_over",
+                                                     "replication.drill",
                                                      "guest.changed"};
 
 nlohmann::ordered_json shown(const nlohmann::ordered_json& event) {

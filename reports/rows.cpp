@@ -1,5 +1,6 @@
 // Runs of several scenarios, or of one with several values: a line each.
 #include <algorithm>
+#include <span>
 
 #include "reports/failure.hpp"
 #include "reports/terminal.hpp"
@@ -16,6 +17,11 @@ constexpr Figure figures[] = {{"migration.total_time_s", "total time"},
                               {"amst.link_utilisation", "link used"},
                               {"migration.bytes_wire", "on the wire"},
                               {"hde.ratio", "ratio"}};
+// Instead, if every run replicates.
+constexpr Figure replication_figures[] = {{"failovers.completed", "failovers"},
+                                          {"failover.recovery_s", "recovery"},
+                                          {"failover.data_loss_s", "data loss"},
+                                          {"replication.lag_s", "max lag"}};
 constexpr std::size_t figure_width = 13;
 constexpr std::size_t label_width_max = 40;
 
@@ -53,7 +59,10 @@ std::string render_rows(const std::vector<std::string>& headers, const std::vect
   std::size_t verdict_width = 1;
   for (const RowOfRuns& row : rows) verdict_width = std::max(verdict_width, columns(verdict_of(row)));
   std::vector<Figure> shown;
-  for (const Figure& figure : figures)
+  const bool replicates = std::ranges::all_of(
+      rows, [](const RowOfRuns& row) { return median_of(row.results, "replication.points").has_value(); });
+  for (const Figure& figure :
+       replicates ? std::span<const Figure>(replication_figures) : std::span<const Figure>(figures))
     if (std::ranges::any_of(rows,
                             [&](const RowOfRuns& row) { return median_of(row.results, figure.metric).has_value(); }))
       shown.push_back(figure);

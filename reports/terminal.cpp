@@ -30,6 +30,7 @@ class ResultView {
       for (const MigrationResult& migration : r_.migrations) show(migration);
     totals();
     outages();
+    replication();
     thresholds();
     violations();
     unjudged();
@@ -247,6 +248,24 @@ class ResultView {
     std::string names;
     for (const std::string& vm : down) names += (names.empty() ? "" : ", ") + vm;
     if (!down.empty()) labelled("still down", names);
+  }
+
+  void replication() {
+    if (!r_.metric("replication.points")) return;
+    const auto text = [this](const std::string& name) {
+      return r_.metric(name) ? metric_text(name, *r_.metric(name)) : "–";
+    };
+    line();
+    spread(paint(style_, Ink::bold, "replication"), "recovery points: " + text("replication.points"));
+    rule();
+    row("max lag", text("replication.lag_s"), "RPO misses", text("replication.rpo_misses"));
+    row("sent", text("replication.sent_bytes"), "resyncs", text("replication.resyncs"));
+    if (r_.metric("failovers.completed") > 0)
+      row("failovers", text("failovers.completed"), "max recovery", text("failover.recovery_s"),
+          "max data loss " + text("failover.data_loss_s"));
+    if (r_.metric("drills.passed") > 0 || r_.metric("drills.failed") > 0)
+      row("drills ok", text("drills.passed"), "failed", text("drills.failed"),
+          "max data age " + text("drill.data_age_s"));
   }
 
   static std::string counted(std::size_t count, const std::string& noun) {

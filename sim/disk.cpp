@@ -67,6 +67,7 @@ void Disk::apply(File& file, std::uint64_t offset, ByteSpan bytes, std::size_t s
     throw Error(Errc::storage_full, "'" + file.name + "' needs " + to_string(Bytes(size_after - size_before)) +
                                         " more; the disk has " + to_string(options_.capacity) + ", used " +
                                         to_string(used_));
+  if (size_after > size_before && file.name.starts_with("replication/")) check_image_space(Bytes(0));
   const auto at = std::min<std::uint64_t>(offset, size_before);
   const auto end = size_after < size_before ? size_before : std::min<std::size_t>(offset + bytes.size(), size_before);
   File::Change change{offset, {}, {bytes.begin(), bytes.end()}, size_before, size_after};
@@ -174,6 +175,11 @@ void Disk::redo_after_crash(File& file, const File::Change& change) {
     }
     at += n;
   }
+}
+
+void Disk::check_image_space(Bytes images) const {
+  if (images_full_ > 0 || used_ + images > options_.capacity)
+    throw Error(Errc::storage_full, "no space is left for disk images");
 }
 
 void Disk::fail_next(Operation operation, unsigned count) { failures_[operation] = count; }

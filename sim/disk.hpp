@@ -71,6 +71,11 @@ class Disk {
   void restore(const Backup& backup);
   void set_options(const DiskOptions& options) { options_ = options; }
   const DiskOptions& options() const { return options_; }
+  // While the volume of disk images is full, images cannot be written, and files under "replication/" cannot grow.
+  // Such periods may overlap.
+  void set_images_full(bool full) { images_full_ += full ? 1 : -1; }
+  // Throws Error(storage_full) unless images of this size fit beside the files.
+  void check_image_space(Bytes images) const;
   // The next `count` operations of this kind fail with Error(storage_failed).
   void fail_next(Operation operation, unsigned count);
   // Throws when such a failure is due.
@@ -89,6 +94,7 @@ class Disk {
   std::map<Operation, unsigned> failures_;
   Bytes used_{0};
   TimePoint free_at_{};
+  int images_full_ = 0;
 };
 
 std::string_view to_string(Disk::Operation operation);

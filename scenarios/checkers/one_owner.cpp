@@ -16,6 +16,7 @@ std::string joined(const std::set<std::string>& names) {
 }  // namespace
 
 void OneOwner::on_guest(const GuestChange& change) {
+  settled_.reset();
   auto& hosts = states_[change.vm];
   if (change.state == GuestState::absent)
     hosts.erase(change.host);
@@ -51,7 +52,8 @@ std::set<std::string> OneOwner::runners(const std::string& vm) const {
 }
 
 bool OneOwner::settled() const {
-  return std::all_of(vms_.begin(), vms_.end(), [this](const std::string& vm) {
+  if (settled_) return *settled_;
+  settled_ = std::all_of(vms_.begin(), vms_.end(), [this](const std::string& vm) {
     const auto hosts = states_.find(vm);
     if (hosts == states_.end()) return false;
     if (in_contact_since_.contains(vm)) return runners(vm).size() == 1;
@@ -60,6 +62,7 @@ bool OneOwner::settled() const {
       if (counts(vm, host)) there.push_back(state);
     return there == std::vector{GuestState::running};
   });
+  return *settled_;
 }
 
 void OneOwner::at_end(Duration time) {

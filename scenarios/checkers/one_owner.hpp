@@ -18,19 +18,28 @@ class OneOwner final : public Checker {
   void at_end(Duration time) override;
 
   // What the host has of guests that it was not given counts no more.
-  void distrust(const std::string& host) { distrusted_.insert(host); }
+  void distrust(const std::string& host) {
+    distrusted_.insert(host);
+    settled_.reset();
+  }
   // Nobody answers for the VM any more.
   void leave_out(const std::string& vm) {
-    vms_.erase(vm);
+    shut_down(vm);
     left_out_.insert(vm);
   }
 
   // Its owner shut the VM down: it need not run until it is started again.
-  void shut_down(const std::string& vm) { vms_.erase(vm); }
+  void shut_down(const std::string& vm) {
+    vms_.erase(vm);
+    settled_.reset();
+  }
   bool must_run(const std::string& vm) const { return vms_.contains(vm); }
 
   // A person has caused a second copy. It may stay paused, and must be paused soon after its hosts have contact.
-  void expect_double(const std::string& vm) { in_contact_since_[vm]; }
+  void expect_double(const std::string& vm) {
+    in_contact_since_[vm];
+    settled_.reset();
+  }
   // Called periodically while the VM runs on several hosts.
   void on_double(const std::string& vm, Duration now, bool in_contact);
 
@@ -52,6 +61,7 @@ class OneOwner final : public Checker {
       states_;  // by VM and host; absent ones are not there
   std::set<std::string> lost_, doubled_;
   std::map<std::string, std::optional<Duration>> in_contact_since_;  // of expected doubles
+  mutable std::optional<bool> settled_;                              // a simulation asks after every event
 };
 
 }  // namespace dwcp::scenarios

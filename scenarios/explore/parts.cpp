@@ -51,7 +51,9 @@ Names lost_keys(const Json& mapping, const Subset& kept) {
 // By what they stand for (known_names.hpp): names that nothing has any more.
 using Lost = std::map<std::string, Names>;
 
-Lost without_hosts(const Names& hosts) { return {{a_host, hosts}, {some_hosts, hosts}, {a_node, hosts}}; }
+Lost without_hosts(const Names& hosts) {
+  return {{a_host, hosts}, {some_hosts, hosts}, {a_node, hosts}, {a_host_or_site, hosts}};
+}
 
 bool survives(Json& value, const Shape& shape, const Lost& lost);
 

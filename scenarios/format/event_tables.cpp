@@ -16,6 +16,9 @@ DWCP_TABLE(ChurnEvent);
 DWCP_TABLE(RebalanceEvent);
 DWCP_TABLE(PlanEvent::Move);
 DWCP_TABLE(PlanEvent);
+DWCP_TABLE(ReplicateEvent);
+DWCP_TABLE(FailoverEvent);
+DWCP_TABLE(DrillEvent);
 
 ShapePtr Binding<EventPolicy>::shape() { return Binding<migration::Policy>::shape(); }
 EventPolicy Binding<EventPolicy>::read(const Json& valid) {
@@ -78,6 +81,9 @@ DWCP_HOST_EVENT(DoctorEvent)
   }
 DWCP_GUEST_EVENT(ProtectEvent)
 DWCP_GUEST_EVENT(UnprotectEvent)
+DWCP_GUEST_EVENT(UnreplicateEvent)
+DWCP_GUEST_EVENT(VerifyEvent)
+DWCP_GUEST_EVENT(DiscardEvent)
 
 DWCP_TABLE(RulesEvent) {
   static const auto table =
@@ -246,7 +252,14 @@ DWCP_TABLE(Event) {
               Case<BackupEvent>{"backup", "`dwcp cluster backup` on the host."},
               Case<RestoreEvent>{"restore", "`dwcp cluster restore` of the last backup, on the host."},
               Case<DoctorEvent>{"doctor", "`dwcp doctor` on the host. Each finding is logged as `scenario.finding`."},
-              Case<TuneEvent>{"tune", "Changes a running migration."});
+              Case<TuneEvent>{"tune", "Changes a running migration."},
+              Case<ReplicateEvent>{"replicate", "`dwcp replicate`: starts replication, or changes its settings."},
+              Case<UnreplicateEvent>{"unreplicate",
+                                     "`dwcp replicate --off`: ends replication and deletes the replica."},
+              Case<VerifyEvent>{"verify", "`dwcp replicate --verify`: compares and repairs the replica."},
+              Case<DiscardEvent>{"discard", "`dwcp replicate --discard`: deletes the disks preserved by a failover."},
+              Case<FailoverEvent>{"failover", "`dwcp failover`: starts VMs from their replicas."},
+              Case<DrillEvent>{"drill", "`dwcp drill`: boots and checks replicas."});
   return table;
 }
 

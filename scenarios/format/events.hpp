@@ -11,6 +11,7 @@
 #include "config/fraction.hpp"
 #include "engine/base/units.hpp"
 #include "engine/migration/policy.hpp"
+#include "scenarios/format/replication.hpp"
 
 namespace dwcp::scenarios {
 
@@ -110,6 +111,9 @@ struct GuestEvent {
 };
 struct ProtectEvent : GuestEvent {};
 struct UnprotectEvent : GuestEvent {};
+struct UnreplicateEvent : GuestEvent {};
+struct VerifyEvent : GuestEvent {};
+struct DiscardEvent : GuestEvent {};
 struct RulesEvent {
   std::string add, remove;  // exactly one
 };
@@ -123,7 +127,8 @@ struct Event {
   std::variant<MigrateEvent, CancelEvent, EvacuateEvent, ChurnEvent, RecallEvent, RebalanceEvent, PlanEvent,
                TryPathEvent, CloseEvent, ReleaseEvent, LostEvent, BackEvent, JoinEvent, LeaveEvent, RecoverEvent,
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
-               BackupEvent, RestoreEvent, DoctorEvent, TuneEvent>
+               BackupEvent, RestoreEvent, DoctorEvent, TuneEvent, ReplicateEvent, UnreplicateEvent, VerifyEvent,
+               DiscardEvent, FailoverEvent, DrillEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

@@ -181,6 +181,7 @@ DWCP_TABLE(LoseFault) {
                     StandsFor{a_site})
           .optional("rack", &LoseFault::rack, "Instead of `host`: all hosts of this rack.")
           .optional("confirmed_after", &LoseFault::confirmed_after, "Time until the loss is confirmed.")
+          .optional("confirm", &LoseFault::confirm, "`false`: nobody confirms the loss, so failover needs fencing.")
           .exactly_one_of({"host", "site", "rack"})
           .shorthand("host");
   return table;
@@ -195,7 +196,11 @@ DWCP_TABLE(StorageFault) {
           .optional("sync", &StorageFault::sync, "The new sync latency.")
           .optional("rate", &StorageFault::rate, "The new transfer rate.")
           .optional("tear", &StorageFault::tear,
-                    "From now on the last write that was not synced is torn when the machine crashes.");
+                    "From now on the last write that was not synced is torn when the machine crashes.")
+          .optional("full_for", &StorageFault::full_for,
+                    "Replicas and spools have no space for this time. The agent's state is not affected.")
+          .optional("corrupt_replica", &StorageFault::corrupt_replica,
+                    "Silently damages the last block of each disk in this VM's replica.", StandsFor{a_vm});
   return table;
 }
 
@@ -269,7 +274,7 @@ DWCP_TABLE(RandomFaults) {
           .optional("count_max", &RandomFaults::count_max, "Maximum number of faults.", Range{0, 1000})
           .optional("kinds", &RandomFaults::kinds,
                     "The kinds to draw from; `cut`, `flap`, `kill` and `crash` by default. `restore_state` hits one "
-                    "host per run.")
+                    "host per run. `full` is `storage` with `full_for`.")
           .optional("outage_max", &RandomFaults::outage_max,
                     "Maximum time until a link is restored, an agent or machine restarts, or memory pressure ends.");
   return table;

@@ -70,6 +70,7 @@ struct LoseFault {
   std::string host;  // or a pattern of names
   Duration confirmed_after = std::chrono::seconds(5);
   std::string site = {}, rack = {};  // instead of `host`
+  bool confirm = true;
 };
 struct StorageFault {
   std::string host;
@@ -77,6 +78,8 @@ struct StorageFault {
   std::optional<Duration> access, sync;
   std::optional<BitRate> rate;
   bool tear = false;
+  std::optional<Duration> full_for = {};
+  std::optional<std::string> corrupt_replica = {};  // of this VM
 };
 struct RdmaFault {
   std::string host;
@@ -151,7 +154,8 @@ enum class RandomKind {
   expire,
   qemu_crash,
   virsh,
-  fence_down
+  fence_down,
+  full
 };
 struct RandomFaults {
   Duration from{0}, until{0};
@@ -187,9 +191,9 @@ struct Choices<scenarios::Word> {
 };
 template <>
 struct Choices<scenarios::RandomKind> {
-  static constexpr std::array<std::string_view, 14> names{
-      "cut",    "flap",          "kill",      "crash",  "memory",     "power", "hypervisor",
-      "reboot", "restore_state", "readdress", "expire", "qemu_crash", "virsh", "fence_down"};
+  static constexpr std::array<std::string_view, 15> names{
+      "cut",           "flap",      "kill",   "crash",      "memory", "power",      "hypervisor", "reboot",
+      "restore_state", "readdress", "expire", "qemu_crash", "virsh",  "fence_down", "full"};
 };
 template <>
 struct Choices<scenarios::VirshCommand> {

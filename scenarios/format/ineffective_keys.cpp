@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/format/expand.hpp"
+#include "scenarios/format/replicated_vms.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -116,7 +117,7 @@ class KeyAudit {
   }
 
   void cluster() {
-    if (!has_event<ProtectEvent>() &&
+    if (!has_event<ProtectEvent>() && replicated_vms(scenario_).empty() &&
         std::ranges::none_of(scenario_.vms, [](const auto& vm) { return vm.second.protect; }))
       warn("/cluster", {"recovery_bound"}, "unless a VM has 'protect: true'");
     if (scenario_.engine.security == Security::plain_text)
@@ -173,7 +174,8 @@ class KeyAudit {
     if (const auto* f = fault.as<LinkChange>(); f && !(f->rate || f->delay || f->jitter || f->loss || f->loss_burst ||
                                                        f->duplicate || f->reorder || f->corrupt))
       warn(at, {"change"}, "without a property such as 'rate' or 'loss'");
-    if (const auto* f = fault.as<StorageFault>(); f && !(f->capacity || f->access || f->sync || f->rate || f->tear))
+    if (const auto* f = fault.as<StorageFault>();
+        f && !(f->capacity || f->access || f->sync || f->rate || f->tear || f->full_for || f->corrupt_replica))
       warn(at, {"storage"}, "without 'capacity', 'access', 'sync', 'rate' or 'tear'");
     if (const auto* f = fault.as<HypervisorFault>(); f && f->answers == Answers::never)
       warn(at + "/hypervisor", {"by"}, "with 'answers: never'; 'for' sets the duration");
@@ -184,6 +186,8 @@ class KeyAudit {
       if (f->command != VirshCommand::start && f->command != VirshCommand::migrate)
         warn(at + "/virsh", {"host"}, "except with 'start' and 'migrate'");
     }
+    if (const auto* f = fault.as<LoseFault>(); f && !f->confirm)
+      warn(at + "/lose", {"confirmed_after"}, "with 'confirm: false'");
     if (!scenario_.cluster) warn(at + "/lose", {"confirmed_after"}, "without a cluster; add 'cluster: {}'");
   }
 

@@ -15,11 +15,12 @@ Names names_of(const Scenario& scenario, const std::string& kind) {
   const Topology& topology = scenario.topology;
   Names names;
   if (kind == a_site) return topology.sites;
+  if (kind == a_host_or_site) names = topology.sites;
   if (kind == a_vm)
     for (const auto& [name, vm] : scenario.vms) names.push_back(name);
   if (kind == a_link)
     for (const Link& link : topology.links) names.push_back(link.name);
-  if (kind == a_host || kind == some_hosts || kind == a_node)
+  if (kind == a_host || kind == some_hosts || kind == a_node || kind == a_host_or_site)
     for (const auto& [name, host] : topology.hosts) names.push_back(name);
   if (kind == a_node) names.insert(names.end(), topology.switches.begin(), topology.switches.end());
   return names;

@@ -12,6 +12,7 @@ inline constexpr const char* some_hosts = "hosts";       // or a pattern of name
 inline constexpr const char* a_node = "host or switch";  // or a pattern
 inline constexpr const char* a_link = "link";            // or a pattern, or "all"
 inline constexpr const char* a_site = "site";
+inline constexpr const char* a_host_or_site = "host or site";
 inline constexpr const char* a_vm = "VM";
 
 // Those that nothing has. Precondition: the document has the shape of a scenario, and the scenario was read from it.

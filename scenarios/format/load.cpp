@@ -12,6 +12,7 @@
 #include "scenarios/format/known_names.hpp"
 #include "scenarios/format/names.hpp"
 #include "scenarios/format/operations.hpp"
+#include "scenarios/format/replicated_vms.hpp"
 #include "scenarios/format/table.hpp"
 #include "scenarios/format/world_hash.hpp"
 
@@ -135,7 +136,7 @@ Result<Scenario> read_valid(const Document& document, const std::filesystem::pat
     scenario.fidelity_by_size = scenario.fidelity == Fidelity::fleet;
   }
   for (const auto& more : {unknown_names(scenario, document), impossibilities(scenario, document),
-                           problems_of_operations(scenario, document)})
+                           problems_of_operations(scenario, document), problems_of_replication(scenario, document)})
     problems.insert(problems.end(), more.begin(), more.end());
   if (!problems.empty()) return to_failure(std::move(problems));
   expand_evacuations(scenario);

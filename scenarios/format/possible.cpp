@@ -11,6 +11,7 @@
 #include "scenarios/format/metrics.hpp"
 #include "scenarios/format/parties.hpp"
 #include "scenarios/format/paths.hpp"
+#include "scenarios/format/replicated_vms.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -310,7 +311,8 @@ class Check {
   static std::string time_beside(const std::string& what) { return what.substr(0, what.rfind('/')) + "/at"; }
 
   void events() {
-    moved_freely_ = std::ranges::any_of(scenario_.vms, [](const auto& vm) { return vm.second.protect; }) ||
+    moved_freely_ = !replicated_vms(scenario_).empty() ||
+                    std::ranges::any_of(scenario_.vms, [](const auto& vm) { return vm.second.protect; }) ||
                     std::ranges::any_of(scenario_.faults, [](const Fault& fault) { return fault.as<VirshFault>(); });
     for (std::size_t i = 0; i < scenario_.events.size(); ++i) {
       const std::string at = "/events/" + std::to_string(i);

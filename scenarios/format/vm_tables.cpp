@@ -13,6 +13,7 @@ DWCP_TABLE(Content);
 DWCP_TABLE(WriteMix);
 DWCP_TABLE(Dirtying);
 DWCP_TABLE(GuestDisk);
+DWCP_TABLE(ReplicationKeys);
 
 DWCP_TABLE(Content) {
   static const auto table =
@@ -59,6 +60,13 @@ DWCP_TABLE(Dirtying) {
   return table;
 }
 
+DWCP_TABLE(DiskGrowth) {
+  static const auto table = ObjectTable<DiskGrowth>("disk growth", "Enlarges a disk. The new space is empty.")
+                                .required("at", &DiskGrowth::at, "The time, from the start of the run.", OrTimeOfDay{})
+                                .required("size", &DiskGrowth::size, "The new size.");
+  return table;
+}
+
 DWCP_TABLE(GuestDisk) {
   static const auto table =
       ObjectTable<GuestDisk>("disk",
@@ -69,8 +77,13 @@ DWCP_TABLE(GuestDisk) {
                     "Whether the disk is on shared storage and stays there during migration. A local disk must be "
                     "copied (`copy_disks`).")
           .optional("filled", &GuestDisk::filled, "Share of the disk that is allocated; only this part is copied.")
-          .optional("writes", &GuestDisk::writes, "Writes per second, each to one 64 KiB block of the allocated part.",
-                    Range{0, 1'000'000});
+          .optional("writes", &GuestDisk::writes, "Writes per second, each to one block of the allocated part.",
+                    Range{0, 1'000'000})
+          .optional("write_size", &GuestDisk::write_size,
+                    "The size of a block: 4, 8, 16, 32 or 64 KiB. It is raised to at least 1/65,536 of the disk.")
+          .optional("attach_at", &GuestDisk::attach_at, "The disk is attached at this time, and is empty then.",
+                    OrTimeOfDay{})
+          .optional("grow", &GuestDisk::grow, "Enlarges the disk during the run.");
   return table;
 }
 
@@ -97,7 +110,10 @@ DWCP_TABLE(Vm) {
           .optional("priority", &Vm::priority, "VMs with a higher priority are evacuated first.", Range{0, 1000})
           .optional("protect", &Vm::protect,
                     "Restart the VM on another host if its host is lost, as with `dwcp protect`. Requires `cluster`, "
-                    "and all disks must be `shared`.");
+                    "and all disks must be `shared`.")
+          .optional("replicate", &Vm::replicate,
+                    "Replicate the VM from the start. Requires `cluster`, packet or flow fidelity, and local disks of "
+                    "at most 4 GiB in total.");
   return table;
 }
 

@@ -7,6 +7,7 @@
 
 #include "config/fraction.hpp"
 #include "engine/base/units.hpp"
+#include "scenarios/format/replication.hpp"
 
 namespace dwcp::scenarios {
 
@@ -34,11 +35,19 @@ struct Dirtying {
   std::optional<WriteMix> writes;
 };
 
+struct DiskGrowth {
+  Duration at{0};
+  Bytes size{0};
+};
+
 struct GuestDisk {
   Bytes size{0};
   bool shared = false;
   Fraction filled{0.10};
   double writes = 0;  // a second
+  Bytes write_size = KiB(64);
+  std::optional<Duration> attach_at = {};
+  std::optional<DiskGrowth> grow = {};
 };
 
 struct Vm {
@@ -55,6 +64,7 @@ struct Vm {
 
   std::optional<unsigned> count = {};  // unset once the scenario is read
   std::string entry = {};              // the key in `vms` that this VM was generated from
+  std::optional<ReplicationKeys> replicate = {};
 };
 
 }  // namespace dwcp::scenarios

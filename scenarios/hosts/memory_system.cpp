@@ -86,4 +86,9 @@ Result<std::shared_ptr<node::Watchdog>> MemorySystem::watchdog(const agent::Fenc
   return hardware_.watchdog;
 }
 
+Result<node::Hook> MemorySystem::hook(const std::string& program) {
+  if (!hardware_.hook) return Failure(Errc::bad_configuration, "hooks need 'world: sim'");
+  return hardware_.hook(program);
+}
+
 }  // namespace dwcp::scenarios

@@ -15,6 +15,7 @@ class MemorySystem final : public agent::System {
     std::function<Task<void>(std::string host)> fence = {};
     std::shared_ptr<node::Watchdog> watchdog = {};
     std::function<Task<void>(std::string host)> test_fence = {};
+    std::function<node::Hook(const std::string& program)> hook = {};
   };
   // Without `certificate_lifetime`, certificates outlast every run.
   MemorySystem(std::string name, std::uint64_t seed, Hardware hardware, std::optional<Duration> certificate_lifetime);
@@ -37,6 +38,7 @@ class MemorySystem final : public agent::System {
   }
   Result<node::FenceConfig> fence(const agent::FenceSection& wanted) override;
   Result<std::shared_ptr<node::Watchdog>> watchdog(const agent::FenceSection& wanted) override;
+  Result<node::Hook> hook(const std::string& program) override;
 
  private:
   struct File {

@@ -14,7 +14,9 @@ void Player::begin() {
     for (std::size_t i = 0; i < progress_.size(); ++i)
       if (stage_.scenario.events[i].after.empty()) schedule(i, stage_.world.now());
   };
-  administration_.set_up(start_events);
+  const Done part_done = after_all(2, start_events);
+  replication_.set_up(part_done);
+  administration_.set_up(part_done);
   if (!set_up_) stage_.world.at(set_up_timeout, start_events);
 }
 
@@ -35,6 +37,8 @@ void Player::start(std::size_t index) {
           plans_.play(what, event.via, done);
         else if constexpr (requires { status_.play(what, event.via, done); })
           status_.play(what, event.via, done);
+        else if constexpr (requires { replication_.play(what, event.via, done); })
+          replication_.play(what, event.via, done);
         else
           administration_.play(what, event.via, done);
       },

@@ -4,6 +4,7 @@
 #include "scenarios/operator/administration.hpp"
 #include "scenarios/operator/migrations.hpp"
 #include "scenarios/operator/plans.hpp"
+#include "scenarios/operator/replication.hpp"
 #include "scenarios/operator/status_check.hpp"
 
 namespace dwcp::scenarios {
@@ -38,6 +39,7 @@ class Player {
   MigrationEvents migrations_;
   PlanEvents plans_{stage_, client_};
   Administration administration_{stage_, client_};
+  ReplicationEvents replication_{stage_, client_};
   StatusCheck status_{stage_};
   std::vector<Progress> progress_;  // by event
   std::size_t unfinished_;

@@ -32,6 +32,7 @@ struct Stage {
   HostControl& world;
   Experiment& experiment;
   const MigrationTracker& tracker;
+  platform::WallTime start = {};  // of a simulated run
 };
 
 }  // namespace dwcp::scenarios

@@ -1,5 +1,6 @@
 #include "scenarios/runner/experiment.hpp"
 
+#include "scenarios/format/replicated_vms.hpp"
 #include "scenarios/runner/aggregate.hpp"
 #include "scenarios/runner/cluster_plan.hpp"
 #include "scenarios/runner/guests.hpp"
@@ -39,12 +40,14 @@ Experiment::Experiment(const Scenario& scenario, Bytes window, MemoryEqual::Comp
       disks_(std::move(look_at_disks)),
       rules_(rules_of(scenario)),
       requests_(scenario),
-      throughput_(scenario.topology) {}
+      throughput_(scenario.topology),
+      replication_(replicated_vms(scenario)) {}
 
 void Experiment::guest_changed(GuestChange change) {
   owner_.on_guest(change);
   still_.on_guest(change);
   restart_times_.on_guest(change);
+  replication_.on_guest(change);
   outages_.on_guest(change);
   rules_.on_guest(change);
   protected_runs_.on_guest(change);
@@ -206,6 +209,7 @@ reports::Result Experiment::result(Duration now) const {
   add_aggregate_metrics(result, scenario_.topology);
   requests_.add_metrics(result);
   restart_times_.add_metrics(result);
+  replication_.add_metrics(result, now);
   outages_.add_to(result);
   if (finished_ && !cut_short_) result.unmet = requests_.unmet(result);
   result.metrics["memory.wrong_pages"] = static_cast<double>(memory_.wrong_pages());

@@ -21,6 +21,7 @@
 #include "scenarios/format/scenario.hpp"
 #include "scenarios/runner/outages.hpp"
 #include "scenarios/runner/progress_series.hpp"
+#include "scenarios/runner/replication_tracker.hpp"
 #include "scenarios/runner/requests.hpp"
 #include "scenarios/runner/restart_times.hpp"
 #include "scenarios/runner/throughput.hpp"
@@ -114,6 +115,7 @@ class Experiment {
   std::uint64_t wrong_pages(const std::string& vm) const { return memory_.wrong_pages(vm); }
   Requests& requests() { return requests_; }
   const Requests& requests() const { return requests_; }
+  ReplicationTracker& replication() { return replication_; }
   Outages& outages() { return outages_; }
   // `vm` is to start elsewhere, since its host is lost for good; and that is confirmed.
   void host_lost(const std::string& vm, const std::string& host) { restart_times_.lost(vm, host); }
@@ -139,7 +141,17 @@ class Experiment {
   bool lies(const std::string& host) const { return liars_.contains(host); }
 
   std::vector<const Checker*> checkers() const {
-    return {&owner_, &memory_, &disks_, &still_, &queues_, &leaks_, &accounts_, &rules_, &registry_, &protected_runs_};
+    return {&owner_,
+            &memory_,
+            &disks_,
+            &still_,
+            &queues_,
+            &leaks_,
+            &accounts_,
+            &rules_,
+            &registry_,
+            &protected_runs_,
+            &replication_.checker()};
   }
 
   const Scenario& scenario_;
@@ -165,6 +177,7 @@ class Experiment {
   Requests requests_;
   Throughput throughput_;
   RestartTimes restart_times_;
+  ReplicationTracker replication_;
   Outages outages_{scenario_.topology};
   bool closed_ = false;
   bool finished_ = false;

@@ -96,6 +96,7 @@ class Draw {
     if (kind == RandomKind::expire && scenario_.engine.security == Security::tls)
       return {at, ExpireFault{host, outage}};
     if (kind == RandomKind::fence_down) return {at, FenceFault{host, outage}};
+    if (kind == RandomKind::full) return {at, StorageFault{host, {}, {}, {}, {}, false, outage}};
     if (kind == RandomKind::qemu_crash) return {at, QemuCrashFault{vm}};
     if (kind != RandomKind::virsh) return {at, KillFault{{host, outage}}};
     if (random_.chance(0.5)) return {at, VirshFault{VirshCommand::migrate, vm, host, {}}};
@@ -241,12 +242,15 @@ class Planner {
     if (fault.lasting) act(at + *fault.lasting, SwitchRdma{fault.host, true});
   }
 
-  void plan(Duration at, const StorageFault& fault) { act(at, ChangeStorage{fault.host, fault}); }
+  void plan(Duration at, const StorageFault& fault) {
+    act(at, ChangeStorage{fault.host, fault});
+    if (fault.full_for) act(at + *fault.full_for, HostStep{fault.host, HostStep::Kind::free_images});
+  }
   void plan(Duration at, const DestroyFault& fault) { act(at, DestroyGuest{fault.vm}); }
   void plan(Duration at, const LoseFault& fault) {
     for (const std::string& name : lost_hosts(topology_, fault)) {
       act(at, LoseHost{name});
-      act(at + fault.confirmed_after, ConfirmLoss{name});
+      if (fault.confirm) act(at + fault.confirmed_after, ConfirmLoss{name});
     }
   }
   void plan(Duration at, const RebootFault& fault) {
@@ -332,9 +336,9 @@ std::string describe(const FaultAction& fault, const Topology& topology) {
     std::string operator()(const LoseHost& a) const { return "lose " + a.host + " for good"; }
     std::string operator()(const ConfirmLoss& a) const { return "confirm that " + a.host + " is lost"; }
     std::string operator()(const HostStep& a) const {
-      constexpr std::array steps{"shut down the guests",   "stop the agent",     "back up the state",
-                                 "restore the state",      "change the address", "fail the fence device",
-                                 "repair the fence device"};
+      constexpr std::array steps{"shut down the guests",    "stop the agent",        "back up the state",
+                                 "restore the state",       "change the address",    "fail the fence device",
+                                 "repair the fence device", "free the image storage"};
       return steps.at(static_cast<std::size_t>(a.kind)) + (" of " + a.host);
     }
     std::string operator()(const InstallCertificate& a) const {

@@ -96,7 +96,8 @@ struct HostStep {
     restore_state,
     change_address,
     fail_fence,
-    repair_fence
+    repair_fence,
+    free_images
   };
   std::string host;
   Kind kind;

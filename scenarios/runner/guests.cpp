@@ -6,6 +6,7 @@
 #include "hypervisor/model/image.hpp"
 #include "hypervisor/model/sample_library.hpp"
 #include "scenarios/format/fidelity.hpp"
+#include "scenarios/format/replicated_vms.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -55,8 +56,7 @@ model::Catalogue make_catalogue(const Scenario& scenario, std::uint64_t seed) {
     config.samples = samples;
     config.seed = Random(seed, "guest." + name)();
     config.name = vm.name.value_or("");
-    for (const auto& [disk, what] : vm.disks)
-      config.disks.push_back({disk, what.size, what.shared, what.filled.value, what.writes});
+    config.disks = modelled_disks(vm);
     catalogue.emplace(VmId(name), value_for(name, model::Blueprint::make(std::move(config))));
   }
   return catalogue;

@@ -42,7 +42,12 @@ bool SimAvailability::has_quorum(const std::string& host) const {
 bool SimAvailability::has_capacity(const std::string& host, const std::string& vm) const {
   const Vm& guest = scenario_.vms.at(vm);
   const Topology& topology = scenario_.topology;
-  if (!guest.disks.empty() && storage_domain(topology, host) != storage_domain(topology, guest.host)) return false;
+  const ReplicationTracker& replication = experiment_.replication();
+  const bool has_disks =
+      replication.follows(vm)
+          ? replication.last_host(vm) == host || replication.has_fresh_replica(vm, host)
+          : guest.disks.empty() || storage_domain(topology, host) == storage_domain(topology, guest.host);
+  if (!has_disks) return false;
   Bytes needed = guest.memory;
   for (const VmId& other : hosts_.at(host)->guests().guests())
     if (other.text != vm) needed += scenario_.vms.at(other.text).memory;

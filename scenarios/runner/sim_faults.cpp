@@ -85,6 +85,8 @@ void SimFaults::apply(const HostStep& a) {
     case Kind::change_address:
       host.kill();
       return provisioning_.change_address(a.host);
+    case Kind::free_images:
+      return host.program().disk().set_images_full(false);
     case Kind::fail_fence:
     case Kind::repair_fence:
       return fencing_.set_device_failed(a.host, a.kind == Kind::fail_fence);
@@ -151,6 +153,11 @@ void SimFaults::apply(const ChangeStorage& a) {
     options.torn = 1;
   }
   disk.set_options(options);
+  if (a.fault.full_for) disk.set_images_full(true);
+  if (const auto& vm = a.fault.corrupt_replica) {
+    hosts_.at(a.host)->guests().corrupt_replica(VmId(*vm));
+    experiment_.replication().corrupted(*vm);
+  }
   storage_is_faulty_ = storage_is_faulty_ || a.fault.capacity || a.fault.tear;
 }
 

@@ -35,8 +35,23 @@ MemorySystem::Hardware SimFencing::hardware(const std::string& host) {
     const Duration offset = hosts_.at(host)->machine().clock().date_offset();
     return std::chrono::floor<std::chrono::milliseconds>(sim::first_day + world_.now().time_since_epoch() + offset);
   };
+  const auto hook = [this, host](const std::string& program) -> node::Hook {
+    return std::bind_front(&SimFencing::run_hook, this, host, program);
+  };
   return {clock, [this, host](std::string target) { return fence(host, std::move(target)); },
-          std::make_shared<Watchdog>(*this, host), [this](std::string target) { return test(std::move(target)); }};
+          std::make_shared<Watchdog>(*this, host), [this](std::string target) { return test(std::move(target)); },
+          hook};
+}
+
+Task<void> SimFencing::run_hook(std::string host, std::string program, std::map<std::string, std::string> variables,
+                                Duration timeout) {
+  const Duration needed = std::chrono::milliseconds(100), wait = std::min(needed, timeout);
+  world_.record(
+      "world.hook",
+      {{"host", host}, {"program", program}, {"cause", variables["DWCP_EVENT"]}, {"vm", variables["DWCP_VM"]}});
+  co_await platform::sleep_for(hosts_.at(host)->program().process(), wait);
+  if (wait < needed) throw Error(Errc::refused, "'" + program + "' did not end within " + to_string(timeout));
+  if (std::filesystem::path(program).filename() == "false") throw Error(Errc::refused, "'" + program + "' failed");
 }
 
 Task<void> SimFencing::test(std::string host) const {

@@ -1,4 +1,4 @@
-// The fence devices and watchdogs of a simulated world.
+// The fence devices, watchdogs and hooks of a simulated world.
 #pragma once
 
 #include "scenarios/runner/sim_guests.hpp"
@@ -23,6 +23,8 @@ class SimFencing {
   class Watchdog;
   Task<void> fence(std::string by, std::string host);
   Task<void> test(std::string host) const;
+  Task<void> run_hook(std::string host, std::string program, std::map<std::string, std::string> variables,
+                      Duration timeout);
   void power_cycle(const std::string& host, const char* device);
 
   const Scenario& scenario_;

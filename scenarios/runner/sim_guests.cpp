@@ -31,7 +31,7 @@ std::vector<DisksWhole::Disk> disks_of(const model::GuestHost& host, const std::
 void SimGuests::note_stopped(const VmId& vm, const std::string& host, Duration now) {
   if (!experiment_.protected_vms().contains(vm.text))
     off_[vm.text] = host;
-  else if (experiment_.host_of(vm.text) == host)
+  else if (experiment_.host_of(vm.text) == host && !experiment_.replication().follows(vm.text))
     experiment_.host_lost(vm.text, host);
   for (const auto& [name, one] : hosts_)
     if (const model::GuestReport report = one->guests().report(vm); report.missing_pages > 0 || report.owed)
@@ -54,9 +54,13 @@ void SimGuests::shut_down_host(const std::string& host, Duration now) {
 
 void SimGuests::lose_for_good(const std::string& host, Duration now) {
   lost_.insert(host);
-  for (const VmId& vm : hosts_.at(host)->guests().guests())
-    if (!experiment_.protected_vms().contains(vm.text))
+  for (const VmId& vm : hosts_.at(host)->guests().guests()) {
+    if (experiment_.protected_vms().contains(vm.text)) continue;
+    if (experiment_.replication().follows(vm.text))
+      experiment_.owners().shut_down(vm.text);  // until a `failover` event
+    else
       experiment_.leave_out(vm.text, now, "on " + host + ", which was lost permanently");
+  }
   lose_power(host, now);
 }
 
@@ -123,6 +127,7 @@ void SimGuests::look(Duration now, const SimAvailability& availability) {
     const auto& [vm, host] = one;
     if (!experiment_.host_of(vm).empty() || !experiment_.is_judged(vm)) return true;
     if (has(vm) || !hosts_.at(host)->ready() || stopping_.contains(host)) return false;
+    if (experiment_.replication().is_failing_over(vm)) return false;
     try {
       hosts_.at(host)->guests().boot(VmId(vm));
     } catch (const Error& error) {

@@ -93,12 +93,15 @@ void SimHost::kill() {
 
 void SimHost::crash() {
   world_.crash(machine_);
+  guests_->lose_unflushed();
   ended();
 }
 
 void SimHost::stop_guests() {
   for (const VmId& vm : guests_->guests())
-    if (guests_->is_running(vm) && !experiment_.protected_vms().contains(vm.text)) ran_.push_back(vm);
+    if (guests_->is_running(vm) && !experiment_.protected_vms().contains(vm.text) &&
+        !experiment_.replication().follows(vm.text))
+      ran_.push_back(vm);
   guests_->begin_shutdown();
 }
 

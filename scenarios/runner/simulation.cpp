@@ -10,6 +10,7 @@
 #include "scenarios/format/fidelity.hpp"
 #include "scenarios/format/operations.hpp"
 #include "scenarios/format/paths.hpp"
+#include "scenarios/format/replicated_vms.hpp"
 #include "scenarios/operator/player.hpp"
 #include "scenarios/runner/allocator.hpp"
 #include "scenarios/runner/engine_config.hpp"
@@ -22,6 +23,7 @@
 #include "scenarios/runner/sim_availability.hpp"
 #include "scenarios/runner/sim_faults.hpp"
 #include "scenarios/runner/sim_links.hpp"
+#include "scenarios/runner/sim_replication.hpp"
 #include "scenarios/runner/sim_series.hpp"
 #include "scenarios/runner/traffic.hpp"
 #include "scenarios/runner/wall_clock.hpp"
@@ -117,7 +119,11 @@ class Simulation : private HostControl {
     for (const auto& [name, host] : hosts_) {
       auto& shared = storage[storage_domain(scenario_.topology, name)];
       if (!shared) shared = std::make_shared<model::Storage>();
-      host->place(catalogue_, guest_host_options(scenario_, name, job_.seed, shared));
+      model::HostOptions options = guest_host_options(scenario_, name, job_.seed, shared);
+      replication_[name] =
+          std::make_shared<SimReplication>(scenario_, world_, hosts_, *host, experiment_.replication());
+      options.disk_world = replication_[name];
+      host->place(catalogue_, std::move(options));
       host->install(*provisioning_, ids_, knowledge_);
     }
     for (const auto& [name, vm] : scenario_.vms) hosts_.at(vm.host)->guests().boot(VmId(name));
@@ -185,6 +191,7 @@ class Simulation : private HostControl {
     experiment_.heard(record);
     const std::string host = record.process.substr(0, record.process.find('/'));
     hosts_.at(host)->heard(record);
+    if (record.name.starts_with("replication.")) replication_.at(host)->heard(record);
     // Not from within the agent's own coroutine: requests go in with the next turn of the world.
     const bool news = record.name == "agent.ready" || record.name == "node.job_ended";
     if (news && player_.is_waiting()) world_.at(world_.now(), [this] { player_.poll(); });
@@ -212,8 +219,9 @@ class Simulation : private HostControl {
     world_.at(world_.now() + tick_interval(), [this] { tick(); });
   }
 
-  // Long fleet simulations are sampled less often.
+  // Long fleet simulations, and replication without a migration, are sampled less often.
   Duration tick_interval() const {
+    if (replicates_ && experiment_.nothing_open()) return 10 * sample_interval;
     return sample_interval *
            (is_fleet(scenario_) ? std::clamp<Duration::rep>(now() / std::chrono::seconds(10), 1, 25) : 1);
   }
@@ -297,6 +305,7 @@ class Simulation : private HostControl {
   const Job& job_;
   const OnProgress& on_progress_;
   const double began_ = wall_now();
+  const bool replicates_ = !replicated_vms(scenario_).empty();
   EventLog log_;
   SimSeries series_{job_};
   LinkTotals link_totals_;
@@ -309,12 +318,13 @@ class Simulation : private HostControl {
   CommonKnowledge knowledge_;
   std::optional<Provisioning> provisioning_;
   std::map<std::string, std::unique_ptr<SimHost>> hosts_;
+  std::map<std::string, std::shared_ptr<SimReplication>> replication_;
   std::vector<sim::Link*> links_;
   SimLinkFaults link_faults_{scenario_.topology, links_};
   SimGuests guests_{scenario_, hosts_, link_faults_, experiment_};
   SimFencing fencing_{scenario_, world_, hosts_, guests_, experiment_};
   SimAvailability availability_{scenario_, hosts_, link_faults_, fencing_, experiment_};
-  Player player_{{scenario_, ids_, *this, experiment_, tracker_}, job_.seed};
+  Player player_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}, job_.seed};
   std::optional<SimFaults> faults_;
   std::set<std::string> failed_;
   std::size_t faults_to_come_ = 0, ticks_ = 0;

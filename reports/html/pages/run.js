@@ -6,6 +6,7 @@ report.page('run', (data, main) => {
   const one = migrations.length === 1 ? migrations[0] : null;
   const metric = (name) => (typeof metrics[name] === 'number' ? metrics[name] : undefined);
   const figure = (name) => report.figure(metric(name), report.units.unitOf(name));
+  const drills = metric('drills.passed') + metric('drills.failed');
   const many = migrations.length > 1 ? 'longest' : null;
   const forecast = one && one.forecast && one.forecast.downtime_max_s > 0 ? `limit ${report.units.text(one.forecast.downtime_max_s, 's')}` : many;
 
@@ -29,6 +30,10 @@ report.page('run', (data, main) => {
       metric('hde.ratio') ? (metric('hde.ratio') < 1.05 ? 'as much as guest memory' : `guest memory is ${report.units.text(metric('hde.ratio'), '\u00d7')} that`) : null],
     bottleneck && result.topology.links.length > 1 && [bottleneck.saturated ? 'Bottleneck' : 'Busiest link', report.figure(bottleneck.utilisation, 'share'), bottleneck.link],
     ...report.outageCards(result),
+    metric('failovers.completed') > 0 && ['Failovers', figure('failovers.completed'), `within ${report.units.text(metric('failover.recovery_s'), 's')} of the loss`],
+    metric('failover.data_loss_s') !== undefined && ['Data loss', figure('failover.data_loss_s'), 'maximum'],
+    metric('replication.lag_s') > 0 && ['Replication lag', figure('replication.lag_s'), `maximum; RPO misses: ${metric('replication.rpo_misses')}`],
+    drills > 0 && ['Drills', `${metric('drills.passed')} of ${drills}`, 'passed'],
     metric('faults.injected') > 0 && ['Faults', figure('faults.injected'), metric('agents.restarts') > 0 ? `agent restarts: ${metric('agents.restarts')}` : null],
   ]));
   main.append(...[report.thresholds(result.thresholds)].filter(Boolean));

@@ -3,6 +3,7 @@
 (() => {
   const shownFigures = [['migration.total_time_s', 'Total time'], ['migration.downtime_s', 'Downtime'], ['amst.link_utilisation', 'Link used'],
     ['migration.bytes_wire', 'On the wire'], ['hde.ratio', 'Ratio']];
+  const replicationFigures = [['failover.recovery_s', 'Recovery time'], ['failover.data_loss_s', 'Data loss'], ['replication.lag_s', 'Maximum lag']];
   const failuresOpen = 4, failuresShown = 50, scenariosSpread = 8;
 
   const passed = (run) => run.verdict === 'passed';
@@ -33,8 +34,9 @@
     const valueOf = (run, metric) => (metric in column ? run.metrics[column[metric]] : null);
     // Without a migration that completed there is none of these figures, though the metric is 0.
     const completed = (run) => !('migrations.completed' in column) || valueOf(run, 'migrations.completed') > 0;
-    const figures = shownFigures.filter(([metric]) => metric in column).map(([metric, name]) =>
-      ({name, metric, unit: report.units.unitOf(metric), of: (run) => (completed(run) ? valueOf(run, metric) : null)}));
+    const replicates = runs.every((run) => valueOf(run, 'replication.points') !== null);
+    const figures = (replicates ? replicationFigures : shownFigures).filter(([metric]) => metric in column).map(([metric, name]) =>
+      ({name, metric, unit: report.units.unitOf(metric), of: (run) => (replicates || completed(run) ? valueOf(run, metric) : null)}));
     const scenarios = groupBy(runs, (run) => run.scenario);
     const points = groupBy(runs, (run) => JSON.stringify([run.scenario, run.swept]));
     const failed = runs.filter((run) => !passed(run));

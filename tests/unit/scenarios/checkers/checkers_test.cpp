@@ -5,6 +5,7 @@
 #include "scenarios/checkers/memory_equal.hpp"
 #include "scenarios/checkers/nothing_leaks.hpp"
 #include "scenarios/checkers/one_owner.hpp"
+#include "scenarios/checkers/recovered_disks.hpp"
 #include "scenarios/checkers/rules_kept.hpp"
 #include "scenarios/checkers/session_accounts.hpp"
 #include "scenarios/checkers/stands_still.hpp"
@@ -261,6 +262,20 @@ TEST(RulesKept, CountsWhoMovesAtBothHosts) {
   checker.on_guest({4s, "c", "one", GuestState::absent});
   checker.on_guest({5s, "c", "one", GuestState::paused});
   EXPECT_THAT(checker.findings(), SizeIs(2)) << "it held in between";
+}
+
+TEST(RecoveredDisks, FindsTornStaleAndExcessivelyOldDisks) {
+  RecoveredDisks checker;
+  checker.on_write("v", 0s, 100);
+  checker.on_write("v", 4s, 101);
+  checker.on_write("v", 9s, 102);
+  EXPECT_EQ(checker.on_recovery(20s, {"v", "newest", 102, 10s, 10s, 1s}), Duration(0));
+  EXPECT_EQ(checker.on_recovery(20s, {"v", "at both limits", 100, 4s, 10s, 6s}), Duration(6s));
+  EXPECT_THAT(checker.findings(), IsEmpty());
+  EXPECT_FALSE(checker.on_recovery(20s, {"v", "torn", 7}));
+  checker.on_recovery(20s, {"v", "older than reported", 100, 5s, 10s});
+  checker.on_recovery(20s, {"v", "beyond the limit", 100, 4s, 10s, 5s});
+  EXPECT_THAT(checker.findings(), SizeIs(3));
 }
 
 }  // namespace
