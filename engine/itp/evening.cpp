@@ -20,6 +20,8 @@ class Evening {
 
   std::vector<Hop> balance() {
     for (const Rule& rule : fleet_.rules) keep(rule);
+    if (std::ranges::any_of(fleet_.guests, &FleetGuest::replica_seeded))
+      for (SiteLoad& site : site_loads(fleet_, placing_)) move_to_replicas(site);
     bool moved = true;
     for (unsigned pass = 0; moved && pass < balancing_passes_max; ++pass) {
       moved = false;
@@ -56,6 +58,31 @@ class Evening {
     });
     const auto count = static_cast<std::size_t>(with_it);
     return rule.kind == Rule::Kind::apart ? count > rule.most : count < rule.guests.size();
+  }
+
+  // These are the cheapest migrations, so they come first where they relieve a host and unbalance none.
+  void move_to_replicas(SiteLoad& site) {
+    const auto load = [](Usage used, const Usage& size, const Usage& change, double sign) {
+      used.add(change, sign);
+      return std::max(used.memory / size.memory, used.cpu / size.cpu);
+    };
+    const double mean = load(site.used, site.size, {}, 0);
+    const double tolerance = site.used.memory / site.size.memory >= mean ? memory_tolerance : cpu_tolerance;
+    for (const SiteLoad::Item& item : site.items) {
+      const Index guest = item.guests.front();
+      const FleetGuest& one = fleet_.guests[guest];
+      if (!one.replica_seeded || !placing_.is_home(guest) || !placing_.unit_of(guest).empty()) continue;
+      SiteLoad::Host& from = site.hosts[item.host];
+      const auto to = std::ranges::find_if(site.hosts, [&](const auto& host) { return one.replica == host.index; });
+      if (to == site.hosts.end() || placing_.now().obstacle(guest, to->index)) continue;
+      if (load(from.used, from.size, {}, 0) <= mean + tolerance ||
+          load(from.used, from.size, item.usage, -1) < mean - tolerance ||
+          load(to->used, to->size, item.usage, 1) > std::min(mean + memory_tolerance, overload_from))
+        continue;
+      placing_.hop(item.guests, to->index);
+      from.used.add(item.usage, -1);
+      to->used.add(item.usage);
+    }
   }
 
   bool balance(const SiteLoad& site) {

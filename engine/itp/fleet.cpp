@@ -79,6 +79,13 @@ bool is_at(const FleetHost& host, const std::string& place) {
          std::ranges::find(host.has, place) != host.has.end();
 }
 
+bool joins_site_of_replica(const Fleet& fleet, Index guest, Index host) {
+  const FleetGuest& one = fleet.guests[guest];
+  if (!one.replica || *one.replica == host) return false;
+  const std::string& site = fleet.hosts[*one.replica].site;
+  return fleet.hosts[host].site == site && fleet.hosts[one.host].site != site;
+}
+
 std::vector<std::string> broken_rules(const Fleet& fleet, const Where& at) {
   std::vector<std::string> broken;
   for (const Rule& rule : fleet.rules) {

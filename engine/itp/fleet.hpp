@@ -44,6 +44,10 @@ struct FleetGuest {
   std::optional<std::string> site = {};  // where it should be; none: where its host is
   unsigned priority = 0;                 // a higher one gets capacity and starts first
   std::optional<double> cpu_load = {};   // expected busy CPUs, from 0 to `vcpus`; none: not measured
+  std::optional<Index> replica = {};     // the host to which it is replicated
+  bool replica_seeded = false;           // a migration there sends only the difference of its disks
+
+  bool has_replica_on(Index other) const { return replica_seeded && replica == other; }
 };
 
 struct Rule {
@@ -86,6 +90,8 @@ class Domains {
 };
 // Whether `place` names the host, its rack or its site, or something that it has.
 bool is_at(const FleetHost& host, const std::string& place);
+// Whether the move would end the guest's site redundancy. A move to the replica's own host reverses the replication.
+bool joins_site_of_replica(const Fleet& fleet, Index guest, Index host);
 
 // For each rule what breaks it now, for people; empty: it holds. `at`: by guest, the hosts where it is; one that moves
 // is at two.

@@ -59,9 +59,17 @@ bool Placing::is_far(Index guest, Index host) const {
   return now_.domain(Level::site, host) != now_.domain(Level::site, now_.at(guest));
 }
 
+Placing::Distance Placing::distance(Index guest, Index host) const {
+  const bool far = is_far(guest, host);
+  if (fleet_.guests[guest].has_replica_on(host) && !now_.is_crowded_with(guest, host))
+    return far ? Distance::far_replica : Distance::near_replica;
+  if (!far) return Distance::near;
+  return joins_site_of_replica(fleet_, guest, host) ? Distance::site_of_replica : Distance::far;
+}
+
 Placing::Choice Placing::if_in_time(Index guest, Index host) const {
   const bool crowded = traffic_.counts() && now_.is_crowded_with(guest, host);
-  return {is_far(guest, host), crowded, 0, now_.fullness_with(guest, host), host};
+  return {distance(guest, host), crowded, 0, now_.fullness_with(guest, host), host};
 }
 
 Placing::Choice Placing::with_delay(Index guest, Choice choice) const {
@@ -86,7 +94,8 @@ bool Placing::place_alone(Index guest) {
   Occupancy::Obstacles obstacles(now_, guest);
   for (Index host = 0; host < fleet_.hosts.size(); ++host) {
     if (host == from || obstacles.at(host)) continue;
-    if (best && !best->far && !best->crowded && best->delay == 0 && best->fullness <= now_.fullness_with(guest, host))
+    if (best && best->distance <= Distance::near && !best->crowded && best->delay == 0 &&
+        best->fullness <= now_.fullness_with(guest, host) && fleet_.guests[guest].replica != host)
       continue;  // most are left out here
     if (!may_be_at(guest, host)) continue;
     Choice one = if_in_time(guest, host);

@@ -43,8 +43,10 @@ class Placing {
   void hop(const std::vector<Index>& guests, Index host);
 
  private:
+  // In order of preference. On the last, one site would have both the guest and its replica.
+  enum class Distance : std::uint8_t { near_replica, near, far_replica, far, site_of_replica };
   struct Choice {
-    bool far;      // on another site
+    Distance distance;
     bool crowded;  // no time that is saved is worth that
     double delay, fullness;
     Index host;
@@ -54,6 +56,7 @@ class Placing {
   Choice with_delay(Index guest, Choice choice) const;
   bool may_be_at(Index guest, Index host) const;
   bool is_far(Index guest, Index host) const;
+  Distance distance(Index guest, Index host) const;
   bool suits_the_others(Index guest, Index host, std::size_t placed) const;
   std::vector<Choice> choices(Index guest) const;
   bool settle(std::size_t placed, const std::function<bool()>& take);

@@ -17,6 +17,7 @@ struct Known {
   double setup = 0;                               // seconds
   Shrinks shrinks;
   double processed = 0;  // bytes of memory per second that processors get through; 0: any
+  double comparing = 0;  // seconds for which disks are compared with a replica
 };
 
 struct Course {

@@ -66,6 +66,7 @@ void set(T& value, double number) {
 NamedNumbers named(const ForecastInputs& inputs) {
   NamedNumbers numbers;
   each_input(inputs, [&](const char* name, const auto& value) { numbers[name] = number_of(value); });
+  if (inputs.guest.disks_compared > Bytes(0)) numbers["disk_compared_bytes"] = number_of(inputs.guest.disks_compared);
   if (inputs.guest.blank) numbers["blank"] = *inputs.guest.blank;
   if (!inputs.guest.shrinks) return numbers;
   numbers["shrinks_first"] = inputs.guest.shrinks->first;
@@ -78,6 +79,8 @@ ForecastInputs inputs_in(const NamedNumbers& numbers) {
   each_input(inputs, [&](const char* name, auto& value) {
     if (const auto found = numbers.find(name); found != numbers.end()) set(value, found->second);
   });
+  if (const auto found = numbers.find("disk_compared_bytes"); found != numbers.end())
+    set(inputs.guest.disks_compared, found->second);
   if (const auto blank = numbers.find("blank"); blank != numbers.end()) inputs.guest.blank = blank->second;
   const auto first = numbers.find("shrinks_first"), again = numbers.find("shrinks_again");
   if (first != numbers.end() && again != numbers.end()) inputs.guest.shrinks = Shrinks{first->second, again->second};

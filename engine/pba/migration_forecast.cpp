@@ -81,6 +81,14 @@ Range<Bytes> sizes(double likely, const Spread& spread) {
   return {whole(likely / spread.down()), whole(likely), whole(likely * spread.up())};
 }
 
+// The speed of the hosts' storage is not measured. Bytes per second, and the factor by which that may be off.
+constexpr double compare_rate = 250e6, compare_rate_off = 4;
+
+double compare_time(const MovingGuest& guest, const MovingPath& path, double rate) {
+  constexpr double window = 32 << 20;  // bytes per round trip
+  return static_cast<double>(guest.disks_compared.value) * std::max(1 / rate, to_seconds(path.rtt) / window);
+}
+
 }  // namespace
 
 std::optional<Shrinks> shrinks_of(Bytes first_read, Bytes first_sent, Bytes again_read, Bytes again_sent) {
@@ -121,7 +129,8 @@ std::optional<MigrationForecast> forecast(const MovingGuest& guest, const Moving
               : 0,
       .setup = seconds_of(path.setup),
       .shrinks = is_encoded ? guest.shrinks.value_or(usual) : in_pipes(guest, path.rate.p50 < plain_from),
-      .processed = static_cast<double>(path.processed.likely.value) / 8};
+      .processed = static_cast<double>(path.processed.likely.value) / 8,
+      .comparing = compare_time(guest, path, compare_rate)};
   const Course likely = course_of(known, terms);
 
   Spreads spreads;
@@ -131,6 +140,9 @@ std::optional<MigrationForecast> forecast(const MovingGuest& guest, const Moving
     change(other);
     spreads.take(likely, course_of(other, terms));
   };
+  if (known.comparing > 0)
+    for (const double rate : {compare_rate / compare_rate_off, compare_rate * compare_rate_off})
+      also([&](Known& k) { k.comparing = compare_time(guest, path, rate); });
   also([&](Known& k) { k.bytes_per_second = carries(path.rate.p5); });
   also([&](Known& k) { k.bytes_per_second = carries(path.rate.p95) * (path.rate_is_least ? faster : 1); });
   for (const BitRate rate : {path.processed.least, path.processed.most})

@@ -41,6 +41,7 @@ struct MovingGuest {
   BitRate writes_at_once{0};
   std::optional<double> blank = {};  // the share of its memory that holds nothing but zeros; empty: unknown
   double again_off = 0;              // as `shrinks_off`, where Shrinks::again is known less well than that
+  Bytes disks_compared{0};           // contents that the destination copies from its replica
 };
 
 // The path as it is expected to be meanwhile.

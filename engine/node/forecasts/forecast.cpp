@@ -5,6 +5,7 @@
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_report.hpp"
 #include "engine/node/forecasts/admission.hpp"
+#include "engine/node/replication/service.hpp"
 #include "engine/node/view/cluster.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -26,6 +27,15 @@ std::optional<migration::GuestWrites> surer(const std::optional<migration::Guest
       migration::writes_by_sample(holds->written * holds->compared, memory / holds->compared, Forecaster::write_look);
   const auto unseen = [](const migration::GuestWrites& writes) { return writes.most - writes.rate; };
   return told && unseen(*told) <= unseen(sampled) ? told : sampled;
+}
+
+// The known backlog. Writes since the last snapshot have not been counted yet.
+std::optional<Bytes> replica_lacks(Node& node, const std::string& uuid, const NodeId& host) {
+  const ReplicationPolicy* policy = node.has_registry() ? node.replication().policies().active(uuid) : nullptr;
+  if (!policy || !policy->seeded || policy->replica != host) return std::nullopt;
+  const auto sources = node.replication().sources();
+  const auto source = sources.find(uuid);
+  return source == sources.end() ? Bytes(0) : source->second.backlog;
 }
 
 }  // namespace
@@ -55,6 +65,12 @@ void Forecaster::learn(const std::vector<ClusterMigration>& migrations) {
 
 void Forecaster::learn(const Job& job) {
   if (!job.report) return;
+  // Time spent comparing disks says nothing about the path or the encoder. The policy may be reversed by now.
+  if (const auto seen = seen_.find(job.order.vm); seen != seen_.end() && node_.has_registry()) {
+    const ReplicationPolicy* policy = node_.replication().policies().active(seen->second.guest.info.uuid);
+    const NodeId peer = peer_of(job.order.to);
+    if (policy && (policy->replica == peer || policy->primary == peer)) return look_at_paths();
+  }
   const TimePoint now = node_.platform().now();
   Duration beside{0};  // of all others to the same host
   for (const JobPtr& other : node_.jobs()->all()) {
@@ -134,6 +150,7 @@ Inputs Forecaster::inputs_of(const Order& order, const GuestSeen& seen, unsigned
   if (way.switchover.decision == Duration(0) && node_.has_registry())
     way.switchover.decision = node_.registry().status().commit;
   way.beside = beside;
+  way.replica_lacks = replica_lacks(node_, seen.info.uuid, way.to);
   Inputs inputs = knows_.inputs_of(way, seen, node_.platform().now());
   if (const BitRate limit = order.bandwidth_max.value_or(BitRate(0)); inputs.path && limit > BitRate(0))
     for (BitRate* rate : {&inputs.path->rate.p5, &inputs.path->rate.p10, &inputs.path->rate.p50})

@@ -126,6 +126,13 @@ Inputs Foresight::inputs_of(const Way& way, const GuestSeen& seen, TimePoint now
   in.guest.disks = seen.disks;
   from("memory", to_string(seen.info.memory));
   if (seen.disks > Bytes(0)) from("disks", to_string(seen.disks));
+  if (way.replica_lacks && seen.disks > Bytes(0)) {
+    constexpr std::uint64_t bytes_per_digest_byte = 2048;
+    const Bytes changed = std::min(*way.replica_lacks, seen.disks);
+    in.guest.disks = changed + seen.disks / bytes_per_digest_byte;
+    in.guest.disks_compared = seen.disks - changed;
+    from("replica", "has about " + to_string(in.guest.disks_compared) + " of the disks");
+  }
   from("writes", take_writes(seen, in.guest));
   from("memory shrinks to", take_shrinking(*past_, way.vm, seen, in.guest));
 

@@ -26,7 +26,8 @@ struct Way {
   NodeId to;
   migration::Movement movement = migration::Movement::pre_copy;  // Agent::movement_to()
   migration::SwitchoverTakes switchover = {};
-  unsigned beside = 0;  // other moves that share the path meanwhile
+  unsigned beside = 0;                      // other moves that share the path meanwhile
+  std::optional<Bytes> replica_lacks = {};  // of the disks; none: the destination has no replica
 };
 
 // As `agent` would move a guest now. `request.destination_node` is there.

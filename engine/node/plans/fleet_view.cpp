@@ -4,6 +4,7 @@
 #include <unordered_map>
 
 #include "engine/itp/rule_words.hpp"
+#include "engine/node/view/replications.hpp"
 #include "engine/pba/load_forecast.hpp"
 
 namespace dwcp::node {
@@ -74,6 +75,12 @@ itp::Rule fleet_rule(const GuestRule& rule, const std::vector<const ClusterGuest
   return std::move(words.rule);
 }
 
+const ClusterReplication* active_replication(const ClusterState& cluster, const std::string& uuid) {
+  const auto found = std::ranges::lower_bound(*cluster.replications, uuid, {}, &ClusterReplication::uuid);
+  if (found == cluster.replications->end() || found->uuid != uuid) return nullptr;
+  return found->state == ClusterReplication::State::stopped ? nullptr : &*found;
+}
+
 }  // namespace
 
 Index FleetView::host(const std::string& name) const {
@@ -119,6 +126,11 @@ FleetView fleet_view(const ClusterState& cluster, const GuestRules& rules, const
     if (guest.cpu_forecast)
       one.cpu_load =
           std::clamp<double>(pba::planning_load(guest.cpu_forecast->likely, guest.cpu_forecast->most), 0, one.vcpus);
+    if (const auto* copy = active_replication(cluster, guest.uuid);
+        copy && copy->to != guest.host && hosts.contains(copy->to)) {
+      one.replica = hosts.at(copy->to);
+      one.replica_seeded = copy->replica.point_count > 0;
+    }
     if (const auto way = ways.by_guest.find(guest.uuid); way != ways.by_guest.end()) {
       one.may_move = false;
       const auto to = hosts.find(way->second.to);

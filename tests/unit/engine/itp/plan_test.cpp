@@ -42,6 +42,40 @@ Fleet with_an_empty_host() {
                   {guest_on(0, "a"), guest_on(0, "b"), guest_on(0, "c"), guest_on(0, "d")});
 }
 
+TEST(FleetPlan, PrefersTheReplicaAndKeepsSiteRedundancy) {
+  Fleet fleet = fleet_of({host_in("", GiB(60), "home"), host_in("", GiB(16), "home"), host_in("", GiB(24), "backup"),
+                          host_in("", GiB(32), "third"), host_in("", GiB(64), "backup")},
+                         {guest_on(0, "a")});
+  fleet.guests[0].replica = 2;
+  fleet.guests[0].replica_seeded = true;
+  for (const Index expected : {1U, 2U, 3U, 4U}) {
+    const Move move = empty(fleet, {0}).moves.at(0);
+    EXPECT_EQ(move.to, expected);
+    EXPECT_EQ(move.why.find("site redundancy") != std::string::npos, expected == 4);
+    fleet.hosts[expected].objection = "is dead";
+  }
+}
+
+TEST(FleetPlan, PrefersOnlyASeededReplicaWithCapacity) {
+  Fleet fleet = with_an_empty_host();
+  fleet.guests[0].replica = 2;
+  EXPECT_EQ(way(place(fleet, 0)), "1:0>1 ");
+  fleet.guests[0].replica_seeded = true;
+  EXPECT_EQ(way(place(fleet, 0)), "1:0>2 ");
+  fleet.hosts[2].free = GiB(5);
+  EXPECT_EQ(way(place(fleet, 0)), "1:0>1 ");
+}
+
+TEST(FleetPlan, RebalancingMovesTheGuestThatHasAReplica) {
+  for (const Index replicated : {0U, 1U}) {
+    Fleet fleet =
+        fleet_of({host_in("", GiB(32)), host_in("", GiB(64))}, {guest_on(0, "a", GiB(16)), guest_on(0, "b", GiB(16))});
+    fleet.guests[replicated].replica = 1;
+    fleet.guests[replicated].replica_seeded = true;
+    EXPECT_EQ(way(rebalance(fleet)), "1:" + std::to_string(replicated) + ">1 ");
+  }
+}
+
 TEST(FleetPlan, TheLargestGuestsBeginFirst) {
   Fleet fleet = with_an_empty_host();
   fleet.guests[2].memory = GiB(6);
