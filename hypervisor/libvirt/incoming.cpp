@@ -18,7 +18,6 @@ namespace {
 constexpr Duration qemu_patience = std::chrono::seconds(1);
 constexpr Duration daemon_patience = std::chrono::seconds(5);
 constexpr Duration state_again = std::chrono::milliseconds(10);
-constexpr std::string_view served_prefix = "drive-";
 
 Task<void> fail_when_disconnected(platform::Platform& platform, const migration::Pipes& pipes) {
   while (pipes.is_connected()) co_await platform::sleep_for(platform, state_again);
@@ -90,6 +89,10 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         return_path_ = pipe;
         changed_.notify_all();
         break;
+      case Purpose::disk_difference:
+        if (!replica_) throw Error(Errc::protocol_error, "the source refers to a replica that this host does not have");
+        pipe = difference::receiving_end(platform_, pipe, replica_);
+        [[fallthrough]];
       case Purpose::disk: {
         ++disks_served_;  // QEMU has a connection for each
         auto socket = co_await connect_to_qemu(paths_.disks());
@@ -124,8 +127,7 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
 // QEMU serves a disk under the name that it has at the source. (libvirt here does not answer what it knows of a guest
 // that is on its way in.)
 std::filesystem::path Landing::raw_file_of(const std::string& served_as) {
-  const std::string alias = served_as.starts_with(served_prefix) ? served_as.substr(served_prefix.size()) : served_as;
-  const std::string target = disk_with_alias(approval_.xml, alias);
+  const std::string target = disk_with_alias(approval_.xml, alias_of_export(served_as));
   for (const Disk& disk : disks_expected_)
     if (disk.target == target)  // a hole in an encrypted image does not read as zeros
       return disk.file && disk.format == "raw" && !is_encrypted(disk) ? disk.path : "";
@@ -229,6 +231,9 @@ Task<void> Landing::finish() {
     throw Error(Errc::hypervisor_failed, "QEMU could not load guest '" + vm_.text + "'");
   if (held_ && !recovers_ && tunnel_->stays_paused()) held_->set(vm_, was_off_ ? Hold::off : Hold::paused);
   finished_ = true;
+  if (!replica_) co_return;
+  replica_->close();
+  platform_.record("migration.replica_reused", {{"vm", vm_.text}, {"bytes", replica_->total_reused()}});
 }
 
 Task<std::string> Landing::let_run() { return post_copy() ? start_in_post_copy() : start_paused(); }
@@ -270,6 +275,7 @@ Task<std::string> Landing::start_in_post_copy() {
 // Sockets to QEMU go at once, the daemon's connection when nothing is under way there: see quiet().
 void Landing::drop() {
   dropped_ = true;
+  if (replica_) replica_->close();
   if (stream_) disconnect(platform_, *stream_);
   if (tunnel_) tunnel_->give_up();
   paths_.remove();

@@ -54,7 +54,7 @@ void NbdRequests::take_option(ByteSpan piece) {
   disk_ = as_text(data.subspan(word, std::min<std::size_t>(magic_of(data), data.size() - word)));
 }
 
-std::optional<NbdZeros> NbdRequests::next(ByteSpan bytes, std::size_t& at) {
+std::optional<std::size_t> NbdRequests::next_request(ByteSpan bytes, std::size_t& at) {
   for (;;) {
     const auto passed = std::min<std::uint64_t>(pass_over_, bytes.size() - at);
     at += passed;
@@ -78,11 +78,23 @@ std::optional<NbdZeros> NbdRequests::next(ByteSpan bytes, std::size_t& at) {
       pass_over_ = for_ever;
       continue;
     }
-    const nbd::Request request(piece);
-    pass_over_ = request.payload();
-    if (request.type == nbd::write_zeros && !(request.wide && (request.flags & nbd::with_payload) != 0))
-      return NbdZeros{begin, request.from, request.length};
+    pass_over_ = nbd::Request(piece).payload();
+    return begin;
   }
+}
+
+std::optional<NbdZeros> NbdRequests::next(ByteSpan bytes, std::size_t& at) {
+  while (const auto begin = next_request(bytes, at)) {
+    const nbd::Request request(bytes.subspan(*begin));
+    if (request.type == nbd::write_zeros && !(request.wide && (request.flags & nbd::with_payload) != 0))
+      return NbdZeros{*begin, request.from, request.length};
+  }
+  return std::nullopt;
+}
+
+std::string alias_of_export(const std::string& name) {
+  constexpr std::string_view prefix = "drive-";
+  return name.starts_with(prefix) ? name.substr(prefix.size()) : name;
 }
 
 void make_discard(MutableByteSpan bytes, std::size_t at) {

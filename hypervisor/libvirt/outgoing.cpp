@@ -3,6 +3,7 @@
 #include <boost/asio/basic_stream_socket.hpp>
 
 #include "engine/platform/deadline.hpp"
+#include "hypervisor/libvirt/difference/pipes.hpp"
 #include "hypervisor/libvirt/guests.hpp"
 #include "hypervisor/libvirt/lanes.hpp"
 #include "hypervisor/libvirt/rpc_frames.hpp"
@@ -170,8 +171,15 @@ Task<void> Departure::accept_disks() {
     socket = move_to_lane(platform_, socket);
     disk_sockets_.push_back(socket);
     auto pipe = pipes_->open(
-        {.purpose = static_cast<std::uint8_t>(Purpose::disk), .urgent = false, .compress = true, .disk = true});
+        {.purpose = static_cast<std::uint8_t>(disk_purpose_), .urgent = false, .compress = true, .disk = true});
     co_await announce(*pipe);
+    if (disk_purpose_ == Purpose::disk_difference) {
+      // The first pass over the disks ends before memory is sent.
+      pipe = difference::sending_end(platform_, pipe, [weak = weak_from_this()] {
+        const auto departure = weak.lock();
+        return departure && departure->streams_.empty() && departure->status_.rounds == 0;
+      });
+    }
     pipe = lane_view(platform_, pipe);
     const bool behind = streams_.empty() && !options_.disks.sync_writes;
     if (!behind) {

@@ -24,6 +24,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
             std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu, const HeldGuests& held,
             const DirectChoice& direct);
 
+  void send_disk_differences() { disk_purpose_ = Purpose::disk_difference; }
   // Begins the migration. `scope` carries what runs beside it.
   void start(platform::Scope& scope, migration::Pipes& pipes,
              const std::vector<std::pair<std::string, std::string>>& parameters);
@@ -82,6 +83,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   VmId vm_;
   migration::MoveOptions options_;
   std::vector<std::string> disks_;
+  Purpose disk_purpose_ = Purpose::disk;
   Paths paths_;
   platform::Scope* scope_ = nullptr;
   migration::Pipes* pipes_ = nullptr;

@@ -4,6 +4,8 @@
 
 #include "hypervisor/libvirt/approval.hpp"
 #include "hypervisor/libvirt/description.hpp"
+#include "hypervisor/libvirt/difference/frames.hpp"
+#include "hypervisor/libvirt/difference/mirror_splitter.hpp"
 #include "hypervisor/libvirt/disk_choice.hpp"
 #include "hypervisor/libvirt/image_header.hpp"
 #include "hypervisor/libvirt/nbd_requests.hpp"
@@ -252,6 +254,25 @@ std::string check_write_behind(ByteSpan bytes, std::size_t piece) {
   return {};
 }
 
+std::string check_difference(ByteSpan bytes, std::size_t piece) {
+  const auto piece_at = [&](std::size_t at) { return bytes.subspan(at, std::min(piece, bytes.size() - at)); };
+  difference::MirrorSplitter splitter;
+  FieldWriter joined, rewritten;
+  for (std::size_t at = 0; at < bytes.size(); at += piece)
+    for (const auto& part : splitter.split(Slice::copy_of(piece_at(at)))) joined.put_bytes(part.bytes.bytes());
+  if (!std::ranges::equal(joined.put_bytes(splitter.rest()).take(), bytes)) return "splitting changed the stream";
+  difference::FrameReader reader;
+  try {
+    for (std::size_t at = 0; at < bytes.size(); at += piece) {
+      reader.feed(piece_at(at));
+      while (const auto frame = reader.next()) append_frame(rewritten, *frame);
+    }
+  } catch (const Error&) {
+    return {};
+  }
+  return reader.empty() == (rewritten.size() == bytes.size()) ? "" : "a frame changed its length";
+}
+
 std::string check_bytes(ByteSpan bytes) {
   if (bytes.empty()) return {};
   const unsigned first = std::to_integer<unsigned>(bytes.front());
@@ -266,7 +287,7 @@ std::string check_bytes(ByteSpan bytes) {
       if (std::string wrong = check_image(input); !wrong.empty()) return wrong;
       return check_domain(input);
     default:
-      const std::string wrong = check_nbd(input, first / checks + 1);
+      const std::string wrong = check_nbd(input, first / checks + 1) + check_difference(input, first / checks + 1);
       return wrong.empty() ? check_write_behind(input, first / checks + 1) : wrong;
   }
 }
@@ -289,7 +310,13 @@ std::vector<ByteVector> examples() {
   for (const ByteVector& piece : {nbd_reply(1), nbd_chunk({.type = 0x8001, .cookie = 2}, ByteVector(6)),
                                   nbd_chunk({.flags = 1, .cookie = std::uint64_t{0xd3c9} << 48, .wide = true})})
     replies.insert(replies.end(), piece.begin(), piece.end());
+  FieldWriter frames;
+  difference::append_frame(frames, difference::Literal{Slice::copy_of(replies)});
+  difference::append_frame(frames, difference::Offer{1, "vda", 512, 512, {difference::Digest()}});
+  difference::append_frame(frames, difference::Answer{1, 1});
+  difference::append_frame(frames, difference::Fill{1, Slice::copy_of(replies)});
   return {chosen(0, calls),
+          chosen(3, frames.take()),
           chosen(checks * 13, calls),
           chosen(1, as_bytes(to_text(description()))),
           chosen(1, as_bytes(to_text(Agreement{.copy = {"vda", "vdb"}, .eject = {"sda"}}))),

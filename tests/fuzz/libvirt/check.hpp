@@ -44,6 +44,8 @@ std::string check_domain(ByteSpan bytes);
 std::string check_nbd(ByteSpan bytes, std::size_t piece);
 // The same bytes as a client's and as a server's: what passes is the same with any pieces, and only an Error is thrown.
 std::string check_write_behind(ByteSpan bytes, std::size_t piece);
+// Splitting a mirror loses no byte, and frames are rejected or keep their length when they are written again.
+std::string check_difference(ByteSpan bytes, std::size_t piece);
 
 // The first byte chooses one of the four, and the pieces of a stream. Empty when all holds, else what does not.
 std::string check_bytes(ByteSpan bytes);

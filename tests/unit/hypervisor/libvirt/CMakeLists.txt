@@ -6,4 +6,5 @@ if(TARGET dwcp_libvirt)
             mutation_test.cpp nbd_requests_test.cpp objections_test.cpp restart_test.cpp rounds_test.cpp rpc_frames_test.cpp rpc_tunnel_test.cpp sharing_test.cpp sockets_test.cpp
             sparse_pipe_test.cpp stream_order_test.cpp guest_clock_test.cpp guest_looks_test.cpp write_behind_test.cpp write_behind_pipe_test.cpp
     LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check nlohmann_json::nlohmann_json)
+  dwcp_test(libvirt_difference SOURCES difference_test.cpp LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check)
 endif()

@@ -1,0 +1,60 @@
+#include "hypervisor/libvirt/difference/mirror_splitter.hpp"
+
+#include <utility>
+
+#include "hypervisor/libvirt/difference/frames.hpp"
+#include "hypervisor/libvirt/nbd_protocol.hpp"
+
+namespace dwcp::libvirt::difference {
+
+bool MirrorSplitter::note_write(std::uint64_t begin, std::uint64_t end) {
+  constexpr std::size_t ranges_max = 16384;
+  if (end <= begin) return false;
+  auto range = written_.upper_bound(begin);
+  if (range != written_.begin() && std::prev(range)->second >= begin) {
+    --range;
+    if (range->second >= end) return false;
+    begin = range->first;
+  }
+  for (; range != written_.end() && range->first <= end; range = written_.erase(range))
+    end = std::max(end, range->second);
+  written_.emplace(begin, end);
+  if (written_.size() > ranges_max) written_.erase(written_.begin());
+  return true;
+}
+
+std::vector<StreamPiece> MirrorSplitter::split(Slice bytes) {
+  if (!rest_.empty()) {
+    rest_.insert(rest_.end(), bytes.bytes().begin(), bytes.bytes().end());
+    bytes = Slice::adopt(std::exchange(rest_, {}));
+  }
+  std::vector<StreamPiece> pieces;
+  std::size_t done = 0, at = 0;
+  const auto cut_until = [&](std::size_t end, bool contents) {
+    while (done < end) {
+      const std::size_t size = std::min(end - done, piece_max);
+      pieces.push_back({bytes.sub(done, size)});
+      if (contents) pieces.back().offset = std::exchange(offset_, offset_ + size);
+      done += size;
+    }
+  };
+  for (;;) {
+    if (const auto payload = std::min<std::uint64_t>(left_, bytes.size() - at); payload > 0) {
+      cut_until(at, false);
+      cut_until(at + payload, true);
+      left_ -= payload;
+    }
+    const auto header = requests_.next_request(bytes.bytes(), at);
+    if (!header) break;
+    const nbd::Request request(bytes.bytes().subspan(*header));
+    if (request.type != nbd::write || !note_write(request.from, request.from + request.length)) continue;
+    offset_ = request.from;
+    left_ = request.length;
+  }
+  cut_until(at, false);
+  bytes.remove_prefix(at);
+  rest_.assign(bytes.bytes().begin(), bytes.bytes().end());
+  return pieces;
+}
+
+}  // namespace dwcp::libvirt::difference

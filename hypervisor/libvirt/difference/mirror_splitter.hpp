@@ -1,0 +1,33 @@
+// Splits an NBD client's stream into disk contents that are worth comparing, and everything else. Pure.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "hypervisor/libvirt/nbd_requests.hpp"
+
+namespace dwcp::libvirt::difference {
+
+struct StreamPiece {
+  Slice bytes;                               // 1 to piece_max
+  std::optional<std::uint64_t> offset = {};  // on the disk; none: not worth comparing
+};
+
+class MirrorSplitter {
+ public:
+  // The pieces of all calls, followed by rest(), are the stream.
+  std::vector<StreamPiece> split(Slice bytes);
+  const ByteVector& rest() const { return rest_; }
+  const std::string& disk() const { return requests_.disk(); }
+
+ private:
+  // False if the range was written before: the guest has changed it, and an offer would only cost a round trip.
+  bool note_write(std::uint64_t begin, std::uint64_t end);
+
+  NbdRequests requests_;
+  ByteVector rest_;                                 // an incomplete header
+  std::uint64_t offset_ = 0, left_ = 0;             // of the current write's payload
+  std::map<std::uint64_t, std::uint64_t> written_;  // disjoint ranges: begin, end
+};
+
+}  // namespace dwcp::libvirt::difference
