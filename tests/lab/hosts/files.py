@@ -37,6 +37,7 @@ FOLDERS = (
     (QEMU_PKI, 0o755, False),
     ("/var/lib/libvirt/images", 0o711, False),
     ("/var/lib/libvirt/boot", 0o711, False),
+    ("/var/log/libvirt/qemu", 0o755, False),
     ("/var/cache/libvirt", 0o711, False),
     ("/var/cache/libvirt/qemu", 0o711, False),
     ("/var/lib/libvirt/qemu", 0o750, True),
