@@ -50,6 +50,8 @@ struct EtcdSection {
   std::string authorities, certificate, key, user, password_file;
 };
 
+enum class FenceProfile : std::uint8_t { standard, fast };
+
 struct FenceSection {
   std::string program;
   std::vector<std::string> arguments = {};
@@ -60,6 +62,7 @@ struct FenceSection {
   Duration watchdog_timeout = std::chrono::minutes(1);
   std::optional<bool> test = {};
   std::string password_file = {};
+  FenceProfile profile = FenceProfile::standard;
 };
 
 struct RegistrySection {
@@ -119,6 +122,7 @@ struct AgentFile {
   std::map<std::string, migration::LinkConfig> links;
   PlaceSection place;
   TracingSection tracing = {};
+  std::map<std::string, std::string> hooks = {};
 };
 
 const config::Shape& agent_file_shape();

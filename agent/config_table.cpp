@@ -18,6 +18,10 @@ struct Choices<RegistryKind> {
   static constexpr std::array<std::string_view, 3> names{"none", "hosts", "etcd"};
 };
 template <>
+struct Choices<FenceProfile> {
+  static constexpr std::array<std::string_view, 2> names{"standard", "fast"};
+};
+template <>
 struct Choices<TraceFormat> {
   static constexpr std::array<std::string_view, 2> names{"otlp", "zipkin"};
 };
@@ -112,7 +116,10 @@ DWCP_TABLE(FenceSection) {
                     "protected guests cannot be powered off. With a watchdog, unreachable hosts are confirmed dead "
                     "even without a program. Default: none.")
           .optional("watchdog_timeout", &FenceSection::watchdog_timeout,
-                    "Watchdog timeout, if the driver supports it: 10s to 1h.")
+                    "Watchdog timeout, if the driver supports it: 10s to 1h; from 2s with `profile: fast`.")
+          .optional("profile", &FenceSection::profile,
+                    "`fast` confirms a lost host in about 20 s. It changes the defaults of `lease` to 8s, "
+                    "`watchdog_timeout` to 4s and `after` to 0s. A stall of 4 s can then reset the host.")
           .optional("test", &FenceSection::test,
                     "Test the program with `action=status`, in `dwcp agent --check` and every ten minutes. It must "
                     "honour `action`. The default is `true` for the agents of the package fence-agents.");
@@ -228,7 +235,10 @@ DWCP_TABLE(AgentFile) {
                     "Links shared by outgoing migrations, under names of your choice. Bandwidth is allocated by "
                     "deadline and priority, with a reserve for others.")
           .optional("place", &AgentFile::place, "Location of this host.")
-          .optional("tracing", &AgentFile::tracing, "Export of distributed traces.");
+          .optional("tracing", &AgentFile::tracing, "Export of distributed traces.")
+          .optional("hooks", &AgentFile::hooks,
+                    "Programs that `dwcp replicate --hook` and `dwcp drill --check` may run on this host, by name: "
+                    "`{dns: /usr/local/sbin/update-dns}`.");
   return table;
 }
 

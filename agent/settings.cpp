@@ -56,6 +56,11 @@ class Maker {
     stand(out.node);
     restrict_peers(out.node);
     configure_tracing(out);
+    for (const auto& [name, program] : file_.hooks) {
+      const auto hook = system_.hook(program);
+      if (hook) out.node.hooks[name] = *hook;
+      if (!hook) problem("/hooks/" + config::escape_step(name), "hooks." + name + ": " + hook.error().detail);
+    }
     out.warnings = std::move(warnings_);
     out.libvirt = file_.libvirt;
     if (const std::string& address = out.libvirt.direct.address; !address.empty()) {
@@ -218,6 +223,8 @@ class Maker {
     if (!wanted.etcd.endpoints.empty() && wanted.kind != RegistryKind::etcd)
       problem("/registry/etcd", "registry.etcd: unused; set 'kind: etcd'");
     const bool has_fence = !wanted.fence.program.empty() || !wanted.fence.watchdog.empty();
+    if (!has_fence && wanted.fence.profile == FenceProfile::fast)
+      problem("/registry/fence", "registry.fence.profile: has no effect; set 'watchdog' or 'program'");
     if (has_fence && wanted.kind == RegistryKind::none)
       problem("/registry/fence", "registry.fence: fencing requires a registry; set 'kind: hosts'");
     form_groups(wanted);
@@ -232,14 +239,26 @@ class Maker {
     auto secret = read_voter_secret(file_.state, system_);
     if (!secret) problem("/registry/domains", "registry.domains: " + secret.error().detail);
     node.registry->secret = secret ? *secret : std::nullopt;
-    if (!has_fence) return;
+    if (has_fence) configure_fence(node, wanted);
+  }
+
+  void configure_fence(node::NodeConfig& node, RegistrySection wanted) {
+    const bool fast = wanted.fence.profile == FenceProfile::fast;
+    const auto fast_default = [&](const char* pointer, Duration& value, int seconds) {
+      if (fast && !document_.root.contains(config::Json::json_pointer(pointer))) value = std::chrono::seconds(seconds);
+    };
+    fast_default("/registry/lease", wanted.lease, 8);
+    fast_default("/registry/fence/watchdog_timeout", wanted.fence.watchdog_timeout, 4);
+    fast_default("/registry/fence/after", wanted.fence.after, 0);
     if (auto fence = system_.fence(wanted.fence))
       node.registry->fence = std::move(*fence);
     else
       problem("/registry/fence", "registry.fence" + fence.error().detail);
-    if (wanted.lease < lease_least)
+    if (node.registry->fence) node.registry->fence->fast = fast;
+    const Duration least = fast ? std::chrono::seconds(8) : lease_least;
+    if (wanted.lease < least)
       problem("/registry/lease", "registry.lease: " + to_string(wanted.lease) + "; expected at least " +
-                                     to_string(lease_least) + ", because elections take seconds");
+                                     to_string(least) + ", because elections take seconds");
     node.registry->lease = wanted.lease;
     if (wanted.fence.watchdog.empty()) return;
     if (auto device = system_.watchdog(wanted.fence))
@@ -385,12 +404,6 @@ class Maker {
   bool name_service_hangs_ = false;
 };
 
-std::string joined(const std::vector<platform::Endpoint>& endpoints) {
-  std::string text;
-  for (const platform::Endpoint& endpoint : endpoints) text += (text.empty() ? "" : ", ") + to_string(endpoint);
-  return text;
-}
-
 }  // namespace
 
 Result<Settings> make_settings(const LoadedFile& loaded, System& system) { return Maker(loaded, system).make(); }
@@ -399,36 +412,6 @@ Result<Settings> load_settings(const std::filesystem::path& path, const Environm
   const auto loaded = load_agent_file(path, environment);
   if (!loaded) return loaded.error();
   return make_settings(*loaded);
-}
-
-std::string describe(const Settings& s) {
-  std::string text = "node     " + s.node.agent.node.text + ", cluster " + s.node.agent.cluster + "\n";
-  text += "listen   " + joined(s.node.agent.listen) + "\n";
-  for (const auto& [name, endpoints] : s.node.peers)
-    text += "peer     " + name + (endpoints.empty() ? ", currently unresolved" : " at " + joined(endpoints)) + "\n";
-  if (const auto& store = s.node.agent.credentials)
-    text += "identity " + security::to_uri(store->current()->name()) + " from " +
-            s.credential_files->certificate.string() + "\n";
-  else
-    text += "identity none: plain text\n";
-  if (const auto& from = s.node.agent.offers_from) {
-    std::string names;
-    for (const NodeId& node : *from) names += (names.empty() ? "" : ", ") + node.text;
-    text += "guests   from " + (names.empty() ? "nobody" : names + " only") +
-            (s.node.named_peers_only ? "; to peers only" : "") + "\n";
-  }
-  if (const auto& registry = s.node.registry; registry && registry->fence) {
-    text += "fence    after losing quorum for " + to_string(registry->lease) +
-            ", this host powers off only its protected guests\n";
-    if (registry->fence->switch_off)
-      text += "fence    " + registry->fence->program + " powers off hosts that are unreachable for " +
-              to_string(registry->fence->after) + "\n";
-    if (const auto& watchdog = registry->watchdog)
-      text += "fence    the watchdog resets this host " + to_string(watchdog->counts) +
-              " later if the guests cannot be powered off, or if this agent is killed and not restarted by then\n";
-  }
-  text += "state    " + s.state.string() + "\ncontrol  " + s.socket.string() + "\n";
-  return text;
 }
 
 }  // namespace dwcp::agent

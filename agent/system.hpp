@@ -54,6 +54,9 @@ class System {
   // The detail of an error starts with the key below registry.fence, such as ".program: ...".
   virtual Result<node::FenceConfig> fence(const FenceSection& wanted) = 0;
   virtual Result<std::shared_ptr<node::Watchdog>> watchdog(const FenceSection& wanted) = 0;
+  virtual Result<node::Hook> hook(const std::string& program) {
+    return Failure(Errc::bad_configuration, "this host cannot run programs, such as '" + program + "'");
+  }
 };
 
 // The machine that this process runs on. It has no state.

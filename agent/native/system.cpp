@@ -8,6 +8,7 @@
 #include "agent/native/addresses.hpp"
 #include "agent/native/fence_program.hpp"
 #include "agent/native/peers.hpp"
+#include "agent/native/program.hpp"
 #include "agent/native/watchdog_device.hpp"
 #include "agent/native/written_files.hpp"
 
@@ -82,6 +83,17 @@ class NativeSystem final : public System {
     if (std::string why = watchdog_objection(wanted); !why.empty())
       return Failure(Errc::bad_configuration, std::move(why));
     return watchdog_at(wanted.watchdog);
+  }
+  Result<node::Hook> hook(const std::string& program) override {
+    std::error_code absent;
+    if (!program.starts_with('/') || !std::filesystem::is_regular_file(program, absent) ||
+        ::access(program.c_str(), X_OK) != 0)
+      return Failure(
+          Errc::bad_configuration,
+          "'" + program + "' cannot be run; expected the absolute path of an executable file, without arguments");
+    return node::Hook([program](std::map<std::string, std::string> variables, Duration timeout) {
+      return run_program({.path = program, .variables = std::move(variables), .timeout = timeout});
+    });
   }
 };
 
