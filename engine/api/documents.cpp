@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/api/json_text.hpp"
+#include "engine/api/replication_documents.hpp"
 
 namespace dwcp::api {
 
@@ -212,7 +213,8 @@ std::uint64_t StateTag::of(const node::ClusterState& state) {
   std::vector<node::ClusterHost> hosts;
   for (const node::ClusterHost& host : *state.hosts) hosts.push_back(coarse(host));
   const bool same = number_ > 0 && *last_.hosts == hosts && last_.guests == state.guests &&
-                    last_.paths == state.paths && last_.migrations == state.migrations && last_.plans == state.plans;
+                    last_.paths == state.paths && last_.migrations == state.migrations && last_.plans == state.plans &&
+                    last_.replications == state.replications;
   if (same) return number_;
   last_ = state;
   last_.hosts = node::share(std::move(hosts));
@@ -232,6 +234,7 @@ template struct Documents::Kept<node::ClusterGuest>;
 template struct Documents::Kept<node::ClusterPath>;
 template struct Documents::Kept<node::ClusterMigration>;
 template struct Documents::Kept<node::Plan>;
+template struct Documents::Kept<node::ClusterReplication>;
 
 SharedText Documents::hosts(const node::SharedList<node::ClusterHost>& list, TimePoint now) {
   if (list != hosts_.list || !hosts_.written) {

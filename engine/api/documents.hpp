@@ -40,6 +40,9 @@ class Documents {
     return migrations_.text("migrations", list);
   }
   SharedText plans(const node::SharedList<node::Plan>& list) { return plans_.text("plans", list); }
+  SharedText replications(const node::SharedList<node::ClusterReplication>& list) {
+    return replications_.text("replications", list);
+  }
 
  private:
   template <class T>
@@ -53,6 +56,7 @@ class Documents {
   Kept<node::ClusterPath> paths_;
   Kept<node::ClusterMigration> migrations_;
   Kept<node::Plan> plans_;
+  Kept<node::ClusterReplication> replications_;
 };
 
 }  // namespace dwcp::api

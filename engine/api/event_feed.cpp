@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "engine/api/handlers.hpp"
+#include "engine/api/replication_documents.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -67,6 +68,11 @@ EventLog::Item item_of(const node::Plan& plan, TimePoint) {
   return {plan.id, text, "", text};
 }
 
+EventLog::Item item_of(const node::ClusterReplication& replication, TimePoint) {
+  const std::string text = text_of(replication);
+  return {replication.uuid, std::string(node::name_of(replication.state)), text, text};
+}
+
 }  // namespace
 
 EventFeed::EventFeed(Service& service)
@@ -103,6 +109,7 @@ void EventFeed::publish(const node::ClusterState& state) {
   take("path", published_.paths, state.paths, true);
   take("migration", published_.migrations, state.migrations, true);
   take("plan", published_.plans, state.plans, false);
+  take("replication", published_.replications, state.replications, true);
   if (log_.last() != before) changed_.notify_all();
 }
 

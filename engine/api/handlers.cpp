@@ -74,7 +74,8 @@ std::string state_text(Service& service, Documents& documents, const node::Clust
   const TimePoint now = service.cluster.node().platform().now();
   return "{\"cluster\":" + cluster_text(service, state, caller) + "," + inside(documents.hosts(state.hosts, now)) +
          "," + inside(documents.guests(state.guests)) + "," + inside(documents.paths(state.paths)) + "," +
-         inside(documents.migrations(state.migrations)) + "," + inside(documents.plans(state.plans)) + "}";
+         inside(documents.migrations(state.migrations)) + "," + inside(documents.plans(state.plans)) + "," +
+         inside(documents.replications(state.replications)) + "}";
 }
 
 Task<Response> get_state(Service& service, const Call& call) {

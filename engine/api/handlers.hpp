@@ -22,6 +22,10 @@ Task<node::Findings> local_findings(Service& service);
 // Revokes all certificates that were issued for `name` so far.
 Task<void> revoke_name(Service& service, std::string name);
 
+Task<bool> host_answers(Service& service, std::string host);
+// Throws Error(ownership_conflict) if the host answers.
+Task<void> require_unreachable(Service& service, std::string host);
+
 // The host that a plan would choose for a guest.
 Task<std::string> best_place(Service& service, std::string guest);
 

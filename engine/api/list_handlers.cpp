@@ -4,6 +4,8 @@
 #include <charconv>
 
 #include "engine/api/handlers.hpp"
+#include "engine/api/replication_documents.hpp"
+#include "engine/api/replication_handlers.hpp"
 #include "engine/api/schema.hpp"
 #include "engine/base/hex.hpp"
 
@@ -136,6 +138,16 @@ Task<Response> get_plans(Service& service, const Call& call) {
         query.allows("state", node::name_of(plan.state)))
       query.add(plan.asked_at, plan.id, [&plan] { return text_of(plan); });
   co_return query.page("plans", SortOrder::descending);
+}
+
+Task<Response> get_replications(Service& service, const Call& call) {
+  ListQuery query(call, "ReplicationQuery");
+  const node::ClusterStatePtr state = co_await state_for(service, call);
+  for (const node::ClusterReplication& one : *state->replications)
+    if (query.allows("from", one.from) && query.allows("to", one.to) &&
+        query.allows("rpo_missed", one.rpo_missed ? "true" : "false"))
+      query.add(one.guest, one.uuid, [&one] { return text_of(one); });
+  co_return query.page("replications", SortOrder::ascending);
 }
 
 }  // namespace dwcp::api

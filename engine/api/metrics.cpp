@@ -5,6 +5,7 @@
 
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_reply.hpp"
+#include "engine/node/view/replications.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -106,6 +107,36 @@ void add_paths(Page& page, const node::Status& status) {
       page.add(path.mode == one, "peer=" + label(path.peer) + ",mode=" + label(mode::name_of(one)));
 }
 
+// Both hosts report lag and RPO, so that an alert outlives either of them.
+void add_replications(Page& page, const std::string& self, const node::ClusterState& whole) {
+  using One = node::ClusterReplication;
+  const auto each = [&](const std::string& name, const char* help,
+                        const std::function<std::optional<double>(const One&)>& value) {
+    page.begin("dwcp_replication_" + name, name.ends_with("_total") ? "counter" : "gauge", help);
+    for (const One& one : *whole.replications)
+      if (const auto known = value(one);
+          known && one.state != One::State::stopped && (one.from == self || one.to == self))
+        page.add(*known, "guest=" + label(one.guest) + ",uuid=" + label(one.uuid));
+  };
+  const auto when = [](bool known, auto value) {
+    return known ? std::optional(static_cast<double>(value)) : std::nullopt;
+  };
+  each("lag_seconds", "Age of the newest recovery point.",
+       [&](const One& one) { return when(one.lag.has_value(), to_seconds(one.lag.value_or(Duration(0)))); });
+  each("rpo_seconds", "Recovery point objective.", [](const One& one) { return to_seconds(one.settings.rpo); });
+  each("rpo_missed", "Whether the RPO is missed now.", [](const One& one) { return one.rpo_missed ? 1.0 : 0.0; });
+  each("failover_ready", "Whether a reachable replica has a recovery point, and no obstacle to a failover.",
+       [](const One& one) { return one.replica.point_count > 0 && one.replica.obstacle.empty() ? 1.0 : 0.0; });
+  each("rpo_misses_total", "How often the RPO was missed.",
+       [&](const One& one) { return when(one.from == self, one.source.rpo_misses); });
+  each("resyncs_total", "Resyncs by digests.",
+       [&](const One& one) { return when(one.from == self, one.source.resyncs); });
+  each("sent_bytes_total", "Encoded bytes sent to the replica.",
+       [&](const One& one) { return when(one.from == self, one.source.sent.value); });
+  each("history_bytes", "Disk space of earlier recovery points.",
+       [&](const One& one) { return when(one.to == self, one.replica.history.value); });
+}
+
 }  // namespace
 
 void Histogram::add(double value) {
@@ -163,6 +194,7 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
   page.counter("dwcp_migration_guest_bytes_total", "Guest memory read by finished migrations, including zero pages.",
                static_cast<double>(guest_bytes_));
   add_paths(page, status);
+  add_replications(page, status.node, whole);
   page.begin("dwcp_processor_seconds_total", "counter", "CPU time of the agent, by activity.");
   for (const auto& [stage, time] : status.processor_times) page.add(to_seconds(time), "stage=" + label(stage));
   if (const auto& credentials = node_.config().agent.credentials)

@@ -79,7 +79,7 @@ Json event_schema() {
   Json schema{{"description", "One server-sent event, with its data parsed as JSON."}};
   const std::pair<const char*, const char*> kinds[] = {
       {"snapshot", "State"},      {"host", "Host"}, {"guest", "Guest"}, {"path", "Path"},
-      {"migration", "Migration"}, {"plan", "Plan"}, {"gone", "Gone"}};
+      {"migration", "Migration"}, {"plan", "Plan"}, {"gone", "Gone"},   {"replication", "Replication"}};
   for (const auto& [event, data] : kinds)
     schema["oneOf"].push_back(described({"",
                                          schema_named(data).says,

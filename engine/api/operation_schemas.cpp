@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/api/client_schemas.hpp"
+#include "engine/api/replication_documents.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -16,6 +17,8 @@ const char* type_mismatch(const Json& value, const Key& key) {
       return value.is_boolean() ? nullptr : "true or false";
     case Kind::whole:
       return value.is_number_unsigned() ? nullptr : "a non-negative integer";
+    case Kind::number:
+      return value.is_number() ? nullptr : "a number";
     case Kind::texts:
       return value.is_array() && std::ranges::all_of(value, &Json::is_string) ? nullptr : "a list of strings";
     case Kind::objects:
@@ -124,8 +127,8 @@ std::vector<Schema> migration_schemas() {
 }  // namespace
 
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
-  for (const std::vector<Schema>& more :
-       {health_schemas(), pki_schemas(), backup_schemas(), migration_schemas(), report_schemas(), query_schemas()})
+  for (const std::vector<Schema>& more : {health_schemas(), pki_schemas(), backup_schemas(), migration_schemas(),
+                                          report_schemas(), query_schemas(), replication_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

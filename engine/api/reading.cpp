@@ -4,6 +4,7 @@
 #include <array>
 
 #include "engine/api/json_text.hpp"
+#include "engine/api/replication_documents.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -229,6 +230,7 @@ node::ClusterState read_state(std::string_view text, TimePoint now) {
     state.paths = list_in<node::ClusterPath>(json, "paths", path_in);
     state.migrations = list_in<node::ClusterMigration>(json, "migrations", migration_in);
     state.plans = list_in<node::Plan>(json, "plans", plan_in);
+    state.replications = list_in<node::ClusterReplication>(json, "replications", read_replication);
     return state;
   });
 }

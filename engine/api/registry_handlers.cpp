@@ -82,18 +82,6 @@ Response registry_response(Service& service, unsigned status = 200, const std::v
       status);
 }
 
-// By a request of its own: the cached view may predate the host's return.
-Task<void> require_unreachable(Service& service, std::string host) {
-  try {
-    if (host != service.cluster.name())
-      co_await platform::with_deadline(service.cluster.node().platform(), HttpPeers::patience, "a response",
-                                       service.peers.request(host, "GET", "/livez"));
-  } catch (const Error&) {
-    co_return;
-  }
-  throw Error(Errc::ownership_conflict, "host '" + host + "' answers, so it is not lost; stop it first");
-}
-
 Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
   const acp::ServiceStatus own = registry_of(service).status();
   const node::ClusterStatePtr state = co_await service.cluster.whole();
@@ -124,6 +112,23 @@ Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
 }
 
 }  // namespace
+
+// By a request of its own: the cached view may predate the host's return.
+Task<bool> host_answers(Service& service, std::string host) {
+  try {
+    if (host != service.cluster.name())
+      co_await platform::with_deadline(service.cluster.node().platform(), HttpPeers::patience, "a response",
+                                       service.peers.request(host, "GET", "/livez"));
+  } catch (const Error&) {
+    co_return false;
+  }
+  co_return true;
+}
+
+Task<void> require_unreachable(Service& service, std::string host) {
+  const bool is_up = co_await host_answers(service, host);
+  if (is_up) throw Error(Errc::ownership_conflict, "host '" + host + "' answers, so it is not lost; stop it first");
+}
 
 Task<Response> get_registry(Service& service, const Call&) {
   co_await registry_of(service).check_alarms();

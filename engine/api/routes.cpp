@@ -1,6 +1,7 @@
 #include "engine/api/routes.hpp"
 
 #include "engine/api/handlers.hpp"
+#include "engine/api/replication_handlers.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -90,6 +91,27 @@ const std::vector<Route>& routes() {
       named("closeHost", {"POST", "/v1/hosts/{name}/close", Role::mover,
                           "Puts a host in maintenance mode: it accepts no guests until released", "", "Host", "", 200,
                           close_host, here}),
+      named("listReplications", {"GET", "/v1/replications", Role::viewer, "All replicated guests", "", "Replication",
+                                 "replications", 200, get_replications, here, "ReplicationQuery"}),
+      named("getReplication",
+            {"GET", "/v1/guests/{guest}/replication", Role::viewer, "A guest's replication, with its recovery points",
+             "", "Replication", "", 200, get_replication, here}),
+      named("replicateGuest",
+            {"PUT", "/v1/guests/{guest}/replication", Role::mover, "Starts replication, or changes its settings",
+             "ReplicationRequest", "Replication", "", 200, put_replication, here}),
+      named("stopReplication",
+            {"DELETE", "/v1/guests/{guest}/replication", Role::mover, "Stops replication, and deletes the replica", "",
+             "Replication", "", 200, delete_replication, false, "StopReplicationOptions"}),
+      named("verifyReplica", {"POST", "/v1/guests/{guest}/replication/verify", Role::mover,
+                              "Compares the replica with the guest's disks, and repairs it", "", "Replication", "", 202,
+                              verify_replica, here}),
+      named("discardPreservedDisks", {"POST", "/v1/guests/{guest}/replication/discard", Role::admin,
+                                      "Deletes the disks that a guest had before a failover", "", "Replication", "",
+                                      200, discard_preserved, here}),
+      named("createFailover", {"POST", "/v1/failovers", Role::mover, "Starts guests from their replicas",
+                               "FailoverRequest", "Failovers", "", 202, post_failover, here}),
+      named("createDrill", {"POST", "/v1/drills", Role::mover, "Boots replicas in isolation, and checks them",
+                            "DrillRequest", "Drills", "", 202, post_drill, here}),
       named("listRules", {"GET", "/v1/rules", Role::viewer, "Placement rules (affinity and anti-affinity)", "", "Rule",
                           "rules", 200, get_rules}),
       named("createRule", {"POST", "/v1/rules", Role::admin, "Adds a placement rule for future plans", "RuleOrder",

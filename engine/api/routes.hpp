@@ -18,6 +18,10 @@
 #include "engine/node/health/host_health.hpp"
 #include "engine/node/plans/plans.hpp"
 
+namespace dwcp::node {
+struct ReplicationPolicy;
+}
+
 namespace dwcp::api {
 
 // What handlers answer from.
@@ -34,6 +38,8 @@ struct Service {
   node::HostHealth health{cluster.node()};
   IdempotencyTable requests = {};
   Tracer tracer{cluster, plans, peers};
+  // Of requests in progress, so that concurrent ones do not all choose the same host.
+  std::vector<std::weak_ptr<const node::ReplicationPolicy>> pending_replicas = {};
 };
 
 struct Call {

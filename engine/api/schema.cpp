@@ -33,7 +33,8 @@ Schema state() {
            {"guests", Kind::objects, "All guests.", "Guest"},
            {"paths", Kind::objects, "The paths between hosts.", "Path"},
            {"migrations", Kind::objects, "The newest first.", "Migration"},
-           {"plans", Kind::objects, "The newest first.", "Plan"}}};
+           {"plans", Kind::objects, "The newest first.", "Plan"},
+           {"replications", Kind::objects, "Replicated guests.", "Replication"}}};
 }
 
 Schema you() {

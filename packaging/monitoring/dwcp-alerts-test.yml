@@ -227,3 +227,23 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: host-a}
             exp_annotations: {summary: "The state directory is full or damaged, as seen from host-a", description: Run dwcp doctor there.}
+
+  - name: a missed RPO fires although the source host is gone, and a brief one does not
+    interval: 1m
+    input_series:
+      - {series: 'dwcp_replication_rpo_missed{instance="host-a", guest="db", uuid="1"}', values: "0 0 stale"}
+      - {series: 'dwcp_replication_rpo_missed{instance="host-b", guest="db", uuid="1"}', values: "0 0 1x5"}
+      - {series: 'dwcp_replication_rpo_missed{instance="host-b", guest="web", uuid="2"}', values: "0x4 1 0"}
+      - {series: 'dwcp_replication_failover_ready{instance="host-b", guest="db", uuid="1"}', values: "1x40"}
+      - {series: 'dwcp_replication_failover_ready{instance="host-b", guest="web", uuid="2"}', values: "0x40"}
+    alert_rule_test:
+      - alertname: DwcpRpoMissed
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, guest: db, uuid: "1"}
+            exp_annotations: {summary: The replica of db is older than its RPO, description: Run dwcp doctor.}
+      - alertname: DwcpReplicaNotReady
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, guest: web, uuid: "2"}
+            exp_annotations: {summary: Guest web could not fail over to its replica, description: Run dwcp replicate web.}

@@ -129,3 +129,20 @@ groups:
         annotations:
           summary: The state directory is full or damaged, as seen from {{ $labels.instance }}
           description: Run dwcp doctor there.
+
+      # The guest's host and the replica's host both report these, so they fire when either one is gone.
+      - alert: DwcpRpoMissed
+        expr: max by (guest, uuid) (dwcp_replication_rpo_missed) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The replica of {{ $labels.guest }} is older than its RPO
+          description: Run dwcp doctor.
+
+      - alert: DwcpReplicaNotReady
+        expr: max by (guest, uuid) (dwcp_replication_failover_ready) == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Guest {{ $labels.guest }} could not fail over to its replica
+          description: Run dwcp replicate {{ $labels.guest }}.

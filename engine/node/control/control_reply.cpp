@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/node/control/control_request.hpp"
+#include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -231,8 +232,22 @@ bool never_left(const std::string& report) {
 }
 
 std::string status_reply(RequestId id, const Status& status, TimePoint now) {
+  return status_reply(id, status, now, {});
+}
+
+std::string status_reply(RequestId id, const Status& status, TimePoint now,
+                         const std::vector<ClusterReplication>& sources) {
   OrderedJson json = begin_reply(id, true);
   json["status"] = status_json(status, now);
+  for (const ClusterReplication& one : sources)
+    json["status"]["replications"].push_back({{"guest", one.guest},
+                                              {"from", one.from},
+                                              {"to", one.to},
+                                              {"state", name_of(one.state)},
+                                              {"problem", one.source.problem},
+                                              {"lag_s", one.lag ? OrderedJson(to_seconds(*one.lag)) : OrderedJson()},
+                                              {"rpo_s", to_seconds(one.settings.rpo)},
+                                              {"rpo_missed", one.rpo_missed}});
   return line_of(json);
 }
 

@@ -8,9 +8,13 @@
 
 namespace dwcp::node {
 
+struct ClusterReplication;
+
 using RequestId = std::optional<std::uint64_t>;
 
 std::string status_reply(RequestId id, const Status& status, TimePoint now);
+std::string status_reply(RequestId id, const Status& status, TimePoint now,
+                         const std::vector<ClusterReplication>& sources);
 // `node`: this host's name.
 std::string job_reply(RequestId id, const Job& job, const std::string& node, TimePoint now);
 std::string error_reply(RequestId id, const Failure& failure);

@@ -2,6 +2,7 @@
 
 #include "engine/node/control/control_reply.hpp"
 #include "engine/node/control/control_request.hpp"
+#include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {
 
@@ -47,7 +48,11 @@ Task<std::string> ControlSession::answer(std::string line) {
         now = co_await node_.status(*status->vm);
       else
         now = co_await node_.status();
-      co_return status_reply(id, now, node_.platform().now());
+      std::vector<ClusterReplication> sources = local_replications(node_);
+      std::erase_if(sources, [&](const ClusterReplication& one) {
+        return one.from != node || (status->vm && one.guest != status->vm->text);
+      });
+      co_return status_reply(id, now, node_.platform().now(), sources);
     }
     JobPtr job;
     if (const auto* migrate = std::get_if<MigrateRequest>(&request.what)) {

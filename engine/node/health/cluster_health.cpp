@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/node/assembly/registry.hpp"
+#include "engine/node/health/replication_health.hpp"
 #include "engine/node/plans/fleet_view.hpp"
 #include "engine/node/plans/plan.hpp"
 #include "engine/node/view/merge.hpp"
@@ -51,6 +52,7 @@ Findings check_cluster(Node& node, const ClusterState& cluster) {
       error(Finding::Check::protection, guest.host, "protected guest " + guest.name + " cannot restart: " + guest.tie,
             "remove the cause, or run 'dwcp protect " + guest.name + " --off'");
   }
+  std::ranges::move(check_replication(node, cluster), std::back_inserter(found));
   return found;
 }
 

@@ -20,10 +20,12 @@ struct Finding {
     protection,
     split_brain,
     redundancy,
-    network
+    network,
+    replication
   };
-  static constexpr std::array check_names{"hosts", "quorum",   "registry",   "disk",        "hypervisor", "certificate",
-                                          "fence", "watchdog", "protection", "split_brain", "redundancy", "network"};
+  static constexpr std::array check_names{"hosts",       "quorum",  "registry",   "disk",       "hypervisor",
+                                          "certificate", "fence",   "watchdog",   "protection", "split_brain",
+                                          "redundancy",  "network", "replication"};
   enum class Severity { warning, error };
 
   Check check = Check::hosts;

@@ -1,5 +1,6 @@
 #include "engine/node/view/calendar.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 
@@ -26,6 +27,27 @@ std::optional<CalendarTime> calendar_time(const std::string& text) {
   if (count != 7 || static_cast<std::size_t>(end) != text.size() || !date.ok()) return std::nullopt;
   return std::chrono::sys_days(date) + std::chrono::hours(hour) + std::chrono::minutes(minute) +
          std::chrono::seconds(second) + std::chrono::milliseconds(millisecond);
+}
+
+std::optional<CalendarTime> parse_timestamp(const std::string& text) {
+  constexpr std::size_t date_size = 10, seconds_end = 19;
+  if (text.size() <= seconds_end || std::string_view("Tt ").find(text[date_size]) == std::string::npos) return {};
+  const auto exact = [](const std::string& canonical) {
+    const auto time = calendar_time(canonical);
+    return time && to_text(*time) == canonical ? time : std::nullopt;
+  };
+  std::string zone = text.substr(seconds_end), fraction;
+  if (zone.starts_with('.')) {
+    fraction = zone.substr(1, std::min(zone.find_first_not_of("0123456789", 1), zone.size()) - 1);
+    zone.erase(0, fraction.size() + 1);
+  }
+  fraction.resize(3, '0');
+  const auto local = exact(text.substr(0, date_size) + "T" + text.substr(date_size + 1, 8) + "." + fraction + "Z");
+  if (!local || zone == "Z" || zone == "z") return local;
+  if (!zone.starts_with('+') && !zone.starts_with('-')) return {};
+  const auto offset = exact("1970-01-01T" + zone.substr(1) + ":00.000Z");
+  if (!offset) return {};
+  return *local - offset->time_since_epoch() * (zone.front() == '+' ? 1 : -1);
 }
 
 }  // namespace dwcp::node

@@ -16,5 +16,7 @@ using Calendar = std::function<CalendarTime()>;
 std::string to_text(CalendarTime time);
 // None: it is not written so.
 std::optional<CalendarTime> calendar_time(const std::string& text);
+// Any RFC 3339 timestamp, rounded down to milliseconds.
+std::optional<CalendarTime> parse_timestamp(const std::string& text);
 
 }  // namespace dwcp::node

@@ -4,6 +4,8 @@
 
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/forecasts/forecast.hpp"
+#include "engine/node/replication/service.hpp"
+#include "engine/node/view/replications.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -164,7 +166,9 @@ void Cluster::merge(const ClusterStatePtr& own) {
     part.round_trips = node_.registry().round_trips_of(part.host);
     part.caught = node_.registry().why_no_guests(NodeId(part.host));
   }
-  whole_ = std::make_shared<const ClusterState>(merger_.merge(parts));
+  ClusterState merged = merger_.merge(parts);
+  if (node_.has_registry()) merged.replications = share(merge_replications(node_.replication().policies(), parts));
+  whole_ = std::make_shared<const ClusterState>(std::move(merged));
   node_.forecaster().learn(*whole_->migrations);
   merged_own_ = own;
   has_answers_ = false;

@@ -193,12 +193,16 @@ SharedList<T> share(std::vector<T> list) {
   return std::make_shared<const std::vector<T>>(std::move(list));
 }
 
+struct ClusterReplication;  // replications.hpp
+SharedList<ClusterReplication> no_replications();
+
 struct ClusterState {
   SharedList<ClusterHost> hosts = share<ClusterHost>({});
   SharedList<ClusterGuest> guests = share<ClusterGuest>({});              // by host, then name
   SharedList<ClusterPath> paths = share<ClusterPath>({});                 // by from, then to
   SharedList<ClusterMigration> migrations = share<ClusterMigration>({});  // newest first
   SharedList<Plan> plans = share<Plan>({});                               // likewise
+  SharedList<ClusterReplication> replications = no_replications();        // by UUID
 };
 using ClusterStatePtr = std::shared_ptr<const ClusterState>;
 

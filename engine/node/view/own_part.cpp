@@ -6,6 +6,7 @@
 #include "engine/base/hex.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_reply.hpp"
+#include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -136,6 +137,8 @@ void OwnPart::build() {
   for (auto job = status.jobs.rbegin(); job != status.jobs.rend(); ++job) migrations.push_back(migration_of(**job));
   state.migrations = renewed(state.migrations, std::move(migrations));
   state.plans = plans_;
+  std::vector<ClusterReplication> replications = local_replications(node_);
+  state.replications = replications.empty() ? no_replications() : share(std::move(replications));
   std::erase_if(ended_, [this](const auto& entry) { return !jobs_->find(entry.first); });
   state.hosts = share<ClusterHost>({host_of(status)});
   state_ = std::make_shared<const ClusterState>(std::move(state));

@@ -1,4 +1,4 @@
-// libFuzzer target: any bytes are taken as HTTP requests, as an answer, and as a traceparent.
+// libFuzzer target: any bytes are taken as HTTP requests, as an answer, as a traceparent, and as a timestamp.
 // The first byte cuts the rest into pieces of its size, as a socket might.
 #include <cstdlib>
 
@@ -7,6 +7,7 @@
 #include "engine/api/span.hpp"
 #include "engine/api/target.hpp"
 #include "engine/base/percent.hpp"
+#include "engine/node/view/calendar.hpp"
 #include "tests/fuzz/examples.hpp"
 
 namespace {
@@ -17,7 +18,7 @@ std::vector<dwcp::ByteVector> examples() {
        {"\x7fGET /v1/guests/web%2D1?here HTTP/1.1\r\nHost: dwcp\r\nLast-Event-ID: 1-2\r\n\r\n",
         "\x10POST /v1/migrations HTTP/1.1\r\nContent-Length: 17\r\nExpect: 100-continue\r\n\r\n{\"guest\":\"web-1\"}",
         "\x05POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\nGET / HTTP/1.0\r\n\r\n",
-        "-00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
+        "-2026-12-21T22:30:00.123456+01:00", "-00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
         "\x20HTTP/1.1 202 Accepted\r\nContent-Length: 2\r\nLocation: /v1/migrations/a.1\r\n\r\n{}"}) {
     const dwcp::ByteSpan bytes = dwcp::as_bytes(text);
     all.emplace_back(bytes.begin(), bytes.end());
@@ -72,6 +73,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view rest(reinterpret_cast<const char*>(data + 1), size - 1);
   read_requests(rest, data[0] + 1U);
   read_answer(rest, data[0] + 1U);
+  dwcp::node::parse_timestamp(std::string(rest));
   if (const auto context = dwcp::api::parse_traceparent(rest))
     if (dwcp::api::to_traceparent(*context).substr(2, 51) != rest.substr(2, 51)) std::abort();
   return 0;

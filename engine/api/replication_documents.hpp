@@ -1,0 +1,18 @@
+// Replications, failovers and drills as JSON, and their schemas. Internal to this directory.
+#pragma once
+
+#include "engine/api/json_text.hpp"
+#include "engine/node/view/replications.hpp"
+
+namespace dwcp::api {
+
+std::string text_of(const node::ClusterReplication& replication);
+Json drill_json(const node::ClusterDrill& drill);
+// Another agent's report. Throws Error(protocol_error).
+node::ClusterReplication read_replication(const Json& json);
+// Overwrites the settings that a checked ReplicationRequest names.
+void read_settings(const Json& request, node::ReplicationSettings& settings);
+
+std::vector<Schema> replication_schemas();
+
+}  // namespace dwcp::api

@@ -1,0 +1,81 @@
+// Replicated guests as operators see them: the policy, combined with the reports of source and replica.
+#pragma once
+
+#include <array>
+
+#include "engine/node/replication/policy.hpp"
+#include "engine/node/view/calendar.hpp"
+#include "engine/node/view/merge.hpp"
+
+namespace dwcp::replication {
+struct DrillResult;
+}
+
+namespace dwcp::node {
+
+class Node;
+
+struct ClusterPoint {
+  CalendarTime time{};
+  bool quiesced = false;
+};
+
+struct ClusterDrill {
+  std::uint64_t id = 0;
+  std::string state;
+  CalendarTime started{};
+  Duration recovery_time{0}, data_age{0};
+  std::string detail;
+};
+
+struct ClusterPreserved {
+  std::string host;
+  CalendarTime time{};
+  std::vector<std::string> paths;
+  Bytes size{0};
+};
+
+// engine/api/replication_documents.cpp describes the fields.
+struct ClusterReplication {
+  enum class State { syncing, replicating, paused, guest_off, failing, source_unreachable, failing_over, stopped };
+  static constexpr std::array state_names{"syncing", "replicating",        "paused",       "guest_off",
+                                          "failing", "source_unreachable", "failing_over", "stopped"};
+
+  struct Source {
+    std::string problem;
+    Bytes sent{0}, backlog{0}, compared{0}, to_compare{0};
+    std::uint64_t resyncs = 0, rpo_misses = 0;
+    bool verifying = false;
+    std::optional<Bytes> repaired;
+  };
+  struct Replica {
+    std::string obstacle;
+    std::optional<CalendarTime> oldest_point, newest_point;
+    std::uint64_t point_count = 0;
+    Bytes history{0};
+    std::vector<ClusterDrill> drills;
+    std::vector<ClusterPoint> points;
+  };
+
+  std::string uuid, guest, from, to;
+  ReplicationSettings settings;
+  State state = State::stopped;
+  std::optional<Duration> lag;
+  bool rpo_missed = false;
+  std::string hook_error;
+  Source source;
+  Replica replica;
+  std::vector<ClusterPreserved> preserved;
+};
+
+std::string_view name_of(ClusterReplication::State state);
+ClusterDrill drill_view(const replication::DrillResult& drill);
+
+// This host's reports, by UUID. Only the guest with the UUID `detailed` has all its points and drills.
+std::vector<ClusterReplication> local_replications(Node& node, std::string_view detailed = {});
+// By UUID. A host without a live part counts as unreachable.
+std::vector<ClusterReplication> merge_replications(const PolicyTable& policies, const std::vector<HostPart>& parts);
+// By host. The registry also knows hosts that failed before this agent asked them.
+std::map<std::string, std::string> host_sites(Node& node, const ClusterState& cluster);
+
+}  // namespace dwcp::node
