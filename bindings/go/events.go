@@ -13,7 +13,7 @@ import (
 // Event is a change in the cluster.
 type Event struct {
 	ID, Kind string
-	// Data is a *State for a snapshot, otherwise a *Host, *Guest, *Path, *Migration, *Plan or *Gone.
+	// Data is a *State for a snapshot, otherwise a *Host, *Guest, *Path, *Migration, *Plan, *Replication or *Gone.
 	Data any
 }
 

@@ -248,11 +248,35 @@ const (
 type GoneKind string
 
 const (
-	GoneKindHost      GoneKind = "host"
-	GoneKindGuest     GoneKind = "guest"
-	GoneKindPath      GoneKind = "path"
-	GoneKindMigration GoneKind = "migration"
-	GoneKindPlan      GoneKind = "plan"
+	GoneKindHost        GoneKind = "host"
+	GoneKindGuest       GoneKind = "guest"
+	GoneKindPath        GoneKind = "path"
+	GoneKindMigration   GoneKind = "migration"
+	GoneKindPlan        GoneKind = "plan"
+	GoneKindReplication GoneKind = "replication"
+)
+
+// ReplicationState is an enumeration. Newer agents may send other values.
+type ReplicationState string
+
+const (
+	ReplicationStateSyncing           ReplicationState = "syncing"
+	ReplicationStateReplicating       ReplicationState = "replicating"
+	ReplicationStatePaused            ReplicationState = "paused"
+	ReplicationStateGuestOff          ReplicationState = "guest_off"
+	ReplicationStateFailing           ReplicationState = "failing"
+	ReplicationStateSourceUnreachable ReplicationState = "source_unreachable"
+	ReplicationStateFailingOver       ReplicationState = "failing_over"
+	ReplicationStateStopped           ReplicationState = "stopped"
+)
+
+// DrillState is an enumeration. Newer agents may send other values.
+type DrillState string
+
+const (
+	DrillStateRunning DrillState = "running"
+	DrillStatePassed  DrillState = "passed"
+	DrillStateFailed  DrillState = "failed"
 )
 
 // HostList: All hosts
@@ -291,6 +315,14 @@ type MigrationList struct {
 type PlanList struct {
 	// The items.
 	Plans []Plan `json:"plans"`
+	// The next page's cursor; absent on the last.
+	Next string `json:"next,omitempty"`
+}
+
+// ReplicationList: All replicated guests
+type ReplicationList struct {
+	// The items.
+	Replications []Replication `json:"replications"`
 	// The next page's cursor; absent on the last.
 	Next string `json:"next,omitempty"`
 }
@@ -337,6 +369,8 @@ type State struct {
 	Migrations []Migration `json:"migrations"`
 	// The newest first.
 	Plans []Plan `json:"plans"`
+	// Replicated guests.
+	Replications []Replication `json:"replications"`
 }
 
 // You: The caller, as identified by its certificate.
@@ -1339,7 +1373,7 @@ type ClassBytes struct {
 type Gone struct {
 	// Its type.
 	Kind GoneKind `json:"kind"`
-	// A host's name, a guest's UUID, a path's `from>to`, or the ID.
+	// A host's name, a guest's or replication's UUID, a path's `from>to`, or the ID.
 	Key string `json:"key"`
 }
 
@@ -1437,10 +1471,226 @@ type PlanQuery struct {
 	Cursor string `json:"cursor,omitempty"`
 }
 
+// ReplicationQuery: Filters, which must all match, and paging.
+type ReplicationQuery struct {
+	// Source host.
+	From string `json:"from,omitempty"`
+	// Destination host.
+	To string `json:"to,omitempty"`
+	// Whether the RPO is missed now.
+	RpoMissed *bool `json:"rpo_missed,omitempty"`
+	// Page size, from 1 to 10000; by default the whole list.
+	Limit *int64 `json:"limit,omitempty"`
+	// The `next` value of the previous page.
+	Cursor string `json:"cursor,omitempty"`
+}
+
 // AgentChoice: Selects the host that a request is about.
 type AgentChoice struct {
 	// By default the host that receives the request.
 	Host string `json:"host,omitempty"`
+}
+
+// Replication: A replicated guest.
+type Replication struct {
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// The guest's host; empty once stopped.
+	From string `json:"from"`
+	// The replica's host; empty once the replica is deleted.
+	To string `json:"to"`
+	// Syncing is the first copy or a resync. Migrations and backups pause it.
+	State ReplicationState `json:"state"`
+	// Why replication makes no progress.
+	Problem string `json:"problem"`
+	// Why the guest does not, or could not, fail over.
+	Obstacle string `json:"obstacle"`
+	// Why the last failover's hook failed. Any PUT clears it.
+	HookError string `json:"hook_error"`
+	// Recovery point objective: the largest acceptable lag. Initially 10.
+	RpoS float64 `json:"rpo_s"`
+	// How long earlier recovery points are kept. Initially 3600.
+	KeepS float64 `json:"keep_s"`
+	// Disk space for earlier recovery points. Initially 1 GiB.
+	KeepSpaceBytes int64 `json:"keep_space_bytes"`
+	// Whether the guest's file systems are frozen for each recovery point.
+	Quiesce bool `json:"quiesce"`
+	// Above 0, the guest fails over automatically if it loses no more than this.
+	MaxDataLossS float64 `json:"max_data_loss_s"`
+	// In a failover, guests with lower numbers start first.
+	StartOrder int64 `json:"start_order"`
+	// A hook of the replica's host that runs after a failover; empty: none.
+	Hook string `json:"hook"`
+	// Age of the newest recovery point; null if none is known.
+	LagS *float64 `json:"lag_s"`
+	// Whether the RPO is missed now.
+	RpoMissed bool `json:"rpo_missed"`
+	// Null if none is known.
+	NewestPoint *time.Time `json:"newest_point"`
+	// Null if none is known.
+	OldestPoint *time.Time `json:"oldest_point"`
+	// Recovery points; 0 if their host is unreachable.
+	PointCount int64 `json:"point_count"`
+	// Disk space that earlier recovery points use.
+	HistoryBytes int64 `json:"history_bytes"`
+	// Encoded bytes sent since the source's agent started.
+	SentBytes int64 `json:"sent_bytes"`
+	// Changed data that has not been read yet.
+	BacklogBytes int64 `json:"backlog_bytes"`
+	// Progress while syncing.
+	ComparedBytes int64 `json:"compared_bytes"`
+	// The total while syncing.
+	ToCompareBytes int64 `json:"to_compare_bytes"`
+	// Resyncs since the source's agent started.
+	Resyncs int64 `json:"resyncs"`
+	// RPO misses since the source's agent started.
+	RpoMisses int64 `json:"rpo_misses"`
+	// Whether a verification is in progress.
+	Verifying bool `json:"verifying"`
+	// Damage that the last verification repaired.
+	RepairedBytes *int64 `json:"repaired_bytes"`
+	// Disks from before a failover.
+	Preserved []PreservedDisks `json:"preserved"`
+	// Oldest first. Lists and events have only the last.
+	Drills []Drill `json:"drills"`
+	// Oldest first. Empty in lists and events.
+	Points []RecoveryPoint `json:"points"`
+}
+
+// RecoveryPoint: A guest's disks at one instant.
+type RecoveryPoint struct {
+	// The data is no older than this, by the clock of the replica's host.
+	Time time.Time `json:"time"`
+	// Whether the guest's file systems were frozen.
+	Quiesced bool `json:"quiesced"`
+}
+
+// Drill: A test boot of a replica.
+type Drill struct {
+	// Ascending for each replica.
+	ID int64 `json:"id"`
+	// Current state.
+	State DrillState `json:"state"`
+	// When it started.
+	StartedAt time.Time `json:"started_at"`
+	// From the start until the check ended.
+	RecoveryTimeS float64 `json:"recovery_time_s"`
+	// The recovery point's age at the start.
+	DataAgeS float64 `json:"data_age_s"`
+	// What was checked, or why it failed.
+	Detail string `json:"detail"`
+}
+
+// PreservedDisks: Disks with writes that were never replicated.
+type PreservedDisks struct {
+	// The host that has them.
+	Host string `json:"host"`
+	// When they were set aside.
+	Time time.Time `json:"time"`
+	// The image files.
+	Paths []string `json:"paths"`
+	// Their total size.
+	SizeBytes int64 `json:"size_bytes"`
+}
+
+// ReplicationRequest: Settings that are omitted keep their values.
+type ReplicationRequest struct {
+	// The replica's host, or a site to choose one from. Required the first time.
+	To string `json:"to,omitempty"`
+	// Recovery point objective: the largest acceptable lag. Initially 10.
+	RpoS *float64 `json:"rpo_s,omitempty"`
+	// How long earlier recovery points are kept. Initially 3600.
+	KeepS *float64 `json:"keep_s,omitempty"`
+	// Disk space for earlier recovery points. Initially 1 GiB.
+	KeepSpaceBytes *int64 `json:"keep_space_bytes,omitempty"`
+	// Whether the guest's file systems are frozen for each recovery point.
+	Quiesce *bool `json:"quiesce,omitempty"`
+	// Above 0, the guest fails over automatically if it loses no more than this.
+	MaxDataLossS *float64 `json:"max_data_loss_s,omitempty"`
+	// In a failover, guests with lower numbers start first.
+	StartOrder *int64 `json:"start_order,omitempty"`
+	// A hook of the replica's host that runs after a failover; empty: none.
+	Hook string `json:"hook,omitempty"`
+	// The same as an empty hook, for clients that omit empty strings.
+	RemoveHook *bool `json:"remove_hook,omitempty"`
+}
+
+// StopReplicationOptions: Options for stopping replication.
+type StopReplicationOptions struct {
+	// Delete the replica even if the guest's host is unreachable.
+	Force *bool `json:"force,omitempty"`
+}
+
+// FailoverRequest: Starts guests from their replicas.
+type FailoverRequest struct {
+	// Guest name or UUID.
+	Guest string `json:"guest,omitempty"`
+	// Instead of a guest: all guests that are replicated from this site.
+	Site string `json:"site,omitempty"`
+	// Use the newest recovery point at or before this time; by default the newest.
+	Point *time.Time `json:"point,omitempty"`
+	// Confirms that their hosts are powered off. Needs the role admin.
+	ConfirmLost *bool `json:"confirm_lost,omitempty"`
+}
+
+// DrillRequest: Boots replicas without a network, and checks them.
+type DrillRequest struct {
+	// Guest name or UUID.
+	Guest string `json:"guest,omitempty"`
+	// Instead of a guest: all guests that are replicated from this site.
+	Site string `json:"site,omitempty"`
+	// Use the newest recovery point at or before this time; by default the newest.
+	Point *time.Time `json:"point,omitempty"`
+	// A hook of the replica's host; by default the hypervisor's check.
+	Check string `json:"check,omitempty"`
+	// For the check, from 1 to 3600; by default 300.
+	TimeoutS *float64 `json:"timeout_s,omitempty"`
+}
+
+// Failovers: The failovers of one request.
+type Failovers struct {
+	// In start order.
+	Guests []GuestFailover `json:"guests"`
+}
+
+// Drills: The drills of one request.
+type Drills struct {
+	// In start order.
+	Guests []GuestDrill `json:"guests"`
+}
+
+// GuestFailover: The guest runs once its replication's `from` equals this `to`.
+type GuestFailover struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// The guest's host before the request.
+	From string `json:"from"`
+	// The replica's host.
+	To string `json:"to"`
+	// Null after an error, or if the guest had failed over already.
+	Point *time.Time `json:"point"`
+	// Why it did not start; empty on success.
+	Error string `json:"error"`
+}
+
+// GuestDrill: The drill's result appears in the guest's replication.
+type GuestDrill struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// The guest's host before the request.
+	From string `json:"from"`
+	// The replica's host.
+	To string `json:"to"`
+	// Null after an error.
+	Drill *Drill `json:"drill"`
+	// Why it did not start; empty on success.
+	Error string `json:"error"`
 }
 
 func newEventData(kind string) any {
@@ -1459,6 +1709,8 @@ func newEventData(kind string) any {
 		return new(Plan)
 	case "gone":
 		return new(Gone)
+	case "replication":
+		return new(Replication)
 	}
 	return nil
 }
@@ -1656,6 +1908,61 @@ func (c *Client) ReleaseHost(ctx context.Context, name string, options ...CallOp
 // CloseHost sends POST /v1/hosts/{name}/close. Puts a host in maintenance mode: it accepts no guests until released.
 func (c *Client) CloseHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
 	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/close"}, options)
+}
+
+// ListReplications sends GET /v1/replications. All replicated guests.
+func (c *Client) ListReplications(ctx context.Context, query ReplicationQuery, options ...CallOption) (*ReplicationList, error) {
+	return call[ReplicationList](ctx, c, request{method: "GET", path: "/v1/replications", query: query}, options)
+}
+
+// AllReplications returns the items of all pages of ListReplications.
+func (c *Client) AllReplications(ctx context.Context, query ReplicationQuery, options ...CallOption) ([]Replication, error) {
+	var items []Replication
+	for {
+		page, err := c.ListReplications(ctx, query, options...)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, page.Replications...)
+		if query.Cursor = page.Next; page.Next == "" {
+			return items, nil
+		}
+	}
+}
+
+// GetReplication sends GET /v1/guests/{guest}/replication. A guest's replication, with its recovery points.
+func (c *Client) GetReplication(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/replication"}, options)
+}
+
+// ReplicateGuest sends PUT /v1/guests/{guest}/replication. Starts replication, or changes its settings.
+func (c *Client) ReplicateGuest(ctx context.Context, guest string, body ReplicationRequest, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "PUT", path: "/v1/guests/" + escape(guest) + "/replication", body: body}, options)
+}
+
+// StopReplication sends DELETE /v1/guests/{guest}/replication. Stops replication, and deletes the replica.
+func (c *Client) StopReplication(ctx context.Context, guest string, query StopReplicationOptions, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/replication", query: query}, options)
+}
+
+// VerifyReplica sends POST /v1/guests/{guest}/replication/verify. Compares the replica with the guest's disks, and repairs it.
+func (c *Client) VerifyReplica(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/verify"}, options)
+}
+
+// DiscardPreservedDisks sends POST /v1/guests/{guest}/replication/discard. Deletes the disks that a guest had before a failover.
+func (c *Client) DiscardPreservedDisks(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/discard"}, options)
+}
+
+// CreateFailover sends POST /v1/failovers. Starts guests from their replicas.
+func (c *Client) CreateFailover(ctx context.Context, body FailoverRequest, options ...CallOption) (*Failovers, error) {
+	return call[Failovers](ctx, c, request{method: "POST", path: "/v1/failovers", body: body}, options)
+}
+
+// CreateDrill sends POST /v1/drills. Boots replicas in isolation, and checks them.
+func (c *Client) CreateDrill(ctx context.Context, body DrillRequest, options ...CallOption) (*Drills, error) {
+	return call[Drills](ctx, c, request{method: "POST", path: "/v1/drills", body: body}, options)
 }
 
 // ListRules sends GET /v1/rules. Placement rules (affinity and anti-affinity).

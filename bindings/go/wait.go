@@ -76,20 +76,35 @@ func (c *Client) WaitPlan(ctx context.Context, id string, progress func(*Plan)) 
 	return wait(ctx, func() (*Plan, error) { return c.GetPlan(ctx, id) }, progress)
 }
 
+// WaitReplication polls a guest's replication until done returns true. It outlasts outages until ctx ends.
+func (c *Client) WaitReplication(ctx context.Context, guest string, done func(*Replication) bool) (*Replication, error) {
+	return poll(ctx, func() (*Replication, error) { return c.GetReplication(ctx, guest) }, done)
+}
+
 type job interface {
 	Ended() bool
 	Err() error
 }
 
 func wait[T job](ctx context.Context, get func() (T, error), progress func(T)) (T, error) {
+	ended, err := poll(ctx, get, func(current T) bool {
+		if progress != nil {
+			progress(current)
+		}
+		return current.Ended()
+	})
+	if err != nil {
+		return ended, err
+	}
+	return ended, ended.Err()
+}
+
+func poll[T any](ctx context.Context, get func() (T, error), done func(T) bool) (T, error) {
 	for {
 		current, err := get()
 		if err == nil {
-			if progress != nil {
-				progress(current)
-			}
-			if current.Ended() {
-				return current, current.Err()
+			if done(current) {
+				return current, nil
 			}
 		} else if !errors.Is(err, ErrUnavailable) {
 			return current, err

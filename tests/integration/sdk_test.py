@@ -55,7 +55,7 @@ class FailingAgent(http.server.BaseHTTPRequestHandler):
 class Conformance:
     def setUp(self):
         super().setUp()
-        self.start_cluster(DWCP_TRACING_LOG="true")
+        self.start_cluster(sites=3 if "replicate" in self.id() else 0, DWCP_TRACING_LOG="true")
         self.agents = [host["endpoint"] for host in self.hosts.values()]
 
     def launch(self, case, *access):
@@ -100,6 +100,13 @@ class Conformance:
         self.assertEqual(self.drive("evacuate") + self.drive("evacuate"), ["2", TRACE] * 2)
         eventually(lambda: not self.get("/v1/guests?host=host-b")["guests"])
         self.assertEqual(len(self.get("/v1/plans")["plans"]), 1)
+
+    def test_replicate_drill_and_fail_over(self):
+        self.assertEqual(self.drive("replicate"), ["host-c", "passed"])
+        self.assertEqual(self.get("/v1/guests/web-2/replication")["rpo_s"], 4)
+        self.order("power-off host-b")
+        self.assertEqual(self.drive("failover"), ["host-c", "stopped"])
+        eventually(lambda: self.get("/v1/guests/web-2")["host"] == "host-c")
 
     def test_forbidden_role_and_untrusted_agent(self):
         viewer = self.user("viewer")

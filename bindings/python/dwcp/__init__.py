@@ -36,6 +36,7 @@ from ._import import Imported, import_scenario
 from ._load import load
 from ._moving import Migration, Progress
 from ._program import find_program
+from ._replication import RecoveryFailed, Replication
 from ._request_options import request_options
 from ._result import Result
 from ._results import Results
@@ -101,6 +102,8 @@ __all__ = [
     "Progress",
     "QemuStream",
     "Range",
+    "RecoveryFailed",
+    "Replication",
     "Result",
     "Results",
     "RunFailed",

@@ -21,6 +21,7 @@ from ._line import Line
 from ._moving import Migration
 from ._plan_request import evacuation, plan_options, rebalancing
 from ._printable import escape, printable
+from ._replication import Replication
 from ._world import BLOCKING, LOOP, Place, World, run
 from .errors import ClusterError, Conflict, NotFound
 
@@ -35,6 +36,7 @@ _COLUMNS = {
     "migrations": ["id", "guest", "from", "to", "state", "outcome", "reason", "total_time_s", "downtime_s", "rounds", "asked_by",
                    "asked_at", "began_at", "ended_at"],
     "plans": ["id", "kind", "host", "state", "asked_by", "asked_at"],
+    "replications": ["guest", "from", "to", "state", "lag_s", "rpo_s", "rpo_missed", "point_count", "problem", "obstacle", "uuid"],
     "rules": ["id", "rule", "broken"],
 }  # fmt: skip
 
@@ -147,13 +149,23 @@ class Cluster:
         """One row per plan: id, kind, host, state, ... `plan(id)` has its moves."""
         return self._frame("plans")
 
+    @property
+    def replications(self) -> pandas.DataFrame:
+        """One row per replicated guest: guest, from, to, state, lag_s, rpo_missed, ..."""
+        return self._frame("replications")
+
+    @property
+    def replication(self) -> Replication:
+        """Replication, failover and drills."""
+        return Replication(lambda method, target, body: run(self._ask_in(BLOCKING, method, target, body)))
+
     def _frame(self, what: str) -> pandas.DataFrame:
         return frame(what, self._ask("GET", f"/v1/{what}")[what])
 
     def find(self, what: str, *, limit: int = 1000, **filters: str | bool) -> Iterator[dict[str, Any]]:
         """Yields the matching objects of a list: `cluster.find("guests", host="host-a", state="running")`.
 
-        :param what: "hosts", "guests", "paths", "migrations" or "plans".
+        :param what: "hosts", "guests", "paths", "migrations", "plans" or "replications".
         :param limit: objects per request.
         :param filters: as in the HTTP API; write `from_` for `from`.
         """

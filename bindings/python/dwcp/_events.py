@@ -24,7 +24,8 @@ class Event(NamedTuple):
     """A change in a cluster."""
 
     kind: str
-    """"host", "guest", "path", "migration" or "plan"; "gone"; "snapshot" (full state) first and after too many missed events."""
+    """"host", "guest", "path", "migration", "plan" or "replication"; "gone"; "snapshot" (full state) first and after too many
+    missed events."""
     data: dict[str, Any]
     """The complete new API object; for a removed object, its `kind` and `key`."""
 

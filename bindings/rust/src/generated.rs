@@ -417,6 +417,48 @@ pub enum GoneKind {
     Migration,
     #[serde(rename = "plan")]
     Plan,
+    #[serde(rename = "replication")]
+    Replication,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ReplicationState {
+    #[serde(rename = "syncing")]
+    Syncing,
+    #[serde(rename = "replicating")]
+    Replicating,
+    #[serde(rename = "paused")]
+    Paused,
+    #[serde(rename = "guest_off")]
+    GuestOff,
+    #[serde(rename = "failing")]
+    Failing,
+    #[serde(rename = "source_unreachable")]
+    SourceUnreachable,
+    #[serde(rename = "failing_over")]
+    FailingOver,
+    #[serde(rename = "stopped")]
+    Stopped,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum DrillState {
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "passed")]
+    Passed,
+    #[serde(rename = "failed")]
+    Failed,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -478,6 +520,17 @@ pub struct PlanList {
     pub next: Option<String>,
 }
 
+/// All replicated guests
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ReplicationList {
+    /// The items.
+    pub replications: Vec<Replication>,
+    /// The next page's cursor; absent on the last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
 /// Placement rules (affinity and anti-affinity)
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -526,6 +579,8 @@ pub struct State {
     pub migrations: Vec<Migration>,
     /// The newest first.
     pub plans: Vec<Plan>,
+    /// Replicated guests.
+    pub replications: Vec<Replication>,
 }
 
 /// The caller, as identified by its certificate.
@@ -1728,7 +1783,7 @@ pub struct ClassBytes {
 pub struct Gone {
     /// Its type.
     pub kind: GoneKind,
-    /// A host's name, a guest's UUID, a path's `from>to`, or the ID.
+    /// A host's name, a guest's or replication's UUID, a path's `from>to`, or the ID.
     pub key: String,
 }
 
@@ -1867,6 +1922,27 @@ pub struct PlanQuery {
     pub cursor: Option<String>,
 }
 
+/// Filters, which must all match, and paging.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ReplicationQuery {
+    /// Source host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Destination host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Whether the RPO is missed now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rpo_missed: Option<bool>,
+    /// Page size, from 1 to 10000; by default the whole list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The `next` value of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+}
+
 /// Selects the host that a request is about.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -1874,6 +1950,251 @@ pub struct AgentChoice {
     /// By default the host that receives the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host: Option<String>,
+}
+
+/// A replicated guest.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Replication {
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// The guest's host; empty once stopped.
+    pub from: String,
+    /// The replica's host; empty once the replica is deleted.
+    pub to: String,
+    /// Syncing is the first copy or a resync. Migrations and backups pause it.
+    pub state: ReplicationState,
+    /// Why replication makes no progress.
+    pub problem: String,
+    /// Why the guest does not, or could not, fail over.
+    pub obstacle: String,
+    /// Why the last failover's hook failed. Any PUT clears it.
+    pub hook_error: String,
+    /// Recovery point objective: the largest acceptable lag. Initially 10.
+    pub rpo_s: f64,
+    /// How long earlier recovery points are kept. Initially 3600.
+    pub keep_s: f64,
+    /// Disk space for earlier recovery points. Initially 1 GiB.
+    pub keep_space_bytes: u64,
+    /// Whether the guest's file systems are frozen for each recovery point.
+    pub quiesce: bool,
+    /// Above 0, the guest fails over automatically if it loses no more than this.
+    pub max_data_loss_s: f64,
+    /// In a failover, guests with lower numbers start first.
+    pub start_order: u64,
+    /// A hook of the replica's host that runs after a failover; empty: none.
+    pub hook: String,
+    /// Age of the newest recovery point; null if none is known.
+    pub lag_s: Option<f64>,
+    /// Whether the RPO is missed now.
+    pub rpo_missed: bool,
+    /// Null if none is known.
+    pub newest_point: Option<String>,
+    /// Null if none is known.
+    pub oldest_point: Option<String>,
+    /// Recovery points; 0 if their host is unreachable.
+    pub point_count: u64,
+    /// Disk space that earlier recovery points use.
+    pub history_bytes: u64,
+    /// Encoded bytes sent since the source's agent started.
+    pub sent_bytes: u64,
+    /// Changed data that has not been read yet.
+    pub backlog_bytes: u64,
+    /// Progress while syncing.
+    pub compared_bytes: u64,
+    /// The total while syncing.
+    pub to_compare_bytes: u64,
+    /// Resyncs since the source's agent started.
+    pub resyncs: u64,
+    /// RPO misses since the source's agent started.
+    pub rpo_misses: u64,
+    /// Whether a verification is in progress.
+    pub verifying: bool,
+    /// Damage that the last verification repaired.
+    pub repaired_bytes: Option<u64>,
+    /// Disks from before a failover.
+    pub preserved: Vec<PreservedDisks>,
+    /// Oldest first. Lists and events have only the last.
+    pub drills: Vec<Drill>,
+    /// Oldest first. Empty in lists and events.
+    pub points: Vec<RecoveryPoint>,
+}
+
+/// A guest's disks at one instant.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RecoveryPoint {
+    /// The data is no older than this, by the clock of the replica's host.
+    pub time: String,
+    /// Whether the guest's file systems were frozen.
+    pub quiesced: bool,
+}
+
+/// A test boot of a replica.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Drill {
+    /// Ascending for each replica.
+    pub id: u64,
+    /// Current state.
+    pub state: DrillState,
+    /// When it started.
+    pub started_at: String,
+    /// From the start until the check ended.
+    pub recovery_time_s: f64,
+    /// The recovery point's age at the start.
+    pub data_age_s: f64,
+    /// What was checked, or why it failed.
+    pub detail: String,
+}
+
+/// Disks with writes that were never replicated.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PreservedDisks {
+    /// The host that has them.
+    pub host: String,
+    /// When they were set aside.
+    pub time: String,
+    /// The image files.
+    pub paths: Vec<String>,
+    /// Their total size.
+    pub size_bytes: u64,
+}
+
+/// Settings that are omitted keep their values.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ReplicationRequest {
+    /// The replica's host, or a site to choose one from. Required the first time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Recovery point objective: the largest acceptable lag. Initially 10.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rpo_s: Option<f64>,
+    /// How long earlier recovery points are kept. Initially 3600.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_s: Option<f64>,
+    /// Disk space for earlier recovery points. Initially 1 GiB.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_space_bytes: Option<u64>,
+    /// Whether the guest's file systems are frozen for each recovery point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quiesce: Option<bool>,
+    /// Above 0, the guest fails over automatically if it loses no more than this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_data_loss_s: Option<f64>,
+    /// In a failover, guests with lower numbers start first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub start_order: Option<u64>,
+    /// A hook of the replica's host that runs after a failover; empty: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hook: Option<String>,
+    /// The same as an empty hook, for clients that omit empty strings.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub remove_hook: Option<bool>,
+}
+
+/// Options for stopping replication.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StopReplicationOptions {
+    /// Delete the replica even if the guest's host is unreachable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub force: Option<bool>,
+}
+
+/// Starts guests from their replicas.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FailoverRequest {
+    /// Guest name or UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Instead of a guest: all guests that are replicated from this site.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub site: Option<String>,
+    /// Use the newest recovery point at or before this time; by default the newest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub point: Option<String>,
+    /// Confirms that their hosts are powered off. Needs the role admin.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confirm_lost: Option<bool>,
+}
+
+/// Boots replicas without a network, and checks them.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DrillRequest {
+    /// Guest name or UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Instead of a guest: all guests that are replicated from this site.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub site: Option<String>,
+    /// Use the newest recovery point at or before this time; by default the newest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub point: Option<String>,
+    /// A hook of the replica's host; by default the hypervisor's check.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
+    /// For the check, from 1 to 3600; by default 300.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout_s: Option<f64>,
+}
+
+/// The failovers of one request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Failovers {
+    /// In start order.
+    pub guests: Vec<GuestFailover>,
+}
+
+/// The drills of one request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Drills {
+    /// In start order.
+    pub guests: Vec<GuestDrill>,
+}
+
+/// The guest runs once its replication's `from` equals this `to`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestFailover {
+    /// Guest name.
+    pub guest: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// The guest's host before the request.
+    pub from: String,
+    /// The replica's host.
+    pub to: String,
+    /// Null after an error, or if the guest had failed over already.
+    pub point: Option<String>,
+    /// Why it did not start; empty on success.
+    pub error: String,
+}
+
+/// The drill's result appears in the guest's replication.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestDrill {
+    /// Guest name.
+    pub guest: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// The guest's host before the request.
+    pub from: String,
+    /// The replica's host.
+    pub to: String,
+    /// Null after an error.
+    pub drill: Option<Drill>,
+    /// Why it did not start; empty on success.
+    pub error: String,
 }
 
 /// A change in the cluster.
@@ -1887,6 +2208,7 @@ pub enum Event {
     Migration(Box<Migration>),
     Plan(Box<Plan>),
     Gone(Box<Gone>),
+    Replication(Box<Replication>),
 }
 
 pub(crate) fn parse_event(kind: &str, data: &str) -> Result<Option<Event>> {
@@ -1898,6 +2220,7 @@ pub(crate) fn parse_event(kind: &str, data: &str) -> Result<Option<Event>> {
         "migration" => Some(Event::Migration(serde_json::from_str(data)?)),
         "plan" => Some(Event::Plan(serde_json::from_str(data)?)),
         "gone" => Some(Event::Gone(serde_json::from_str(data)?)),
+        "replication" => Some(Event::Replication(serde_json::from_str(data)?)),
         _ => None,
     })
 }
@@ -2087,6 +2410,59 @@ impl Client {
     /// Puts a host in maintenance mode: it accepts no guests until released: `POST /v1/hosts/{name}/close`.
     pub fn close_host(&self, name: &str) -> Result<Host> {
         self.call("POST", &format!("/v1/hosts/{}/close", escape(name)), &(), &())
+    }
+
+    /// All replicated guests: `GET /v1/replications`.
+    pub fn list_replications(&self, query: &ReplicationQuery) -> Result<ReplicationList> {
+        self.call("GET", "/v1/replications", query, &())
+    }
+
+    /// The items of all pages of [`Client::list_replications`].
+    pub fn all_replications(&self, query: &ReplicationQuery) -> Result<Vec<Replication>> {
+        let (mut query, mut items) = (query.clone(), Vec::new());
+        loop {
+            let page = self.list_replications(&query)?;
+            items.extend(page.replications);
+            query.cursor = page.next;
+            if query.cursor.is_none() {
+                return Ok(items);
+            }
+        }
+    }
+
+    /// A guest's replication, with its recovery points: `GET /v1/guests/{guest}/replication`.
+    pub fn get_replication(&self, guest: &str) -> Result<Replication> {
+        self.call("GET", &format!("/v1/guests/{}/replication", escape(guest)), &(), &())
+    }
+
+    /// Starts replication, or changes its settings: `PUT /v1/guests/{guest}/replication`.
+    pub fn replicate_guest(&self, guest: &str, body: &ReplicationRequest) -> Result<Replication> {
+        self.call("PUT", &format!("/v1/guests/{}/replication", escape(guest)), &(), body)
+    }
+
+    /// Stops replication, and deletes the replica: `DELETE /v1/guests/{guest}/replication`.
+    pub fn stop_replication(&self, guest: &str, query: &StopReplicationOptions) -> Result<Replication> {
+        self.call("DELETE", &format!("/v1/guests/{}/replication", escape(guest)), query, &())
+    }
+
+    /// Compares the replica with the guest's disks, and repairs it: `POST /v1/guests/{guest}/replication/verify`.
+    pub fn verify_replica(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/verify", escape(guest)), &(), &())
+    }
+
+    /// Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`.
+    pub fn discard_preserved_disks(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/discard", escape(guest)), &(), &())
+    }
+
+    /// Starts guests from their replicas: `POST /v1/failovers`.
+    pub fn create_failover(&self, body: &FailoverRequest) -> Result<Failovers> {
+        self.call("POST", "/v1/failovers", &(), body)
+    }
+
+    /// Boots replicas in isolation, and checks them: `POST /v1/drills`.
+    pub fn create_drill(&self, body: &DrillRequest) -> Result<Drills> {
+        self.call("POST", "/v1/drills", &(), body)
     }
 
     /// Placement rules (affinity and anti-affinity): `GET /v1/rules`.

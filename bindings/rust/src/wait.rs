@@ -1,6 +1,6 @@
 use crate::{
     Client, Error, Migration, MigrationOutcome, MigrationState, Plan, PlanOrder, PlanState,
-    PlannedMoveState, Result,
+    PlannedMoveState, Replication, Result,
 };
 use std::time::Duration;
 
@@ -37,6 +37,15 @@ impl Client {
             return Ok(plan);
         }
         Err(Error::PlanIncomplete(plan.into()))
+    }
+
+    /// Polls a guest's replication until `done` returns true. It outlasts outages.
+    pub fn wait_replication(
+        &self,
+        guest: &str,
+        done: impl Fn(&Replication) -> bool,
+    ) -> Result<Replication> {
+        self.poll(|| self.get_replication(guest), done, |_| ())
     }
 
     fn poll<T>(

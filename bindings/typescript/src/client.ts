@@ -1,5 +1,6 @@
 import { DwcpError, IncompleteError } from "./errors.js";
-import { type Event, eventKinds, type Migration, Operations, type Plan, type PlanOrder } from "./generated.js";
+import { eventKinds, Operations } from "./generated.js";
+import type { Event, Migration, Plan, PlanOrder, Replication } from "./generated.js";
 import { type CallOptions, sleep } from "./transport.js";
 
 export interface WaitOptions<T> {
@@ -66,6 +67,15 @@ export class Client extends Operations {
     if (left.length === 0) return plan;
     const reasons = left.map(({ guest, reason }) => `${guest}: ${reason || "cancelled"}`);
     throw new IncompleteError(`plan for ${plan.subject} not completed: ${reasons.join("; ")}`, plan);
+  }
+
+  /** Polls a guest's replication until `done` returns true. It outlasts outages. */
+  waitReplication(
+    guest: string,
+    done: (current: Replication) => boolean,
+    options: WaitOptions<Replication> = {},
+  ): Promise<Replication> {
+    return poll(() => this.getReplication(guest, options), done, options);
   }
 
   /**

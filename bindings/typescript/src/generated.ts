@@ -9,6 +9,7 @@ export type GuestList = components["schemas"]["GuestList"];
 export type PathList = components["schemas"]["PathList"];
 export type MigrationList = components["schemas"]["MigrationList"];
 export type PlanList = components["schemas"]["PlanList"];
+export type ReplicationList = components["schemas"]["ReplicationList"];
 export type RuleList = components["schemas"]["RuleList"];
 export type Cluster = components["schemas"]["Cluster"];
 export type State = components["schemas"]["State"];
@@ -69,9 +70,22 @@ export type GuestQuery = components["schemas"]["GuestQuery"];
 export type PathQuery = components["schemas"]["PathQuery"];
 export type MigrationQuery = components["schemas"]["MigrationQuery"];
 export type PlanQuery = components["schemas"]["PlanQuery"];
+export type ReplicationQuery = components["schemas"]["ReplicationQuery"];
 export type AgentChoice = components["schemas"]["AgentChoice"];
+export type Replication = components["schemas"]["Replication"];
+export type RecoveryPoint = components["schemas"]["RecoveryPoint"];
+export type Drill = components["schemas"]["Drill"];
+export type PreservedDisks = components["schemas"]["PreservedDisks"];
+export type ReplicationRequest = components["schemas"]["ReplicationRequest"];
+export type StopReplicationOptions = components["schemas"]["StopReplicationOptions"];
+export type FailoverRequest = components["schemas"]["FailoverRequest"];
+export type DrillRequest = components["schemas"]["DrillRequest"];
+export type Failovers = components["schemas"]["Failovers"];
+export type Drills = components["schemas"]["Drills"];
+export type GuestFailover = components["schemas"]["GuestFailover"];
+export type GuestDrill = components["schemas"]["GuestDrill"];
 
-export const eventKinds = ["snapshot", "host", "guest", "path", "migration", "plan", "gone"];
+export const eventKinds = ["snapshot", "host", "guest", "path", "migration", "plan", "gone", "replication"];
 
 export class Operations extends Transport {
 
@@ -238,6 +252,55 @@ export class Operations extends Transport {
   /** Puts a host in maintenance mode: it accepts no guests until released: `POST /v1/hosts/{name}/close`. */
   closeHost(name: string, options?: CallOptions): Promise<Host> {
     return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/close` }, options);
+  }
+
+  /** All replicated guests: `GET /v1/replications`. */
+  listReplications(query: ReplicationQuery = {}, options?: CallOptions): Promise<ReplicationList> {
+    return this.call({ method: "GET", path: `/v1/replications`, query }, options);
+  }
+
+  /** The items of all pages of {@link listReplications}. */
+  async *allReplications(query: ReplicationQuery = {}, options?: CallOptions): AsyncGenerator<Replication> {
+    do {
+      const page = await this.listReplications(query, options);
+      yield* page.replications;
+      query = { ...query, cursor: page.next };
+    } while (query.cursor);
+  }
+
+  /** A guest's replication, with its recovery points: `GET /v1/guests/{guest}/replication`. */
+  getReplication(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/replication` }, options);
+  }
+
+  /** Starts replication, or changes its settings: `PUT /v1/guests/{guest}/replication`. */
+  replicateGuest(guest: string, body: ReplicationRequest, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "PUT", path: `/v1/guests/${encodeURIComponent(guest)}/replication`, body }, options);
+  }
+
+  /** Stops replication, and deletes the replica: `DELETE /v1/guests/{guest}/replication`. */
+  stopReplication(guest: string, query: StopReplicationOptions = {}, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/replication`, query }, options);
+  }
+
+  /** Compares the replica with the guest's disks, and repairs it: `POST /v1/guests/{guest}/replication/verify`. */
+  verifyReplica(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/verify` }, options);
+  }
+
+  /** Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`. */
+  discardPreservedDisks(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/discard` }, options);
+  }
+
+  /** Starts guests from their replicas: `POST /v1/failovers`. */
+  createFailover(body: FailoverRequest, options?: CallOptions): Promise<Failovers> {
+    return this.call({ method: "POST", path: `/v1/failovers`, body }, options);
+  }
+
+  /** Boots replicas in isolation, and checks them: `POST /v1/drills`. */
+  createDrill(body: DrillRequest, options?: CallOptions): Promise<Drills> {
+    return this.call({ method: "POST", path: `/v1/drills`, body }, options);
   }
 
   /** Placement rules (affinity and anti-affinity): `GET /v1/rules`. */

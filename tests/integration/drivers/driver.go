@@ -68,6 +68,19 @@ func main() {
 			dwcp.WithTraceparent("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"))).ID
 		fmt.Println(len(must(client.WaitPlan(ctx, id, nil)).Moves))
 		fmt.Println(must(client.GetTrace(ctx, id)).TraceID)
+	case "replicate":
+		must(client.ReplicateGuest(ctx, "web-2", dwcp.ReplicationRequest{To: "site-3", RpoS: dwcp.Ptr(4.0)}))
+		fmt.Println(must(client.WaitReplication(ctx, "web-2", func(now *dwcp.Replication) bool { return now.PointCount > 0 })).To)
+		must(client.CreateDrill(ctx, dwcp.DrillRequest{Guest: "web-2"}))
+		fmt.Println(must(client.WaitReplication(ctx, "web-2", func(now *dwcp.Replication) bool {
+			return now.Drills[0].State != dwcp.DrillStateRunning
+		})).Drills[0].State)
+	case "failover":
+		point := must(client.GetReplication(ctx, "web-2")).OldestPoint.In(time.FixedZone("", -3600))
+		request := dwcp.FailoverRequest{Site: "site-2", Point: &point, ConfirmLost: dwcp.Ptr(true)}
+		guest := must(client.CreateFailover(ctx, request)).Guests[0]
+		fmt.Println(must(client.WaitReplication(ctx, guest.UUID, func(now *dwcp.Replication) bool { return now.From == guest.To })).From)
+		fmt.Println(must(client.StopReplication(ctx, "web-2", dwcp.StopReplicationOptions{})).State)
 	case "events":
 		fmt.Println(client.Watch(ctx, func(event dwcp.Event) error {
 			switch data := event.Data.(type) {

@@ -16,6 +16,13 @@ def drive(case, path, agent=None, *_):
                 print(kind, data["cluster"]["answered_by"])
             elif kind == "guest":
                 print(data["name"], data["host"])
+    elif case == "replicate":
+        print(cluster.replication.start("web-2", "site-3", rpo_s=4, wait=True)["to"])
+        print(cluster.replication.drill("web-2")[0]["drill"]["state"])
+    elif case == "failover":
+        point = cluster.replication.status("web-2")["oldest_point"]
+        print(cluster.replication.failover(site="site-2", point=point, confirm_lost=True)[0]["to"])
+        print(cluster.replication.stop("web-2")["state"])
     elif case == "evacuate":
         with dwcp.request_options(idempotency_key="drain",
                                   traceparent="00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"):

@@ -33,6 +33,37 @@ fn migrate(case: &str, client: &Client) -> dwcp::Result<()> {
     Ok(())
 }
 
+fn replicate(client: &Client) -> dwcp::Result<()> {
+    let request = dwcp::ReplicationRequest {
+        to: Some("site-3".into()),
+        rpo_s: Some(4.0),
+        ..Default::default()
+    };
+    client.replicate_guest("web-2", &request)?;
+    let synced = client.wait_replication("web-2", |now| now.point_count > 0)?;
+    println!("{}", synced.to);
+    client.create_drill(&dwcp::DrillRequest {
+        guest: Some("web-2".into()),
+        ..Default::default()
+    })?;
+    let ended = |now: &dwcp::Replication| now.drills[0].state != dwcp::DrillState::Running;
+    show(client.wait_replication("web-2", ended)?.drills[0].state);
+    Ok(())
+}
+
+fn fail_over(client: &Client) -> dwcp::Result<()> {
+    let started = client.create_failover(&dwcp::FailoverRequest {
+        site: Some("site-2".into()),
+        point: client.get_replication("web-2")?.oldest_point,
+        confirm_lost: Some(true),
+        ..Default::default()
+    })?;
+    let reversed = client.wait_replication("web-2", |now| now.from == started.guests[0].to)?;
+    println!("{}", reversed.from);
+    show(client.stop_replication("web-2", &Default::default())?.state);
+    Ok(())
+}
+
 fn drive(case: &str, client: &Client) -> dwcp::Result<()> {
     match case {
         "list" => {
@@ -66,6 +97,8 @@ fn drive(case: &str, client: &Client) -> dwcp::Result<()> {
                 }
             }
         }
+        "replicate" => replicate(client)?,
+        "failover" => fail_over(client)?,
         _ => migrate(case, client)?,
     }
     Ok(())

@@ -32,6 +32,18 @@ const cases: Record<string, () => Promise<void>> = {
     const { id } = await client.startPlan({ evacuate: "host-b" }, { idempotencyKey: "drain", traceparent });
     console.log(`${(await client.waitPlan(id)).moves.length}\n${(await client.getTrace(id)).trace_id}`);
   },
+  async replicate() {
+    await client.replicateGuest("web-2", { to: "site-3", rpo_s: 4 });
+    console.log((await client.waitReplication("web-2", (now) => now.point_count > 0)).to);
+    await client.createDrill({ guest: "web-2" });
+    console.log((await client.waitReplication("web-2", (now) => now.drills[0].state !== "running")).drills[0].state);
+  },
+  async failover() {
+    const point = (await client.getReplication("web-2")).points[0].time;
+    const [guest] = (await client.createFailover({ site: "site-2", point, confirm_lost: true })).guests;
+    console.log((await client.waitReplication(guest.uuid, (now) => now.from === guest.to)).from);
+    console.log((await client.stopReplication("web-2")).state);
+  },
   async events() {
     for await (const { event, data } of client.events()) {
       if (event === "snapshot") console.log(event, data.cluster.answered_by);
