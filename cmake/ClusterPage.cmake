@@ -54,7 +54,7 @@ function(dwcp_cluster_page output)
   foreach(name IN ITEMS report element theme units)
     list(APPEND scripts ${reports}/scripts/${name}.js)
   endforeach()
-  foreach(name IN ITEMS cluster words agent groups hosts options carry moves plans paths flights log start)
+  foreach(name IN ITEMS cluster words agent groups hosts options carry moves plans replications paths flights log start)
     list(APPEND scripts ${folder}/scripts/${name}.js)
   endforeach()
   add_custom_command(OUTPUT ${output}

@@ -46,4 +46,46 @@ Result<Duration> time_until(const std::string& text, std::time_t now) {
   return std::chrono::seconds(at - now);
 }
 
+Result<node::CalendarTime> past_time(std::string text, std::time_t now) {
+  constexpr std::time_t skew = 60;  // recovery points are timed by another host
+  const std::string given = "'" + text + "'";
+  const auto at = [](std::time_t time) { return node::CalendarTime(std::chrono::seconds(time)); };
+  const auto unless_future = [&](node::CalendarTime time) -> Result<node::CalendarTime> {
+    if (time <= at(now + skew)) return time;
+    return Failure(Errc::bad_value, given + " is in the future; check the date and the time zone");
+  };
+  if (text.ends_with(" UTC")) text.replace(text.size() - 4, 4, "Z");
+  if (const auto exact = node::parse_timestamp(text)) return unless_future(*exact);
+  for (const char* format : {"%H:%M", "%H:%M:%S", "%F %H:%M", "%F %H:%M:%S", "%FT%H:%M", "%FT%H:%M:%S"}) {
+    const bool utc = text.ends_with('Z'), has_day = format[1] == 'F';
+    std::tm said{};
+    (utc ? ::gmtime_r : ::localtime_r)(&now, &said);
+    said.tm_sec = 0;
+    said.tm_isdst = -1;
+    if (!is_read(text.substr(0, text.size() - (utc ? 1 : 0)), format, said)) continue;
+    const auto convert = utc ? ::timegm : ::mktime;
+    std::tm normalised = said;
+    const std::time_t time = convert(&normalised);
+    if (normalised.tm_mday != said.tm_mday) break;
+    if (has_day || time <= now + skew) return unless_future(at(time));
+    --said.tm_mday;
+    return at(convert(&said));
+  }
+  if (text.ends_with(" ago")) text.resize(text.size() - 4);
+  if (text.starts_with('-')) text.erase(0, 1);
+  if (const auto ago = parse_duration(text)) return at(now) - std::chrono::ceil<std::chrono::milliseconds>(*ago);
+  return Failure(Errc::bad_value,
+                 given + " is not a time; expected one such as 22:30, '2026-12-21 22:30:15' or '10min ago'");
+}
+
+std::string local_time_text(const std::string& timestamp) {
+  const auto time = node::calendar_time(timestamp);
+  if (!time) return "an unknown time";
+  const std::time_t seconds = std::chrono::ceil<std::chrono::seconds>(*time).time_since_epoch().count();
+  std::tm local{};
+  ::localtime_r(&seconds, &local);
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%F %T", &local)};
+}
+
 }  // namespace dwcp::cli

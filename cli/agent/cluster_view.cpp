@@ -8,6 +8,7 @@
 
 #include "cli/agent/foreign_json.hpp"
 #include "cli/agent/view.hpp"
+#include "cli/replication/view.hpp"
 #include "engine/base/printable.hpp"
 
 namespace dwcp::cli {
@@ -18,7 +19,7 @@ using reports::Style;
 using Lines = std::vector<std::string>;
 
 constexpr std::size_t name_width_max = 24;
-constexpr std::size_t ended_max = 5, paths_max = 12;  // lines
+constexpr std::size_t ended_max = 5, paths_max = 12, replications_max = 12;  // lines
 constexpr std::size_t all_lines = ~std::size_t{0};
 
 bool is_known(const OrderedJson& object, const char* key) {
@@ -74,6 +75,7 @@ class ClusterView {
     add(head());
     add(moving(rows == 0 ? all_lines : rows / 3));
     add(notes(rows == 0 ? all_lines : rows / 4));
+    add(replication_table(part_of(s_, "replications"), style_, rows == 0 ? replications_max : rows / 6));
     add({""});
     // Of each host's guests as many lines as there is room for.
     const std::size_t room = rows == 0 ? all_lines : rows - std::min(rows, lines_.size() + 1);
@@ -97,6 +99,7 @@ class ClusterView {
       lines_.push_back("  " + dim(text_of(guest, "uuid")));
       if (const std::string note = text_of(guest, "note"); !note.empty()) lines_.push_back("  " + bad("! ") + note);
     }
+    add(replication_table(part_of(s_, "replications"), style_));
     add(moving(all_lines));
     add(ended(part_of(s_, "migrations"), false));
     return text();
@@ -313,6 +316,7 @@ OrderedJson only_guest(OrderedJson state, const std::string& guest) {
   };
   keep("guests", "name");
   keep("migrations", "guest");
+  if (state.contains("replications")) keep("replications", "guest");
   return state;
 }
 

@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "cli/agent/foreign_json.hpp"
+#include "cli/replication/view.hpp"
 #include "reports/foretold_json.hpp"
 
 namespace dwcp::cli {
@@ -253,6 +254,10 @@ std::string protection(const OrderedJson& guest, const Style& style) {
   return "  " + reports::paint(style, Ink::bad, "protected, but cannot fail over: " + tie);
 }
 
-std::string render_status(const OrderedJson& status, const Style& style) { return StatusView(status, style).render(); }
+std::string render_status(const OrderedJson& status, const Style& style) {
+  std::string text = StatusView(status, style).render();
+  for (const std::string& line : replication_table(part_of(status, "replications"), style)) text += line + "\n";
+  return text;
+}
 
 }  // namespace dwcp::cli

@@ -90,7 +90,7 @@ OrderedJson ask_for_state(const StatusCommand& o, ApiClient& client) {
   if (!o.json) state = with_waiting(std::move(state), registry_of(client));
   if (o.vm.empty()) return state;
   state = only_guest(std::move(state), o.vm);
-  if (state["guests"].empty() && state["migrations"].empty())
+  if (state["guests"].empty() && state["migrations"].empty() && state["replications"].empty())
     throw Error(Errc::not_found, "no host of the cluster has a guest '" + o.vm + "'");
   return state;
 }

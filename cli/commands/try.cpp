@@ -13,6 +13,9 @@ Run setup_try(CLI::App& app) {
   app.add_option("--hosts", options->hosts, "number of hosts, each with an agent")
       ->check(CLI::Range(2U, try_hosts_max))
       ->capture_default_str();
+  app.add_option("--sites", options->sites,
+                 "spread the hosts over sites, by default two in each, and give guests local disks to replicate")
+      ->check(CLI::Range(2U, try_hosts_max / 2));
   app.add_option("--guests", options->guests, "modelled guests per host")
       ->check(CLI::Range(0U, try_guests_max))
       ->capture_default_str();
@@ -29,10 +32,16 @@ Run setup_try(CLI::App& app) {
       "Examples:\n"
       "  dwcp try                              four hosts with three guests each, until Ctrl-C\n"
       "  dwcp try --hosts 8 --guests 10\n"
+      "  dwcp try --sites 3                    replication, drills and the loss of a site\n"
       "  dwcp try --link 100Mbit/s,40ms,0.1%   WAN links between all hosts\n"
       "  dwcp try --link host-a:host-d=50Mbit/s,80ms\n"
       "  dwcp try --folder tried               configuration, logs and journals stay in ./tried");
-  return [options] { return try_cluster(*options); };
+  return [options, &app] {
+    if (options->sites > 0 && app.count("--hosts") == 0) options->hosts = options->sites * 2;
+    if (options->sites > options->hosts)
+      throw Error(Errc::bad_value, "--sites " + std::to_string(options->sites) + " needs at least as many --hosts");
+    return try_cluster(*options);
+  };
 }
 
 }  // namespace dwcp::cli

@@ -31,7 +31,7 @@ const std::array<Kind, 6>& kinds() {
 }  // namespace
 
 // Each kind is on each host, once before any is there twice: web-1 on the first host, web-2 on the second.
-TryGuests make_try_guests(unsigned hosts, unsigned guests_each, std::optional<Bytes> memory) {
+TryGuests make_try_guests(unsigned hosts, unsigned guests_each, std::optional<Bytes> memory, bool disks) {
   TryGuests made;
   made.names.resize(hosts);
   for (unsigned i = 0; i < guests_each; ++i)
@@ -44,6 +44,7 @@ TryGuests make_try_guests(unsigned hosts, unsigned guests_each, std::optional<By
       guest.vcpus = kind.vcpus;
       guest.content = kind.content;
       guest.dirty = kind.dirty;
+      if (disks) guest.disks.push_back({.size = MiB(64), .filled = 0.1, .writes = 2});
       guest.seed = i * hosts + host + 1;
       made.catalogue.emplace(VmId(name), model::Blueprint::make(std::move(guest)).value());
       made.names[host].push_back(name);

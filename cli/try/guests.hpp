@@ -17,6 +17,6 @@ struct TryGuests {
 };
 
 // The same ones each time. `memory`: of each, in place of what its kind has. Throws Error(bad_value).
-TryGuests make_try_guests(unsigned hosts, unsigned guests_each, std::optional<Bytes> memory);
+TryGuests make_try_guests(unsigned hosts, unsigned guests_each, std::optional<Bytes> memory, bool disks = false);
 
 }  // namespace dwcp::cli

@@ -1,5 +1,6 @@
 #include "cli/try/host.hpp"
 
+#include <boost/asio/steady_timer.hpp>
 #include <thread>
 
 #include "agent/agent.hpp"
@@ -35,6 +36,17 @@ Failure failure_of_exception(const std::exception_ptr& thrown) {
     return {error.code(), error.what()};
   } catch (const std::exception& error) {
     return {Errc::internal, error.what()};
+  }
+}
+
+// Polls, because the agent and its executor may be gone when the other thread is done.
+Task<void> fence_try_host(const TryHost::Events& events, std::string host) {
+  const auto done = std::make_shared<std::atomic<bool>>(false);
+  events.fence(host, done);
+  const auto executor = co_await asio::this_coro::executor;
+  for (asio::steady_timer timer(executor); !*done;) {
+    timer.expires_after(std::chrono::milliseconds(20));
+    co_await timer.async_wait(asio::use_awaitable);
   }
 }
 
@@ -117,6 +129,15 @@ void TryHost::start() {
   agent::Environment tracing = agent::process_environment();
   std::erase_if(tracing, [](const auto& variable) { return !variable.first.starts_with("DWCP_TRACING_"); });
   layout_.settings = load_settings((layout_.folder / "agent.yaml").string(), tracing).value();
+  if (auto& registry = layout_.settings.node.registry; events_.fence && registry && !registry->fence) {
+    registry->lease = std::chrono::seconds(8);
+    node::FenceConfig& fence = registry->fence.emplace();
+    fence.program = "the demo's power switch";
+    fence.after = registry->lease;
+    fence.fast = true;
+    fence.switch_off = [this](std::string host) { return fence_try_host(events_, std::move(host)); };
+  }
+  rebooted_ = std::exchange(off_, false);
   life_ = std::make_unique<Life>(*this);
 }
 
@@ -124,6 +145,13 @@ void TryHost::kill() {
   if (!life_) return;
   life_.reset();
   guests_.agent_died();
+}
+
+bool TryHost::power_off() {
+  if (std::exchange(off_, true)) return false;
+  kill();
+  guests_.power_off();
+  return true;
 }
 
 }  // namespace dwcp::cli

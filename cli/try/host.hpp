@@ -2,6 +2,7 @@
 // guests outlive it.
 #pragma once
 
+#include <atomic>
 #include <fstream>
 #include <functional>
 #include <memory>
@@ -18,6 +19,8 @@ class TryHost {
   struct Events {
     std::function<void()> ready;                 // its agent takes migrations; on the agent's thread
     std::function<void(const Failure&)> failed;  // it ended by itself; likewise
+    // Powers another host off, and then sets the flag. Null: there is no fence device.
+    std::function<void(const std::string&, std::shared_ptr<std::atomic<bool>>)> fence = {};
   };
   // Boots `guests`, of the catalogue. The network outlives it. Throws Error.
   TryHost(TryHostLayout layout, platform::links::Network& network, const model::Catalogue& catalogue,
@@ -32,6 +35,9 @@ class TryHost {
   void start();
   // As kill -9 does: coroutines are destroyed where they stand. No effect when it is dead.
   void kill();
+  // Also ends its guests. Returns false if it was off already.
+  bool power_off();
+  bool was_rebooted() const { return rebooted_; }  // by the last start()
 
  private:
   struct Life;
@@ -42,6 +48,7 @@ class TryHost {
   std::ofstream log_file_;
   Log log_;
   model::GuestHost guests_;
+  bool off_ = false, rebooted_ = false;
   std::unique_ptr<Life> life_;
 };
 

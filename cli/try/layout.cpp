@@ -35,8 +35,8 @@ std::string additional_keys(const TryHostLayout& host, std::size_t number) {
   return "node: " + host.name + "\ncluster: " + TryLayout::cluster +
          "\n# Small caches, because all hosts share one machine.\n"
          "encoding: {memory: 64MiB, delta_cache: 128MiB, match_window: 32MiB, kept_windows: 32MiB}\n"
-         "place: {rack: r" +
-         std::to_string(number / hosts_each_rack + 1) +
+         "place: {" +
+         (host.site.empty() ? "rack: r" + std::to_string(number / hosts_each_rack + 1) : "site: " + host.site) +
          "}\ncontrol:\n  socket: " + nlohmann::json((host.folder / "control.sock").string()).dump() + "\n";
 }
 
@@ -67,7 +67,7 @@ std::vector<std::string> try_host_names(unsigned hosts) {
   return names;
 }
 
-TryLayout lay_out(const fs::path& folder, const std::vector<HeldPort>& ports) {
+TryLayout lay_out(const fs::path& folder, const std::vector<HeldPort>& ports, unsigned sites) {
   TryLayout made;
   for (const std::string& name : try_host_names(static_cast<unsigned>(ports.size())))
     made.hosts.push_back({.name = name,
@@ -80,6 +80,7 @@ TryLayout lay_out(const fs::path& folder, const std::vector<HeldPort>& ports) {
   made.admin = issue_admin(first.folder.authority(), folder / "admin");
   for (std::size_t i = 0; i < made.hosts.size(); ++i) {
     TryHostLayout& host = made.hosts[i];
+    if (sites > 0) host.site = "site-" + std::to_string(i * sites / made.hosts.size() + 1);
     if (i > 0) join_offline(TryLayout::cluster, enrollment_of(host), native_system(), first, native_system());
     const fs::path file = host.folder / "agent.yaml";
     write_file(file, read_text(file).value() + additional_keys(host, i), true);

@@ -31,6 +31,7 @@ struct TryHostLayout {
   platform::Endpoint endpoint;
   Settings settings;
   std::size_t peers_awaited = 0;  // before the first start counts as complete
+  std::string site = {};
 };
 
 struct TryLayout {
@@ -43,6 +44,6 @@ struct TryLayout {
 std::vector<std::string> try_host_names(unsigned hosts);
 
 // Writes into `folder`, which is private. Throws Error(storage_failed).
-TryLayout lay_out(const std::filesystem::path& folder, const std::vector<HeldPort>& ports);
+TryLayout lay_out(const std::filesystem::path& folder, const std::vector<HeldPort>& ports, unsigned sites = 0);
 
 }  // namespace dwcp::cli

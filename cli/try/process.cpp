@@ -34,10 +34,10 @@ class TryProcess {
   }
 
   ExitCode run() {
-    const TryGuests guests = make_try_guests(options_.hosts, options_.guests, memory());
+    const TryGuests guests = make_try_guests(options_.hosts, options_.guests, memory(), options_.sites > 0);
     const TryFolder& folder = folder_.emplace(options_.folder);
     for (unsigned i = 0; i < options_.hosts; ++i) ports_.emplace_back(context_);
-    cluster_ = {folder.path(), folder.stays(), lay_out(folder.path(), ports_), guests.names, links_};
+    cluster_ = {folder.path(), folder.stays(), lay_out(folder.path(), ports_, options_.sites), guests.names, links_};
     for (std::size_t i = 0; i < cluster_.layout.hosts.size(); ++i) {
       hosts_.push_back(
           std::make_unique<TryHost>(cluster_.layout.hosts[i], network_, guests.catalogue, guests.names[i], events(i)));
@@ -57,15 +57,25 @@ class TryProcess {
 
   // From the hosts' threads to this one.
   TryHost::Events events(std::size_t host) {
-    return {.ready = [this, host] { asio::post(context_, [this, host] { host_is_ready(host); }); },
-            .failed =
-                [this, host](const Failure& failure) {
-                  asio::post(context_, [this, host, failure] { host_failed(host, failure); });
-                }};
+    TryHost::Events made{.ready = [this, host] { asio::post(context_, [this, host] { host_is_ready(host); }); },
+                         .failed =
+                             [this, host](const Failure& failure) {
+                               asio::post(context_, [this, host, failure] { host_failed(host, failure); });
+                             }};
+    if (options_.sites == 0) return made;
+    made.fence = [this](const std::string& name, const std::shared_ptr<std::atomic<bool>>& done) {
+      asio::post(context_, [this, name, done] {
+        for (const std::size_t target : hosts_named(name)) power_off(target, " was fenced");
+        *done = true;
+      });
+    };
+    return made;
   }
 
   void host_is_ready(std::size_t host) {
-    if (all_were_ready()) return tell("ready", host, " is back, and has found its guests running");
+    if (all_were_ready())
+      return tell("ready", host,
+                  hosts_[host]->was_rebooted() ? " is back" : " is back, and has found its guests running");
     if (++ready_ != hosts_.size()) return;
     if (!options_.no_page) serve_page();
     if (options_.json)
@@ -77,9 +87,10 @@ class TryProcess {
   }
   bool all_were_ready() const { return orders_.has_value(); }
 
-  // Of the first host's agent, which answers for all.
+  // Any agent answers for all. With sites, the first host is the one that the user is invited to power off.
   void serve_page() {
-    page_.emplace(context_.get_executor(), way_by_socket(cluster_.layout.hosts.front().settings.socket));
+    const TryHostLayout& host = options_.sites > 0 ? cluster_.layout.hosts.back() : cluster_.layout.hosts.front();
+    page_.emplace(context_.get_executor(), way_by_socket(host.settings.socket));
     cluster_.page = page_->address();
     asio::co_spawn(context_, page_->serve(), [](const std::exception_ptr&) {
       // It lives as long as the process.
@@ -102,18 +113,36 @@ class TryProcess {
     const std::size_t space = std::min(order.find(' '), order.size());
     const std::string what = order.substr(0, space), name = order.substr(std::min(space + 1, order.size()));
     const auto& hosts = cluster_.layout.hosts;
-    const auto found = std::ranges::find(hosts, name, &TryHostLayout::name);
-    if ((what != "kill" && what != "start") || found == hosts.end()) {
-      std::cerr << "dwcp: '" << order << "'; expected 'kill HOST' or 'start HOST', with a host from "
-                << hosts.front().name << " to " << hosts.back().name << std::endl;
+    const std::vector<std::size_t> named = hosts_named(name);
+    if ((what != "kill" && what != "start" && what != "power-off") || named.empty()) {
+      std::cerr << "dwcp: '" << order << "'; expected " << (options_.sites > 0 ? "'power-off HOST|SITE', " : "")
+                << "'kill HOST' or 'start HOST', with a host from " << hosts.front().name << " to " << hosts.back().name
+                << std::endl;
       return;
     }
-    const auto host = static_cast<std::size_t>(found - hosts.begin());
-    if (what == "start" && !hosts_[host]->lives()) start_again(host);
-    if (what == "kill" && hosts_[host]->lives()) {
-      hosts_[host]->kill();
-      tell("killed", host, "'s agent was killed; its guests keep running. 'start " + name + "' restarts it");
+    for (const std::size_t host : named) {
+      if (what == "power-off") power_off(host, " lost power");
+      if (what == "start" && !hosts_[host]->lives()) start_again(host);
+      if (what == "kill" && hosts_[host]->lives()) {
+        hosts_[host]->kill();
+        tell("killed", host, "'s agent was killed; its guests keep running. 'start " + name + "' restarts it");
+      }
     }
+  }
+
+  // A host, or those of a site.
+  std::vector<std::size_t> hosts_named(const std::string& name) const {
+    std::vector<std::size_t> found;
+    for (std::size_t i = 0; i < hosts_.size(); ++i)
+      if (const TryHostLayout& host = cluster_.layout.hosts[i];
+          !name.empty() && (host.name == name || host.site == name))
+        found.push_back(i);
+    return found;
+  }
+
+  void power_off(std::size_t host, const std::string& cause) {
+    if (hosts_[host]->power_off())
+      tell("off", host, cause + "; its guests are off. 'start " + cluster_.layout.hosts[host].name + "' boots it");
   }
 
   // Its file may have been edited meanwhile: a mistake there is that host's alone.

@@ -16,6 +16,7 @@ struct TryOptions {
   bool json = false, no_page = false;
   // "RATE,DELAY[,LOSS]" of all links, or "HOST:HOST=RATE,DELAY[,LOSS]" of one; the later counts.
   std::vector<std::string> links = {};
+  unsigned sites = 0;  // above 0: guests have local disks, and hosts can fence each other
 };
 
 // Until SIGINT, SIGTERM or SIGHUP, or the end of the process that started this one. Throws Error when the cluster does

@@ -51,7 +51,8 @@ std::string first_screen(const TriedCluster& cluster, const std::string& program
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     std::string names;
     for (const std::string& name : cluster.guests[i]) names += (names.empty() ? "" : " ") + name;
-    const std::string line = hosts[i].name + "  " + reports::pad_right(to_string(hosts[i].endpoint), 17) + names;
+    const std::string line = (hosts[i].site.empty() ? "" : hosts[i].site + "  ") + hosts[i].name + "  " +
+                             reports::pad_right(to_string(hosts[i].endpoint), 17) + names;
     text += "  " + reports::cut(line, style.width - 2) + "\n";
   }
   const auto socket = [&](std::size_t i) { return " --socket " + hosts[i].settings.socket.string(); };
@@ -59,9 +60,18 @@ std::string first_screen(const TriedCluster& cluster, const std::string& program
     text += "\n  Web UI, for one browser: " + reports::paint(style, Ink::bold, cluster.page) + "\n";
   text += "\n  Try in another terminal:\n\n";
   text += "  " + program + " status" + socket(0) + "\n";
-  if (!cluster.guests[0].empty())
+  const std::string& site = hosts.front().site;
+  if (!cluster.guests[0].empty() && !site.empty()) {
+    const std::string& guest = cluster.guests[0][0];
+    text += "  " + program + " replicate " + guest + " --to " + hosts.back().site + " --max-data-loss 1min --wait" +
+            socket(0) + "\n";
+    text += "  " + program + " drill " + guest + socket(0) + "\n";
+  }
+  if (!cluster.guests[0].empty() && site.empty())
     text += "  " + program + " migrate " + cluster.guests[0][0] + " --to " + hosts[1].name + socket(0) + "\n";
-  text += "  " + program + " status --watch" + socket(1) + "\n\n";
+  text += "  " + program + " status --watch" + socket(site.empty() ? 1 : hosts.size() - 1) + "\n\n";
+  if (!site.empty())
+    text += "  Then type here: power-off " + site + " loses that site; start " + site + " brings it back.\n";
   text += "  Or type here: kill " + hosts[1].name + " crashes its agent; start " + hosts[1].name + " restarts it.\n  ";
   text += cluster.folder_stays
               ? "Ctrl-C stops the cluster; " + cluster.folder.string() + " is kept, with logs and journals."

@@ -47,9 +47,10 @@ class ClusterCase(unittest.TestCase):
         self.addCleanup(process.kill)
         return process
 
-    def start_cluster(self, hosts=3, **environment):
+    def start_cluster(self, hosts=3, sites=0, **environment):
         self.process = self.spawn(
             PROGRAM, *f"try --json --no-page --hosts {hosts} --guests 2 --memory 16MiB --link 1Gbit/s,1ms".split(),
+            *(["--sites", str(sites)] if sites else []),
             "--folder", self.folder / "c", stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=os.environ | environment)
         self.hosts = {host["name"]: host for host in json.loads(self.process.stdout.readline())["hosts"]}
         self.pki = self.folder / "c/admin"
@@ -57,7 +58,7 @@ class ClusterCase(unittest.TestCase):
             eventually(lambda: sum(host["part"] == "votes" for host in self.get("/v1/registry")["hosts"]) >= 3)
 
     def order(self, line):
-        """`kill HOST` or `start HOST`."""
+        """`kill HOST`, `power-off HOST` or `start HOST`."""
         print(line, file=self.process.stdin, flush=True)
         self.assertIn(line.split()[1], self.process.stdout.readline())
 
@@ -81,6 +82,7 @@ class ClusterCase(unittest.TestCase):
             connection.request(method, target, json.dumps(body) if isinstance(body, dict) else body, headers or {})
             response = connection.getresponse()
             response.json = json.load(response) if "json" in response.headers["Content-Type"] else None
+            response.text = response.read().decode() if "text/plain" in response.headers["Content-Type"] else None
             response.close()
             return response
         finally:

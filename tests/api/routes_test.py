@@ -4,6 +4,8 @@ from demo_cluster import CRAWL, ClusterCase, eventually
 
 # They authenticate a host to the CA's host, or serve other agents; their features' tests cover them.
 FOR_AGENTS = {"joinCluster", "renewCertificate", "getStoredRequest"}
+WITH_DISKS = {"replicateGuest", "getReplication", "verifyReplica", "createDrill", "createFailover",
+              "discardPreservedDisks", "stopReplication"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
          "object": [dict]}
 
@@ -36,16 +38,38 @@ class Routes(ClusterCase):
         self.unused.discard(name)
         return response.json
 
-    def test_every_route_through_another_agent(self):
-        self.start_cluster(DWCP_TRACING_LOG="true")
+    def read_description(self):
         self.api = self.get("/v1/openapi.json")
         self.operations = {operation["operationId"]: (method.upper(), path, operation)
                            for path, methods in self.api["paths"].items() for method, operation in methods.items()}
         self.assertEqual(len(self.operations), sum(map(len, self.api["paths"].values())))
-        self.unused = set(self.operations) - FOR_AGENTS
+
+    def test_replication_routes_through_another_agent(self):
+        self.start_cluster(sites=3)
+        self.read_description()
+        self.unused = set(WITH_DISKS)
+        self.use("replicateGuest", {"to": "site-1", "rpo_s": 2})
+        eventually(lambda: self.use("getReplication")["points"])
+        self.use("verifyReplica")
+        self.use("createDrill", {"guest": "web-2"})
+        eventually(lambda: self.use("getReplication")["drills"][0]["state"] == "passed")
+        self.assertTrue(self.use("getState")["replications"])
+        self.order("power-off host-b")
+        self.use("createFailover", {"site": "site-2", "confirm_lost": True})
+        eventually(lambda: self.use("getReplication")["from"] == "host-a")
+        self.order("start host-b")
+        eventually(lambda: self.use("listReplications")["replications"][0]["preserved"])
+        self.assertEqual(self.use("discardPreservedDisks")["preserved"], [])
+        self.assertEqual(self.use("stopReplication")["state"], "stopped")
+        self.assertEqual(self.unused, set())
+
+    def test_every_route_through_another_agent(self):
+        self.start_cluster(DWCP_TRACING_LOG="true")
+        self.read_description()
+        self.unused = set(self.operations) - FOR_AGENTS - WITH_DISKS
         self.move_guests()
         for name, (method, path, _) in self.operations.items():
-            if method == "GET" and "{id}" not in path:
+            if method == "GET" and "{id}" not in path and name not in WITH_DISKS:
                 self.use(name)
         self.administer()
         self.change_members()

@@ -320,6 +320,22 @@ class Cluster(unittest.TestCase):
         self.assertIn("No response from the agent", self.find("#lost").text)
         self.shot("lost")
 
+    def test_replication(self):
+        sites = subprocess.Popen([self.program, *"try --sites 3 --hosts 3 --guests 2 --no-page --json".split()], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.addCleanup(self.end, sites)
+        self.addCleanup(sites.stdin.close)
+        way = ["--socket", json.loads(sites.stdout.readline())["hosts"][2]["socket"]]
+        self.open(*way)
+        self.assertFalse(self.find("#replication").is_displayed())
+        subprocess.run([self.program, *"replicate web-1 --to site-2 --rpo 2s --wait".split(), *way], check=True, capture_output=True)
+        self.wait("!!document.querySelector('#replications button:enabled')", "the replica is not shown")
+        self.find("#replications button").click()
+        shows = "document.getElementById('replications').innerText.includes(arguments[0])"
+        self.wait(shows, "the drill's result is not shown", "passed")
+        print("power-off site-1", file=sites.stdin, flush=True)
+        self.wait(shows, "the missed RPO is not shown", "missed")
+        self.check_quiet()
+
     def test_the_address_works_once(self):
         other = browser()
         self.addCleanup(other.quit)

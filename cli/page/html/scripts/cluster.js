@@ -2,12 +2,13 @@
 'use strict';
 const cluster = {
   about: {}, live: false,
-  host: new Map(), guest: new Map(), path: new Map(), migration: new Map(), plan: new Map(),
+  host: new Map(), guest: new Map(), path: new Map(), migration: new Map(), plan: new Map(), replication: new Map(),
 };
 (() => {
-  const kinds = ['host', 'guest', 'path', 'migration', 'plan'];
+  const kinds = ['host', 'guest', 'path', 'migration', 'plan', 'replication'];
   const key = {
     host: (o) => o.name, guest: (o) => o.uuid, path: (o) => `${o.from}>${o.to}`, migration: (o) => o.id, plan: (o) => o.id,
+    replication: (o) => o.uuid,
   };
   const listeners = [], drawers = [];
   const at = new Map();  // host's name to its guests by UUID

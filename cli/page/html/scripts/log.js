@@ -43,6 +43,16 @@
     path(now, before) {
       if (now && before && now.mode !== before.mode) tell('plain', Date.now(), strong(`${now.from} \u2192 ${now.to}`), ` ${now.text || now.mode || 'is no longer known'}`);
     },
+    replication(now, before) {
+      const say = (kind, text) => tell(kind, Date.now(), strong((now || before).guest), text);
+      if (!now?.from) return before?.from && say('plain', ' is no longer replicated');
+      if (now.from !== before?.from || now.to !== before.to) return say('plain', ` replicates from ${now.from} to ${now.to}`);
+      if (now.state === 'failing_over' && before.state !== now.state) say('warn', ` is failing over to ${now.to}`);
+      if (now.rpo_missed !== before.rpo_missed) say(now.rpo_missed ? 'bad' : 'good', now.rpo_missed ? ' misses its RPO' : ' no longer misses its RPO');
+      const drill = now.drills.at(-1), earlier = before.drills.at(-1);
+      if (drill && before.point_count && drill.state !== 'running' && (drill.id !== earlier?.id || drill.state !== earlier.state))
+        say(drill.state === 'passed' ? 'good' : 'bad', ` ${drill.state} its drill: ${drill.detail}`);
+    },
     plan(now, before) {
       if (!now || !before || now.state === before.state) return;
       if (now.state === 'running') tell('plain', Date.now(), strong(now.subject || now.host || 'A plan'), now.kind === 'rebalance' ? ' is being rebalanced' : ' is being drained');

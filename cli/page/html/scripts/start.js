@@ -19,8 +19,10 @@
     if (kinds.size === 1 && kinds.has('path')) return;
     const moving = [...cluster.migration.values()].filter((move) => move.state !== 'ended').length;
     const away = [...cluster.host.values()].filter((host) => host.state !== 'alive').length;
+    const late = [...cluster.replication.values()].filter((one) => one.rpo_missed).length;
     put(by_id('name'), cluster.about.cluster || 'dwcp');
-    put(by_id('sum'), [many(cluster.host.size, 'host') + (away ? `, ${away} not answering` : ''), many(cluster.guest.size, 'guest'), moving ? `${moving} migrating` : null].filter(Boolean).join(' \u00b7 '));
+    put(by_id('sum'), [many(cluster.host.size, 'host') + (away ? `, ${away} not answering` : ''), many(cluster.guest.size, 'guest'), moving ? `${moving} migrating` : null,
+      late ? `RPO missed for ${many(late, 'guest')}` : null].filter(Boolean).join(' \u00b7 '));
     document.title = `${moving ? `(${moving}) ` : ''}${cluster.about.cluster || 'dwcp'} \u00b7 dwcp`;
   });
 

@@ -1,0 +1,13 @@
+// dwcp drill: boots replicas in isolation, and checks them.
+#include "cli/commands/recovery_options.hpp"
+
+namespace dwcp::cli {
+
+Run setup_drill(CLI::App& app) {
+  const auto options = add_recovery_options(app);
+  app.add_option("--check", options->check, "a hook of the replica's host; default: the hypervisor's own check");
+  app.add_option("--timeout", options->timeout, "time limit of the check")->capture_default_str();
+  return [options] { return run_drill(*options); };
+}
+
+}  // namespace dwcp::cli

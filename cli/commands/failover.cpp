@@ -1,0 +1,15 @@
+// dwcp failover: starts guests from their replicas.
+#include "cli/commands/recovery_options.hpp"
+
+namespace dwcp::cli {
+
+Run setup_failover(CLI::App& app) {
+  const auto options = add_recovery_options(app);
+  app.add_flag("--confirm-lost", options->confirm_lost,
+               "confirm that the guests' hosts are powered off; if one is not, its guests run twice");
+  app.add_option("--timeout", options->timeout, "how long to wait for the guests to start")->capture_default_str();
+  app.footer("Writes after the recovery point are lost. If the guest's host is up, use dwcp migrate instead.");
+  return [options] { return run_failover(*options); };
+}
+
+}  // namespace dwcp::cli

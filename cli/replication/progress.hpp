@@ -1,0 +1,49 @@
+// Shows a wait on standard error: one line that is redrawn on a terminal, and a line now and then elsewhere.
+#pragma once
+
+#include <unistd.h>
+
+#include <iostream>
+
+#include "cli/agent/api_client.hpp"
+#include "reports/text.hpp"
+
+namespace dwcp::cli {
+
+class WaitProgress {
+ public:
+  WaitProgress(ApiClient& client, bool quiet) : client_(client), quiet_(quiet) {}
+  ~WaitProgress() { clear(); }
+  WaitProgress(const WaitProgress&) = delete;
+  WaitProgress& operator=(const WaitProgress&) = delete;
+
+  Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
+
+  // Shows `text` until the next poll is due. Throws Error(cancelled) on Ctrl-C.
+  void pause(const std::string& text) {
+    if (!quiet_ && reports::is_terminal(STDERR_FILENO)) {
+      clear();
+      const std::string line = "  " + reports::wall_text(to_seconds(elapsed())) + "  " + text;
+      std::cerr << reports::cut(line, reports::style_of(STDERR_FILENO).width - 1) << std::flush;
+      drawn_ = true;
+    } else if (!quiet_ && elapsed() >= next_line_) {
+      std::cerr << text << '\n';
+      next_line_ = elapsed() + std::chrono::seconds(10);
+    }
+    if (!client_.sleep(std::chrono::milliseconds(300)))
+      throw Error(Errc::cancelled, "the agents continue; 'dwcp replicate' shows their progress");
+  }
+
+  void clear() {
+    if (std::exchange(drawn_, false)) std::cerr << "\r\x1b[K" << std::flush;
+  }
+
+ private:
+  ApiClient& client_;
+  const bool quiet_;
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  Duration next_line_{0};
+  bool drawn_ = false;
+};
+
+}  // namespace dwcp::cli

@@ -1,0 +1,117 @@
+#include <algorithm>
+
+#include "cli/agent/clock.hpp"
+#include "cli/replication/progress.hpp"
+#include "cli/replication/requests.hpp"
+#include "cli/replication/view.hpp"
+
+namespace dwcp::cli {
+namespace {
+
+// Updates a guest's entry in the response from its replication. Returns true once the entry is final.
+using UpdateEntry = bool (*)(OrderedJson& entry, const OrderedJson& replication);
+
+bool update_failover(OrderedJson& entry, const OrderedJson& replication) {
+  if (exact_text(replication, "from") == exact_text(entry, "to")) {
+    if (const std::string error = exact_text(replication, "hook_error"); !error.empty())
+      entry["error"] = "it runs on " + exact_text(entry, "to") + ", but " + error;
+    return true;
+  }
+  if (exact_text(replication, "state") != "failing_over" || exact_text(replication, "obstacle").empty()) return false;
+  entry["error"] = exact_text(replication, "obstacle");
+  return true;
+}
+
+bool update_drill(OrderedJson& entry, const OrderedJson& replication) {
+  for (const OrderedJson& drill : part_of(replication, "drills"))
+    if (whole_of(drill, "id") == whole_of(entry["drill"], "id")) entry["drill"] = drill;
+  return exact_text(entry["drill"], "state") != "running";
+}
+
+bool has_recovered(const OrderedJson& entry) {
+  return exact_text(entry, "error").empty() && exact_text(part_of(entry, "drill"), "state") != "failed";
+}
+
+void print_recovery(const OrderedJson& entry, bool detached) {
+  const reports::Style style = reports::style_of(STDOUT_FILENO);
+  const std::string host = text_of(entry, "to"), point = exact_text(entry, "point");
+  std::string text = text_of(entry, "error");
+  if (text.empty() && entry.contains("drill"))
+    text = "drill on " + host + " " + drill_summary(entry["drill"]);
+  else if (text.empty())
+    text = (detached ? "is starting on " : "runs on ") + host +
+           (point.empty() ? "" : ", with its data of " + local_time_text(point));
+  std::cout << "  "
+            << (has_recovered(entry) ? paint(style, reports::Ink::good, "✓ ") : paint(style, reports::Ink::bad, "✗ "))
+            << paint(style, reports::Ink::bold, text_of(entry, "guest")) << "  " << text << '\n'
+            << std::flush;
+}
+
+// By UUID. The list is cheaper for many guests, but up to a few seconds old.
+OrderedJson poll_replications(ApiClient& client, const std::vector<OrderedJson*>& entries) {
+  OrderedJson found = OrderedJson::object();
+  if (entries.size() == 1) {
+    const std::string uuid = exact_text(*entries.front(), "uuid");
+    found[uuid] = client.ask("GET", "/v1/guests/" + segment(uuid) + "/replication");
+    return found;
+  }
+  const OrderedJson list = client.ask("GET", "/v1/replications");
+  for (const OrderedJson& one : part_of(list, "replications")) found[exact_text(one, "uuid")] = one;
+  return found;
+}
+
+ExitCode recover_guests(const RecoveryOptions& options, const char* target, OrderedJson body, UpdateEntry update,
+                        Duration limit) {
+  if (options.vm.empty() == options.site.empty()) throw Error(Errc::bad_value, "name either a guest or --site SITE");
+  body[options.vm.empty() ? "site" : "guest"] = options.vm + options.site;
+  if (options.point)
+    body["point"] = node::to_text(flag_value("--point", past_time(*options.point, std::time(nullptr))));
+  ApiClient client(options.socket);
+  OrderedJson result = client.ask("POST", target, body);
+  OrderedJson& entries = result.at("guests");
+  std::vector<OrderedJson*> waiting;
+  for (OrderedJson& entry : entries) waiting.push_back(&entry);
+  WaitProgress progress(client, options.json);
+  for (OrderedJson replications;; replications = poll_replications(client, waiting)) {
+    for (OrderedJson* entry : std::exchange(waiting, {})) {
+      const bool is_final =
+          options.detach || !has_recovered(*entry) || update(*entry, replications[exact_text(*entry, "uuid")]);
+      if (!is_final && progress.elapsed() < limit) {
+        waiting.push_back(entry);
+        continue;
+      }
+      if (!is_final)
+        (*entry)["error"] = "no result within " + to_string(limit) + "; 'dwcp replicate " +
+                            exact_text(*entry, "guest") + "' shows its state";
+      progress.clear();
+      if (!options.json) print_recovery(*entry, options.detach);
+    }
+    if (waiting.empty()) break;
+    progress.pause("waiting for " + text_of(*waiting.front(), "guest") +
+                   (waiting.size() > 1 ? " and " + std::to_string(waiting.size() - 1) + " more" : ""));
+  }
+  const auto recovered = std::count_if(entries.begin(), entries.end(), has_recovered);
+  if (options.json)
+    std::cout << result.dump() << '\n';
+  else if (!options.site.empty())
+    std::cout << "\n  " << recovered << " of " << entries.size() << " replicated guests "
+              << (options.detach ? "starting\n" : "recovered\n");
+  return recovered == std::ssize(entries) ? ExitCode::passed : ExitCode::failed;
+}
+
+}  // namespace
+
+ExitCode run_failover(const RecoveryOptions& options) {
+  return recover_guests(options, "/v1/failovers", {{"confirm_lost", options.confirm_lost}}, update_failover,
+                        flag_value("--timeout", parse_duration(options.timeout)));
+}
+
+ExitCode run_drill(const RecoveryOptions& options) {
+  constexpr Duration setup_max = std::chrono::minutes(5);  // overlays and boot, before the check
+  const Duration timeout = flag_value("--timeout", parse_duration(options.timeout));
+  return recover_guests(options, "/v1/drills",
+                        {{"check", options.check.value_or("")}, {"timeout_s", to_seconds(timeout)}}, update_drill,
+                        timeout + setup_max);
+}
+
+}  // namespace dwcp::cli

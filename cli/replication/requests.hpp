@@ -1,0 +1,36 @@
+// The commands `replicate`, `failover` and `drill`. They throw Error for a refused request.
+#pragma once
+
+#include <optional>
+
+#include "cli/agent/api_client.hpp"
+#include "cli/exit_codes.hpp"
+
+namespace dwcp::cli {
+
+struct ReplicateOptions {
+  std::string vm, socket = default_control_socket;
+  std::optional<std::string> to, rpo, keep, keep_space, max_data_loss, hook;
+  std::optional<unsigned> start_order;
+  bool quiesce = false, no_quiesce = false;
+  bool wait = false, verify = false, off = false, force = false, discard = false, json = false;
+};
+
+struct RecoveryOptions {
+  std::string vm, site, timeout = "5min", socket = default_control_socket;
+  std::optional<std::string> point, check;
+  bool confirm_lost = false, detach = false, json = false;
+};
+
+ExitCode run_replicate(const ReplicateOptions& options);
+ExitCode run_failover(const RecoveryOptions& options);
+ExitCode run_drill(const RecoveryOptions& options);
+
+// The parsed value of a flag. An error names the flag.
+template <class T>
+T flag_value(const std::string& flag, const Result<T>& parsed) {
+  if (!parsed) throw Error(Errc::bad_value, flag + ": " + parsed.error().detail);
+  return *parsed;
+}
+
+}  // namespace dwcp::cli
