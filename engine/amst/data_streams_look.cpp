@@ -106,17 +106,17 @@ Bytes DataStreams::chunk_size() const {
 
 void DataStreams::add_to(Stats& stats) const {
   stats.streams_lost = lost_;
-  auto slots = slots_;
+  stats.streams.reserve(slots_.size());
+  for (const auto& [index, slot] : slots_) stats.streams.push_back(slot);
   for (const DataStream& stream : all()) {
-    StreamInfo& slot = slots[stream.index];
-    slot.sent += Bytes(stream.written.load());
-    slot.received += Bytes(stream.read.load());
-    if (stream.open) slot.path = stream.look.path;
+    const auto slot = std::ranges::lower_bound(stats.streams, stream.index, {}, &StreamInfo::index);
+    slot->sent += Bytes(stream.written.load());
+    slot->received += Bytes(stream.read.load());
+    if (stream.open) slot->path = stream.look.path;
   }
-  for (const auto& [index, slot] : slots) {
+  for (const StreamInfo& slot : stats.streams) {
     stats.bytes_wire += slot.sent;
     stats.bytes_wire_received += slot.received;
-    stats.streams.push_back(slot);
   }
 }
 

@@ -4,6 +4,7 @@
 #include "engine/amst/data_streams.hpp"
 #include "engine/amst/path_fit.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/filler.hpp"
 
 namespace dwcp::amst {
 namespace {
@@ -12,6 +13,8 @@ namespace {
 constexpr BitRate ahead_from(4'000'000'000);
 // A larger batch outlasts the crossing so far that saving it is not worth waking control() once more.
 constexpr Bytes ahead_below = MiB(2);
+constexpr Bytes filler_queue_long = KiB(256);
+constexpr Duration filler_poll_max = std::chrono::milliseconds(20);
 
 // On the lane.
 Task<Look> write_piece(std::shared_ptr<DataStream> stream, ChunkEncoder* batch, Bytes piece) {
@@ -31,6 +34,8 @@ Task<void> DataStreams::write(Stream stream) {
   Failure reason;
   try {
     const Executor lane = stream->transport->executor();
+    const bool uses_filler = platform::uses_filler(life_.platform);
+    Duration backoff{0};
     while (stream->open && !life_.ended().code) {
       if (!stream->usable()) {
         sending_.wake_one();  // as below
@@ -41,7 +46,10 @@ Task<void> DataStreams::write(Stream stream) {
         co_await write_batch(stream, batch);
       } else if (const Duration wait = commit_delay(stream->look.path); wait > Duration(0)) {
         sending_.wake_one();  // what this stream was woken for, another may take
-        co_await platform::sleep_for(life_.platform, wait);
+                              // Filler leaves in a few large steps, so most polls of a long queue would see no change.
+        const bool is_long = uses_filler && stream->look.path.unsent > filler_queue_long;
+        backoff = is_long ? std::min(2 * backoff + wait, filler_poll_max) : Duration(0);
+        co_await platform::sleep_for(life_.platform, std::max(wait, backoff));
         const Look look = co_await platform::on(lane, look_on_lane(stream));
         stream->look = look;
       } else if (!sending_.queue().ready()) {
@@ -49,6 +57,7 @@ Task<void> DataStreams::write(Stream stream) {
       } else if (const Duration pause = pacer_.delay(life_.now()); pause > Duration(0)) {
         co_await platform::sleep_for(life_.platform, pause);
       } else {
+        backoff = Duration(0);
         ChunkEncoder batch = sending_.take_batch(*stream);
         if (sending_.queue().ready()) sending_.wake_one();
         co_await write_batch(stream, batch);

@@ -11,6 +11,7 @@
 #include "engine/migration/opaque_cutter.hpp"
 #include "engine/migration/path_estimate.hpp"
 #include "engine/migration/read_ahead.hpp"
+#include "engine/migration/send_order.hpp"
 #include "engine/migration/sender_limits.hpp"
 #include "engine/migration/stream_intake.hpp"
 #include "engine/platform/deadline.hpp"
@@ -79,7 +80,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   bool planning = false;
   unsigned encoding = 0;
   bool comparing = false;
-  std::deque<hde::BatchId> turns;  // of batches that copy from others, until they are handed to the session
+  SendOrder turns{platform};  // of batches that copy from others, until they are handed to the session
 
   std::map<hde::BatchId, Bytes> in_flight;  // sizes
   Bytes unacknowledged{0};
@@ -245,7 +246,7 @@ Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
       planning = false;
     }
     ++encoding;
-    if (next->searched > Bytes(0)) turns.push_back(next->id);
+    if (next->searched > Bytes(0)) turns.add(next->id);
     scope.spawn(
         encode_and_send(std::move(*next), content, repair ? amst::Priority::requested : amst::Priority::background));
     changed.notify_all();
@@ -285,7 +286,6 @@ Task<void> StreamSender::State::encode_and_send(PlannedBatch plan, Bytes content
     hde::Codec codec;
     hde::Encoded encoded{};
   };
-  const bool in_turn = plan.searched > Bytes(0);
   auto job = std::make_shared<Job>(Job{std::move(plan), config.compress ? chooser.choose() : hde::Codec::none});
   std::function<platform::WorkList()> work = [job] {
     job->encoded = job->plan.encode(job->codec);
@@ -302,7 +302,7 @@ Task<void> StreamSender::State::encode_and_send(PlannedBatch plan, Bytes content
   path_estimate.batch_made(session->stats().queued == Bytes(0) && !waiting.empty());
   // What a batch copies from is sent before it: else the session's window could be full of batches that wait for one
   // which waits for room in it.
-  while (in_turn && turns.front() != encoded.id) co_await line_moved.wait();
+  co_await turns.wait_for_turn(encoded.id);
   co_await wait_for_room(encoded.size);
 
   unacknowledged += encoded.size;
@@ -310,7 +310,7 @@ Task<void> StreamSender::State::encode_and_send(PlannedBatch plan, Bytes content
   const amst::ChunkOptions options{.channel = pages_channel, .priority = priority, .tag = encoded.id.value};
   const TimePoint before = platform.now();
   co_await session->send(options, std::move(encoded.payload));
-  if (in_turn) turns.pop_front();
+  turns.sent(encoded.id);
   line_moved.notify_all();
   changed.notify_all();
   if (platform.now() > before) path_estimate.was_full();  // the session's window was
