@@ -175,6 +175,10 @@ void DataStreams::peer_ended(ConnectionId id) {
   if (const Stream stream = held(id)) return peer_ended(stream);
   gone_early_.insert(id.value);
   if (gone_early_.size() > gone_early_max) gone_early_.erase(gone_early_.begin());
+  // The acceptor may have sent chunks on a connection whose welcome came too late. It resends them once it hears this.
+  if (!paths_.dialing() || gone_to_tell_.size() >= gone_early_max) return;
+  gone_to_tell_.push_back(id.value);
+  life_.tell_peer();
 }
 
 void DataStreams::peer_ended(const Stream& stream) {
