@@ -22,6 +22,7 @@ nav:
           - Import a fleet: docs/import.md
           - Calibrate the simulator: docs/calibration.md
           - Simulate a cluster: docs/scenario-clusters.md
+          - Simulate replication and failover: docs/scenario-replication.md
           - Find seeds that fail: docs/explore.md
           - Read reports: docs/reports.md
           - Compare and gate results: docs/gate.md
@@ -30,6 +31,9 @@ nav:
           - Live migration: docs/agent.md
           - Cluster: docs/cluster.md
           - High availability: docs/high-availability.md
+          - Replication: docs/replication.md
+          - Replication on libvirt: docs/replication-libvirt.md
+          - Migration to a replica: docs/replication-migration.md
           - Runbooks: docs/runbooks.md
           - Web UI: docs/page.md
           - Prepare hosts: docs/real-hosts.md

@@ -6,6 +6,7 @@
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/assembly/revocation_list.hpp"
 #include "engine/node/forecasts/forecast.hpp"
+#include "engine/node/ha/lease_relay.hpp"
 #include "engine/node/replication/service.hpp"
 
 namespace dwcp::node {
@@ -78,8 +79,15 @@ Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, Node
     here.is_migrating = [jobs = jobs_](const VmId& vm) { return jobs->under_way(vm) != nullptr; };
     here.is_promoting = [this](const std::string& guest) { return replication_->is_failing_over(guest); };
     registry_->restarts().know(std::move(here));
+    if (!registry_->is_byzantine())
+      registry_->restarts().store().lease_relay = [this](NodeId host) {
+        return ask_lease_relay(platform_, config_, *neighbours_, std::move(host));
+      };
     neighbours_->hide([this](const std::string& host) { return registry_->members().is_removed(host); });
     agent_.on_session([this](std::shared_ptr<amst::Session> session, ByteVector first) {
+      if (first.front() == lease_relay_opening)
+        return agent_scope_.spawn(
+            serve_lease_relay(registry_->restarts().store(), std::move(session), std::move(first)));
       if (ReplicationService::accepts(first)) return replication_->accept(std::move(session), first);
       registry_->accept(std::move(session), std::move(first));
     });

@@ -10,6 +10,7 @@ namespace dwcp::node {
 namespace {
 
 constexpr int renewals_per_lease = 6, feeds_per_timeout = 6;
+constexpr Duration hedge_interval = std::chrono::seconds(1);
 constexpr Duration renewal_interval_max = std::chrono::seconds(5), release_timeout = std::chrono::seconds(5);
 
 }  // namespace
@@ -26,7 +27,7 @@ void Lease::start(platform::Scope& scope) {
   renewed_at_ = ha_.platform.now() - std::clamp<Duration>(now - since, Duration(0), *duration_);
   if (!ha_.state.get().protected_guests.empty()) ha_.state.edit().unrenewed_since = since;
   scope.spawn(keep_renewing());
-  if (*duration_ < FenceTiming::standard_lease_min) scope.spawn(keep_renewing_slowly());
+  if (*duration_ < FenceTiming::standard_lease_min) scope.spawn(hedge_renewals(scope));
   if (watchdog_) scope.spawn(keep_feeding());
 }
 
@@ -64,17 +65,44 @@ Task<void> Lease::keep_renewing() {
   }
 }
 
-// On a lossy WAN a reply can take longer than a short lease allows one attempt. It still renews the lease.
-Task<void> Lease::keep_renewing_slowly() {
-  for (;;) {
-    co_await platform::sleep_for(ha_.platform, *duration_ / (4 * renewals_per_lease));
-    if (ha_.platform.now() - renewed_at_ < *duration_ / 4) continue;
-    try {
-      co_await platform::with_deadline(ha_.platform, *duration_ / 2, "renewing the lease", renew());
-    } catch (const Error&) {
-      continue;  // keep_renewing() acts on the expiry
-    }
+// While a short lease is overdue, further attempts take other routes, and get more time.
+Task<void> Lease::hedge_renewals(platform::Scope& scope) {
+  for (std::size_t turn = 0;;) {
+    co_await platform::sleep_until(ha_.platform,
+                                   std::max(renewed_at_ + *duration_ / 3, ha_.platform.now() + hedge_interval));
+    const Duration age = ha_.platform.now() - renewed_at_;
+    if (age < *duration_ / 3 || age >= *duration_) continue;
+    scope.spawn(hedge(renew()));
+    if (!ha_.store.lease_relay || !ha_.store.was_refreshed()) continue;
+    std::vector<NodeId> near, far;
+    for (const auto& [name, record] : ha_.store.hosts().hosts())
+      if (record.host != ha_.store.self() && !ha_.store.known().is_dead(record.host))
+        (record.place.site == ha_.here.place.site ? near : far).push_back(record.host);
+    ++turn;
+    if (!near.empty()) scope.spawn(hedge(renew_through(near[turn % near.size()])));
+    for (const std::size_t index : {turn, turn + far.size() / 2})
+      if (!far.empty()) scope.spawn(hedge(renew_through(far[index % far.size()])));
   }
+}
+
+Task<void> Lease::hedge(Task<void> renewal) {
+  try {
+    co_await platform::with_deadline(ha_.platform, *duration_ / 2, "renewing the lease", std::move(renewal));
+  } catch (const boost::system::system_error&) {
+    // keep_renewing() acts on the expiry.
+  }
+}
+
+Task<void> Lease::renew_through(NodeId host) {
+  const TimePoint asked = ha_.platform.now();
+  co_await ha_.store.lease_relay(std::move(host));
+  extend(asked);
+}
+
+void Lease::extend(TimePoint asked) {
+  safe_at_ = renewed_at_ = std::max(renewed_at_, asked);
+  if (ha_.state.get().unrenewed_since) ha_.state.edit().unrenewed_since.reset();
+  if (watchdog_ && !released_) feed();
 }
 
 // A reply proves that there was a quorum, and no doubt about this host, when the request was sent.
@@ -86,9 +114,7 @@ Task<void> Lease::renew() {
   if (store.known().is_dead(store.self()))
     throw Error(Errc::ownership_conflict, "host '" + store.self().text + "' is still marked as dead");
   if (duration_) co_await store.publish_lease(*duration_);
-  safe_at_ = renewed_at_ = std::max(renewed_at_, asked);
-  if (ha_.state.get().unrenewed_since) ha_.state.edit().unrenewed_since.reset();
-  if (watchdog_ && !released_) feed();
+  extend(asked);
   co_await publish_watchdog();
 }
 

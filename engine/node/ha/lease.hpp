@@ -24,7 +24,10 @@ class Lease {
 
  private:
   Task<void> keep_renewing();
-  Task<void> keep_renewing_slowly();
+  Task<void> hedge_renewals(platform::Scope& scope);
+  Task<void> hedge(Task<void> renewal);
+  Task<void> renew_through(NodeId host);
+  void extend(TimePoint asked);
   Task<void> renew();
   Task<void> refute_doubt();
   Task<bool> power_off_protected();

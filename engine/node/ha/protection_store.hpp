@@ -44,6 +44,8 @@ class ProtectionStore {
   Task<void> keep(RestartRecord record);
   Task<void> drop(std::string guest);
   Task<void> publish_lease(Duration lease);
+  // Asks another host to check this one's lease (lease_relay.hpp). Null if hosts do not trust each other.
+  std::function<Task<void>(NodeId)> lease_relay;
 
   // These two do nothing unless this host owns the guest. The first records why it is not started.
   Task<void> report(std::string guest, std::string reason, bool is_observable = false);

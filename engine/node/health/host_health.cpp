@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "engine/node/assembly/registry.hpp"
-#include "engine/node/assembly/state_file.hpp"
 #include "engine/node/health/tcp_buffers.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -44,7 +44,7 @@ Task<void> HostHealth::probe_disk() {
   if (disk_probed_at_ && platform.now() < *disk_probed_at_ + disk_probe_interval) co_return;
   disk_probed_at_ = platform.now();
   try {
-    co_await write_state_file(platform, file, 1, ByteVector(KiB(64).value));
+    co_await platform::write_state_file(platform.storage(), file, 1, ByteVector(KiB(64).value));
     disk_error_.clear();
   } catch (const Error& error) {
     disk_error_ = Failure(error.code(), error.detail()).message();

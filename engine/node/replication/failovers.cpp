@@ -22,10 +22,7 @@ bool ReplicaFailovers::is_orphaned(const ReplicationPolicy& policy) {
   return record && record->wanted;
 }
 
-// The guest may have been migrated without dwcp, or the destination of an open migration may hold it.
-Task<void> ReplicaFailovers::require_no_copy(const replication::ReplicaIndex& index) {
-  if (context_.is_migrating(index.vm))
-    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is migrating to this host");
+Task<void> ReplicaFailovers::update_census() {
   if (!context_.registry.members().can_ask()) co_return;
   const auto mutex = counting_;  // a kill destroys frames in any order
   const auto turn = co_await mutex->lock();
@@ -33,6 +30,13 @@ Task<void> ReplicaFailovers::require_no_copy(const replication::ReplicaIndex& in
     census_ = co_await context_.registry.members().census_of_reachable();
     census_expires_ = context_.platform.now() + census_lifetime;
   }
+}
+
+// The guest may have been migrated without dwcp, or the destination of an open migration may hold it.
+Task<void> ReplicaFailovers::require_no_copy(const replication::ReplicaIndex& index) {
+  co_await update_census();
+  if (context_.is_migrating(index.vm))
+    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is migrating to this host");
   if (census_.copies.contains(index.uuid))
     throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is active on host '" +
                                               census_.copies.at(index.uuid).front().host.text +
@@ -103,10 +107,7 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   }
   if (index.promotion && index.promotion->restored)
     throw Error(Errc::ownership_conflict, "another host has taken the guest over");
-  const migration::GuestInfo local = co_await context_.node.hypervisor().find(index.vm);
-  if (!local.uuid.empty())
-    throw Error(Errc::already_exists,
-                "host '" + context_.self.text + "' already has a guest '" + index.vm.text + "'; start or undefine it");
+
   if (std::ranges::count(index.history, promotion.target.mark, &replication::StoredPoint::mark) > 0)
     co_await hosted->replica.undo(nullptr, promotion.target.mark);
 
@@ -115,11 +116,20 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   const acp::Guest entry = known ? *known : acp::Guest{index.uuid, context_.self};
   promotion.epoch = registry.known().highest(index.uuid) + Epoch(1);
   if (!registry.known().is_dead(entry.owner)) census_expires_ = {};
-  co_await require_no_copy(index);
+  co_await update_census();
+  if (census_.answered.contains(entry.owner)) co_await require_no_copy(index);
   if (entry.owner != context_.self) {
     promotion.from = entry.owner;
     promotion.planned = co_await release_from_owner(entry, index.vm, request.confirm_lost);
   }
+  // The destination of an open migration resolves it once the source is confirmed dead.
+  if (context_.is_migrating(index.vm) || census_.copies.contains(index.uuid))
+    co_await platform::sleep_for(context_.platform, census_lifetime);
+  co_await require_no_copy(index);
+  const migration::GuestInfo local = co_await context_.node.hypervisor().find(index.vm);
+  if (!local.uuid.empty())
+    throw Error(Errc::already_exists,
+                "host '" + context_.self.text + "' already has a guest '" + index.vm.text + "'; use or undefine it");
   co_await store(hosted, promotion);
   std::vector<acp::Order> orders;
   if (promotion.planned) {

@@ -20,6 +20,7 @@ class ReplicaFailovers {
   Task<void> complete(HostedReplicaPtr hosted);
 
  private:
+  Task<void> update_census();
   Task<void> require_no_copy(const replication::ReplicaIndex& index);
   Task<bool> release_from_owner(acp::Guest entry, VmId vm, bool confirm_lost);
   Task<void> store(HostedReplicaPtr hosted, std::optional<replication::Promotion> promotion);

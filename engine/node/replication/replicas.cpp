@@ -32,8 +32,10 @@ bool ReplicaKeeper::is_obsolete(const std::string& guest) {
 }
 
 void ReplicaKeeper::tick(platform::Scope& scope) {
-  std::erase_if(context_.replicas, [](const auto& entry) {
-    return entry.second.use_count() == 1 && entry.second->index().vm.text.empty();
+  std::erase_if(context_.replicas, [this](const auto& entry) {
+    const ReplicationPolicy* policy = context_.policies().active(entry.first);
+    const bool expected = policy && policy->replica == context_.self;  // its first round may have begun
+    return !expected && entry.second.use_count() == 1 && entry.second->index().vm.text.empty();
   });
   const bool has_quorum = context_.registry.arbiter().can_decide();
   for (const auto& [guest, policy] : context_.policies().all())

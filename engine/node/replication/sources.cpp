@@ -18,7 +18,7 @@ constexpr unsigned replication_streams = 4;
 void ReplicationSources::tick(platform::Scope& scope) {
   for (const auto& [guest, policy] : context_.policies().all()) {
     if (policy.stopped || workers_.contains(guest) || !context_.owns(guest) || context_.is_promoting(guest)) continue;
-    Worker& worker = workers_[guest] = {{policy.vm, guest}, policy.replica};
+    Worker& worker = workers_[guest] = {{policy.vm, guest}, policy.replica, context_.platform.now()};
     worker.source.must_yield = [this, &worker] {
       return context_.is_migrating(worker.source.vm) || !is_wanted(worker);
     };
@@ -62,7 +62,7 @@ Task<void> ReplicationSources::run_rounds(Worker& worker, replication::Link& lin
   for (Duration backoff = source_poll_interval; !scope.cancelled();) {
     const TimePoint began = platform.now();
     const Failure failure = co_await replication::attempt(run_round(worker, link));
-    if (failure.code == Errc::ownership_conflict) {
+    if (!is_wanted(worker) || failure.code == Errc::ownership_conflict) {
       status.state = SourceState::paused;
       status.problem = failure.detail;
     } else {
@@ -127,8 +127,10 @@ void ReplicationSources::check_rpo(Worker& worker) {
   const ReplicationPolicy* policy = context_.policies().active(source.uuid);
   if (!policy) return;
   const SourceState state = source.status.state;
-  const bool late = source.newest_point ? context_.platform.now() - *source.newest_point > policy->settings.rpo
-                                        : state == SourceState::failing;
+  // A first copy has no deadline, unless it keeps failing.
+  const bool is_stuck = source.status.rpo_missed || state == SourceState::failing;
+  const bool late = (source.newest_point || is_stuck) &&
+                    context_.platform.now() - source.newest_point.value_or(worker.since) > policy->settings.rpo;
   const bool missed = late && state != SourceState::guest_off;
   if (std::exchange(source.status.rpo_missed, missed) || !missed) return;
   ++source.status.rpo_misses;

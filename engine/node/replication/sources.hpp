@@ -20,6 +20,7 @@ class ReplicationSources {
   struct Worker {
     replication::Source source;
     NodeId target;
+    TimePoint since;
   };
 
   bool is_wanted(const Worker& worker);

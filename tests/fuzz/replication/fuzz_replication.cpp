@@ -1,0 +1,56 @@
+// libFuzzer target: any bytes as a replication message, a replica index or a batch.
+#include "engine/hde/encoder.hpp"
+#include "engine/replication/replica_files.hpp"
+#include "tests/fuzz/examples.hpp"
+
+namespace dwcp::replication {
+namespace {
+
+template <class T>
+void check_round_trip(ByteSpan bytes) {
+  const auto value = deserialize<T>(bytes);
+  if (value && serialize(deserialize<T>(serialize(*value)).value()) != serialize(*value)) std::abort();
+}
+
+void check_batch(ByteSpan bytes) {
+  const Bytes disk_size(3 * block_size + 512);
+  WorkList work;
+  const auto writes = decode_batch(Slice::copy_of(bytes), disk_size, work);
+  if (!writes) return;
+  std::uint64_t end = 0;
+  for (const DiskWrite& write : *writes) {
+    if (write.extent.offset < std::exchange(end, write.extent.end()) || end > disk_size.value) std::abort();
+    if (!write.data.empty() && write.data.size() != write.extent.length) std::abort();
+  }
+}
+
+std::vector<ByteVector> examples() {
+  const Slice block = Slice::adopt(ByteVector(block_size, std::byte{7}));
+  const std::vector<hde::PageIn> pages{{{0, PageIndex(2)}, Version(1), block.bytes()},
+                                       {{0, PageIndex(3)}, Version(1), block.bytes()}};
+  hde::Encoder encoder({.history = hde::History::once});
+  FieldWriter batch;
+  for (const Slice& part : hde::Encoder::encode(encoder.plan(block, pages), hde::Codec::lz4).payload)
+    batch.put_bytes(part.bytes());
+  return {batch.take(), serialize(Manifest{VmId("web"), "uuid", {{"vda", GiB(1), "raw"}}}),
+          serialize(ReplicaIndex{"uuid"})};
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
+  fuzz::write_examples_if_asked(*argc, *argv, examples);
+  return 0;
+}
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const ByteSpan bytes = std::as_bytes(std::span(data, size));
+  check_round_trip<Manifest>(bytes);
+  check_round_trip<ReplicaHead>(bytes);
+  check_round_trip<DigestWindow>(bytes);
+  check_round_trip<ReplicaIndex>(bytes);
+  check_batch(bytes);
+  return 0;
+}
+
+}  // namespace dwcp::replication
