@@ -9,6 +9,11 @@
 namespace dwcp::libvirt::difference {
 namespace {
 
+void fill_random(std::uint64_t seed, ByteVector& bytes) {
+  Random random(seed);
+  for (std::size_t at = 0; at < bytes.size(); at += sizeof(std::uint64_t)) store_le(&bytes[at], random());
+}
+
 struct MemoryPipe final : migration::Pipe {
   explicit MemoryPipe(platform::Platform& platform) : arrived(platform, platform.control()) {}
   std::uint8_t purpose() const override { return 0; }
