@@ -73,7 +73,8 @@ def next_point(agent):
     now = time.time()
     return wait_for(agent, "a new recovery point",
                     lambda it: it["from"] == agent.host.name and it["state"] == "replicating"
-                    and it["newest_point"] and unix_time(it["newest_point"]) > now)
+                    and it["newest_point"] and unix_time(it["newest_point"]) > now,
+                    seconds=400)  # creating LUKS images takes much CPU time
 
 
 def wait_until_listed(agent):
