@@ -58,7 +58,7 @@ Task<Batch> read_batch(platform::Compute& compute, DiskView disk, std::vector<Ex
 }
 
 Result<std::vector<DiskWrite>> decode_batch(Slice payload, Bytes disk_size, WorkList& work) {
-  const Failure damaged(Errc::checksum_mismatch, "a batch of replicated blocks is damaged");
+  Failure damaged(Errc::checksum_mismatch, "a batch of replicated blocks is damaged");
   hde::Decoder decoder({.history = hde::History::once});
   auto unpacked = decoder.unpack(std::move(payload));
   if (!unpacked || unpacked->pages() > batch_blocks ||

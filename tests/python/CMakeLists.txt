@@ -37,7 +37,7 @@ python_case(types 300)
 python_case(install 900)
 
 # Many worlds and many processes; all that documents and notebooks show.
-set_tests_properties(python.cluster python.docs python.notebooks PROPERTIES LABELS slow)
+set_tests_properties(python.calibrate python.cluster python.docs python.explore python.install python.leaks python.notebooks PROPERTIES LABELS slow)
 
 # As python.install, with an extension for which the engine is compiled anew, as for a user who only calls pip.
 add_test(NAME python.install_from_nothing COMMAND ${CMAKE_COMMAND} -E env DWCP_TEST_FROM_NOTHING=1

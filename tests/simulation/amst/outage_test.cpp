@@ -121,6 +121,20 @@ TEST_P(CutWhileItOpens, TheSessionOpensWhenThePathIsBack) {
   transfer.nodes.finish();
   transfer.expect_complete();
 }
+// The control connection survives, while the dialer abandons data connections that the acceptor already uses.
+TEST_P(CutWhileItOpens, TheAcceptorResendsWhatFollowedALostWelcome) {
+  Stage stage = wide_area();
+  stage.dialing.handshake_timeout = 1s;
+  stage.dialing.silence_limit = stage.accepting.silence_limit = 20s;
+  TwoNodes nodes(stage);
+  Sink sink;
+  nodes.left(sink.body());
+  nodes.right(source(4, KiB(1)));
+  nodes.world.at(at_time(GetParam() * 40ms + 20ms), [&] { nodes.links[0]->cut(); });
+  nodes.world.at(at_time(2s), [&] { nodes.links[0]->restore(); });
+  nodes.finish();
+  EXPECT_EQ(sink.seen.size(), 4u);
+}
 INSTANTIATE_TEST_SUITE_P(Phases, CutWhileItOpens, ::testing::Range(0, 16));
 
 // The accepting side cannot dial: it gives up one stream at a time until one that was dialed again carries the rest.
