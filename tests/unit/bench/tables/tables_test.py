@@ -23,7 +23,7 @@ FILES = {"peers/migration": "bench/peers/migration/README.md", "sim/first-migrat
          "peers/transfer": "bench/peers/transfer/README.md",
          "peers/transport": "bench/peers/transport/README.md", "peers/encoding": "bench/peers/encoding/README.md",
          "sim/fidelity": "docs/fidelity.md", "sim/fleet": "bench/sim/fleet/README.md", "sim/scale": "bench/sim/scale/README.md",
-         "sim/calibration": "docs/calibration.md"}
+         "sim/calibration": "docs/calibration.md", "peers/replication": "bench/peers/replication/README.md"}
 
 
 def canned(name):
@@ -106,6 +106,7 @@ After.
         self.assertEqual(sorted(call.split()[1] for call in self.calls()), sorted(FILES))
         for name, cells in {
             "sim/fleet": ("| wan/idle | pre-copy | 2.00 s | 2.10 s | +5 % | 100 ms | 110 ms | met |",),
+            "peers/replication": ("| Bytes | 4 MiB | rsync 5 MiB | fewer | yes | 1.0 |",),
             "sim/scale": ("| db64 | 1 | 10 s | 3.0 s | 30 s | 0.10 | 0.50 GiB |",),
             "peers/transfer": ("| 2 GiB half compressible, loopback | 1200 MB/s | 400 MB/s | 900 MB/s | 2000 MB/s |", "median of 3 runs"),
             "peers/transport": ("| iperf3 × 8, bbr | 2.50 GB/s | 91.0 Mbit/s |", "| rsync, bbr |  | 89.9 Mbit/s |", "seeds 3, 20, 37"),
