@@ -79,9 +79,11 @@ class Stage:
 
     def _status_must_say(self, host):
         for other in self.lab.hosts.values():
-            names = [g["vm"] for g in self.agents[other].status()["guests"] if g["state"] == "running"]
+            status = self.agents[other].status()
+            names = [g["vm"] for g in status["guests"] if g["state"] == "running"]
             if (self.guest.name in names) != (other is host):
-                raise Failed(f"status of host {other.name} says that {names} run there; the guest runs on {host.name}")
+                raise Failed(f"status of host {other.name} says that {names} run there; the guest runs on {host.name}\n"
+                             f"{json.dumps(status)}\n{self.logs()}")
 
     def logs(self, size=2500):
         return "\n".join(f"== agent {h.name}\n{self.agents[h].log()[-size:]}" for h in self.lab.hosts.values())
