@@ -1,4 +1,5 @@
 """Replication, failover and drills. In every test the checkers compare recovered disks with the source's history."""
+import itertools
 import unittest
 
 from harness import ScenarioTest, at, outage, star, vm
@@ -122,6 +123,20 @@ class Failover(Replication):
                         events=[at(95, discard="web"), at(100, recall={"vm": "web", "copy_disks": True})],
                         expect=["failovers.completed == 2", "failover.data_loss_s <= 10"])
         self.assertEqual(run.moves, [("web", "b", "c")])
+
+
+class Lease(Replication):
+    def test_a_host_that_reaches_no_voter_renews_it_through_another_host(self):
+        links = [{"name": one + other, "between": [one, other], "rate": "100Mbit/s", "delay": "1ms"}
+                 for one, other in itertools.combinations("abcde", 2)]
+        topology = {"hosts": {host: {} for host in "abcde"}, "links": links}
+        vms = {"web": {**replicated(to="d", max_data_loss="40s"), "host": "e"}}
+        for unreachable, failovers in ("abc", 0), ("abcd", 1):
+            with self.subTest(unreachable):
+                run = self.play(topology=topology, vms=vms, events=[at(90, status={})],
+                                faults=[at(30, cut={"link": f"{host}e", "for": "40s"}) for host in unreachable],
+                                expect=[f"failovers.completed == {failovers}"])
+                self.assertEqual(len(run.events("registry.lease_over")), failovers)
 
 
 class Damage(Replication):
