@@ -102,7 +102,13 @@ RecordedImage& Replica::add(const Manifest& manifest, const Disk& disk, const fs
 
 void Replica::create(const Image& image, Bytes size, const Image* contents) const {
   const Disk disk{.format = image.format, .capacity = size, .allocation = contents != nullptr ? size : Bytes(0)};
-  context_.reserve.require(image.path.parent_path(), needed(disk, context_.config.overcommit));
+  try {
+    context_.reserve.require(image.path.parent_path(), needed(disk, context_.config.overcommit));
+  } catch (const Error& error) {
+    if (error.code() != Errc::storage_full || context_.config.overcommit) throw;
+    throw Error(Errc::storage_full,
+                error.detail() + "; set libvirt.overcommit on that agent to ignore future disk growth");
+  }
   Image unfinished = image;
   unfinished.path += unfinished_suffix;
   create_image(context_, unfinished, size);
