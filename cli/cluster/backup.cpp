@@ -11,7 +11,7 @@
 namespace dwcp::cli {
 namespace {
 
-constexpr std::array backup_lists{"revoked_serials", "revoked_names", "rules", "protected"};
+constexpr std::array backup_lists{"revoked_serials", "revoked_names", "rules", "protected", "replicated"};
 
 OrderedJson read_backup(const std::filesystem::path& file) {
   constexpr int depth_max = 4;
@@ -28,6 +28,7 @@ OrderedJson read_backup(const std::filesystem::path& file) {
   } catch (const OrderedJson::exception& error) {
     throw Error(Errc::bad_value, wrong + printable(error.what()));
   }
+  if (backup.contains("format") && backup["format"] == 1) backup["replicated"] = OrderedJson::array();
   for (const char* list : backup_lists)
     if (!backup.contains(list) || !backup[list].is_array())
       throw Error(Errc::bad_value, wrong + "it has no list '" + list + "'");
@@ -58,12 +59,14 @@ ExitCode back_up(const BackupCommand& command) {
   agent::write_file(std::filesystem::absolute(command.file), backup.dump(1) + "\n", true);
   const OrderedJson summary{{"rules", backup["rules"].size()},
                             {"protected", backup["protected"].size()},
+                            {"replicated", backup["replicated"].size()},
                             {"revocations", backup["revoked_serials"].size() + backup["revoked_names"].size()}};
   if (command.json)
     std::cout << summary << '\n';
   else
     std::cout << "Saved to " << command.file.string() << ". Rules: " << summary["rules"]
-              << ", protected guests: " << summary["protected"] << ", revocations: " << summary["revocations"] << ".\n";
+              << ", protected guests: " << summary["protected"] << ", replicated guests: " << summary["replicated"]
+              << ", revocations: " << summary["revocations"] << ".\n";
   return ExitCode::passed;
 }
 

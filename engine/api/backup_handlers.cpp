@@ -4,17 +4,32 @@
 
 #include "engine/api/handlers.hpp"
 #include "engine/api/operation_schemas.hpp"
+#include "engine/api/reading.hpp"
+#include "engine/api/replication_documents.hpp"
 #include "engine/api/revocation_json.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/itp/rule_words.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/assembly/revocation_list.hpp"
 #include "engine/node/plans/rule_book.hpp"
+#include "engine/node/replication/service.hpp"
 
 namespace dwcp::api {
 namespace {
 
-constexpr unsigned backup_format = 1;
+constexpr unsigned backup_format = 2;
+
+Json parse_backup(const std::string& body) {
+  Json backup = parse_shallow(body);
+  if (backup.contains("format")) {
+    if (backup["format"] == 1)
+      backup["replicated"] = Json::array();
+    else if (backup["format"] != backup_format)
+      throw Error(Errc::bad_value,
+                  "the backup has format " + backup["format"].dump() + ", and this agent reads 1 and 2; upgrade it");
+  }
+  return parse_body(to_text(backup), "Backup");
+}
 
 class Restoration {
  public:
@@ -37,6 +52,8 @@ class Restoration {
       co_await attempt("rule '" + rule.get<std::string>() + "'", add_rule(rule.get<std::string>()));
     for (const Json& guest : backup["protected"])
       co_await attempt("protection of " + guest["name"].get<std::string>(), protect(guest["uuid"].get<std::string>()));
+    for (const Json& entry : backup["replicated"])
+      co_await attempt("replication of " + entry["name"].get<std::string>(), replicate(entry));
     Json result{{"restored", restored_}, {"skipped", skipped_}};
     co_return result;
   }
@@ -68,18 +85,43 @@ class Restoration {
     co_return true;
   }
 
-  // On the host where the guest runs now, and with its current definition.
-  Task<bool> protect(std::string uuid) {
-    if (node_.registry().restarts().is_protected(uuid)) co_return false;
+  Task<node::ClusterGuest> running_guest(std::string uuid) {
     const node::ClusterStatePtr state = co_await service_.cluster.whole();
     const auto guest = std::ranges::find(*state->guests, uuid, &node::ClusterGuest::uuid);
     if (guest == state->guests->end() || guest->state == node::Running::off)
       throw Error(Errc::not_found, "it runs on no reachable host; start it, and restore again");
+    co_return *guest;
+  }
+
+  // On the host where the guest runs now, and with its current definition.
+  Task<bool> protect(std::string uuid) {
+    if (node_.registry().restarts().is_protected(uuid)) co_return false;
+    const node::ClusterGuest guest = co_await running_guest(uuid);
     if (dry_run_) co_return true;
-    if (guest->host == service_.cluster.name())
-      co_await node_.registry().restarts().protect(VmId(guest->name));
+    if (guest.host == service_.cluster.name())
+      co_await node_.registry().restarts().protect(VmId(guest.name));
     else
-      co_await service_.peers.request(guest->host, "POST", "/v1/guests/" + percent_encoded(uuid) + "/protection?here");
+      co_await service_.peers.request(guest.host, "POST", "/v1/guests/" + percent_encoded(uuid) + "/protection?here");
+    co_return true;
+  }
+
+  // The direction is reversed if the guest has moved to its replica since the backup.
+  Task<bool> replicate(const Json& entry) {
+    const auto uuid = entry["uuid"].get<std::string>();
+    if (node_.replication().policies().active(uuid)) co_return false;
+    node::ReplicationSettings settings;
+    read_settings(entry, settings);
+    check(settings).value();
+    const node::ClusterGuest guest = co_await running_guest(uuid);
+    if (dry_run_) co_return true;
+    const auto to = entry[entry["to"] == guest.host ? "from" : "to"].get<std::string>();
+    Json request = settings_json(settings);
+    request["to"] = to;
+    if (guest.host == service_.cluster.name())
+      co_await node_.replication().replicate(VmId(guest.name), NodeId(to), settings);
+    else
+      co_await service_.peers.request(guest.host, "PUT", "/v1/guests/" + percent_encoded(uuid) + "/replication?here",
+                                      to_text(request));
     co_return true;
   }
 
@@ -98,12 +140,21 @@ Task<Response> get_backup(Service& service, const Call&) {
               {"cluster", node.config().agent.cluster},
               {"time", node::to_text(service.cluster.time_of_day())},
               {"rules", Json::array()},
-              {"protected", Json::array()}};
+              {"protected", Json::array()},
+              {"replicated", Json::array()}};
   for (const node::GuestRule& rule : node::rules_in(node.registry().known())) backup["rules"].push_back(rule.text);
+  const node::PolicyTable& policies = node.replication().policies();
+  for (const auto& [uuid, policy] : policies.all()) {
+    if (policy.stopped) continue;
+    Json entry{{"uuid", uuid}, {"name", policy.vm.text}, {"from", policy.primary.text}, {"to", policy.replica.text}};
+    entry.update(settings_json(policy.settings));
+    backup["replicated"].push_back(std::move(entry));
+  }
   node::RestartBook book;
   book.read(node.registry().known());
   for (const auto& [uuid, record] : book.guests()) {
-    if (!node.registry().restarts().is_protected(uuid)) continue;
+    // Restored without its replication, a guest would be restarted as if its disks were shared.
+    if (!node.registry().restarts().is_protected(uuid) || policies.active(uuid)) continue;
     const auto definition = node::unpack_definition(record.packed);
     backup["protected"].push_back(
         {{"uuid", uuid}, {"name", record.vm.text}, {"definition", definition ? *definition : ""}});
@@ -112,11 +163,8 @@ Task<Response> get_backup(Service& service, const Call&) {
 }
 
 Task<Response> post_restore(Service& service, const Call& call) {
-  const Json backup = parse_body(call.request.body, "Backup");
+  const Json backup = parse_backup(call.request.body);
   const std::string& cluster = service.cluster.node().config().agent.cluster;
-  if (backup["format"] != backup_format)
-    throw Error(Errc::bad_value,
-                "the backup has format " + backup["format"].dump() + ", and this agent reads 1; upgrade it");
   if (backup["cluster"] != cluster)
     throw Error(Errc::bad_value, "the backup is of cluster " + to_text(backup["cluster"]) + ", and this is '" +
                                      cluster + "'; if that is intended, edit its field 'cluster'");

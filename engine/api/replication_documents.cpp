@@ -170,6 +170,8 @@ node::ClusterReplication read_replication(const Json& json) {
   return replication;
 }
 
+Json settings_json(const node::ReplicationSettings& settings) { return write_field(settings); }
+
 void read_settings(const Json& request, node::ReplicationSettings& settings) {
   if (request.value("start_order", std::uint64_t{0}) > UINT32_MAX)
     throw Error(Errc::bad_value, "'start_order' is " + to_text(request["start_order"]) + "; expected 0 to 4294967295");
@@ -187,6 +189,12 @@ std::vector<Schema> replication_schemas() {
       {"Drill", "A test boot of a replica.", field_keys<node::ClusterDrill>()},
       {"PreservedDisks", "Disks with writes that were never replicated.", field_keys<node::ClusterPreserved>()},
       {"ReplicationRequest", "Settings that are omitted keep their values.", settings, is_request},
+      {"BackupReplication", "A guest's replication settings.",
+       field_keys<node::ReplicationSettings>(
+           {{"uuid", Kind::text, "Identifies the guest in a restore."},
+            {"name", Kind::text, "Guest name."},
+            {"from", Kind::text, "The guest's host. It becomes the replica's if the guest runs on `to` by then."},
+            {"to", Kind::text, "The replica's host."}})},
       {"StopReplicationOptions",
        "Options for stopping replication.",
        {{"force", Kind::flag, "Delete the replica even if the guest's host is unreachable."}},

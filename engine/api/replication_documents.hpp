@@ -10,6 +10,8 @@ std::string text_of(const node::ClusterReplication& replication);
 Json drill_json(const node::ClusterDrill& drill);
 // Another agent's report. Throws Error(protocol_error).
 node::ClusterReplication read_replication(const Json& json);
+// As in a ReplicationRequest.
+Json settings_json(const node::ReplicationSettings& settings);
 // Overwrites the settings that a checked ReplicationRequest names.
 void read_settings(const Json& request, node::ReplicationSettings& settings);
 

@@ -32,6 +32,26 @@ class Replication(ReplicationCase):
         place("web-3", "site-1")
         eventually(lambda: "both in site site-2" in (found := self.findings()) and "quorum" in found)
 
+    def test_a_backup_restores_replication_in_the_current_direction(self):
+        self.start_cluster(sites=3)
+        file = str(self.folder / "backup.json")
+        self.dwcp("replicate", "web-1", "--to", "host-b", "--rpo", "4s", "--max-data-loss", "10min", "--wait")
+        saved = self.dwcp("cluster", "backup", file, "--json")
+        self.assertEqual((saved["replicated"], saved["protected"]), (1, 0))
+        self.dwcp("migrate", "web-1", "--to", "host-b", via="host-a")
+        for via in "host-b", "host-c":
+            self.dwcp("replicate", "web-1", "--off")
+            eventually(lambda: self.request("GET", WEB).status == 404)
+            self.assertEqual(len(self.dwcp("cluster", "restore", file, "--json", status=1)["restored"]), 1)
+            self.dwcp("cluster", "restore", file, "--yes", via=via)
+            restored = self.replication("web-1")
+            self.assertEqual([restored[key] for key in ("from", "to", "rpo_s", "max_data_loss_s")],
+                             ["host-b", "host-a", 4, 600])
+        self.assertEqual(self.dwcp("cluster", "restore", file, "--json")["restored"], [])
+        old = self.get("/v1/backup") | {"format": 1, "rules": ["apart web-1 web-2"]}
+        del old["replicated"]
+        self.assertEqual(len(self.call("POST", "/v1/restore", old)["restored"]), 1)
+
     def test_settings_and_refusals(self):
         self.start_cluster(sites=3)
         self.assertIn("--to", self.dwcp("replicate", "web-1", "--rpo", "5s", status=2))

@@ -6,7 +6,7 @@ import urllib.parse
 from collections.abc import Callable, Mapping
 from typing import Any
 
-_LISTS = ("revoked_serials", "revoked_names", "rules", "protected")
+_LISTS = ("revoked_serials", "revoked_names", "rules", "protected", "replicated")
 _BATCH = 10  # items in one request, whose size is limited
 
 
@@ -55,12 +55,13 @@ class Administration:
         return self._request("POST", "pki", "rotation", *(["finish"] if finish else []))
 
     def backup(self) -> dict[str, Any]:
-        """Rules, protected guests and revocations. Saved as JSON, it is a file for `dwcp cluster restore`."""
+        """Rules, protected and replicated guests, and revocations. As JSON, a file for `dwcp cluster restore`."""
         return self._request("GET", "backup")
 
     def restore(self, backup: Mapping[str, Any], *, dry_run: bool = False) -> dict[str, Any]:
         """Adds what the cluster lacks of a backup, and returns the lists `restored` and `skipped`."""
         backup = {**backup, "protected": [{**guest, "definition": ""} for guest in backup["protected"]]}
+        backup = {"replicated": [], **backup}  # format 1 lacks it
         result: dict[str, Any] = {"restored": [], "skipped": []}
         for start in range(0, max(1, *(len(backup[name]) for name in _LISTS)), _BATCH):
             batch = {**backup, **{name: backup[name][start:start + _BATCH] for name in _LISTS}}
