@@ -7,7 +7,7 @@ from statistics import mean
 from typing import Any
 
 from bare import expect, expect_completed
-from hosts import Disk, Guest, Lab, Load, Veth, Wan
+from hosts import Disk, Guest, Lab, Load, Veth, Wan, wait_until
 from replicated_pair import RandomDisk, replicated_pair
 
 INTERVAL_S = 15
@@ -25,6 +25,7 @@ def start(lab: Lab, disk: Disk, mib_per_s: int, span: int) -> Guest:
 
 
 def achieved_rate(guest: Any) -> float:
+    wait_until(lambda: "dwritten" in guest.listener.report, 60, "the guest's first disk report")
     writes, begin = guest.listener.report["dwritten"], guest.listener.report_time
     time.sleep(INTERVAL_S)
     return float((guest.listener.report["dwritten"] - writes) / WRITES_PER_MIB / (guest.listener.report_time - begin))
