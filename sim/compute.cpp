@@ -6,6 +6,20 @@
 #include "sim/work_model.hpp"
 
 namespace dwcp::sim {
+namespace {
+
+// How often the list repeats its shortest period.
+std::ptrdiff_t repetitions_in(const WorkList& work) {
+  const auto same = [](const Work& a, const Work& b) {
+    return a.kind == b.kind && a.level == b.level && a.input == b.input;
+  };
+  for (std::ptrdiff_t period = 1; period < std::ssize(work); ++period)
+    if (std::ssize(work) % period == 0 && std::equal(work.begin() + period, work.end(), work.begin(), same))
+      return std::ssize(work) / period;
+  return 1;
+}
+
+}  // namespace
 
 Compute::Compute(Context& context, unsigned cores, double speed, bool splits_jobs)
     : context_(context), speed_(speed), splits_jobs_(splits_jobs), free_at_(cores) {
@@ -19,11 +33,7 @@ Task<Duration> Compute::execute(std::function<platform::WorkList()> job) {
   const platform::WorkList work = job();
   const Duration time = modelled_time(work, speed_);
   job = nullptr;  // its buffers are free as soon as it has run, as on a real core
-  const auto differ = [](const Work& a, const Work& b) {
-    return a.kind != b.kind || a.level != b.level || a.input != b.input;
-  };
-  const auto parts =
-      splits_jobs_ && !work.empty() && std::ranges::adjacent_find(work, differ) == work.end() ? std::ssize(work) : 1;
+  const std::ptrdiff_t parts = splits_jobs_ ? repetitions_in(work) : 1;
   TimePoint end{};
   for (auto left = parts; left > 0; --left) end = book_core(time / parts);
   platform::Timer done(std::make_unique<Timer>(context_, co_await asio::this_coro::executor));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "engine/migration/page_sample.hpp"
 #include "engine/migration/pipe_chunks.hpp"
+#include "engine/migration/sender_limits.hpp"
 #include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
@@ -34,6 +35,17 @@ void add_scaled(hde::ClassStats& sum, const hde::ClassStats& of_sample, const Ex
   sum.matched += scaled(of_sample.matched, part);
 }
 
+// The simulator runs equal parts of a job in parallel, as separate batches would run.
+WorkList in_batches(WorkList work, Bytes memory) {
+  constexpr std::uint64_t parts_max = 16;  // a chunk lists at most 255 items of work
+  const std::uint64_t count =
+      std::clamp<std::uint64_t>((memory + bulk_batch / 2).value / bulk_batch.value, 1, parts_max);
+  for (Work& item : work) item.input = item.input / count;
+  WorkList parts;
+  for (std::uint64_t part = 0; part < count; ++part) parts.insert(parts.end(), work.begin(), work.end());
+  return parts;
+}
+
 hde::Encoded encode_extents(const Batch& batch, hde::Codec codec, bool windowed) {
   hde::Encoded result;
   result.id = batch.id;
@@ -49,6 +61,8 @@ hde::Encoded encode_extents(const Batch& batch, hde::Codec codec, bool windowed)
     result.whole_out += scaled(sample.encoded.whole_out, part);
     given += scaled(Bytes(sample.encoded.whole.size()), part);
   }
+  result.work = in_batches(std::move(result.work), batch.memory());
+  there.unpack = in_batches(std::move(there.unpack), batch.memory());
   FieldWriter out;
   for (const WorkList* list : {&there.unpack, &there.apply}) {
     out.put(static_cast<std::uint8_t>(list->size()));

@@ -12,6 +12,8 @@ constexpr Duration stale_after = std::chrono::milliseconds(5);  // pages do not 
 constexpr Duration look_at_line_every = std::chrono::milliseconds(5);
 constexpr Duration look_at_bulk_line_every = std::chrono::milliseconds(25);  // a twentieth of it
 constexpr Bytes bulk_batch = MiB(1);
+constexpr Duration merged_extent_time = std::chrono::milliseconds(20);  // at most, on the link and uncompressed
+constexpr BitRate merged_rate_per_core{400'000'000};
 // What waits in line was encoded for the path as it was, is downtime when the guest stops of itself, and what the guest
 // dirties meanwhile goes in full: no version of it is known to have arrived. Enough for no stream to run dry.
 constexpr Bytes bulk_line_least = MiB(3);  // also of a path that is not known yet

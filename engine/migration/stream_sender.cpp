@@ -53,7 +53,9 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   void observe_link();
   Duration lanes_time() const;
   // A batch is closed by the page that reaches the limit, and must fit a chunk whatever the codec makes of it.
-  Bytes batch_max() const { return std::min(bulk_batch, session->chunk_max() - hde::batch_overhead_max - page_size); }
+  Bytes chunk_room() const { return session->chunk_max() - hde::batch_overhead_max - page_size; }
+  Bytes batch_max() const { return std::min(bulk_batch, chunk_room()); }
+  Bytes extent_max() const;
   unsigned rounds_read() const { return extents ? extents->turns() : collector.turns(); }
   HotSet hot() const { return extents ? extents->hot().waiting() : collector.waiting(); }
   unsigned encodings_max() const { return encodings_per_core * platform.compute().cores(); }
@@ -160,9 +162,18 @@ Task<void> StreamSender::State::pace_reading(OutgoingGuest& guest) {
   while (waiting.size() >= batches_waiting_max || (extents && !extents->has_room())) co_await changed.wait();
 }
 
+// On a fast path, an extent of the first pass represents several batches, which saves simulator events.
+// Where CPUs are scarce, that would change the choice of codec.
+Bytes StreamSender::State::extent_max() const {
+  const bool has_spare_cpus = counters.link.value / platform.compute().cores() <= merged_rate_per_core.value;
+  const bool merges = has_spare_cpus && in_bulk && rounds_read() == 0 && ahead.batch() >= bulk_batch &&
+                      bytes_in(merged_extent_time, counters.link) >= chunk_room();
+  return merges ? chunk_room() : std::min(ahead.batch(), batch_max());
+}
+
 // False: stream bytes come next.
 Task<bool> StreamSender::State::read_extent(OutgoingGuest& guest) {
-  const auto extent = co_await extents->source().next_extent(std::min(ahead.batch(), batch_max()));
+  const auto extent = co_await extents->source().next_extent(extent_max());
   if (!extent) co_return false;
   const unsigned before = rounds_read();
   extents->add(*extent);
