@@ -105,7 +105,10 @@ void MigrationEvents::churn(const ChurnEvent& event, const std::string& via, con
   }
   if (const Duration next = stage_.world.now() + event.every; next < event.until)
     return stage_.world.at(next, [this, &event, via, done, has_moved] { churn(event, via, done, has_moved); });
-  if (!has_moved)
+  const auto is_down = [this](const std::string& vm) { return stage_.experiment.host_of(vm).empty(); };
+  if (!has_moved && !event.vms.empty() && std::ranges::all_of(event.vms, is_down))
+    stage_.experiment.requests().refused(stage_.world.now(), "churn: none of its VMs is running");
+  else if (!has_moved)
     stage_.experiment.requests().came_to_nothing("", stage_.world.now(),
                                                  "churn moved no VM: none had another host to go to");
   client_.when([this, &event] { return churning_[&event] == 0; }, done);

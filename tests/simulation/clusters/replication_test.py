@@ -88,6 +88,11 @@ class Failover(Replication):
     def test_it_is_automatic_only_by_request(self):
         self.play(faults=[lose(30)], events=[at(120, status={})], expect=["vms.running == 0"])
 
+    def test_churn_of_a_guest_that_is_down_counts_as_refused(self):
+        keys = {"faults": [lose(10)], "events": [at(11, churn={"vms": ["web"], "every": "1s", "until": "13s"})]}
+        self.play(**keys, expect=["requests.refused == 1"])
+        self.play(**keys, status=99)
+
     def test_a_stale_replica_needs_an_operator(self):
         run = self.play(vms={"web": replicated(max_data_loss="40s")}, events=[failover(150)],
                         faults=[at(20, storage={"host": "b", "full_for": "41s"}), lose(60)],
