@@ -22,6 +22,7 @@ Task<LocalSurvey> LocalGuests::survey() {
   last_ = {{}, reported->shutting_down};
   for (const migration::SurveyedGuest& guest : reported->guests)
     last_.guests[guest.uuid.empty() ? guest.vm.text : guest.uuid] = guest;
+  if (const auto observer = observer_.lock()) (*observer)(last_);
   co_return last_;
 }
 

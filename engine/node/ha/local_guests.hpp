@@ -1,6 +1,7 @@
 // This host's guests, as its hypervisor reports them.
 #pragma once
 
+#include <functional>
 #include <map>
 
 #include "engine/migration/restarting.hpp"
@@ -16,12 +17,16 @@ struct LocalSurvey {
   bool shutting_down = false;
 };
 
+using SurveyObserver = std::function<void(const LocalSurvey&)>;
+
 class LocalGuests {
  public:
   explicit LocalGuests(migration::Hypervisor& hypervisor) : hypervisor_(hypervisor) {}
 
   migration::Hypervisor& hypervisor() { return hypervisor_; }
   Task<LocalSurvey> survey();
+  // It is called with each survey, for as long as it exists.
+  void observe(std::weak_ptr<SurveyObserver> observer) { observer_ = std::move(observer); }
   // As of the last survey.
   const LocalSurvey& last() const { return last_; }
   Task<void> power_off(std::string id, VmId vm);
@@ -34,6 +39,7 @@ class LocalGuests {
 
   migration::Hypervisor& hypervisor_;
   LocalSurvey last_;
+  std::weak_ptr<SurveyObserver> observer_;
 };
 
 }  // namespace dwcp::node

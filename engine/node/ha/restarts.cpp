@@ -65,6 +65,7 @@ Task<void> Restarts::run() {
   co_await platform::in_scope(parts->ha.platform, std::move(body));
 }
 
+LocalGuests& Restarts::local_guests() { return parts_->ha.guests; }
 ProtectionStore& Restarts::store() { return parts_->ha.store; }
 Task<std::shared_ptr<void>> Restarts::permit_start() { return parts_->lease.permit_start(); }
 Task<void> Restarts::lay_down() { return parts_->lease.release(); }

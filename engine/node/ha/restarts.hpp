@@ -19,6 +19,7 @@
 
 namespace dwcp::node {
 
+class LocalGuests;
 class ProtectionStore;
 
 // When a host may take a guest of a dead one, counted from when it saw that guest without a host; none: it has no room
@@ -72,6 +73,7 @@ class Restarts : public std::enable_shared_from_this<Restarts> {
   // Why the watchdog does not do its part; empty: it does, or there is none.
   const std::string& watchdog_trouble() const;
   bool watchdog_armed() const;
+  LocalGuests& local_guests();
   // For failovers to replicas. The second is Lease::permit_start().
   ProtectionStore& store();
   Task<std::shared_ptr<void>> permit_start();

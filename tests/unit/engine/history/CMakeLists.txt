@@ -1,0 +1,1 @@
+dwcp_test(history SOURCES history_test.cpp LIBS dwcp::history dwcp::native)
