@@ -4,6 +4,7 @@
 
 #include "engine/security/credentials_data.hpp"
 #include "engine/security/shared_checks.hpp"
+#include "engine/security/signing.hpp"
 
 namespace dwcp::security {
 namespace {
@@ -46,12 +47,13 @@ ByteVector signed_text(ByteSpan statement) {
   return writer.take();
 }
 
-std::string objection_to(const Chain& chain, const Credentials& ours, WallTime now) {
+}  // namespace
+
+std::string objection_to(const Chain& chain, X509_STORE* authorities, WallTime now) {
   const VoucherCheck check(X509_STORE_CTX_new());
   const std::unique_ptr<STACK_OF(X509), void (*)(STACK_OF(X509)*)> between(sk_X509_new_null(),
                                                                            [](STACK_OF(X509) * s) { sk_X509_free(s); });
   for (std::size_t i = 1; i < chain.size(); ++i) sk_X509_push(between.get(), chain[i].get());
-  X509_STORE* const authorities = SSL_CTX_get_cert_store(ours.data().context.get());
   must(check && X509_STORE_CTX_init(check.get(), authorities, chain.front().get(), between.get()) == 1,
        "checking a certificate");
   X509_VERIFY_PARAM_set_time(X509_STORE_CTX_get0_param(check.get()), now.time_since_epoch().count());
@@ -72,7 +74,20 @@ bool is_signed_by(X509* certificate, ByteSpan text, ByteSpan signature) {
   return good;
 }
 
-}  // namespace
+ByteVector signature_of(const Credentials& credentials, ByteSpan text) {
+  EVP_PKEY* const key = SSL_CTX_get0_privatekey(credentials.data().context.get());
+  const VoucherDigest digest(EVP_MD_CTX_new());
+  const auto* const chars = reinterpret_cast<const unsigned char*>(text.data());
+  std::size_t size = 0;
+  must(digest && EVP_DigestSignInit(digest.get(), nullptr, digest_for(key), nullptr, key) == 1 &&
+           EVP_DigestSign(digest.get(), nullptr, &size, chars, text.size()) == 1,
+       "signing");
+  ByteVector signature(size);
+  must(EVP_DigestSign(digest.get(), reinterpret_cast<unsigned char*>(signature.data()), &size, chars, text.size()) == 1,
+       "signing");
+  signature.resize(size);
+  return signature;
+}
 
 ByteVector vouch(const Credentials& credentials, ByteSpan statement) {
   SSL_CTX* const context = credentials.data().context.get();
@@ -87,18 +102,7 @@ ByteVector vouch(const Credentials& credentials, ByteSpan statement) {
   }
   writer.put_text(as_text(statement));
 
-  EVP_PKEY* const key = SSL_CTX_get0_privatekey(context);
-  const VoucherDigest digest(EVP_MD_CTX_new());
-  const ByteVector text = signed_text(statement);
-  const auto* const chars = reinterpret_cast<const unsigned char*>(text.data());
-  std::size_t size = 0;
-  must(digest && EVP_DigestSignInit(digest.get(), nullptr, digest_for(key), nullptr, key) == 1 &&
-           EVP_DigestSign(digest.get(), nullptr, &size, chars, text.size()) == 1,
-       "signing a voucher");
-  ByteVector signature(size);
-  must(EVP_DigestSign(digest.get(), reinterpret_cast<unsigned char*>(signature.data()), &size, chars, text.size()) == 1,
-       "signing a voucher");
-  signature.resize(size);
+  const ByteVector signature = signature_of(credentials, signed_text(statement));
   writer.put_text(as_text(signature));
   if (writer.size() > voucher_size_max || others >= static_cast<int>(certificates_max))
     throw Error(Errc::bad_configuration,
@@ -128,7 +132,7 @@ static Result<Vouched> verify_voucher(const Credentials& ours, ByteSpan voucher,
   const std::string uri = uri_in(certificate).value();
   if (name->cluster != ours.name().cluster) return not_vouched(uri + " belongs to another cluster");
   if (!guests_carriers.has(role_in(uri))) return not_vouched(uri + " is not a host identity");
-  if (const std::string why = objection_to(chain, ours, now); !why.empty())
+  if (const std::string why = objection_to(chain, SSL_CTX_get_cert_store(ours.data().context.get()), now); !why.empty())
     return not_vouched("the certificate of " + uri + ": " + why);
   if (!is_signed_by(certificate, signed_text(statement), signature))
     return not_vouched("a statement that " + uri + " did not sign");
