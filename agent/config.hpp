@@ -10,8 +10,10 @@
 #include <vector>
 
 #include "config/environment.hpp"
+#include "config/fraction.hpp"
 #include "config/table.hpp"
 #include "engine/amst/session_config.hpp"
+#include "engine/history/config.hpp"
 #include "engine/migration/encoding_config.hpp"
 #include "engine/migration/link_config.hpp"
 #include "engine/migration/policy.hpp"
@@ -92,6 +94,13 @@ struct LogSection {
   bool detail = false;
 };
 
+struct HistorySection {
+  bool enabled = true;
+  Duration keep = history::Config().keep, window = history::Config().window;
+  Bytes space = history::Config().space;
+  config::Fraction objective{history::Config().objective};
+};
+
 enum class TraceFormat { otlp, zipkin };
 
 struct TracingSection {
@@ -123,6 +132,7 @@ struct AgentFile {
   PlaceSection place;
   TracingSection tracing = {};
   std::map<std::string, std::string> hooks = {};
+  HistorySection history = {};
 };
 
 const config::Shape& agent_file_shape();

@@ -186,6 +186,19 @@ DWCP_TABLE(LogSection) {
   return table;
 }
 
+DWCP_TABLE(HistorySection) {
+  static const auto table =
+      ObjectTable<HistorySection>("history", "The records behind `dwcp slo` and `dwcp evidence` (docs/slo.md).")
+          .optional("enabled", &HistorySection::enabled,
+                    "Record this host's history, and keep copies for two other hosts. Off by default in scenarios.")
+          .optional("keep", &HistorySection::keep, "Older history is deleted. At least 1h.")
+          .optional("space", &HistorySection::space,
+                    "Limit in the state directory, of which two thirds are for copies. At least 6MiB.")
+          .optional("objective", &HistorySection::objective, "The availability objective of each guest.")
+          .optional("window", &HistorySection::window, "The default period of reports and metrics. At least 1h.");
+  return table;
+}
+
 DWCP_TABLE(TracingSection) {
   static const auto table =
       ObjectTable<TracingSection>("tracing", "Distributed traces of plans and migrations (docs/tracing.md).")
@@ -235,6 +248,7 @@ DWCP_TABLE(AgentFile) {
                     "Links shared by outgoing migrations, under names of your choice. Bandwidth is allocated by "
                     "deadline and priority, with a reserve for others.")
           .optional("place", &AgentFile::place, "Location of this host.")
+          .optional("history", &AgentFile::history, "Availability history and objectives.")
           .optional("tracing", &AgentFile::tracing, "Export of distributed traces.")
           .optional("hooks", &AgentFile::hooks,
                     "Programs that `dwcp replicate --hook` and `dwcp drill --check` may run on this host, by name: "

@@ -18,6 +18,7 @@ Services::Services(node::Node& node, const Settings& settings, System& system)
       state_(settings.state),
       api_(std::make_shared<api::Server>(node, [&system] { return system.time_of_day(); })),
       log_spans_(settings.log_spans) {
+  if (settings.history) api_->record_history(*settings.history, [&system] { return system.software(); });
   if (settings.collector) exporter_ = std::make_shared<SpanExporter>(node.platform(), settings.collector);
   if (settings.credential_files) api_->manage_certificates_by(certificates_.emplace(node, *api_, settings, system));
   if (settings.authority.empty()) return;

@@ -55,6 +55,7 @@ class Maker {
     open_quorum_mark(out);
     stand(out.node);
     restrict_peers(out.node);
+    configure_history(out);
     configure_tracing(out);
     for (const auto& [name, program] : file_.hooks) {
       const auto hook = system_.hook(program);
@@ -363,6 +364,20 @@ class Maker {
     } catch (const Error& error) {
       wrong(error.detail());
     }
+  }
+
+  void configure_history(Settings& out) {
+    const HistorySection& section = file_.history;
+    const auto require = [this](bool valid, const std::string& key, const std::string& value, const char* expected) {
+      if (!valid) problem("/history/" + key, "history." + key + " is " + value + "; expected " + expected);
+    };
+    const double objective = section.objective.value;
+    require(objective > 0 && objective < 1, "objective", to_string(section.objective),
+            "more than 0% and less than 100%");
+    require(section.keep >= std::chrono::hours(1), "keep", to_string(section.keep), "at least 1h");
+    require(section.window >= std::chrono::hours(1), "window", to_string(section.window), "at least 1h");
+    require(section.space >= MiB(6), "space", to_string(section.space), "at least 6MiB");
+    if (section.enabled) out.history = {section.keep, section.space, objective, section.window};
   }
 
   void configure_tracing(Settings& out) {

@@ -27,6 +27,7 @@ struct Settings {
   std::vector<std::string> fence_targets = {};  // the hosts that the configuration names
   std::shared_ptr<Collector> collector = {};    // of spans; null: none
   bool log_spans = false;
+  std::optional<dwcp::history::Config> history = {};  // none: disabled
 };
 
 // Errors: bad_configuration with the place of what cannot work: an address that is none, a session that cannot be.

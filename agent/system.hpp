@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/api/software.hpp"
 #include "engine/node/assembly/config.hpp"
 #include "engine/node/view/calendar.hpp"
 #include "engine/security/authority.hpp"
@@ -57,6 +58,8 @@ class System {
   virtual Result<node::Hook> hook(const std::string& program) {
     return Failure(Errc::bad_configuration, "this host cannot run programs, such as '" + program + "'");
   }
+  // For the SBOM. It may block, and is called on a worker thread.
+  virtual std::vector<api::Software> software() const { return {}; }
 };
 
 // The machine that this process runs on. It has no state.

@@ -1,4 +1,5 @@
 add_subdirectory(agent)
+add_subdirectory(history)
 add_subdirectory(import)
 add_subdirectory(page)
 add_subdirectory(try)
@@ -10,7 +11,7 @@ add_executable(dwcp_program main.cpp ${command_sources})
 set_target_properties(dwcp_program PROPERTIES OUTPUT_NAME dwcp)
 dwcp_unity(dwcp_program)
 target_link_libraries(dwcp_program PRIVATE dwcp_options CLI11::CLI11 dwcp::base dwcp::build_info
-  dwcp::cli_agent dwcp::cli_import dwcp::cli_page dwcp::cli_try dwcp::native dwcp::transfer nlohmann_json::nlohmann_json)
+  dwcp::cli_agent dwcp::cli_history dwcp::cli_import dwcp::cli_page dwcp::cli_try dwcp::native dwcp::transfer nlohmann_json::nlohmann_json)
 # Those that this build has (the simulated world needs ns-3, the allocator jemalloc).
 foreach(component IN ITEMS allocator scenarios explore calibrate sim reports compare gate)
   if(TARGET dwcp::${component})

@@ -4,7 +4,7 @@ if(NOT TARGET dwcp_program OR NOT TARGET dwcp::sim OR DWCP_SANITIZE)
 endif()
 
 # ---- the program for hosts: of each command that it does not have itself, one that starts the workbench
-set(own_commands agent audit cancel cluster doctor drill evacuate failover migrate page pki protect rebalance receive release replicate schema send status try tune)
+set(own_commands agent audit cancel cluster doctor drill evacuate evidence failover migrate page pki protect rebalance receive release replicate schema send slo status try tune)
 set(host_sources host/workbench.cpp ${PROJECT_SOURCE_DIR}/cli/main.cpp ${PROJECT_SOURCE_DIR}/cli/commands/table.cpp
   ${PROJECT_SOURCE_DIR}/cli/security/transfer_options.cpp)
 file(GLOB transfer_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cli/transfer/*.cpp)
@@ -26,7 +26,7 @@ set_target_properties(dwcp_host_program PROPERTIES OUTPUT_NAME dwcp RUNTIME_OUTP
 dwcp_unity(dwcp_host_program)
 target_include_directories(dwcp_host_program PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 target_link_libraries(dwcp_host_program PRIVATE dwcp_options CLI11::CLI11 dwcp::base dwcp::build_info dwcp::cli_agent dwcp::cli_page dwcp::cli_try dwcp::native
-  dwcp::scenario_format dwcp::transfer nlohmann_json::nlohmann_json)
+  dwcp::cli_history dwcp::scenario_format dwcp::transfer nlohmann_json::nlohmann_json)
 if(TARGET dwcp::allocator)
   target_link_libraries(dwcp_host_program PRIVATE dwcp::allocator)
 endif()

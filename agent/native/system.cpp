@@ -9,6 +9,7 @@
 #include "agent/native/fence_program.hpp"
 #include "agent/native/peers.hpp"
 #include "agent/native/program.hpp"
+#include "agent/native/software.hpp"
 #include "agent/native/watchdog_device.hpp"
 #include "agent/native/written_files.hpp"
 
@@ -18,6 +19,7 @@ namespace {
 class NativeSystem final : public System {
  public:
   Result<std::string> read(const Path& file) const override { return read_text(file); }
+  std::vector<api::Software> software() const override { return installed_software(); }
 
   Result<FileStatus> status(const Path& file) const override {
     using std::filesystem::perms;

@@ -73,6 +73,7 @@ Task<void> AuditLog::write_waiting() {
   chain_ = chain;
   waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
   left_out_ -= left_out;
+  if (on_written_) on_written_(std::string_view(lines).substr(lines.rfind('\n', lines.size() - 2) + 1));
 }
 
 Task<void> AuditLog::run() {

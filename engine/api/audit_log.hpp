@@ -19,6 +19,8 @@ class AuditLog {
   explicit AuditLog(platform::Platform& platform) : platform_(platform), changed_(platform, platform.control()) {}
 
   void note(AuditEntry entry);
+  // Called with the newest line after each durable write.
+  void on_written(std::function<void(std::string_view)> callback) { on_written_ = std::move(callback); }
   // Writes what is noted, until cancelled. A storage that fails is told of as the record "audit.not_written".
   Task<void> run();
 
@@ -35,6 +37,7 @@ class AuditLog {
   std::string name_;  // of the file
   std::shared_ptr<platform::File> file_;
   Bytes size_{0};
+  std::function<void(std::string_view)> on_written_;
 };
 
 }  // namespace dwcp::api

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/api/history_handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/node/control/control_request.hpp"
@@ -190,9 +191,9 @@ Task<Response> get_metrics(Service& service, const Call&) {
   if (service.process) process = service.process();
   node::Findings findings = co_await local_findings(service);
   std::ranges::move(node::check_cluster(service.cluster.node(), *whole), std::back_inserter(findings));
-  co_return text_response(
-      service.metrics.text(*here, *whole, process ? &*process : nullptr) + service.metrics.health_text(findings), 200,
-      "text/plain; version=0.0.4; charset=utf-8");
+  co_return text_response(service.metrics.text(*here, *whole, process ? &*process : nullptr) +
+                              service.metrics.health_text(findings) + slo_metrics(service),
+                          200, "text/plain; version=0.0.4; charset=utf-8");
 }
 
 Task<Response> get_livez(Service&, const Call&) { co_return text_response("alive\n", 200, "text/plain"); }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "engine/api/history_handlers.hpp"
+#include "engine/api/history_service.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_reply.hpp"
 #include "engine/node/view/replications.hpp"
@@ -209,6 +211,32 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
                static_cast<double>(process->resident.value));
     page.counter("process_cpu_seconds_total", "CPU time of the process.", to_seconds(process->processor_time));
   }
+  return page.take();
+}
+
+std::string slo_metrics(Service& service) {
+  const Json none;
+  const Json& report = service.history ? service.history->report_for_metrics() : none;
+  const auto part = [&](const Json& object, const char* key) -> const Json& {
+    return object.is_null() ? none : object.at(key);
+  };
+  const Json& total = part(report, "total");
+  Page page;
+  const auto gauge = [&](const char* name, const char* help, const char* key) {
+    page.begin(name, "gauge", help);
+    if (part(total, key).is_number()) page.add(total[key]);
+  };
+  gauge("dwcp_slo_availability_ratio", "Availability of all guests over the SLO window.", "availability");
+  gauge("dwcp_slo_error_budget_left_ratio", "The unspent share of their error budget.", "budget_left");
+  gauge("dwcp_slo_unknown_seconds", "Their unobserved time.", "unknown_s");
+  page.begin("dwcp_slo_burn_rate", "gauge", "How fast all guests spend their error budget.");
+  for (const Json& burn : part(total, "burn_rates"))
+    page.add(burn["rate"], "window=" + label(number(burn["window_s"].get<double>() / 3600) + "h"));
+  page.begin("dwcp_slo_alert", "gauge", "1 for each guest that spends its error budget too fast.");
+  for (const Json& guest : part(report, "guests"))
+    if (const std::string severity = guest["service"]["alert"]; severity != "none")
+      page.add(1, "guest=" + label(guest["guest"].get<std::string>()) +
+                      ",uuid=" + label(guest["uuid"].get<std::string>()) + ",severity=" + label(severity));
   return page.take();
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/api/client_schemas.hpp"
+#include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_documents.hpp"
 
 namespace dwcp::api {
@@ -129,7 +130,7 @@ std::vector<Schema> migration_schemas() {
 
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
   for (const std::vector<Schema>& more : {health_schemas(), pki_schemas(), backup_schemas(), migration_schemas(),
-                                          report_schemas(), query_schemas(), replication_schemas()})
+                                          report_schemas(), query_schemas(), replication_schemas(), history_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

@@ -1,6 +1,7 @@
 #include "engine/api/routes.hpp"
 
 #include "engine/api/handlers.hpp"
+#include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_handlers.hpp"
 
 namespace dwcp::api {
@@ -140,6 +141,16 @@ const std::vector<Route>& routes() {
                            "Removes a dead host, and revokes its certificates", "", "Registry", "", 200, remove_host}),
       named("getHealth", {"GET", "/v1/health", Role::viewer, "Problems of the hosts and the cluster, with remedies", "",
                           "Health", "", 200, get_health, here}),
+      named("getSlo", {"GET", "/v1/slo", Role::viewer, "Availability, error budgets and incidents", "", "Slo", "", 200,
+                       get_slo, false, "SloQuery"}),
+      named("getEvidence", {"GET", "/v1/evidence", Role::admin, "A signed bundle of audit evidence", "", "Evidence", "",
+                            200, get_evidence, false, "PeriodQuery"}),
+      named("getHostEvidence", {"GET", "/v1/evidence/host", Role::admin, "This host's audit log and software", "",
+                                "HostEvidence", "", 200, get_host_evidence, false, "PeriodQuery"}),
+      named("getHistory", {"GET", "/v1/history", Role::admin, "The history segments that this host stores", "",
+                           "HistoryIndex", "", 200, get_history, false, "PeriodQuery"}),
+      named("getHistorySegment", {"GET", "/v1/history/{id}", Role::admin, "The lines of a history segment", "",
+                                  "HistoryText", "", 200, get_history_segment, false, "HistoryTextQuery"}),
       named("getBackup", {"GET", "/v1/backup", Role::admin, "Rules, protected guests and revocations", "", "Backup", "",
                           200, get_backup}),
       named("restoreBackup",

@@ -24,6 +24,8 @@ struct ReplicationPolicy;
 
 namespace dwcp::api {
 
+class HistoryService;
+
 // What handlers answer from.
 struct Service {
   node::Cluster& cluster;
@@ -40,6 +42,7 @@ struct Service {
   Tracer tracer{cluster, plans, peers};
   // Of requests in progress, so that concurrent ones do not all choose the same host.
   std::vector<std::weak_ptr<const node::ReplicationPolicy>> pending_replicas = {};
+  HistoryService* history = nullptr;  // null: disabled
 };
 
 struct Call {

@@ -5,6 +5,7 @@
 #include "engine/api/audit_log.hpp"
 #include "engine/api/event_feed.hpp"
 #include "engine/api/handlers.hpp"
+#include "engine/api/history_service.hpp"
 #include "engine/api/problem.hpp"
 #include "engine/api/rates.hpp"
 #include "engine/api/reading.hpp"
@@ -112,6 +113,7 @@ struct Server::State {
   EventFeed feed;
   Rates rates;
   AuditLog audit;
+  std::optional<HistoryService> history;
   const std::shared_ptr<node::JobBoard> jobs;
   const node::JobBoard::Watch watch;
   node::JobId last_job{0};  // that was noted
@@ -178,6 +180,7 @@ Task<Response> Server::State::dispatch(const Request& request, const Caller& cal
 
 Task<Response> Server::State::answer(const Request& request, const Caller& through) {
   const Caller caller = wanted_by(through, request);
+  if (history) history->note_access(through);
   Failure failure;
   Response response;
   try {
@@ -278,6 +281,12 @@ Task<Response> Server::call(std::string method, std::string target, std::string 
 
 void Server::tell_of_process(LookAtProcess look) { state_->service.process = std::move(look); }
 
+void Server::record_history(const history::Config& config, ListSoftware software) {
+  HistoryService& recording = state_->history.emplace(state_->service, config, std::move(software));
+  state_->service.history = &recording;
+  state_->audit.on_written([&recording](std::string_view line) { recording.note_audit_line(line); });
+}
+
 void Server::admit_by(Admit admit) { state_->service.admit = std::move(admit); }
 
 void Server::manage_certificates_by(CertificateService& certificates) { state_->service.certificates = &certificates; }
@@ -295,6 +304,7 @@ Task<void> Server::run() {
   std::function<Task<void>(platform::Scope&)> body = [state](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->feed.run());
     scope.spawn(state->audit.run());
+    if (state->history) scope.spawn(state->history->run());
     scope.spawn(state->service.health.run());
     scope.spawn(state->plans.run());
     co_await state->cluster.run();

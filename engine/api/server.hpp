@@ -9,6 +9,8 @@
 #include "engine/api/channel.hpp"
 #include "engine/api/message.hpp"
 #include "engine/api/metrics.hpp"
+#include "engine/api/software.hpp"
+#include "engine/history/config.hpp"
 #include "engine/node/view/cluster.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -34,6 +36,8 @@ class Server {
   void tell_of_process(LookAtProcess look);
   // Who lets hosts join. Nobody: they are told so.
   void admit_by(Admit admit);
+  // Before run(): enables the history, SLOs and evidence.
+  void record_history(const history::Config& config, ListSoftware software);
   // It outlives the server's tasks.
   void manage_certificates_by(CertificateService& certificates);
   // As HttpPeers::request().

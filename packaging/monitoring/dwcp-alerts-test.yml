@@ -228,6 +228,18 @@ tests:
           - exp_labels: {severity: critical, instance: host-a}
             exp_annotations: {summary: "The state directory is full or damaged, as seen from host-a", description: Run dwcp doctor there.}
 
+  - name: a burn-rate alert fires once, however many hosts report it
+    interval: 1m
+    input_series:
+      - {series: 'dwcp_slo_alert{instance="host-a", guest="db", uuid="1", severity="critical"}', values: "1x3"}
+      - {series: 'dwcp_slo_alert{instance="host-b", guest="db", uuid="1", severity="critical"}', values: "1x3"}
+    alert_rule_test:
+      - alertname: DwcpErrorBudgetBurn
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, guest: db, uuid: "1"}
+            exp_annotations: {summary: Guest db spends its error budget too fast, description: Run dwcp slo db.}
+
   - name: a missed RPO fires although the source host is gone, and a brief one does not
     interval: 1m
     input_series:

@@ -122,6 +122,13 @@ groups:
           summary: Fencing does not work, as seen from {{ $labels.instance }}
           description: Run dwcp doctor there.
 
+      # The agents evaluate the windows, and set the severity.
+      - alert: DwcpErrorBudgetBurn
+        expr: max by (guest, uuid, severity) (dwcp_slo_alert) > 0
+        annotations:
+          summary: Guest {{ $labels.guest }} spends its error budget too fast
+          description: Run dwcp slo {{ $labels.guest }}.
+
       - alert: DwcpStateNotWritable
         expr: max by (instance) (dwcp_health_findings{check=~"disk|registry", severity="error"}) > 0
         for: 2m

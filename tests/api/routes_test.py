@@ -97,6 +97,7 @@ class Routes(ClusterCase):
         self.assertFalse(self.use("unprotectGuest")["protected"])
         self.use("deleteRule", id=self.use("createRule", {"rule": "apart db-1 db-2"})["id"])
         self.use("restoreBackup", self.use("getBackup"))
+        self.use("getHistorySegment", id=self.use("getHistory")["segments"][0]["id"])
         self.use("revokeCertificates", {"serial": "0A"})
         # A cluster with a quorum refuses these. The refusal must be the chosen host's.
         for name in ("beginRegistry", "recoverRegistry"):
@@ -112,6 +113,7 @@ class Routes(ClusterCase):
             self.use(name)
         self.assertIn("no rotation", self.request("POST", "/v1/pki/rotation/finish").json["detail"])
         self.unused.remove("finishRotation")  # a whole rotation takes too long for this test
+        self.assertTrue(self.use("getSlo", query="?timeline")["incidents"])
         self.use("startRotation", query="?host=host-a")
         self.assertFalse((self.folder / "c/host-c/authority").exists())
         self.assertEqual(self.use("leaveRegistry", query="?host=host-a")["part"], "none")

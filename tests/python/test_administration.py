@@ -1,7 +1,10 @@
 """Administration and plan options, against `dwcp try`."""
 
+import subprocess
+import tempfile
 import time
 import unittest
+from datetime import datetime, timedelta
 
 import dwcp
 from trial import TrialCase
@@ -32,6 +35,15 @@ class Administration(TrialCase):
         for refused in admin.confirm_lost, admin.remove_host:
             self.assertRaises(dwcp.Conflict, refused, "host-b")
         self.assertRaises(dwcp.ClusterError, admin.rotate_ca, finish=True)
+
+    def test_slo_and_evidence(self) -> None:
+        cluster = self.cluster()
+        guest, _ = self.guest(cluster)
+        report, = cluster.admin.slo(guest, since=datetime.now() - timedelta(hours=1), timeline=True)["guests"]
+        self.assertEqual((report["guest"], report["periods"][0]["state"]), (guest, "up"))
+        with tempfile.TemporaryDirectory() as directory:
+            self.assertEqual(cluster.admin.evidence(f"{directory}/bundle")["findings"], [])
+            subprocess.run(["sha256sum", "--quiet", "-c", "SHA256SUMS"], cwd=f"{directory}/bundle", check=True)
 
     def test_modelled_hosts_have_no_cpu_baseline(self):
         baseline = self.cluster().admin.cpu_baseline()

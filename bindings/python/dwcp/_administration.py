@@ -4,10 +4,18 @@ from __future__ import annotations
 
 import urllib.parse
 from collections.abc import Callable, Mapping
+from datetime import datetime, timezone
+from pathlib import Path
 from typing import Any
 
 _LISTS = ("revoked_serials", "revoked_names", "rules", "protected", "replicated")
 _BATCH = 10  # items in one request, whose size is limited
+
+
+def _period_query(since: datetime | str | None, until: datetime | str | None, **more: Any) -> str:
+    values = {key: value.astimezone(timezone.utc).isoformat() if isinstance(value, datetime) else value
+              for key, value in {"from": since, "to": until, **more}.items() if value is not None}
+    return "?" + urllib.parse.urlencode(values, quote_via=urllib.parse.quote) if values else ""
 
 
 class Administration:
@@ -24,6 +32,21 @@ class Administration:
     def health(self) -> dict[str, Any]:
         """As `dwcp doctor`: `healthy`, and `findings` with a remedy for each."""
         return self._request("GET", "health")
+
+    def slo(self, guest: str | None = None, *, since: datetime | str | None = None, until: datetime | str | None = None,
+            objective: float | None = None, timeline: bool = False) -> dict[str, Any]:
+        """As `dwcp slo`: the `total`, `guests` and `incidents`. Times as text are RFC 3339."""
+        return self._request("GET", "slo", query=_period_query(
+            since, until, guest=guest, objective=objective, timeline="true" if timeline else None))
+
+    def evidence(self, directory: str | Path, *, since: datetime | str | None = None,
+                 until: datetime | str | None = None) -> dict[str, Any]:
+        """As `dwcp evidence`: saves a bundle in a new directory, and returns its `signer`, `findings` and `gaps`."""
+        bundle = self._request("GET", "evidence", query=_period_query(since, until))
+        Path(directory).mkdir(mode=0o700, parents=True)
+        for file in bundle.pop("files"):
+            Path(directory, Path(file["name"]).name).write_bytes(file["content"].encode())
+        return bundle
 
     def cpu_baseline(self) -> dict[str, Any]:
         """The best CPU `model` that all `hosts` can run, its `definition`, and the hosts that are `missing`."""
