@@ -22,6 +22,8 @@ constexpr Figure replication_figures[] = {{"failovers.completed", "failovers"},
                                           {"failover.recovery_s", "recovery"},
                                           {"failover.data_loss_s", "data loss"},
                                           {"replication.lag_s", "max lag"}};
+// Or if every run has recovered from an incident.
+constexpr Figure incident_figures[] = {{"slo.mttd_s", "MTTD"}, {"slo.mttr_s", "MTTR"}, {"slo.outage_s", "outages"}};
 constexpr std::size_t figure_width = 13;
 constexpr std::size_t label_width_max = 40;
 
@@ -59,10 +61,13 @@ std::string render_rows(const std::vector<std::string>& headers, const std::vect
   std::size_t verdict_width = 1;
   for (const RowOfRuns& row : rows) verdict_width = std::max(verdict_width, columns(verdict_of(row)));
   std::vector<Figure> shown;
-  const bool replicates = std::ranges::all_of(
-      rows, [](const RowOfRuns& row) { return median_of(row.results, "replication.points").has_value(); });
-  for (const Figure& figure :
-       replicates ? std::span<const Figure>(replication_figures) : std::span<const Figure>(figures))
+  const auto all_have = [&](const char* metric) {
+    return std::ranges::all_of(rows, [&](const RowOfRuns& row) { return median_of(row.results, metric).has_value(); });
+  };
+  std::span<const Figure> chosen = figures;
+  if (all_have("replication.points")) chosen = replication_figures;
+  if (all_have("slo.mttr_s")) chosen = incident_figures;
+  for (const Figure& figure : chosen)
     if (std::ranges::any_of(rows,
                             [&](const RowOfRuns& row) { return median_of(row.results, figure.metric).has_value(); }))
       shown.push_back(figure);

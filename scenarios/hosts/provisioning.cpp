@@ -53,6 +53,7 @@ Json common_keys(const Scenario& scenario) {
   Json keys{{"cluster", scenario_cluster},         {"session", as_key(engine.session)},
             {"encoding", as_key(engine.encoding)}, {"links", as_key(engine.links)},
             {"mode", as_key(scenario.mode)},       {"discovery", scenario.cluster.has_value()}};
+  keys["history"]["enabled"] = false;
   keys["limits"]["outgoing"] = outgoing_limit(scenario);
   keys["security"]["plain_text"] = engine.security == Security::plain_text;
   Json& registry = keys["registry"];

@@ -12,6 +12,7 @@
 #include "scenarios/format/paths.hpp"
 #include "scenarios/format/replicated_vms.hpp"
 #include "scenarios/operator/player.hpp"
+#include "scenarios/operator/review.hpp"
 #include "scenarios/runner/allocator.hpp"
 #include "scenarios/runner/engine_config.hpp"
 #include "scenarios/runner/event_log.hpp"
@@ -187,6 +188,7 @@ class Simulation : private HostControl {
   // ---- watching
   void heard(const platform::Record& record) {
     log_.add(record);
+    review_.heard(record);
     if (record.process == "world") return;
     experiment_.heard(record);
     const std::string host = record.process.substr(0, record.process.find('/'));
@@ -210,6 +212,7 @@ class Simulation : private HostControl {
     guests_.look(world_.now().time_since_epoch(), availability_);
     link_totals_.look(world_.now().time_since_epoch());
     availability_.check(now());
+    review_.poll();
     player_.poll();
     experiment_.check_aborts(world_.now().time_since_epoch(), [this](reports::Result& result) { complete(result); });
     if (const double now = wall_now(); now - progress_at_ >= progress_interval_s) {
@@ -255,19 +258,20 @@ class Simulation : private HostControl {
       settled_at_.reset();
       return false;
     }
-    if (scenario_.faults.empty()) return player_.finish();
+    if (scenario_.faults.empty()) return player_.finish() && review_.finish();
     if (!settled_at_) settled_at_ = world_.now();
     const bool all = !player_.is_waiting() && experiment_.nothing_open();
     Duration watch = all ? watch_after_faults : watch_after_lies;
     if (!experiment_.protected_vms().empty())
       watch = availability_.fencing_pending() ? scenario_.cluster->recovery_bound : watch_protected;
-    return world_.now() >= *settled_at_ + watch && player_.finish();
+    return world_.now() >= *settled_at_ + watch && player_.finish() && review_.finish();
   }
 
   // ---- the end
   void complete(reports::Result& result) const {
     const auto statistics = world_.statistics();
     result.events = statistics.events;
+    review_.add_metrics(result);
     result.wall_time_s = wall_now() - began_;
     result.metrics["sim.events"] = static_cast<double>(statistics.events);
     result.metrics["sim.resident_slope_bytes_per_hour"] = resident_.slope_bytes_per_hour();
@@ -325,6 +329,7 @@ class Simulation : private HostControl {
   SimFencing fencing_{scenario_, world_, hosts_, guests_, experiment_};
   SimAvailability availability_{scenario_, hosts_, link_faults_, fencing_, experiment_};
   Player player_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}, job_.seed};
+  Review review_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}};
   std::optional<SimFaults> faults_;
   std::set<std::string> failed_;
   std::size_t faults_to_come_ = 0, ticks_ = 0;

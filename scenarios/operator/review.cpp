@@ -1,0 +1,108 @@
+#include "scenarios/operator/review.hpp"
+
+#include <algorithm>
+
+#include "engine/node/view/calendar.hpp"
+
+namespace dwcp::scenarios {
+namespace {
+
+constexpr Duration review_poll_interval = std::chrono::milliseconds(250);
+
+}  // namespace
+
+Review::Review(const Stage& stage)
+    : stage_(stage), enabled_(Json::parse(stage.scenario.agent.json)["history"]["enabled"] == true) {}
+
+void Review::heard(const platform::Record& record) {
+  if (!enabled_ || record.name != "guest.changed") return;
+  const auto field = [&](std::string_view key) {
+    return std::get<std::string>(std::ranges::find(record.fields, key, &platform::Field::key)->value);
+  };
+  GuestChange change{record.time.time_since_epoch(), field("host"), field("vm")};
+  if (field("state") == "running") change.state = migration::GuestState::running;
+  checker_.on_guest(change);
+}
+
+std::string Review::best_connected_host() const {
+  const auto& hosts = stage_.scenario.topology.hosts;
+  std::string best;
+  long most = 0;
+  for (const auto& host : hosts) {
+    const long contacts = std::ranges::count_if(
+        hosts, [&](const auto& other) { return stage_.world.in_contact(host.first, other.first); });
+    if (contacts > most) best = host.first;
+    most = std::max(most, contacts);
+    if (2 * most > std::ssize(hosts)) break;
+  }
+  return best;
+}
+
+void Review::poll() {
+  const Duration now = stage_.world.now();
+  if (!enabled_ || now < next_poll_) return;
+  next_poll_ = now + review_poll_interval;
+  client_.poll();
+  const std::string reference = best_connected_host();
+  for (const auto& [host, ignored] : stage_.scenario.topology.hosts)
+    checker_.on_host(host, !reference.empty() && stage_.world.in_contact(reference, host), now);
+}
+
+bool Review::finish() {
+  if (!enabled_ || std::exchange(started_, true)) return !enabled_ || finished_;
+  stage_.world.at(stage_.world.now(), [this] {
+    const Client::Target host = [this] { return best_connected_host(); };
+    const Done done = after_all(2, [this] { finished_ = true; });
+    client_.require(host, {"GET", "/v1/slo?timeline"}, Client::Retry::transient, done,
+                    [this](const Reply& reply) { take_slo(reply.body); });
+    client_.require(host, {"GET", "/v1/evidence"}, Client::Retry::transient, done,
+                    [this](const Reply& reply) { take_evidence(reply.body); });
+  });
+  return false;
+}
+
+void Review::take_slo(const Json& report) {
+  for (const std::string key : {"availability", "pause_s", "outage_s", "unknown_s", "mttd_s", "mttr_s"})
+    if (const Json& value = report.contains(key) ? report[key] : report["total"][key]; value.is_number())
+      metrics_["slo." + key] = value;
+  const Json& incidents = report["incidents"];
+  metrics_["slo.incidents"] = static_cast<double>(incidents.size());
+  metrics_["slo.open_incidents"] =
+      static_cast<double>(std::ranges::count_if(incidents, [](const Json& one) { return one["ended_at"].is_null(); }));
+  stage_.world.record("scenario.slo", {{"report", report.dump()}});
+  // The report is in the hosts' time, and repeats what Byzantine hosts claim.
+  const bool true_clocks = std::ranges::none_of(stage_.scenario.faults,
+                                                [](const Fault& fault) { return fault.as<ClockFault>() != nullptr; });
+  if (true_clocks && !stage_.experiment.has_liars()) check_timelines(report);
+}
+
+void Review::check_timelines(const Json& report) {
+  const auto run_time = [this](const Json& text) -> Duration {
+    return node::calendar_time(text).value_or(stage_.start) - stage_.start;
+  };
+  std::vector<ReportedPeriod> periods;
+  for (const Json& guest : report["guests"])
+    for (const Json& period : guest["periods"])
+      periods.push_back({stage_.ids.vm.at(guest["uuid"]), period["state"], run_time(period["from"]),
+                         run_time(period["to"]), period["presumed"]});
+  checker_.compare(periods, stage_.world.now());
+  for (const Finding& finding : checker_.findings())
+    stage_.experiment.found(std::string(checker_.name()), finding.time, finding.detail);
+  metrics_["slo.error_s"] = to_seconds(checker_.error());
+  metrics_["slo.true_downtime_s"] = to_seconds(checker_.true_downtime(stage_.world.now()));
+}
+
+void Review::take_evidence(const Json& bundle) {
+  metrics_["evidence.findings"] = static_cast<double>(bundle["findings"].size());
+  for (const std::string list : {"findings", "gaps"})
+    for (const Json& note : bundle[list])
+      stage_.world.record(
+          "scenario.evidence",
+          {{"list", list}, {"item", note["item"].get<std::string>()}, {"text", note["text"].get<std::string>()}});
+}
+
+void Review::add_metrics(reports::Result& result) const {
+  for (const auto& [name, value] : metrics_) result.metrics[name] = value;
+}
+
+}  // namespace dwcp::scenarios
