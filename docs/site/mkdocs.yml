@@ -42,6 +42,8 @@ nav:
           - Fast networks: docs/fast-networks.md
           - RDMA: docs/rdma.md
           - Monitoring: docs/monitoring.md
+          - SLOs: docs/slo.md
+          - Audit evidence: docs/evidence.md
           - Tracing: docs/tracing.md
           - Vault: docs/vault.md
           - Kubernetes: docs/kubernetes.md
