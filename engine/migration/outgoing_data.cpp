@@ -66,6 +66,8 @@ SenderCounters DataPath::pipe_counters() const {
   const amst::Stats session = transport_stats();
   const Duration took = attempt_.agent->platform.now() - transfer_began_;
   BitRate carried = pipe_path_ ? pipe_path_->carries() : BitRate(0);
+  if (carried == BitRate(0) && pipe_path_ && estimate_restarted_)
+    carried = pipe_path_->growing(attempt_.agent->platform.now());
   if (carried == BitRate(0) && took > Duration(0)) carried = rate_of(session.payload_acknowledged, took);  // at least
   return {.guest_read = attempt_.pipes->written() + sent_directly_ + attempt_.guest->status().spared,
           .wire_made = session.payload_acknowledged + session.window,
@@ -212,8 +214,20 @@ Task<void> DataPath::start(hde::KeptWindow window) {
   if (sender_) transfer_began_ = platform.now();
 }
 
+// An estimate at most doubles per sample. From the rate of digests it would not recover before a small memory is sent,
+// and the guest's own writes would then seem to fill the path.
+void DataPath::follow_comparison() {
+  const bool compares = attempt_.pipes->compares_disks();
+  if (skips_disks_ && !compares) {
+    pipe_path_.reset();
+    estimate_restarted_ = true;
+  }
+  skips_disks_ = compares && attempt_.pipes->written() < attempt_.guest->status().disk_copied / 2 + hypervisors_say;
+}
+
 void DataPath::poll() {
   passes_.observe(attempt_.guest->status(), attempt_.agent->platform.now());
+  follow_comparison();
   if (!sender_) look_at_pipes();
 }
 

@@ -16,6 +16,8 @@ class DataPath {
   StreamSender* sender() const { return sender_.get(); }  // null unless memory is encoded
   TimePoint began() const { return transfer_began_; }
   bool pipes_are_busy() const;
+  // The destination has had most of the disks so far, so the traffic says little about the path.
+  bool skips_disks() const { return skips_disks_; }
   Bytes disks_behind() const;
   // Updates the estimates that measure() uses.
   void poll();
@@ -29,6 +31,7 @@ class DataPath {
   static constexpr Bytes pipe_line_usual = MiB(1);
 
   void look_at_pipes();
+  void follow_comparison();
   amst::Stats transport_stats() const;
   void note_direct_path();
   SenderCounters pipe_counters() const;
@@ -42,6 +45,7 @@ class DataPath {
   std::optional<PathEstimate> pipe_path_;
   Bytes sent_directly_{0}, pipes_carried_{0}, pipe_line_ = pipe_line_usual;
   BitRate pipe_link_{0};  // the rate for which the pipes choose their codec
+  bool skips_disks_ = false, estimate_restarted_ = false;
 };
 
 }  // namespace dwcp::migration

@@ -22,6 +22,7 @@ Task<void> Monitor::steer() {
       std::shared_ptr<void>(nullptr, [pipes = attempt_.pipes](void*) { pipes->let_disks_go_first(false); });
   if (!attempt_.stopped) share_.claim_share();
   for (unsigned look = 0;; ++look) {
+    path_watch_->set_mostly_idle(data_.skips_disks());
     path_watch_->look(data_.pipes_are_busy());
     data_.poll();
     const Measurement now = data_.measure();
@@ -86,7 +87,7 @@ void Monitor::tell_progress(const Decision& decision, const Measurement& now) {
                    .downtime_predicted = decision.downtime_predicted,
                    .eta = decision.eta,
                    .throttle_percent = now.throttle_percent,
-                   .link = now.link,
+                   .link = data_.skips_disks() ? BitRate(0) : now.link,
                    .rtt = now.rtt,
                    .streams = attempt_.session->stats().streams,
                    .silent_for = silent_since_ ? attempt_.agent->platform.now() - *silent_since_ : Duration(0),

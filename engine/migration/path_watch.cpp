@@ -99,6 +99,10 @@ void PathWatch::look(bool others_wait) {
   sampled_ = now;
   rate_ = sample.rate;
   always_more_ = more;
+  if (mostly_idle_ && sample.limited) {
+    sample.rate = BitRate(0);
+    sample.under_way = false;
+  }
   add_sample(*agent_, session_->peer().node, source_, sample);
 }
 

@@ -18,6 +18,8 @@ class PathWatch {
   // To be called several times in `sample_every`.
   // `others_wait`: who would send more, and holds it back for the sake of a short line.
   void look(bool others_wait);
+  // While set, only a full path gives a rate.
+  void set_mostly_idle(bool idle) { mostly_idle_ = idle; }
 
   // As often as sessions look at their streams.
   static constexpr Duration sample_every = std::chrono::milliseconds(250);
@@ -40,6 +42,7 @@ class PathWatch {
   bool always_more_ = true;              // since then there was something in line at each look
   Duration rtt_least_{0};                // that the connections told last
   std::map<unsigned, Counted> counted_;  // by the stream's index
+  bool mostly_idle_ = false;
 };
 
 // Whether most of what the streams deliver is of those that always had something to send. `arrived`: of all together.

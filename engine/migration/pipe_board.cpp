@@ -334,6 +334,7 @@ void PipeBoard::set_link(BitRate rate) { side_->link = rate; }
 void PipeBoard::allow_compression(bool allowed) { side_->may_compress = allowed; }
 bool PipeBoard::is_encrypted() const { return side_->session->peer().tls.has_value(); }
 bool PipeBoard::is_connected() const { return side_->session->state() == amst::State::connected; }
+NodeId PipeBoard::peer() const { return side_->session->peer().node; }
 Bytes PipeBoard::written() const { return side_->written; }
 
 Bytes PipeBoard::on_the_wire(Bytes of_disks) const {

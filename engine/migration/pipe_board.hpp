@@ -7,13 +7,14 @@
 #include <map>
 #include <optional>
 
+#include "engine/migration/disk_comparison.hpp"
 #include "engine/migration/pipe_chunks.hpp"
 #include "engine/platform/event.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::migration {
 
-class PipeBoard final : public Pipes {
+class PipeBoard final : public Pipes, public DiskComparison {
  public:
   static constexpr std::size_t pipes_max = 256;  // in one session, of both sides
 
@@ -26,6 +27,7 @@ class PipeBoard final : public Pipes {
   Task<std::shared_ptr<Pipe>> accept() override;
   bool is_encrypted() const override;
   bool is_connected() const override;
+  NodeId peer() const override;
 
   // Takes what the session brings on pipes_channel, as long as it lives. Returns why it does no longer, which is also
   // what whoever waits here gets, or ever will. To be called once; the board outlives it.

@@ -66,11 +66,13 @@ void Forecaster::learn(const std::vector<ClusterMigration>& migrations) {
 void Forecaster::learn(const Job& job) {
   if (!job.report) return;
   // Time spent comparing disks says nothing about the path or the encoder. The policy may be reversed by now.
-  if (const auto seen = seen_.find(job.order.vm); seen != seen_.end() && node_.has_registry()) {
-    const ReplicationPolicy* policy = node_.replication().policies().active(seen->second.guest.info.uuid);
+  if (node_.has_registry()) {
+    const ReplicationPolicy* policy = node_.replication().policies().active(job.order.uuid);
     const NodeId peer = peer_of(job.order.to);
     if (policy && (policy->replica == peer || policy->primary == peer)) return look_at_paths();
   }
+  constexpr unsigned mostly_skipped = 4;  // times the traffic, as with a warm content cache
+  if (job.progress.disk_copied > job.report->bytes_wire * mostly_skipped) return look_at_paths();
   const TimePoint now = node_.platform().now();
   Duration beside{0};  // of all others to the same host
   for (const JobPtr& other : node_.jobs()->all()) {
