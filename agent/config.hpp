@@ -84,6 +84,10 @@ struct PlaceSection {
   std::optional<BitRate> port, uplink;
 };
 
+struct CacheSection {
+  Bytes size{0};
+};
+
 struct ControlSection {
   std::string socket = "/run/dwcp/control.sock";
   std::string group;
@@ -133,6 +137,7 @@ struct AgentFile {
   TracingSection tracing = {};
   std::map<std::string, std::string> hooks = {};
   HistorySection history = {};
+  CacheSection cache = {};
 };
 
 const config::Shape& agent_file_shape();

@@ -31,6 +31,15 @@ DWCP_TABLE(migration::UsualPolicy);
 DWCP_TABLE(migration::LinkConfig);
 DWCP_TABLE(libvirt::Config);
 
+DWCP_TABLE(CacheSection) {
+  static const auto table =
+      ObjectTable<CacheSection>("cache", "The content cache: disk blocks that senders need not send again.")
+          .optional("size", &CacheSection::size,
+                    "Disk space below `libvirt.replication.spool`: 16 MiB to 256 GiB, or 0 for no cache. Each GiB "
+                    "needs 3.5 MiB of memory.");
+  return table;
+}
+
 DWCP_TABLE(LimitsSection) {
   static const auto table =
       ObjectTable<LimitsSection>("limits", "Concurrency limits of this host.")
@@ -247,6 +256,7 @@ DWCP_TABLE(AgentFile) {
           .optional("links", &AgentFile::links,
                     "Links shared by outgoing migrations, under names of your choice. Bandwidth is allocated by "
                     "deadline and priority, with a reserve for others.")
+          .optional("cache", &AgentFile::cache, "The content cache for incoming disks and replicas.")
           .optional("place", &AgentFile::place, "Location of this host.")
           .optional("history", &AgentFile::history, "Availability history and objectives.")
           .optional("tracing", &AgentFile::tracing, "Export of distributed traces.")

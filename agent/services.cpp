@@ -4,6 +4,7 @@
 #include "agent/membership/identity.hpp"
 #include "agent/span_exporter.hpp"
 #include "engine/api/tracer.hpp"
+#include "engine/node/cache/host_cache.hpp"
 
 namespace dwcp::agent {
 namespace {
@@ -19,6 +20,7 @@ Services::Services(node::Node& node, const Settings& settings, System& system)
       api_(std::make_shared<api::Server>(node, [&system] { return system.time_of_day(); })),
       log_spans_(settings.log_spans) {
   if (settings.history) api_->record_history(*settings.history, [&system] { return system.software(); });
+  node::attach_cache(node, settings.cache.size);
   if (settings.collector) exporter_ = std::make_shared<SpanExporter>(node.platform(), settings.collector);
   if (settings.credential_files) api_->manage_certificates_by(certificates_.emplace(node, *api_, settings, system));
   if (settings.authority.empty()) return;
@@ -44,6 +46,7 @@ Task<void> Services::run(LocalClients* local) {
   }
   platform::Scope services(platform, platform.control());
   if (exporter_ || log_spans_) start_tracing(services);
+  node::start_cache(node_, services);
   services.spawn(api_->run());
   api::Server::serve_network(api_, services);
   if (local) {

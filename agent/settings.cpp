@@ -9,6 +9,7 @@
 #include "agent/span_exporter.hpp"
 #include "engine/acp/domain/domain.hpp"
 #include "engine/base/build_info.hpp"
+#include "engine/cache/status.hpp"
 #include "engine/migration/name_map.hpp"
 #include "engine/node/control/control_request.hpp"
 
@@ -35,6 +36,7 @@ class Maker {
     agent.session = file_.session;
     agent.encoding = file_.encoding;
     check_sizes();
+    configure_cache(out);
     agent.incoming_max = file_.limits.incoming;
     out.node.outgoing_max = file_.limits.outgoing;
     out.node.policy = file_.migration;
@@ -198,6 +200,14 @@ class Maker {
       if (!wanted.domains.contains(domain))
         wrong("/" + config::escape_step(domain), "registry.domains names no domain '" + domain + "'");
     if (const auto fine = acp::check(wanted.groups); !fine) wrong("", fine.error().detail);
+  }
+
+  void configure_cache(Settings& out) {
+    out.cache = file_.cache;
+    if (const Bytes size = out.cache.size;
+        size > Bytes(0) && (size < cache::capacity_min || size > cache::capacity_max))
+      problem("/cache/size", "cache.size is " + to_string(size) + "; expected " + to_string(cache::capacity_min) +
+                                 " to " + to_string(cache::capacity_max) + ", or 0B for no cache");
   }
 
   void open_quorum_mark(Settings& out) {

@@ -28,6 +28,7 @@ struct Settings {
   std::shared_ptr<Collector> collector = {};    // of spans; null: none
   bool log_spans = false;
   std::optional<dwcp::history::Config> history = {};  // none: disabled
+  CacheSection cache = {};
 };
 
 // Errors: bad_configuration with the place of what cannot work: an address that is none, a session that cannot be.

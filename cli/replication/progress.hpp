@@ -12,7 +12,8 @@ namespace dwcp::cli {
 
 class WaitProgress {
  public:
-  WaitProgress(ApiClient& client, bool quiet) : client_(client), quiet_(quiet) {}
+  WaitProgress(ApiClient& client, bool quiet, std::string status_command = "dwcp replicate")
+      : client_(client), quiet_(quiet), status_command_(std::move(status_command)) {}
   ~WaitProgress() { clear(); }
   WaitProgress(const WaitProgress&) = delete;
   WaitProgress& operator=(const WaitProgress&) = delete;
@@ -31,7 +32,7 @@ class WaitProgress {
       next_line_ = elapsed() + std::chrono::seconds(10);
     }
     if (!client_.sleep(std::chrono::milliseconds(300)))
-      throw Error(Errc::cancelled, "the agents continue; 'dwcp replicate' shows their progress");
+      throw Error(Errc::cancelled, "the agents continue; '" + status_command_ + "' shows their progress");
   }
 
   void clear() {
@@ -41,6 +42,7 @@ class WaitProgress {
  private:
   ApiClient& client_;
   const bool quiet_;
+  const std::string status_command_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   Duration next_line_{0};
   bool drawn_ = false;

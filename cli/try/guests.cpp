@@ -44,7 +44,7 @@ TryGuests make_try_guests(unsigned hosts, unsigned guests_each, std::optional<By
       guest.vcpus = kind.vcpus;
       guest.content = kind.content;
       guest.dirty = kind.dirty;
-      if (disks) guest.disks.push_back({.size = MiB(64), .filled = 0.1, .writes = 2});
+      if (disks) guest.disks.push_back({.size = MiB(64), .filled = 0.1, .writes = 2, .image = "debian"});
       guest.seed = i * hosts + host + 1;
       made.catalogue.emplace(VmId(name), model::Blueprint::make(std::move(guest)).value());
       made.names[host].push_back(name);

@@ -31,6 +31,7 @@ nav:
           - Live migration: docs/agent.md
           - Cluster: docs/cluster.md
           - High availability: docs/high-availability.md
+          - Content cache: docs/content-cache.md
           - Replication: docs/replication.md
           - Replication on libvirt: docs/replication-libvirt.md
           - Migration to a replica: docs/replication-migration.md

@@ -6,6 +6,7 @@
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/history_service.hpp"
 #include "engine/node/assembly/registry.hpp"
+#include "engine/node/cache/host_cache.hpp"
 #include "engine/node/control/control_reply.hpp"
 #include "engine/node/view/replications.hpp"
 
@@ -109,6 +110,16 @@ void add_paths(Page& page, const node::Status& status) {
       page.add(path.mode == one, "peer=" + label(path.peer) + ",mode=" + label(mode::name_of(one)));
 }
 
+void add_cache(Page& page, const cache::Usage& usage) {
+  const auto bytes = [](Bytes size) { return static_cast<double>(size.value); };
+  page.gauge("dwcp_cache_capacity_bytes", "Size limit of the content cache; 0 if it is off.", bytes(usage.capacity));
+  page.gauge("dwcp_cache_stored_bytes", "Blocks in the content cache.", bytes(usage.stored));
+  page.counter("dwcp_cache_hit_bytes_total", "Blocks that transfers found in the cache.", bytes(usage.hits));
+  page.counter("dwcp_cache_miss_bytes_total", "Blocks that transfers did not find in the cache.", bytes(usage.misses));
+  page.counter("dwcp_cache_damaged_bytes_total", "Cached blocks that failed verification.", bytes(usage.damaged));
+  page.counter("dwcp_cache_evicted_bytes_total", "Cached blocks that were dropped for new ones.", bytes(usage.evicted));
+}
+
 // Both hosts report lag and RPO, so that an alert outlives either of them.
 void add_replications(Page& page, const std::string& self, const node::ClusterState& whole) {
   using One = node::ClusterReplication;
@@ -195,6 +206,8 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
                static_cast<double>(wire_bytes_));
   page.counter("dwcp_migration_guest_bytes_total", "Guest memory read by finished migrations, including zero pages.",
                static_cast<double>(guest_bytes_));
+  const auto attached = node::cache_of(node_);
+  add_cache(page, attached ? attached->usage() : cache::Usage());
   add_paths(page, status);
   add_replications(page, status.node, whole);
   page.begin("dwcp_processor_seconds_total", "counter", "CPU time of the agent, by activity.");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/api/cache_handlers.hpp"
 #include "engine/api/client_schemas.hpp"
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_documents.hpp"
@@ -129,8 +130,9 @@ std::vector<Schema> migration_schemas() {
 }  // namespace
 
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
-  for (const std::vector<Schema>& more : {health_schemas(), pki_schemas(), backup_schemas(), migration_schemas(),
-                                          report_schemas(), query_schemas(), replication_schemas(), history_schemas()})
+  for (const std::vector<Schema>& more :
+       {health_schemas(), pki_schemas(), backup_schemas(), cache_schemas(), migration_schemas(), report_schemas(),
+        query_schemas(), replication_schemas(), history_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

@@ -1,5 +1,6 @@
 #include "engine/api/routes.hpp"
 
+#include "engine/api/cache_handlers.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_handlers.hpp"
@@ -92,6 +93,13 @@ const std::vector<Route>& routes() {
       named("closeHost", {"POST", "/v1/hosts/{name}/close", Role::mover,
                           "Puts a host in maintenance mode: it accepts no guests until released", "", "Host", "", 200,
                           close_host, here}),
+      named("getCache", {"GET", "/v1/cache", Role::viewer, "A host's content cache", "", "Cache", "", 200,
+                         on_chosen_host<get_cache>, false, "AgentChoice"}),
+      named("warmCache",
+            {"POST", "/v1/cache/warm", Role::admin, "Starts adding an image's blocks to a host's content cache",
+             "WarmCacheRequest", "Cache", "", 202, on_chosen_host<warm_cache>, false, "AgentChoice"}),
+      named("clearCache", {"POST", "/v1/cache/clear", Role::admin, "Deletes the blocks in a host's content cache",
+                           "ClearCacheRequest", "Cache", "", 200, on_chosen_host<clear_cache>, false, "AgentChoice"}),
       named("listReplications", {"GET", "/v1/replications", Role::viewer, "All replicated guests", "", "Replication",
                                  "replications", 200, get_replications, here, "ReplicationQuery"}),
       named("getReplication",

@@ -5,6 +5,7 @@
 //   manifest  Manifest                         unless it is that of the newest point
 //   digests   DigestRequest  -> DigestWindow
 //   data      Batch                            overrides the batches that were answered before it was sent
+//   lookup    see cache_lookup.hpp             like data, from the content cache
 //   commit    Commit
 #pragma once
 
@@ -16,9 +17,9 @@
 
 namespace dwcp::replication {
 
-constexpr std::byte session_opening{66}, protocol_version{1};
+constexpr std::byte session_opening{66}, protocol_version{2};
 
-enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit };
+enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit, lookup };
 
 struct RequestHeader {
   std::uint64_t call = 0;
@@ -46,8 +47,11 @@ struct ReplicaHead {
   Duration age{0};
   std::uint64_t manifest_hash = 0;
   std::vector<DiskLayout> disks = {};
+  bool has_cache = false;  // the receiver answers lookups
 };
-inline auto fields_of(ReplicaHead& head) { return std::tie(head.mark, head.age, head.manifest_hash, head.disks); }
+inline auto fields_of(ReplicaHead& head) {
+  return std::tie(head.mark, head.age, head.manifest_hash, head.disks, head.has_cache);
+}
 
 struct DigestRequest {
   std::string disk;

@@ -2,6 +2,7 @@
 
 #include <set>
 #include "engine/replication/attempt.hpp"
+#include "engine/replication/cache_lookup.hpp"
 
 namespace dwcp::replication {
 namespace {
@@ -67,6 +68,8 @@ Task<void> Receiver::begin(std::uint64_t id, Epoch epoch, ByteVector& reply) {
     head = {newest->mark, platform_.wall_time() + std::chrono::seconds(1) - newest->point.time, newest->manifest_hash,
             round.manifest->disks};
   }
+  round.cached = std::exchange(next_cache_, nullptr);
+  head.has_cache = round.cached != nullptr;
   round.began = platform_.now();
   round_ = std::move(round);
   reply = serialize(head);
@@ -76,6 +79,7 @@ Task<void> Receiver::dispatch(RequestKind kind, Slice body, ByteVector& reply) {
   if (kind == RequestKind::manifest) co_return co_await take_manifest(parse_manifest(body.bytes()).value());
   if (!round_->manifest) throw Error(Errc::protocol_error, "the round has no manifest");
   if (kind == RequestKind::data) co_return co_await take_batch(deserialize<Batch>(body.bytes()).value());
+  if (kind == RequestKind::lookup && round_->cached) co_return co_await look_up(std::move(body), reply);
   if (kind == RequestKind::commit) co_return co_await commit(deserialize<Commit>(body.bytes()).value());
   if (kind != RequestKind::digests) throw Error(Errc::protocol_error, "unknown replication request");
   reply = co_await digests(deserialize<DigestRequest>(body.bytes()).value());
@@ -123,24 +127,48 @@ Task<ByteVector> Receiver::digests(DigestRequest request) {
 
 Task<void> Receiver::take_batch(Batch batch) {
   OpenRound& round = *round_;
+  round.received += Bytes(batch.payload.size());
+  const bool encrypted = round.manifest->disks[disk_index(*round.manifest, batch.disk)].encrypted;
+  const std::vector<DiskWrite> writes = co_await stage(std::move(batch));
+  // Later rounds are not cached: a busy guest would evict the images that others share.
+  if (round.cached && round.base == 0 && !encrypted) co_await round.cached->add(blocks_of(writes));
+}
+
+Task<void> Receiver::look_up(Slice request, ByteVector& reply) {
+  round_->received += Bytes(request.size());
+  const Lookup lookup = parse_lookup(request.bytes(), *round_->manifest);
+  const cache::Found found = co_await round_->cached->find(lookup.query);
+  if (found.reply.found.any()) {
+    Batch batch = co_await batch_of_found(platform_.compute(), lookup, found);
+    co_await stage(std::move(batch));
+  }
+  FieldWriter out;
+  cache::put_reply(out, found.reply);
+  reply = out.take();
+}
+
+Task<std::vector<DiskWrite>> Receiver::stage(Batch batch) {
+  OpenRound& round = *round_;
   const Manifest& manifest = *round.manifest;
   const std::size_t disk = disk_index(manifest, batch.disk);
-  round.received += Bytes(batch.payload.size());
+  round.staged += Bytes(batch.payload.size());
   Bytes limit = GiB(1);
   for (const DiskLayout& layout : manifest.disks) limit += layout.size * 2;
-  if (round.received > limit)
+  if (round.staged > limit)
     throw Error(Errc::not_converging, "the guest writes faster than its disks can be replicated");
   // Spooled batches are decoded too: one that is invalid must not be committed.
   std::vector<DiskWrite> writes = co_await decode_batch(platform_.compute(), batch, manifest.disks[disk].size);
   if (round.base == 0) {
     const auto images = co_await replica_.images(manifest);
-    co_return co_await images->write(disk, std::move(writes));
+    co_await images->write(disk, writes);
+    co_return writes;
   }
   if (!round.spool) {
     round.point.log = random_id(platform_);
     round.spool = co_await replica_.files().log(round.point, manifest);
   }
   co_await round.spool->append(std::move(batch));
+  co_return writes;
 }
 
 Task<void> Receiver::commit(Commit commit) {
@@ -170,6 +198,7 @@ Task<void> Receiver::commit(Commit commit) {
     index.pending.push_back(point);
   }
   co_await replica_.files().save(std::move(index));
+  if (round.cached) round.cached->report(round.manifest->vm);
   platform_.record("replication.point", {{"vm", round.manifest->vm.text},
                                          {"time_ms", point.point.time.time_since_epoch().count()},
                                          {"bytes", round.received}});

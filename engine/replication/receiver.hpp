@@ -2,6 +2,7 @@
 // round is spooled until it commits.
 #pragma once
 
+#include "engine/cache/port.hpp"
 #include "engine/replication/replica.hpp"
 
 namespace dwcp::replication {
@@ -19,6 +20,8 @@ class Receiver {
   // The caller has checked that the sender owns the guest under `epoch`. A failure ends the round.
   Task<ByteVector> handle(RequestHeader header, Slice body, Epoch epoch);
   void end_round() { round_.reset(); }
+  // For the next round. Null: none.
+  void use_cache(std::shared_ptr<cache::Partition> partition) { next_cache_ = std::move(partition); }
 
  private:
   struct OpenRound {
@@ -30,6 +33,8 @@ class Receiver {
     std::optional<Manifest> manifest = {};
     std::shared_ptr<BatchLog> spool = {};
     Bytes received{0};
+    Bytes staged{0};  // encoded, with the blocks from the cache
+    std::shared_ptr<cache::Partition> cached = {};
   };
 
   Mark newest_mark() const { return replica_.index().newest() ? replica_.index().newest()->mark : 0; }
@@ -38,12 +43,15 @@ class Receiver {
   Task<void> take_manifest(Manifest manifest);
   Task<ByteVector> digests(DigestRequest request);
   Task<void> take_batch(Batch batch);
+  Task<void> look_up(Slice request, ByteVector& reply);
+  Task<std::vector<DiskWrite>> stage(Batch batch);
   Task<void> commit(Commit commit);
 
   platform::Platform& platform_;
   Replicating& hypervisor_;
   Replica& replica_;
   std::optional<OpenRound> round_;
+  std::shared_ptr<cache::Partition> next_cache_;
   std::pair<std::uint64_t, Failure> failed_round_;  // for its other requests in flight
 };
 

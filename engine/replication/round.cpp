@@ -1,12 +1,14 @@
 #include "engine/replication/round.hpp"
 
 #include "engine/replication/attempt.hpp"
+#include "engine/replication/cache_lookup.hpp"
 
 namespace dwcp::replication {
 namespace {
 
 constexpr Duration snapshot_time = std::chrono::seconds(10);  // libvirt makes other jobs wait for 30 s at most
 constexpr Duration verification_step = std::chrono::seconds(1);
+constexpr Bytes lookup_worthwhile = KiB(128);  // encoded; less is not worth a round trip of lag
 
 Error yielded() { return {Errc::ownership_conflict, "a migration is in progress"}; }
 
@@ -24,12 +26,27 @@ Task<void> add_changes(Snapshot& snapshot, std::size_t disk, BlockSet& dirty) {
 
 Task<Slice> Round::call(RequestKind kind, ByteVector body) {
   source_.status.sent += Bytes(body.size());
-  return link_.call({0, kind, source_.uuid, id_}, std::move(body), syncing_ && kind == RequestKind::data);
+  const bool bulk = syncing_ && (kind == RequestKind::data || kind == RequestKind::lookup);
+  return link_.call({0, kind, source_.uuid, id_}, std::move(body), bulk);
 }
 
 Task<void> Round::send(RequestKind kind, ByteVector body) {
   if (source_.must_yield()) throw yielded();
+  if (kind == RequestKind::data && head_.has_cache && (syncing_ || Bytes(body.size()) >= lookup_worthwhile)) {
+    Batch batch = deserialize<Batch>(std::exchange(body, {})).value();
+    co_return co_await send_uncached(std::move(batch));
+  }
   co_await call(kind, std::move(body));
+}
+
+// This follows the spool, so that no snapshot waits for a lookup.
+Task<void> Round::send_uncached(Batch batch) {
+  const DiskLayout disk =
+      std::ranges::find(disks_, batch.disk, [](const DiskWork& work) { return work.layout.name; })->layout;
+  const SendLookup look_up = std::bind_front(&Round::call, this, RequestKind::lookup);
+  std::optional<Batch> rest = std::move(batch);
+  if (!disk.encrypted) rest = co_await skip_cached(platform_.compute(), disk, std::move(*rest), look_up);
+  if (rest) co_await call(RequestKind::data, serialize(*rest));
 }
 
 Task<void> Round::run(Epoch epoch) {

@@ -55,6 +55,7 @@ class Round {
 
   Task<Slice> call(RequestKind kind, ByteVector body);
   Task<void> send(RequestKind kind, ByteVector body);
+  Task<void> send_uncached(Batch batch);
   Task<void> fetch_digests(DiskWork& disk);
   Task<void> pass();
   Task<void> with_snapshot(Upload& upload, platform::Scope& scope);

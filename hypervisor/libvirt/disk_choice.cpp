@@ -8,7 +8,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr int answer_format = 1, difference_format = 1;
+constexpr int answer_format = 1, difference_format = 2;
 constexpr std::size_t answer_disks_max = 256;
 
 bool contains(const std::vector<std::string>& names, const std::string& name) {

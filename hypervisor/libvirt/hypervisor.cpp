@@ -9,6 +9,7 @@
 #include <set>
 
 #include "engine/base/hex.hpp"
+#include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/checkpoints.hpp"
 #include "hypervisor/libvirt/checks.hpp"
@@ -248,9 +249,11 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   std::vector<Disk> coming;
   std::ranges::copy_if(description.disks, std::back_inserter(coming),
                        [&copied = agreed.copy](const Disk& disk) { return std::ranges::count(copied, disk.target); });
-  const auto replica = co_await difference::ReplicaBlocks::open(platform_, *this, vm, description.xml, coming);
-  agreed.difference = replica != nullptr;
-  landing->use_replica(replica);
+  const auto* comparison = migration::comparison_of(pipes);
+  const auto partition = comparison ? cache_for(comparison->peer()) : nullptr;
+  const auto blocks = co_await difference::LocalBlocks::open(platform_, *this, vm, description.xml, coming, partition);
+  agreed.difference = blocks != nullptr;
+  landing->reuse(blocks);
   if (description.direct) direct_.answer(offer.options.movement, pipes.is_encrypted(), agreed);
   if (!agreed.direct.empty()) landing->listen_at(platform::parse_endpoint(agreed.direct).value());
   landing->expect_disks(std::move(coming));

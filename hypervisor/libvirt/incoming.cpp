@@ -90,8 +90,9 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         changed_.notify_all();
         break;
       case Purpose::disk_difference:
-        if (!replica_) throw Error(Errc::protocol_error, "the source refers to a replica that this host does not have");
-        pipe = difference::receiving_end(platform_, pipe, replica_);
+        if (!local_blocks_)
+          throw Error(Errc::protocol_error, "the source refers to blocks that this host does not have");
+        pipe = difference::receiving_end(platform_, pipe, local_blocks_);
         [[fallthrough]];
       case Purpose::disk: {
         ++disks_served_;  // QEMU has a connection for each
@@ -231,9 +232,9 @@ Task<void> Landing::finish() {
     throw Error(Errc::hypervisor_failed, "QEMU could not load guest '" + vm_.text + "'");
   if (held_ && !recovers_ && tunnel_->stays_paused()) held_->set(vm_, was_off_ ? Hold::off : Hold::paused);
   finished_ = true;
-  if (!replica_) co_return;
-  replica_->close();
-  platform_.record("migration.replica_reused", {{"vm", vm_.text}, {"bytes", replica_->total_reused()}});
+  if (!local_blocks_) co_return;
+  local_blocks_->report();
+  local_blocks_->close();
 }
 
 Task<std::string> Landing::let_run() { return post_copy() ? start_in_post_copy() : start_paused(); }
@@ -275,7 +276,7 @@ Task<std::string> Landing::start_in_post_copy() {
 // Sockets to QEMU go at once, the daemon's connection when nothing is under way there: see quiet().
 void Landing::drop() {
   dropped_ = true;
-  if (replica_) replica_->close();
+  if (local_blocks_) local_blocks_->close();
   if (stream_) disconnect(platform_, *stream_);
   if (tunnel_) tunnel_->give_up();
   paths_.remove();

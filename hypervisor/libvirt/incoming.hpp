@@ -3,7 +3,7 @@
 
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/calls.hpp"
-#include "hypervisor/libvirt/difference/replica_blocks.hpp"
+#include "hypervisor/libvirt/difference/local_blocks.hpp"
 #include "hypervisor/libvirt/disk.hpp"
 #include "hypervisor/libvirt/domain_xml.hpp"
 #include "hypervisor/libvirt/held_guests.hpp"
@@ -22,7 +22,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
 
   // Those that the source is to copy. It may have been told otherwise, or not have listened.
   void expect_disks(std::vector<Disk> disks) { disks_expected_ = std::move(disks); }
-  void use_replica(std::shared_ptr<difference::ReplicaBlocks> replica) { replica_ = std::move(replica); }
+  void reuse(std::shared_ptr<difference::LocalBlocks> blocks) { local_blocks_ = std::move(blocks); }
   // `held` outlives the landing. `was_off`: a guest that arrives paused is to be shut off.
   void keep_state(const HeldGuests& held, bool was_off) {
     held_ = &held;
@@ -84,7 +84,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   const HeldGuests* held_ = nullptr;
   bool was_off_ = false;
   std::vector<Disk> disks_expected_;
-  std::shared_ptr<difference::ReplicaBlocks> replica_;  // null: there is none
+  std::shared_ptr<difference::LocalBlocks> local_blocks_;  // null: there are none
   std::size_t disks_served_ = 0;
 };
 

@@ -2,6 +2,7 @@
 
 #include <boost/asio/basic_stream_socket.hpp>
 
+#include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/difference/pipes.hpp"
 #include "hypervisor/libvirt/guests.hpp"
@@ -175,10 +176,12 @@ Task<void> Departure::accept_disks() {
     co_await announce(*pipe);
     if (disk_purpose_ == Purpose::disk_difference) {
       // The first pass over the disks ends before memory is sent.
-      pipe = difference::sending_end(platform_, pipe, [weak = weak_from_this()] {
+      const auto is_comparing = [weak = weak_from_this()] {
         const auto departure = weak.lock();
         return departure && departure->streams_.empty() && departure->status_.rounds == 0;
-      });
+      };
+      pipe = difference::sending_end(platform_, pipe, is_comparing);
+      if (auto* comparison = migration::comparison_of(*pipes_)) comparison->announce_comparison(is_comparing);
     }
     pipe = lane_view(platform_, pipe);
     const bool behind = streams_.empty() && !options_.disks.sync_writes;

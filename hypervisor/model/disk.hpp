@@ -29,6 +29,7 @@ struct DiskConfig {
     Bytes from{0};  // 0: the disk is attached then
   };
   std::optional<Growth> growth = {};
+  std::string image = {};  // disks with one image start with the same bytes; empty: unique ones
 
   // Errors: bad_value, naming the disk and the field.
   Result<void> check() const;

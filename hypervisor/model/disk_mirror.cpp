@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/platform/scope.hpp"
+#include "hypervisor/model/cached_copy.hpp"
 
 namespace dwcp::model {
 
@@ -12,8 +13,8 @@ constexpr Duration mirror_interval = std::chrono::milliseconds(20);  // between 
 constexpr Bytes receipt_every = KiB(256), under_way_most = MiB(16);  // the latter as QEMU's
 constexpr std::size_t contents_piece = DiskConfig::block_least.value;
 // As in hypervisor/libvirt/difference.
-constexpr Bytes compared_at_once = MiB(32), compare_message_max = MiB(1);
-constexpr std::size_t digest_size = 32;
+constexpr Bytes compared_at_once = MiB(32), compare_message_max = MiB(2);
+constexpr std::size_t digest_size = 16;
 
 struct BlockHead {
   std::uint8_t disk = 0;
@@ -148,7 +149,22 @@ Task<void> DiskMirror::compare(std::size_t disk) {
   if (!cancelled_) from.track(there);
 }
 
+Task<void> DiskMirror::copy_cached(std::size_t disk) {
+  guest_->sync_disks(now_());
+  GuestDisk& from = guest_->disks()[disk];
+  const ReplicaImage contents(*cached_guest_, from.config(), *from.image(),
+                              from.config().block() * from.config().blocks());
+  const std::function<bool(Bytes)> advance = [this](Bytes size) {
+    copied_ = std::min(total_, copied_ + size);
+    return !cancelled_;
+  };
+  co_await copy_through_cache(platform_, *pipe_, disk, contents, advance);
+  if (!cancelled_) from.track(contents.blocks().holds());
+}
+
 Task<void> DiskMirror::mirror() {
+  for (const std::size_t disk : disks_)
+    if (cached_guest_ && !cancelled_) co_await copy_cached(disk);
   if (uses_replica_)
     for (const std::size_t disk : disks_) co_await compare(disk);
   std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
@@ -268,7 +284,8 @@ void DiskMirror::cancel() {
 
 Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<const Blueprint> blueprint,
                       std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
-                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end) {
+                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end,
+                      std::shared_ptr<CachedCopyReceiver> cached) {
   const auto& disks = blueprint->config().disks;
   std::optional<Bytes> reused;
   std::size_t body_max = compare_message_max.value;
@@ -276,12 +293,21 @@ Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<con
   while (const auto message = co_await hear(*pipe, body_max)) {
     if (message->saying == Saying::receipt || message->saying == Saying::disks_end) {
       if (message->saying == Saying::disks_end) on_end();
+      if (message->saying == Saying::disks_end && cached) cached->report(vm);
       if (message->saying == Saying::disks_end && reused)
         platform.record("migration.replica_reused", {{"vm", vm.text}, {"bytes", *reused}});
       co_await say(*pipe, Saying::receipt);
       continue;
     }
     FieldReader fields(message->body);
+    if (message->saying == Saying::lookup && cached) {
+      co_await cached->look_up(fields, *pipe);
+      continue;
+    }
+    if (message->saying == Saying::fill && cached) {
+      co_await cached->fill(fields);
+      continue;
+    }
     if (message->saying == Saying::digests) {
       const ReplicaMatches matches = copy_from_replica(fields, disks, images, replica);
       reused = reused.value_or(Bytes(0)) + matches.reused;

@@ -10,6 +10,8 @@
 
 namespace dwcp::model {
 
+class CachedCopyReceiver;
+
 class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
  public:
   using Clock = std::function<TimePoint()>;
@@ -19,6 +21,9 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
 
   // Before run(): blocks that the destination finds in its replica are not sent.
   void use_replica() { uses_replica_ = true; }
+  // The same with its content cache.
+  void use_cache(std::string uuid) { cached_guest_ = std::move(uuid); }
+  bool is_comparing() const { return (uses_replica_ || cached_guest_) && !in_step_; }
   // Lasts until the disks are handed over, or cancel(). What ends it early is thrown by those who wait, too.
   Task<void> run();
   // Returns when the destination has all that was written by some moment after the call.
@@ -36,6 +41,7 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
 
   Task<void> mirror();
   Task<void> compare(std::size_t disk);
+  Task<void> copy_cached(std::size_t disk);
   Task<void> send_passes();
   Task<void> ask_for_receipt(Receipt kind);
   Task<void> hear_receipts();
@@ -56,6 +62,7 @@ class DiskMirror : public std::enable_shared_from_this<DiskMirror> {
   std::deque<std::pair<Receipt, Bytes>> asked_;
   bool in_step_ = false, last_ = false, handed_over_ = false, cancelled_ = false, uses_replica_ = false;
   std::optional<Failure> failure_;
+  std::optional<std::string> cached_guest_;
 };
 
 // Null: the host has no replica of that disk.
@@ -65,6 +72,7 @@ using FindReplica = std::function<const DiskImage*(const std::string& disk)>;
 // travel are here. Throws Error(protocol_error) for a block that none has, or with contents that were not sent.
 Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<const Blueprint> blueprint,
                       std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
-                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end);
+                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end,
+                      std::shared_ptr<CachedCopyReceiver> cached = {});
 
 }  // namespace dwcp::model

@@ -49,6 +49,7 @@ struct GuestHost::State {
     std::vector<std::shared_ptr<DiskImage>> images;  // of its disks
     std::set<std::size_t> travelling;                // of them
     bool disks_here = false;                         // those that travel
+    bool uses_cache = false;
     Hold hold = Hold::none;
   };
 

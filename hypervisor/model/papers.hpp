@@ -32,6 +32,8 @@ void apply(const migration::DiskChoice& choice, const std::vector<DiskConfig>& d
 std::string agreement(const std::set<std::size_t>& travelling, const std::vector<DiskConfig>& disks);
 // Its last word if the destination has a replica.
 constexpr std::string_view replica_word = "replica=1";
+// The same if it has a content cache instead.
+constexpr std::string_view cache_word = "cache=1";
 std::set<std::size_t> parse_agreement(const std::string& text, const std::vector<DiskConfig>& disks);
 
 }  // namespace dwcp::model

@@ -26,6 +26,8 @@ enum class Saying : std::uint8_t {
   extent = 10,        // with filler: ranges of frames that post-copy still owed
   block_extent = 11,  // with filler: several blocks without their contents, and a request for a receipt
   digests = 12,       // blocks and their digests; in the answer, those that the replica had
+  lookup = 13,        // disk, offset and a cache::Query; in the answer, a cache::Reply
+  fill = 14,          // the blocks that the oldest lookup lacks
 };
 
 struct PipeMessage {

@@ -1,6 +1,8 @@
 #include "hypervisor/model/port.hpp"
 
+#include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
+#include "hypervisor/model/cached_copy.hpp"
 #include "hypervisor/model/papers.hpp"
 #include "hypervisor/model/post_copy.hpp"
 
@@ -139,6 +141,10 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
                             .gathered = resident.guest->blueprint().uses_extents()});
     mirror = std::make_shared<DiskMirror>(platform_, resident.guest, std::move(disks), state_->now, std::move(pipe));
     if (options.agreed.ends_with(replica_word)) mirror->use_replica();
+    if (options.agreed.ends_with(cache_word)) mirror->use_cache(state_->uuid(resident.listed));
+    if (auto* comparison = migration::comparison_of(pipes))
+      comparison->announce_comparison(
+          [weak = std::weak_ptr(mirror)] { return !weak.expired() && weak.lock()->is_comparing(); });
     spawn(vm, mirror->run());
   }
   if (options.movement != Movement::pre_copy) {
@@ -227,6 +233,9 @@ Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(
   } else {
     arrival->stream = std::make_shared<IncomingStream>(blueprint, state_->options.compare);
   }
+  const auto* comparison = migration::comparison_of(pipes);
+  arrival->uses_cache = comparison && cache_for(comparison->peer()) && !blueprint->uses_extents() &&
+                        !state_->replicas.contains(state_->uuid(arrival->listed));
   state_->incoming[vm] = arrival;
   const unsigned expected = (taker ? 2 : 0) + (arrival->travelling.empty() ? 0 : 1);
   if (expected > 0) spawn(vm, take_pipes(vm, arrival, taker, expected, pipes));
@@ -241,8 +250,13 @@ Task<void> GuestHost::Port::take_pipes(VmId vm, std::shared_ptr<State::Arrival> 
     if (purpose == Purpose::disks && arrival && !arrival->travelling.empty()) {
       std::function<void()> on_end = [arrival] { arrival->disks_here = true; };
       FindReplica replica = std::bind_front(&State::replica_image, state_, state_->uuid(arrival->listed));
+      std::shared_ptr<CachedCopyReceiver> cached;
+      if (arrival->uses_cache)
+        cached = std::make_shared<CachedCopyReceiver>(
+            cache_for(migration::comparison_of(pipes)->peer()), state_->uuid(arrival->listed),
+            state_->blueprint(arrival->listed)->config().disks, arrival->images);
       spawn(vm, take_disks(platform_, vm, state_->blueprint(arrival->listed), arrival->images, std::move(replica), pipe,
-                           std::move(on_end)));
+                           std::move(on_end), std::move(cached)));
     } else if (purpose == Purpose::pages && taker) {
       spawn(vm, taker->take_pages(pipe));
     } else if (purpose == Purpose::urgent && taker) {

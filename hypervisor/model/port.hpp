@@ -1,6 +1,7 @@
 // The Hypervisor port on a modelled host.
 #pragma once
 
+#include "engine/cache/port.hpp"
 #include "engine/migration/restarting.hpp"
 #include "engine/platform/event.hpp"
 #include "engine/platform/scope.hpp"
@@ -33,6 +34,7 @@ class GuestHost::Trouble {
 
 class GuestHost::Port final : public migration::Hypervisor,
                               public migration::Restarting,
+                              public cache::Caching,
                               public GuestHost::ReplicationPort {
  public:
   Port(std::shared_ptr<State> state, platform::Platform& platform)
@@ -64,6 +66,8 @@ class GuestHost::Port final : public migration::Hypervisor,
   Task<std::vector<migration::HeldDisk>> disks(VmId vm) override;
   Task<migration::MemorySample> sample(VmId vm, Duration apart) override;
   Duration setup_typical() const override { return state_->options.setup_time; }
+  platform::Storage& cache_storage() override { return platform_.storage(); }
+  Task<std::shared_ptr<cache::ImageScan>> scan_image(std::string image) override;
 
  private:
   migration::GuestInfo look_up(const VmId& vm) const;

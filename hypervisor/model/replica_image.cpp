@@ -8,6 +8,7 @@ namespace dwcp::model {
 
 ReplicaImage::ReplicaImage(const std::string& uuid, const DiskConfig& config, DiskImage blocks, Bytes size)
     : seed_(Random(0, uuid + config.name)()),
+      initial_seed_(config.image.empty() ? seed_ : Random(1, config.image)()),
       pages_per_block_(config.block().value / page_size.value),
       blocks_(std::move(blocks)),
       size_(size),
@@ -53,7 +54,7 @@ void ReplicaImage::generate(std::uint64_t page, std::uint32_t number, MutableByt
     std::memset(into.data(), 0, page_size.value);
     return;
   }
-  Random random(seed_ ^ (page << 32) ^ number);
+  Random random((number == 1 ? initial_seed_ : seed_) ^ (page << 32) ^ number);
   for (std::size_t at = 0; at < page_size.value; at += sizeof(std::uint64_t)) {
     const std::uint64_t word = random();
     std::memcpy(&into[at], &word, sizeof word);

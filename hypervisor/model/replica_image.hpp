@@ -37,7 +37,7 @@ class ReplicaImage {
   void generate(std::uint64_t page, std::uint32_t number, MutableByteSpan into) const;
   std::uint32_t recognize(std::uint64_t page, ByteSpan bytes) const;
 
-  std::uint64_t seed_, pages_per_block_;
+  std::uint64_t seed_, initial_seed_, pages_per_block_;
   DiskImage blocks_;
   Bytes size_;
   std::uint64_t nonzero_blocks_;

@@ -71,6 +71,17 @@ DWCP_HOST_EVENT(RotateCaEvent)
 DWCP_HOST_EVENT(BackupEvent)
 DWCP_HOST_EVENT(RestoreEvent)
 DWCP_HOST_EVENT(DoctorEvent)
+DWCP_HOST_EVENT(ClearCacheEvent)
+
+DWCP_TABLE(WarmCacheEvent) {
+  static const auto table =
+      ObjectTable<WarmCacheEvent>("warm_cache", "Adds an image's blocks to a host's content cache.")
+          .required("host", &HostEvent::host, "The host. It needs `agent.cache.size`.", StandsFor{a_host})
+          .required("image", &WarmCacheEvent::image, "The `image` of a VM's disk.")
+          .optional("sender", &WarmCacheEvent::sender, "A host of the trust domain that gets the blocks.",
+                    StandsFor{a_host});
+  return table;
+}
 
 #define DWCP_GUEST_EVENT(type)                                                                 \
   DWCP_TABLE(type) {                                                                           \
@@ -259,7 +270,9 @@ DWCP_TABLE(Event) {
               Case<VerifyEvent>{"verify", "`dwcp replicate --verify`: compares and repairs the replica."},
               Case<DiscardEvent>{"discard", "`dwcp replicate --discard`: deletes the disks preserved by a failover."},
               Case<FailoverEvent>{"failover", "`dwcp failover`: starts VMs from their replicas."},
-              Case<DrillEvent>{"drill", "`dwcp drill`: boots and checks replicas."});
+              Case<DrillEvent>{"drill", "`dwcp drill`: boots and checks replicas."},
+              Case<WarmCacheEvent>{"warm_cache", "`dwcp cache warm`: adds an image to the content cache."},
+              Case<ClearCacheEvent>{"clear_cache", "`dwcp cache clear` on the host."});
   return table;
 }
 

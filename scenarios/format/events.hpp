@@ -106,6 +106,11 @@ struct RotateCaEvent : HostEvent {};
 struct BackupEvent : HostEvent {};
 struct RestoreEvent : HostEvent {};
 struct DoctorEvent : HostEvent {};
+struct ClearCacheEvent : HostEvent {};
+struct WarmCacheEvent : HostEvent {
+  std::string image;
+  std::optional<std::string> sender;
+};
 struct GuestEvent {
   std::string vm;
 };
@@ -128,7 +133,7 @@ struct Event {
                TryPathEvent, CloseEvent, ReleaseEvent, LostEvent, BackEvent, JoinEvent, LeaveEvent, RecoverEvent,
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
                BackupEvent, RestoreEvent, DoctorEvent, TuneEvent, ReplicateEvent, UnreplicateEvent, VerifyEvent,
-               DiscardEvent, FailoverEvent, DrillEvent>
+               DiscardEvent, FailoverEvent, DrillEvent, WarmCacheEvent, ClearCacheEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

@@ -199,6 +199,8 @@ DWCP_TABLE(StorageFault) {
                     "From now on the last write that was not synced is torn when the machine crashes.")
           .optional("full_for", &StorageFault::full_for,
                     "Replicas and spools have no space for this time. The agent's state is not affected.")
+          .optional("corrupt_cache", &StorageFault::corrupt_cache,
+                    "Silently damages one in 16 blocks of the content cache.")
           .optional("corrupt_replica", &StorageFault::corrupt_replica,
                     "Silently damages the last block of each disk in this VM's replica.", StandsFor{a_vm});
   return table;

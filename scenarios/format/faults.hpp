@@ -80,6 +80,7 @@ struct StorageFault {
   bool tear = false;
   std::optional<Duration> full_for = {};
   std::optional<std::string> corrupt_replica = {};  // of this VM
+  bool corrupt_cache = false;
 };
 struct RdmaFault {
   std::string host;

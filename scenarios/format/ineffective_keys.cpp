@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/format/expand.hpp"
+#include "scenarios/format/fidelity.hpp"
 #include "scenarios/format/replicated_vms.hpp"
 
 namespace dwcp::scenarios {
@@ -126,6 +127,9 @@ class KeyAudit {
 
   void guest(const std::string& at, const Vm& vm) {
     if (vm.image) warn(at, {"content"}, "together with 'image'; remove one of them");
+    for (const auto& [name, disk] : vm.disks)
+      if (is_fleet(scenario_))
+        warn(at + "/disks/" + escape_step(name), {"image"}, "with fleet fidelity, which uses no content cache");
     if (vm.priority > 0 && !has_event<EvacuateEvent>())
       warn(at, {"priority"}, "without an 'evacuate' event; 'policy.priority' weights a single migration");
     const std::string dirty = at + "/dirty";
@@ -174,8 +178,8 @@ class KeyAudit {
     if (const auto* f = fault.as<LinkChange>(); f && !(f->rate || f->delay || f->jitter || f->loss || f->loss_burst ||
                                                        f->duplicate || f->reorder || f->corrupt))
       warn(at, {"change"}, "without a property such as 'rate' or 'loss'");
-    if (const auto* f = fault.as<StorageFault>();
-        f && !(f->capacity || f->access || f->sync || f->rate || f->tear || f->full_for || f->corrupt_replica))
+    if (const auto* f = fault.as<StorageFault>(); f && !(f->capacity || f->access || f->sync || f->rate || f->tear ||
+                                                         f->full_for || f->corrupt_replica || f->corrupt_cache))
       warn(at, {"storage"}, "without 'capacity', 'access', 'sync', 'rate' or 'tear'");
     if (const auto* f = fault.as<HypervisorFault>(); f && f->answers == Answers::never)
       warn(at + "/hypervisor", {"by"}, "with 'answers: never'; 'for' sets the duration");

@@ -42,6 +42,8 @@ const std::vector<MetricInfo>& all_metrics() {
       {"slo.true_downtime_s", "The time that VMs really did not run, including shutdowns."},
       {"slo.error_s", "The longest stretch of a timeline that contradicts the simulator."},
       {"evidence.findings", "Findings of `dwcp evidence`."},
+      {"cache.hit_ratio", "Share of the nonzero blocks that completed transfers found in content caches."},
+      {"cache.damaged_bytes", "Cached blocks that failed verification, and were sent instead."},
       {"failovers.completed", "VMs that started from their replicas."},
       {"failover.recovery_s",
        "Time from the loss of a VM until it ran from its replica, including detection and fencing; maximum."},

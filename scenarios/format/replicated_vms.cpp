@@ -40,6 +40,7 @@ std::vector<model::DiskConfig> modelled_disks(const Vm& vm) {
         name, disk.grow ? disk.grow->size : disk.size, disk.shared, disk.filled.value, disk.writes, disk.write_size};
     if (disk.grow) config.growth = model::DiskConfig::Growth{TimePoint(disk.grow->at), disk.size};
     if (disk.attach_at) config.growth = model::DiskConfig::Growth{TimePoint(*disk.attach_at)};
+    config.image = disk.image;
     disks.push_back(std::move(config));
   }
   return disks;

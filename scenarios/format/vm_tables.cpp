@@ -81,6 +81,8 @@ DWCP_TABLE(GuestDisk) {
                     Range{0, 1'000'000})
           .optional("write_size", &GuestDisk::write_size,
                     "The size of a block: 4, 8, 16, 32 or 64 KiB. It is raised to at least 1/65,536 of the disk.")
+          .optional("image", &GuestDisk::image,
+                    "Any name. Disks with the same one start with the same blocks, which a content cache can reuse.")
           .optional("attach_at", &GuestDisk::attach_at, "The disk is attached at this time, and is empty then.",
                     OrTimeOfDay{})
           .optional("grow", &GuestDisk::grow, "Enlarges the disk during the run.");

@@ -48,6 +48,7 @@ struct GuestDisk {
   Bytes write_size = KiB(64);
   std::optional<Duration> attach_at = {};
   std::optional<DiskGrowth> grow = {};
+  std::string image = {};
 };
 
 struct Vm {

@@ -37,6 +37,8 @@ void Player::start(std::size_t index) {
           plans_.play(what, event.via, done);
         else if constexpr (requires { status_.play(what, event.via, done); })
           status_.play(what, event.via, done);
+        else if constexpr (requires { caches_.play(what, event.via, done); })
+          caches_.play(what, event.via, done);
         else if constexpr (requires { replication_.play(what, event.via, done); })
           replication_.play(what, event.via, done);
         else

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "scenarios/operator/administration.hpp"
+#include "scenarios/operator/cache_events.hpp"
 #include "scenarios/operator/migrations.hpp"
 #include "scenarios/operator/plans.hpp"
 #include "scenarios/operator/replication.hpp"
@@ -38,6 +39,7 @@ class Player {
   Client client_{stage_};
   MigrationEvents migrations_;
   PlanEvents plans_{stage_, client_};
+  CacheEvents caches_{stage_, client_};
   Administration administration_{stage_, client_};
   ReplicationEvents replication_{stage_, client_};
   StatusCheck status_{stage_};

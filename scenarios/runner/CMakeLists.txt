@@ -16,6 +16,7 @@ dwcp_component(runner
 dwcp_component(scenarios
   SOURCES live.cpp live_host.cpp live_network.cpp live_report.cpp worlds.cpp ${simulation}
     ../hosts/host_agent.cpp ../hosts/memory_system.cpp ../hosts/provisioning.cpp ../hosts/reachability.cpp
+    ../operator/cache_events.cpp
     ../operator/administration.cpp ../operator/client.cpp ../operator/migrations.cpp ../operator/plans.cpp ../operator/player.cpp ../operator/replication.cpp ../operator/request_bodies.cpp ../operator/status_check.cpp
     ../operator/review.cpp
   PUBLIC dwcp::runner dwcp::agent

@@ -67,6 +67,7 @@ void Experiment::guest_changed(GuestChange change) {
 void Experiment::heard(const platform::Record& record) {
   const std::string host = record.process.substr(0, record.process.find('/'));
   if (record.name == "agent.ready") outages_.host_up(host, record.time.time_since_epoch());
+  caches_.heard(record);
   if (record.name == "migration.decided") {
     const std::string vm = text_of(record, "vm");
     for (Attempt& attempt : attempts_) {
@@ -207,6 +208,7 @@ reports::Result Experiment::result(Duration now) const {
   add_migration_metrics(result);
   throughput_.add_metrics(result);
   add_aggregate_metrics(result, scenario_.topology);
+  caches_.add_metrics(result);
   requests_.add_metrics(result);
   restart_times_.add_metrics(result);
   replication_.add_metrics(result, now);

@@ -19,6 +19,7 @@
 #include "scenarios/checkers/session_accounts.hpp"
 #include "scenarios/checkers/stands_still.hpp"
 #include "scenarios/format/scenario.hpp"
+#include "scenarios/runner/cache_totals.hpp"
 #include "scenarios/runner/outages.hpp"
 #include "scenarios/runner/progress_series.hpp"
 #include "scenarios/runner/replication_tracker.hpp"
@@ -176,6 +177,7 @@ class Experiment {
   std::size_t faults_ = 0, restarts_ = 0, fenced_ = 0;
   Requests requests_;
   Throughput throughput_;
+  CacheTotals caches_;
   RestartTimes restart_times_;
   ReplicationTracker replication_;
   Outages outages_{scenario_.topology};

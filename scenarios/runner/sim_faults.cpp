@@ -1,9 +1,23 @@
 #include "scenarios/runner/sim_faults.hpp"
 
+#include "engine/cache/segment.hpp"
+
 #include <algorithm>
 #include <cmath>
 
 namespace dwcp::scenarios {
+namespace {
+
+void damage_cache(sim::Disk& disk) {
+  constexpr std::size_t stride = 16 * cache::block_size;
+  for (const std::string& name : disk.list(cache::segment_directory)) {
+    const std::string path = cache::segment_path(cache::segment_number(name));
+    for (std::size_t at = cache::blocks_offset; at < disk.find(path)->content.size(); at += stride)
+      disk.corrupt(path, at);
+  }
+}
+
+}  // namespace
 
 void SimFaults::inject(const FaultAction& fault) {
   world_.record("scenario.fault", {{"what", describe(fault, scenario_.topology)}});
@@ -154,6 +168,7 @@ void SimFaults::apply(const ChangeStorage& a) {
   }
   disk.set_options(options);
   if (a.fault.full_for) disk.set_images_full(true);
+  if (a.fault.corrupt_cache) damage_cache(disk);
   if (const auto& vm = a.fault.corrupt_replica) {
     hosts_.at(a.host)->guests().corrupt_replica(VmId(*vm));
     experiment_.replication().corrupted(*vm);

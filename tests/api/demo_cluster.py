@@ -47,6 +47,13 @@ class ClusterCase(unittest.TestCase):
         self.addCleanup(process.kill)
         return process
 
+    def enable_cache(self, host: str) -> None:
+        self.order(f"kill {host}")
+        with open(self.folder / f"c/{host}/agent.yaml", "a") as file:
+            print("cache: {size: 16MiB}", file=file)
+        self.order(f"start {host}")
+        eventually(lambda: self.request("GET", f"/v1/cache?host={host}").json.get("capacity_bytes"))
+
     def start_cluster(self, hosts=3, sites=0, **environment):
         self.process = self.spawn(
             PROGRAM, *f"try --json --no-page --hosts {hosts} --guests 2 --memory 16MiB --link 1Gbit/s,1ms".split(),

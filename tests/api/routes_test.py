@@ -5,7 +5,7 @@ from demo_cluster import CRAWL, ClusterCase, eventually
 # They authenticate a host to the CA's host, or serve other agents; their features' tests cover them.
 FOR_AGENTS = {"joinCluster", "renewCertificate", "getStoredRequest"}
 WITH_DISKS = {"replicateGuest", "getReplication", "verifyReplica", "createDrill", "createFailover",
-              "discardPreservedDisks", "stopReplication"}
+              "discardPreservedDisks", "stopReplication", "warmCache", "clearCache"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
          "object": [dict]}
 
@@ -48,6 +48,10 @@ class Routes(ClusterCase):
         self.start_cluster(sites=3)
         self.read_description()
         self.unused = set(WITH_DISKS)
+        self.enable_cache("host-b")
+        self.use("warmCache", {"image": "debian"}, "?host=host-b")
+        eventually(lambda: self.use("getCache", query="?host=host-b")["domains"])
+        self.assertEqual(self.use("clearCache", {}, "?host=host-b")["stored_bytes"], 0)
         self.use("replicateGuest", {"to": "site-1", "rpo_s": 2})
         eventually(lambda: self.use("getReplication")["points"])
         self.use("verifyReplica")

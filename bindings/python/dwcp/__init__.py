@@ -24,6 +24,7 @@ from . import errors
 from ._administration import Administration
 from ._array import write_job_array
 from ._calibrate import Calibration, calibrate
+from ._cache import Cache
 from ._cluster import Cluster, connect, connect_async
 from ._compare import Comparison, Gate, compare, gate
 from ._evacuation import Move, Plan
@@ -74,6 +75,7 @@ __version__ = "0.1.0"
 __all__ = [
     "Aborted",
     "Administration",
+    "Cache",
     "Calibration",
     "Cluster",
     "ClusterError",

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from . import _frames, _html
+from ._cache import Cache
 from ._administration import Administration
 from ._agents import SOCKET, Agents, PathLike, find_certificate, place_of, tls_context
 from ._evacuation import Plan
@@ -148,6 +149,10 @@ class Cluster:
     def plans(self) -> pandas.DataFrame:
         """One row per plan: id, kind, host, state, ... `plan(id)` has its moves."""
         return self._frame("plans")
+
+    def cache(self, host: str | None = None) -> Cache:
+        """A host's content cache; by default that of the host that receives the requests."""
+        return Cache(lambda method, target, body: run(self._ask_in(BLOCKING, method, target, body)), host)
 
     @property
     def replications(self) -> pandas.DataFrame:

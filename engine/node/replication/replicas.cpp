@@ -1,5 +1,7 @@
 #include "engine/node/replication/replicas.hpp"
 
+#include "engine/node/cache/host_cache.hpp"
+
 namespace dwcp::node {
 namespace {
 
@@ -118,6 +120,8 @@ Task<ByteVector> ReplicaKeeper::handle(NodeId peer, replication::RequestHeader h
   if (demotes && context_.is_migrating(context_.policy(header.guest).vm))
     throw Error(Errc::ownership_conflict, "the guest's migration is not resolved yet");
   const Epoch epoch = context_.registry.known().guest(header.guest)->epoch;
+  if (const auto service = cache_of(context_.node); service && header.kind == replication::RequestKind::begin)
+    hosted->receiver.use_cache(service->partition(peer));
   ByteVector reply = co_await hosted->receiver.handle(header, std::move(body), epoch);
   if (demotes) preserved_ = co_await context_.hypervisor().preserved();
   co_return reply;

@@ -110,7 +110,7 @@ void ReplicationService::accept(std::shared_ptr<amst::Session> session, ByteSpan
   try {
     parts_->require_ready();
     if (first_message.size() < 2 || first_message[1] != replication::protocol_version)
-      throw Error(Errc::version_mismatch, "this agent speaks version 1 of the replication protocol; upgrade it");
+      throw Error(Errc::version_mismatch, "this agent speaks version 2 of the replication protocol; upgrade it");
     if (const auto& allowed = parts_->context.node.config().agent.offers_from; allowed && !allowed->contains(peer))
       throw Error(Errc::refused,
                   "host '" + parts_->context.self.text + "' accepts no guests from host '" + peer.text + "'");

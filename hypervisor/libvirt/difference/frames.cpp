@@ -5,40 +5,56 @@
 namespace dwcp::libvirt::difference {
 namespace {
 
-enum class FrameKind : std::uint8_t { literal = 1, offer = 2, answer = 3, fill = 4 };
-constexpr std::size_t frame_body_max = piece_max + sizeof(Fill::id), export_name_max = 4096;
+enum class FrameKind : std::uint8_t { literal = 1, offer, answer, fill, open, choice, lookup };
+constexpr std::size_t frame_body_max = piece_max + sizeof(Fill::id) + cache::piece_blocks / 8;
 
 struct FrameWriter {
-  FieldWriter& header(FrameKind kind, std::size_t size) const {
-    return out.put(static_cast<std::uint8_t>(kind)).put(static_cast<std::uint32_t>(size));
+  void finish(FrameKind kind, ByteSpan contents = {}) {
+    out.put(kind).put(static_cast<std::uint32_t>(fields.size() + contents.size()));
+    out.put_bytes(fields.take()).put_bytes(contents);
   }
-  void operator()(const Literal& literal) const {
-    header(FrameKind::literal, literal.bytes.size()).put_bytes(literal.bytes.bytes());
+  void operator()(const Literal& literal) { finish(FrameKind::literal, literal.bytes.bytes()); }
+  void operator()(const Open& open) {
+    fields.put_text(open.disk);
+    finish(FrameKind::open);
   }
-  void operator()(const Offer& offer) const {
-    FieldWriter fields;
-    fields.put(offer.id).put_text(offer.disk).put(offer.offset).put(offer.size);
-    for (const Digest& digest : offer.digests) fields.put_bytes(digest);
-    const ByteVector body = fields.take();
-    header(FrameKind::offer, body.size()).put_bytes(body);
+  void operator()(const Choice& choice) {
+    fields.put(choice.method);
+    finish(FrameKind::choice);
   }
-  void operator()(const Answer& answer) const {
-    header(FrameKind::answer, sizeof answer.id + sizeof answer.missing + 1);
-    out.put(answer.id).put(answer.missing).put(answer.declines);
+  void operator()(const Offer& offer) {
+    fields.put(offer.id).put(offer.offset).put(offer.size).put(offer.key);
+    finish(FrameKind::offer, std::as_bytes(std::span(offer.tags)));
   }
-  void operator()(const Fill& fill) const {
-    header(FrameKind::fill, sizeof fill.id + fill.bytes.size()).put(fill.id).put_bytes(fill.bytes.bytes());
+  void operator()(const Lookup& lookup) {
+    cache::put_query(fields.put(lookup.id), lookup.query);
+    finish(FrameKind::lookup);
+  }
+  void operator()(const Answer& answer) {
+    cache::put_reply(fields.put(answer.id), answer.reply);
+    finish(FrameKind::answer);
+  }
+  void operator()(const Fill& fill) {
+    cache::put_mask(fields.put(fill.id), fill.blocks);
+    finish(FrameKind::fill, fill.bytes.bytes());
   }
   FieldWriter& out;
+  FieldWriter fields = {};
 };
 
 Offer parse_offer(FieldReader& in) {
-  Offer offer{in.get<std::uint64_t>(), std::string(in.get_text()), in.get<std::uint64_t>(), in.get<std::uint32_t>()};
-  if (offer.size == 0 || offer.size > piece_max || offer.disk.size() > export_name_max)
+  Offer offer{in.get<std::uint64_t>(), in.get<std::uint64_t>(), in.get<std::uint32_t>(), in.get<security::GmacKey>()};
+  if (offer.size == 0 || offer.size > piece_max)
     protocol_violation("a malformed offer of " + std::to_string(offer.size) + " bytes");
-  offer.digests.resize(block_count(offer.size));
-  for (Digest& digest : offer.digests) std::ranges::copy(in.get_bytes(digest.size()), digest.begin());
+  offer.tags.resize(block_count(offer.size));
+  for (security::GmacTag& tag : offer.tags) tag = in.get<security::GmacTag>();
   return offer;
+}
+
+Choice parse_choice(FieldReader& in) {
+  const Choice choice{in.get<Method>()};
+  if (choice.method > Method::cache) protocol_violation("an unknown method");
+  return choice;
 }
 
 Slice parse_contents(FieldReader& in) {
@@ -54,9 +70,15 @@ Frame parse_body(std::uint8_t kind, FieldReader& in) {
     case FrameKind::offer:
       return parse_offer(in);
     case FrameKind::answer:
-      return Answer{in.get<std::uint64_t>(), in.get<BlockSet>(), in.get<std::uint8_t>() != 0};
+      return Answer{in.get<std::uint64_t>(), cache::get_reply(in)};
     case FrameKind::fill:
-      return Fill{in.get<std::uint64_t>(), parse_contents(in)};
+      return Fill{in.get<std::uint64_t>(), cache::get_mask(in), in.at_end() ? Slice() : parse_contents(in)};
+    case FrameKind::open:
+      return Open{std::string(in.get_text())};
+    case FrameKind::choice:
+      return parse_choice(in);
+    case FrameKind::lookup:
+      return Lookup{in.get<std::uint64_t>(), cache::get_query(in)};
   }
   protocol_violation("a frame of unknown kind " + std::to_string(kind));
 }

@@ -2,54 +2,61 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
-#include "engine/base/bytes.hpp"
+#include "engine/cache/messages.hpp"
+#include "engine/security/gmac.hpp"
 
 namespace dwcp::libvirt::difference {
 
-constexpr std::size_t block_size = std::size_t{64} << 10, piece_max = 16 * block_size;
+constexpr std::size_t block_size = std::size_t{64} << 10, piece_max = cache::piece_size;
 // The cost of an unresolved offer and of all frames after it, at most. It bounds the memory of both ends.
 constexpr std::size_t window_max = 32 * piece_max;
 constexpr std::size_t window_cost(std::size_t size) { return std::max<std::size_t>(size, 4096); }
 
-using Digest = std::array<std::byte, 32>;  // SHA-256
-using BlockSet = std::uint16_t;            // bit 0 is the first block of an offer
-
+// Of an offer. Its last block may be short.
 constexpr std::size_t block_count(std::size_t size) { return (size + block_size - 1) / block_size; }
-constexpr bool has_block(BlockSet set, std::size_t index) { return (unsigned{set} >> index & 1U) != 0; }
-// The last block may be short.
-inline ByteSpan block_of(ByteSpan piece, std::size_t index) {
-  return piece.subspan(index * block_size, std::min(block_size, piece.size() - index * block_size));
-}
 
 // In both directions: bytes of the stream.
 struct Literal {
   Slice bytes;
 };
+// Asks for a Choice, before the first contents.
+struct Open {
+  std::string disk;  // the NBD export
+};
+enum class Method : std::uint8_t { none, replica, cache };
+// How further contents are to be sent. The receiver chooses again if its replica fails.
+struct Choice {
+  Method method = Method::none;
+};
 // Replaces `size` bytes of the stream, which are the disk's contents at `offset`.
 struct Offer {
-  std::uint64_t id = 0;
-  std::string disk = {};  // the NBD export
-  std::uint64_t offset = 0;
+  std::uint64_t id = 0, offset = 0;
   std::uint32_t size = 0;
-  std::vector<Digest> digests = {};
+  security::GmacKey key = {};  // drawn after the guest wrote the contents, so it cannot aim at a collision
+  std::vector<security::GmacTag> tags = {};
 };
+// Replaces the query's blocks in the stream.
+struct Lookup {
+  std::uint64_t id = 0;
+  cache::Query query = {};
+};
+// To an offer, without a proof, or to a lookup.
 struct Answer {
   std::uint64_t id = 0;
-  BlockSet missing = 0;
-  bool declines = false;  // further offers are useless
+  cache::Reply reply = {};
 };
-// The missing blocks of an offer, if there are any.
+// The missing blocks. A lookup gets this frame even if there are none: it confirms the proof.
 struct Fill {
   std::uint64_t id = 0;
+  cache::BlockMask blocks = {};
   Slice bytes = {};
 };
-using Frame = std::variant<Literal, Offer, Answer, Fill>;
+using Frame = std::variant<Literal, Open, Choice, Offer, Lookup, Answer, Fill>;
 
 void append_frame(FieldWriter& out, const Frame& frame);
 

@@ -23,6 +23,22 @@ bool MirrorSplitter::note_write(std::uint64_t begin, std::uint64_t end) {
   return true;
 }
 
+void MirrorSplitter::take_payload(Slice bytes, std::vector<StreamPiece>& pieces) {
+  while (!bytes.empty()) {
+    const auto size = std::min<std::uint64_t>(partial_.size() + left_, piece_max);
+    Slice part = bytes.sub(0, std::min(size - partial_.size(), bytes.size()));
+    bytes.remove_prefix(part.size());
+    left_ -= part.size();
+    if (part.size() < size) {
+      partial_.reserve(size);
+      partial_.insert(partial_.end(), part.bytes().begin(), part.bytes().end());
+      if (partial_.size() < size) return;
+      part = Slice::adopt(std::exchange(partial_, {}));
+    }
+    pieces.push_back({std::move(part), std::exchange(offset_, offset_ + size)});
+  }
+}
+
 std::vector<StreamPiece> MirrorSplitter::split(Slice bytes) {
   if (!rest_.empty()) {
     rest_.insert(rest_.end(), bytes.bytes().begin(), bytes.bytes().end());
@@ -30,19 +46,18 @@ std::vector<StreamPiece> MirrorSplitter::split(Slice bytes) {
   }
   std::vector<StreamPiece> pieces;
   std::size_t done = 0, at = 0;
-  const auto cut_until = [&](std::size_t end, bool contents) {
+  const auto cut_until = [&](std::size_t end) {
     while (done < end) {
       const std::size_t size = std::min(end - done, piece_max);
       pieces.push_back({bytes.sub(done, size)});
-      if (contents) pieces.back().offset = std::exchange(offset_, offset_ + size);
       done += size;
     }
   };
   for (;;) {
     if (const auto payload = std::min<std::uint64_t>(left_, bytes.size() - at); payload > 0) {
-      cut_until(at, false);
-      cut_until(at + payload, true);
-      left_ -= payload;
+      cut_until(at);
+      take_payload(bytes.sub(at, payload), pieces);
+      done = at + payload;
     }
     const auto header = requests_.next_request(bytes.bytes(), at);
     if (!header) break;
@@ -51,7 +66,7 @@ std::vector<StreamPiece> MirrorSplitter::split(Slice bytes) {
     offset_ = request.from;
     left_ = request.length;
   }
-  cut_until(at, false);
+  cut_until(at);
   bytes.remove_prefix(at);
   rest_.assign(bytes.bytes().begin(), bytes.bytes().end());
   return pieces;

@@ -1,7 +1,5 @@
 #include "hypervisor/libvirt/difference/pipe_end.hpp"
 
-#include "engine/security/digest.hpp"
-
 namespace dwcp::libvirt::difference {
 
 class PipeEnd::Handle final : public migration::Pipe {
@@ -62,15 +60,14 @@ Task<std::optional<Frame>> PipeEnd::read_frame() {
   co_return std::nullopt;
 }
 
-Task<std::vector<Digest>> PipeEnd::digests_of(Slice piece) {
-  const auto digests = std::make_shared<std::vector<Digest>>();
-  std::function<WorkList()> job = [digests, piece] {
-    for (std::size_t index = 0; index < block_count(piece.size()); ++index)
-      digests->push_back(security::sha256_of(block_of(piece.bytes(), index)));
+Task<std::vector<security::GmacTag>> PipeEnd::tags_of(security::GmacKey key, Slice piece) {
+  const auto tags = std::make_shared<std::vector<security::GmacTag>>();
+  std::function<WorkList()> job = [tags, key, piece] {
+    *tags = security::gmac_tags(key, piece.bytes(), block_size);
     return WorkList{{WorkKind::hash, 0, Bytes(piece.size())}};
   };
   co_await platform_.compute().run("compare", std::move(job));
-  co_return std::move(*digests);
+  co_return std::move(*tags);
 }
 
 }  // namespace dwcp::libvirt::difference

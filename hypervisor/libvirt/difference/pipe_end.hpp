@@ -26,7 +26,7 @@ class PipeEnd {
   Task<void> change();
   // None at the end of the pipe.
   Task<std::optional<Frame>> read_frame();
-  Task<std::vector<Digest>> digests_of(Slice piece);
+  Task<std::vector<security::GmacTag>> tags_of(security::GmacKey key, Slice piece);
 
   platform::Platform& platform_;
   const std::shared_ptr<migration::Pipe> pipe_;

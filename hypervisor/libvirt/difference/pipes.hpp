@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "engine/cache/port.hpp"
 #include "engine/migration/hypervisor.hpp"
 #include "engine/platform/platform.hpp"
 #include "hypervisor/libvirt/difference/frames.hpp"
@@ -12,8 +13,12 @@ namespace dwcp::libvirt::difference {
 class BlockSource {
  public:
   virtual ~BlockSource() = default;
-  // `offer.size` bytes that may equal the offered ones. Null: this source has nothing for that disk.
-  virtual Task<std::shared_ptr<ByteVector>> candidate(const Offer& offer) = 0;
+  // `disk` is the name of an NBD export.
+  virtual bool has_replica(const std::string& disk) = 0;
+  // Null if the disk may not use a cache.
+  virtual std::shared_ptr<cache::Partition> cache_for(const std::string& disk) = 0;
+  // `offer.size` bytes of the replica that may equal the offered ones. Null: the replica is of no further use.
+  virtual Task<std::shared_ptr<ByteVector>> candidate(std::string disk, const Offer& offer) = 0;
   // That many bytes of a candidate have matched.
   virtual void reused(Bytes size) = 0;
 };

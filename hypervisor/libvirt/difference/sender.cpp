@@ -1,5 +1,6 @@
 #include <deque>
 
+#include "engine/cache/fingerprint.hpp"
 #include "hypervisor/libvirt/difference/mirror_splitter.hpp"
 #include "hypervisor/libvirt/difference/pipe_end.hpp"
 
@@ -18,8 +19,14 @@ class Sender final : public PipeEnd {
  private:
   struct Entry {
     StreamPiece piece;
-    std::vector<Digest> digests = {};
-    std::optional<BlockSet> missing = {};  // none: not answered yet
+    Method method = Method::none;
+    std::optional<Frame> frame = {};  // none: not hashed yet
+    cache::Fingerprint fingerprint = {};
+    std::optional<cache::BlockMask> missing = {};  // none: not answered yet
+
+    cache::BlockMask missing_after(const cache::Reply& reply) const {
+      return method == Method::cache ? fingerprint.missing(reply) : ~reply.found;
+    }
   };
 
   Entry& entry(std::uint64_t id) { return queue_[id - first_]; }
@@ -28,7 +35,7 @@ class Sender final : public PipeEnd {
     // Once the server has closed the connection, offers get no answer.
     while (!peer_ended_ && !(ending_ && queue_.empty())) {
       for (; started_ < first_ + queue_.size(); ++started_)
-        if (entry(started_).piece.offset) scope.spawn(hash(started_));
+        if (!entry(started_).frame) scope.spawn(hash(started_));
       FieldWriter out;
       append_new(out);
       const bool released = release_resolved(out);
@@ -45,24 +52,29 @@ class Sender final : public PipeEnd {
   }
 
   Task<void> hash(std::uint64_t id) {
-    std::vector<Digest> digests = co_await digests_of(entry(id).piece.bytes);
-    entry(id).digests = std::move(digests);
+    Entry& next = entry(id);
+    const Slice bytes = next.piece.bytes;
+    if (next.method == Method::cache) {
+      next.fingerprint = co_await cache::fingerprint_of(platform_.compute(), bytes);
+      next.frame = Lookup{id, next.fingerprint.query()};
+    } else {
+      Offer offer{id, next.piece.offset.value(), static_cast<std::uint32_t>(bytes.size())};
+      platform_.entropy(offer.key);
+      offer.tags = co_await tags_of(offer.key, bytes);
+      next.frame = std::move(offer);
+    }
     changed_.notify_all();
   }
 
   void append_new(FieldWriter& out) {
+    if (std::exchange(must_open_, false)) append_frame(out, Open{splitter_.disk()});
     for (; sent_ < started_; ++sent_) {
       Entry& next = entry(sent_);
-      const auto& [bytes, offset] = next.piece;
-      if (offset && next.digests.empty()) return;
-      if (offset) {
-        append_frame(out,
-                     Offer{sent_, splitter_.disk(), *offset, static_cast<std::uint32_t>(bytes.size()), next.digests});
-      } else {
-        append_frame(out, Literal{bytes});
-        unsent_literals_ -= bytes.size();
-        next.missing = 0;
-      }
+      if (!next.frame) return;
+      append_frame(out, *next.frame);
+      if (next.method != Method::none) continue;
+      unsent_literals_ -= next.piece.bytes.size();
+      next.missing.emplace();
     }
   }
 
@@ -73,24 +85,37 @@ class Sender final : public PipeEnd {
       if (!oldest.missing) break;
       const ByteSpan bytes = oldest.piece.bytes.bytes();
       held_ -= window_cost(bytes.size());
-      if (!oldest.piece.offset) continue;
-      FieldWriter blocks;
-      for (std::size_t index = 0; index < oldest.digests.size(); ++index)
-        if (has_block(*oldest.missing, index)) blocks.put_bytes(block_of(bytes, index));
+      if (oldest.method == Method::none) continue;
+      const bool cached = oldest.method == Method::cache;
+      const Slice blocks =
+          Slice::adopt(cache::gather_blocks(bytes, *oldest.missing, cached ? cache::block_size : block_size));
       window_ = std::clamp(window_ + bytes.size() - 2 * blocks.size(), window_min, window_max);
-      if (blocks.size() > 0) append_frame(out, Fill{first_, Slice::adopt(blocks.take())});
+      if (cached || !blocks.empty()) append_frame(out, Fill{first_, *oldest.missing, blocks});
     }
     return first_ != before;
   }
 
+  Method method_for(const StreamPiece& piece) const {
+    if (!piece.offset || !method_ || !may_offer_()) return Method::none;
+    return *method_ == Method::cache && piece.bytes.size() % cache::block_size != 0 ? Method::none : *method_;
+  }
+
   Task<void> enqueue(StreamPiece piece) {
+    if (piece.offset && !method_ && may_offer_()) {
+      must_open_ = true;
+      changed_.notify_all();
+      while (!method_ && !peer_ended_) co_await change();
+    }
     const std::size_t cost = window_cost(piece.bytes.size());
     while (!peer_ended_ && (held_ + cost > window_ || unsent_literals_ >= unsent_literals_max)) co_await change();
     if (peer_ended_) co_return;
-    if (declined_ || !may_offer_()) piece.offset.reset();
-    if (!piece.offset) unsent_literals_ += piece.bytes.size();
+    const Method method = method_for(piece);
+    queue_.push_back({piece, method});
+    if (method == Method::none) {
+      unsent_literals_ += piece.bytes.size();
+      queue_.back().frame = Literal{piece.bytes};
+    }
     held_ += cost;
-    queue_.push_back({std::move(piece)});
     changed_.notify_all();
   }
 
@@ -113,10 +138,12 @@ class Sender final : public PipeEnd {
       if (!frame) break;
       if (const auto* literal = std::get_if<Literal>(&*frame)) co_return literal->bytes;
       const auto* answer = std::get_if<Answer>(&*frame);
-      if (answer == nullptr || answer->id < first_ || answer->id >= sent_ || entry(answer->id).missing)
+      if (const auto* choice = std::get_if<Choice>(&*frame))
+        method_ = choice->method;
+      else if (answer != nullptr && answer->id >= first_ && answer->id < sent_ && !entry(answer->id).missing)
+        entry(answer->id).missing = entry(answer->id).missing_after(answer->reply);
+      else
         protocol_violation("a frame that answers no offer");
-      entry(answer->id).missing = answer->missing;
-      declined_ = declined_ || answer->declines;
       changed_.notify_all();
     }
     peer_ended_ = true;
@@ -129,7 +156,8 @@ class Sender final : public PipeEnd {
   std::deque<Entry> queue_;
   std::uint64_t first_ = 0, sent_ = 0, started_ = 0;  // IDs: the queue's front, the next to send, the next to hash
   std::size_t held_ = 0, window_ = window_min, unsent_literals_ = 0;
-  bool declined_ = false, ending_ = false, ended_ = false, peer_ended_ = false;
+  std::optional<Method> method_;  // none: the receiver has not chosen yet
+  bool must_open_ = false, ending_ = false, ended_ = false, peer_ended_ = false;
 };
 
 }  // namespace

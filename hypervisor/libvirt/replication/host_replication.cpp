@@ -2,6 +2,7 @@
 
 #include "hypervisor/libvirt/failover.hpp"
 #include "hypervisor/libvirt/replication/drills.hpp"
+#include "hypervisor/libvirt/replication/image_scan.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/replication/preserved.hpp"
 #include "hypervisor/libvirt/replication/replica.hpp"
@@ -145,6 +146,14 @@ Task<void> HostReplication::discard_preserved(std::string uuid) {
 
 Task<std::shared_ptr<replication::DrillGuest>> HostReplication::open_drill(Manifest manifest) {
   return parts().drills.open(std::move(manifest));
+}
+
+Task<std::shared_ptr<cache::ImageScan>> HostReplication::scan_image(std::string image) {
+  Parts& host = parts();
+  std::shared_ptr<cache::ImageScan> scan;
+  const std::function<void()> open = [&] { scan = replicas::open_scan(host, image); };
+  co_await host.with_disks(open);
+  co_return scan;
 }
 
 Task<std::shared_ptr<replication::Disks>> HostReplication::read_replica(std::string uuid, std::string disk,

@@ -1,6 +1,7 @@
-// The Replicating port over libvirt.
+// The Replicating and Caching ports over libvirt. They share threads and the spool directory.
 #pragma once
 
+#include "engine/cache/port.hpp"
 #include "engine/replication/port.hpp"
 #include "hypervisor/libvirt/config.hpp"
 
@@ -8,7 +9,7 @@ namespace dwcp::libvirt {
 
 class Failover;
 
-class HostReplication : public replication::Replicating {
+class HostReplication : public replication::Replicating, public cache::Caching {
  public:
   HostReplication(platform::Platform& platform, Config config, Failover& failover);
   ~HostReplication() override;
@@ -31,6 +32,9 @@ class HostReplication : public replication::Replicating {
   Task<std::vector<replication::PreservedDisks>> preserved() override;
   Task<void> discard_preserved(std::string uuid) override;
   Task<std::shared_ptr<replication::DrillGuest>> open_drill(replication::Manifest manifest) override;
+
+  platform::Storage& cache_storage() override { return spool_storage(); }
+  Task<std::shared_ptr<cache::ImageScan>> scan_image(std::string image) override;
 
   // One image of a replica as disk 0, decrypted. It takes no lock, so the engine may have the image open, but idle.
   // Null if there is no such image, or if it has another size.

@@ -9,5 +9,5 @@ dwcp_fuzz(libvirt
   PARTS engine/base/error engine/base/units hypervisor/libvirt/description hypervisor/libvirt/rpc_frames
         hypervisor/libvirt/approval hypervisor/libvirt/disk_choice hypervisor/libvirt/domain_xml hypervisor/libvirt/image_header
         hypervisor/libvirt/nbd_requests hypervisor/libvirt/write_behind
-        engine/base/bytes hypervisor/libvirt/difference/frames hypervisor/libvirt/difference/mirror_splitter
+        engine/base/bytes engine/cache/messages hypervisor/libvirt/difference/frames hypervisor/libvirt/difference/mirror_splitter
   LIBS PkgConfig::pugixml nlohmann_json::nlohmann_json)

@@ -312,9 +312,12 @@ std::vector<ByteVector> examples() {
     replies.insert(replies.end(), piece.begin(), piece.end());
   FieldWriter frames;
   difference::append_frame(frames, difference::Literal{Slice::copy_of(replies)});
-  difference::append_frame(frames, difference::Offer{1, "vda", 512, 512, {difference::Digest()}});
-  difference::append_frame(frames, difference::Answer{1, 1});
-  difference::append_frame(frames, difference::Fill{1, Slice::copy_of(replies)});
+  difference::append_frame(frames, difference::Open{"vda"});
+  difference::append_frame(frames, difference::Choice{difference::Method::cache});
+  difference::append_frame(frames, difference::Offer{1, 512, 512, {}, {security::GmacTag()}});
+  difference::append_frame(frames, difference::Lookup{2, {{7, 0, 9}}});
+  difference::append_frame(frames, difference::Answer{1});
+  difference::append_frame(frames, difference::Fill{1, 1, Slice::copy_of(replies)});
   return {chosen(0, calls),
           chosen(3, frames.take()),
           chosen(checks * 13, calls),

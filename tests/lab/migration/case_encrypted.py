@@ -18,7 +18,7 @@ def define_secret(host: Host) -> None:
 
 
 def move(image_format: str, driver: str, key_option: str, create_options: str) -> str:
-    with Lab() as lab, Agents(lab) as agents:
+    with Lab() as lab, Agents(lab, "cache: {size: 16MiB}\n") as agents:
         create = ["qemu-img", "create", *KEY, "-f", driver, "-o", f"{key_option},{create_options}", IMAGE, "16M"]
         qemu_io = ["qemu-io", *KEY, "--image-opts", f"driver={driver},{key_option},file.filename={IMAGE}"]
         # qemu-img's PBKDF benchmark fails at random.
@@ -38,6 +38,7 @@ def move(image_format: str, driver: str, key_option: str, create_options: str) -
         lab.b.virsh("destroy", "vault")
         lab.b.run([*qemu_io, "-c", "read -P 65 0 1M", "-c", "read -P 0 1M 15M"])
         expect(b"A" * 64 not in copy.read_bytes(), "the copy holds plain text")
+        expect(agents[lab.b].get("/v1/cache")["stored_bytes"] == 0, "the content cache holds plain text")
         expect(list(copy.parent.iterdir()) == [copy], "the temporary directory is still there")
         expect(not lab.b.virsh("pool-list", "--all", "--name"), "the temporary pool is still there")
         return "refused without the secret, copied with it"

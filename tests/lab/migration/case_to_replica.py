@@ -36,7 +36,7 @@ def move(pair, guest, *options):
     source = guest.host()
     destination = pair.lab.other(source)
     before = pair.link_bytes()
-    expect_completed(pair.agents[source].migrate(guest.name, destination, "--max-downtime", "5s", *options))
+    expect_completed(pair.agents[source].migrate(guest.name, destination, *options))
     pair.wait_for_point(guest.name, destination)
     sent = (pair.link_bytes() - before) // MIB
     expect(sent < DATA_MIB // 2, f"the migration and the reversal sent {sent} MiB for {DATA_MIB} MiB of data")

@@ -2,6 +2,7 @@
 #include <deque>
 
 #include "engine/base/random.hpp"
+#include "engine/cache/partition.hpp"
 #include "hypervisor/libvirt/difference/pipes.hpp"
 #include "tests/fuzz/libvirt/check.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
@@ -40,7 +41,9 @@ struct MemoryPipe final : migration::Pipe {
 };
 
 struct MemoryReplica final : BlockSource {
-  Task<std::shared_ptr<ByteVector>> candidate(const Offer& offer) override {
+  bool has_replica(const std::string& /*disk*/) override { return !image.empty(); }
+  std::shared_ptr<cache::Partition> cache_for(const std::string& /*disk*/) override { return partition; }
+  Task<std::shared_ptr<ByteVector>> candidate(std::string /*disk*/, const Offer& offer) override {
     offered += offer.size;
     if (offer.offset + offer.size > image.size()) co_return nullptr;
     const ByteSpan part = ByteSpan(image).subspan(offer.offset, offer.size);
@@ -49,6 +52,7 @@ struct MemoryReplica final : BlockSource {
   void reused(Bytes size) override { matched += size.value; }
 
   ByteVector image;
+  std::shared_ptr<cache::Partition> partition;
   std::size_t offered = 0, matched = 0;
 };
 
@@ -128,6 +132,21 @@ TEST_F(DifferenceTest, StopsOfferingWhenTheReplicaFails) {
   EXPECT_LT(replica_->offered, disk_.size() / 2);
 }
 
+TEST_F(DifferenceTest, FindsShiftedBlocksInTheCacheHoweverTheStreamIsCut) {
+  const auto store = std::make_shared<cache::Store>(platform_, platform_.storage(), MiB(64));
+  replica_->partition = std::make_shared<cache::Partition>(platform_, store, "cluster");
+  replica_->image.clear();
+  // The copy starts beyond the sender's window.
+  constexpr std::size_t original = 10 * piece_max, copy = 2 * piece_max, gap = 3 * cache::block_size;
+  std::memset(&disk_[original], 0, gap);
+  std::memcpy(&disk_[original + gap], disk_.data(), copy);
+  add_write(0, original + gap + copy);
+  add_write(original + gap + copy, 512);
+  transfer(200'003);
+  EXPECT_EQ(store->usage().hits, Bytes(copy));
+  EXPECT_LT(source_->sent, original + block_size);
+}
+
 TEST_F(DifferenceTest, DoesNotOfferRewrittenRanges) {
   add_write(512, 512);
   add_write(0, 512);
@@ -146,7 +165,7 @@ TEST_F(DifferenceTest, MakesNoOffersDuringTheSwitchover) {
 
 TEST_F(DifferenceTest, NeverDeliversAnUnresolvedOffer) {
   FieldWriter out;
-  append_frame(out, Offer{0, "vda", 0, 512, {Digest()}});
+  append_frame(out, Offer{0, 0, 512, {}, {security::GmacTag()}});
   const ByteVector frames = out.take();
   run([&]() -> Task<void> {
     const auto server = receiving_end(platform_, destination_, replica_);

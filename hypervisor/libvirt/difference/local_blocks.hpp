@@ -1,7 +1,8 @@
-// The replica of an incoming guest as a source of blocks. A disk whose replica cannot be read is sent in full.
+// What this host has of an incoming guest's disks: its replica, and the content cache.
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "engine/platform/mutex.hpp"
 #include "engine/replication/port.hpp"
@@ -14,17 +15,21 @@ class HostReplication;
 
 namespace dwcp::libvirt::difference {
 
-class ReplicaBlocks final : public BlockSource {
+class LocalBlocks final : public BlockSource {
  public:
-  // `xml` is the running guest's definition. Null if this host has a replica of none of the disks.
-  static Task<std::shared_ptr<ReplicaBlocks>> open(platform::Platform& platform, HostReplication& host, VmId vm,
-                                                   std::string xml, std::vector<Disk> disks);
-  ReplicaBlocks(platform::Platform& platform, VmId vm, std::string xml)
+  // `xml` is the running guest's definition. `partition` may be null. Null if no disk can use either.
+  static Task<std::shared_ptr<LocalBlocks>> open(platform::Platform& platform, HostReplication& host, VmId vm,
+                                                 std::string xml, std::vector<Disk> disks,
+                                                 std::shared_ptr<cache::Partition> partition);
+  LocalBlocks(platform::Platform& platform, VmId vm, std::string xml)
       : platform_(platform), vm_(std::move(vm)), xml_(std::move(xml)) {}
 
-  Task<std::shared_ptr<ByteVector>> candidate(const Offer& offer) override;
+  bool has_replica(const std::string& disk) override;
+  std::shared_ptr<cache::Partition> cache_for(const std::string& disk) override;
+  Task<std::shared_ptr<ByteVector>> candidate(std::string disk, const Offer& offer) override;
   void reused(Bytes size) override { reused_ += size; }
-  Bytes total_reused() const { return reused_; }
+  // Logs what was not sent.
+  void report() const;
   void close() { images_.clear(); }
 
  private:
@@ -33,8 +38,10 @@ class ReplicaBlocks final : public BlockSource {
         : disk(std::move(opened)), size(capacity.value), reading(platform, platform.control()) {}
     std::shared_ptr<replication::Disks> disk;
     std::uint64_t size;
-    platform::Mutex reading;  // QEMU may reconnect during a read
+    platform::Mutex reading;
   };
+  // Empty for an unknown export.
+  std::string target_of(const std::string& disk);
   void give_up(const std::string& target, const boost::system::system_error& error);
 
   platform::Platform& platform_;
@@ -42,6 +49,8 @@ class ReplicaBlocks final : public BlockSource {
   const std::string xml_;
   std::map<std::string, std::string> targets_;            // by export name
   std::map<std::string, std::shared_ptr<Image>> images_;  // by target
+  std::shared_ptr<cache::Partition> partition_;
+  std::set<std::string> cacheable_;  // targets
   Bytes reused_{0};
 };
 

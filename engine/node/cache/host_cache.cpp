@@ -1,0 +1,39 @@
+#include "engine/node/cache/host_cache.hpp"
+
+#include <algorithm>
+
+#include "engine/node/assembly/node.hpp"
+
+namespace dwcp::node {
+namespace {
+
+// Only this host's configuration counts: a sender must not choose whose blocks it can look up.
+std::string cache_domain_of(Node& node, const NodeId& host) {
+  const std::optional<RegistryConfig>& registry = node.config().registry;
+  if (!registry || !registry->parties) return "cluster";
+  for (const acp::Elector& voter : registry->parties->voters())
+    if (voter.host == host) return "domain:" + voter.domain;
+  for (const auto& [domain, hosts] : registry->groups)
+    if (std::ranges::count(hosts, host.text) > 0) return "domain:" + domain;
+  return "host:" + host.text;
+}
+
+}  // namespace
+
+void attach_cache(Node& node, Bytes capacity) {
+  auto* const host = dynamic_cast<cache::Caching*>(&node.hypervisor());
+  if (host == nullptr) return;
+  host->attach_cache(std::make_shared<cache::Service>(node.platform(), *host, capacity,
+                                                      std::bind_front(cache_domain_of, std::ref(node))));
+}
+
+void start_cache(Node& node, platform::Scope& scope) {
+  if (const auto service = cache_of(node); service && service->is_enabled()) scope.spawn(service->run());
+}
+
+std::shared_ptr<cache::Service> cache_of(Node& node) {
+  const auto* const host = dynamic_cast<cache::Caching*>(&node.hypervisor());
+  return host != nullptr ? host->cache_service() : nullptr;
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,1 @@
+dwcp_test(cache SOURCES cache_test.cpp LIBS dwcp::cache dwcp::native dwcp::replication)
