@@ -3,7 +3,7 @@ dwcp_component(agent_file
   SOURCES config.cpp config_table.cpp
   PUBLIC dwcp::config dwcp::engine_keys)
 dwcp_component(agent
-  SOURCES agent.cpp services.cpp settings.cpp settings_summary.cpp span_exporter.cpp
+  SOURCES agent.cpp edge_role.cpp services.cpp settings.cpp settings_summary.cpp span_exporter.cpp
     credentials/credential_files.cpp credentials/credential_watch.cpp credentials/voter_secret.cpp
     credentials/ca_rotation.cpp credentials/certificate_manager.cpp credentials/local_ca.cpp membership/identity.cpp membership/quorum_file.cpp
     membership/admission.cpp membership/enrollment.cpp membership/host_files.cpp membership/invitations.cpp membership/join_connection.cpp

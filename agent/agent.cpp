@@ -1,6 +1,8 @@
 #include "agent/agent.hpp"
 
+#include "agent/edge_role.hpp"
 #include "agent/membership/invitations.hpp"
+#include "engine/edge/network.hpp"
 
 namespace dwcp::agent {
 namespace {
@@ -17,6 +19,8 @@ node::NodeConfig with_invitations(const Settings& settings, System& system) {
 }  // namespace
 
 Agent::Agent(platform::Platform& platform, migration::Hypervisor& hypervisor, const Settings& settings, System& system)
-    : node_(platform, hypervisor, with_invitations(settings, system)), services_(node_, settings, system) {}
+    : network_(edge::Network::create(platform, edge_config(settings))),
+      node_(*network_, hypervisor, with_invitations(settings, system)),
+      services_(node_, settings, system) {}
 
 }  // namespace dwcp::agent

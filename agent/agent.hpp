@@ -26,6 +26,7 @@ class Agent {
   void reload_certificates() { services_.reload_certificates(); }
 
  private:
+  std::shared_ptr<platform::Platform> network_;  // the given platform, with the edge network
   node::Node node_;
   Services services_;
 };

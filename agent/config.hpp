@@ -88,6 +88,12 @@ struct CacheSection {
   Bytes size{0};
 };
 
+struct EdgeSection {
+  std::vector<std::string> advertise;
+  bool gateway = true;
+  BitRate relay_rate{100'000'000};
+};
+
 struct ControlSection {
   std::string socket = "/run/dwcp/control.sock";
   std::string group;
@@ -138,6 +144,7 @@ struct AgentFile {
   std::map<std::string, std::string> hooks = {};
   HistorySection history = {};
   CacheSection cache = {};
+  EdgeSection edge = {};
 };
 
 const config::Shape& agent_file_shape();

@@ -177,6 +177,18 @@ DWCP_TABLE(PlaceSection) {
   return table;
 }
 
+DWCP_TABLE(EdgeSection) {
+  static const auto table =
+      ObjectTable<EdgeSection>("edge", "Connections from [edge hosts](../edge.md).")
+          .optional("advertise", &EdgeSection::advertise,
+                    "`ADDRESS:PORT`s at which edge hosts reach this host, such as a forwarded port. Default: `listen`.")
+          .optional("gateway", &EdgeSection::gateway,
+                    "Whether edge hosts choose this core host for their permanent connections.")
+          .optional("relay_rate", &EdgeSection::relay_rate,
+                    "Limit for all traffic that this core host relays between edge sites.");
+  return table;
+}
+
 DWCP_TABLE(ControlSection) {
   static const auto table =
       ObjectTable<ControlSection>("control", "Where `dwcp migrate`, `status` and `cancel` reach this agent.")
@@ -259,6 +271,7 @@ DWCP_TABLE(AgentFile) {
           .optional("cache", &AgentFile::cache, "The content cache for incoming disks and replicas.")
           .optional("place", &AgentFile::place, "Location of this host.")
           .optional("history", &AgentFile::history, "Availability history and objectives.")
+          .optional("edge", &AgentFile::edge, "Connections from edge hosts.")
           .optional("tracing", &AgentFile::tracing, "Export of distributed traces.")
           .optional("hooks", &AgentFile::hooks,
                     "Programs that `dwcp replicate --hook` and `dwcp drill --check` may run on this host, by name: "

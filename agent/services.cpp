@@ -1,5 +1,6 @@
 #include "agent/services.hpp"
 
+#include "agent/edge_role.hpp"
 #include "agent/membership/admission.hpp"
 #include "agent/membership/identity.hpp"
 #include "agent/span_exporter.hpp"
@@ -45,6 +46,7 @@ Task<void> Services::run(LocalClients* local) {
     co_await check_identity(platform, node_.config(), state_, id);
   }
   platform::Scope services(platform, platform.control());
+  if (certificates_) co_await start_edge_role(node_, *certificates_, services);
   if (exporter_ || log_spans_) start_tracing(services);
   node::start_cache(node_, services);
   services.spawn(api_->run());

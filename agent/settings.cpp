@@ -4,6 +4,7 @@
 #include <set>
 
 #include "agent/credentials/voter_secret.hpp"
+#include "agent/edge_role.hpp"
 #include "agent/membership/quorum_file.hpp"
 #include "agent/native/peers.hpp"
 #include "agent/span_exporter.hpp"
@@ -56,6 +57,9 @@ class Maker {
     take_part(out.node);
     open_quorum_mark(out);
     stand(out.node);
+    if (!file_.edge.advertise.empty())
+      out.edge.addresses = endpoints("/edge/advertise", "edge.advertise", file_.edge.advertise);
+    configure_edge(file_, out, system_, std::bind_front(&Maker::problem, this));
     restrict_peers(out.node);
     configure_history(out);
     configure_tracing(out);

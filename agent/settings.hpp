@@ -7,6 +7,7 @@
 
 #include "agent/config.hpp"
 #include "agent/credentials/credential_files.hpp"
+#include "engine/edge/config.hpp"
 #include "engine/node/assembly/config.hpp"
 
 namespace dwcp::agent {
@@ -29,6 +30,7 @@ struct Settings {
   bool log_spans = false;
   std::optional<dwcp::history::Config> history = {};  // none: disabled
   CacheSection cache = {};
+  dwcp::edge::Config edge = {};  // the part from the file; edge_config() completes it
 };
 
 // Errors: bad_configuration with the place of what cannot work: an address that is none, a session that cannot be.

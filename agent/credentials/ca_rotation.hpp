@@ -18,6 +18,7 @@ class CaRotation {
 
   const std::string& ca() const { return ca_; }  // PEM; empty if there has been no rotation
   bool is_retiring() const { return retiring_; }
+  std::string announcement() const;  // "pki/ca"; an edge host gets it from its gateways
   Stage stage_of(const std::string& host) const;
   std::vector<std::string> hosts_before(Stage stage) const;
   api::RotationStatus status() const;

@@ -5,7 +5,10 @@
 
 #include "agent/credentials/ca_rotation.hpp"
 #include "agent/native/written_files.hpp"
+#include "engine/edge/network.hpp"
+#include "engine/edge/uplink.hpp"
 #include "engine/node/assembly/registry.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::agent {
@@ -75,7 +78,23 @@ std::vector<std::string> CertificateManager::wanted_addresses() const {
   return addresses;
 }
 
+Task<void> CertificateManager::renew_at_core(std::string issuers) {
+  edge::Uplink& uplink = *edge::uplink_of(node_.platform());
+  const std::vector<std::string> hosts = uplink.site().core_hosts(false);
+  for (const std::string& host : hosts) {
+    std::string certificate;
+    try {
+      certificate = co_await uplink.renew_at(host);
+    } catch (const Error&) {
+      continue;  // most hosts have no CA key
+    }
+    if (security::is_issued_by(certificate, issuers)) co_return install(files_.certificate, certificate);
+  }
+  throw Error(Errc::unreachable, "no reachable core host has the key of the CA");
+}
+
 Task<void> CertificateManager::renew_from(std::string issuers) {
+  if (edge::uplink_of(node_.platform()) != nullptr) co_return co_await renew_at_core(std::move(issuers));
   const node::ClusterStatePtr cluster = co_await api_.cluster().whole();
   const auto is_alive = [](const node::ClusterHost& host) { return host.presence == node::Presence::alive; };
   const auto current = store_.current();
@@ -92,7 +111,7 @@ Task<void> CertificateManager::renew_from(std::string issuers) {
     try {
       if (host.name == api_.cluster().name()) {
         certificate = reissue(old, with_role ? security::Role::host : security::Role::unsaid, wanted_addresses());
-      } else if (is_alive(host)) {
+      } else if (is_alive(host) && !node::is_edge(host)) {
         const std::string response = co_await api_.ask_peer(host.name, "POST", "/v1/pki/renewals", request);
         const auto body = nlohmann::json::parse(response, nullptr, false);
         if (body.contains("certificate") && body["certificate"].is_string()) certificate = body["certificate"];
@@ -133,7 +152,8 @@ Task<void> CertificateManager::follow_rotation() {
     if (is_reissued() && read(files_.authorities) != ca) install(files_.authorities, ca);
     co_return co_await rotation.report(Stage::retired);
   }
-  co_await node_.registry().refresh();  // an outdated announcement must not bring a retired CA back
+  // An outdated announcement must not bring a retired CA back.
+  if (node_.has_registry()) co_await node_.registry().refresh();
   if (CaRotation(node_).ca() != ca) co_return;
   if (!security::is_issued_by(ca, read(files_.authorities)))
     install(files_.authorities, read(files_.authorities) + "\n" + ca);

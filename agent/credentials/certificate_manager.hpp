@@ -33,6 +33,7 @@ class CertificateManager final : public api::CertificateService {
   Task<void> renew_if_due();
   // Only a certificate of one of `issuers` (PEM) is accepted.
   Task<void> renew_from(std::string issuers);
+  Task<void> renew_at_core(std::string issuers);
   std::vector<std::string> wanted_addresses() const;
   void install(const std::filesystem::path& file, const std::string& text);
   std::string read(const std::filesystem::path& file) const { return system_.read(file).value(); }

@@ -42,7 +42,8 @@ Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles&
   auto credentials = load(files, now, security::Credentials::load, system);
   if (!credentials) return credentials;
   const security::Role role = security::role_of(**credentials);
-  if (role == security::Role::unsaid || role == security::Role::host) return credentials;
+  if (role == security::Role::unsaid || role == security::Role::host || role == security::Role::edge)
+    return credentials;
   return Failure(Errc::bad_configuration, files.certificate.string() + ": the certificate " +
                                               security::to_uri((*credentials)->name(), role) +
                                               " is not a host certificate; create one with dwcp pki issue --role host");

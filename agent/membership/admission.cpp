@@ -2,6 +2,7 @@
 
 #include "agent/credentials/credential_files.hpp"
 #include "agent/native/written_files.hpp"
+#include "engine/security/edge_certificate.hpp"
 
 namespace dwcp::agent {
 api::Admit admission(std::filesystem::path folder, Invitations invitations, std::string cluster, System& system) {
@@ -13,12 +14,21 @@ api::Admit admission(std::filesystem::path folder, Invitations invitations, std:
                                      " (security.authority); join through the host where 'dwcp cluster init' ran");
     const auto authority = security::Authority::load({*certificate, *key}).value();
     const security::PeerName name(cluster, NodeId(who.node));
+    constexpr const char* used_up = "the invitation has just been used; create another with 'dwcp cluster invite'";
+    const auto terms = invitations.terms_of(who.invitation, system.wall_time());
+    if (!terms) throw Error(Errc::refused, used_up);
+    if (terms->edge != who.edge)
+      throw Error(Errc::refused,
+                  terms->edge ? "the invitation is for edge hosts; add --edge"
+                              : "the invitation is for a core host; create one with 'dwcp cluster invite --edge'");
+    // With addresses of its own choice, an edge host could pose as a core host to API clients.
+    const std::vector addresses =
+        who.edge ? std::vector{security::site_uri(terms->site.empty() ? who.node : terms->site)} : who.addresses;
     const std::string issued = authority
                                    .certify(who.request, name, system.certificate_validity(host_days), system.entropy(),
-                                            security::Role::host, who.addresses)
+                                            who.edge ? security::Role::edge : security::Role::host, addresses)
                                    .value();
-    if (!invitations.use_up(who.invitation))
-      throw Error(Errc::refused, "the invitation has just been used; create another with 'dwcp cluster invite'");
+    if (!invitations.use_up(who.invitation)) throw Error(Errc::refused, used_up);
     return api::Admitted{issued, *certificate};
   };
 }

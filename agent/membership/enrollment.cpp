@@ -31,8 +31,8 @@ std::vector<std::string> certificate_addresses(const NewHost& host) {
 
 void store_membership(const NewHost& host, const api::Admitted& admitted, const std::string& key,
                       const std::string& sponsor, const std::string& sponsor_address, System& system) {
-  Membership membership{admitted.certificate, key, admitted.authorities, host.listen, {}, host.state};
-  membership.peers[sponsor] = {sponsor_address};
+  Membership membership{admitted.certificate, key, admitted.authorities, host.listen, {}, host.state, host.edge};
+  membership.peers[sponsor] = {host.sponsor_address.empty() ? sponsor_address : host.sponsor_address};
   system.remove(host.state / node::Members::left_mark);
   write_membership(host.folder, membership, system);
 }
@@ -74,9 +74,12 @@ Task<Joined> join_cluster(platform::Platform& platform, NewHost host, platform::
   check_new(host.folder, system);
   const security::SigningRequest signing = security::make_signing_request(host.node, system.entropy());
   const JoinRequest request = [&](const asio::ip::address& local) {
+    // The local address of an edge host often comes from DHCP.
+    if (host.listen.empty() && host.edge)
+      host.listen = (local.is_v4() ? "0.0.0.0:" : "[::]:") + std::to_string(default_port);
     if (host.listen.empty()) host.listen = to_string(platform::Endpoint{local, default_port});
-    const nlohmann::json body{
-        {"node", host.node}, {"request", signing.request}, {"addresses", certificate_addresses(host)}};
+    nlohmann::json body{{"node", host.node}, {"request", signing.request}, {"addresses", certificate_addresses(host)}};
+    if (host.edge) body["edge"] = true;  // older agents refuse the field
     return api::request_text("POST", "/v1/join", body.dump());
   };
   const std::string response = co_await ask_to_join(platform, sponsor, std::move(invitation), request);
@@ -91,11 +94,12 @@ void join_offline(const std::string& cluster, const NewHost& host, System& syste
                   System& sponsor_system) {
   check_new(host.folder, system);
   const Invitations invitations(sponsor.state, sponsor_system);
-  const security::Invitation invitation = invitations.add(sponsor_system.wall_time());
+  const security::Invitation invitation =
+      invitations.add(sponsor_system.wall_time(), {.edge = host.edge, .site = host.site});
   const security::SigningRequest signing = security::make_signing_request(host.node, system.entropy());
   const api::Admit admit = admission(sponsor.folder.authority(), invitations, cluster, sponsor_system);
-  store_membership(host, admit({host.node, signing.request, certificate_addresses(host), invitation.id}), signing.key,
-                   sponsor.node, sponsor.listen, system);
+  store_membership(host, admit({host.node, signing.request, certificate_addresses(host), invitation.id, host.edge}),
+                   signing.key, sponsor.node, sponsor.listen, system);
 }
 
 }  // namespace dwcp::agent

@@ -13,6 +13,9 @@ struct NewHost {
   HostFolder folder = {"/etc/dwcp"};
   std::filesystem::path state = "/var/lib/dwcp";
   std::vector<std::string> addresses = {};  // additional DNS names and IP addresses for the certificate
+  bool edge = false;
+  std::string site = {};             // of an edge host, for join_offline(); otherwise the invitation decides
+  std::string sponsor_address = {};  // HOST:PORT for the configuration; empty: the address that was dialled
 };
 
 // Creates a CA, and the host's certificate and configuration. The host's agent creates the registry at its first start.

@@ -83,10 +83,9 @@ void write_membership(const HostFolder& folder, const Membership& m, System& sys
     for (const std::string& address : addresses) text += (&address == &addresses.front() ? "" : ", ") + quoted(address);
     text += "]\n";
   }
-  text += "state: " + place(m.state) +
-          "\nregistry:\n  kind: hosts\nsecurity:\n  certificate: " + place(files.certificate) +
-          "\n  key: " + place(files.key) + "\n  authorities: " + place(files.authorities) +
-          "\n  authority: " + place(folder.authority()) + "\n";
+  text += "state: " + place(m.state) + (m.edge ? "" : "\nregistry:\n  kind: hosts") +
+          "\nsecurity:\n  certificate: " + place(files.certificate) + "\n  key: " + place(files.key) +
+          "\n  authorities: " + place(files.authorities) + "\n  authority: " + place(folder.authority()) + "\n";
   system.write(folder.configuration(), text, false);
 }
 

@@ -25,6 +25,7 @@ struct Membership {
   std::string listen;                         // ADDRESS:PORT
   std::map<std::string, std::vector<std::string>> peers = {};
   std::filesystem::path state;
+  bool edge = false;
 };
 // The configuration last: with it an agent can start. Throws Error(storage_failed).
 void write_membership(const HostFolder& folder, const Membership& membership, System& system = native_system());

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "engine/base/percent.hpp"
+
 namespace dwcp::agent {
 namespace {
 
@@ -17,19 +19,50 @@ bool is_id(std::string_view text) {
 struct Written {
   std::int64_t until = 0;  // in seconds since 1970
   std::string token;
+  InvitationTerms terms;
 };
+
+constexpr std::string_view with_terms = "2 ";
 
 std::optional<Written> read(const System& system, const fs::path& file) {
   Written written;
   const auto text = system.read(file);
   std::istringstream in(text ? *text : "");
-  if (!(in >> written.until >> written.token)) return std::nullopt;
+  const bool has_terms = text && text->starts_with(with_terms);
+  if (has_terms) in.ignore(with_terms.size());
+  std::string role, site;
+  if (!(in >> written.until >> written.token) || (has_terms && !(in >> written.terms.count >> role)))
+    return std::nullopt;
+  in >> site;
+  written.terms.edge = has_terms && role != "host";
+  written.terms.site = percent_decoded(site).value_or("");
   return written;
+}
+
+void write_invitation(System& system, const fs::path& file, const Written& written) {
+  const InvitationTerms& terms = written.terms;
+  std::string text = std::to_string(written.until) + " " + written.token;
+  if (terms.edge || terms.count > 1)
+    text = std::string(with_terms) + text + " " + std::to_string(terms.count) + (terms.edge ? " edge " : " host ") +
+           percent_encoded(terms.site);
+  system.write(file, text + "\n", true);
+}
+
+void check_terms(const InvitationTerms& terms) {
+  if (terms.count == 0 || terms.count > InvitationTerms::count_max)
+    throw Error(Errc::bad_value, "an invitation for " + std::to_string(terms.count) + " hosts; expected 1 to " +
+                                     std::to_string(InvitationTerms::count_max));
+  if (terms.lifetime < std::chrono::seconds(1) || terms.lifetime > InvitationTerms::lifetime_max)
+    throw Error(Errc::bad_value, "an invitation that is valid for " + to_string(terms.lifetime) + "; expected 1 s to " +
+                                     std::to_string(InvitationTerms::lifetime_max.count()) + " days");
 }
 
 }  // namespace
 
-security::Invitation Invitations::add(security::WallTime now) const {
+security::Invitation Invitations::add(security::WallTime now) const { return add(now, {.lifetime = valid_for}); }
+
+security::Invitation Invitations::add(security::WallTime now, const InvitationTerms& terms) const {
+  check_terms(terms);
   system_->make_private_directory(folder_);
   std::size_t open = 0;
   for (const fs::path& file : system_->list(folder_)) {
@@ -42,11 +75,11 @@ security::Invitation Invitations::add(security::WallTime now) const {
   if (open >= open_max)
     throw Error(Errc::out_of_budget,
                 std::to_string(open) +
-                    " invitations are open, which is the maximum; each expires after an hour, or when its file in " +
+                    " invitations are open, which is the maximum; each ends when it expires, or when its file in " +
                     folder_.string() + " is removed");
   const security::Invitation made = security::make_invitation(system_->entropy());
-  const auto until = (now + valid_for).time_since_epoch().count();
-  system_->write(folder_ / made.id, std::to_string(until) + " " + security::to_token(made) + "\n", true);
+  const auto until = std::chrono::ceil<std::chrono::seconds>(now + terms.lifetime).time_since_epoch().count();
+  write_invitation(*system_, folder_ / made.id, {until, security::to_token(made), terms});
   return made;
 }
 
@@ -58,6 +91,20 @@ std::optional<security::InvitedSecret> Invitations::find(std::string_view id, se
   return invitation ? std::optional(invitation->secret) : std::nullopt;
 }
 
-bool Invitations::use_up(std::string_view id) const { return is_id(id) && system_->remove(folder_ / id); }
+std::optional<InvitationTerms> Invitations::terms_of(std::string_view id, security::WallTime now) const {
+  auto written = find(id, now) ? read(*system_, folder_ / id) : std::nullopt;
+  if (!written) return std::nullopt;
+  written->terms.lifetime = std::chrono::seconds(written->until) - now.time_since_epoch();
+  return written->terms;
+}
+
+bool Invitations::use_up(std::string_view id) const {
+  auto written = is_id(id) ? read(*system_, folder_ / id) : std::nullopt;
+  if (!written) return false;
+  if (written->terms.count <= 1) return system_->remove(folder_ / id);
+  --written->terms.count;
+  write_invitation(*system_, folder_ / id, *written);
+  return true;
+}
 
 }  // namespace dwcp::agent

@@ -213,6 +213,14 @@ const (
 	FindingSeverityError   FindingSeverity = "error"
 )
 
+// EdgeStatusRole is an enumeration. Newer agents may send other values.
+type EdgeStatusRole string
+
+const (
+	EdgeStatusRoleCore EdgeStatusRole = "core"
+	EdgeStatusRoleEdge EdgeStatusRole = "edge"
+)
+
 // PKIRotation is an enumeration. Newer agents may send other values.
 type PKIRotation string
 
@@ -869,6 +877,8 @@ type JoinRequest struct {
 	Request string `json:"request"`
 	// DNS names and IP addresses for its certificate.
 	Addresses []string `json:"addresses,omitempty"`
+	// Join as an edge host; it must match the invitation.
+	Edge *bool `json:"edge,omitempty"`
 }
 
 // Membership: Credentials and settings for a new member.
@@ -1113,6 +1123,52 @@ type Finding struct {
 	Message string `json:"message"`
 	// What to do.
 	Remedy string `json:"remedy"`
+}
+
+// EdgeStatus: The edge network, as this host sees it.
+type EdgeStatus struct {
+	// This host's role.
+	Role EdgeStatusRole `json:"role"`
+	// This host's site.
+	Site string `json:"site"`
+	// On an edge host: the core hosts that it is connected to.
+	Gateways []string `json:"gateways"`
+	// On an edge host: why it is offline; otherwise empty.
+	UplinkError string `json:"uplink_error"`
+	// On a core host: traffic between edge hosts since the agent started.
+	RelayedBytes int64 `json:"relayed_bytes"`
+	// On a core host: all edge hosts.
+	Hosts []EdgeHost `json:"hosts"`
+}
+
+// EdgeHost: An enrolled edge host.
+type EdgeHost struct {
+	// Host name.
+	Name string `json:"name"`
+	// The site in its certificate.
+	Site string `json:"site"`
+	// It has at least one gateway.
+	Connected bool `json:"connected"`
+	// The core hosts that it is connected to.
+	Gateways []string `json:"gateways"`
+	// Its last address outside the NAT; empty if it has never connected.
+	PublicAddress string `json:"public_address"`
+	// Null if it is connected, or has never been.
+	OfflineSince *time.Time `json:"offline_since"`
+	// Guests in its last report.
+	Guests int64 `json:"guests"`
+}
+
+// EdgePermit: Allows an edge host to send one guest out of its site.
+type EdgePermit struct {
+	// The edge host.
+	From string `json:"from"`
+	// The destination.
+	To string `json:"to"`
+	// The guest's name.
+	Guest string `json:"guest"`
+	// The guest's UUID.
+	UUID string `json:"uuid"`
 }
 
 // PKI: Revocations, and the progress of a CA rotation.
@@ -2048,6 +2104,11 @@ func (c *Client) StartRotation(ctx context.Context, host string, options ...Call
 // FinishRotation sends POST /v1/pki/rotation/finish. Ends the trust in all other CAs.
 func (c *Client) FinishRotation(ctx context.Context, options ...CallOption) (*PKI, error) {
 	return call[PKI](ctx, c, request{method: "POST", path: "/v1/pki/rotation/finish"}, options)
+}
+
+// GetEdgeStatus sends GET /v1/edge. The edge hosts, or the uplink of this edge host.
+func (c *Client) GetEdgeStatus(ctx context.Context, options ...CallOption) (*EdgeStatus, error) {
+	return call[EdgeStatus](ctx, c, request{method: "GET", path: "/v1/edge"}, options)
 }
 
 // GetTrace sends GET /v1/traces/{id}. The trace of a migration or plan, by its ID.

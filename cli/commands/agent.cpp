@@ -29,6 +29,7 @@ Run setup_agent(CLI::App& app) {
     if (options->witness) {
       if (settings.node.registry && settings.node.registry->etcd)
         throw Error(Errc::bad_configuration, "--witness: this cluster uses etcd (registry.kind), so it has no voters");
+      if (!settings.edge.site.empty()) throw Error(Errc::bad_configuration, "--witness: an edge host cannot vote");
       if (!settings.node.registry) settings.node.registry.emplace();
       settings.node.registry->witness = true;
     }

@@ -16,12 +16,14 @@
 #include "cli/agent_names.hpp"
 #include "cli/cluster/backup.hpp"
 #include "cli/cluster/cpu_baseline.hpp"
+#include "cli/cluster/edge_status.hpp"
 #include "cli/cluster/health_view.hpp"
 #include "cli/cluster/registry_orders.hpp"
 #include "cli/cluster/rule_orders.hpp"
 #include "cli/command.hpp"
 #include "cli/transfer/host.hpp"
 #include "engine/base/printable.hpp"
+#include "engine/node/control/control_request.hpp"
 #include "reports/text.hpp"
 
 namespace dwcp::cli {
@@ -34,6 +36,9 @@ struct ClusterCommand {
   std::string at, token, configuration = "/etc/dwcp/agent.yaml", socket = default_control_socket;
   bool json = false, yes = false;
   std::vector<std::string> words = {}, addresses = {};
+  InvitationTerms terms = {};
+  std::string valid_for = "1h";
+  bool offline = false;
 };
 
 void print(const OrderedJson& object) {
@@ -80,12 +85,25 @@ ExitCode init(const ClusterCommand& o) {
 
 ExitCode invite(const ClusterCommand& o) {
   const Settings settings = load_settings(o.configuration, process_environment()).value();
-  const std::string join =
-      join_line(to_string(settings.node.agent.listen.front()), Invitations(settings.state).add(today()));
-  if (o.json)
-    print({{"join", join}});
-  else
-    std::cout << "Run on the new host within an hour:\n  " << join << "\n";
+  if (!settings.edge.site.empty())
+    throw Error(Errc::refused, "an edge host cannot invite; use the core host with the CA");
+  InvitationTerms terms = o.terms;
+  terms.lifetime = parse_duration(o.valid_for).value();
+  if (terms.site.find_first_of(" \t\r\n*/") != std::string::npos || terms.site.size() > node::name_size_max)
+    throw Error(Errc::bad_value, "--site is '" + terms.site + "'; expected one word without '*' or '/'");
+  const bool advertises = terms.edge && !settings.edge.addresses.empty();
+  const platform::Endpoint at = (advertises ? settings.edge.addresses : settings.node.agent.listen).front();
+  const security::Invitation invitation = Invitations(settings.state).add(today(), terms);
+  const std::string join = join_line(to_string(at), invitation) + (terms.edge ? " --edge" : "");
+  const std::string file = (settings.state / "invitations" / invitation.id).string();
+  if (o.json) {
+    print({{"join", join}, {"file", file}});
+    return ExitCode::passed;
+  }
+  std::cout << "Run on " << (terms.count == 1 ? "the new host" : "up to " + std::to_string(terms.count) + " new hosts")
+            << " within " << (terms.lifetime == Invitations::valid_for ? "an hour" : o.valid_for) << ":\n  " << join
+            << "\n";
+  if (terms.count > 1) std::cout << "\nTo withdraw the invitation, delete " << file << "\n";
   return ExitCode::passed;
 }
 
@@ -112,7 +130,8 @@ ExitCode join(const ClusterCommand& o) {
   const security::Invitation invitation = security::parse_token(o.token).value();
   const platform::Endpoint at = first_that_answers(resolve(with_port(o.at)).value());
   const std::string node = o.node.empty() ? host_name() : o.node;
-  const NewHost host{node, o.listen.empty() ? "" : with_port(o.listen), folder, o.state, o.addresses};
+  NewHost host{node, o.listen.empty() ? "" : with_port(o.listen), folder, o.state, o.addresses, o.terms.edge};
+  if (host.edge) host.sponsor_address = with_port(o.at);  // a DNS name outlasts a move of the core
   platform::native::NativePlatform platform({.compute_threads = 1, .file_threads = 1, .lane_threads = false});
   Joined joined;
   const auto ask = [&]() -> Task<void> { joined = co_await join_cluster(platform, host, at, invitation); };
@@ -179,8 +198,10 @@ ExitCode show(const ClusterCommand& o) {
   OrderedJson all = cluster;
   all["hosts"] = client.ask("GET", "/v1/hosts").at("hosts");
   const std::string decides = who_decides(client, all);
-  const bool all_alive = std::ranges::all_of(
-      all["hosts"], [](const OrderedJson& host) { return host.value("state", std::string()) == "alive"; });
+  OrderedJson hosts = all["hosts"];
+  const std::string edge_line = fold_edge_hosts(hosts);
+  const bool all_alive =
+      std::ranges::all_of(hosts, [](const OrderedJson& host) { return host.value("state", std::string()) == "alive"; });
   if (health.contains("findings")) all["problems"] = errors;
   const ExitCode code = all_alive && errors.empty() ? ExitCode::passed : ExitCode::failed;
   if (o.json) {
@@ -189,12 +210,12 @@ ExitCode show(const ClusterCommand& o) {
   }
   const reports::Style style = reports::style_of(STDOUT_FILENO);
   std::size_t width = 4;
-  for (const OrderedJson& host : all["hosts"])
+  for (const OrderedJson& host : hosts)
     width = std::max(width, reports::columns(printable(host.value("name", std::string()))));
   std::cout << "\n  " << paint(style, reports::Ink::bold, printable(cluster.value("cluster", std::string()))) << "  "
             << cluster.value("guests", 0) << " guests on " << cluster.value("hosts", 0) << " hosts\n\n  "
             << reports::pad_right("host", width) << "  state      guests  memory free\n";
-  for (const OrderedJson& host : all["hosts"]) {
+  for (const OrderedJson& host : hosts) {
     const std::string state = host.value("state", std::string());
     const OrderedJson guests = host.value("guests", OrderedJson());
     std::string text = printable(host.value("text", std::string()));
@@ -204,6 +225,7 @@ ExitCode show(const ClusterCommand& o) {
               << "  " << reports::pad_left(guests.is_null() ? "-" : guests.dump(), 6) << "  "
               << reports::pad_left(cell(host, "memory_free_bytes"), 11) << (text.empty() ? "" : "  " + text) << "\n";
   }
+  std::cout << edge_line;
   if (!decides.empty())
     std::cout << "\n  " << decides << "\n" << (errors.empty() ? waiting_lines(all["registry"], style) : "");
   std::cout << render_findings(errors, style) << std::endl;
@@ -224,7 +246,15 @@ Run setup_cluster(CLI::App& app) {
   };
   CLI::App* first = subcommand("init", "create a cluster on this host", init);
   first->add_option("--name", options->cluster, "cluster name")->capture_default_str();
-  CLI::App* second = subcommand("invite", "print a single-use join command for a new host", invite);
+  CLI::App* second = subcommand("invite", "print a join command for new hosts", invite);
+  CLI::Option* for_edge = second->add_flag("--edge", options->terms.edge, "invite edge hosts");
+  second
+      ->add_option("--site", options->terms.site,
+                   "site of the edge hosts, which trust each other; default: each is its own site")
+      ->needs(for_edge);
+  second->add_option("--count", options->terms.count, "how many hosts may join with it")->capture_default_str();
+  second->add_option("--valid-for", options->valid_for, "how long it works, such as 30min or 72h")
+      ->capture_default_str();
   CLI::App* voter = subcommand("key", "print this host's public voter key, for registry.domains", tell_voter_key);
   for (CLI::App* sub : {second, voter})
     sub->add_option("--config", options->configuration,
@@ -241,6 +271,14 @@ Run setup_cluster(CLI::App& app) {
     sub->add_option("--folder", options->folder, "directory for configuration and certificates")->capture_default_str();
     sub->add_option("--state", options->state, "directory of the agent's journal")->capture_default_str();
   }
+  third
+      ->add_flag("--edge", options->terms.edge,
+                 "join as an edge host: outbound TCP only, no vote, trusted only in its site")
+      ->excludes("--address");
+  CLI::App* edges =
+      subcommand("edges", "show the edge hosts, or this edge host's uplink; exit status 1 if one is offline",
+                 [](const ClusterCommand& o) { return show_edges(o.socket, o.json, o.offline); });
+  edges->add_flag("--offline", options->offline, "list only those that are offline");
   CLI::App* status =
       subcommand("status", "show the hosts and current errors; exit status 1 if the cluster is unhealthy", show);
   CLI::App* registry =
@@ -261,7 +299,8 @@ Run setup_cluster(CLI::App& app) {
       "RULE", options->words,
       "anti-affinity: apart GUEST..., spread GUEST... over racks|sites [at most N]; affinity: together GUEST..., near "
       "GUEST... (in one rack); location: keep GUEST... in PLACE; or: remove NUMBER. In GUEST, * is a wildcard");
-  CLI::App* remove = subcommand("remove", "remove a dead host, and revoke its certificates", to_registry<remove_host>);
+  CLI::App* remove =
+      subcommand("remove", "remove a dead host or an edge host, and revoke its certificates", to_registry<remove_host>);
   CLI::App* cpu = subcommand("cpu-baseline", "print the best CPU model that all hosts can run",
                              [](const ClusterCommand& o) { return show_cpu_baseline(o.socket, o.json); });
   CLI::App* save = subcommand("backup", "save rules, protected guests and revocations", with_backup<back_up>);
@@ -272,7 +311,7 @@ Run setup_cluster(CLI::App& app) {
   for (CLI::App* sub : {lost, back, remove}) sub->add_option("HOST", options->at, "host name")->required();
   for (CLI::App* sub : {lost, recover, remove})
     sub->add_flag("--yes", options->yes, "confirm that the lost hosts are powered off");
-  for (CLI::App* sub : {status, registry, begin, lost, back, leave, recover, rule, remove, save, load, cpu})
+  for (CLI::App* sub : {status, edges, registry, begin, lost, back, leave, recover, rule, remove, save, load, cpu})
     sub->add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options, chosen] { return (*chosen)(*options); };
 }

@@ -30,6 +30,7 @@ nav:
       - Real hosts:
           - Live migration: docs/agent.md
           - Cluster: docs/cluster.md
+          - Edge sites: docs/edge.md
           - High availability: docs/high-availability.md
           - Content cache: docs/content-cache.md
           - Replication: docs/replication.md

@@ -2,6 +2,7 @@
 #include <deque>
 #include <set>
 
+#include "engine/amst/edge_gate.hpp"
 #include "engine/amst/greetings.hpp"
 #include "engine/amst/handshake.hpp"
 #include "engine/amst/rdma_joining.hpp"
@@ -50,6 +51,8 @@ struct Acceptor::Core : std::enable_shared_from_this<Acceptor::Core> {
 };
 
 namespace {
+
+constexpr std::ptrdiff_t sessions_per_edge_max = 32;  // so that a stolen edge host cannot take them all
 
 std::shared_ptr<const Self> with_http(Self self, bool http) {
   self.tls.http = http;
@@ -175,6 +178,13 @@ Failure Acceptor::Core::objection(const Transport& transport, const wire::Hello&
   if (hello.role != wire::Role::control) return {Errc::protocol_error, "a data stream without a session"};
   if (sessions.size() >= Limits::sessions_max)
     return {Errc::out_of_budget, "this node has reached its limit of " + std::to_string(sessions.size()) + " sessions"};
+  const auto is_of_peer = [&](const auto& session) {
+    const auto core = session.second.core.lock();
+    return core && core->agreement.peer.node == hello.terms.identity.node;
+  };
+  if (transport.agreement() && transport.agreement()->peer_role == security::Role::edge &&
+      std::ranges::count_if(sessions, is_of_peer) >= sessions_per_edge_max)
+    return {Errc::out_of_budget, "an edge host may have " + std::to_string(sessions_per_edge_max) + " sessions here"};
   if (ready.size() >= Limits::sessions_unaccepted_max)
     return {Errc::out_of_budget,
             std::to_string(ready.size()) + " sessions are waiting to be accepted, which is the limit"};
@@ -215,7 +225,8 @@ Task<void> Acceptor::Core::open(std::shared_ptr<Transport> transport, wire::Hell
   const auto version = wire::common_version({}, hello.versions);
   Agreement agreement = agree(config, terms_of(config, *self, platform), hello.terms, *version, id, token);
   if (const auto* tls = transport->agreement()) agreement.peer.tls = *tls;
-  const auto core = std::make_shared<SessionCore>(platform, config, std::move(agreement));
+  const SessionConfig fitted = crosses_uplink(platform, agreement.peer.node) ? for_uplink(config) : config;
+  const auto core = std::make_shared<SessionCore>(platform, fitted, std::move(agreement));
   const auto session = std::make_shared<Session>(core);
   core->claim(ConnectionId(hello.connection));
   sessions[id].core = core;

@@ -1,5 +1,6 @@
 // The first contact with a peer, from which a session is made.
 #include "engine/amst/backoff.hpp"
+#include "engine/amst/edge_gate.hpp"
 #include "engine/amst/handshake.hpp"
 #include "engine/amst/session_core.hpp"
 #include "engine/platform/deadline.hpp"
@@ -74,6 +75,7 @@ Task<std::shared_ptr<Session>> connect(platform::Platform& platform, std::vector
   if (Failure failure = check_paths(paths, "paths to the peer"); failure.code) throw Error(failure);
   if (Failure failure = wire::check(terms_of(config, self, platform)); failure.code) throw Error(failure);
   if (Failure failure = check(self); failure.code) throw Error(failure);
+  if (crosses_uplink(platform, peer)) config = for_uplink(config);
   const auto me = std::make_shared<const Self>(std::move(self));
   const wire::Terms ours = terms_of(config, *me, platform);
   const TimePoint until = platform.now() + config.connect_timeout;

@@ -1,4 +1,5 @@
 #include "engine/amst/tls_transport.hpp"
+#include "engine/amst/edge_gate.hpp"
 #include "engine/amst/filler_transport.hpp"
 
 #include <algorithm>
@@ -127,11 +128,18 @@ Task<std::shared_ptr<Transport>> secure(platform::Platform& platform, platform::
                                         std::shared_ptr<const Self> self) {
   if (!self->credentials) co_return over_tcp(std::move(stream));
   security::TlsChannel channel(self->credentials->current(), side, platform.wall_time(), self->tls);
+  const EdgeGate* gate = edge_gate(platform);
+  if (gate != nullptr) channel.accept_edge_hosts();
   const auto transport = std::make_shared<TlsTransport>(std::move(stream), std::move(channel), self->credentials);
   co_await transport->shake_hands();
   if (const auto& peer = transport->agreement()->peer; peer.cluster != self->identity.cluster)
     throw Error(Errc::untrusted, "the peer is " + security::to_uri(peer) + ", of another cluster; expected '" +
                                      self->identity.cluster + "'");
+  if (const security::TlsAgreement& tls = *transport->agreement();
+      side == security::Side::dialing && tls.peer_role == security::Role::edge &&
+      !gate->may_answer(tls.peer.node, transport->remote()))
+    throw Error(Errc::untrusted, "edge host '" + tls.peer.node.text + "' is at " + to_string(transport->remote()) +
+                                     "; edge hosts are reached only by name");
   co_return transport;
 }
 

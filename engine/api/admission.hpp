@@ -13,6 +13,7 @@ struct Newcomer {
   std::string request;                 // for a certificate (PKCS #10) in PEM
   std::vector<std::string> addresses;  // DNS names and IP addresses by which people know it
   std::string invitation;              // its id, which TLS proved
+  bool edge = false;
 };
 struct Admitted {
   std::string certificate, authorities;  // PEM

@@ -2,6 +2,7 @@
 #include <set>
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::api {
@@ -37,7 +38,8 @@ Task<Response> get_cpu_baseline(Service& service, const Call& call) {
   const node::ClusterStatePtr state = co_await state_for(service, call);
   std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
     for (const node::ClusterHost& host : *state->hosts)
-      if (host.name != service.cluster.name()) scope.spawn(add_cpu_of(service, call, host.name, all));
+      if (host.name != service.cluster.name() && !node::is_edge(host))
+        scope.spawn(add_cpu_of(service, call, host.name, all));
     co_return;
   };
   co_await platform::in_scope(node.platform(), std::move(ask_all));

@@ -143,6 +143,7 @@ Task<Response> post_migration(Service& service, const Call& call) {
     Request request = call.request;
     request.body = node::order_text(order);
     const Call resolved{request, call.caller, call.names};
+    co_await service.peers.authorize(guest.host, order);
     if (!is_here(service, call, guest.host)) co_return co_await pass_on(service, resolved, guest.host);
   }
   node::ClusterMigration migration;

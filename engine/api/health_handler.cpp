@@ -4,6 +4,7 @@
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/node/health/cluster_health.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -42,12 +43,12 @@ Task<void> add_cluster_health(Service& service, Json& health) {
   add_findings(health, node::check_redundancy(node, *state));
   std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
     for (const node::ClusterHost& host : *state->hosts)
-      if (host.presence == node::Presence::alive && host.name != service.cluster.name())
+      if (host.presence == node::Presence::alive && host.name != service.cluster.name() && !node::is_edge(host))
         scope.spawn(add_health_of(service, host.name, health));
     co_return;
   };
   co_await platform::in_scope(node.platform(), std::move(ask_all));
-  if (service.certificates && health["ca_hosts"].empty())
+  if (service.certificates && health["ca_hosts"].empty() && !node::edge_site_of(node, service.cluster.name()))
     add_findings(health,
                  {{node::Finding::Check::certificate, node::Finding::Severity::warning,
                    "no reachable host has the CA's key, so dwcp renews no certificates",

@@ -3,11 +3,14 @@
 #include <algorithm>
 
 #include "engine/amst/tls_transport.hpp"
+#include "engine/api/edge_service.hpp"
+#include "engine/api/edge_view.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/api/reading.hpp"
 #include "engine/api/routes.hpp"
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
+#include "engine/edge/network.hpp"
 #include "engine/migration/peer_paths.hpp"
 #include "engine/node/control/control_request.hpp"
 #include "engine/node/view/cluster.hpp"
@@ -42,22 +45,6 @@ class Closing {
   std::shared_ptr<ByteChannel> channel_;
 };
 
-// Of other hosts it may say nothing.
-void keep_own(node::ClusterState& part, const std::string& host) {
-  const auto keep = [](auto& list, const auto& is_own) {
-    if (std::ranges::all_of(*list, is_own)) return;
-    auto own = *list;
-    std::erase_if(own, [&](const auto& one) { return !is_own(one); });
-    list = node::share(std::move(own));
-  };
-  keep(part.hosts, [&](const node::ClusterHost& one) { return one.name == host; });
-  keep(part.guests, [&](const node::ClusterGuest& one) { return one.host == host; });
-  keep(part.paths, [&](const node::ClusterPath& one) { return one.from == host; });
-  keep(part.migrations,
-       [&](const node::ClusterMigration& one) { return one.from == host && node::host_in(one.id) == host; });
-  keep(part.plans, [&](const node::Plan& one) { return one.host == host && node::host_in(one.id) == host; });
-}
-
 std::string options_query(const node::Order& order) {
   Json options = Json::parse(node::order_text(order));
   options.erase("guest");
@@ -86,8 +73,33 @@ Task<std::shared_ptr<amst::Transport>> dial(platform::Platform& platform, platfo
 
 }  // namespace
 
+void keep_own(node::ClusterState& part, const std::string& host) {
+  const auto keep = [](auto& list, const auto& is_own) {
+    if (std::ranges::all_of(*list, is_own)) return;
+    auto own = *list;
+    std::erase_if(own, [&](const auto& one) { return !is_own(one); });
+    list = node::share(std::move(own));
+  };
+  keep(part.hosts, [&](const node::ClusterHost& one) { return one.name == host; });
+  keep(part.guests, [&](const node::ClusterGuest& one) { return one.host == host; });
+  keep(part.paths, [&](const node::ClusterPath& one) { return one.from == host; });
+  keep(part.migrations,
+       [&](const node::ClusterMigration& one) { return one.from == host && node::host_in(one.id) == host; });
+  keep(part.plans, [&](const node::Plan& one) { return one.host == host && node::host_in(one.id) == host; });
+}
+
 HttpPeers::HttpPeers(node::Node& node)
-    : node_(node), platform_(node.platform()), self_(speaking_http(node.config().agent)) {}
+    : node_(node), platform_(node.platform()), self_(speaking_http(node.config().agent)) {
+  if (const edge::Gateway* gateway = edge::gateway_of(platform_)) edge_ = std::make_shared<EdgeView>(node, *gateway);
+}
+
+void HttpPeers::add_edge_parts(std::vector<node::HostPart>& parts) {
+  if (edge_) edge_->add_parts(parts);
+}
+
+Task<void> HttpPeers::authorize(std::string host, node::Order order) {
+  if (edge_) co_await edge_->authorize(*this, std::move(host), std::move(order));
+}
 
 std::vector<std::string> HttpPeers::names() const { return node_.neighbours().names(); }
 
@@ -98,8 +110,8 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
     throw Error(Errc::refused, "requests between hosts need TLS, but this host has no certificate (plain_text)");
   // Named: g++ 12 copies what is made within a co_await expression bit by bit.
   std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
-  const auto usual = std::ssize(at);
   const std::vector<platform::Endpoint> with_fallback = node_.neighbours().control_paths(host);
+  const auto usual = std::min(std::ssize(at), std::ssize(with_fallback));
   const NodeId peer(host);
   at = co_await migration::paths_to(platform_, config.agent.find_peer, peer, std::move(at));
   for (const platform::Endpoint& to : std::ranges::subrange(with_fallback.begin() + usual, with_fallback.end()))
@@ -180,7 +192,9 @@ Task<Answer> HttpPeers::ask_now(std::string host, Question question) {
     try {
       Answer answer = co_await ask_on(connection, text);
       std::vector<Connection>& waiting = kept_[host];
-      if (answer.keep_alive && waiting.size() < kept_max) waiting.push_back({open.release(), platform_.now()});
+      // An idle tunnel would outlive its NAT mapping.
+      if (answer.keep_alive && waiting.size() < kept_max && !is_managed_edge(node_, host))
+        waiting.push_back({open.release(), platform_.now()});
       co_return answer;
     } catch (const Error&) {
       if (!is_old) throw;
@@ -244,6 +258,7 @@ Task<node::ClusterStatePtr> HttpPeers::part_of(std::string host, node::ClusterSt
 }
 
 Task<node::ClusterMigration> HttpPeers::migrate(std::string host, node::Order order) {
+  co_await authorize(host, order);
   Question question{"POST", "/v1/migrations?here", node::order_text(order), asked_by_header(order.asked_by)};
   add_traceparent(question.headers, order.traceparent);
   const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);

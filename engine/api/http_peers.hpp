@@ -11,6 +11,11 @@
 
 namespace dwcp::api {
 
+class EdgeView;
+
+// Removes what `host` claims about other hosts.
+void keep_own(node::ClusterState& part, const std::string& host);
+
 class HttpPeers final : public node::Others {
  public:
   static constexpr Duration patience = std::chrono::seconds(2);         // for a host's part
@@ -26,6 +31,9 @@ class HttpPeers final : public node::Others {
   Task<node::Foretold> forecast(std::string host, node::Order order, unsigned beside) override;
   Task<void> take_guests(std::string host, bool yes, std::string asked_by) override;
   Task<node::ClusterMigration> cancel(std::string host, std::string id, std::string asked_by) override;
+  void add_edge_parts(std::vector<node::HostPart>& parts) override;
+  // Before an order is passed on to `host`: see EdgeView::authorize().
+  Task<void> authorize(std::string host, node::Order order);
   // Returns the body of the response. Throws Error if the host is unreachable or refuses.
   Task<std::string> request(std::string host, std::string method, std::string target, std::string body = {});
   // Any other request, as "?here"; the answer is the host's own, whatever its status.
@@ -56,6 +64,7 @@ class HttpPeers final : public node::Others {
   // What hosts called their parts (RFC 9110, section 8.8.3), as long as those are in use.
   std::map<std::string, std::pair<std::weak_ptr<const node::ClusterState>, std::string>> tags_;
   unsigned next_lane_ = 0;
+  std::shared_ptr<EdgeView> edge_;  // null unless this is a core host
 };
 
 }  // namespace dwcp::api

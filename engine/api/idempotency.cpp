@@ -7,6 +7,7 @@
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/api/problem.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/security/digest.hpp"
 
@@ -72,7 +73,7 @@ Task<std::optional<StoredRequest>> find_request_elsewhere(Service& service, std:
   std::optional<StoredRequest> found;
   std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
     for (const node::ClusterHost& host : *state->hosts)
-      if (host.presence == node::Presence::alive && host.name != service.cluster.name())
+      if (host.presence == node::Presence::alive && host.name != service.cluster.name() && !node::is_edge(host))
         scope.spawn(find_request_at(service, host.name, id, found));
     co_return;
   };

@@ -5,9 +5,13 @@
 
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/history_service.hpp"
+#include "engine/edge/gateway.hpp"
+#include "engine/edge/network.hpp"
+#include "engine/edge/uplink.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/cache/host_cache.hpp"
 #include "engine/node/control/control_reply.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::api {
@@ -60,6 +64,25 @@ double count(const List& list, Member member, Value value) {
   return static_cast<double>(std::ranges::count(*list, value, member));
 }
 
+double count_hosts(const node::ClusterState& whole, node::Presence presence, bool edge = false) {
+  return static_cast<double>(std::ranges::count_if(*whole.hosts, [&](const node::ClusterHost& host) {
+    return host.presence == presence && node::is_edge(host) == edge;
+  }));
+}
+
+void add_edge(Page& page, platform::Platform& platform, const node::ClusterState& whole) {
+  if (const edge::Uplink* uplink = edge::uplink_of(platform))
+    page.gauge("dwcp_edge_uplinks", "Core hosts that this edge host is connected to.",
+               static_cast<double>(uplink->gateways().size()));
+  const edge::Gateway* gateway = edge::gateway_of(platform);
+  if (gateway == nullptr || gateway->directory().entries().empty()) return;
+  page.begin("dwcp_edge_hosts", "gauge", "Edge hosts of the cluster.");
+  page.add(count_hosts(whole, node::Presence::alive, true), "state=\"connected\"");
+  page.add(count_hosts(whole, node::Presence::suspect, true), "state=\"offline\"");
+  page.counter("dwcp_edge_relayed_bytes_total", "Traffic that this host has relayed between edge hosts.",
+               static_cast<double>(gateway->relayed().value));
+}
+
 void add_host(Page& page, const node::Status& status, const node::ClusterState& here, const node::ClusterState& whole) {
   using node::Presence;
   using node::Running;
@@ -71,10 +94,10 @@ void add_host(Page& page, const node::Status& status, const node::ClusterState& 
   page.add(count(here.guests, &node::ClusterGuest::state, Running::paused), "state=\"paused\"");
   page.add(count(here.guests, &node::ClusterGuest::state, Running::off), "state=\"off\"");
   page.begin("dwcp_hosts", "gauge", "Hosts of the cluster, as this agent sees them.");
-  page.add(count(whole.hosts, &node::ClusterHost::presence, Presence::alive), "state=\"alive\"");
-  page.add(count(whole.hosts, &node::ClusterHost::presence, Presence::suspect), "state=\"suspect\"");
-  page.add(count(whole.hosts, &node::ClusterHost::presence, Presence::dead), "state=\"dead\"");
-  page.add(count(whole.hosts, &node::ClusterHost::presence, Presence::unknown), "state=\"unknown\"");
+  page.add(count_hosts(whole, Presence::alive), "state=\"alive\"");
+  page.add(count_hosts(whole, Presence::suspect), "state=\"suspect\"");
+  page.add(count_hosts(whole, Presence::dead), "state=\"dead\"");
+  page.add(count_hosts(whole, Presence::unknown), "state=\"unknown\"");
   page.gauge("dwcp_hand_overs_unsettled", "Hand-overs that are in doubt or not yet acknowledged.",
              static_cast<double>(status.unsettled.size()));
 }
@@ -196,6 +219,7 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
   const node::Status status = node_.without_guests();
   Page page;
   add_host(page, status, here, whole);
+  add_edge(page, node_.platform(), whole);
   add_running(page, status);
   page.begin("dwcp_migrations_total", "counter", "Migrations from this host that have ended.");
   for (const auto& [outcome, total] : outcomes_)

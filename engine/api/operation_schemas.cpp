@@ -4,6 +4,7 @@
 
 #include "engine/api/cache_handlers.hpp"
 #include "engine/api/client_schemas.hpp"
+#include "engine/api/edge_service.hpp"
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_documents.hpp"
 
@@ -131,8 +132,8 @@ std::vector<Schema> migration_schemas() {
 
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
   for (const std::vector<Schema>& more :
-       {health_schemas(), pki_schemas(), backup_schemas(), cache_schemas(), migration_schemas(), report_schemas(),
-        query_schemas(), replication_schemas(), history_schemas()})
+       {health_schemas(), edge_schemas(), pki_schemas(), backup_schemas(), cache_schemas(), migration_schemas(),
+        report_schemas(), query_schemas(), replication_schemas(), history_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

@@ -1,6 +1,7 @@
 // What the routes of plans do. A plan is its host's: others pass on what is asked of it.
 #include <algorithm>
 
+#include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/api/plan_request.hpp"
@@ -95,6 +96,7 @@ Task<Response> post_plan(Service& service, const Call& call) {
     const node::ClusterStatePtr state = co_await service.cluster.whole();
     host = node::find_guest(*state, wanted.wish.name).host;
   }
+  if (is_managed_edge(service.cluster.node(), host)) host = service.cluster.name();  // it sees only its own site
   if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
   co_await service.cluster.recheck();
   const node::PlanPtr plan = co_await service.plans.make(wanted.wish, call.caller.name, wanted.within);

@@ -9,6 +9,25 @@
 namespace dwcp::api {
 namespace {
 
+// Edge hosts are untrusted. Copying JSON recurses, and an object takes quadratic time in its keys. So would a parser
+// callback on long lists.
+Json parse_response(std::string_view text, bool throws = true) {
+  constexpr std::size_t nesting_max = 64, keys_max = 256;
+  std::vector<std::size_t> keys{0};  // of each open object or list
+  bool in_string = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (c == '\\') ++i;
+    if (c == '"') in_string = !in_string;
+    if (in_string) continue;
+    if (c == '[' || c == '{') keys.push_back(0);
+    if ((c == ']' || c == '}') && keys.size() > 1) keys.pop_back();
+    if (keys.size() > nesting_max || (c == ':' && ++keys.back() > keys_max))
+      throw Error(Errc::protocol_error, "a host's response is nested too deeply, or has too many keys");
+  }
+  return Json::parse(text, nullptr, throws);
+}
+
 bool has(const Json& json, const char* key) { return json.contains(key) && !json[key].is_null(); }
 
 std::string text_in(const Json& json, const char* key) { return has(json, key) ? json[key].get<std::string>() : ""; }
@@ -214,7 +233,7 @@ node::SharedList<T> list_in(const Json& json, const char* key, const Read& read)
 template <class Read>
 auto read_json(std::string_view text, const Read& read) {
   try {
-    return read(Json::parse(text));
+    return read(parse_response(text));
   } catch (const Json::exception& error) {
     throw Error(Errc::protocol_error, std::string("invalid response from a host: ") + error.what());
   }
@@ -266,7 +285,7 @@ node::Foretold read_forecast(std::string_view text) {
 }
 
 Failure failure_in(const Answer& answer, const std::string& host) {
-  const Json json = Json::parse(answer.body, nullptr, false);
+  const Json json = parse_response(answer.body, false);
   const bool is_problem = json.is_object() && json.contains("detail") && json["detail"].is_string();
   const std::string detail = is_problem ? json["detail"].get<std::string>() : "no details";
   const int code =

@@ -2,9 +2,11 @@
 #include <algorithm>
 
 #include "engine/acp/domain/domain.hpp"
+#include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/node/assembly/registry.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::api {
@@ -87,7 +89,7 @@ Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
   const node::ClusterStatePtr state = co_await service.cluster.whole();
   std::vector<std::string> lines;
   for (const node::ClusterHost& host : *state->hosts) {
-    if (host.name == service.cluster.name()) continue;
+    if (host.name == service.cluster.name() || node::is_edge(host)) continue;
     const auto member = std::ranges::find(own.hosts, NodeId(host.name), &acp::HostStatus::host);
     const bool known = member != own.hosts.end();
     std::uint64_t theirs = known ? member->durable : 0;
@@ -153,6 +155,9 @@ Task<Response> recover_registry(Service& service, const Call&) {
 
 Task<Response> lose_host(Service& service, const Call& call) {
   const std::string& host = call.names.at("name");
+  if (is_managed_edge(service.cluster.node(), host))
+    throw Error(Errc::refused,
+                "'" + host + "' is an edge host, whose guests never fail over; 'dwcp cluster remove' revokes it");
   co_await require_unreachable(service, host);
   co_await registry_of(service).bury(host);
   co_return registry_response(service);
@@ -160,6 +165,10 @@ Task<Response> lose_host(Service& service, const Call& call) {
 
 Task<Response> remove_host(Service& service, const Call& call) {
   const std::string& host = call.names.at("name");
+  if (is_managed_edge(service.cluster.node(), host)) {
+    co_await remove_edge(service, host);
+    co_return registry_response(service);
+  }
   co_await require_unreachable(service, host);
   co_await registry_of(service).remove(host);
   if (service.cluster.node().config().agent.credentials) co_await revoke_name(service, host);

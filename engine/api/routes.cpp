@@ -1,6 +1,7 @@
 #include "engine/api/routes.hpp"
 
 #include "engine/api/cache_handlers.hpp"
+#include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_handlers.hpp"
@@ -179,6 +180,11 @@ const std::vector<Route>& routes() {
       named("joinCluster", {"POST", "/v1/join", Role::unsaid,
                             "Adds a host that authenticates with an invitation instead of a certificate", "JoinRequest",
                             "Membership", "", 201, post_join}),
+      named("getEdgeStatus", {"GET", "/v1/edge", Role::viewer, "The edge hosts, or the uplink of this edge host", "",
+                              "EdgeStatus", "", 200, get_edge}),
+      named("createEdgePermit",
+            {"POST", "/v1/edge/permits", Role::admin, "For agents only: allows an edge host to send one guest",
+             "EdgePermit", "EdgePermit", "", 201, post_edge_permit}),
       named("getTrace", {"GET", "/v1/traces/{id}", Role::viewer, "The trace of a migration or plan, by its ID", "",
                          "Trace", "", 200, get_trace, here}),
       named("getStoredRequest",
@@ -218,6 +224,7 @@ bool may(const Caller& caller, security::Role least) {
     case Role::host:  // passes on what people ask of other hosts, who have let them
       return true;
     case Role::transfer:
+    case Role::edge:
       return false;
     case Role::viewer:
     case Role::mover:

@@ -297,7 +297,8 @@ Schema join_request() {
           {{"node", Kind::text, "The new host's name.", "", false, true},
            {"request", Kind::text, "Certificate signing request: PKCS #10 in PEM, signed by an Ed25519 key.", "", false,
             true},
-           {"addresses", Kind::texts, "DNS names and IP addresses for its certificate."}},
+           {"addresses", Kind::texts, "DNS names and IP addresses for its certificate."},
+           {"edge", Kind::flag, "Join as an edge host; it must match the invitation."}},
           true};
 }
 

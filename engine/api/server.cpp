@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/api/audit_log.hpp"
+#include "engine/api/edge_service.hpp"
 #include "engine/api/event_feed.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/history_service.hpp"
@@ -253,8 +254,7 @@ Server::~Server() = default;
 
 void Server::serve_network(const std::shared_ptr<Server>& server, platform::Scope& clients) {
   server->state_->cluster.node().on_http([server, &clients](std::shared_ptr<amst::Transport> from) {
-    Caller caller = caller_at(*from);
-    clients.spawn(server->serve(channel_over(std::move(from)), std::move(caller)));
+    clients.spawn(serve_connection(server, std::move(from)));
   });
   node::Node& node = server->state_->cluster.node();
   const node::NodeConfig& config = node.config();
@@ -303,6 +303,7 @@ Task<void> Server::run() {
   const auto state = state_;
   std::function<Task<void>(platform::Scope&)> body = [state](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->feed.run());
+    scope.spawn(report_to_core(state->service));
     scope.spawn(state->audit.run());
     if (state->history) scope.spawn(state->history->run());
     scope.spawn(state->service.health.run());

@@ -2,6 +2,7 @@
 #include "engine/base/assert.hpp"
 #include "engine/base/epochs.hpp"
 #include "engine/migration/agent_state.hpp"
+#include "engine/migration/edge_checks.hpp"
 #include "engine/migration/standstill.hpp"
 #include "engine/migration/stream_chunks.hpp"
 #include "engine/migration/stream_receiver.hpp"
@@ -39,6 +40,7 @@ Refuse refusal(const Failure& failure) {
 
 // After the answer the source closes the session; until then it may say more.
 Task<void> answer(Agent::State& agent, amst::Session& session, const Message& message) {
+  check_edge_message(agent, session.peer(), message);
   Message reply;
   if (const auto* commit = std::get_if<Commit>(&message))
     reply = co_await agent.on_commit(*commit, session.peer().node);
@@ -49,6 +51,8 @@ Task<void> answer(Agent::State& agent, amst::Session& session, const Message& me
   else
     throw Error(Errc::protocol_error,
                 std::string(name_of(message)) + " is not a message that the destination expects in this phase");
+  if (amst::EdgeGate* gate = amst::edge_gate(agent.platform); gate && std::holds_alternative<Running>(reply))
+    gate->end_permit(session.peer().node, std::get<Commit>(message).vm);
   co_await send(session, std::move(reply));
 }
 
@@ -135,6 +139,7 @@ Task<void> Agent::State::serve(std::shared_ptr<amst::Session> session, ByteVecto
     if (opening.empty()) opening = co_await session->receive_message();
     const Message first = decode(opening).value();
     check_speech(first);
+    if (!std::holds_alternative<Offer>(first)) check_edge_message(*this, session->peer(), first);
     if (const auto* offer = std::get_if<Offer>(&first); offer && offer->guest.options.recover)
       co_await take_rest(arrival, *offer);
     else if (offer)
@@ -273,6 +278,7 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
   bool admitted = false, begun = false;
   enter_phase(entry, "receive");
   try {
+    check_edge_message(*this, session->peer(), offer);
     co_await admit(offer, key.from);
     incoming.emplace(key, [arrival] { arrival->called_off = true; });
     admitted = true;

@@ -1,4 +1,5 @@
 // Sessions that reach the agent's port and are no migration's.
+#include "engine/amst/edge_gate.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/migration/standstill.hpp"
 #include "engine/migration/stream_chunks.hpp"
@@ -41,6 +42,8 @@ Task<void> Agent::State::sort(std::shared_ptr<amst::Session> session) {
   }
   if (!failure.code && first.empty()) failure = Failure(Errc::protocol_error, "a session begins with an empty message");
   if (!failure.code && first.front() < others_from) co_return co_await serve(std::move(session), std::move(first));
+  if (!failure.code && amst::is_foreign_edge(platform, session->peer()))
+    failure = Failure(Errc::refused, "an edge host may open only migration sessions outside its site");
   if (!failure.code) co_return take_session(std::move(session), std::move(first));
   // The other side is not to wait for a host that will not come back to it.
   const bool agent_ends = failure.code == asio::error::operation_aborted;

@@ -1,5 +1,6 @@
 #include "engine/migration/outgoing.hpp"
 
+#include "engine/amst/edge_gate.hpp"
 #include "engine/base/assert.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -85,7 +86,9 @@ Task<void> Outgoing::begin() {
                     attempt_.request.destination,
                     {},
                     uuid};
-  attempt_.entry.by_cluster = attempt_.agent->config.arbiter != nullptr;
+  // Edge hosts have no registry: the two journals decide.
+  attempt_.entry.by_cluster =
+      attempt_.agent->config.arbiter != nullptr && !amst::crosses_uplink(platform, attempt_.request.destination_node);
   platform.record("migration.started", {{"vm", attempt_.request.vm.text},
                                         {"epoch", attempt_.entry.epoch.value},
                                         {"destination", platform::to_string(attempt_.request.destination.front())},

@@ -10,6 +10,7 @@
 
 #include "engine/base/random.hpp"
 #include "engine/security/credentials_data.hpp"
+#include "engine/security/edge_certificate.hpp"
 
 namespace dwcp::security {
 namespace {
@@ -84,6 +85,9 @@ void sign(X509* certificate, X509* issuer, EVP_PKEY* key) {
 
 // As OpenSSL reads it. What is neither could say something else there.
 std::string address_name(const std::string& text) {
+  if (text.starts_with(site_uri_prefix) &&
+      text == site_uri(percent_decoded(text.substr(site_uri_prefix.size())).value_or("")))
+    return "URI:" + text;
   ErrorCode error;
   boost::asio::ip::make_address(text, error);
   if (!error && text.find('%') == std::string::npos) return "IP:" + text;

@@ -69,7 +69,7 @@ Failure objection_to_own(X509_STORE* authorities, const std::vector<Certificate>
 
 }  // namespace
 
-Result<std::string> uri_in(const X509* certificate) {
+std::vector<std::string> uris_in(const X509* certificate, std::string_view prefix) {
   const Names names(static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
   std::vector<std::string> uris;
   for (int i = 0; names && i < sk_GENERAL_NAME_num(names.get()); ++i) {
@@ -78,8 +78,13 @@ Result<std::string> uri_in(const X509* certificate) {
     const ASN1_IA5STRING* uri = name->d.uniformResourceIdentifier;
     const std::string text(reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)),
                            static_cast<std::size_t>(ASN1_STRING_length(uri)));
-    if (text.starts_with("dwcp:")) uris.push_back(text);
+    if (text.starts_with(prefix)) uris.push_back(text);
   }
+  return uris;
+}
+
+Result<std::string> uri_in(const X509* certificate) {
+  const std::vector<std::string> uris = uris_in(certificate, "dwcp:");
   if (uris.size() != 1)
     return Failure(Errc::untrusted, "the certificate of " + subject_of(certificate) + " has " +
                                         std::to_string(uris.size()) + " names dwcp://CLUSTER/NODE; expected one");

@@ -23,6 +23,7 @@ struct Verdict {
   bool http = false;            // may be spoken, too
   FindInvited invited = {};     // whose secrets will do as well
   std::string invitation = {};  // that was taken
+  bool edge = false;            // edge certificates are accepted too
 };
 bool speaks_http(const SSL* ssl);  // was agreed
 
@@ -38,6 +39,7 @@ struct Credentials::Data {
 // The one dwcp:// name of a certificate (subjectAltName, RFC 5280, section 4.2.1.6). Errors: untrusted.
 Result<PeerName> name_in(const X509* certificate);
 CertificateId id_of(const X509* certificate);
+std::vector<std::string> uris_in(const X509* certificate, std::string_view prefix);
 // The dwcp:// name as it is written.
 Result<std::string> uri_in(const X509* certificate);
 

@@ -5,7 +5,7 @@
 namespace dwcp::security {
 namespace {
 
-constexpr std::array<std::string_view, 6> role_names = {"", "host", "transfer", "viewer", "operator", "admin"};
+constexpr std::array<std::string_view, 7> role_names = {"", "host", "transfer", "viewer", "operator", "admin", "edge"};
 
 }  // namespace
 

@@ -18,12 +18,13 @@ enum class Role : std::uint8_t {
   transfer,  // dwcp send and dwcp receive
   viewer,    // a person who looks
   mover,     // a person who moves guests: "operator"
-  admin      // a person who may do everything
+  admin,     // a person who may do everything
+  edge       // a host that is trusted only within its site
 };
-// "host", "transfer", "viewer", "operator", "admin"; "" of what is unsaid.
+// "host", "transfer", "viewer", "operator", "admin", "edge"; "" of what is unsaid.
 std::string_view name_of(Role role);
 std::optional<Role> parse_role(std::string_view text);
-constexpr bool is_persons(Role role) { return role >= Role::viewer; }
+constexpr bool is_persons(Role role) { return role >= Role::viewer && role <= Role::admin; }
 
 class Roles {
  public:

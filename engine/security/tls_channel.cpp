@@ -39,6 +39,7 @@ int judge_certificate(int holds, X509_STORE_CTX* context) {
   const auto uri = holds == 1 ? uri_in(certificate) : Result<std::string>(std::string());
   const Roles peers = SSL_is_server(ssl) && speaks_http(ssl) ? api_callers : verdict.peers;
   if (holds == 1 && (!uri || peers.has(role_in(*uri)))) return holds;  // who has no name is told so later
+  if (holds == 1 && verdict.edge && role_in(*uri) == Role::edge) return holds;
   verdict.refused = subject_of(X509_STORE_CTX_get0_cert(context));
   if (holds == 1) {
     verdict.refused += ", " + *uri;
@@ -119,6 +120,8 @@ TlsChannel::TlsChannel(std::shared_ptr<const Credentials> credentials, Side side
 
 TlsChannel::~TlsChannel() = default;
 TlsChannel::TlsChannel(TlsChannel&&) noexcept = default;
+
+void TlsChannel::accept_edge_hosts() { state_->verdict.edge = true; }
 
 bool TlsChannel::handshake() {
   if (state_->complete) return true;

@@ -51,6 +51,8 @@ class TlsChannel {
   ~TlsChannel();
   TlsChannel(TlsChannel&&) noexcept;
 
+  // Before the handshake. The caller must then restrict what a peer with the role `edge` can do.
+  void accept_edge_hosts();
   // Goes as far as it can with what was received. True: it is complete. Throws Error(untrusted) for a certificate that
   // is not trusted, ours by the peer or the peer's by us, Error(protocol_error) for what is no TLS; the peer is then
   // told in to_send().

@@ -29,8 +29,9 @@ DWCP_TABLE(RestoreFault) {
 
 DWCP_TABLE(AddressFault) {
   static const auto table =
-      ObjectTable<AddressFault>(
-          "readdress", "The agent restarts with another port in `listen`. The other hosts' files stay unchanged.")
+      ObjectTable<AddressFault>("readdress",
+                                "The agent restarts with another port in `listen`. The other hosts' files stay "
+                                "unchanged. For an edge host, the NAT of its site gets another public address instead.")
           .required("host", &AddressFault::host, "The host.", StandsFor{a_host})
           .optional("restart_after", &AddressFault::restart_after, "The time until the agent starts again.")
           .shorthand("host");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/itp/rule_words.hpp"
+#include "scenarios/format/edge_hosts.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -47,7 +48,8 @@ void check_faults(const Scenario& scenario, const ReportProblem& report) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
     const Fault& fault = scenario.faults[i];
     const std::string at = "/faults/" + std::to_string(i);
-    if (const auto* change = fault.as<AddressFault>(); change && !is_discovered(scenario, change->host))
+    if (const auto* change = fault.as<AddressFault>();
+        change && !is_discovered(scenario, change->host) && !is_edge_host(scenario, change->host))
       report(at,
              "host '" + change->host +
                  "' has fixed addresses in its peers' files; 'readdress' needs 'cluster: {}' and a host with one link");
@@ -60,6 +62,23 @@ void check_faults(const Scenario& scenario, const ReportProblem& report) {
     if (fault.as<ExpireFault>() && scenario.engine.security == Security::plain_text)
       report(at, "'expire' needs certificates; remove 'security: plain-text'");
   }
+}
+
+void check_edge_hosts(const Scenario& scenario, const ReportProblem& report) {
+  const auto first = std::ranges::find_if(scenario.topology.hosts, [](const auto& host) { return host.second.edge; });
+  if (first == scenario.topology.hosts.end()) return;
+  const auto needs = [&](const std::string& what) {
+    report("/topology/hosts/" + config::escape_step(first->first), "edge host '" + first->first + "' needs " + what);
+  };
+  if (!scenario.cluster || scenario.cluster->domains.size() > 1) needs("'cluster: {}' with a single trust domain");
+  if (scenario.engine.security == Security::plain_text) needs("certificates; remove 'security: plain-text'");
+  if (scenario.world != WorldKind::sim) needs("'world: sim'");
+  if (first_core_host(scenario).empty()) needs("a core host; add one without 'edge'");
+  for (const auto& [name, vm] : scenario.vms)
+    if ((vm.protect || vm.replicate) && is_edge_host(scenario, vm.host))
+      return report(
+          "/vms/" + config::escape_step(name),
+          "VM '" + name + "' is on an edge host, whose guests never fail over; remove 'protect' and 'replicate'");
 }
 
 }  // namespace
@@ -89,6 +108,7 @@ std::vector<Problem> problems_of_operations(const Scenario& scenario, const Docu
   };
   check_events(scenario, document, report);
   check_faults(scenario, report);
+  check_edge_hosts(scenario, report);
   return problems;
 }
 

@@ -27,6 +27,7 @@ struct Host {
   AgentKeys agent = {};
   bool transport_cost = false;
   double cpu_speed = 1;
+  bool edge = false;
 };
 
 // Defaults for the members of Host that have the same names.

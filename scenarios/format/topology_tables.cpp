@@ -15,6 +15,9 @@ DWCP_TABLE(Host) {
   static const auto table =
       ObjectTable<Host>("host", "A machine that runs VMs and an agent.")
           .optional("site", &Host::site, "The host's site, one of `topology.sites`.", StandsFor{a_site})
+          .optional("edge", &Host::edge,
+                    "Whether it is an [edge host](../edge.md#simulate) behind NAT, which only hosts of its own `site` "
+                    "can dial. In `sim` only.")
           .optional("memory", &Host::memory, "Memory for VMs; those placed on it must fit.")
           .optional("cores", &Host::cores, "CPU cores for encoding and decoding.", Range{1, 1024})
           .optional("cpu_speed", &Host::cpu_speed,

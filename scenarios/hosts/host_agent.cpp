@@ -3,6 +3,7 @@
 #include "agent/membership/invitations.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/platform/deadline.hpp"
+#include "scenarios/format/edge_hosts.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -53,7 +54,8 @@ Task<void> HostAgent::serve(std::optional<JoinTicket> ticket) {
   while (!agent_) {
     try {
       const agent::Settings settings = co_await prepare(ticket);
-      agent_.emplace(platform_, *hypervisor_, settings, context_.provisioning.system(context_.host));
+      if (!settings.edge.site.empty()) nat_ = behind_nat(platform_, context_.provisioning.nat_of(context_.host));
+      agent_.emplace(nat_ ? *nat_ : platform_, *hypervisor_, settings, context_.provisioning.system(context_.host));
     } catch (const Error& error) {
       platform_.record("agent.not_started", {{"reason", error.detail()}});
     }
@@ -82,7 +84,9 @@ Task<Reply> HostAgent::execute(Call call) {
   if (call.kind == Call::Kind::invite) {
     MemorySystem& system = provisioning.system(context_.host);
     const agent::Invitations invitations(provisioning.enrollment(context_.host).state, system);
-    reply.body["token"] = security::to_token(invitations.add(system.wall_time()));
+    const std::string site = edge_site(provisioning.scenario(), call.target);
+    reply.body["token"] =
+        security::to_token(invitations.add(system.wall_time(), {.edge = !site.empty(), .site = site}));
   } else if (call.kind == Call::Kind::try_path) {
     const NodeId peer(call.target);
     co_await forecaster_->try_path(peer, provisioning.addresses(context_.host, call.target));

@@ -42,6 +42,7 @@ class HostAgent {
   Context context_;
   TimePoint started_;
   std::unique_ptr<migration::Hypervisor> hypervisor_;
+  std::unique_ptr<platform::Platform> nat_;  // of an edge host
   std::optional<agent::Agent> agent_;
   std::optional<Foreteller> forecaster_;
   std::map<node::JobId, node::JobState> open_jobs_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "agent/native/written_files.hpp"
+#include "engine/security/edge_certificate.hpp"
+#include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/operations.hpp"
 #include "scenarios/format/parties.hpp"
 #include "scenarios/runner/cluster_plan.hpp"
@@ -100,11 +102,12 @@ Provisioning::Provisioning(const Scenario& scenario, std::uint64_t seed, World w
     setup.place = {{"port", as_key(host.port)}, {"uplink", as_key(host.uplink)}};
     setup.keys = Json::parse(scenario.agent.json);
     setup.keys.merge_patch(Json::parse(scenario.topology.hosts.at(host.name).agent.json));
+    if (members_.contains(host.name) && !is_edge_host(scenario, host.name)) ++core_members_;
     setup.discovered = is_discovered(scenario, host.name) && setup.keys.value("discovery", true);
     if (scenario.cluster && scenario.cluster->domains.size() > 1)
       setup.system->write(enrollment(host.name).state / "voter.key", acp::to_text(voter_secret(host.name)), true);
   }
-  const agent::NewHost first = enrollment(*members_.begin());
+  const agent::NewHost first = enrollment(first_core_host(scenario));
   agent::init_cluster(scenario_cluster, first, system(first.node));
   for (const std::string& host : members_)
     if (host != first.node)
@@ -114,6 +117,8 @@ Provisioning::Provisioning(const Scenario& scenario, std::uint64_t seed, World w
 agent::NewHost Provisioning::enrollment(const std::string& host) const {
   agent::NewHost enrolled{host, listen(host).front()};
   enrolled.state = hosts_.at(host).keys.value("state", enrolled.state.string());
+  enrolled.site = edge_site(scenario_, host);
+  enrolled.edge = !enrolled.site.empty();
   return enrolled;
 }
 
@@ -139,7 +144,7 @@ Json Provisioning::peers(const std::string& host, const Json& written) const {
   if (!sources_.contains(host)) return all;
   for (const auto& [peer, setup] : hosts_) {
     if (setup.discovered && written.contains(peer)) all[peer] = written[peer];
-    if (setup.discovered || peer == host) continue;
+    if (setup.discovered || peer == host || is_edge_host(scenario_, peer)) continue;
     if (const auto paths = addresses(host, peer); !paths.empty()) all[peer] = as_texts(paths);
   }
   return all;
@@ -157,6 +162,7 @@ Result<agent::Settings> Provisioning::settings(const std::string& host) {
   root["place"].merge_patch(setup.place);
   root.merge_patch(common_keys_);
   root.merge_patch(setup.keys);
+  if (is_edge_host(scenario_, host)) root.erase("registry");
   const auto loaded = agent::read_agent_file(std::move(document));
   if (!loaded) return loaded.error();
   auto settings = agent::make_settings(*loaded, *setup.system);
@@ -170,6 +176,16 @@ Result<agent::Settings> Provisioning::settings(const std::string& host) {
   settings->node.version = "scenario";  // the build's description would change the size of messages
   settings->node.plain_api_port = world_.plain_api_port;
   return settings;
+}
+
+Nat Provisioning::nat_of(const std::string& host) {
+  const std::string site = edge_site(scenario_, host);
+  std::set<asio::ip::address> inside;
+  for (const auto& [other, described] : scenario_.topology.hosts)
+    if (described.edge && described.site == site)
+      for (const platform::Endpoint& at : addresses(other, other)) inside.insert(at.address);
+  return {[inside](const asio::ip::address& address) { return inside.contains(address); },
+          [&current = public_addresses_[site]] { return current; }};
 }
 
 void Provisioning::check() {
@@ -201,8 +217,11 @@ void Provisioning::install_certificate(const std::string& host, std::optional<se
                             issuer.read(folder.authority() / "ca.key").value()};
   security::Validity validity = issuer.certificate_validity(agent::host_days);
   validity.until = until.value_or(validity.until);
-  const auto issued = security::Authority::load(ca).value().issue(security::PeerName(scenario_cluster, NodeId(host)),
-                                                                  validity, issuer.entropy(), security::Role::host);
+  const std::string site = edge_site(scenario_, host);
+  const auto issued = security::Authority::load(ca).value().issue(
+      security::PeerName(scenario_cluster, NodeId(host)), validity, issuer.entropy(),
+      site.empty() ? security::Role::host : security::Role::edge,
+      site.empty() ? std::vector<std::string>() : std::vector{security::site_uri(site)});
   system(host).set_read_only({});
   system(host).write(folder.credentials().key, issued.key, true);
   system(host).write(folder.credentials().certificate, issued.certificate, false);

@@ -5,6 +5,7 @@
 #include "agent/settings.hpp"
 #include "scenarios/format/scenario.hpp"
 #include "scenarios/hosts/memory_system.hpp"
+#include "scenarios/hosts/nat.hpp"
 #include "scenarios/hosts/reachability.hpp"
 
 namespace dwcp::scenarios {
@@ -27,8 +28,8 @@ class Provisioning {
   Result<agent::Settings> settings(const std::string& host);
   // Throws Error(bad_scenario) if the agent of an initial member would not start.
   void check();
-  // The number of other hosts in the cluster at the start.
-  std::size_t initial_peers() const { return members_.size() - 1; }
+  // The number of other core hosts in the cluster at the start.
+  std::size_t initial_peers() const { return core_members_ - 1; }
 
   agent::NewHost enrollment(const std::string& host) const;
   // Where `host` reaches the agent of `peer`.
@@ -37,6 +38,9 @@ class Provisioning {
   void wipe(const std::string& host);
   // Takes effect when the agent restarts.
   void change_address(const std::string& host) { hosts_.at(host).port_offset += 2; }
+  // Of an edge host.
+  Nat nat_of(const std::string& host);
+  void change_public_address(const std::string& site) { ++public_addresses_[site]; }
   // As `dwcp pki issue` does. Without `until` the certificate has the usual lifetime. With it, the
   // agent cannot replace the file.
   void install_certificate(const std::string& host, std::optional<security::WallTime> until);
@@ -57,6 +61,8 @@ class Provisioning {
   std::set<std::string> members_, sources_;
   Json common_keys_;
   std::map<std::string, HostSetup> hosts_;
+  std::size_t core_members_ = 0;
+  std::map<std::string, unsigned> public_addresses_;  // by edge site
 };
 
 }  // namespace dwcp::scenarios

@@ -4,6 +4,7 @@
 
 #include "engine/base/percent.hpp"
 #include "engine/itp/rule_words.hpp"
+#include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/operations.hpp"
 
 namespace dwcp::scenarios {
@@ -42,7 +43,7 @@ void Administration::protect(const std::string& vm, const std::string& via, Retr
 
 void Administration::confirm_loss(const std::string& host) {
   stage_.experiment.loss_confirmed(host, stage_.world.now());
-  if (!stage_.scenario.cluster) return;
+  if (!stage_.scenario.cluster || is_edge_host(stage_.scenario, host)) return;
   const OnReply note = [this, host](const Reply& reply) {
     if (reply.ok()) stage_.experiment.lost_hosts().insert(host);
   };
@@ -80,9 +81,9 @@ void Administration::play(const BackEvent& event, const std::string& via, const 
 
 // Ends when the sponsor reports the new host as a member.
 void Administration::play(const JoinEvent& event, const std::string& via, const Done& done) {
-  const std::string sponsor = via.empty() ? *initial_members(stage_.scenario).begin() : via;
+  const std::string sponsor = via.empty() ? first_core_host(stage_.scenario) : via;
   client_.send(
-      Client::host(sponsor), {"", "", "", Call::Kind::invite}, Retry::transient,
+      Client::host(sponsor), {"", event.host, "", Call::Kind::invite}, Retry::transient,
       [this, &event, sponsor, done](const Reply& invited) {
         if (invited.ok()) stage_.world.enable_agent(event.host, {sponsor, invited.body["token"]});
         client_.require(Client::host(sponsor), {"GET", "/v1/hosts/" + percent_encoded(event.host)}, Retry::any, done);

@@ -15,8 +15,8 @@ Client::Target Client::any_host(const std::string& via, std::string except) cons
   if (!via.empty()) return host(via);
   return [this, except = std::move(except), turn = std::size_t{0}]() mutable {
     std::vector<std::string> ready;
-    for (const auto& [name, ignored] : stage_.scenario.topology.hosts)
-      if (name != except && stage_.world.is_ready(name)) ready.push_back(name);
+    for (const auto& [name, described] : stage_.scenario.topology.hosts)
+      if (!described.edge && name != except && stage_.world.is_ready(name)) ready.push_back(name);
     return ready.empty() ? std::string() : ready[turn++ % ready.size()];
   };
 }

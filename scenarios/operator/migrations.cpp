@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/percent.hpp"
+#include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/paths.hpp"
 #include "scenarios/operator/request_bodies.hpp"
 
@@ -20,8 +21,11 @@ void MigrationEvents::play(const MigrateEvent& event, const std::string& via, co
     Json body = migration_options(*request);
     body["guest"] = stage_.ids.uuid.at(request->vm);
     if (!request->to.empty()) body["to"] = request->to;
-    const Call call{"POST", via.empty() ? "/v1/migrations?here" : "/v1/migrations", body.dump()};
-    client_.send(client_.host_of(via, request->vm), call, Client::Retry::never,
+    // Only a core host can order a guest out of an edge site.
+    const std::string site = edge_site(stage_.scenario, source);
+    const bool at_source = via.empty() && (site.empty() || site == edge_site(stage_.scenario, request->to));
+    const Call call{"POST", at_source ? "/v1/migrations?here" : "/v1/migrations", body.dump()};
+    client_.send(at_source ? client_.host_of(via, request->vm) : client_.any_host(via), call, Client::Retry::never,
                  [this, request, finished, source, asked = stage_.world.now()](const Reply& reply) {
                    if (!reply.ok())
                      not_accepted(*request, source, asked,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/percent.hpp"
+#include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/operator/request_bodies.hpp"
 
 namespace dwcp::scenarios {
@@ -50,6 +51,8 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
     return ready == candidates.end() ? std::string() : *ready;
   };
   const auto run = std::make_shared<Run>(Run{Json::object(), first_ready, event.by, done});
+  if (std::ranges::any_of(hosts, [this](const std::string& host) { return is_edge_host(stage_.scenario, host); }))
+    run->target = client_.any_host(via);
   const auto moving = stage_.tracker.moving();
   for (const auto& [vm, ignored] : stage_.scenario.vms)
     if (const std::string host = stage_.experiment.host_of(vm);
@@ -67,7 +70,8 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
   if (!event.to.empty() || hosts != event.emptied) {
     request["to"].push_back(hosts.front());  // keeps the list valid if no destination is left
     for (const auto& [host, ignored] : stage_.scenario.topology.hosts) {
-      const bool allowed = event.to.empty() || std::ranges::find(event.to, host) != event.to.end();
+      const bool allowed =
+          event.to.empty() ? !is_edge_host(stage_.scenario, host) : std::ranges::find(event.to, host) != event.to.end();
       if (allowed && !std::ranges::binary_search(event.emptied, host) && reachability_.connected(hosts.front(), host))
         request["to"].push_back(host);
     }
@@ -97,6 +101,7 @@ void PlanEvents::play(const PlanEvent& event, const std::string& via, const Done
                                  [&](const std::string& other) { return reachability_.connected(host, other); });
   };
   run->target = Client::host(via.empty() ? *std::ranges::max_element(involved, {}, reached) : via);
+  if (is_edge_host(stage_.scenario, run->target())) run->target = client_.any_host(via);
   run->request["at_once_per_host"] = event.at_once;
   run->request["migration"] = migration_options(event);
   submit(run);

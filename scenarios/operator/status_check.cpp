@@ -1,12 +1,16 @@
 #include "scenarios/operator/status_check.hpp"
 
+#include "scenarios/format/edge_hosts.hpp"
+
 namespace dwcp::scenarios {
 
 void StatusCheck::play(const StatusEvent& event, const std::string& via, const Done& done) {
   if (stage_.experiment.has_liars()) return done();  // status repeats what Byzantine hosts claim
   std::vector<std::string> hosts;
   for (const auto& [name, ignored] : stage_.scenario.topology.hosts)
-    if (hosts.size() < agents_max && (via.empty() || via == name) && stage_.world.is_ready(name)) hosts.push_back(name);
+    if (hosts.size() < agents_max && (via.empty() ? !is_edge_host(stage_.scenario, name) : via == name) &&
+        stage_.world.is_ready(name))
+      hosts.push_back(name);
   const Done one_done = after_all(hosts.size(), done);
   for (const std::string& host : hosts) ask(host, stage_.world.now() + event.within, one_done);
 }
@@ -38,6 +42,8 @@ ClusterStatus StatusCheck::actual(const std::string& observer) const {
   for (const auto& [host, ignored] : stage_.scenario.topology.hosts)
     if (const bool up = stage_.world.is_ready(host); !up || stage_.world.in_contact(observer, host))
       status.alive[host] = up;
+  if (const std::string site = edge_site(stage_.scenario, observer); !site.empty())
+    std::erase_if(status.alive, [&](const auto& host) { return edge_site(stage_.scenario, host.first) != site; });
   for (const auto& [vm, ignored] : stage_.scenario.vms) {
     const std::string host = stage_.experiment.host_of(vm);
     if (stage_.experiment.is_judged(vm) && (host.empty() || status.alive.contains(host)))

@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "engine/node/assembly/registry.hpp"
+#include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/paths.hpp"
 
 namespace dwcp::scenarios {
@@ -29,9 +30,11 @@ bool SimAvailability::in_contact(const std::string& a, const std::string& b) con
 
 // The world does not know which hosts vote. A quorum is certain if the unreachable hosts are too few to break it.
 bool SimAvailability::has_quorum(const std::string& host) const {
+  if (is_edge_host(scenario_, host)) return false;
   if (hosts_.at(host)->node()->registry().arbiter().can_decide()) return true;
   unsigned members = 0, unreachable = 0;
   for (const auto& [name, other] : hosts_) {
+    if (is_edge_host(scenario_, name)) continue;
     members += other->enabled() ? 1 : 0;
     unreachable += other->enabled() && !in_contact(host, name) ? 1 : 0;
   }
@@ -65,7 +68,7 @@ bool SimAvailability::can_fence(const std::string& by, const std::string& host) 
 }
 
 bool SimAvailability::is_registered(const std::string& vm, const std::string& host) const {
-  if (!is_healthy(host)) return false;
+  if (!is_healthy(host) || is_edge_host(scenario_, host)) return false;
   const acp::Registry& known = hosts_.at(host)->node()->registry().known();
   node::RestartBook book;
   book.read(known);
@@ -113,6 +116,7 @@ void SimAvailability::check(Duration now) {
     experiment_.protected_runs().on_down(vm, now, experiment_.owners().must_run(vm) && any_healthy(can_restart));
   }
   fencing_pending_ = std::ranges::any_of(running_on, [&](const std::string& host) {
+    if (is_edge_host(scenario_, host)) return false;
     if (is_healthy(host) && hosts_.at(host)->node()->registry().arbiter().can_decide()) return false;
     return any_healthy([&](const std::string& other) { return can_fence(other, host); });
   });

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "scenarios/format/edge_hosts.hpp"
+
 namespace dwcp::scenarios {
 namespace {
 
@@ -97,6 +99,7 @@ void SimFaults::apply(const HostStep& a) {
       host.kill();
       return host.program().disk().restore(backups_.at({a.host, a.backup}));
     case Kind::change_address:
+      if (is_edge_host(scenario_, a.host)) return provisioning_.change_public_address(edge_site(scenario_, a.host));
       host.kill();
       return provisioning_.change_address(a.host);
     case Kind::free_images:

@@ -22,6 +22,7 @@
 #include "scenarios/runner/progress_meter.hpp"
 #include "scenarios/runner/resident.hpp"
 #include "scenarios/runner/sim_availability.hpp"
+#include "scenarios/runner/sim_edge.hpp"
 #include "scenarios/runner/sim_faults.hpp"
 #include "scenarios/runner/sim_links.hpp"
 #include "scenarios/runner/sim_replication.hpp"
@@ -193,6 +194,7 @@ class Simulation : private HostControl {
     experiment_.heard(record);
     const std::string host = record.process.substr(0, record.process.find('/'));
     hosts_.at(host)->heard(record);
+    if (record.name == "agent.ready") edge_.agent_started(host, now());
     if (record.name.starts_with("replication.")) replication_.at(host)->heard(record);
     // Not from within the agent's own coroutine: requests go in with the next turn of the world.
     const bool news = record.name == "agent.ready" || record.name == "node.job_ended";
@@ -213,6 +215,7 @@ class Simulation : private HostControl {
     link_totals_.look(world_.now().time_since_epoch());
     availability_.check(now());
     review_.poll();
+    edge_.look(now());
     player_.poll();
     experiment_.check_aborts(world_.now().time_since_epoch(), [this](reports::Result& result) { complete(result); });
     if (const double now = wall_now(); now - progress_at_ >= progress_interval_s) {
@@ -222,8 +225,9 @@ class Simulation : private HostControl {
     world_.at(world_.now() + tick_interval(), [this] { tick(); });
   }
 
-  // Long fleet simulations, and replication without a migration, are sampled less often.
+  // Edge networks, long fleet simulations, and replication without a migration, are sampled less often.
   Duration tick_interval() const {
+    if (!edge_.empty()) return sample_interval * (experiment_.nothing_open() ? 100 : 25);
     if (replicates_ && experiment_.nothing_open()) return 10 * sample_interval;
     return sample_interval *
            (is_fleet(scenario_) ? std::clamp<Duration::rep>(now() / std::chrono::seconds(10), 1, 25) : 1);
@@ -284,11 +288,13 @@ class Simulation : private HostControl {
     player_.conclude();
     experiment_.close();
     guests_.at_end(now);
+    edge_.look(now);
     end_agents();
     experiment_.finish(now);
     reports::Result result = experiment_.result(now);
     complete(result);
     result.links = link_totals_.results(now);
+    edge_.add_metrics(result, now);
     result.bottleneck = series_.bottleneck(now);
     if (resident_.samples().size() > 1) result.resident = resident_.samples();
     result.versions["ns-3"] = ns3::Version::ShortVersion();
@@ -326,6 +332,7 @@ class Simulation : private HostControl {
   std::vector<sim::Link*> links_;
   SimLinkFaults link_faults_{scenario_.topology, links_};
   SimGuests guests_{scenario_, hosts_, link_faults_, experiment_};
+  SimEdge edge_{scenario_, hosts_, link_faults_};
   SimFencing fencing_{scenario_, world_, hosts_, guests_, experiment_};
   SimAvailability availability_{scenario_, hosts_, link_faults_, fencing_, experiment_};
   Player player_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}, job_.seed};

@@ -3,7 +3,7 @@
 from demo_cluster import CRAWL, ClusterCase, eventually
 
 # They authenticate a host to the CA's host, or serve other agents; their features' tests cover them.
-FOR_AGENTS = {"joinCluster", "renewCertificate", "getStoredRequest"}
+FOR_AGENTS = {"joinCluster", "createEdgePermit", "renewCertificate", "getStoredRequest"}
 WITH_DISKS = {"replicateGuest", "getReplication", "verifyReplica", "createDrill", "createFailover",
               "discardPreservedDisks", "stopReplication", "warmCache", "clearCache"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],

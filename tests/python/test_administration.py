@@ -45,6 +45,10 @@ class Administration(TrialCase):
             self.assertEqual(cluster.admin.evidence(f"{directory}/bundle")["findings"], [])
             subprocess.run(["sha256sum", "--quiet", "-c", "SHA256SUMS"], cwd=f"{directory}/bundle", check=True)
 
+    def test_a_cluster_without_edge_hosts_lists_none(self):
+        status = self.cluster().admin.edges()
+        self.assertEqual((status["role"], status["hosts"]), ("core", []))
+
     def test_modelled_hosts_have_no_cpu_baseline(self):
         baseline = self.cluster().admin.cpu_baseline()
         self.assertEqual((baseline["model"], baseline["hosts"]), ("", []))

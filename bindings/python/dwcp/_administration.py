@@ -48,6 +48,10 @@ class Administration:
             Path(directory, Path(file["name"]).name).write_bytes(file["content"].encode())
         return bundle
 
+    def edges(self) -> dict[str, Any]:
+        """As `dwcp cluster edges`: the edge `hosts`, or on an edge host its `gateways`."""
+        return self._request("GET", "edge")
+
     def cpu_baseline(self) -> dict[str, Any]:
         """The best CPU `model` that all `hosts` can run, its `definition`, and the hosts that are `missing`."""
         return self._request("GET", "cpu-baseline")

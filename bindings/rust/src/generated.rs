@@ -353,6 +353,19 @@ pub enum FindingSeverity {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub enum EdgeStatusRole {
+    #[serde(rename = "core")]
+    Core,
+    #[serde(rename = "edge")]
+    Edge,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum PkiRotation {
     #[serde(rename = "none")]
     None,
@@ -1180,6 +1193,9 @@ pub struct JoinRequest {
     /// DNS names and IP addresses for its certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub addresses: Option<Vec<String>>,
+    /// Join as an edge host; it must match the invitation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edge: Option<bool>,
 }
 
 /// Credentials and settings for a new member.
@@ -1477,6 +1493,58 @@ pub struct Finding {
     pub message: String,
     /// What to do.
     pub remedy: String,
+}
+
+/// The edge network, as this host sees it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EdgeStatus {
+    /// This host's role.
+    pub role: EdgeStatusRole,
+    /// This host's site.
+    pub site: String,
+    /// On an edge host: the core hosts that it is connected to.
+    pub gateways: Vec<String>,
+    /// On an edge host: why it is offline; otherwise empty.
+    pub uplink_error: String,
+    /// On a core host: traffic between edge hosts since the agent started.
+    pub relayed_bytes: u64,
+    /// On a core host: all edge hosts.
+    pub hosts: Vec<EdgeHost>,
+}
+
+/// An enrolled edge host.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EdgeHost {
+    /// Host name.
+    pub name: String,
+    /// The site in its certificate.
+    pub site: String,
+    /// It has at least one gateway.
+    pub connected: bool,
+    /// The core hosts that it is connected to.
+    pub gateways: Vec<String>,
+    /// Its last address outside the NAT; empty if it has never connected.
+    pub public_address: String,
+    /// Null if it is connected, or has never been.
+    pub offline_since: Option<String>,
+    /// Guests in its last report.
+    pub guests: u64,
+}
+
+/// Allows an edge host to send one guest out of its site.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EdgePermit {
+    /// The edge host.
+    pub from: String,
+    /// The destination.
+    pub to: String,
+    /// The guest's name.
+    pub guest: String,
+    /// The guest's UUID.
+    pub uuid: String,
 }
 
 /// Revocations, and the progress of a CA rotation.
@@ -2548,6 +2616,11 @@ impl Client {
     /// Ends the trust in all other CAs: `POST /v1/pki/rotation/finish`.
     pub fn finish_rotation(&self) -> Result<Pki> {
         self.call("POST", "/v1/pki/rotation/finish", &(), &())
+    }
+
+    /// The edge hosts, or the uplink of this edge host: `GET /v1/edge`.
+    pub fn get_edge_status(&self) -> Result<EdgeStatus> {
+        self.call("GET", "/v1/edge", &(), &())
     }
 
     /// The trace of a migration or plan, by its ID: `GET /v1/traces/{id}`.

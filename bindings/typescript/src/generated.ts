@@ -44,6 +44,9 @@ export type KeptPlan = components["schemas"]["KeptPlan"];
 export type RegistryGroup = components["schemas"]["RegistryGroup"];
 export type Health = components["schemas"]["Health"];
 export type Finding = components["schemas"]["Finding"];
+export type EdgeStatus = components["schemas"]["EdgeStatus"];
+export type EdgeHost = components["schemas"]["EdgeHost"];
+export type EdgePermit = components["schemas"]["EdgePermit"];
 export type Pki = components["schemas"]["Pki"];
 export type RevokedName = components["schemas"]["RevokedName"];
 export type RevocationRequest = components["schemas"]["RevocationRequest"];
@@ -386,6 +389,11 @@ export class Operations extends Transport {
   /** Ends the trust in all other CAs: `POST /v1/pki/rotation/finish`. */
   finishRotation(options?: CallOptions): Promise<Pki> {
     return this.call({ method: "POST", path: `/v1/pki/rotation/finish` }, options);
+  }
+
+  /** The edge hosts, or the uplink of this edge host: `GET /v1/edge`. */
+  getEdgeStatus(options?: CallOptions): Promise<EdgeStatus> {
+    return this.call({ method: "GET", path: `/v1/edge` }, options);
   }
 
   /** The trace of a migration or plan, by its ID: `GET /v1/traces/{id}`. */

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "engine/edge/gateway.hpp"
+#include "engine/edge/network.hpp"
+#include "engine/edge/uplink.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 #include "engine/platform/state_file.hpp"
@@ -94,6 +97,7 @@ Task<void> Neighbours::run() {
 }
 
 std::vector<std::string> Neighbours::names() const {
+  if (edge::Uplink* uplink = edge::uplink_of(platform_)) return uplink->site().peers();
   std::vector<std::string> names = addresses_.names();
   for (const auto& [name, paths] : peers_) names.push_back(name);
   if (found_)
@@ -107,10 +111,15 @@ std::vector<std::string> Neighbours::names() const {
 }
 
 std::vector<platform::Endpoint> Neighbours::paths(const std::string& name) const {
+  if (const edge::Uplink* uplink = edge::uplink_of(platform_)) return uplink->paths(name);
+  if (const edge::Gateway* gateway = edge::gateway_of(platform_); gateway && gateway->directory().find(name))
+    return {edge::tunnel_address(name)};
   return addresses_.find(name, configured(name));
 }
 
 std::string Neighbours::name_at(const platform::Endpoint& at) const {
+  if (const edge::Gateway* gateway = edge::gateway_of(platform_))
+    if (const auto* entry = gateway->directory().find(at)) return entry->record.host.name;
   for (const auto& [name, paths] : peers_)
     if (std::ranges::find(paths, at) != paths.end()) return name;
   if (found_)

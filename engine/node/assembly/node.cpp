@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "engine/edge/network.hpp"
 #include "engine/migration/peer_paths.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/assembly/revocation_list.hpp"
 #include "engine/node/forecasts/forecast.hpp"
 #include "engine/node/ha/lease_relay.hpp"
 #include "engine/node/replication/service.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -41,7 +43,8 @@ NodeConfig with(NodeConfig config, std::shared_ptr<const Door> door, std::shared
     config.agent.closed = [node = config.agent.node.text] {
       return "node '" + node + "' is a witness and accepts no guests";
     };
-  if (config.discovery)
+  const auto& credentials = config.agent.credentials;
+  if (config.discovery || (credentials && security::role_of(*credentials->current()) == security::Role::edge))
     config.agent.find_peer = [configured = std::move(config.agent.find_peer), neighbours = std::move(neighbours)](
                                  const NodeId& peer) { return find(configured, neighbours, peer); };
   return config;
@@ -153,6 +156,10 @@ Task<void> Node::run_registry() {
 
 Registry& Node::registry() {
   if (registry_) return *registry_;
+  if (edge::uplink_of(platform_))
+    throw Error(Errc::refused, "'" + config_.agent.node.text +
+                                   "' is an edge host, which has no registry; failover, replication and cluster "
+                                   "administration need a core host");
   throw Error(Errc::refused, "node '" + config_.agent.node.text +
                                  "' has no registry, so hosts resolve hand-overs directly; set 'registry: {kind: "
                                  "hosts}' in each host's configuration");
@@ -183,6 +190,7 @@ Task<JobPtr> Node::start(Order order) {
     throw Error(Errc::not_found, in_quotes(order.vm) + " of node '" + config_.agent.node.text +
                                      "' is another guest now, with the UUID " + guest.uuid);
   order.uuid = guest.uuid;
+  check_edge_destination(*this, order);
   forecaster_->saw(order.vm, guest);
   // The question took time: the board judges once more.
   const migration::Policy policy = policy_of(order);

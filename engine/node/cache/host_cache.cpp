@@ -3,12 +3,16 @@
 #include <algorithm>
 
 #include "engine/node/assembly/node.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::node {
 namespace {
 
 // Only this host's configuration counts: a sender must not choose whose blocks it can look up.
 std::string cache_domain_of(Node& node, const NodeId& host) {
+  if (const auto site = edge_site_of(node, host.text);
+      site && site != edge_site_of(node, node.config().agent.node.text))
+    return "site:" + *site;
   const std::optional<RegistryConfig>& registry = node.config().registry;
   if (!registry || !registry->parties) return "cluster";
   for (const acp::Elector& voter : registry->parties->voters())

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "engine/edge/network.hpp"
+#include "engine/edge/uplink.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/health/replication_health.hpp"
 #include "engine/node/plans/fleet_view.hpp"
 #include "engine/node/plans/plan.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/node/view/merge.hpp"
 
 namespace dwcp::node {
@@ -28,6 +31,20 @@ void check_voters(const acp::ServiceStatus& status, const ClusterState& cluster,
        alive < voters ? "bring the missing voters back" : "join more hosts, or a witness (registry.witness)"});
 }
 
+// Edge sites are expected to go offline.
+void check_edge(Node& node, const ClusterState& cluster, Findings& found) {
+  const auto offline = std::ranges::count_if(
+      *cluster.hosts, [](const ClusterHost& host) { return host.presence != Presence::alive && is_edge(host); });
+  if (offline > 0)
+    found.push_back({Finding::Check::network, Finding::Severity::warning,
+                     "edge hosts offline: " + std::to_string(offline),
+                     "check the uplinks of those in 'dwcp cluster edges --offline'"});
+  if (const edge::Uplink* uplink = edge::uplink_of(node.platform()); uplink != nullptr && uplink->gateways().empty())
+    found.push_back(
+        {Finding::Check::network, Finding::Severity::warning, "this edge host is offline: " + uplink->last_failure(),
+         "allow outbound TCP to the core hosts; a removed host must join again", node.config().agent.node.text});
+}
+
 }  // namespace
 
 Findings check_cluster(Node& node, const ClusterState& cluster) {
@@ -36,9 +53,10 @@ Findings check_cluster(Node& node, const ClusterState& cluster) {
     found.push_back({check, Finding::Severity::error, std::move(message), std::move(remedy), host});
   };
   for (const ClusterHost& host : *cluster.hosts)
-    if (host.presence != Presence::alive)
+    if (host.presence != Presence::alive && !is_edge(host))
       error(Finding::Check::hosts, host.name, "the host is unreachable: " + host.text,
             "start its agent, or run 'dwcp cluster remove " + host.name + "' if it is permanently gone");
+  check_edge(node, cluster, found);
   const auto waiting = node.has_registry() ? node.registry().restarts().waiting() : std::vector<Restarts::Waiting>();
   for (const Restarts::Waiting& guest : waiting)
     error(Finding::Check::protection, guest.owner.text, "protected guest " + guest.name + " is down: " + guest.text(),
@@ -58,10 +76,11 @@ Findings check_cluster(Node& node, const ClusterState& cluster) {
 
 Findings check_redundancy(Node& node, const ClusterState& cluster) {
   Findings found;
+  if (edge::uplink_of(node.platform())) return found;  // its guests never fail over
   if (node.has_registry()) check_voters(node.registry().status(), cluster, found);
   const GuestRules rules = node.has_registry() ? rules_in(node.registry().known()) : GuestRules();
   for (const ClusterHost& host : *cluster.hosts) {
-    if (host.presence != Presence::alive || !host.figures || host.figures->guests == 0) continue;
+    if (host.presence != Presence::alive || !host.figures || host.figures->guests == 0 || is_edge(host)) continue;
     std::vector<StayingGuest> left = plan_evacuation(cluster, host.name, rules).stay;
     std::erase_if(left,
                   [&](const StayingGuest& guest) { return !why_it_stays(find_guest(cluster, guest.uuid)).empty(); });

@@ -4,6 +4,7 @@
 #include <unordered_map>
 
 #include "engine/itp/rule_words.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/pba/load_forecast.hpp"
 
@@ -17,6 +18,7 @@ std::string objection_of(const ClusterHost& host) {
   if (host.presence == Presence::dead) return "is dead";
   if (host.presence != Presence::alive) return "does not answer";
   if (!host.figures->ready) return "is not ready yet";
+  if (is_edge(host)) return "is an edge host that --to does not name";
   return host.figures->takes_guests ? "" : "takes no guests";
 }
 
@@ -53,10 +55,18 @@ struct Ways {
       for (const PlannedMove& move : plan.moves)
         if (move.wave == wave && move.state == MoveState::planned) by_guest[move.uuid] = {move.to};
     }
-    for (const ClusterMigration& migration : *cluster.migrations)
-      if (migration.state != JobState::ended)
-        by_guest[migration.uuid.empty() ? migration.guest : migration.uuid] = {migration.to,
-                                                                               migration.state == JobState::running};
+    for (const ClusterMigration& migration : *cluster.migrations) {
+      if (migration.state == JobState::ended) continue;
+      // An edge host's claim neither reserves memory nor holds the guests of other hosts.
+      const auto source = std::ranges::find(*cluster.hosts, migration.from, &ClusterHost::name);
+      const bool from_edge = source != cluster.hosts->end() && is_edge(*source);
+      const auto is_its_guest = [&](const ClusterGuest& guest) {
+        return guest.uuid == migration.uuid && guest.host == migration.from;
+      };
+      if (from_edge && std::ranges::none_of(*cluster.guests, is_its_guest)) continue;
+      by_guest[migration.uuid.empty() ? migration.guest : migration.uuid] = {
+          migration.to, from_edge || migration.state == JobState::running};
+    }
   }
 
   // That is being carried out.

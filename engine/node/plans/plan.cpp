@@ -8,6 +8,7 @@
 #include "engine/node/plans/plan_book.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/view/cluster.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -107,7 +108,9 @@ Plan plan_cluster(const ClusterState& cluster, const PlanWish& wish, const Guest
   plan.kind = PlanKind::rebalance;
   plan.subject = subject_of(wish);
   plan.consolidate = wish.options.consolidate;
-  const FleetView view = ranked_view(cluster, rules, wish.options);
+  FleetView view = ranked_view(cluster, rules, wish.options);
+  for (itp::FleetGuest& guest : view.fleet.guests)
+    if (is_edge((*cluster.hosts)[guest.host])) guest.may_move = false;
   const itp::FleetPlan found = plan.consolidate ? itp::consolidate(view.fleet) : itp::rebalance(view.fleet);
   add(plan, view, found);
   if (plan.consolidate) {
@@ -115,7 +118,7 @@ Plan plan_cluster(const ClusterState& cluster, const PlanWish& wish, const Guest
     for (std::size_t row = 0; row < used.size(); ++row) {
       // A host that does not answer, or cannot list its guests, may have some.
       const ClusterHost& host = (*cluster.hosts)[row];
-      if (!used[row] && host.presence == Presence::alive && view.fleet.hosts[row].free)
+      if (!used[row] && !is_edge(host) && host.presence == Presence::alive && view.fleet.hosts[row].free)
         plan.idle_hosts.push_back(host.name);
     }
     plan.summary = "hosts in use: " + std::to_string(std::ranges::count(itp::hosts_in_use(view.fleet, {}), true)) +

@@ -7,6 +7,7 @@
 #include "engine/node/control/control_request.hpp"
 #include "engine/node/plans/fleet_view.hpp"
 #include "engine/node/plans/plan_book.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/node/view/merge.hpp"
 
 namespace dwcp::node {
@@ -26,8 +27,13 @@ ClusterState with_destinations(ClusterState cluster, const std::vector<std::stri
   if (allowed.empty()) return cluster;
   const std::set<std::string_view> names(allowed.begin(), allowed.end());
   std::vector<ClusterHost> hosts = *cluster.hosts;
-  for (ClusterHost& host : hosts)
-    if (host.figures && !names.contains(host.name)) host.figures->takes_guests = false;
+  for (ClusterHost& host : hosts) {
+    if (!host.figures) continue;
+    if (names.contains(host.name))
+      std::erase(host.figures->place.has, edge_label);  // a named edge host takes part like any other
+    else
+      host.figures->takes_guests = false;
+  }
   cluster.hosts = share(std::move(hosts));
   return cluster;
 }

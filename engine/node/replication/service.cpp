@@ -4,6 +4,7 @@
 #include "engine/node/replication/drills.hpp"
 #include "engine/node/replication/replicas.hpp"
 #include "engine/node/replication/sources.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -16,6 +17,8 @@ void check_replication_request(ReplicationContext& context, const NodeId& to, co
   check(settings).value();
   if (context.registry.is_byzantine())
     throw Error(Errc::refused, "replication is not supported in a cluster with several trust domains");
+  if (edge_site_of(context.node, to.text))
+    throw Error(Errc::refused, "'" + to.text + "' is an edge host, which holds no replicas; choose a core host");
   if (std::ranges::count(context.node.neighbours().names(), to.text) == 0)
     throw Error(Errc::bad_value,
                 "'" + to.text + "' is not another host of this cluster; 'dwcp cluster status' lists them");

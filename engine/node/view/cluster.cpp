@@ -5,10 +5,26 @@
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/forecasts/forecast.hpp"
 #include "engine/node/replication/service.hpp"
+#include "engine/node/view/edge_hosts.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
+namespace {
+
+// Edge hosts are not asked, and report a guest's arrival a moment after its source knows of it.
+constexpr std::chrono::seconds edge_report_wait{2};
+
+bool awaits_edge_report(const ClusterState& own, const ClusterState& whole, CalendarTime now) {
+  if (own.migrations->empty() || std::ranges::none_of(*whole.hosts, is_edge)) return false;
+  const std::string recent = to_text(now - edge_report_wait);
+  return std::ranges::any_of(*own.migrations, [&](const ClusterMigration& move) {
+    return move.ended_at > recent && move.outcome == "completed" &&
+           std::ranges::count(*whole.guests, move.uuid, &ClusterGuest::uuid) == 0;
+  });
+}
+
+}  // namespace
 
 Cluster::Cluster(Node& node, Calendar calendar, std::shared_ptr<Others> others)
     : node_(node),
@@ -86,6 +102,7 @@ Task<void> Cluster::refresh() {
 }
 
 void Cluster::has_moved(const std::string& host) {
+  if (node_.has_registry() && edge_site_of(node_, host)) return;  // it reports by itself
   parts_[host].moved = node_.platform().now();
   enough_until_ = TimePoint{};
 }
@@ -149,7 +166,8 @@ Task<ClusterStatePtr> Cluster::whole() {
     while (!ask_as_needed()) co_await answered_.wait();
     const ClusterStatePtr own = co_await own_.look();
     if (own != merged_own_ || has_answers_) merge(own);
-    if (merger_.in_conflict().empty() || platform.now() - began > conflict_wait_max) co_return whole_;
+    const bool is_complete = merger_.in_conflict().empty() && !awaits_edge_report(*own, *whole_, calendar_());
+    if (is_complete || platform.now() - began > conflict_wait_max) co_return whole_;
     if (is_repeat) co_await platform::sleep_for(platform, OwnPart::look_least);
     for (const std::string& host : merger_.in_conflict())
       if (host != name()) has_moved(host);
@@ -166,19 +184,35 @@ void Cluster::merge(const ClusterStatePtr& own) {
     part.round_trips = node_.registry().round_trips_of(part.host);
     part.caught = node_.registry().why_no_guests(NodeId(part.host));
   }
+  const std::size_t core_parts = parts.size();
+  if (others_) others_->add_edge_parts(parts);
   ClusterState merged = merger_.merge(parts);
   if (node_.has_registry()) merged.replications = share(merge_replications(node_.replication().policies(), parts));
   whole_ = std::make_shared<const ClusterState>(std::move(merged));
-  node_.forecaster().learn(*whole_->migrations);
+  if (parts.size() == core_parts) {
+    node_.forecaster().learn(*whole_->migrations);
+  } else {  // what edge hosts claim must not shape forecasts
+    for (const HostPart& part : std::span(parts).first(core_parts))
+      if (part.said) node_.forecaster().learn(*part.said->migrations);
+  }
   merged_own_ = own;
   has_answers_ = false;
 }
 
 Task<ClusterMigration> Cluster::migrate(Order order) {
-  const ClusterStatePtr state = co_await whole();
-  const ClusterGuest guest = find_guest(*state, order.vm.text);
-  order.vm = VmId(guest.uuid);
-  co_return co_await migrate_from(guest.host, std::move(order));
+  platform::Platform& platform = node_.platform();
+  for (const TimePoint until = platform.now() + edge_report_wait;;) {
+    const ClusterStatePtr state = co_await whole();
+    try {
+      const ClusterGuest guest = find_guest(*state, order.vm.text);
+      order.vm = VmId(guest.uuid);
+      co_return co_await migrate_from(guest.host, order);
+    } catch (const Error& error) {
+      if (error.code() != Errc::not_found || platform.now() >= until || std::ranges::none_of(*state->hosts, is_edge))
+        throw;
+    }
+    co_await platform::sleep_for(platform, OwnPart::look_least);
+  }
 }
 
 Task<ClusterMigration> Cluster::migrate_from(std::string host, Order order) {
@@ -197,7 +231,8 @@ Task<Foretold> Cluster::forecast(std::string host, Order order, Look look, unsig
 
 Task<ClusterMigration> Cluster::cancel(std::string id, std::string asked_by) {
   const std::string host = host_in(id);
-  if (!others_ || !parts_.contains(host)) co_return co_await own_.cancel(std::move(id));
+  if (!others_ || !(parts_.contains(host) || (node_.has_registry() && edge_site_of(node_, host))))
+    co_return co_await own_.cancel(std::move(id));
   const ClusterMigration migration = co_await others_->cancel(host, std::move(id), std::move(asked_by));
   has_moved(host);
   co_return migration;

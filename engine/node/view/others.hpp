@@ -9,6 +9,8 @@
 
 namespace dwcp::node {
 
+struct HostPart;
+
 class Others {
  public:
   virtual ~Others() = default;
@@ -30,6 +32,8 @@ class Others {
     throw Error(Errc::refused, "host '" + host + "' cannot be " + (yes ? "released" : "put in maintenance mode") +
                                    " from here" + (asked_by.empty() ? "" : " by " + asked_by));
   }
+  // Appends the edge hosts. They report by themselves, and are not among names().
+  virtual void add_edge_parts(std::vector<HostPart>& /*parts*/) {}
 };
 
 }  // namespace dwcp::node

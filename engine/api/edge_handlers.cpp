@@ -1,0 +1,170 @@
+// The routes below /v1/edge, and what other routes do differently for edge hosts.
+#include "engine/api/edge_service.hpp"
+#include "engine/api/handlers.hpp"
+#include "engine/api/operation_schemas.hpp"
+#include "engine/api/problem.hpp"
+#include "engine/api/server.hpp"
+#include "engine/api/transport_channel.hpp"
+#include "engine/edge/gateway.hpp"
+#include "engine/edge/network.hpp"
+#include "engine/edge/uplink.hpp"
+#include "engine/platform/deadline.hpp"
+#include "engine/security/edge_certificate.hpp"
+
+namespace dwcp::api {
+namespace {
+
+edge::Gateway& required_gateway(Service& service) {
+  if (edge::Gateway* gateway = edge::gateway_of(service.cluster.node().platform())) return *gateway;
+  throw Error(Errc::refused, "edge hosts need a cluster with certificates, a registry and a single trust domain");
+}
+
+bool is_of_own_site(platform::Platform& platform, const Caller& caller) {
+  edge::Uplink* uplink = edge::uplink_of(platform);
+  if (uplink == nullptr) return false;
+  const auto certificate = security::read_edge_certificate(caller.certificate);
+  return certificate && certificate->site == uplink->site().name();
+}
+
+Task<void> refuse_edge_request(ByteChannel& channel) {
+  const Response refusal = api::problem(403, "an edge host may use the API only within its own site");
+  const std::string text = head_of(refusal, false) + *refusal.body;
+  const platform::WriteBuffers bytes(asio::buffer(text));
+  co_await channel.write(bytes);
+  channel.end();
+  // Closing with unread input would discard the response.
+  ByteVector ignored(KiB(4).value);
+  for (std::size_t count = 1; count > 0;) count = co_await channel.read_some(ignored);
+}
+
+Task<void> route_connection(std::shared_ptr<Server> server, std::shared_ptr<amst::Transport> transport) {
+  platform::Platform& platform = server->cluster().node().platform();
+  const auto channel = channel_over(transport);
+  Caller caller = caller_at(*transport);
+  if (caller.role == security::Role::edge && is_of_own_site(platform, caller)) caller.role = security::Role::host;
+  std::string begun;
+  edge::Gateway* gateway = edge::gateway_of(platform);
+  if (gateway != nullptr && caller.invitation.empty() && !security::is_persons(*caller.role)) {
+    ByteVector first(1);
+    const std::size_t count =
+        co_await platform::with_deadline(platform, Server::request_max, "a request", channel->read_some(first));
+    if (count == 0) co_return;
+    if (first.front() == edge::link_marker) {
+      const auto link = std::make_shared<edge::Link>(platform, transport, security::Side::accepting);
+      co_return co_await gateway->serve(link);
+    }
+    begun = as_text(first);
+  }
+  if (caller.role != security::Role::edge)
+    co_return co_await server->serve(channel, std::move(caller), std::move(begun));
+  platform.record("api.request_refused",
+                  {{"from", caller.from}, {"by", caller.name}, {"reason", "it is an edge host"}});
+  co_await platform::with_deadline(platform, std::chrono::seconds(1), "a refusal", refuse_edge_request(*channel));
+}
+
+Json edge_host_json(const edge::Directory::Entry& entry, const node::ClusterState& state) {
+  const edge::Record& record = entry.record;
+  const bool connected = !entry.gateways.empty();
+  const auto guests = std::ranges::equal_range(*state.guests, record.host.name, {}, &node::ClusterGuest::host);
+  return {
+      {"name", record.host.name},
+      {"site", record.host.site},
+      {"connected", connected},
+      {"gateways", entry.gateways},
+      {"public_address", record.public_address},
+      {"offline_since", connected || record.public_address.empty() ? Json() : Json(node::to_text(record.last_seen))},
+      {"guests", guests.size()}};
+}
+
+}  // namespace
+
+Task<void> serve_connection(std::shared_ptr<Server> server, std::shared_ptr<amst::Transport> transport) {
+  co_await edge::failure_of(route_connection(std::move(server), std::move(transport)));  // the client has gone
+}
+
+bool is_managed_edge(node::Node& node, const std::string& host) {
+  const edge::Gateway* gateway = edge::gateway_of(node.platform());
+  return gateway != nullptr && gateway->directory().find(host) != nullptr;
+}
+
+// An invitation without a site makes the name the site, and must not lead into an existing one.
+void check_new_edge(Service& service, const node::ClusterState& state, const std::string& name) {
+  const edge::Directory& directory = required_gateway(service).directory();
+  const auto is_taken = [&](const node::ClusterHost& host) {
+    return host.name == name || (host.figures && host.figures->place.site == name);
+  };
+  if (directory.find(name) != nullptr || !directory.hosts_of(name).empty() ||
+      std::ranges::any_of(*state.hosts, is_taken))
+    throw Error(Errc::already_exists,
+                "the cluster already has a host or site '" + name + "'; choose another name with --node");
+}
+
+Task<void> enroll_edge(Service& service, std::string certificate) {
+  return required_gateway(service).enroll(std::move(certificate));
+}
+
+Task<void> remove_edge(Service& service, std::string host) {
+  co_await revoke_name(service, std::move(host));
+  required_gateway(service).refresh();
+}
+
+Task<Response> get_edge(Service& service, const Call&) {
+  platform::Platform& platform = service.cluster.node().platform();
+  Json json{{"role", "core"},
+            {"site", service.cluster.node().config().place.site},
+            {"gateways", Json::array()},
+            {"uplink_error", ""},
+            {"relayed_bytes", 0},
+            {"hosts", Json::array()}};
+  if (const edge::Uplink* uplink = edge::uplink_of(platform)) {
+    json["role"] = "edge";
+    json["gateways"] = uplink->gateways();
+    if (uplink->gateways().empty()) json["uplink_error"] = uplink->last_failure();
+  } else if (const edge::Gateway* gateway = edge::gateway_of(platform)) {
+    const node::ClusterStatePtr state = co_await service.cluster.whole();
+    json["relayed_bytes"] = gateway->relayed().value;
+    for (const auto& [name, entry] : gateway->directory().entries())
+      json["hosts"].push_back(edge_host_json(entry, *state));
+  }
+  co_return text_response(to_text(json));
+}
+
+Task<Response> post_edge_permit(Service& service, const Call& call) {
+  const Json body = parse_body(call.request.body, "EdgePermit");
+  const bool is_host = call.caller.role == security::Role::host || call.caller.role == security::Role::unsaid;
+  if (!is_host || security::read_edge_certificate(call.caller.certificate))
+    throw Error(Errc::refused, "only core hosts issue permits; POST /v1/migrations on a core host does it for you");
+  platform::Platform& platform = service.cluster.node().platform();
+  if (edge::uplink_of(platform) == nullptr) required_gateway(service);
+  const edge::Permit permit{body.at("from"), body.at("to"), body.at("guest"), body.at("uuid")};
+  co_await dynamic_cast<edge::Network&>(platform).grant(permit);
+  co_return text_response(to_text(body), 201);
+}
+
+std::vector<Schema> edge_schemas() {
+  return {{"EdgeStatus",
+           "The edge network, as this host sees it.",
+           {{"role", Kind::text, "This host's role.", "core|edge"},
+            {"site", Kind::text, "This host's site."},
+            {"gateways", Kind::texts, "On an edge host: the core hosts that it is connected to."},
+            {"uplink_error", Kind::text, "On an edge host: why it is offline; otherwise empty."},
+            {"relayed_bytes", Kind::whole, "On a core host: traffic between edge hosts since the agent started."},
+            {"hosts", Kind::objects, "On a core host: all edge hosts.", "EdgeHost"}}},
+          {"EdgeHost",
+           "An enrolled edge host.",
+           {{"name", Kind::text, "Host name."},
+            {"site", Kind::text, "The site in its certificate."},
+            {"connected", Kind::flag, "It has at least one gateway."},
+            {"gateways", Kind::texts, "The core hosts that it is connected to."},
+            {"public_address", Kind::text, "Its last address outside the NAT; empty if it has never connected."},
+            {"offline_since", Kind::time, "Null if it is connected, or has never been.", "", true},
+            {"guests", Kind::whole, "Guests in its last report."}}},
+          {"EdgePermit",
+           "Allows an edge host to send one guest out of its site.",
+           {{"from", Kind::text, "The edge host."},
+            {"to", Kind::text, "The destination."},
+            {"guest", Kind::text, "The guest's name."},
+            {"uuid", Kind::text, "The guest's UUID."}}}};
+}
+
+}  // namespace dwcp::api
