@@ -8,13 +8,19 @@
 namespace dwcp::node {
 namespace {
 
-// Only this host's configuration counts: a sender must not choose whose blocks it can look up.
+// A sender must not choose whose blocks it can look up.
 std::string cache_domain_of(Node& node, const NodeId& host) {
   if (const auto site = edge_site_of(node, host.text);
       site && site != edge_site_of(node, node.config().agent.node.text))
     return "site:" + *site;
   const std::optional<RegistryConfig>& registry = node.config().registry;
-  if (!registry || !registry->parties) return "cluster";
+  if (!registry) return "cluster";
+  if (!registry->parties) {
+    // A stranger may be an edge host that this host has not heard of yet.
+    const bool is_member =
+        host == node.config().agent.node || std::ranges::count(node.neighbours().names(), host.text) > 0;
+    return is_member ? "cluster" : "host:" + host.text;
+  }
   for (const acp::Elector& voter : registry->parties->voters())
     if (voter.host == host) return "domain:" + voter.domain;
   for (const auto& [domain, hosts] : registry->groups)
