@@ -12,8 +12,6 @@ constexpr Duration stale_after = std::chrono::milliseconds(5);  // pages do not 
 constexpr Duration look_at_line_every = std::chrono::milliseconds(5);
 constexpr Duration look_at_bulk_line_every = std::chrono::milliseconds(25);  // a twentieth of it
 constexpr Bytes bulk_batch = MiB(1);
-constexpr Duration merged_extent_time = std::chrono::milliseconds(20);  // at most, on the link and uncompressed
-constexpr BitRate merged_rate_per_core{400'000'000};
 // What waits in line was encoded for the path as it was, is downtime when the guest stops of itself, and what the guest
 // dirties meanwhile goes in full: no version of it is known to have arrived. Enough for no stream to run dry.
 constexpr Bytes bulk_line_least = MiB(3);  // also of a path that is not known yet
@@ -26,5 +24,13 @@ constexpr Duration growth_time = std::chrono::milliseconds(150);
 // A codec that takes a quarter of a second for a batch holds up all behind it, so it is for paths that have been as
 // slow for a while, not for those that are only beginning.
 constexpr hde::Codec quick_enough = hde::Codec::zstd9;
+
+// Fleet simulations save events by sending several batches as one of `size`. On a slow link that would delay
+// feedback, and with few CPUs it would change the choice of codec.
+inline bool may_merge_batches(Bytes size, BitRate link, unsigned cores) {
+  constexpr Duration send_time_max = std::chrono::milliseconds(20);
+  constexpr BitRate rate_per_core_max{400'000'000};
+  return bytes_in(send_time_max, link) >= size && link.value / cores <= rate_per_core_max.value;
+}
 
 }  // namespace dwcp::migration

@@ -8,6 +8,7 @@
 #include "engine/migration/batch_planner.hpp"
 #include "engine/migration/codec_trial.hpp"
 #include "engine/migration/extent_intake.hpp"
+#include "engine/migration/lanes_time.hpp"
 #include "engine/migration/opaque_cutter.hpp"
 #include "engine/migration/path_estimate.hpp"
 #include "engine/migration/read_ahead.hpp"
@@ -51,11 +52,9 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   void line_up();
   void on_acknowledged(Bytes size);
   void observe_link();
-  Duration lanes_time() const;
   // A batch is closed by the page that reaches the limit, and must fit a chunk whatever the codec makes of it.
   Bytes chunk_room() const { return session->chunk_max() - hde::batch_overhead_max - page_size; }
   Bytes batch_max() const { return std::min(bulk_batch, chunk_room()); }
-  Bytes extent_max() const;
   unsigned rounds_read() const { return extents ? extents->turns() : collector.turns(); }
   HotSet hot() const { return extents ? extents->hot().waiting() : collector.waiting(); }
   unsigned encodings_max() const { return encodings_per_core * platform.compute().cores(); }
@@ -162,18 +161,12 @@ Task<void> StreamSender::State::pace_reading(OutgoingGuest& guest) {
   while (waiting.size() >= batches_waiting_max || (extents && !extents->has_room())) co_await changed.wait();
 }
 
-// On a fast path, an extent of the first pass represents several batches, which saves simulator events.
-// Where CPUs are scarce, that would change the choice of codec.
-Bytes StreamSender::State::extent_max() const {
-  const bool has_spare_cpus = counters.link.value / platform.compute().cores() <= merged_rate_per_core.value;
-  const bool merges = has_spare_cpus && in_bulk && rounds_read() == 0 && ahead.batch() >= bulk_batch &&
-                      bytes_in(merged_extent_time, counters.link) >= chunk_room();
-  return merges ? chunk_room() : std::min(ahead.batch(), batch_max());
-}
-
 // False: stream bytes come next.
 Task<bool> StreamSender::State::read_extent(OutgoingGuest& guest) {
-  const auto extent = co_await extents->source().next_extent(extent_max());
+  const bool merges = in_bulk && rounds_read() == 0 && ahead.batch() >= bulk_batch &&
+                      may_merge_batches(chunk_room(), counters.link, platform.compute().cores());
+  const Bytes limit = merges ? chunk_room() : std::min(ahead.batch(), batch_max());
+  const auto extent = co_await extents->source().next_extent(limit);
   if (!extent) co_return false;
   const unsigned before = rounds_read();
   extents->add(*extent);
@@ -349,13 +342,6 @@ void StreamSender::State::on_acknowledged(Bytes size) {
   changed.notify_all();
 }
 
-// Where control() is the lane, its other work counts too: bytes look dearer than they are, rather than free.
-Duration StreamSender::State::lanes_time() const {
-  const platform::StageTimes times = platform.processor_times();
-  const auto found = times.find(platform.lane(0) == platform.control() ? "control" : "lanes");
-  return found == times.end() ? Duration(0) : found->second;
-}
-
 void StreamSender::State::observe_link() {
   const amst::Stats stats = session->stats();
   if (!path_estimate.due(platform.now(), stats.rtt)) return;
@@ -364,7 +350,7 @@ void StreamSender::State::observe_link() {
   chooser.limit(in_bulk && path_estimate.steady(platform.now()) ? hde::Codec::zstd18 : quick_enough);
   chooser.observe_link(path_estimate.may_carry());
   // Of all sessions of this process: beside others each byte looks dearer than it is, and is compressed more.
-  const Duration lanes = lanes_time();
+  const Duration lanes = lanes_time(platform);
   chooser.observe_carriage(acked, lanes - lanes_at_link_sample);
   lanes_at_link_sample = lanes;
 }
@@ -391,7 +377,7 @@ StreamSender::~StreamSender() = default;
 
 Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(StreamEnd)> on_end) {
   const auto state = state_;
-  state->lanes_at_link_sample = state->lanes_time();
+  state->lanes_at_link_sample = lanes_time(state->platform);
   if (platform::uses_filler(state->platform))
     state->extents =
         std::make_unique<ExtentIntake>(dynamic_cast<ExtentSource&>(guest), state->config, state->batch_max());
