@@ -1,0 +1,92 @@
+#include "engine/archive/writer.hpp"
+
+#include "engine/archive/parallel.hpp"
+#include "engine/archive/retention.hpp"
+
+namespace dwcp::archive {
+
+void Writer::distrust_stored_data(const std::string& reason) {
+  repository_.client.platform().record("replication.archive_damaged", {{"vm", source_.vm.text}, {"reason", reason}});
+  distrusted_ = true;
+  draft_.reset();
+}
+
+Task<void> Writer::refresh() {
+  const std::vector<Sequence> stored = co_await repository_.list_points();
+  if (!stored.empty() && stored.back() == head_.newest) co_return;
+  co_await repository_.client.prepare_for_writing();
+  if (stored.empty() && head_.newest == 0) co_return;
+  draft_.reset();
+  head_ = co_await repository_.read_head();
+  if (!head_.damage.empty()) distrust_stored_data(head_.damage);
+}
+
+Task<bool> Writer::advance(Duration keep) {
+  try {
+    co_return co_await step(keep);
+  } catch (const Error& error) {
+    if (error.code() == Errc::checksum_mismatch) distrust_stored_data(error.detail());
+    throw;
+  }
+}
+
+Task<bool> Writer::step(Duration keep) {
+  if (!draft_) round_began_ = repository_.client.platform().now();
+  co_await refresh();
+  if (!draft_) {
+    const Point empty{};
+    Draft next(distrusted_ ? empty : head_.point, head_.newest + 1);
+    co_await plan_compaction(next);
+    draft_ = std::move(next);
+  }
+  Pass pass(repository_, hypervisor_, index_, source_, *draft_);
+  co_await pass.run(head_.point.mark);
+  draft_ = pass.take_draft();
+  if (backlog() > Bytes(0)) co_return false;
+  co_await commit(keep);
+  co_return true;
+}
+
+// Each round examines the next few segments. It reads their chunks in sparse packs from the guest again, because
+// providers charge for downloads.
+Task<void> Writer::plan_compaction(Draft& draft) {
+  if (draft.sparse.empty()) co_return;
+  std::vector<std::pair<DiskDraft*, std::size_t>> segments;
+  for (DiskDraft& disk : draft.disks)
+    for (std::size_t i = 0; i < disk.segments.size(); ++i)
+      if (!disk.segments[i].is_hole()) segments.emplace_back(&disk, i);
+  constexpr std::size_t segments_per_round = 16;
+  const IndexedTask examine = [&](std::size_t i) -> Task<void> {
+    const auto place = segments[(draft.entry.sequence * segments_per_round + i) % segments.size()];
+    const BlobRef ref = place.first->segments[place.second];
+    const Segment segment = co_await repository_.read_segment(ref);
+    const std::uint64_t first = place.second * segment_chunks;
+    if (draft.sparse.contains(ref.pack)) place.first->dirty.add(first, first + 1);  // rewrites the segment's index
+    for (std::size_t chunk = 0; chunk < segment_chunks; ++chunk)
+      if (draft.sparse.contains(segment[chunk].pack)) place.first->dirty.add(first + chunk, first + chunk + 1);
+  };
+  const std::size_t count = std::min(segments.size(), segments_per_round);
+  co_await for_each_index(repository_.client.platform(), count, small_requests_at_once, examine);
+}
+
+Task<void> Writer::commit(Duration keep) {
+  platform::Platform& platform = repository_.client.platform();
+  Point point = draft_->to_point(head_.point);
+  const std::set<Sequence> pinned = co_await read_pins(repository_);
+  apply_retention(point, keep, pinned);
+  const Bytes size = co_await repository_.create_point(point);
+  source_.sent += size;
+  // The number may have been free only because another writer has used and pruned it. Such a point is never listed.
+  std::vector<Sequence> stored = co_await repository_.list_points();
+  if (stored.empty() || stored.back() != point.sequence())
+    throw Error(Errc::ownership_conflict, "another writer has added later recovery points; the round restarts");
+  head_ = {std::move(point), stored.back(), {}};
+  draft_.reset();
+  distrusted_ = false;
+  platform.record("replication.archived", {{"vm", source_.vm.text},
+                                           {"bytes", source_.sent - std::exchange(reported_, source_.sent)},
+                                           {"took_ns", platform.now() - round_began_}});
+  co_await prune(repository_, head_.point, std::move(stored));
+}
+
+}  // namespace dwcp::archive

@@ -1,0 +1,42 @@
+// Adds recovery points to one guest's archive. The bucket is the only durable state: a new Writer continues from it.
+#pragma once
+
+#include "engine/archive/pass.hpp"
+
+namespace dwcp::archive {
+
+// Calls do not overlap. After a failure, the next advance() keeps what earlier passes have uploaded.
+class Writer {
+ public:
+  // The references outlive this object.
+  Writer(const Repository& repository, replication::Replicating& hypervisor, BlobIndex& index, Source& source)
+      : repository_(repository), hypervisor_(hypervisor), index_(index), source_(source) {}
+
+  // Reads the newest point, unless it is known.
+  Task<void> refresh();
+  // Runs one pass. If that leaves no backlog, it commits a point, prunes, and returns true.
+  Task<bool> advance(Duration keep);
+  // Makes the next point a full upload that shares nothing with earlier ones.
+  void distrust_stored_data(const std::string& reason);
+
+  const Point& newest() const { return head_.point; }
+  bool is_scanning() const { return draft_ && draft_->is_scanning(); }
+  Bytes backlog() const { return draft_ ? draft_->backlog() : Bytes(0); }
+
+ private:
+  Task<bool> step(Duration keep);
+  Task<void> plan_compaction(Draft& draft);
+  Task<void> commit(Duration keep);
+
+  const Repository& repository_;
+  replication::Replicating& hypervisor_;
+  BlobIndex& index_;
+  Source& source_;
+  Head head_;
+  std::optional<Draft> draft_;
+  Bytes reported_{0};  // of source_.sent
+  TimePoint round_began_;
+  bool distrusted_ = false;
+};
+
+}  // namespace dwcp::archive
