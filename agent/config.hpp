@@ -82,6 +82,17 @@ struct PlaceSection {
   std::string site, rack;
   std::vector<std::string> has;
   std::optional<BitRate> port, uplink;
+  std::string provider = {};
+  double price_per_hour = 0, egress_price_per_gib = 0;
+  static constexpr double price_max = 1e6;
+};
+
+struct BucketSection {
+  std::string url, endpoint, region;
+  std::string key_file = "/etc/dwcp/archive.key";
+  std::string credentials_file, authorities;
+  std::vector<std::string> place;
+  std::optional<BitRate> rate_limit;
 };
 
 struct CacheSection {
@@ -145,6 +156,7 @@ struct AgentFile {
   HistorySection history = {};
   CacheSection cache = {};
   EdgeSection edge = {};
+  std::map<std::string, BucketSection> buckets = {};
 };
 
 const config::Shape& agent_file_shape();

@@ -170,6 +170,11 @@ DWCP_TABLE(PlaceSection) {
           .optional("site", &PlaceSection::site, "Site name, such as `paris`; hosts of one site are near each other.")
           .optional("rack", &PlaceSection::rack, "Rack name, such as `r1`: a failure domain within the site.")
           .optional("has", &PlaceSection::has, "Host features that guests can require, such as `[gpu, ssd]`.")
+          .optional("provider", &PlaceSection::provider, "The provider of a rented host, such as `aws`.")
+          .optional("price_per_hour", &PlaceSection::price_per_hour,
+                    "The rent of this host. Use one currency for all prices.", Range{0, PlaceSection::price_max})
+          .optional("egress_price_per_gib", &PlaceSection::egress_price_per_gib,
+                    "The price of a GiB that leaves its site.", Range{0, PlaceSection::price_max})
           .optional("port", &PlaceSection::port,
                     "Bandwidth of the host's link in each direction. Plans avoid queuing guests on slow links.")
           .optional("uplink", &PlaceSection::uplink,
@@ -186,6 +191,23 @@ DWCP_TABLE(EdgeSection) {
                     "Whether edge hosts choose this core host for their permanent connections.")
           .optional("relay_rate", &EdgeSection::relay_rate,
                     "Limit for all traffic that this core host relays between edge sites.");
+  return table;
+}
+
+DWCP_TABLE(BucketSection) {
+  static const auto table =
+      ObjectTable<BucketSection>("bucket", "Object storage for recovery points (docs/object-storage.md).")
+          .required("url", &BucketSection::url,
+                    "`s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `az://CONTAINER/PREFIX`.")
+          .optional("endpoint", &BucketSection::endpoint, "The server's URL. Default: the provider's.")
+          .optional("region", &BucketSection::region, "The bucket's region. Default for S3: `us-east-1`.")
+          .optional("key_file", &BucketSection::key_file,
+                    "File with the encryption key: 64 hexadecimal digits. Other users must have no access to it.")
+          .optional("credentials_file", &BucketSection::credentials_file,
+                    "File with `NAME=VALUE` lines, read for each request. Default: the agent's environment.")
+          .optional("authorities", &BucketSection::authorities, "PEM file of the server's CA. Default: the system's.")
+          .optional("place", &BucketSection::place, "Where its data resides, such as `[eu, paris]`, for `keep` rules.")
+          .optional("rate_limit", &BucketSection::rate_limit, "Average upload rate of this host. Default: no limit.");
   return table;
 }
 
@@ -272,6 +294,7 @@ DWCP_TABLE(AgentFile) {
           .optional("place", &AgentFile::place, "Location of this host.")
           .optional("history", &AgentFile::history, "Availability history and objectives.")
           .optional("edge", &AgentFile::edge, "Connections from edge hosts.")
+          .optional("buckets", &AgentFile::buckets, "The buckets that this host may use, under names of your choice.")
           .optional("tracing", &AgentFile::tracing, "Export of distributed traces.")
           .optional("hooks", &AgentFile::hooks,
                     "Programs that `dwcp replicate --hook` and `dwcp drill --check` may run on this host, by name: "

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <set>
 
+#include "agent/buckets/open.hpp"
 #include "agent/credentials/voter_secret.hpp"
 #include "agent/edge_role.hpp"
 #include "agent/membership/quorum_file.hpp"
@@ -60,6 +61,7 @@ class Maker {
     if (!file_.edge.advertise.empty())
       out.edge.addresses = endpoints("/edge/advertise", "edge.advertise", file_.edge.advertise);
     configure_edge(file_, out, system_, std::bind_front(&Maker::problem, this));
+    open_buckets(out.node);
     restrict_peers(out.node);
     configure_history(out);
     configure_tracing(out);
@@ -282,6 +284,19 @@ class Maker {
       problem("/registry/fence", "registry.fence" + device.error().detail);
   }
 
+  void open_buckets(node::NodeConfig& node) {
+    std::set<std::string> urls;
+    for (const auto& [name, section] : file_.buckets) {
+      try {
+        if (!urls.insert(node.buckets.emplace_back(open_bucket(section, system_))->url.text).second)
+          throw Error(Errc::bad_value,
+                      "another entry has the URL " + section.url + "; give one of them another prefix");
+      } catch (const Error& error) {
+        problem("/buckets/" + config::escape_step(name), "buckets." + name + ": " + error.detail());
+      }
+    }
+  }
+
   // Rules name these in one word.
   void stand(node::NodeConfig& node) {
     const auto check = [this](const std::string& key, const std::string& word) {
@@ -292,6 +307,8 @@ class Maker {
     check("rack", file_.place.rack);
     for (const std::string& word : file_.place.has) check("has", word);
     node.place = {file_.place.site, file_.place.rack, file_.place.has};
+    check("provider", file_.place.provider);
+    node.price = {file_.place.provider, file_.place.price_per_hour, file_.place.egress_price_per_gib};
     for (const auto& [key, rate] : {std::pair("port", file_.place.port), std::pair("uplink", file_.place.uplink)})
       if (rate == BitRate(0))
         problem(std::string("/place/") + key,

@@ -12,8 +12,13 @@
 #include "engine/node/view/calendar.hpp"
 #include "engine/security/authority.hpp"
 
+namespace dwcp::archive {
+class Store;
+}
+
 namespace dwcp::agent {
 
+struct BucketSection;
 struct FenceSection;
 
 struct FileStatus {
@@ -60,6 +65,9 @@ class System {
   }
   // For the SBOM. It may block, and is called on a worker thread.
   virtual std::vector<api::Software> software() const { return {}; }
+  virtual Result<std::shared_ptr<archive::Store>> object_store(const BucketSection& /*bucket*/) {
+    return Failure(Errc::bad_configuration, "this host cannot use object storage");
+  }
 };
 
 // The machine that this process runs on. It has no state.

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "agent/buckets/open.hpp"
 #include "agent/credentials/credential_files.hpp"
 #include "agent/native/addresses.hpp"
 #include "agent/native/fence_program.hpp"
@@ -85,6 +86,9 @@ class NativeSystem final : public System {
     if (std::string why = watchdog_objection(wanted); !why.empty())
       return Failure(Errc::bad_configuration, std::move(why));
     return watchdog_at(wanted.watchdog);
+  }
+  Result<std::shared_ptr<archive::Store>> object_store(const BucketSection& bucket) override {
+    return http_store(bucket);
   }
   Result<node::Hook> hook(const std::string& program) override {
     std::error_code absent;

@@ -94,6 +94,21 @@ std::string idle_line(const PlanJson& plan) {
   return names.empty() ? "" : "idle hosts: " + names + "\n";
 }
 
+std::string cost_line(const PlanJson& plan) {
+  const PlanJson cost = plan.value("cost", PlanJson());
+  if (!cost.is_object()) return {};
+  const auto money = [&](const char* key) {
+    const double amount = cost.value(key, 0.0);
+    std::array<char, 32> text{};
+    std::snprintf(text.data(), text.size(), "%.*f", amount > 0 && amount < 0.1 ? 4 : 2, amount);
+    return std::string(text.data());
+  };
+  std::string line = "  cost: " + money("per_hour_before") + " → " + money("per_hour_after") + " per hour";
+  if (const Bytes size(cost.value("egress_bytes", std::uint64_t{0})); size > Bytes(0))
+    line += ", and " + money("egress") + " for " + to_string(size) + " of egress";
+  return line + (cost.value("memory_only", false) ? " (memory only; --try-path adds disks)\n" : "\n");
+}
+
 std::string outcome_line(const PlanJson& plan) {
   const PlanJson moves = plan.value("moves", PlanJson::array());
   const bool whole = all_went(plan);
@@ -141,7 +156,7 @@ std::string render_plan(const PlanJson& plan, const reports::Style& style) {
             : text_of(plan, "kind") == "rebalance" ? "  already balanced: no migrations needed\n"
                                                    : "  no guests to migrate\n";
   if (const std::string summary = text_of(plan, "summary"); !summary.empty()) text += "  " + summary + "\n";
-  return text + forecast_line(plan, style);
+  return text + cost_line(plan) + forecast_line(plan, style);
 }
 
 std::string render_end(const PlanJson& plan) { return took_line(plan) + outcome_line(plan) + idle_line(plan); }

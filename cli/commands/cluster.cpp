@@ -15,6 +15,7 @@
 #include "cli/agent/api_client.hpp"
 #include "cli/agent_names.hpp"
 #include "cli/cluster/backup.hpp"
+#include "cli/cluster/cloud_init.hpp"
 #include "cli/cluster/cpu_baseline.hpp"
 #include "cli/cluster/edge_status.hpp"
 #include "cli/cluster/health_view.hpp"
@@ -39,6 +40,8 @@ struct ClusterCommand {
   InvitationTerms terms = {};
   std::string valid_for = "1h";
   bool offline = false;
+  bool cloud_init = false;
+  CloudInit user_data = {};
 };
 
 void print(const OrderedJson& object) {
@@ -83,6 +86,23 @@ ExitCode init(const ClusterCommand& o) {
   return ExitCode::passed;
 }
 
+ExitCode print_user_data(const ClusterCommand& o, const Settings& settings, InvitationTerms terms) {
+  CloudInit wanted = o.user_data;
+  wanted.place.site = std::exchange(terms.site, {});
+  check_cloud_init(wanted);
+  const platform::Endpoint& own = settings.node.agent.listen.front();
+  if (o.at.empty() && own.address.is_unspecified())
+    throw Error(Errc::bad_value, "this host listens on all addresses; name the one to join with --address");
+  const std::string sponsor = o.at.empty() ? to_string(own) : with_port(o.at);
+  const security::Invitation invitation = Invitations(settings.state).add(today(), terms);
+  const std::string text = cloud_init_text(wanted, sponsor, security::to_token(invitation));
+  if (o.json)
+    print({{"join", join_line(sponsor, invitation)}, {"user_data", text}});
+  else
+    std::cout << text;
+  return ExitCode::passed;
+}
+
 ExitCode invite(const ClusterCommand& o) {
   const Settings settings = load_settings(o.configuration, process_environment()).value();
   if (!settings.edge.site.empty())
@@ -91,6 +111,8 @@ ExitCode invite(const ClusterCommand& o) {
   terms.lifetime = parse_duration(o.valid_for).value();
   if (terms.site.find_first_of(" \t\r\n*/") != std::string::npos || terms.site.size() > node::name_size_max)
     throw Error(Errc::bad_value, "--site is '" + terms.site + "'; expected one word without '*' or '/'");
+  if (o.cloud_init) return print_user_data(o, settings, terms);
+  if (!terms.edge && !terms.site.empty()) throw Error(Errc::bad_value, "--site needs --edge or --cloud-init");
   const bool advertises = terms.edge && !settings.edge.addresses.empty();
   const platform::Endpoint at = (advertises ? settings.edge.addresses : settings.node.agent.listen).front();
   const security::Invitation invitation = Invitations(settings.state).add(today(), terms);
@@ -105,6 +127,21 @@ ExitCode invite(const ClusterCommand& o) {
             << "\n";
   if (terms.count > 1) std::cout << "\nTo withdraw the invitation, delete " << file << "\n";
   return ExitCode::passed;
+}
+
+void add_cloud_init_options(CLI::App& app, ClusterCommand& o) {
+  CLI::Option* flag =
+      app.add_flag("--cloud-init", o.cloud_init, "print user data that installs dwcp and joins")->excludes("--edge");
+  agent::PlaceSection& place = o.user_data.place;
+  for (CLI::Option* option :
+       {app.add_option("--address", o.at, "where the new host reaches this one; default: the first listen address"),
+        app.add_option("--package", o.user_data.package, "URL of dwcp's .deb; default: the image or its APT sources"),
+        app.add_option("--package-sha256", o.user_data.package_sha256, "checksum of that file")->needs("--package"),
+        app.add_option("--has", place.has, "a label for rules, such as eu; repeatable")->allow_extra_args(false),
+        app.add_option("--provider", place.provider, "its provider"),
+        app.add_option("--price-per-hour", place.price_per_hour, "its rent"),
+        app.add_option("--egress-price-per-gib", place.egress_price_per_gib, "the price of data that leaves its site")})
+    option->needs(flag);
 }
 
 // What this host's votes are known by, where hosts of several parties decide.
@@ -247,14 +284,13 @@ Run setup_cluster(CLI::App& app) {
   CLI::App* first = subcommand("init", "create a cluster on this host", init);
   first->add_option("--name", options->cluster, "cluster name")->capture_default_str();
   CLI::App* second = subcommand("invite", "print a join command for new hosts", invite);
-  CLI::Option* for_edge = second->add_flag("--edge", options->terms.edge, "invite edge hosts");
-  second
-      ->add_option("--site", options->terms.site,
-                   "site of the edge hosts, which trust each other; default: each is its own site")
-      ->needs(for_edge);
+  second->add_flag("--edge", options->terms.edge, "invite edge hosts");
+  second->add_option("--site", options->terms.site,
+                     "with --cloud-init or --edge: their site; edge hosts of one site trust each other");
   second->add_option("--count", options->terms.count, "how many hosts may join with it")->capture_default_str();
   second->add_option("--valid-for", options->valid_for, "how long it works, such as 30min or 72h")
       ->capture_default_str();
+  add_cloud_init_options(*second, *options);
   CLI::App* voter = subcommand("key", "print this host's public voter key, for registry.domains", tell_voter_key);
   for (CLI::App* sub : {second, voter})
     sub->add_option("--config", options->configuration,

@@ -11,6 +11,7 @@ struct PlanCommand : PlanOrder {
   MigrationOptions migration;
   std::vector<std::string> to, first;
   std::optional<unsigned> at_once, at_once_per_host;
+  bool minimize_cost = false;
 };
 
 inline ExitCode run_plan_command(PlanCommand o) {
@@ -19,6 +20,7 @@ inline ExitCode run_plan_command(PlanCommand o) {
     o.wanted["migration"] = std::move(options);
   if (!o.to.empty()) o.wanted["to"] = o.to;
   if (!o.first.empty()) o.wanted["first"] = o.first;
+  if (o.minimize_cost) o.wanted["minimize_cost"] = true;
   if (o.at_once) o.wanted["at_once"] = *o.at_once;
   if (o.at_once_per_host) o.wanted["at_once_per_host"] = *o.at_once_per_host;
   return carry_out(o);
@@ -32,6 +34,7 @@ inline void add_plan_options(CLI::App& app, PlanCommand& order) {
   app.add_option("--at-once-per-host", order.at_once_per_host,
                  "maximum number of concurrent migrations per source host")
       ->check(CLI::Range(1, 10000));
+  app.add_flag("--minimize-cost", order.minimize_cost, "minimise the rent of the hosts in use, plus egress");
   add_migration_options(app, order.migration);
   const auto dry_run =
       app.add_flag("--dry-run", order.dry_run, "show the plan and its forecast duration; do not migrate");

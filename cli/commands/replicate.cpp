@@ -8,9 +8,10 @@ Run setup_replicate(CLI::App& app) {
   auto o = std::make_shared<ReplicateOptions>();
   app.add_option("VM", o->vm, "name or UUID of a guest on any host; without it, list all replicated guests");
   std::vector<CLI::Option*> all{
-      app.add_option("--to", o->to, "the replica's host, or a site to choose one from"),
-      app.add_option("--rpo", o->rpo, "recovery point objective: the largest acceptable lag; initially 10s"),
-      app.add_option("--keep", o->keep, "how long to keep earlier recovery points, or off; initially 1h"),
+      app.add_option("--to", o->to, "the replica's host, a site to choose one from, or a bucket's URL"),
+      app.add_option("--rpo", o->rpo,
+                     "recovery point objective: the largest acceptable lag; initially 10s (bucket: 15min)"),
+      app.add_option("--keep", o->keep, "how long to keep earlier recovery points, or off; initially 1h (bucket: 7d)"),
       app.add_option("--keep-space", o->keep_space, "disk space for earlier recovery points; initially 1GiB"),
       app.add_flag("--quiesce", o->quiesce, "freeze the guest's file systems for each point; needs its guest agent"),
       app.add_flag("--no-quiesce", o->no_quiesce, "take crash-consistent points again"),
@@ -24,7 +25,8 @@ Run setup_replicate(CLI::App& app) {
   const std::vector<CLI::Option*> actions{
       app.add_flag("--verify", o->verify, "compare the replica with the guest's disks, and repair it"),
       app.add_flag("--discard", o->discard, "delete the disks that were preserved after a failover"),
-      app.add_flag("--off", o->off, "stop replication, and delete the replica")};
+      app.add_flag("--off", o->off, "stop replication, and delete the replica; a bucket keeps its points")};
+  app.add_flag("--bucket", o->bucket, "act on the bucket of a guest that also has a replica");
   app.add_flag("--force", o->force, "even if the guest's host is unreachable")->needs("--off");
   app.get_option("--quiesce")->excludes("--no-quiesce");
   app.add_flag("--json", o->json, "print the result as JSON");
@@ -32,6 +34,7 @@ Run setup_replicate(CLI::App& app) {
   app.footer(
       "Examples:\n"
       "  dwcp replicate db-1 --to paris --wait\n"
+      "  dwcp replicate db-1 --to s3://backups/dwcp\n"
       "  dwcp replicate db-1 --rpo 30s           change one setting, and keep the others\n"
       "  dwcp replicate db-1                     show lag and recovery points");
   all.insert(all.end(), actions.begin(), actions.end());

@@ -10,18 +10,18 @@
 
 namespace dwcp::cli {
 
-class WaitProgress {
+class ProgressDisplay {
  public:
-  WaitProgress(ApiClient& client, bool quiet, std::string status_command = "dwcp replicate")
-      : client_(client), quiet_(quiet), status_command_(std::move(status_command)) {}
-  ~WaitProgress() { clear(); }
-  WaitProgress(const WaitProgress&) = delete;
-  WaitProgress& operator=(const WaitProgress&) = delete;
+  static constexpr Duration interval = std::chrono::milliseconds(300);
+
+  explicit ProgressDisplay(bool quiet) : quiet_(quiet) {}
+  ~ProgressDisplay() { clear(); }
+  ProgressDisplay(const ProgressDisplay&) = delete;
+  ProgressDisplay& operator=(const ProgressDisplay&) = delete;
 
   Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
 
-  // Shows `text` until the next poll is due. Throws Error(cancelled) on Ctrl-C.
-  void pause(const std::string& text) {
+  void show(const std::string& text) {
     if (!quiet_ && reports::is_terminal(STDERR_FILENO)) {
       clear();
       const std::string line = "  " + reports::wall_text(to_seconds(elapsed())) + "  " + text;
@@ -31,8 +31,6 @@ class WaitProgress {
       std::cerr << text << '\n';
       next_line_ = elapsed() + std::chrono::seconds(10);
     }
-    if (!client_.sleep(std::chrono::milliseconds(300)))
-      throw Error(Errc::cancelled, "the agents continue; '" + status_command_ + "' shows their progress");
   }
 
   void clear() {
@@ -40,12 +38,29 @@ class WaitProgress {
   }
 
  private:
-  ApiClient& client_;
   const bool quiet_;
-  const std::string status_command_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   Duration next_line_{0};
   bool drawn_ = false;
+};
+
+class WaitProgress : public ProgressDisplay {
+ public:
+  WaitProgress(ApiClient& client, bool quiet, std::string status_command = "dwcp replicate")
+      : ProgressDisplay(quiet), client_(client), status_command_(std::move(status_command)) {}
+
+  // Shows `text` until the next poll is due. Throws Error(cancelled) on Ctrl-C.
+  void pause(const std::string& text) {
+    pause(text, "the agents continue; '" + status_command_ + "' shows their progress");
+  }
+  void pause(const std::string& text, const std::string& if_cancelled) {
+    show(text);
+    if (!client_.sleep(interval)) throw Error(Errc::cancelled, if_cancelled);
+  }
+
+ private:
+  ApiClient& client_;
+  const std::string status_command_;
 };
 
 }  // namespace dwcp::cli

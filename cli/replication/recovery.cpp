@@ -3,6 +3,7 @@
 #include "cli/agent/clock.hpp"
 #include "cli/replication/progress.hpp"
 #include "cli/replication/requests.hpp"
+#include "cli/replication/restore.hpp"
 #include "cli/replication/view.hpp"
 
 namespace dwcp::cli {
@@ -102,6 +103,9 @@ ExitCode recover_guests(const RecoveryOptions& options, const char* target, Orde
 }  // namespace
 
 ExitCode run_failover(const RecoveryOptions& options) {
+  if (const std::string url = exact_text(sole_archive(options.socket, options.vm), "to"); !url.empty())
+    throw Error(Errc::not_found, "guest '" + options.vm + "' has no replica on a host; run 'dwcp restore " + url + " " +
+                                     options.vm + " --start --confirm-lost'");
   return recover_guests(options, "/v1/failovers", {{"confirm_lost", options.confirm_lost}}, update_failover,
                         flag_value("--timeout", parse_duration(options.timeout)));
 }
@@ -109,9 +113,14 @@ ExitCode run_failover(const RecoveryOptions& options) {
 ExitCode run_drill(const RecoveryOptions& options) {
   constexpr Duration setup_max = std::chrono::minutes(5);  // overlays and boot, before the check
   const Duration timeout = flag_value("--timeout", parse_duration(options.timeout));
-  return recover_guests(options, "/v1/drills",
-                        {{"check", options.check.value_or("")}, {"timeout_s", to_seconds(timeout)}}, update_drill,
-                        timeout + setup_max);
+  OrderedJson body{{"check", options.check.value_or("")}, {"timeout_s", to_seconds(timeout)}};
+  std::string bucket = options.from;
+  if (bucket.empty() && options.site.empty()) bucket = exact_text(sole_archive(options.socket, options.vm), "to");
+  if (!bucket.empty()) {
+    body.update({{"action", "drill"}, {"url", bucket}});
+    return run_bucket_recovery(options, std::move(body));
+  }
+  return recover_guests(options, "/v1/drills", std::move(body), update_drill, timeout + setup_max);
 }
 
 }  // namespace dwcp::cli

@@ -1,6 +1,8 @@
 #include "cli/replication/progress.hpp"
 #include "cli/replication/requests.hpp"
+#include "cli/replication/restore.hpp"
 #include "cli/replication/view.hpp"
+#include "engine/archive/url.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -51,17 +53,78 @@ std::string replicate_outcome(const OrderedJson& result, const ReplicateOptions&
   }
   if (!options.vm.empty()) return render_replication(result, style);
   std::string text;
-  for (const std::string& line : replication_table(part_of(result, "replications"), style))
+  OrderedJson all = OrderedJson::array();
+  for (const char* kind : {"replications", "archives"})
+    for (const OrderedJson& one : part_of(result, kind)) all.push_back(one);
+  for (const std::string& line : replication_table(all, style))
     if (!line.empty()) text += line + "\n";
-  return text.empty() ? "no guest is replicated; start with 'dwcp replicate VM --to HOST|SITE'\n" : text;
+  return text.empty() ? "no guest is replicated; start with 'dwcp replicate VM --to HOST|SITE|URL'\n" : text;
+}
+
+// Null if it does not exist, or the agent is too old for it.
+OrderedJson get_if_present(ApiClient& client, const std::string& target) {
+  try {
+    return client.ask("GET", target);
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) throw;
+    return {};
+  }
+}
+
+std::string archive_target(const std::string& vm) { return "/v1/guests/" + segment(vm) + "/archive"; }
+
+// On the guest's host, which then repairs what it finds damaged.
+ExitCode verify_archive(const ReplicateOptions& options) {
+  const OrderedJson found = ApiClient(options.socket).ask("GET", archive_target(options.vm));
+  RecoveryOptions job;
+  job.vm = exact_text(found, "uuid");
+  job.host = exact_text(found, "from");
+  job.socket = options.socket;
+  job.json = options.json;
+  return run_bucket_recovery(job, {{"action", "verify"}, {"url", exact_text(found, "to")}});
+}
+
+ExitCode replicate_to_bucket(const ReplicateOptions& options, const OrderedJson& body) {
+  if (options.keep_space || options.max_data_loss || options.start_order || options.hook || options.discard)
+    throw Error(Errc::bad_value,
+                "--keep-space, --max-data-loss, --start-order, --hook and --discard need a replica on a host; a bucket "
+                "takes --rpo, --keep and --quiesce");
+  if (options.verify) return verify_archive(options);
+  ApiClient client(options.socket);
+  const std::string target = archive_target(options.vm);
+  OrderedJson result =
+      body.empty() ? client.ask(options.off ? "DELETE" : "GET", target) : client.ask("PUT", target, body);
+  if (options.wait) result = await_replica(client, target, std::move(result), options);
+  if (options.off && !options.json)
+    std::cout << text_of(result, "guest") << " is no longer replicated to " << text_of(result, "to")
+              << "; its recovery points stay there\n";
+  else
+    std::cout << (options.json ? result.dump() + "\n" : replicate_outcome(result, options));
+  return ExitCode::passed;
+}
+
+bool means_bucket(const ReplicateOptions& options) {
+  if (options.bucket || options.to) return options.bucket || archive::is_url(*options.to);
+  return !options.discard && !sole_archive(options.socket, options.vm).is_null();
 }
 
 }  // namespace
 
+OrderedJson sole_archive(const std::string& socket, const std::string& vm) {
+  if (vm.empty()) return {};
+  ApiClient client(socket);
+  OrderedJson found = get_if_present(client, archive_target(vm) + "?here");  // the guest's host may be down
+  if (found.is_null()) return {};
+  const OrderedJson replica = get_if_present(client, "/v1/guests/" + segment(vm) + "/replication");
+  return replica.is_null() || exact_text(replica, "state") == "stopped" ? found : OrderedJson();
+}
+
 ExitCode run_replicate(const ReplicateOptions& options) {
   const OrderedJson body = replication_request(options);
-  if (options.vm.empty() && (!body.empty() || options.off || options.discard || options.verify || options.wait))
+  if (options.vm.empty() &&
+      (!body.empty() || options.off || options.discard || options.verify || options.wait || options.bucket))
     throw Error(Errc::bad_value, "name a guest: dwcp replicate VM ...");
+  if (means_bucket(options)) return replicate_to_bucket(options, body);
   const std::string target =
       options.vm.empty() ? "/v1/replications" : "/v1/guests/" + segment(options.vm) + "/replication";
   ApiClient client(options.socket);
@@ -72,6 +135,7 @@ ExitCode run_replicate(const ReplicateOptions& options) {
     result = client.ask("POST", target + (options.verify ? "/verify" : "/discard"));
   else
     result = body.empty() ? client.ask("GET", target) : client.ask("PUT", target, body);
+  if (options.vm.empty()) result["archives"] = get_if_present(client, "/v1/archives")["archives"];
   if (options.wait || options.verify) result = await_replica(client, target, std::move(result), options);
   if (options.verify && result["repaired_bytes"].is_null())
     throw Error(Errc::session_lost, "a migration or an agent restart interrupted the verification; run it again");

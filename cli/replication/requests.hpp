@@ -12,19 +12,23 @@ struct ReplicateOptions {
   std::string vm, socket = default_control_socket;
   std::optional<std::string> to, rpo, keep, keep_space, max_data_loss, hook;
   std::optional<unsigned> start_order;
-  bool quiesce = false, no_quiesce = false;
+  bool quiesce = false, no_quiesce = false, bucket = false;
   bool wait = false, verify = false, off = false, force = false, discard = false, json = false;
 };
 
 struct RecoveryOptions {
   std::string vm, site, timeout = "5min", socket = default_control_socket;
   std::optional<std::string> point, check;
+  std::string from, host;  // a bucket, and the host that reads it
   bool confirm_lost = false, detach = false, json = false;
 };
 
 ExitCode run_replicate(const ReplicateOptions& options);
 ExitCode run_failover(const RecoveryOptions& options);
 ExitCode run_drill(const RecoveryOptions& options);
+
+// A guest's Archive if it has one and no replica, otherwise null.
+OrderedJson sole_archive(const std::string& socket, const std::string& vm);
 
 // The parsed value of a flag. An error names the flag.
 template <class T>

@@ -47,6 +47,29 @@ std::vector<std::string> point_lines(const OrderedJson& one) {
   return lines;
 }
 
+std::string history_text(const OrderedJson& one) {
+  if (number_of(one, "keep_s") == 0) return "none";
+  std::string text = "up to " + duration_field(one, "keep_s");
+  if (one.contains("keep_space_bytes"))
+    text += "; " + size_field(one, "history_bytes") + " of " + size_field(one, "keep_space_bytes") + " used";
+  return text;
+}
+
+std::string bucket_recovery_outcome(const OrderedJson& job, bool started) {
+  const std::string state = exact_text(job, "state"), action = text_of(job, "action"), host = text_of(job, "host");
+  if (state == "failed") return text_of(job, "detail");
+  if (state != "succeeded") return action + " started on " + host + "; repeat the command to follow it";
+  if (action == "discard") return "its downloads on " + host + " are deleted";
+  const std::string point = time_field(job, "point"), took = duration_field(job, "took_s");
+  if (action == "drill")
+    return "drill on " + host + " passed after " + took + ", data age " + duration_field(job, "data_age_s") + ": " +
+           text_of(job, "detail");
+  const std::string effort = " (" + size_field(job, "downloaded_bytes") + " in " + took + ")";
+  if (action == "verify") return "the recovery point of " + point + " is intact" + effort;
+  const std::string where = host.empty() ? "is restored" : (started ? "runs on " : "is defined on ") + host;
+  return where + ", with its data of " + point + effort;
+}
+
 }  // namespace
 
 std::string replication_state(const OrderedJson& replication) {
@@ -118,14 +141,13 @@ std::string render_replication(const OrderedJson& replication, const reports::St
     add("RPO",
         duration_field(one, "rpo_s") + (missed ? ", missed" : "") + (one.value("quiesce", false) ? "; quiesced" : ""),
         missed ? Ink::bad : Ink::plain);
-    add("failover", (automatic ? "automatic, losing at most " + duration_field(one, "max_data_loss_s") : "manual") +
-                        "; start order " + std::to_string(whole_of(one, "start_order")) +
-                        (hook.empty() ? "" : "; hook " + hook));
+    if (one.contains("max_data_loss_s"))
+      add("failover", (automatic ? "automatic, losing at most " + duration_field(one, "max_data_loss_s") : "manual") +
+                          "; start order " + std::to_string(whole_of(one, "start_order")) +
+                          (hook.empty() ? "" : "; hook " + hook));
     if (whole_of(one, "sent_bytes") > 0) add("sent", size_field(one, "sent_bytes"));
-    add("history", number_of(one, "keep_s") == 0
-                       ? "none"
-                       : "up to " + duration_field(one, "keep_s") + "; " + size_field(one, "history_bytes") + " of " +
-                             size_field(one, "keep_space_bytes") + " used");
+    add("history", history_text(one));
+    if (one.contains("stored_bytes")) add("stored", size_field(one, "stored_bytes"));
     const char* heading = "points";
     for (const std::string& line : point_lines(one)) add(std::exchange(heading, ""), line);
   }
@@ -138,6 +160,42 @@ std::string render_replication(const OrderedJson& replication, const reports::St
                          time_field(disks, "time") + ", until --discard");
     for (const OrderedJson& path : part_of(disks, "paths")) add("", printable(path.get<std::string>()));
   }
+  return text;
+}
+
+std::string render_bucket(const OrderedJson& bucket, const reports::Style& style) {
+  std::string text;
+  for (const OrderedJson& guest : part_of(bucket, "guests")) {
+    const std::uint64_t count = whole_of(guest, "point_count");
+    text += "  " + paint(style, Ink::bold, text_of(guest, "guest")) + "  " +
+            paint(style, Ink::dim, text_of(guest, "uuid")) + "\n    ";
+    text += count == 0 ? "no recovery point\n"
+                       : std::to_string(count) + (count == 1 ? " point, of " : " points, up to ") +
+                             time_field(guest, "newest_point") + "; " + size_field(guest, "disk_bytes") +
+                             " of disks, " + size_field(guest, "stored_bytes") + " stored\n";
+    if (const std::string problem = text_of(guest, "problem"); !problem.empty())
+      text += "    " + paint(style, Ink::bad, problem) + "\n";
+    for (const OrderedJson& point : part_of(guest, "points"))
+      text += "    " + time_field(point, "time") + (point.value("quiesced", false) ? "  quiesced\n" : "\n");
+  }
+  return text.empty() ? "the bucket has no guests\n" : text;
+}
+
+std::string bucket_recovery_progress(const OrderedJson& job) {
+  const std::string guest = text_of(job, "guest") + ": ";
+  if (exact_text(job, "state") == "checking")
+    return guest + (exact_text(job, "action") == "drill" ? "booting" : "checking that the original is off");
+  if (whole_of(job, "total_bytes") == 0) return guest + "starting";
+  return guest + size_field(job, "done_bytes") + " of " + size_field(job, "total_bytes") + ", " +
+         size_field(job, "downloaded_bytes") + " downloaded";
+}
+
+std::string render_bucket_recovery(const OrderedJson& job, bool started, const reports::Style& style) {
+  std::string text =
+      "  " + (exact_text(job, "state") == "failed" ? paint(style, Ink::bad, "✗ ") : paint(style, Ink::good, "✓ ")) +
+      paint(style, Ink::bold, text_of(job, "guest")) + "  " + bucket_recovery_outcome(job, started) + "\n";
+  for (const OrderedJson& path : part_of(job, "images")) text += "    " + printable(path.get<std::string>()) + "\n";
+  if (const std::string warning = text_of(job, "warning"); !warning.empty()) text += "    warning: " + warning + "\n";
   return text;
 }
 

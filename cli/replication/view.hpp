@@ -17,4 +17,9 @@ std::vector<std::string> replication_table(const OrderedJson& replications, cons
 // One guest, with its settings and recovery points.
 std::string render_replication(const OrderedJson& replication, const reports::Style& style);
 
+std::string render_bucket(const OrderedJson& bucket, const reports::Style& style);
+std::string bucket_recovery_progress(const OrderedJson& job);
+// `started`: the request was to start the guest.
+std::string render_bucket_recovery(const OrderedJson& job, bool started, const reports::Style& style);
+
 }  // namespace dwcp::cli

@@ -93,6 +93,11 @@ std::string text_of(const node::ClusterHost& host, TimePoint now) {
     json["has"] = f->place.has;
     json["port_bps"] = or_null(f->wires.port);
     json["uplink_bps"] = or_null(f->wires.uplink);
+    json["price"] = nullptr;
+    if (f->price != node::HostPrice())
+      json["price"] = {{"provider", f->price.provider},
+                       {"per_hour", f->price.per_hour},
+                       {"egress_per_gib", f->price.egress_per_gib}};
   } else {
     for (const Key& key : schema_named("Host").keys)
       if (const std::string name(key.name); !json.contains(name)) json[name] = nullptr;
@@ -191,6 +196,13 @@ std::string text_of(const node::Plan& plan) {
   json["consolidate"] = plan.consolidate;
   json["idle_hosts"] = plan.idle_hosts;
   json["summary"] = plan.summary;
+  json["cost"] = nullptr;
+  if (const auto& cost = plan.cost)
+    json["cost"] = {{"per_hour_before", cost->per_hour_before},
+                    {"per_hour_after", cost->per_hour_after},
+                    {"egress", cost->egress},
+                    {"egress_bytes", cost->egress_size.value},
+                    {"memory_only", cost->memory_only}};
   json["earlier"] = Json::array();
   for (const node::EarlierPlan& earlier : plan.earlier) json["earlier"].push_back(json_of(earlier));
   json["took_s"] = or_null(plan.took);

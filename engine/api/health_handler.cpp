@@ -3,6 +3,7 @@
 
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
+#include "engine/node/archives/uploads.hpp"
 #include "engine/node/health/cluster_health.hpp"
 #include "engine/node/view/edge_hosts.hpp"
 
@@ -60,6 +61,8 @@ Task<void> add_cluster_health(Service& service, Json& health) {
 Task<node::Findings> local_findings(Service& service) {
   const node::ClusterStatePtr here = co_await service.cluster.here();
   node::Findings findings = co_await service.health.check(here);
+  if (node::Node& node = service.cluster.node(); node.has_registry())
+    std::ranges::move(node.replication().archives().findings(), std::back_inserter(findings));
   if (service.certificates) std::ranges::move(service.certificates->findings(), std::back_inserter(findings));
   co_return findings;
 }

@@ -8,6 +8,7 @@
 #include "engine/edge/gateway.hpp"
 #include "engine/edge/network.hpp"
 #include "engine/edge/uplink.hpp"
+#include "engine/node/archives/uploads.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/cache/host_cache.hpp"
 #include "engine/node/control/control_reply.hpp"
@@ -143,6 +144,23 @@ void add_cache(Page& page, const cache::Usage& usage) {
   page.counter("dwcp_cache_evicted_bytes_total", "Cached blocks that were dropped for new ones.", bytes(usage.evicted));
 }
 
+void add_archives(Page& page, node::Node& node) {
+  std::vector<std::pair<std::string, node::ArchiveStatus>> guests;  // with their labels
+  if (node.has_registry())
+    for (const auto& [uuid, policy] : node.replication().archives().policies().all())
+      if (const acp::Guest* entry = node.registry().known().guest(uuid);
+          entry && entry->owner == node.config().agent.node)
+        guests.emplace_back("guest=" + label(policy.vm.text) + ",uuid=" + label(uuid),
+                            node.replication().archives().status(uuid));
+  page.begin("dwcp_archive_lag_seconds", "gauge", "Age of the newest recovery point in the bucket.");
+  for (const auto& [labels, status] : guests)
+    if (status.lag) page.add(to_seconds(*status.lag), labels);
+  page.begin("dwcp_archive_rpo_missed", "gauge", "Whether the bucket's RPO is missed now.");
+  for (const auto& [labels, status] : guests) page.add(status.rpo_missed ? 1 : 0, labels);
+  page.begin("dwcp_archive_stored_bytes", "gauge", "Size of the guest's data in the bucket.");
+  for (const auto& [labels, status] : guests) page.add(static_cast<double>(status.stored.value), labels);
+}
+
 // Both hosts report lag and RPO, so that an alert outlives either of them.
 void add_replications(Page& page, const std::string& self, const node::ClusterState& whole) {
   using One = node::ClusterReplication;
@@ -234,6 +252,7 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
   add_cache(page, attached ? attached->usage() : cache::Usage());
   add_paths(page, status);
   add_replications(page, status.node, whole);
+  add_archives(page, node_);
   page.begin("dwcp_processor_seconds_total", "counter", "CPU time of the agent, by activity.");
   for (const auto& [stage, time] : status.processor_times) page.add(to_seconds(time), "stage=" + label(stage));
   if (const auto& credentials = node_.config().agent.credentials)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/api/archive_documents.hpp"
 #include "engine/api/cache_handlers.hpp"
 #include "engine/api/client_schemas.hpp"
 #include "engine/api/edge_service.hpp"
@@ -109,6 +110,21 @@ std::vector<Schema> backup_schemas() {
        {{"restored", Kind::texts, "What was added."}, {"skipped", Kind::texts, "What was not, and why."}}}};
 }
 
+std::vector<Schema> cost_schemas() {
+  return {{"HostPrice",
+           "What a rented host costs, in the operator's currency.",
+           {{"provider", Kind::text, "Who rents it out."},
+            {"per_hour", Kind::number, "Its rent."},
+            {"egress_per_gib", Kind::number, "For data that leaves its site."}}},
+          {"PlanCost",
+           "What a plan costs, in the operator's currency.",
+           {{"per_hour_before", Kind::number, "The rent of the hosts that have running or paused guests."},
+            {"per_hour_after", Kind::number, "The same after the plan."},
+            {"egress", Kind::number, "The one-time charge for its migrations."},
+            {"egress_bytes", Kind::whole, "The data that is charged."},
+            {"memory_only", Kind::flag, "A migration without a forecast counts with its memory, and no disks."}}}};
+}
+
 std::vector<Schema> migration_schemas() {
   return {{"Tuning",
            "Changes to a queued or running migration.",
@@ -133,7 +149,7 @@ std::vector<Schema> migration_schemas() {
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
   for (const std::vector<Schema>& more :
        {health_schemas(), edge_schemas(), pki_schemas(), backup_schemas(), cache_schemas(), migration_schemas(),
-        report_schemas(), query_schemas(), replication_schemas(), history_schemas()})
+        report_schemas(), query_schemas(), replication_schemas(), archive_schemas(), cost_schemas(), history_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

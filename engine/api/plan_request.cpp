@@ -76,9 +76,9 @@ bool read_plan_option(const std::string& field, const Json& value, PlanRequest& 
     options.at_once = count_field(field, value);
   } else if (field == "at_once_per_host") {
     options.at_once_per_host = count_field(field, value);
-  } else if (field == "consolidate") {
+  } else if (field == "consolidate" || field == "minimize_cost") {
     if (!value.is_boolean()) reject_field(field, value, "true or false");
-    options.consolidate = value.get<bool>();
+    (field == "consolidate" ? options.consolidate : options.minimize_cost) = value.get<bool>();
   } else if (field == "migration") {
     options.migration = migration_field(value);
   } else {
@@ -94,9 +94,9 @@ void read_plan_subject(const std::string& field, const Json& value, node::PlanWi
                                              {"rebalance", What::cluster}};
   const auto subject = subjects.find(field);
   if (subject == subjects.end())
-    throw Error(Errc::bad_value,
-                "unknown field '" + field + "'; expected " + plan_subjects +
-                    ", with the options within_s, to, first, at_once, at_once_per_host, consolidate and migration");
+    throw Error(Errc::bad_value, "unknown field '" + field + "'; expected " + plan_subjects +
+                                     ", with the options within_s, to, first, at_once, at_once_per_host, consolidate, "
+                                     "minimize_cost and migration");
   wish.what = subject->second;
   if (wish.what == What::hosts)
     wish.options.hosts = names_field(field, value);
@@ -124,6 +124,8 @@ PlanRequest parse_plan_request(const std::string& body) {
   if (subjects != 1) throw Error(Errc::bad_value, std::string("a plan request needs exactly one of ") + plan_subjects);
   if (request.wish.options.consolidate && request.wish.what != What::cluster)
     throw Error(Errc::bad_value, R"('consolidate' is an option of {"rebalance": true} only)");
+  if (request.wish.options.minimize_cost && (request.wish.options.consolidate || request.wish.what == What::moves))
+    throw Error(Errc::bad_value, "'minimize_cost' excludes 'consolidate' and 'moves'");
   return request;
 }
 

@@ -72,6 +72,7 @@ std::optional<BitRate> known_rate_in(const Json& json, const char* key) {
 }
 
 double cpus_in(const Json& json, const char* key) { return json.at(key).get<double>(); }
+double money_in(const Json& json, const char* key) { return std::clamp(json.at(key).get<double>(), 0.0, 1e15); }
 
 template <class T, class Read>
 std::optional<pba::Range<T>> range_in(const Json& json, const char* key, const Read& read) {
@@ -101,6 +102,9 @@ node::ClusterHost host_in(const Json& json, TimePoint now) {
   f.unsettled = value_in<std::size_t>(json, "hand_overs_unsettled").value_or(0);
   f.place = {text_in(json, "site"), text_in(json, "rack"), texts_in(json, "has")};
   f.wires = {known_rate_in(json, "port_bps"), known_rate_in(json, "uplink_bps")};
+  if (has(json, "price"))
+    f.price = {text_in(json["price"], "provider"), money_in(json["price"], "per_hour"),
+               money_in(json["price"], "egress_per_gib")};
   return host;
 }
 
@@ -215,6 +219,11 @@ node::Plan plan_in(const Json& json) {
   plan.consolidate = value_in<bool>(json, "consolidate").value_or(false);
   plan.idle_hosts = texts_in(json, "idle_hosts");
   plan.summary = text_in(json, "summary");
+  if (has(json, "cost")) {
+    const Json& cost = json["cost"];
+    plan.cost = {money_in(cost, "per_hour_before"), money_in(cost, "per_hour_after"), money_in(cost, "egress"),
+                 bytes_in(cost, "egress_bytes"), value_in<bool>(cost, "memory_only").value_or(false)};
+  }
   if (has(json, "earlier"))
     for (const Json& earlier : json["earlier"]) plan.earlier.push_back(earlier_in(earlier));
   plan.took = known_seconds_in(json, "took_s");

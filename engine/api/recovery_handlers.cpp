@@ -22,17 +22,8 @@ class Recovery {
         body_(parse_body(call.request.body, action == Action::drill ? "DrillRequest" : "FailoverRequest")) {
     if (body_.contains("guest") == body_.contains("site"))
       throw Error(Errc::bad_value, "the request needs exactly one of 'guest' and 'site'");
-    if (body_.contains("point")) {
-      drill_.point = failover_.point = node::parse_timestamp(body_.value("point", ""));
-      if (!drill_.point)
-        throw Error(Errc::bad_value, "'point' is " + to_text(body_["point"]) +
-                                         "; expected an RFC 3339 time such as 2026-12-21T22:30:00Z");
-    }
-    const double timeout = body_.value("timeout_s", to_seconds(drill_.timeout));
-    if (timeout < 1 || timeout > 3600)
-      throw Error(Errc::bad_value, "'timeout_s' is " + to_text(body_["timeout_s"]) + "; expected 1 to 3600 seconds");
-    drill_.timeout = from_seconds(timeout);
-    drill_.check = body_.value("check", "");
+    drill_ = read_drill_request(body_);
+    failover_.point = drill_.point;
     failover_.confirm_lost = body_.value("confirm_lost", false);
     if (failover_.confirm_lost && !may(call.caller, security::Role::admin))
       throw Error(Errc::untrusted, "confirming that a host is lost needs the role admin");

@@ -178,6 +178,22 @@ void read_settings(const Json& request, node::ReplicationSettings& settings) {
   read_field(request, settings);
 }
 
+node::DrillRequest read_drill_request(const Json& body) {
+  node::DrillRequest drill;
+  if (body.contains("point")) {
+    drill.point = node::parse_timestamp(body.value("point", ""));
+    if (!drill.point)
+      throw Error(Errc::bad_value,
+                  "'point' is " + to_text(body["point"]) + "; expected an RFC 3339 time such as 2026-12-21T22:30:00Z");
+  }
+  const double timeout = body.value("timeout_s", to_seconds(drill.timeout));
+  if (timeout < 1 || timeout > 3600)
+    throw Error(Errc::bad_value, "'timeout_s' is " + to_text(body["timeout_s"]) + "; expected 1 to 3600 seconds");
+  drill.timeout = from_seconds(timeout);
+  drill.check = body.value("check", "");
+  return drill;
+}
+
 std::vector<Schema> replication_schemas() {
   constexpr bool is_request = true, or_none = true;
   std::vector<Key> settings = field_keys<node::ReplicationSettings>(

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "engine/api/json_text.hpp"
+#include "engine/node/replication/service.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::api {
@@ -14,6 +15,8 @@ node::ClusterReplication read_replication(const Json& json);
 Json settings_json(const node::ReplicationSettings& settings);
 // Overwrites the settings that a checked ReplicationRequest names.
 void read_settings(const Json& request, node::ReplicationSettings& settings);
+// The fields `point`, `check` and `timeout_s` of a checked request. Throws Error(bad_value).
+node::DrillRequest read_drill_request(const Json& body);
 
 std::vector<Schema> replication_schemas();
 

@@ -6,6 +6,7 @@
 #include "engine/api/problem.hpp"
 #include "engine/api/reading.hpp"
 #include "engine/api/replication_documents.hpp"
+#include "engine/archive/url.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/replication/service.hpp"
@@ -191,6 +192,8 @@ Task<Response> get_replication(Service& service, const Call& call) {
 
 Task<Response> put_replication(Service& service, const Call& call) {
   Json body = parse_body(call.request.body, "ReplicationRequest");
+  if (archive::is_url(body.value("to", "")))
+    throw Error(Errc::bad_value, "'to' is a bucket; use PUT /v1/guests/{guest}/archive");
   node::ReplicationService& replication = service.cluster.node().replication();
   co_await refresh_policies(service);
   const node::ClusterStatePtr state = co_await service.cluster.whole();

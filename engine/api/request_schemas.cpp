@@ -12,6 +12,8 @@ Schema plan_order() {
            {"evacuate_site", Kind::text, "The site to evacuate."},
            {"rebalance", Kind::flag, "Fix placement rule violations and balance the load across hosts."},
            {"consolidate", Kind::flag, "With rebalance: pack the guests onto few hosts instead of balancing."},
+           {"minimize_cost", Kind::flag,
+            "Choose the cheapest hosts. With rebalance: free rented hosts instead of balancing."},
            {"within_s", Kind::number, "Deadline for all migrations, in seconds from now."},
            {"evacuate_hosts", Kind::texts, "Hosts to evacuate in one plan."},
            {"moves", Kind::objects, "Explicit migrations.", "RequestedMove"},

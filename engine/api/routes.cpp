@@ -1,5 +1,6 @@
 #include "engine/api/routes.hpp"
 
+#include "engine/api/archive_handlers.hpp"
 #include "engine/api/cache_handlers.hpp"
 #include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
@@ -118,6 +119,24 @@ const std::vector<Route>& routes() {
       named("discardPreservedDisks", {"POST", "/v1/guests/{guest}/replication/discard", Role::admin,
                                       "Deletes the disks that a guest had before a failover", "", "Replication", "",
                                       200, discard_preserved, here}),
+      named("listArchives", {"GET", "/v1/archives", Role::viewer, "All guests that are replicated to buckets", "",
+                             "Archive", "archives", 200, get_archives, here}),
+      named("getArchive", {"GET", "/v1/guests/{guest}/archive", Role::viewer, "A guest's replication to a bucket", "",
+                           "Archive", "", 200, get_archive, here}),
+      named("archiveGuest", {"PUT", "/v1/guests/{guest}/archive", Role::mover,
+                             "Starts replication to a bucket, or changes its settings", "ArchiveRequest", "Archive", "",
+                             200, put_archive, here}),
+      named("stopArchive",
+            {"DELETE", "/v1/guests/{guest}/archive", Role::mover,
+             "Stops replication to a bucket; its recovery points stay", "", "Archive", "", 200, delete_archive}),
+      named("getBucket", {"GET", "/v1/bucket", Role::viewer, "The guests and recovery points in a bucket", "", "Bucket",
+                          "", 200, get_bucket, here, "BucketQuery"}),
+      named("createBucketRecovery",
+            {"POST", "/v1/recoveries", Role::mover, "Restores, drills or verifies a recovery point in a bucket",
+             "BucketRecoveryRequest", "BucketRecovery", "", 202, post_bucket_recovery, here}),
+      named("getBucketRecovery",
+            {"GET", "/v1/recoveries/{id}", Role::viewer, "The progress or result of a recovery from a bucket", "",
+             "BucketRecovery", "", 200, get_bucket_recovery, here}),
       named("createFailover", {"POST", "/v1/failovers", Role::mover, "Starts guests from their replicas",
                                "FailoverRequest", "Failovers", "", 202, post_failover, here}),
       named("createDrill", {"POST", "/v1/drills", Role::mover, "Boots replicas in isolation, and checks them",

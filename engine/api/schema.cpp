@@ -68,7 +68,8 @@ Schema host() {
            {"rack", Kind::text, "The rack within the site; empty if not configured.", "", null},
            {"has", Kind::texts, "Labels that placement rules can require, such as gpu.", "", null},
            {"port_bps", Kind::whole, "The host's link speed; null if not configured.", "", null},
-           {"uplink_bps", Kind::whole, "The rack's uplink speed; null if not configured.", "", null}}};
+           {"uplink_bps", Kind::whole, "The rack's uplink speed; null if not configured.", "", null},
+           {"price", Kind::object, "Null if not configured.", "HostPrice", null}}};
 }
 
 Schema guest() {
@@ -152,6 +153,7 @@ Schema plan() {
        {"consolidate", Kind::flag, "Whether a rebalancing packs the guests onto few hosts."},
        {"idle_hosts", Kind::texts, "Hosts that a consolidation leaves without running or paused guests."},
        {"summary", Kind::text, "Human-readable effect of a rebalancing, and the load that it assumed."},
+       {"cost", Kind::object, "As first planned; null if no host has a price.", "PlanCost", null},
        {"earlier", Kind::objects, "Versions before replanning, oldest first.", "EarlierPlan"},
        {"took_s", Kind::number, "Actual duration; null until the plan ends.", "", null}}};
 }

@@ -59,11 +59,13 @@ class Disks {
 
 // Names the instant of a snapshot. Random; 0: none.
 using Mark = std::uint64_t;
+// A replica uses odd marks and a bucket even ones, so that neither ends the tracking of the other.
+constexpr bool same_series(Mark one, Mark other) { return one % 2 == other % 2; }
 
 struct SnapshotOptions {
   Mark mark = 0;         // writes are tracked under this name from the snapshot's instant on, or from slightly earlier
   Mark since = 0;        // for Snapshot::changed()
-  Mark keep = 0;         // tracking ends for all marks except these three
+  Mark keep = 0;         // tracking ends for the other marks in the series of `mark`
   bool quiesce = false;  // freeze the guest's file systems for the instant, or fail
 };
 
@@ -122,6 +124,7 @@ class Replicating {
   // On the guest's host. The first throws Error(refused) with the reason if the guest cannot be replicated.
   virtual Task<void> check_replicable(VmId vm) = 0;
   // Of a running or paused guest. Throws Error(ownership_conflict) at once while a backup or migration is in progress.
+  // It may wait until another snapshot of the guest is closed.
   virtual Task<std::shared_ptr<Snapshot>> snapshot(VmId vm, SnapshotOptions options) = 0;
   virtual Task<void> stop_tracking(VmId vm) = 0;
 

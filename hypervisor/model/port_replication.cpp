@@ -73,8 +73,10 @@ std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot
   };
   ImageAccess access{agent_, {vm, uuid, {}, definition_bytes(uuid)}, std::make_shared<ReplicaImages>(), begin};
   std::map<std::string, Writes> since = resident.marks[options.since];
-  std::erase_if(resident.marks,
-                [&](const auto& mark) { return mark.first != options.since && mark.first != options.keep; });
+  std::erase_if(resident.marks, [&](const auto& mark) {
+    return replication::same_series(mark.first, options.mark) && mark.first != options.since &&
+           mark.first != options.keep;
+  });
   for (const GuestDisk& disk : resident.guest->disks()) {
     const DiskConfig& config = disk.config();
     const Bytes size = config.block() * config.blocks_at(now);

@@ -23,6 +23,9 @@ class RecoveredDisks final : public Checker {
   void on_write(const std::string& vm, Duration time, std::uint64_t digest) { states_[vm].push_back({time, digest}); }
   // Returns the time from the first missing write until `as_of`; none if the disks are inconsistent.
   std::optional<Duration> on_recovery(Duration now, const Recovery& recovery);
+  void on_broken_point(Duration now, const std::string& defect) {
+    violated(now, "a bucket lists a recovery point that does not restore: " + defect);
+  }
 
  private:
   struct DiskState {

@@ -149,6 +149,8 @@ DWCP_TABLE(EvacuateEvent) {
           .optional("host", &EvacuateEvent::host, "The host, or a pattern that matches hosts.", StandsFor{some_hosts})
           .optional("site", &EvacuateEvent::site, "Instead of `host`: all hosts of this site.", StandsFor{a_site})
           .optional("rack", &EvacuateEvent::rack, "Instead of `host`: all hosts of this rack.")
+          .optional("minimize_cost", &EvacuateEvent::minimize_cost,
+                    "Chooses the cheapest destinations, by the prices in `agent.place`.")
           .optional("to", &EvacuateEvent::to,
                     "Destination hosts or patterns; all reachable hosts by default. Hosts being drained are excluded.",
                     StandsFor{some_hosts})
@@ -202,6 +204,7 @@ DWCP_TABLE(RebalanceEvent) {
       ObjectTable<RebalanceEvent>(
           "rebalance", "Migrates VMs to satisfy the rules of `cluster` and to balance load, as `dwcp rebalance` does.")
           .optional("consolidate", &RebalanceEvent::consolidate, "Packs the VMs onto few hosts instead of balancing.")
+          .optional("minimize_cost", &RebalanceEvent::minimize_cost, "Frees rented hosts instead of balancing.")
           .optional("at_once", &RebalanceEvent::at_once, "Maximum concurrent migrations.", Range{1, 1000}));
   return table;
 }

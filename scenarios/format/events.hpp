@@ -57,11 +57,13 @@ struct EvacuateEvent : MigrationKeys {
   std::vector<std::string> emptied;  // all hosts that the event empties, once the scenario is read; none takes a VM
   std::string rack = {};
   std::optional<bool> stay_closed = {};  // set once the scenario is read
+  bool minimize_cost = false;
 };
 // Rules that are broken are kept again, and full hosts give VMs to emptier ones.
 struct RebalanceEvent : MigrationKeys {
   unsigned at_once = 4;
   bool consolidate = false;
+  bool minimize_cost = false;
 };
 // A VM moves to another host again and again, both drawn from the seed.
 struct ChurnEvent {

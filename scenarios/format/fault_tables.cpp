@@ -287,6 +287,7 @@ DWCP_TABLE(RestoreFault);
 DWCP_TABLE(AddressFault);
 DWCP_TABLE(ExpireFault);
 DWCP_TABLE(FenceFault);
+DWCP_TABLE(BucketFault);
 DWCP_TABLE(QemuCrashFault);
 DWCP_TABLE(VirshFault);
 
@@ -322,7 +323,8 @@ DWCP_TABLE(Fault) {
                   Case<ExpireFault>{"expire", "A host's certificate expires."},
                   Case<FenceFault>{"fence_down", "A fence device fails."},
                   Case<QemuCrashFault>{"qemu_crash", "A guest's QEMU crashes."},
-                  Case<VirshFault>{"virsh", "An operator uses `virsh` without telling the agents."});
+                  Case<VirshFault>{"virsh", "An operator uses `virsh` without telling the agents."},
+                  Case<BucketFault>{"buckets", "Requests to object storage fail."});
   return table;
 }
 

@@ -132,6 +132,10 @@ struct FenceFault {
   std::string host;
   std::optional<Duration> lasting;
 };
+struct BucketFault {
+  Fraction errors{0}, cuts{0};
+  std::optional<Duration> lasting;
+};
 struct QemuCrashFault {
   std::string vm;
 };
@@ -169,7 +173,7 @@ struct Fault {
   std::variant<CutFault, FlapFault, LinkChange, PartitionFault, KillFault, CrashFault, StorageFault, RdmaFault,
                ClockFault, MemoryFault, ByzantineFault, RareFault, RandomFaults, PowerFault, HypervisorFault,
                DestroyFault, LoseFault, RebootFault, RestoreFault, AddressFault, ExpireFault, FenceFault,
-               QemuCrashFault, VirshFault>
+               QemuCrashFault, VirshFault, BucketFault>
       what;
 
   template <class Kind>

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/archive/url.hpp"
 #include "engine/base/wildcard.hpp"
 #include "scenarios/format/clock_times.hpp"
 #include "scenarios/format/table.hpp"
@@ -45,6 +46,7 @@ std::vector<Problem> unknown_names(const Scenario& scenario, const Document& doc
     const bool many = shape.stands_for == some_hosts;
     if (std::ranges::find(names->second, name) != names->second.end()) return;
     if (shape.stands_for == a_link && name == "all") return;
+    if (shape.stands_for == a_host_or_site && archive::is_url(name)) return;  // the agent checks buckets
     const auto fits = [&](const std::string& one) { return fits_pattern(name, one); };
     const std::string kind = many ? a_host : shape.stands_for;
     if ((many || kind == a_node || kind == a_link) && is_pattern(name)) {

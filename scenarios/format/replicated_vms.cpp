@@ -70,6 +70,10 @@ std::vector<Problem> problems_of_replication(const Scenario& scenario, const Doc
       report(at, "two replicated VMs are named '" + name + "'; rename one");
   }
   for (std::size_t i = 0; i < scenario.events.size(); ++i) {
+    const RecoveryKeys* recovery = scenario.events[i].as<FailoverEvent>();
+    if (!recovery) recovery = scenario.events[i].as<DrillEvent>();
+    if (recovery && !recovery->from.empty() && recovery->vm.empty())
+      report("/events/" + std::to_string(i), "'from' reads one VM from a bucket; replace 'site' with 'vm'");
     const std::string* vm = needed_replica(scenario.events[i]);
     if (vm && (vm->empty() ? replicated.empty() : scenario.vms.contains(*vm) && !replicated.contains(*vm)))
       report("/events/" + std::to_string(i),

@@ -26,6 +26,7 @@ struct ReplicateEvent : ReplicationKeys {
 struct RecoveryKeys {
   std::string vm, site;           // exactly one
   std::optional<Duration> point;  // since the start of the run
+  std::string from;               // a bucket
 };
 struct FailoverEvent : RecoveryKeys {
   bool confirm_lost = false;

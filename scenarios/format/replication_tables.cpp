@@ -12,7 +12,9 @@ namespace {
 
 template <class T>
 ObjectTable<T> with_replication_keys(ObjectTable<T> table) {
-  return table.required("to", &T::to, "The host or site of the replica.", StandsFor{a_host_or_site})
+  return table
+      .required("to", &T::to, "The host or site of the replica, or the URL of one of `agent.buckets`.",
+                StandsFor{a_host_or_site})
       .optional("rpo", &T::rpo, "Recovery point objective: the age that the newest recovery point should not exceed.")
       .optional("keep", &T::keep, "How long earlier recovery points are kept.")
       .optional("keep_space", &T::keep_space, "The space for earlier recovery points.")
@@ -28,6 +30,8 @@ ObjectTable<T> with_recovery_keys(ObjectTable<T> table) {
       .optional("site", &T::site, "Instead of `vm`: all replicated VMs of this site.", StandsFor{a_site})
       .optional("point", &T::point, "Use the newest recovery point up to this time, from the start of the run.",
                 OrTimeOfDay{})
+      .optional("from", &T::from,
+                "With `vm`: download the point from this bucket to the host `via`, as `dwcp restore` does.")
       .exactly_one_of({"vm", "site"})
       .shorthand("vm");
 }
@@ -47,6 +51,16 @@ DWCP_TABLE(ReplicateEvent) {
       with_replication_keys(ObjectTable<ReplicateEvent>("replicate", "Starts replication, or changes its settings.")
                                 .required("vm", &ReplicateEvent::vm, "The VM.", StandsFor{a_vm}))
           .optional("wait", &ReplicateEvent::wait, "The event ends only when there is a recovery point.");
+  return table;
+}
+
+DWCP_TABLE(BucketFault) {
+  static const auto table =
+      ObjectTable<BucketFault>("buckets", "Requests to all buckets fail at random.")
+          .optional("errors", &BucketFault::errors, "Share of requests that get status 503.")
+          .optional("cuts", &BucketFault::cuts,
+                    "Share of requests whose connection is cut. Half still take effect, some seconds later at most.")
+          .optional("for", &BucketFault::lasting, "The duration; until the end by default.");
   return table;
 }
 

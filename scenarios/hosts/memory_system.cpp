@@ -18,7 +18,9 @@ MemorySystem::MemorySystem(std::string name, std::uint64_t seed, Hardware hardwa
       seed_(seed),
       hardware_(std::move(hardware)),
       certificate_lifetime_(certificate_lifetime),
-      created_(std::chrono::floor<std::chrono::seconds>(hardware_.clock())) {}
+      created_(std::chrono::floor<std::chrono::seconds>(hardware_.clock())) {
+  files_[agent::BucketSection().key_file].text = archive_key;
+}
 
 Result<std::string> MemorySystem::read(const Path& file) const {
   const std::lock_guard lock(mutex_);
@@ -84,6 +86,11 @@ Result<std::shared_ptr<node::Watchdog>> MemorySystem::watchdog(const agent::Fenc
     return Failure(Errc::bad_configuration,
                    ".watchdog_timeout: " + to_string(wanted.watchdog_timeout) + "; expected at least 1s");
   return hardware_.watchdog;
+}
+
+Result<std::shared_ptr<archive::Store>> MemorySystem::object_store(const agent::BucketSection& bucket) {
+  if (!hardware_.object_store) return Failure(Errc::bad_configuration, "buckets need 'world: sim'");
+  return hardware_.object_store(bucket.url);
 }
 
 Result<node::Hook> MemorySystem::hook(const std::string& program) {

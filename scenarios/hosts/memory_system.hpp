@@ -16,7 +16,10 @@ class MemorySystem final : public agent::System {
     std::shared_ptr<node::Watchdog> watchdog = {};
     std::function<Task<void>(std::string host)> test_fence = {};
     std::function<node::Hook(const std::string& program)> hook = {};
+    std::function<std::shared_ptr<archive::Store>(const std::string& url)> object_store = {};
   };
+  // Every host has this in the default key file of buckets.
+  static constexpr const char* archive_key = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
   // Without `certificate_lifetime`, certificates outlast every run.
   MemorySystem(std::string name, std::uint64_t seed, Hardware hardware, std::optional<Duration> certificate_lifetime);
 
@@ -39,6 +42,7 @@ class MemorySystem final : public agent::System {
   Result<node::FenceConfig> fence(const agent::FenceSection& wanted) override;
   Result<std::shared_ptr<node::Watchdog>> watchdog(const agent::FenceSection& wanted) override;
   Result<node::Hook> hook(const std::string& program) override;
+  Result<std::shared_ptr<archive::Store>> object_store(const agent::BucketSection& bucket) override;
 
  private:
   struct File {

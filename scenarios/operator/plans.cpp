@@ -65,6 +65,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
   else
     request["evacuate_hosts"] = hosts;
   request[event.host.empty() ? "at_once" : "at_once_per_host"] = event.at_once;
+  if (event.minimize_cost) request["minimize_cost"] = true;
   request["migration"] = migration_options(event);
   if (Json first = by_priority(run->leaving); !first.empty()) request["first"] = std::move(first);
   if (!event.to.empty() || hosts != event.emptied) {
@@ -82,6 +83,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
 void PlanEvents::play(const RebalanceEvent& event, const std::string& via, const Done& done) {
   Json request{{"rebalance", true}, {"at_once", event.at_once}, {"migration", migration_options(event)}};
   if (event.consolidate) request["consolidate"] = true;
+  if (event.minimize_cost) request["minimize_cost"] = true;
   submit(std::make_shared<Run>(Run{std::move(request), client_.any_host(via), {}, done}));
 }
 

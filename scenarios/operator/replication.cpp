@@ -1,5 +1,7 @@
 #include "scenarios/operator/replication.hpp"
 
+#include "engine/archive/url.hpp"
+#include "engine/base/percent.hpp"
 #include "engine/node/view/calendar.hpp"
 
 namespace dwcp::scenarios {
@@ -28,11 +30,11 @@ void ReplicationEvents::request(Client::Target target, const Call& call, Client:
   });
 }
 
-void ReplicationEvents::wait_for(const std::string& vm, const Client::Target& target,
+void ReplicationEvents::wait_for(const std::string& path, const Client::Target& target,
                                  const std::function<bool(const Json&)>& ended, const Done& done) {
-  request(target, {"GET", path_of(vm)}, Client::Retry::transient, done, [=, this](const Reply& reply) {
+  request(target, {"GET", path}, Client::Retry::transient, done, [=, this](const Reply& reply) {
     if (ended(reply.body)) return done();
-    stage_.world.at(stage_.world.now() + std::chrono::seconds(1), [=, this] { wait_for(vm, target, ended, done); });
+    stage_.world.at(stage_.world.now() + std::chrono::seconds(1), [=, this] { wait_for(path, target, ended, done); });
   });
 }
 
@@ -49,20 +51,26 @@ void ReplicationEvents::set_up(const Done& done) {
 void ReplicationEvents::replicate(const ReplicateEvent& event, const std::string& via, Client::Retry retry,
                                   const Done& done) {
   const Client::Target target = client_.host_of(via, event.vm);
-  request(
-      target, {"PUT", path_of(event.vm), replication_body(event).dump()}, retry, done, [=, this](const Reply& reply) {
-        const Duration limit = from_seconds(reply.body.at("max_data_loss_s").get<double>());
-        stage_.experiment.replication().configured(event.vm, from_seconds(reply.body.at("rpo_s").get<double>()), limit);
-        if (limit > Duration(0))
-          stage_.experiment.protected_vms().insert(event.vm);
-        else
-          stage_.experiment.protected_vms().erase(event.vm);
-        if (!event.wait) return done();
-        const auto has_point = [](const Json& status) {
-          return status.at("state") == "replicating" && !status.at("lag_s").is_null();
-        };
-        wait_for(event.vm, target, has_point, done);
-      });
+  const bool to_bucket = archive::is_url(event.to);
+  const std::string path = to_bucket ? archive_path(event.vm) : path_of(event.vm);
+  request(target, {"PUT", path, replication_body(event).dump()}, retry, done, [=, this](const Reply& reply) {
+    if (to_bucket) {
+      buckets_[event.vm] = event.to;
+    } else {
+      with_replica_.insert(event.vm);
+      const Duration limit = from_seconds(reply.body.at("max_data_loss_s").get<double>());
+      stage_.experiment.replication().configured(event.vm, from_seconds(reply.body.at("rpo_s").get<double>()), limit);
+      if (limit > Duration(0))
+        stage_.experiment.protected_vms().insert(event.vm);
+      else
+        stage_.experiment.protected_vms().erase(event.vm);
+    }
+    if (!event.wait) return done();
+    const auto has_point = [](const Json& status) {
+      return status.at("state") == "replicating" && !status.at("lag_s").is_null();
+    };
+    wait_for(path, target, has_point, done);
+  });
 }
 
 void ReplicationEvents::play(const ReplicateEvent& event, const std::string& via, const Done& done) {
@@ -70,6 +78,9 @@ void ReplicationEvents::play(const ReplicateEvent& event, const std::string& via
 }
 
 void ReplicationEvents::play(const UnreplicateEvent& event, const std::string& via, const Done& done) {
+  if (has_only_bucket(event.vm))
+    return client_.require(client_.any_host(via), {"DELETE", archive_path(event.vm)}, Client::Retry::transient, done);
+  with_replica_.erase(event.vm);
   client_.require(client_.any_host(via), {"DELETE", path_of(event.vm)}, Client::Retry::transient, done,
                   [this, &event](const Reply&) {
                     stage_.experiment.replication().configured(event.vm, Duration(0), Duration(0));
@@ -79,25 +90,46 @@ void ReplicationEvents::play(const UnreplicateEvent& event, const std::string& v
 
 void ReplicationEvents::play(const VerifyEvent& event, const std::string& via, const Done& done) {
   const Client::Target target = client_.host_of(via, event.vm);
+  if (has_only_bucket(event.vm))
+    return read_bucket({event.vm, {}, {}, buckets_.at(event.vm)}, {{"action", "verify"}}, target, done);
   const auto ended = [](const Json& status) { return !status.at("verifying").get<bool>(); };
   request(target, {"POST", path_of(event.vm) + "/verify"}, Client::Retry::transient, done,
-          [=, this](const Reply&) { wait_for(event.vm, target, ended, done); });
+          [=, this](const Reply&) { wait_for(path_of(event.vm), target, ended, done); });
 }
 
 void ReplicationEvents::play(const DiscardEvent& event, const std::string& via, const Done& done) {
   client_.require(client_.any_host(via), {"POST", path_of(event.vm) + "/discard"}, Client::Retry::transient, done);
 }
 
-void ReplicationEvents::recover(const std::string& path, const RecoveryKeys& keys, Json body, const std::string& via,
-                                const Done& done, const FollowUp& follow_up) {
+Json ReplicationEvents::with_selection(Json body, const RecoveryKeys& keys) const {
   if (keys.vm.empty())
     body["site"] = keys.site;
   else
     body["guest"] = stage_.ids.uuid.at(keys.vm);
   if (keys.point)
     body["point"] = node::to_text(std::chrono::floor<std::chrono::milliseconds>(stage_.start + *keys.point));
-  request(client_.any_host(via), {"POST", path, body.dump()}, Client::Retry::transient, done,
-          [=, this](const Reply& reply) {
+  return body;
+}
+
+void ReplicationEvents::read_bucket(const RecoveryKeys& keys, Json body, const Client::Target& target,
+                                    const Done& done) {
+  body["url"] = keys.from;
+  const auto ended = [this, vm = keys.vm](const Json& job) {
+    if (job.at("state") == "failed")
+      refused("reading " + vm + " from its bucket failed: " + job.at("detail").get<std::string>());
+    return job.at("state") == "failed" || job.at("state") == "succeeded";
+  };
+  request(target, {"POST", "/v1/recoveries", with_selection(std::move(body), keys).dump()}, Client::Retry::transient,
+          done, [=, this](const Reply& reply) {
+            wait_for("/v1/recoveries/" + percent_encoded(reply.body.at("id").get<std::string>()),
+                     Client::host(reply.body.at("host")), ended, done);
+          });
+}
+
+void ReplicationEvents::recover(const std::string& path, const RecoveryKeys& keys, Json body, const std::string& via,
+                                const Done& done, const FollowUp& follow_up) {
+  request(client_.any_host(via), {"POST", path, with_selection(std::move(body), keys).dump()}, Client::Retry::transient,
+          done, [=, this](const Reply& reply) {
             const Json& guests = reply.body.at("guests");
             const Done one_done = after_all(guests.size(), done);
             for (const Json& guest : guests) {
@@ -121,12 +153,14 @@ void ReplicationEvents::play(const FailoverEvent& event, const std::string& via,
     if (event.vm.empty() ? site != event.site : vm != event.vm) continue;
     vms.push_back(vm);
     experiment.replication().set_manual_failover(vm, true);
-    if (event.confirm_lost && !experiment.host_of(vm).empty()) experiment.expect_double(vm);
+    if (event.confirm_lost && event.from.empty() && !experiment.host_of(vm).empty()) experiment.expect_double(vm);
   }
   const Done ended = [&experiment, vms, done] {
     for (const std::string& vm : vms) experiment.replication().set_manual_failover(vm, false);
     done();
   };
+  if (!event.from.empty())
+    return read_bucket(event, {{"start", true}, {"confirm_lost", event.confirm_lost}}, client_.any_host(via), ended);
   recover("/v1/failovers", event, {{"confirm_lost", event.confirm_lost}}, via, ended,
           [this, &event](const std::string& vm, const Json& guest, const Done& one_done) {
             if (event.confirm_lost) stage_.experiment.lost_hosts().insert(guest.at("from").get<std::string>());
@@ -139,6 +173,10 @@ void ReplicationEvents::play(const DrillEvent& event, const std::string& via, co
   Json body = Json::object();
   if (!event.check.empty()) body["check"] = event.check;
   if (event.timeout) body["timeout_s"] = to_seconds(*event.timeout);
+  if (!event.from.empty()) {
+    body["action"] = "drill";
+    return read_bucket(event, std::move(body), client_.any_host(via), done);
+  }
   recover("/v1/drills", event, body, via, done, [this](const std::string& vm, const Json& guest, const Done& one_done) {
     const auto ended = [this, vm, id = guest.at("drill").at("id").get<std::uint64_t>()](const Json& status) {
       std::string problem = "it was interrupted";
@@ -150,7 +188,7 @@ void ReplicationEvents::play(const DrillEvent& event, const std::string& via, co
       refused("the drill of " + vm + " failed: " + problem);
       return true;
     };
-    wait_for(vm, Client::host(guest.at("to")), ended, one_done);
+    wait_for(path_of(vm), Client::host(guest.at("to")), ended, one_done);
   });
 }
 

@@ -24,19 +24,25 @@ class ReplicationEvents {
   using FollowUp = std::function<void(const std::string&, const Json&, const Done&)>;
 
   std::string path_of(const std::string& vm) const { return "/v1/guests/" + stage_.ids.uuid.at(vm) + "/replication"; }
+  std::string archive_path(const std::string& vm) const { return "/v1/guests/" + stage_.ids.uuid.at(vm) + "/archive"; }
+  bool has_only_bucket(const std::string& vm) const { return buckets_.contains(vm) && !with_replica_.contains(vm); }
+  Json with_selection(Json body, const RecoveryKeys& keys) const;
+  void read_bucket(const RecoveryKeys& keys, Json body, const Client::Target& target, const Done& done);
   void replicate(const ReplicateEvent& event, const std::string& via, Client::Retry retry, const Done& done);
   // Calls `on_success`, or counts a refused request and calls `done`.
   void request(Client::Target target, const Call& call, Client::Retry retry, const Done& done,
                const OnReply& on_success);
   void recover(const std::string& path, const RecoveryKeys& keys, Json body, const std::string& via, const Done& done,
                const FollowUp& follow_up);
-  // Polls the VM's replication status until `ended` returns true.
-  void wait_for(const std::string& vm, const Client::Target& target, const std::function<bool(const Json&)>& ended,
+  // Polls `path` until `ended` returns true.
+  void wait_for(const std::string& path, const Client::Target& target, const std::function<bool(const Json&)>& ended,
                 const Done& done);
   void refused(const std::string& what) { stage_.experiment.requests().refused(stage_.world.now(), what); }
 
   Stage stage_;
   Client& client_;
+  std::map<std::string, std::string> buckets_;  // by VM
+  std::set<std::string> with_replica_;
 };
 
 }  // namespace dwcp::scenarios

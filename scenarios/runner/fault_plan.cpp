@@ -278,6 +278,7 @@ class Planner {
     if (fault.lasting) act(at + *fault.lasting, HostStep{fault.host, HostStep::Kind::repair_fence});
   }
   void plan(Duration at, const QemuCrashFault& fault) { act(at, fault); }
+  void plan(Duration at, const BucketFault& fault) { act(at, fault); }
   void plan(Duration at, const VirshFault& fault) {
     act(at, fault);
     if (fault.lasting)
@@ -345,6 +346,7 @@ std::string describe(const FaultAction& fault, const Topology& topology) {
       return (a.expires ? "install an expiring certificate on " : "install a certificate on ") + a.host;
     }
     std::string operator()(const QemuCrashFault& a) const { return "crash the QEMU of " + a.vm; }
+    std::string operator()(const BucketFault&) const { return "fail requests to buckets"; }
     std::string operator()(const VirshFault& a) const {
       return "virsh " + std::string(word_of(a.command)) + " " + a.vm + (a.host.empty() ? "" : " " + a.host);
     }

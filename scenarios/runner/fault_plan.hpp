@@ -112,7 +112,7 @@ struct FaultAction {
   Duration at{0};
   std::variant<CutLink, RestoreLink, ChangeLink, EndProcess, StartProcess, ChangeStorage, SetClock, SetMemory,
                SetHonesty, SwitchRdma, LosePower, SetAnswers, RestartHypervisor, DestroyGuest, LoseHost, ConfirmLoss,
-               HostStep, InstallCertificate, QemuCrashFault, VirshFault>
+               HostStep, InstallCertificate, BucketFault, QemuCrashFault, VirshFault>
       action;
 };
 

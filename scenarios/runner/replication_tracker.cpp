@@ -58,9 +58,10 @@ void ReplicationTracker::on_guest(const GuestChange& change) {
 void ReplicationTracker::heard(const std::string& vm, const std::string& host, const platform::Record& record,
                                Duration clock_offset) {
   Replicated& guest = guests_.at(vm);
-  if (record.name == "replication.point") {
+  if (record.name == "replication.point" || record.name == "replication.archived") {
     ++metrics_["replication.points"];
     metrics_["replication.sent_bytes"] += static_cast<double>(integer_field(record, "bytes"));
+    if (record.name == "replication.archived") return;
     lag_max_ = std::max(lag_max_, guest.lag(record.time.time_since_epoch()));
     if (guest.rpo > Duration(0) && host != guest.host) guest.replica = host;
     guest.clock_offset = clock_offset;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "scenarios/operator/administration.hpp"
+#include "scenarios/runner/sim_buckets.hpp"
 #include "scenarios/runner/sim_fencing.hpp"
 
 namespace dwcp::scenarios {
@@ -15,7 +16,7 @@ class SimFaults {
   // All outlive this.
   SimFaults(const Scenario& scenario, sim::World& world, const SimGuests::Hosts& hosts, SimLinkFaults& links,
             SimGuests& guests, Experiment& experiment, SimFencing& fencing, Provisioning& provisioning,
-            Administration& administration)
+            Administration& administration, SimBuckets& buckets)
       : scenario_(scenario),
         world_(world),
         hosts_(hosts),
@@ -24,7 +25,8 @@ class SimFaults {
         experiment_(experiment),
         fencing_(fencing),
         provisioning_(provisioning),
-        administration_(administration) {}
+        administration_(administration),
+        buckets_(buckets) {}
 
   void inject(const FaultAction& fault);
   // Some host's was full, or tore what was written: its agent may end by itself.
@@ -50,6 +52,7 @@ class SimFaults {
   void apply(const HostStep& a);
   void apply(const InstallCertificate& a);
   void apply(const QemuCrashFault& a);
+  void apply(const BucketFault& a) { buckets_.begin_fault(a); }
   void apply(const VirshFault& a);
   void reroute_later(std::size_t link);
 
@@ -62,6 +65,7 @@ class SimFaults {
   SimFencing& fencing_;
   Provisioning& provisioning_;
   Administration& administration_;
+  SimBuckets& buckets_;
   std::map<std::pair<std::string, Duration>, sim::Disk::Backup> backups_;  // by host and time
   std::map<std::string, int> adapter_failures_;
   struct Shortage {

@@ -114,7 +114,11 @@ class Simulation : private HostControl {
     const auto address = [this](const std::string& host, std::size_t link) {
       return world_.endpoint(hosts_.at(host)->machine(), *links_[link], agent_port);
     };
-    const auto hardware = [this](const std::string& host) { return fencing_.hardware(host); };
+    const auto hardware = [this](const std::string& host) {
+      MemorySystem::Hardware devices = fencing_.hardware(host);
+      devices.object_store = std::bind_front(&SimBuckets::store, &buckets_, host);
+      return devices;
+    };
     provisioning_.emplace(scenario_, job_.seed, Provisioning::World{address, hardware, true, agent_port - 1});
     provisioning_->check();
     std::map<std::string, std::shared_ptr<model::Storage>> storage;
@@ -131,7 +135,7 @@ class Simulation : private HostControl {
     for (const auto& [name, vm] : scenario_.vms) hosts_.at(vm.host)->guests().boot(VmId(name));
     for (const std::string& name : initial_members(scenario_)) hosts_.at(name)->enable();
     faults_.emplace(scenario_, world_, hosts_, link_faults_, guests_, experiment_, fencing_, *provisioning_,
-                    player_.administration());
+                    player_.administration(), buckets_);
   }
 
   // ---- what is to happen
@@ -334,6 +338,7 @@ class Simulation : private HostControl {
   SimGuests guests_{scenario_, hosts_, link_faults_, experiment_};
   SimEdge edge_{scenario_, hosts_, link_faults_};
   SimFencing fencing_{scenario_, world_, hosts_, guests_, experiment_};
+  SimBuckets buckets_{world_, hosts_, experiment_.replication().checker(), job_.seed};
   SimAvailability availability_{scenario_, hosts_, link_faults_, fencing_, experiment_};
   Player player_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}, job_.seed};
   Review review_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}};

@@ -22,6 +22,7 @@ __path__ = _pkgutil.extend_path(__path__, __name__)
 
 from . import errors
 from ._administration import Administration
+from ._archives import Archives
 from ._array import write_job_array
 from ._calibrate import Calibration, calibrate
 from ._cache import Cache
@@ -75,6 +76,7 @@ __version__ = "0.1.0"
 __all__ = [
     "Aborted",
     "Administration",
+    "Archives",
     "Cache",
     "Calibration",
     "Cluster",

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from . import _frames, _html
 from ._cache import Cache
 from ._administration import Administration
+from ._archives import Archives
 from ._agents import SOCKET, Agents, PathLike, find_certificate, place_of, tls_context
 from ._evacuation import Plan
 from ._events import Events, Feed
@@ -163,6 +164,11 @@ class Cluster:
     def replication(self) -> Replication:
         """Replication, failover and drills."""
         return Replication(lambda method, target, body: run(self._ask_in(BLOCKING, method, target, body)))
+
+    @property
+    def archives(self) -> Archives:
+        """Replication to object storage, and restores from it."""
+        return Archives(lambda method, target, body: run(self._ask_in(BLOCKING, method, target, body)))
 
     def _frame(self, what: str) -> pandas.DataFrame:
         return frame(what, self._ask("GET", f"/v1/{what}")[what])
@@ -322,7 +328,7 @@ class Cluster:
         :param dry_run: only plans: inspect `moves` and `stay`, then `run()`. Otherwise the plan is running when this returns.
         :param within_s: a deadline for all migrations, which get the bandwidth on shared links that they need; the plan's
             `keeps` and `forecast` say whether it will be met.
-        :param options: `to` (allowed destinations), `first` (guests that move first), `at_once`, `at_once_per_host`, and the
+        :param options: `to` (allowed destinations), `first` (guests that move first), `at_once`, `at_once_per_host`, `minimize_cost`, and the
             options of :meth:`migrate`, which apply to every migration.
         """
         return run(self._plan(BLOCKING, evacuation(host, rack, site) | plan_options(options), dry_run, within_s))

@@ -95,6 +95,11 @@ class Plan(UnderWay[Move]):
         return list(self.data.get("idle_hosts") or [])
 
     @property
+    def cost(self) -> dict[str, Any] | None:
+        """`per_hour_before`, `per_hour_after` and `egress`; None if no host has a price."""
+        return self.data.get("cost")
+
+    @property
     def took_s(self) -> float | None:
         """The plan's duration; None until it has ended."""
         took: float | None = self.data.get("took_s")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-_PLAN_OPTIONS = ("to", "first", "at_once", "at_once_per_host")
+_PLAN_OPTIONS = ("to", "first", "at_once", "at_once_per_host", "minimize_cost")
 _LISTS = ("to", "first", "copy_disks", "keep_disks", "map")
 
 

@@ -12,8 +12,13 @@
 #include "engine/acp/etcd/etcd.hpp"
 #include "engine/migration/agent.hpp"
 #include "engine/node/assembly/host_place.hpp"
+#include "engine/node/assembly/host_price.hpp"
 #include "engine/node/assembly/host_wires.hpp"
 #include "engine/node/ha/watchdog.hpp"
+
+namespace dwcp::archive {
+struct Bucket;
+}
 
 namespace dwcp::acp {
 class QuorumMarkStore;
@@ -72,6 +77,8 @@ struct NodeConfig {
   // For test networks without certificates: agents serve and query the API at this port, unauthenticated. 0: off.
   std::uint16_t plain_api_port = 0;
   std::map<std::string, Hook> hooks = {};
+  std::vector<std::shared_ptr<archive::Bucket>> buckets = {};
+  HostPrice price = {};
 };
 
 }  // namespace dwcp::node

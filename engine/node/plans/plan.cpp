@@ -6,6 +6,7 @@
 #include "engine/itp/plan.hpp"
 #include "engine/node/plans/fleet_view.hpp"
 #include "engine/node/plans/plan_book.hpp"
+#include "engine/node/plans/plan_cost.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/view/cluster.hpp"
 #include "engine/node/view/edge_hosts.hpp"
@@ -128,6 +129,15 @@ Plan plan_cluster(const ClusterState& cluster, const PlanWish& wish, const Guest
   return plan;
 }
 
+Plan plan_by_cost(const ClusterState& cluster, PlanWish wish, const GuestRules& rules) {
+  wish.options.minimize_cost = false;
+  if (wish.what != PlanWish::What::cluster)
+    return cheapest_plan(cluster, [&](const ClusterState& open) { return plan_for(open, wish, rules); });
+  return cheapest_release(cluster, [&](const ClusterState& open, const std::vector<std::string>& hosts) {
+    return plan_emptying(with_offline_guests(open, wish.options, hosts), subject_of(wish), hosts, rules, wish.options);
+  });
+}
+
 }  // namespace
 
 std::string_view name_of(PlanKind kind) {
@@ -211,6 +221,7 @@ Plan plan_rebalancing(const ClusterState& cluster, const GuestRules& rules) {
 }
 
 Plan plan_for(const ClusterState& cluster, const PlanWish& wish, const GuestRules& rules) {
+  if (wish.options.minimize_cost) return plan_by_cost(cluster, wish, rules);
   const auto evacuation = [&](const std::vector<std::string>& hosts) {
     Plan plan =
         plan_emptying(with_offline_guests(cluster, wish.options, hosts), subject_of(wish), hosts, rules, wish.options);

@@ -5,7 +5,7 @@
 namespace dwcp::node {
 namespace {
 
-constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2, plan_layout_consolidate = 3;
+constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2, plan_layout_consolidate = 3, plan_layout_cost = 4;
 
 std::string key_of_plan(unsigned number) { return "plans/" + std::to_string(number); }
 
@@ -54,7 +54,8 @@ std::string subject_of(const PlanWish& wish) {
 Result<ByteVector> write(const KeptPlan& plan) {
   FieldWriter writer;
   const bool has_options = plan.wish.options != PlanOptions();
-  const std::uint8_t layout = plan.wish.options.consolidate ? plan_layout_consolidate : plan_layout_with_options;
+  std::uint8_t layout = plan.wish.options.consolidate ? plan_layout_consolidate : plan_layout_with_options;
+  if (plan.wish.options.minimize_cost) layout = plan_layout_cost;
   writer.put(has_options ? layout : plan_layout).put(static_cast<std::uint8_t>(plan.wish.what));
   for (const std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
     writer.put_text(*text);
@@ -68,13 +69,14 @@ Result<ByteVector> write(const KeptPlan& plan) {
 Result<KeptPlan> parse_plan(ByteSpan bytes) {
   FieldReader reader(bytes);
   const auto layout = reader.get<std::uint8_t>();
-  if (layout < plan_layout || layout > plan_layout_consolidate) return bad_plan("has a newer version");
+  if (layout < plan_layout || layout > plan_layout_cost) return bad_plan("has a newer version");
   KeptPlan plan;
   const auto what = reader.get<std::uint8_t>();
   for (std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
     *text = reader.get_text();
   if (layout != plan_layout) plan.wish.options = get_options(reader);
   plan.wish.options.consolidate = layout == plan_layout_consolidate;
+  plan.wish.options.minimize_cost = layout == plan_layout_cost;
   if (!reader.ok() || !reader.at_end() || plan.id.empty() || plan.host.empty() ||
       what > static_cast<std::uint8_t>(layout == plan_layout ? PlanWish::What::cluster : PlanWish::What::hosts))
     return bad_plan("cannot be read");

@@ -1,5 +1,6 @@
 // When plans will be over: the host of each guest says what its move takes, and plan_times.hpp what follows.
 #include "engine/node/control/control_report.hpp"
+#include "engine/node/plans/plan_cost.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/platform/deadline.hpp"
@@ -114,6 +115,12 @@ Task<void> Plans::foretell(std::shared_ptr<Plan> plan, PlanOptions options) {
     if (error.code() != make_error_code(Errc::timed_out)) throw;
   }
   tell_times(*plan, *said, turns(options), left(*plan));
+  if (!plan->cost) co_return;
+  std::map<std::size_t, Bytes> sent;
+  for (std::size_t i = 0; i < said->size(); ++i)
+    if (const auto& forecast = (*said)[i].said) sent[i] = forecast->wire.likely;
+  const ClusterStatePtr state = co_await cluster_.whole();
+  plan->cost = cost_of(*state, *plan, sent);
 }
 
 }  // namespace dwcp::node

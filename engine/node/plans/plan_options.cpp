@@ -39,7 +39,7 @@ ClusterState with_destinations(ClusterState cluster, const std::vector<std::stri
 }
 
 std::vector<std::string> fallback_hosts(const Plan& plan, const PlanOptions& options) {
-  if (!options.consolidate) return options.to;
+  if (!options.consolidate && !plan.consolidate) return options.to;
   std::set<std::string> hosts;
   for (const PlannedMove& move : plan.moves) hosts.insert(move.to);
   return {hosts.begin(), hosts.end()};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/node/plans/plan_cost.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -45,6 +46,10 @@ Task<std::shared_ptr<Plan>> Plans::plan_now(PlanWish wish, bool goes_on) {
     if (!goes_on) check_names(*state, wish.options);
     *plan = plan_for(*state, wish, rules);
     if (goes_on) adopt_moving(*plan, *state);
+    plan->cost = cost_of(*state, *plan);
+    if (wish.options.minimize_cost && !plan->cost && !goes_on)
+      throw Error(Errc::bad_value,
+                  "no host has a price; set place.price_per_hour in the configuration of rented hosts");
     return WorkList();
   };
   co_await node_.platform().compute().run("plan", std::move(job));

@@ -46,6 +46,21 @@ Task<void> ReplicationContext::become_primary(std::string guest) {
   });
 }
 
+Task<migration::GuestInfo> ReplicationContext::claim_replicable(VmId vm) {
+  if (registry.is_byzantine())
+    throw Error(Errc::refused, "replication is not supported in a cluster with several trust domains");
+  const migration::GuestInfo info = co_await node.hypervisor().find(vm);
+  if (info.state == migration::GuestState::absent || info.uuid.empty())
+    throw Error(Errc::refused, "guest '" + vm.text + "' does not run on host '" + self.text + "'; start it first");
+  if (is_migrating(vm) || is_promoting(info.uuid))
+    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is migrating or failing over; retry afterwards");
+  co_await hypervisor().check_replicable(vm);
+  acp::Order claim = acp::Claim{info.uuid, self, Epoch(0)};
+  co_await registry.order(std::move(claim));
+  co_await registry.refresh();
+  co_return info;
+}
+
 bool ReplicationContext::owns(const std::string& guest) const {
   const acp::Guest* entry = registry.known().guest(guest);
   return entry && entry->owner == self;
@@ -67,6 +82,8 @@ HostedReplicaPtr ReplicationContext::replica_of(const std::string& guest) {
   if (wanted.replica != self)
     throw Error(Errc::refused,
                 "the replica of guest '" + wanted.vm.text + "' is on host '" + wanted.replica.text + "'");
+  if (restoring.contains(guest))
+    throw Error(Errc::ownership_conflict, "host '" + self.text + "' is restoring the guest from a bucket");
   if (!replicas.contains(guest))
     replicas[guest] = std::make_shared<HostedReplica>(platform, hypervisor(), replication::ReplicaIndex{guest});
   replicas.at(guest)->replica.retain({wanted.settings.keep, wanted.settings.keep_space});

@@ -48,6 +48,8 @@ class ReplicationContext {
   Task<void> update_policy(std::string guest, PolicyEdit edit);
   // Records that the guest runs here now. That reverses the replication if its replica was here.
   Task<void> become_primary(std::string guest);
+  // Checks that a guest runs here and can be replicated, and registers it as this host's.
+  Task<migration::GuestInfo> claim_replicable(VmId vm);
 
   bool owns(const std::string& guest) const;
   bool is_migrating(const VmId& vm) const;
@@ -70,6 +72,7 @@ class ReplicationContext {
   Registry& registry;
   const NodeId self;
   std::map<std::string, HostedReplicaPtr> replicas;
+  std::set<std::string> restoring;                   // guests whose replica images a download from a bucket uses
   std::map<std::string, std::string> hook_failures;  // by guest, until its settings are stored again
 };
 

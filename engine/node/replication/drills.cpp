@@ -32,18 +32,6 @@ struct ReplicaDrill {
     co_await guest->flush();
   }
 
-  Task<void> boot_and_check() {
-    const VmId name = co_await guest->boot(manifest);
-    if (request.check.empty()) {
-      result.detail = co_await guest->check(request.timeout);
-      co_return;
-    }
-    auto variables = context.hook_variables("drill", hosted->index());
-    variables["DWCP_DRILL_VM"] = name.text;
-    co_await context.hook(request.check)(std::move(variables), request.timeout);
-    result.detail = "hook '" + request.check + "' succeeded";
-  }
-
   Task<void> throw_if_unwanted() const {
     while (!hosted->drill_unwanted) co_await platform::sleep_for(context.platform, Restarts::hurry_every);
     throw Error(Errc::cancelled, "cancelled, because the replica is failing over or being deleted");
@@ -62,6 +50,16 @@ struct ReplicaDrill {
 
 }  // namespace
 
+Task<std::string> boot_and_check(ReplicationContext& context, replication::DrillGuest& guest,
+                                 replication::Manifest point, DrillRequest request) {
+  const VmId name = co_await guest.boot(point);
+  if (request.check.empty()) co_return co_await guest.check(request.timeout);
+  auto variables = context.hook_variables("drill", {point.uuid, point.vm});
+  variables["DWCP_DRILL_VM"] = name.text;
+  co_await context.hook(request.check)(std::move(variables), request.timeout);
+  co_return "hook '" + request.check + "' succeeded";
+}
+
 Task<void> run_drill(ReplicationContext& context, HostedReplicaPtr hosted, DrillRequest request) {
   ReplicaDrill drill{context, hosted, std::move(request), *hosted->drill};
   replication::DrillResult& result = drill.result;
@@ -69,7 +67,7 @@ Task<void> run_drill(ReplicationContext& context, HostedReplicaPtr hosted, Drill
   Failure failure = co_await replication::attempt(drill.prepare());
   std::function<Task<void>(platform::Scope&)> check = [&](platform::Scope& scope) -> Task<void> {
     scope.spawn(drill.throw_if_unwanted());
-    co_await drill.boot_and_check();
+    result.detail = co_await boot_and_check(context, *drill.guest, drill.manifest, drill.request);
     scope.cancel();
   };
   if (!failure.code) failure = co_await replication::attempt(platform::in_scope(context.platform, std::move(check)));

@@ -7,5 +7,8 @@ namespace dwcp::node {
 
 // Runs the drill that `hosted->drill` announces, and stores its result in the index.
 Task<void> run_drill(ReplicationContext& context, HostedReplicaPtr hosted, DrillRequest request);
+// Returns what was checked. Throws if the guest is not healthy.
+Task<std::string> boot_and_check(ReplicationContext& context, replication::DrillGuest& guest,
+                                 replication::Manifest point, DrillRequest request);
 
 }  // namespace dwcp::node

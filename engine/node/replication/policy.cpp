@@ -7,7 +7,6 @@ namespace dwcp::node {
 namespace {
 
 constexpr std::byte replication_policy_layout{1};
-constexpr const char* policy_keys = "replication/";
 
 }  // namespace
 
@@ -48,9 +47,9 @@ Result<ReplicationPolicy> parse_replication_policy(ByteSpan bytes) {
 // Settings cannot be deleted, so slots are emptied and reused.
 void PolicyTable::read(const acp::Registry& known) {
   if (revision_ == known.revision()) return;
-  *this = {};
+  *this = PolicyTable(prefix_);
   revision_ = known.revision();
-  for (const std::string& key : known.settings_from(policy_keys)) {
+  for (const std::string& key : known.settings_from(prefix_)) {
     const acp::Setting* setting = known.setting(key);
     const acp::Set slot{key, {}, setting->version};
     if (setting->value.empty()) free_slots_.push_back(slot);
@@ -75,8 +74,8 @@ acp::Set PolicyTable::free_slot(const std::string& guest) const {
     throw Error(Errc::out_of_budget,
                 std::to_string(guests_max) +
                     " guests are replicated, which is the limit; stop one with 'dwcp replicate VM --off'");
-  while (keys_.contains(policy_keys + std::to_string(hash % guests_max))) ++hash;
-  return {policy_keys + std::to_string(hash % guests_max), {}, Version(0)};
+  while (keys_.contains(prefix_ + std::to_string(hash % guests_max))) ++hash;
+  return {prefix_ + std::to_string(hash % guests_max), {}, Version(0)};
 }
 
 acp::Set PolicyTable::store(const ReplicationPolicy& policy) const {

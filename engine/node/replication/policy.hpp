@@ -42,6 +42,9 @@ class PolicyTable {
   static constexpr std::size_t guests_max = 1024;
   using Policies = std::map<std::string, ReplicationPolicy, std::less<>>;
 
+  PolicyTable() = default;
+  explicit PolicyTable(std::string key_prefix) : prefix_(std::move(key_prefix)) {}
+
   // Costs nothing if the registry is unchanged.
   void read(const acp::Registry& known);
   const Policies& all() const { return policies_; }  // by UUID, including stopped ones
@@ -55,6 +58,7 @@ class PolicyTable {
  private:
   acp::Set free_slot(const std::string& guest) const;
 
+  std::string prefix_ = "replication/";
   Policies policies_;
   std::map<std::string, acp::Set, std::less<>> slots_;  // without values
   std::vector<acp::Set> free_slots_;

@@ -41,7 +41,8 @@ void ReplicaKeeper::tick(platform::Scope& scope) {
   });
   const bool has_quorum = context_.registry.arbiter().can_decide();
   for (const auto& [guest, policy] : context_.policies().all())
-    if (policy.stopped && has_quorum && !context_.replicas.contains(guest) && removes_policy(context_, policy))
+    if (policy.stopped && has_quorum && !context_.replicas.contains(guest) && !context_.restoring.contains(guest) &&
+        removes_policy(context_, policy))
       context_.replicas[guest] = std::make_shared<HostedReplica>(context_.platform, context_.hypervisor(),
                                                                  replication::ReplicaIndex{guest, policy.vm});
 

@@ -1,5 +1,6 @@
 #include "engine/node/replication/service.hpp"
 
+#include "engine/node/archives/recoveries.hpp"
 #include "engine/node/ha/fence_timing.hpp"
 #include "engine/node/replication/drills.hpp"
 #include "engine/node/replication/replicas.hpp"
@@ -15,8 +16,6 @@ constexpr Duration replication_tick = std::chrono::milliseconds(500),
 
 void check_replication_request(ReplicationContext& context, const NodeId& to, const ReplicationSettings& settings) {
   check(settings).value();
-  if (context.registry.is_byzantine())
-    throw Error(Errc::refused, "replication is not supported in a cluster with several trust domains");
   if (edge_site_of(context.node, to.text))
     throw Error(Errc::refused, "'" + to.text + "' is an edge host, which holds no replicas; choose a core host");
   if (std::ranges::count(context.node.neighbours().names(), to.text) == 0)
@@ -51,9 +50,12 @@ struct ReplicationService::Parts {
 
   Task<void> serve(platform::Scope& tasks) {
     scope = &tasks;
+    recoveries.emplace(context, archives, tasks);
     for (;;) {
-      const bool idle = context.policies().all().empty() && context.replicas.empty();
+      const bool idle =
+          context.policies().all().empty() && context.replicas.empty() && archives.policies().all().empty();
       if (context.node.ready()) sources.tick(tasks);
+      if (context.node.ready()) archives.tick(tasks);
       if (context.node.ready() && !idle) keeper.tick(tasks);
       co_await wake.wait_until(context.platform.now() + (idle ? Restarts::idle_for : replication_tick));
     }
@@ -64,6 +66,8 @@ struct ReplicationService::Parts {
   ReplicationSources sources{context};
   ReplicaFailovers failovers{context};
   ReplicaKeeper keeper{context, failovers};
+  ArchiveUploads archives{context};
+  std::optional<BucketRecoveries> recoveries;
   platform::Scope* scope = nullptr;  // once the replicas are loaded
   std::string problem;
 };
@@ -126,7 +130,8 @@ void ReplicationService::accept(std::shared_ptr<amst::Session> session, ByteSpan
 
 Task<void> ReplicationService::yield_to_migration(std::string guest) {
   platform::Platform& platform = parts_->context.platform;
-  for (const TimePoint deadline = platform.now() + snapshot_release_timeout; parts_->sources.has_snapshot(guest);) {
+  for (const TimePoint deadline = platform.now() + snapshot_release_timeout;
+       parts_->sources.has_snapshot(guest) || parts_->archives.has_snapshot(guest);) {
     if (platform.now() >= deadline)
       throw Error(Errc::timed_out, "the guest's replication snapshot is still open; check its storage");
     co_await platform::sleep_for(platform, std::chrono::milliseconds(50));
@@ -138,16 +143,7 @@ Task<ReplicationPolicy> ReplicationService::replicate(VmId vm, NodeId to, Replic
   Restarts& restarts = context.registry.restarts();
   parts_->require_ready();
   check_replication_request(context, to, settings);
-  const migration::GuestInfo info = co_await context.node.hypervisor().find(vm);
-  if (info.state == migration::GuestState::absent || info.uuid.empty())
-    throw Error(Errc::refused,
-                "guest '" + vm.text + "' does not run on host '" + context.self.text + "'; start it first");
-  if (context.is_migrating(vm) || context.is_promoting(info.uuid))
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is migrating or failing over; retry afterwards");
-  co_await context.hypervisor().check_replicable(vm);
-  acp::Order claim = acp::Claim{info.uuid, context.self, Epoch(0)};
-  co_await context.registry.order(std::move(claim));
-  co_await context.registry.refresh();
+  const migration::GuestInfo info = co_await context.claim_replicable(vm);
   const ReplicationPolicy* before = policies().active(info.uuid);
   if (!before && restarts.is_protected(info.uuid))
     throw Error(Errc::refused, "guest '" + vm.text +
@@ -167,6 +163,19 @@ Task<ReplicationPolicy> ReplicationService::replicate(VmId vm, NodeId to, Replic
   parts_->wake.notify_all();
   if (settings.max_data_loss > Duration(0)) co_await restarts.protect(vm);
   co_return context.policy(info.uuid);
+}
+
+ArchiveUploads& ReplicationService::archives() { return parts_->archives; }
+
+Task<void> ReplicationService::replicate_to_bucket(VmId vm, std::string url, ReplicationSettings settings) {
+  parts_->require_ready();
+  co_await parts_->archives.configure(std::move(vm), std::move(url), std::move(settings));
+  parts_->wake.notify_all();
+}
+
+BucketRecoveries& ReplicationService::recoveries() {
+  parts_->require_ready();
+  return *parts_->recoveries;
 }
 
 Task<void> ReplicationService::stop(std::string guest) {

@@ -12,6 +12,8 @@ class Session;
 
 namespace dwcp::node {
 
+class ArchiveUploads;
+class BucketRecoveries;
 class Node;
 
 struct ReplicaStatus {
@@ -60,6 +62,11 @@ class ReplicationService {
   replication::DrillResult drill(const std::string& guest, DrillRequest request);
   // Deletes this host's preserved disks of the guest, and a replica that no policy refers to.
   Task<void> discard(std::string guest);
+
+  // Object storage (engine/node/archives). The last two throw Error(refused) until replication is ready.
+  ArchiveUploads& archives();
+  Task<void> replicate_to_bucket(VmId vm, std::string url, ReplicationSettings settings);
+  BucketRecoveries& recoveries();
 
   // For the node.
   Task<void> run();

@@ -2,6 +2,7 @@
 
 #include "engine/migration/link_shares.hpp"
 #include "engine/migration/peer_paths.hpp"
+#include "engine/node/archives/uploads.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -49,7 +50,8 @@ Task<void> ReplicationSources::run_worker(Worker& worker, replication::Link& lin
   co_await platform::in_scope(context_.platform, std::move(body));
   Failure failure =
       co_await replication::attempt(context_.hypervisor().spool_storage().remove(replication::outgoing_spool(guest)));
-  if (context_.owns(guest) && !context_.policies().active(guest))
+  if (context_.owns(guest) && !context_.policies().active(guest) &&
+      !context_.node.replication().archives().policies().active(guest))
     failure = co_await replication::attempt(context_.hypervisor().stop_tracking(worker.source.vm));
   context_.report(worker.source.vm, worker.source.status.problem, failure.detail);
   workers_.erase(guest);

@@ -9,6 +9,7 @@
 #include "engine/base/units.hpp"
 #include "engine/mode/mode.hpp"
 #include "engine/node/assembly/host_place.hpp"
+#include "engine/node/assembly/host_price.hpp"
 #include "engine/node/assembly/host_wires.hpp"
 #include "engine/node/assembly/job.hpp"
 #include "engine/pba/migration_forecast.hpp"
@@ -31,6 +32,7 @@ struct HostFigures {
   std::size_t guests = 0, incoming = 0, outgoing = 0, unsettled = 0;
   HostPlace place = {};
   HostWires wires = {};
+  HostPrice price = {};
   friend bool operator==(const HostFigures&, const HostFigures&) = default;
 };
 
@@ -98,6 +100,7 @@ struct PlanOptions {
   unsigned at_once = 0, at_once_per_host = 0;  // concurrent migrations; 0: the agents' limits
   std::string migration = {};  // options of every migration, as order_text() formats them; empty: the defaults
   bool consolidate = false;    // for What::cluster: use few hosts instead of balancing
+  bool minimize_cost = false;
   friend bool operator==(const PlanOptions&, const PlanOptions&) = default;
 };
 
@@ -161,6 +164,14 @@ struct EarlierPlan {
   friend bool operator==(const EarlierPlan&, const EarlierPlan&) = default;
 };
 
+struct PlanCost {
+  double per_hour_before = 0, per_hour_after = 0;  // of the hosts that have active guests
+  double egress = 0;
+  Bytes egress_size{0};
+  bool memory_only = false;  // a move without a forecast counts with its guest's memory
+  friend bool operator==(const PlanCost&, const PlanCost&) = default;
+};
+
 struct Plan {
   std::string id;
   PlanKind kind = PlanKind::evacuate;
@@ -183,6 +194,7 @@ struct Plan {
   bool consolidate = false;
   std::vector<std::string> idle_hosts = {};  // that a consolidation leaves without active guests
   std::string summary = {};                  // of a rebalancing: its effect, and the load that it assumed
+  std::optional<PlanCost> cost = {};         // as first planned; none: no host has a price
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 // Lists are shared, and never change: one that is the same object says the same.

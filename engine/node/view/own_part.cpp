@@ -189,6 +189,7 @@ ClusterHost OwnPart::host_of(const Status& status) const {
   figures.takes_guests = status.closed.empty();
   figures.place = node_.config().place;
   figures.wires = node_.config().wires;
+  figures.price = node_.config().price;
   if (guests_.resources.processors > 0) figures.processors = guests_.resources.processors;
   figures.processors_used = guests_.resources.processors_used;
   figures.memory = guests_.resources.memory;

@@ -15,6 +15,12 @@ constexpr std::string_view bitmap_prefix = "dwcp-mark-";
 
 std::string bitmap_name(replication::Mark mark) { return std::string(bitmap_prefix) + std::to_string(mark); }
 
+// As replication::same_series(); a number has the parity of its last digit.
+bool is_in_series(const std::string& name, replication::Mark mark) {
+  return name.starts_with(bitmap_prefix) &&
+         (mark == 0 || replication::same_series(static_cast<replication::Mark>(name.back() - '0'), mark));
+}
+
 json result_of(const std::string& command, const std::string& reply) {
   if (reply.empty()) throw_last(Errc::hypervisor_failed, command);
   const json parsed = json::parse(reply);
@@ -88,7 +94,7 @@ void update_marks(virDomainPtr domain, const std::vector<TrackedNode>& nodes,
       const std::string name = bitmap.value("name", "");
       const auto is = [&](replication::Mark mark) { return tracked != nodes.end() && name == bitmap_name(mark); };
       marked = marked || is(options.mark);
-      if (name.starts_with(bitmap_prefix) && !is(options.mark) && !is(options.since) && !is(options.keep))
+      if (is_in_series(name, options.mark) && !is(options.mark) && !is(options.since) && !is(options.keep))
         qmp(domain, "block-dirty-bitmap-remove", {{"node", node_name}, {"name", name}});
     }
     if (tracked == nodes.end() || marked) continue;

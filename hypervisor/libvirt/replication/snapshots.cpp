@@ -16,6 +16,7 @@ namespace {
 
 constexpr Duration guard_interval = std::chrono::milliseconds(50), end_retry_interval = std::chrono::seconds(1);
 constexpr Duration snapshot_age_max = std::chrono::minutes(2);
+constexpr Duration turn_interval = std::chrono::milliseconds(10);
 
 Task<void> finish(Context& context, std::shared_ptr<GuardedBackup> backup) {
   const auto end = [backup](virConnectPtr connection) { backup->end(connection); };
@@ -114,11 +115,15 @@ Task<void> Snapshots::recover() {
   for (const std::string& failure : failures) context_.platform.record("libvirt.not_settled", {{"reason", failure}});
 }
 
-// Otherwise its guard could end the next snapshot.
+// Otherwise its guard could end the next snapshot. One that is in use is waited for: a replica and a bucket take turns.
 Task<void> Snapshots::end_previous(VmId vm) {
   std::erase_if(latest_, [](const auto& entry) { return entry.second.expired(); });
-  const auto previous = latest_[vm].lock();
-  if (previous) co_await finish(context_, previous);
+  for (auto previous = latest_[vm].lock(); previous && !previous->finished; previous = latest_[vm].lock()) {
+    if (previous->abandoned || previous->failure)
+      co_await finish(context_, previous);
+    else
+      co_await platform::sleep_for(context_.platform, turn_interval);
+  }
 }
 
 Task<std::shared_ptr<replication::Snapshot>> Snapshots::take(VmId vm, replication::SnapshotOptions options) {

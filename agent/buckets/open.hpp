@@ -1,0 +1,17 @@
+// From a bucket's configuration to the bucket. Nothing here sends a request.
+#pragma once
+
+#include "agent/config.hpp"
+#include "agent/system.hpp"
+#include "engine/archive/bucket.hpp"
+
+namespace dwcp::agent {
+
+// Checks the section, and loads its key. Throws Error.
+archive::BucketPtr open_bucket(const BucketSection& section, System& system);
+// The provider's store, for a checked section.
+std::shared_ptr<archive::Store> http_store(const BucketSection& section);
+// Throws Error if the file cannot be read, or if other users have access to it.
+std::string read_private_file(const System& system, const std::string& file);
+
+}  // namespace dwcp::agent

@@ -1,0 +1,97 @@
+#include "engine/node/archives/start_guard.hpp"
+
+#include "engine/platform/deadline.hpp"
+
+namespace dwcp::node {
+namespace {
+
+constexpr int missed_heartbeats = 3;
+constexpr Duration heartbeat_interval_max = std::chrono::minutes(1);
+// Providers reject requests from clocks that are 15 minutes off, so an older heartbeat has stopped by any clock.
+constexpr std::chrono::hours heartbeat_surely_stale{1};
+
+}  // namespace
+
+Task<void> StartGuard::begin() {
+  co_await check_cluster();
+  if (!intent_.start) co_return;
+  try {
+    heartbeat_ = co_await repository_.read_heartbeat();
+  } catch (const Error& error) {
+    if (error.code() != Errc::checksum_mismatch) throw;
+    throw Error(Errc::refused, error.detail() + ", so the guest may still run; restore it without --start");
+  }
+  heard_at_ = context_.platform.now();
+}
+
+Task<void> StartGuard::check_cluster() {
+  Registry& registry = context_.registry;
+  const std::string &uuid = repository_.uuid, guest = "guest '" + vm_.text + "'";
+  co_await registry.refresh();
+  // Read before the census, so the registry rejects the claim if the guest moves meanwhile.
+  const NodeId owner = registry.known().guest(uuid) ? registry.known().guest(uuid)->owner : NodeId();
+  next_epoch_ = registry.known().highest(uuid) + Epoch(1);
+  Census census;
+  if (registry.members().can_ask()) census = co_await registry.members().census_of_reachable();
+  const migration::GuestInfo local = co_await context_.node.hypervisor().find(vm_);
+  if (census.copies.contains(uuid))
+    throw Error(Errc::ownership_conflict, guest + " still runs on host '" + census.copies.at(uuid).front().host.text +
+                                              "'; to roll it back, shut it down and undefine it first");
+  if (!local.uuid.empty() || context_.is_migrating(vm_))
+    throw Error(Errc::already_exists,
+                "host '" + context_.self.text + "' already has a " + guest + "; use or undefine it");
+  if (census.defined.contains(uuid) || census.answered.contains(owner))
+    throw Error(Errc::ownership_conflict,
+                "another host still has " + guest + "; undefine it there, and retry in a minute");
+  // Either could start the guest elsewhere.
+  if (context_.policies().active(uuid))
+    throw Error(Errc::refused, guest + " has a replica; run 'dwcp failover " + vm_.text +
+                                   "', or first 'dwcp replicate " + vm_.text + " --off --force'");
+  if (registry.restarts().is_protected(uuid))
+    throw Error(Errc::refused, guest + " is protected; run 'dwcp protect " + vm_.text + " --off' first");
+  lost_owner_ = owner == context_.self ? NodeId() : owner;
+  if (intent_.confirm_lost) co_return;
+  if (!lost_owner_.text.empty())
+    throw Error(Errc::refused,
+                guest + " may still run on host '" + owner.text + "'; power that host off, then add --confirm-lost");
+  if (intent_.start)
+    throw Error(Errc::refused,
+                guest + " may still run in another cluster; make sure that it is off, then add --confirm-lost");
+}
+
+Task<void> StartGuard::await_silence() {
+  platform::Platform& platform = context_.platform;
+  const Duration interval = std::clamp(heartbeat_->interval, Duration(0), heartbeat_interval_max);
+  const bool stale = heartbeat_->time < platform.wall_time() - heartbeat_surely_stale;
+  for (const TimePoint until = heard_at_ + missed_heartbeats * interval;;) {
+    const bool is_last = stale || platform.now() >= until;
+    const std::optional<archive::Heartbeat> now = co_await repository_.read_heartbeat();
+    if (now && now->time != heartbeat_->time)
+      throw Error(Errc::ownership_conflict, "guest '" + vm_.text + "' still runs: host '" + now->host.text +
+                                                "' keeps reporting it to the bucket; shut it down there first");
+    if (is_last) co_return;
+    co_await platform::sleep_until(platform, std::min(until, platform.now() + interval / 2));
+  }
+}
+
+Task<void> StartGuard::acquire() {
+  Registry& registry = context_.registry;
+  const NodeId confirmed = lost_owner_;
+  if (heartbeat_) co_await await_silence();
+  co_await check_cluster();
+  if (!lost_owner_.text.empty()) {
+    if (lost_owner_ != confirmed)
+      throw Error(Errc::ownership_conflict,
+                  "host '" + lost_owner_.text + "' has taken guest '" + vm_.text + "' meanwhile");
+    if (!registry.known().is_dead(lost_owner_)) {
+      if (!registry.members().is_silent(lost_owner_))
+        throw Error(Errc::ownership_conflict,
+                    "host '" + lost_owner_.text + "' still responds; power it off, and retry");
+      co_await registry.bury(lost_owner_.text);
+    }
+  }
+  acp::Order claim = acp::Claim{repository_.uuid, context_.self, next_epoch_};
+  co_await registry.order(std::move(claim));
+}
+
+}  // namespace dwcp::node

@@ -1,0 +1,61 @@
+// Replicates this host's guests to buckets. The registry holds their policies in the settings "archives/NUMBER", with
+// the bucket's URL as `replica`. Whichever host owns a guest uploads it.
+#pragma once
+
+#include "engine/archive/writer.hpp"
+#include "engine/node/health/finding.hpp"
+#include "engine/node/replication/context.hpp"
+
+namespace dwcp::node {
+
+// Requests cost money, and a bucket is the last resort, so its points are rarer and kept longer than a replica's.
+inline ReplicationSettings default_archive_settings() { return {std::chrono::minutes(15), std::chrono::days(7)}; }
+
+struct ArchiveStatus {
+  replication::SourceState state = replication::SourceState::syncing;
+  std::string problem;
+  std::optional<Duration> lag;
+  bool rpo_missed = false;
+  Bytes sent{0}, backlog{0}, stored{0};
+  std::vector<archive::PointEntry> points;
+};
+
+class ArchiveUploads {
+ public:
+  explicit ArchiveUploads(ReplicationContext& context) : context_(context) {}
+
+  // Not valid across a suspension.
+  const PolicyTable& policies();
+  // On the guest's host: starts replication, or replaces its settings.
+  Task<void> configure(VmId vm, std::string url, ReplicationSettings settings);
+  // On any host. The points stay in the bucket.
+  Task<void> stop(std::string guest);
+
+  // Starts what the policies call for in `scope`.
+  void tick(platform::Scope& scope);
+  ArchiveStatus status(const std::string& guest);
+  Findings findings();
+  bool has_snapshot(const std::string& guest) const;
+  // Starts a full upload if this host writes that archive, and then returns true.
+  bool repair(const archive::Repository& damaged, const std::string& reason);
+
+ private:
+  struct Worker;
+  bool is_wanted(const Worker& worker);
+  void check_residency(const archive::Bucket& bucket, const VmId& vm, const std::string& guest) const;
+  Task<void> run_worker(std::shared_ptr<Worker> worker);
+  Task<void> run_rounds(Worker& worker, const platform::Scope& scope);
+  Task<void> run_pass(Worker& worker);
+  Task<void> open(Worker& worker);
+  Task<bool> is_active(const Worker& worker);
+  Task<void> send_heartbeats(Worker& worker, const platform::Scope& scope);
+  Task<void> send_heartbeat(Worker& worker);
+
+  ReplicationContext& context_;
+  PolicyTable policies_{"archives/"};
+  archive::BlobIndex index_;
+  std::map<std::string, std::shared_ptr<Worker>> workers_;
+  std::shared_ptr<void> passes_ = std::make_shared<bool>();  // each running pass holds a reference
+};
+
+}  // namespace dwcp::node
