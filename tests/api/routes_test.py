@@ -1,11 +1,13 @@
 """Every route works through any agent, and responds as the OpenAPI description says."""
 
 from demo_cluster import CRAWL, ClusterCase, eventually
+from mock_bucket import URLS, MockBucket
 
 # They authenticate a host to the CA's host, or serve other agents; their features' tests cover them.
 FOR_AGENTS = {"joinCluster", "createEdgePermit", "renewCertificate", "getStoredRequest"}
 WITH_DISKS = {"replicateGuest", "getReplication", "verifyReplica", "createDrill", "createFailover",
               "discardPreservedDisks", "stopReplication", "warmCache", "clearCache"}
+WITH_DISKS |= {"archiveGuest", "getArchive", "stopArchive", "getBucket", "createBucketRecovery", "getBucketRecovery"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
          "object": [dict]}
 
@@ -52,6 +54,7 @@ class Routes(ClusterCase):
         self.use("warmCache", {"image": "debian"}, "?host=host-b")
         eventually(lambda: self.use("getCache", query="?host=host-b")["domains"])
         self.assertEqual(self.use("clearCache", {}, "?host=host-b")["stored_bytes"], 0)
+        self.use_a_bucket()
         self.use("replicateGuest", {"to": "site-1", "rpo_s": 2})
         eventually(lambda: self.use("getReplication")["points"])
         self.use("verifyReplica")
@@ -78,6 +81,17 @@ class Routes(ClusterCase):
         self.administer()
         self.change_members()
         self.assertEqual(self.unused, set())
+
+    def use_a_bucket(self):
+        MockBucket(self).configure(self, "host-b")
+        eventually(lambda: self.request("PUT", "/v1/guests/web-2/archive", {"to": URLS[0]}).status == 200)
+        self.use("archiveGuest", {"keep_s": 60})
+        eventually(lambda: self.use("getArchive")["points"])
+        self.assertEqual(self.use("listArchives")["archives"][0]["point_count"], 1)
+        self.use("getBucket", query=f"?url={URLS[0]}&guest=web-2&host=host-b")
+        id = self.use("createBucketRecovery", {"url": URLS[0], "host": "host-b", "action": "verify"})["id"]
+        eventually(lambda: self.use("getBucketRecovery", id=id)["state"] == "succeeded")
+        self.assertEqual(self.use("stopArchive")["state"], "stopped")
 
     def move_guests(self):
         self.use("probeForecast", query="?to=host-a")

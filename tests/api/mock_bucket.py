@@ -1,0 +1,120 @@
+"""An object store on loopback with the dialects of S3, Google and Azure. It checks V4 signatures, and can fail."""
+
+import hashlib
+import hmac
+import http.server
+import re
+import threading
+import urllib.parse
+
+SECRET, SAS = "test/secret+key", "sv=2021-08-06&sig=a%2Bb"
+CREDENTIALS = (f"[default]\naws_access_key_id = test\naws_secret_access_key = {SECRET}\naws_session_token = token\n"
+               f"export GS_ACCESS_KEY_ID=test\nGS_SECRET_ACCESS_KEY='{SECRET}'\n"
+               f"AZURE_STORAGE_ACCOUNT=test\nAZURE_STORAGE_SAS_TOKEN=\"?{SAS}\"\n")
+URLS = ("s3://box/s3", "gs://box/gs", "az://box/az")
+PAGE_SIZE = 3
+
+
+def error(status, code):
+    return status, f"<Error><Code>{code}</Code></Error>".encode()
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version, disable_nagle_algorithm = "HTTP/1.1", True
+
+    def log_message(self, *_):
+        pass
+
+    def is_signed(self, path, query, body):
+        found = re.fullmatch(r"(\w+)-HMAC-SHA256 Credential=test/(\S+), SignedHeaders=(\S+), Signature=(\w+)",
+                             self.headers.get("Authorization", ""))
+        if not found:
+            return self.path.endswith(SAS)
+        scheme, scope, names, signature = found.groups()
+        canonical = [self.command, path, urllib.parse.urlencode(sorted(query.items()), quote_via=urllib.parse.quote),
+                     *(f"{name}:{self.headers[name]}" for name in names.split(";")), "", names,
+                     hashlib.sha256(body).hexdigest()]
+        text = "\n".join([f"{scheme}-HMAC-SHA256", self.headers["x-goog-date" if scheme == "GOOG4" else "x-amz-date"],
+                          scope, hashlib.sha256("\n".join(canonical).encode()).hexdigest()])
+        key = (scheme + SECRET).encode()
+        for part in (*scope.split("/"), text):
+            key = hmac.digest(key, part.encode(), "sha256")
+        return key.hex() == signature
+
+    def listing(self, query):
+        start = query.get("marker", query.get("continuation-token", "")).removeprefix("+=")
+        keys = sorted(key for key in list(self.server.objects) if key.startswith(query["prefix"]) and key >= start)
+        token = "".join("+=" + key for key in keys[PAGE_SIZE:PAGE_SIZE + 1])
+        if "comp" in query:
+            blobs = "".join(f"<Blob><Name>{key}</Name></Blob>" for key in keys[:PAGE_SIZE])
+            return f"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker>{token}</NextMarker></EnumerationResults>"
+        contents = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in keys[:PAGE_SIZE])
+        return (f"<ListBucketResult>{contents}<IsTruncated>{str(bool(token)).lower()}</IsTruncated>"
+                f"<NextContinuationToken>{token}</NextContinuationToken></ListBucketResult>")
+
+    def execute(self, key, query, body):
+        objects, azure = self.server.objects, "sig" in query
+        if "prefix" in query:
+            return 200, self.listing(query).encode()
+        if self.command == "PUT":
+            condition = "x-goog-if-generation-match" if "x-goog-date" in self.headers else "If-None-Match"
+            if key in objects and condition in self.headers and self.server.honours_conditions:
+                return error(409, "BlobAlreadyExists") if azure else error(412, "PreconditionFailed")
+            objects[key] = body
+            return 200, b""
+        data = objects.pop(key, None) if self.command == "DELETE" else objects.get(key)
+        if data is None:
+            return error(404, "BlobNotFound" if azure else "NoSuchKey")
+        if "Range" in self.headers:
+            first, last = map(int, re.findall(r"\d+", self.headers["Range"]))
+            return (206, data[first:last + 1]) if first < len(data) else error(416, "InvalidRange")
+        return 200, data if self.command == "GET" else b""
+
+    def do_GET(self):
+        path, _, text = self.path.partition("?")
+        key, query = path.removeprefix("/box/"), dict(urllib.parse.parse_qsl(text))
+        fault = self.server.fault(self.command, key)
+        size = int(self.headers.get("Content-Length", 0))
+        body = self.rfile.read(size // 2 if fault == "cut request" else size)
+        if not path.startswith("/box"):
+            status, reply = error(404, "NoSuchBucket")
+        elif fault == "deny" or not self.is_signed(path, query, body):
+            status, reply = error(403, "AccessDenied")
+        elif fault in ("throttle", "cut request"):
+            status, reply = error(503, "SlowDown")
+        else:
+            status, reply = self.execute(key, query, body)
+        response = f"HTTP/1.1 {status} -\r\nContent-Length: {len(reply)}\r\n\r\n".encode() + reply
+        self.close_connection = fault in ("cut request", "cut response")
+        self.wfile.write(response[:len(reply) // 2] if self.close_connection else response)
+
+    do_PUT = do_DELETE = do_GET
+
+
+class MockBucket(http.server.ThreadingHTTPServer):
+    request_queue_size = 64
+
+    def __init__(self, case):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.objects, self.honours_conditions = {}, True
+        self.fault = lambda method, key: None
+        self.settings = {"endpoint": f"http://127.0.0.1:{self.server_port}"}
+        for name, text in ("key_file", "5a" * 32), ("credentials_file", CREDENTIALS):
+            (case.folder / name).touch(0o600)
+            (case.folder / name).write_text(text)
+            self.settings[name] = str(case.folder / name)
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+        case.addCleanup(self.server_close)
+        case.addCleanup(self.shutdown)
+
+    def handle_error(self, *_):
+        """Killed agents reset their connections."""
+
+    def keys(self, part):
+        return sorted(key for key in list(self.objects) if part in key)
+
+    def configure(self, case, host):
+        case.order(f"kill {host}")
+        with open(case.folder / f"c/{host}/agent.yaml", "a") as file:
+            print("buckets:", {url[:2]: {"url": url, **self.settings} for url in URLS}, file=file)
+        case.order(f"start {host}")
