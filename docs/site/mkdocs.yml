@@ -36,6 +36,9 @@ nav:
           - Replication: docs/replication.md
           - Replication on libvirt: docs/replication-libvirt.md
           - Migration to a replica: docs/replication-migration.md
+          - Object storage: docs/object-storage.md
+          - Archive format: docs/archive-format.md
+          - Rented hosts and cost: docs/rented-hosts.md
           - Runbooks: docs/runbooks.md
           - Web UI: docs/page.md
           - Prepare hosts: docs/real-hosts.md
