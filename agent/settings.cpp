@@ -61,7 +61,7 @@ class Maker {
     if (!file_.edge.advertise.empty())
       out.edge.addresses = endpoints("/edge/advertise", "edge.advertise", file_.edge.advertise);
     configure_edge(file_, out, system_, std::bind_front(&Maker::problem, this));
-    open_buckets(out.node);
+    out.node.buckets = open_buckets(file_, system_, std::bind_front(&Maker::problem, this));
     restrict_peers(out.node);
     configure_history(out);
     configure_tracing(out);
@@ -282,19 +282,6 @@ class Maker {
       node.registry->watchdog = {std::move(*device), wanted.fence.watchdog_timeout};
     else
       problem("/registry/fence", "registry.fence" + device.error().detail);
-  }
-
-  void open_buckets(node::NodeConfig& node) {
-    std::set<std::string> urls;
-    for (const auto& [name, section] : file_.buckets) {
-      try {
-        if (!urls.insert(node.buckets.emplace_back(open_bucket(section, system_))->url.text).second)
-          throw Error(Errc::bad_value,
-                      "another entry has the URL " + section.url + "; give one of them another prefix");
-      } catch (const Error& error) {
-        problem("/buckets/" + config::escape_step(name), "buckets." + name + ": " + error.detail());
-      }
-    }
   }
 
   // Rules name these in one word.

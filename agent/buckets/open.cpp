@@ -1,5 +1,7 @@
 #include "agent/buckets/open.hpp"
 
+#include <set>
+
 #include "engine/base/percent.hpp"
 
 namespace dwcp::agent {
@@ -29,6 +31,21 @@ archive::BucketPtr open_bucket(const BucketSection& section, System& system) {
   if (!key) throw Error(Errc::bad_value, section.key_file + ": " + key.error().detail);
   return std::make_shared<archive::Bucket>(archive::Bucket{url, system.object_store(section).value(), *key,
                                                            section.place, section.rate_limit.value_or(BitRate(0))});
+}
+
+std::vector<archive::BucketPtr> open_buckets(
+    const AgentFile& file, System& system, const std::function<void(const std::string&, const std::string&)>& problem) {
+  std::vector<archive::BucketPtr> opened;
+  std::set<std::string> urls;
+  for (const auto& [name, section] : file.buckets) {
+    try {
+      if (!urls.insert(opened.emplace_back(open_bucket(section, system))->url.text).second)
+        throw Error(Errc::bad_value, "another entry has the URL " + section.url + "; give one of them another prefix");
+    } catch (const Error& error) {
+      problem("/buckets/" + config::escape_step(name), "buckets." + name + ": " + error.detail());
+    }
+  }
+  return opened;
 }
 
 }  // namespace dwcp::agent

@@ -9,6 +9,9 @@ namespace dwcp::agent {
 
 // Checks the section, and loads its key. Throws Error.
 archive::BucketPtr open_bucket(const BucketSection& section, System& system);
+// All of the file. `problem` gets the JSON pointer and the text of each error.
+std::vector<archive::BucketPtr> open_buckets(
+    const AgentFile& file, System& system, const std::function<void(const std::string&, const std::string&)>& problem);
 // The provider's store, for a checked section.
 std::shared_ptr<archive::Store> http_store(const BucketSection& section);
 // Throws Error if the file cannot be read, or if other users have access to it.
