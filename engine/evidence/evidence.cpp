@@ -36,6 +36,7 @@ Item assess_coverage(const Observations& all, const Sources& sources) {
     note_gap({reached, period.to});
   }
   if (item.records.empty()) item.gaps.emplace_back("No host has records of this period");
+  item.gaps.emplace_back("Edge hosts, if there are any, are not covered");
   return item;
 }
 
@@ -117,6 +118,14 @@ Item assess_encryption(const Observations& all, const Sources& sources) {
         item.findings.push_back("The replication of " + stay.text("name") + " to " + stay.observer +
                                 " was not encrypted " + interval_text(when));
     }
+  // The archive format has no plain-text mode.
+  std::set<std::pair<std::string, std::string>> archives;
+  for (const auto& [uuid, stays] : all.of("archive"))
+    for (const Observation& stay : stays)
+      if (stay.when.touches(sources.query.period)) archives.emplace(stay.text("name"), stay.text("url"));
+  for (const auto& [guest, url] : archives)
+    item.records["archives"].push_back(
+        {{"guest", guest}, {"bucket", url}, {"encryption", "on the host, before upload"}});
   item.gaps = {"Encryption at rest, traffic to shared storage, 'dwcp send' and migrations by virsh are not recorded"};
   return item;
 }
@@ -145,10 +154,11 @@ Item assess_drills(const Observations& all, const Sources& sources) {
       item.findings.push_back("The drill of " + drill.text("name") + " at " + to_text(started) +
                               " failed: " + drill.text("detail"));
   }
-  for (const auto& [uuid, stays] : all.of("replica"))
-    if (!drilled.contains(uuid) &&
-        std::ranges::any_of(stays, [&](const auto& stay) { return stay.when.touches(period); }))
-      item.gaps.push_back("The replica of " + stays.back().text("name") + " had no drill");
+  for (const std::string kind : {"replica", "archive"})
+    for (const auto& [uuid, stays] : all.of(kind))
+      if (!drilled.contains(uuid) &&
+          std::ranges::any_of(stays, [&](const auto& stay) { return stay.when.touches(period); }))
+        item.gaps.push_back("The " + kind + " of " + stays.back().text("name") + " had no drill");
   if (drilled.empty()) item.gaps.emplace_back("No drill ran in this period");
   return item;
 }

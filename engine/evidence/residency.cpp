@@ -60,6 +60,12 @@ Stays stays_in(const Observations& all, Interval period) {
         const Observation* place = all.latest("host", seen.observer, seen.when.from);
         stays[located({seen.text("name"), uuid, what, seen.observer}, place)].push_back(seen.when.within(period));
       }
+  for (const auto& [uuid, list] : all.of("archive"))
+    for (const Observation& seen : list) {
+      const Location bucket =
+          located({seen.text("name"), uuid, "archive", seen.text("url")}, seen.state == "stored" ? &seen : nullptr);
+      if (seen.when.touches(period)) stays[bucket].push_back(seen.when.within(period));
+    }
   add_unsampled_visits(all, period, stays);
   return stays;
 }
@@ -119,7 +125,7 @@ Item assess_residency(const Observations& observations, const Sources& sources) 
                                            {"result", check_stay(at, stay, rules, item)}});
   if (rules.empty()) item.gaps.emplace_back("No residency rule ('keep GUESTS in PLACE') was in force");
   item.gaps.emplace_back(
-      "Locations are those that operators configured. Shared storage, caches, and disk images that "
+      "Locations are those that operators configured. Shared storage, caches, stopped archives, and disk images that "
       "a migration left behind are not tracked");
   return item;
 }

@@ -1,5 +1,6 @@
 #include "engine/history/recorder.hpp"
 
+#include "engine/node/archives/recoveries.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_reply.hpp"
 #include "engine/node/plans/guest_rules.hpp"
@@ -36,6 +37,17 @@ bool sent_guest_data(const node::Job& job) {
   return job.report &&
          (job.report->outcome == migration::Outcome::completed || job.progress.phase != migration::Phase::starting ||
           job.report->bytes_wire > Bytes(migration::GuestOffer::description_max));
+}
+
+void record_drill(Writer& writer, const std::string& uuid, const VmId& vm, const replication::DrillResult& drill) {
+  writer.event("drill", uuid + "/" + millis_text(drill.started.time_since_epoch()),
+               {drill.state == replication::DrillResult::State::passed ? "passed" : "failed",
+                {{"name", vm.text},
+                 {"uuid", uuid},
+                 {"started", millis_text(drill.started.time_since_epoch())},
+                 {"recovery", millis_text(drill.recovery_time)},
+                 {"data_age", millis_text(drill.data_age)},
+                 {"detail", drill.detail.substr(0, message_size_max)}}});
 }
 
 std::string stop_state(StopCause cause) {
@@ -106,6 +118,9 @@ void Recorder::sample() {
   if (!node_.has_registry()) return;
   record_registry();
   record_replicas();
+  if (node_.config().buckets.empty()) return;
+  record_archives();
+  record_bucket_drills();
 }
 
 void Recorder::record_registry() {
@@ -135,14 +150,7 @@ void Recorder::record_replicas() {
     for (const Result& drill : replica.drills) {
       if (drill.state == Result::State::running || drill.started <= last_drills_[uuid]) continue;
       last_drills_[uuid] = drill.started;
-      writer_.event("drill", uuid + "/" + millis_text(drill.started.time_since_epoch()),
-                    {drill.state == Result::State::passed ? "passed" : "failed",
-                     {{"name", replica.vm.text},
-                      {"uuid", uuid},
-                      {"started", millis_text(drill.started.time_since_epoch())},
-                      {"recovery", millis_text(drill.recovery_time)},
-                      {"data_age", millis_text(drill.data_age)},
-                      {"detail", drill.detail.substr(0, message_size_max)}}});
+      record_drill(writer_, uuid, replica.vm, drill);
     }
   }
   std::erase_if(last_drills_, [&](const auto& entry) { return !replicas.contains(entry.first); });
@@ -150,6 +158,41 @@ void Recorder::record_replicas() {
     preserved[disks.uuid] = {"stored", {{"name", disks.vm.text}}};
   writer_.set("replica", std::move(replicas));
   writer_.set("preserved", std::move(preserved));
+}
+
+void Recorder::record_archives() {
+  States archives;
+  for (const auto& [uuid, policy] : node_.replication().archives().policies().all()) {
+    if (policy.stopped || !writer_.states("guest").contains(uuid)) continue;
+    State& state = archives[uuid] = {"stored", {{"name", policy.vm.text}, {"url", policy.replica.text}}};
+    try {
+      const auto bucket = archive::find_bucket(node_.config().buckets, policy.replica.text, node_.config().agent.node);
+      for (const std::string& label : bucket->place) state.details["has:" + label] = label;
+    } catch (const Error&) {
+      state.name = "unlocated";  // this host's configuration lacks the bucket
+    }
+  }
+  writer_.set("archive", std::move(archives));
+}
+
+void Recorder::record_bucket_drills() {
+  using Outcome = replication::DrillResult::State;
+  std::deque<node::BucketRecoveryPtr> jobs;
+  try {
+    jobs = node_.replication().recoveries().ended();
+  } catch (const Error&) {
+    return;  // replication is not ready, so no job has run
+  }
+  const auto seen = std::ranges::find(jobs, last_recovery_, &node::BucketRecovery::id);
+  if (seen != jobs.end()) jobs.erase(jobs.begin(), std::next(seen));
+  for (const node::BucketRecoveryPtr& job : jobs) {
+    last_recovery_ = job->id;
+    if (job->request.action != node::BucketRecoveryRequest::Action::drill || job->cancelled) continue;
+    const Outcome outcome = job->state == node::BucketRecovery::State::succeeded ? Outcome::passed : Outcome::failed;
+    const Time started = writer_.advance() - std::chrono::ceil<Millis>(job->took);
+    record_drill(writer_, job->uuid, job->vm,
+                 {0, outcome, started, job->took, job->data_age, job->request.url + ": " + job->detail});
+  }
 }
 
 Task<void> Recorder::watch_guests() {

@@ -29,6 +29,8 @@ class Recorder {
   std::string state_of(const std::string& uuid, const migration::SurveyedGuest& guest, bool host_stops);
   void record_registry();
   void record_replicas();
+  void record_archives();
+  void record_bucket_drills();
   void record_job(const node::Job& job);
   void record_problems(const node::Findings& findings, Duration since_last_check);
   Duration time_without_quorum();
@@ -44,6 +46,7 @@ class Recorder {
   node::JobBoard::Watch watch_;
   TimePoint surveyed_;
   std::string survey_error_;
+  std::string last_recovery_;                                    // the id of the newest bucket job that was seen
   std::map<node::JobId, std::optional<TimePoint>> switchovers_;  // of running migrations
   std::map<std::string, Time> last_drills_;                      // by guest
 };

@@ -42,6 +42,7 @@ class BucketRecoveries {
   Task<BucketRecoveryPtr> start(BucketRecoveryRequest request);
   // Throws Error(not_found).
   BucketRecoveryPtr find(const std::string& id) const;
+  const std::deque<BucketRecoveryPtr>& ended() const { return ended_; }  // the most recent, oldest first
 
  private:
   BucketRecoveryPtr admit(const BucketRecoveryPtr& job);

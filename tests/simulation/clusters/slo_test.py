@@ -85,6 +85,15 @@ class Evidence(Recorded):
                         events=[at(5, close="c"), at(10, migrate={"vm": "web", "to": "c"})])
         self.assertEqual(findings(run), [])
 
+    def test_a_bucket_has_a_location_and_drills(self) -> None:
+        url = "s3://recovery/dwcp"
+        run = self.play(agent=HISTORY | {"buckets": {"offsite": {"url": url, "place": ["eu"]}}},
+                        topology=star("abc", c={"has": ["eu"]}), cluster={"rules": ["keep web in eu"]},
+                        vms={"web": vm("c", disks={"vda": {"size": "1MiB"}}, replicate={"to": url})},
+                        events=[at(10, via="c", drill={"vm": "web", "from": url}),
+                                at(15, rules={"add": "keep web in c"}), at(20, status={})])
+        self.assertEqual((findings(run), run.events("scenario.evidence", item="drills")), (["residency"], []))
+
     def test_a_replica_outside_the_rule_and_a_failed_drill_are_findings(self) -> None:
         run = self.play(agent=HISTORY | {"hooks": {"bad": "/bin/false"}}, cluster={"rules": ["keep web in c"]},
                         vms={"web": vm("c", disks={"vda": {"size": "1MiB"}}, replicate={"to": "b"})},
