@@ -14,6 +14,13 @@ constexpr std::uint64_t nearly = 1024;       // entries behind the end
 constexpr Duration unlisted_limit = 30s;     // without being a member by the leader's word
 constexpr std::size_t hosts_told_max = 512;  // of those without a vote
 
+// An invited host may wait long to be added. One that has a log, and is not listed by a leader who is at least as
+// current, was removed: it gets no entries, and cannot serve requests until it becomes a client.
+Duration unlisted_timeout(const raft::Status& own, const News& news) {
+  const bool was_removed = own.commit.value > 0 && news.term >= own.term.value && news.decided >= own.commit;
+  return was_removed ? Duration(1500ms) : unlisted_limit;
+}
+
 }  // namespace
 
 std::vector<Candidate> Service::Inside::candidates(const raft::Status& status) {
@@ -102,7 +109,7 @@ void Service::Inside::take_news(const NodeId& from, News next) {
     unlisted_since.reset();
   } else if (!unlisted_since) {
     unlisted_since = platform.now();
-  } else if (platform.now() - *unlisted_since > unlisted_limit) {
+  } else if (platform.now() - *unlisted_since > unlisted_timeout(core->status(), news)) {
     unlisted_since.reset();
     scope->spawn(give_up_membership({membership.registry, membership.life, {}}));
   }

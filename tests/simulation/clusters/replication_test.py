@@ -144,6 +144,17 @@ class Lease(Replication):
                 self.assertEqual(len(run.events("registry.lease_over")), failovers)
 
 
+class Voters(Replication):
+    def test_a_member_that_is_replaced_by_another_site_keeps_using_the_registry(self):
+        sites = {"a": "west", "b": "west", "c": "east", "d": "north"}
+        topology = {**star("abcd", **{host: {"site": site} for host, site in sites.items()}),
+                    "sites": sorted(set(sites.values()))}
+        run = self.play(topology=topology, vms={"web": vm("b")},
+                        events=[at(10, join="c"), at(10, join="d"), at(22, migrate={"vm": "web", "to": "c"})])
+        self.assertGreater(max(times(run, "acp.members_change")), 10)
+        self.assertLess(max(times(run, "guest.changed")), 26)
+
+
 class Damage(Replication):
     corrupt = at(20, storage={"host": "b", "corrupt_replica": "web"})
 
