@@ -297,7 +297,8 @@ DWCP_TABLE(AgentFile) {
           .optional("buckets", &AgentFile::buckets, "The buckets that this host may use, under names of your choice.")
           .optional("tracing", &AgentFile::tracing, "Export of distributed traces.")
           .optional("hooks", &AgentFile::hooks,
-                    "Programs that `dwcp replicate --hook` and `dwcp drill --check` may run on this host, by name: "
+                    "Programs that `dwcp rollout`, `dwcp replicate --hook` and `dwcp drill --check` may run on this "
+                    "host, by name: "
                     "`{dns: /usr/local/sbin/update-dns}`.");
   return table;
 }

@@ -51,6 +51,10 @@ Task<void> Services::run(LocalClients* local) {
   node::start_cache(node_, services);
   services.spawn(api_->run());
   api::Server::serve_network(api_, services);
+  if (node_.has_registry()) {
+    const auto boot = system_.read(boot_id_file);  // without it no reboot is seen, and a rollout pauses
+    services.spawn(api_->run_rollouts(boot ? *boot : ""));
+  }
   if (local) {
     local->give_http_to(api_);
     services.spawn(local->serve());

@@ -21,6 +21,8 @@ namespace dwcp::agent {
 struct BucketSection;
 struct FenceSection;
 
+inline constexpr const char* boot_id_file = "/proc/sys/kernel/random/boot_id";
+
 struct FileStatus {
   std::filesystem::file_time_type modified{};
   bool world_accessible = false;

@@ -43,7 +43,7 @@ endforeach()
 install(EXPORT dwcpTargets NAMESPACE dwcp:: DESTINATION ${package_folder} COMPONENT development)
 configure_package_config_file(cmake/dwcpConfig.cmake.in ${PROJECT_BINARY_DIR}/package/dwcpConfig.cmake
   INSTALL_DESTINATION ${package_folder})
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/dwcpConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/dwcpConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/package/dwcpConfig.cmake ${PROJECT_BINARY_DIR}/package/dwcpConfigVersion.cmake
     cmake/Packages.cmake cmake/Boost.cmake
   DESTINATION ${package_folder} COMPONENT development)

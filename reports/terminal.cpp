@@ -30,6 +30,7 @@ class ResultView {
       for (const MigrationResult& migration : r_.migrations) show(migration);
     totals();
     outages();
+    rollout();
     replication();
     thresholds();
     violations();
@@ -248,6 +249,20 @@ class ResultView {
     std::string names;
     for (const std::string& vm : down) names += (names.empty() ? "" : ", ") + vm;
     if (!down.empty()) labelled("still down", names);
+  }
+
+  void rollout() {
+    if (!r_.metric("rollout.stage")) return;
+    const auto text = [this](const std::string& name) { return metric_text(name, r_.metric(name).value_or(0)); };
+    std::string state = "unfinished";
+    if (r_.metric("rollout.completed") > 0) state = "completed";
+    if (r_.metric("rollout.rolled_back") > 0) state = "rolled back";
+    if (r_.metric("rollout.paused") > 0) state = "paused";
+    line();
+    spread(paint(style_, Ink::bold, "rollout"), state);
+    rule();
+    row("stage", text("rollout.stage"), "duration", text("rollout.duration_s"));
+    row("rebooted", text("rollout.hosts_rebooted"), "upgraded", text("rollout.hosts_upgraded"));
   }
 
   void replication() {

@@ -287,6 +287,75 @@ const (
 	DrillStateFailed  DrillState = "failed"
 )
 
+// RolloutRequestWaitFor is an enumeration. Newer agents may send other values.
+type RolloutRequestWaitFor string
+
+const (
+	RolloutRequestWaitForReboot  RolloutRequestWaitFor = "reboot"
+	RolloutRequestWaitForRestart RolloutRequestWaitFor = "restart"
+	RolloutRequestWaitForExit    RolloutRequestWaitFor = "exit"
+)
+
+// RolloutActionAction is an enumeration. Newer agents may send other values.
+type RolloutActionAction string
+
+const (
+	RolloutActionActionPause    RolloutActionAction = "pause"
+	RolloutActionActionResume   RolloutActionAction = "resume"
+	RolloutActionActionRollBack RolloutActionAction = "roll_back"
+	RolloutActionActionCancel   RolloutActionAction = "cancel"
+	RolloutActionActionFinalize RolloutActionAction = "finalize"
+)
+
+// RolloutState is an enumeration. Newer agents may send other values.
+type RolloutState string
+
+const (
+	RolloutStatePlanned     RolloutState = "planned"
+	RolloutStateRunning     RolloutState = "running"
+	RolloutStateRollingBack RolloutState = "rolling_back"
+	RolloutStatePaused      RolloutState = "paused"
+	RolloutStateCompleted   RolloutState = "completed"
+	RolloutStateFinalized   RolloutState = "finalized"
+	RolloutStateRolledBack  RolloutState = "rolled_back"
+	RolloutStateCancelled   RolloutState = "cancelled"
+)
+
+// RolloutHostState is an enumeration. Newer agents may send other values.
+type RolloutHostState string
+
+const (
+	RolloutHostStatePending    RolloutHostState = "pending"
+	RolloutHostStateChanged    RolloutHostState = "changed"
+	RolloutHostStateUpgraded   RolloutHostState = "upgraded"
+	RolloutHostStateRolledBack RolloutHostState = "rolled_back"
+	RolloutHostStateSkipped    RolloutHostState = "skipped"
+)
+
+// RolloutHostStep is an enumeration. Newer agents may send other values.
+type RolloutHostStep string
+
+const (
+	RolloutHostStepNone    RolloutHostStep = "none"
+	RolloutHostStepDrain   RolloutHostStep = "drain"
+	RolloutHostStepHook    RolloutHostStep = "hook"
+	RolloutHostStepDoctor  RolloutHostStep = "doctor"
+	RolloutHostStepTrial   RolloutHostStep = "trial"
+	RolloutHostStepRelease RolloutHostStep = "release"
+)
+
+// RolloutHostTrial is an enumeration. Newer agents may send other values.
+type RolloutHostTrial string
+
+const (
+	RolloutHostTrialNone         RolloutHostTrial = "none"
+	RolloutHostTrialNoGuest      RolloutHostTrial = "no_guest"
+	RolloutHostTrialPassed       RolloutHostTrial = "passed"
+	RolloutHostTrialAsFast       RolloutHostTrial = "as_fast"
+	RolloutHostTrialSlower       RolloutHostTrial = "slower"
+	RolloutHostTrialInconclusive RolloutHostTrial = "inconclusive"
+)
+
 // HostList: All hosts
 type HostList struct {
 	// The items.
@@ -1749,6 +1818,120 @@ type GuestDrill struct {
 	Error string `json:"error"`
 }
 
+// RolloutRequest: A staged rollout. Hooks are names from each host's configuration.
+type RolloutRequest struct {
+	// Upgrades a drained host.
+	Hook string `json:"hook"`
+	// Undoes the upgrade. Without it, a bad release pauses the rollout.
+	RollbackHook string `json:"rollback_hook,omitempty"`
+	// Must succeed after the host's return.
+	Check string `json:"check,omitempty"`
+	// Cumulative percentages of the hosts; 10,50,100 by default.
+	Stages string `json:"stages,omitempty"`
+	// The hosts to upgrade; all by default.
+	Hosts []string `json:"hosts,omitempty"`
+	// The machine's reboot (default), the agent's restart, or the hook's exit.
+	WaitFor RolloutRequestWaitFor `json:"wait_for,omitempty"`
+	// Hosts in maintenance together, up to 16; 1 by default.
+	AtOnce *int64 `json:"at_once,omitempty"`
+	// Time between a stage and its evaluation; 300 by default.
+	SoakS *float64 `json:"soak_s,omitempty"`
+	// Time limit for a host's hook, return and check; 1800 by default.
+	TimeoutS *float64 `json:"timeout_s,omitempty"`
+	// When hosts may enter maintenance, such as 'Sat,Sun 22:00-04:00 +01:00'; UTC without an offset.
+	Window string `json:"window,omitempty"`
+	// The guest for all trial migrations; a small one by default.
+	TrialGuest string `json:"trial_guest,omitempty"`
+	// How much longer a trial migration may take than before; 40 by default.
+	MaxSlowdownPercent *int64 `json:"max_slowdown_percent,omitempty"`
+	// Proceed even if protected guests could not fail over meanwhile.
+	AllowDegraded *bool `json:"allow_degraded,omitempty"`
+	// Options for every migration.
+	Migration *MigrationOptions `json:"migration,omitempty"`
+	// Only plan.
+	DryRun *bool `json:"dry_run,omitempty"`
+}
+
+// RolloutAction: A command for the current rollout.
+type RolloutAction struct {
+	// The command.
+	Action RolloutActionAction `json:"action"`
+	// With resume: hosts to leave as they are.
+	Skip []string `json:"skip,omitempty"`
+	// With resume: proceed without failover capacity.
+	AllowDegraded *bool `json:"allow_degraded,omitempty"`
+	// With roll_back: replaces the rollout's rollback hook.
+	RollbackHook string `json:"rollback_hook,omitempty"`
+}
+
+// Rollout: The current or most recent rollout.
+type Rollout struct {
+	// Counts from 1; 0 for a dry run.
+	ID int64 `json:"id"`
+	// A completed rollout can be rolled back until it is finalized.
+	State RolloutState `json:"state"`
+	// Why it is paused, what it waits for, or why a planned one cannot start.
+	Reason string `json:"reason"`
+	// Why it is rolled back.
+	RollbackCause string `json:"rollback_cause"`
+	// The current stage, from 1.
+	Stage int64 `json:"stage"`
+	// The number of stages that have hosts.
+	Stages int64 `json:"stages"`
+	// As requested.
+	Hook string `json:"hook"`
+	// As requested.
+	RollbackHook string `json:"rollback_hook"`
+	// As requested.
+	Window string `json:"window"`
+	// The requester.
+	AskedBy string `json:"asked_by"`
+	// The time of the request.
+	StartedAt time.Time `json:"started_at"`
+	// The host whose agent runs it.
+	Coordinator string `json:"coordinator"`
+	// The newest release whose stored formats are enabled.
+	ClusterVersion string `json:"cluster_version"`
+	// By stage.
+	Hosts []RolloutHost `json:"hosts"`
+	// Expected migrations, without trials; only in the response to createRollout.
+	Moves []RolloutMove `json:"moves"`
+}
+
+// RolloutHost: One host of a rollout.
+type RolloutHost struct {
+	// Host name.
+	Name string `json:"name"`
+	// From 1.
+	Stage int64 `json:"stage"`
+	// Changed: a hook has started, and the checks have not passed.
+	State RolloutHostState `json:"state"`
+	// While it is in maintenance.
+	Step RolloutHostStep `json:"step"`
+	// The result of its trial migration; the last three are timed.
+	Trial RolloutHostTrial `json:"trial"`
+	// Of a timed trial, up to 255.
+	SlowdownPercent int64 `json:"slowdown_percent"`
+}
+
+// RolloutMove: A migration that a drain is expected to need.
+type RolloutMove struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Its UUID.
+	UUID string `json:"uuid"`
+	// Source host.
+	From string `json:"from"`
+	// Destination host.
+	To string `json:"to"`
+}
+
+// Hooks: The hooks in a host's configuration.
+type Hooks struct {
+	// Their names.
+	Hooks []string `json:"hooks"`
+}
+
 func newEventData(kind string) any {
 	switch kind {
 	case "snapshot":
@@ -1954,6 +2137,26 @@ func (c *Client) CancelPlan(ctx context.Context, id string, options ...CallOptio
 // RunPlan sends POST /v1/plans/{id}/run. Runs a plan; evacuated hosts enter maintenance mode.
 func (c *Client) RunPlan(ctx context.Context, id string, options ...CallOption) (*Plan, error) {
 	return call[Plan](ctx, c, request{method: "POST", path: "/v1/plans/" + escape(id) + "/run"}, options)
+}
+
+// GetRollout sends GET /v1/rollout. The current or most recent rollout.
+func (c *Client) GetRollout(ctx context.Context, options ...CallOption) (*Rollout, error) {
+	return call[Rollout](ctx, c, request{method: "GET", path: "/v1/rollout"}, options)
+}
+
+// CreateRollout sends POST /v1/rollout. Plans or starts a staged upgrade of the hosts.
+func (c *Client) CreateRollout(ctx context.Context, body RolloutRequest, options ...CallOption) (*Rollout, error) {
+	return call[Rollout](ctx, c, request{method: "POST", path: "/v1/rollout", body: body}, options)
+}
+
+// ControlRollout sends POST /v1/rollout/actions. Pauses, resumes, rolls back, cancels or finalizes the rollout.
+func (c *Client) ControlRollout(ctx context.Context, body RolloutAction, options ...CallOption) (*Rollout, error) {
+	return call[Rollout](ctx, c, request{method: "POST", path: "/v1/rollout/actions", body: body}, options)
+}
+
+// GetHooks sends GET /v1/hooks. The names of a host's hooks.
+func (c *Client) GetHooks(ctx context.Context, query AgentChoice, options ...CallOption) (*Hooks, error) {
+	return call[Hooks](ctx, c, request{method: "GET", path: "/v1/hooks", query: query}, options)
 }
 
 // ReleaseHost sends POST /v1/hosts/{name}/release. Ends a host's maintenance mode.

@@ -11,6 +11,7 @@ dwcp_component(cli_agent
     plan_follow.cpp plan_scenario.cpp plan_view.cpp process.cpp view.cpp ../exit_codes.cpp ../cluster/registry_orders.cpp ../cluster/rule_orders.cpp ../transfer/host.cpp process_figures.cpp foreign_json.cpp clock.cpp forecast_view.cpp
     fence_check.cpp log_limit.cpp reload.cpp ../cluster/backup.cpp ../cluster/edge_status.cpp ../cluster/health_view.cpp ../cluster/pki_requests.cpp
     ../cluster/cloud_init.cpp ../replication/direct_restore.cpp ../replication/image_files.cpp ../replication/restore.cpp
+    ../rollout/requests.cpp ../rollout/view.cpp
     ../replication/recovery.cpp ../replication/replicate.cpp ../replication/view.cpp
   PUBLIC dwcp::agent dwcp::reports
   PRIVATE dwcp::build_info PkgConfig::libssl PkgConfig::libcrypto ${libvirt} nlohmann_json::nlohmann_json)

@@ -133,9 +133,18 @@ ExitCode follow(ApiClient& client, const PlanOrder& o, OrderedJson plan) {
 
 }  // namespace
 
-ExitCode carry_out(const PlanOrder& o) {
+void require_new_scenario_file(const PlanOrder& o) {
   if (!o.keep.empty() && std::filesystem::exists(o.keep))
     throw Error(Errc::already_exists, "'" + o.keep + "' already exists; choose another name");
+}
+
+void keep_and_simulate(ApiClient& client, const PlanOrder& o, const OrderedJson& plan, double within_s) {
+  keep_scenario(client, o, plan, within_s);
+  if (o.simulate) run_scenario(o);
+}
+
+ExitCode carry_out(const PlanOrder& o) {
+  require_new_scenario_file(o);
   ApiClient client(o.socket);
   OrderedJson wanted = o.wanted;
   double within_s = 0;
@@ -149,8 +158,7 @@ ExitCode carry_out(const PlanOrder& o) {
     if (plan.at("moves").empty()) {
       if (!o.keep.empty()) std::cerr << "dwcp: no guest would move, so there is nothing to simulate" << std::endl;
     } else if (!o.keep.empty()) {
-      keep_scenario(client, o, plan, within_s);
-      if (o.simulate) run_scenario(o);
+      keep_and_simulate(client, o, plan, within_s);
     }
     if (o.json) print_plan(plan);
     return plan.value("keeps", OrderedJson()) == "no" ? ExitCode::failed : ExitCode::passed;

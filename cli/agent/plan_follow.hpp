@@ -20,4 +20,9 @@ struct PlanOrder {
 // Passed when all that were to go have arrived; of a dry run, when it is not known that they would be late.
 ExitCode carry_out(const PlanOrder& order);
 
+// Throws Error(already_exists) if `order.keep` names an existing file.
+void require_new_scenario_file(const PlanOrder& order);
+// Saves the scenario. With `order.simulate`, `dwcp run` then replaces this process.
+void keep_and_simulate(ApiClient& client, const PlanOrder& order, const OrderedJson& plan, double within_s);
+
 }  // namespace dwcp::cli

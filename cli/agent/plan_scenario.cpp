@@ -162,7 +162,7 @@ class ScenarioText {
   void write_rules() {
     std::string rules;
     for (const LiveJson& rule : live_.rules) rules += (rules.empty() ? "" : ", ") + quoted_text(text_at(rule, "rule"));
-    if (!rules.empty()) line("cluster: {rules: [" + rules + "]}");
+    if (!rules.empty() || live_.plan.contains("rollout")) line("cluster: {rules: [" + rules + "]}");
   }
 
   // Each site has a switch, to which its hosts' lines go.
@@ -301,6 +301,11 @@ class ScenarioText {
     for (const LiveJson* guest : guests_) keys[text_at(*guest, "uuid")] = key_of(*guest);
     line("\nevents:");
     line("  - at: " + time_text(begins_s));
+    if (LiveJson event = live_.plan.value("rollout", LiveJson()); !event.is_null()) {
+      if (const auto key = keys.find(text_at(event, "trial_vm")); key != keys.end()) event["trial_vm"] = key->second;
+      return line("    rollout: " + event.dump(-1, ' ', true, LiveJson::error_handler_t::replace) +
+                  "  # the release is assumed");
+    }
     line("    plan:");
     if (live_.within_s > 0) line("      by: " + time_text(live_.within_s + begins_s));
     line("      moves:");

@@ -33,6 +33,8 @@ nav:
           - Edge sites: docs/edge.md
           - High availability: docs/high-availability.md
           - Content cache: docs/content-cache.md
+          - Rollouts: docs/rollouts.md
+          - Upgrades and mixed versions: docs/upgrades.md
           - Replication: docs/replication.md
           - Replication on libvirt: docs/replication-libvirt.md
           - Migration to a replica: docs/replication-migration.md

@@ -5,6 +5,7 @@
 #include "engine/api/json_text.hpp"
 #include "engine/node/archives/uploads.hpp"
 #include "engine/node/health/cluster_health.hpp"
+#include "engine/node/rollout/commands.hpp"
 #include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::api {
@@ -42,6 +43,7 @@ Task<void> add_cluster_health(Service& service, Json& health) {
   const node::ClusterStatePtr state = co_await service.cluster.whole();
   add_findings(health, node::check_cluster(node, *state));
   add_findings(health, node::check_redundancy(node, *state));
+  add_findings(health, node::check_upgrades(node, *state));
   std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
     for (const node::ClusterHost& host : *state->hosts)
       if (host.presence == node::Presence::alive && host.name != service.cluster.name() && !node::is_edge(host))

@@ -8,6 +8,7 @@
 #include "engine/api/edge_service.hpp"
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_documents.hpp"
+#include "engine/api/rollout_documents.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -25,6 +26,8 @@ const char* type_mismatch(const Json& value, const Key& key) {
       return value.is_number() ? nullptr : "a number";
     case Kind::texts:
       return value.is_array() && std::ranges::all_of(value, &Json::is_string) ? nullptr : "a list of strings";
+    case Kind::object:
+      return value.is_object() ? nullptr : "an object";
     case Kind::objects:
       if (!value.is_array()) return "a list of objects";
       for (const Json& item : value) check_object(item, schema_named(key.of));
@@ -149,7 +152,8 @@ std::vector<Schema> migration_schemas() {
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
   for (const std::vector<Schema>& more :
        {health_schemas(), edge_schemas(), pki_schemas(), backup_schemas(), cache_schemas(), migration_schemas(),
-        report_schemas(), query_schemas(), replication_schemas(), archive_schemas(), cost_schemas(), history_schemas()})
+        report_schemas(), query_schemas(), replication_schemas(), archive_schemas(), cost_schemas(), history_schemas(),
+        rollout_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

@@ -10,6 +10,7 @@
 #include "engine/base/percent.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/replication/service.hpp"
+#include "engine/node/rollout/cluster_version.hpp"
 #include "engine/node/view/replica_placement.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -214,6 +215,7 @@ Task<Response> put_replication(Service& service, const Call& call) {
   if (const auto* current = replication.policies().active(guest.uuid)) wanted->settings = current->settings;
   if (body.value("remove_hook", false)) wanted->settings.hook.clear();
   read_settings(body, wanted->settings);
+  co_await node::require_cluster_version(service.cluster, node::replication_release, "replication");
   co_await replication.replicate(wanted->vm, wanted->replica, wanted->settings);
   co_return co_await replication_response(service, guest.uuid, guest.name);
 }

@@ -6,6 +6,7 @@
 #include "engine/api/handlers.hpp"
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_handlers.hpp"
+#include "engine/api/rollout_handlers.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -90,6 +91,15 @@ const std::vector<Route>& routes() {
       named("cancelPlan",
             {"DELETE", "/v1/plans/{id}", Role::mover, "Cancels a plan; migrating guests keep running at their source",
              "", "Plan", "", 202, delete_plan, here}),
+      named("getRollout", {"GET", "/v1/rollout", Role::viewer, "The current or most recent rollout", "", "Rollout", "",
+                           200, get_rollout, here}),
+      named("createRollout", {"POST", "/v1/rollout", Role::admin, "Plans or starts a staged upgrade of the hosts",
+                              "RolloutRequest", "Rollout", "", 200, post_rollout}),
+      named("controlRollout", {"POST", "/v1/rollout/actions", Role::admin,
+                               "Pauses, resumes, rolls back, cancels or finalizes the rollout", "RolloutAction",
+                               "Rollout", "", 200, post_rollout_action}),
+      named("getHooks", {"GET", "/v1/hooks", Role::viewer, "The names of a host's hooks", "", "Hooks", "", 200,
+                         on_chosen_host<get_hooks>, false, "AgentChoice"}),
       named("releaseHost", {"POST", "/v1/hosts/{name}/release", Role::mover, "Ends a host's maintenance mode", "",
                             "Host", "", 200, release_host, here}),
       named("closeHost", {"POST", "/v1/hosts/{name}/close", Role::mover,

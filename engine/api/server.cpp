@@ -11,6 +11,7 @@
 #include "engine/api/rates.hpp"
 #include "engine/api/reading.hpp"
 #include "engine/api/request_reader.hpp"
+#include "engine/api/rollout_handlers.hpp"
 #include "engine/api/routes.hpp"
 #include "engine/api/schema.hpp"
 #include "engine/api/transport_channel.hpp"
@@ -312,6 +313,8 @@ Task<void> Server::run() {
   };
   co_await platform::in_scope(state->platform(), std::move(body));
 }
+
+Task<void> Server::run_rollouts(std::string boot_id) { return api::run_rollouts(state_->service, std::move(boot_id)); }
 
 Task<void> Server::serve(std::shared_ptr<ByteChannel> channel, Caller caller, std::string begun) {
   const auto state = state_;

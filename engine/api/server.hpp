@@ -48,6 +48,8 @@ class Server {
   static void serve_network(const std::shared_ptr<Server>& server, platform::Scope& clients);
   // Keeps what clients are told true, until cancelled.
   Task<void> run();
+  // Takes part in rollouts, until cancelled. `boot_id` changes with every boot. Precondition: there is a registry.
+  Task<void> run_rollouts(std::string boot_id);
   // Serves one connection to its end. Never throws for what a client does. `begun`: what was read of it already.
   Task<void> serve(std::shared_ptr<ByteChannel> channel, Caller caller, std::string begun = {});
   // Handles one request from this process. Errors are responses, as for any client. Does not stream events.

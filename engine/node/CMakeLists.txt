@@ -2,6 +2,12 @@
 dwcp_component(foresight
   SOURCES forecasts/foresight.cpp forecasts/past_moves.cpp forecasts/processing.cpp
   PUBLIC dwcp::migration dwcp::pba)
+dwcp_component(rollout
+  SOURCES rollout/cluster_version.cpp rollout/commands.cpp rollout/context.cpp rollout/gate.cpp rollout/hook_runner.cpp rollout/record.cpp
+    rollout/schedule.cpp rollout/service.cpp rollout/steps.cpp rollout/store.cpp rollout/trial.cpp rollout/window.cpp
+  PUBLIC dwcp::node
+  PRIVATE PkgConfig::zstd)
+dwcp_cold(dwcp_rollout)
 dwcp_component(node
   SOURCES
     assembly/address_table.cpp assembly/door.cpp assembly/etcd_watch.cpp assembly/job_board.cpp assembly/membership.cpp assembly/neighbours.cpp assembly/node.cpp assembly/registry.cpp assembly/registry_arbiter.cpp assembly/revocation_list.cpp assembly/status.cpp

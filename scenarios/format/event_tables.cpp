@@ -209,6 +209,47 @@ DWCP_TABLE(RebalanceEvent) {
   return table;
 }
 
+DWCP_TABLE(ModelRelease) {
+  static const auto table =
+      ObjectTable<ModelRelease>("modelled release", "What the hook of a rollout installs.")
+          .optional("version", &ModelRelease::version, "The version that upgraded agents report.")
+          .optional("reboot", &ModelRelease::reboot, "How long a host is down.")
+          .optional("speed", &ModelRelease::speed, "The share of their rate that an upgraded host's links keep.")
+          .optional("breaks", &ModelRelease::breaks,
+                    "What fails on an upgraded host. `outgoing`: only migrations that leave it.")
+          .optional("breaks_after", &ModelRelease::breaks_after, "The time from the boot until migrations fail.");
+  return table;
+}
+
+DWCP_TABLE(RolloutEvent) {
+  static const auto table = with_migration_keys(
+      ObjectTable<RolloutEvent>("rollout",
+                                "Has the defaults of `dwcp rollout`, and lasts until the rollout pauses or ends.")
+          .optional("release", &RolloutEvent::release, "The release.")
+          .optional("stages", &RolloutEvent::stages, "Cumulative percentages of the hosts.")
+          .optional("hosts", &RolloutEvent::hosts, "The hosts to upgrade; all by default.", StandsFor{a_host})
+          .optional("hosts_at_once", &RolloutEvent::hosts_at_once, "Hosts in maintenance together.", Range{1, 16})
+          .optional("soak", &RolloutEvent::soak, "Time between a stage and its evaluation.")
+          .optional("host_timeout", &RolloutEvent::timeout, "Time limit for a host's hook, return and check.")
+          .optional("window", &RolloutEvent::window,
+                    "The maintenance window. Agents' clocks start on a Thursday at 00:00 UTC.")
+          .optional("trial_vm", &RolloutEvent::trial_vm, "The VM for all trial migrations.", StandsFor{a_vm})
+          .optional("max_slowdown_percent", &RolloutEvent::max_slowdown_percent,
+                    "How much longer a trial may take than before.")
+          .optional("allow_degraded", &RolloutEvent::allow_degraded, "Proceed without failover capacity.")
+          .optional("rollback", &RolloutEvent::rollback, "Whether there is a rollback hook."));
+  return table;
+}
+
+DWCP_TABLE(RolloutActionEvent) {
+  static const auto table =
+      ObjectTable<RolloutActionEvent>("rollout action", "Lasts until the rollout pauses or ends.")
+          .required("do", &RolloutActionEvent::action, "The command.")
+          .optional("skip", &RolloutActionEvent::skip, "With `resume`: hosts to leave as they are.", StandsFor{a_host})
+          .shorthand("do");
+  return table;
+}
+
 DWCP_TABLE(PlanEvent::Move) {
   static const auto table = ObjectTable<PlanEvent::Move>("planned move", "One VM of a plan.")
                                 .required("vm", &PlanEvent::Move::vm, "Which.", StandsFor{a_vm})
@@ -275,7 +316,10 @@ DWCP_TABLE(Event) {
               Case<FailoverEvent>{"failover", "`dwcp failover`: starts VMs from their replicas."},
               Case<DrillEvent>{"drill", "`dwcp drill`: boots and checks replicas."},
               Case<WarmCacheEvent>{"warm_cache", "`dwcp cache warm`: adds an image to the content cache."},
-              Case<ClearCacheEvent>{"clear_cache", "`dwcp cache clear` on the host."});
+              Case<ClearCacheEvent>{"clear_cache", "`dwcp cache clear` on the host."},
+              Case<RolloutEvent>{"rollout", "`dwcp rollout`: upgrades the hosts in stages."},
+              Case<RolloutActionEvent>{"rollout_action",
+                                       "Pauses, resumes, rolls back, cancels or finalizes the rollout."});
   return table;
 }
 

@@ -12,6 +12,7 @@
 #include "engine/base/units.hpp"
 #include "engine/migration/policy.hpp"
 #include "scenarios/format/replication.hpp"
+#include "scenarios/format/rollout.hpp"
 
 namespace dwcp::scenarios {
 
@@ -65,6 +66,7 @@ struct RebalanceEvent : MigrationKeys {
   bool consolidate = false;
   bool minimize_cost = false;
 };
+struct RolloutEvent : MigrationKeys, RolloutKeys {};
 // A VM moves to another host again and again, both drawn from the seed.
 struct ChurnEvent {
   Duration every{0}, until{0};
@@ -135,7 +137,8 @@ struct Event {
                TryPathEvent, CloseEvent, ReleaseEvent, LostEvent, BackEvent, JoinEvent, LeaveEvent, RecoverEvent,
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
                BackupEvent, RestoreEvent, DoctorEvent, TuneEvent, ReplicateEvent, UnreplicateEvent, VerifyEvent,
-               DiscardEvent, FailoverEvent, DrillEvent, WarmCacheEvent, ClearCacheEvent>
+               DiscardEvent, FailoverEvent, DrillEvent, WarmCacheEvent, ClearCacheEvent, RolloutEvent,
+               RolloutActionEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

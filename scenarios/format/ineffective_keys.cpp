@@ -154,6 +154,7 @@ class KeyAudit {
     if (const auto* one = event.as<MigrateEvent>()) options(at + "/migrate", *one);
     if (const auto* one = event.as<EvacuateEvent>()) options(at + "/evacuate", *one);
     if (const auto* one = event.as<RebalanceEvent>()) options(at + "/rebalance", *one);
+    if (const auto* one = event.as<RolloutEvent>()) options(at + "/rollout", *one);
     if (const auto* one = event.as<RecallEvent>()) options(at + "/recall", *one);
     if (const auto* one = event.as<PlanEvent>()) options(at + "/plan", *one);
     if (const auto* one = event.as<ChurnEvent>())

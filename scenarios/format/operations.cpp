@@ -14,7 +14,8 @@ bool needs_cluster(const Event& event) {
   return event.as<LostEvent>() || event.as<BackEvent>() || event.as<JoinEvent>() || event.as<LeaveEvent>() ||
          event.as<RecoverEvent>() || event.as<ProtectEvent>() || event.as<UnprotectEvent>() || event.as<RulesEvent>() ||
          event.as<StatusEvent>() || event.as<RemoveEvent>() || event.as<RevokeEvent>() || event.as<RotateCaEvent>() ||
-         event.as<BackupEvent>() || event.as<RestoreEvent>();
+         event.as<BackupEvent>() || event.as<RestoreEvent>() || event.as<RolloutEvent>() ||
+         event.as<RolloutActionEvent>();
 }
 
 void check_events(const Scenario& scenario, const Document& document, const ReportProblem& report) {
@@ -92,6 +93,10 @@ std::set<std::string> initial_members(const Scenario& scenario) {
     if (const auto* join = event.as<JoinEvent>(); join && !left.contains(join->host)) members.erase(join->host);
   }
   return members;
+}
+
+bool has_rollout(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.events, [](const Event& event) { return event.as<RolloutEvent>(); });
 }
 
 bool is_discovered(const Scenario& scenario, const std::string& host) {

@@ -15,4 +15,6 @@ bool is_discovered(const Scenario& scenario, const std::string& host);
 
 std::vector<Problem> problems_of_operations(const Scenario& scenario, const Document& document);
 
+bool has_rollout(const Scenario& scenario);
+
 }  // namespace dwcp::scenarios

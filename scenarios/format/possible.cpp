@@ -238,6 +238,11 @@ class Check {
     if (!scenario_.cluster) problem(at, "rebalance needs a cluster; add 'cluster: {}'");
   }
 
+  void look_at(const std::string& at, const Event&, const RolloutEvent&) {
+    moved_freely_ = true;
+    if (scenario_.world != WorldKind::sim) problem(at, "a rollout reboots hosts; it needs 'world: sim'");
+  }
+
   void look_at(const std::string& at, const Event& event, const PlanEvent& plan) {
     moved_freely_ = true;
     deadline(at, event, plan.by);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/native/written_files.hpp"
+#include "engine/node/rollout/cluster_version.hpp"
 #include "engine/security/edge_certificate.hpp"
 #include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/operations.hpp"
@@ -58,6 +59,8 @@ Json common_keys(const Scenario& scenario) {
   keys["history"]["enabled"] = false;
   keys["limits"]["outgoing"] = outgoing_limit(scenario);
   keys["security"]["plain_text"] = engine.security == Security::plain_text;
+  if (has_rollout(scenario))
+    for (const char* hook : {install_hook, remove_hook, check_hook}) keys["hooks"][hook] = hook;
   Json& registry = keys["registry"];
   if (!scenario.cluster) {
     registry["kind"] = "none";
@@ -173,7 +176,9 @@ Result<agent::Settings> Provisioning::settings(const std::string& host) {
   if (place.site.empty()) place.site = described.site;
   if (place.rack.empty()) place.rack = described.rack;
   if (place.has.empty()) place.has = described.has;
-  settings->node.version = "scenario";  // the build's description would change the size of messages
+  // The build's description would change the size of messages.
+  const auto installed = setup.system->read(version_file);
+  settings->node.version = installed && !installed->empty() ? *installed : node::this_release.text() + ".0+sc";
   settings->node.plain_api_port = world_.plain_api_port;
   return settings;
 }

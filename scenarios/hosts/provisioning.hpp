@@ -12,6 +12,9 @@ namespace dwcp::scenarios {
 
 class Provisioning {
  public:
+  // If this file of a host has text, its agent reports that as its version.
+  static constexpr const char* version_file = "/etc/dwcp-release";
+
   struct World {
     // The address of the host's agent on one of its links.
     std::function<platform::Endpoint(const std::string& host, std::size_t link)> address;

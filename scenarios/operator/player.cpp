@@ -35,6 +35,8 @@ void Player::start(std::size_t index) {
           migrations_.play(what, event.via, done);
         else if constexpr (requires { plans_.play(what, event.via, done); })
           plans_.play(what, event.via, done);
+        else if constexpr (requires { rollouts_.play(what, event.via, done); })
+          rollouts_.play(what, event.via, done);
         else if constexpr (requires { status_.play(what, event.via, done); })
           status_.play(what, event.via, done);
         else if constexpr (requires { caches_.play(what, event.via, done); })
@@ -68,6 +70,7 @@ bool Player::finish() {
 
 void Player::conclude() {
   migrations_.conclude();
+  rollouts_.conclude();
   for (std::size_t i = 0; i < progress_.size(); ++i) {
     const Event& event = stage_.scenario.events[i];
     // An event that moves guests is judged by its guests.

@@ -6,6 +6,7 @@
 #include "scenarios/operator/migrations.hpp"
 #include "scenarios/operator/plans.hpp"
 #include "scenarios/operator/replication.hpp"
+#include "scenarios/operator/rollouts.hpp"
 #include "scenarios/operator/status_check.hpp"
 
 namespace dwcp::scenarios {
@@ -40,6 +41,7 @@ class Player {
   MigrationEvents migrations_;
   PlanEvents plans_{stage_, client_};
   CacheEvents caches_{stage_, client_};
+  RolloutEvents rollouts_{stage_, client_};
   Administration administration_{stage_, client_};
   ReplicationEvents replication_{stage_, client_};
   StatusCheck status_{stage_};

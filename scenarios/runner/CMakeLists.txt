@@ -1,6 +1,6 @@
 # From scenarios to results. The simulated world needs ns-3; without it only live worlds run.
 if(TARGET dwcp::sim)
-  set(simulation link_load.cpp link_series.cpp link_totals.cpp sim_availability.cpp sim_buckets.cpp sim_edge.cpp sim_faults.cpp sim_fencing.cpp sim_guests.cpp sim_host.cpp sim_link_faults.cpp sim_links.cpp sim_replication.cpp sim_series.cpp simulation.cpp traffic.cpp)
+  set(simulation link_load.cpp link_series.cpp link_totals.cpp sim_availability.cpp sim_buckets.cpp sim_edge.cpp sim_faults.cpp sim_fencing.cpp sim_guests.cpp sim_host.cpp sim_link_faults.cpp sim_links.cpp sim_releases.cpp sim_replication.cpp sim_series.cpp simulation.cpp traffic.cpp)
   set(simulator dwcp::sim)
 else()
   set(simulation no_simulator.cpp)
@@ -18,7 +18,7 @@ dwcp_component(scenarios
     ../hosts/host_agent.cpp ../hosts/memory_system.cpp ../hosts/nat.cpp ../hosts/provisioning.cpp ../hosts/reachability.cpp
     ../operator/cache_events.cpp
     ../operator/administration.cpp ../operator/client.cpp ../operator/migrations.cpp ../operator/plans.cpp ../operator/player.cpp ../operator/replication.cpp ../operator/request_bodies.cpp ../operator/status_check.cpp
-    ../operator/review.cpp
+    ../operator/review.cpp ../operator/rollouts.cpp
   PUBLIC dwcp::runner dwcp::agent
   PRIVATE ${simulator})
 dwcp_cold(dwcp_runner dwcp_scenarios)

@@ -98,6 +98,7 @@ void Requests::cannot_leave(const std::string& vm, const std::string& why) {
 }
 
 void Requests::add_metrics(reports::Result& result) const {
+  for (const auto& [name, value] : metrics_) result.metrics[name] = value;
   const auto never = std::ranges::count(result.migrations, "not_begun", &MigrationResult::outcome);
   result.metrics["migrations.not_begun"] = static_cast<double>(never);
   result.metrics["requests.refused"] = static_cast<double>(std::ranges::count(missed_, "refused", &Unmet::what));

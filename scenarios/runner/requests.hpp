@@ -2,6 +2,7 @@
 // migrations that were to complete.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -44,6 +45,8 @@ class Requests {
   // A rebalance plans to move this VM.
   void to_rebalance(std::string vm) { rebalanced_.push_back(std::move(vm)); }
   const std::vector<std::string>& rebalanced() const { return rebalanced_; }
+  // Metrics that events report themselves.
+  std::map<std::string, double>& metrics() { return metrics_; }
   void fault(Duration now) {
     if (!first_fault_) first_fault_ = now;
   }
@@ -61,6 +64,7 @@ class Requests {
   std::vector<Leaving> leaving_;
   std::vector<reports::Unmet> missed_;
   std::optional<Duration> first_fault_;
+  std::map<std::string, double> metrics_;
 };
 
 // Marks what a threshold of the scenario speaks of: it decides then. Whoever says how many migrations complete, and not

@@ -25,6 +25,7 @@
 #include "scenarios/runner/sim_edge.hpp"
 #include "scenarios/runner/sim_faults.hpp"
 #include "scenarios/runner/sim_links.hpp"
+#include "scenarios/runner/sim_releases.hpp"
 #include "scenarios/runner/sim_replication.hpp"
 #include "scenarios/runner/sim_series.hpp"
 #include "scenarios/runner/traffic.hpp"
@@ -115,7 +116,7 @@ class Simulation : private HostControl {
       return world_.endpoint(hosts_.at(host)->machine(), *links_[link], agent_port);
     };
     const auto hardware = [this](const std::string& host) {
-      MemorySystem::Hardware devices = fencing_.hardware(host);
+      MemorySystem::Hardware devices = releases_.hardware(host);
       devices.object_store = std::bind_front(&SimBuckets::store, &buckets_, host);
       return devices;
     };
@@ -229,10 +230,10 @@ class Simulation : private HostControl {
     world_.at(world_.now() + tick_interval(), [this] { tick(); });
   }
 
-  // Edge networks, long fleet simulations, and replication without a migration, are sampled less often.
+  // Edge networks, long fleet simulations, and replication or a rollout without a migration, are sampled less often.
   Duration tick_interval() const {
     if (!edge_.empty()) return sample_interval * (experiment_.nothing_open() ? 100 : 25);
-    if (replicates_ && experiment_.nothing_open()) return 10 * sample_interval;
+    if ((replicates_ || has_rollout(scenario_)) && experiment_.nothing_open()) return 10 * sample_interval;
     return sample_interval *
            (is_fleet(scenario_) ? std::clamp<Duration::rep>(now() / std::chrono::seconds(10), 1, 25) : 1);
   }
@@ -339,6 +340,8 @@ class Simulation : private HostControl {
   SimEdge edge_{scenario_, hosts_, link_faults_};
   SimFencing fencing_{scenario_, world_, hosts_, guests_, experiment_};
   SimBuckets buckets_{world_, hosts_, experiment_.replication().checker(), job_.seed};
+  SimReleases releases_{{scenario_, world_, hosts_, links_, guests_, fencing_, experiment_,
+                         [this](const std::string& host) -> MemorySystem& { return provisioning_->system(host); }}};
   SimAvailability availability_{scenario_, hosts_, link_faults_, fencing_, experiment_};
   Player player_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}, job_.seed};
   Review review_{{scenario_, ids_, *this, experiment_, tracker_, sim::first_day}};

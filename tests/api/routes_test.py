@@ -1,7 +1,10 @@
 """Every route works through any agent, and responds as the OpenAPI description says."""
 
-from demo_cluster import CRAWL, ClusterCase, eventually
+import time
+
+from demo_cluster import CRAWL, eventually
 from mock_bucket import URLS, MockBucket
+from replication_case import ReplicationCase
 
 # They authenticate a host to the CA's host, or serve other agents; their features' tests cover them.
 FOR_AGENTS = {"joinCluster", "createEdgePermit", "renewCertificate", "getStoredRequest"}
@@ -12,7 +15,7 @@ TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [
          "object": [dict]}
 
 
-class Routes(ClusterCase):
+class Routes(ReplicationCase):
     def check(self, value, schema, where):
         """Stricter than JSON Schema: a field that is not described would be missing from the SDKs."""
         if "$ref" in schema:
@@ -74,6 +77,7 @@ class Routes(ClusterCase):
         self.start_cluster(DWCP_TRACING_LOG="true")
         self.read_description()
         self.unused = set(self.operations) - FOR_AGENTS - WITH_DISKS
+        self.roll_out()
         self.move_guests()
         for name, (method, path, _) in self.operations.items():
             if method == "GET" and "{id}" not in path and name not in WITH_DISKS:
@@ -92,6 +96,14 @@ class Routes(ClusterCase):
         id = self.use("createBucketRecovery", {"url": URLS[0], "host": "host-b", "action": "verify"})["id"]
         eventually(lambda: self.use("getBucketRecovery", id=id)["state"] == "succeeded")
         self.assertEqual(self.use("stopArchive")["state"], "stopped")
+
+    def roll_out(self):
+        closed = time.strftime("%a 01:00-02:00", time.gmtime(time.time() + 3 * 86400))
+        self.add_hooks("host-b", up="true")
+        request = {"hook": "up", "window": closed, "hosts": ["host-b"]}
+        eventually(lambda: self.request("POST", "/v1/rollout", {**request, "dry_run": True}).json.get("reason") == "")
+        self.assertTrue(self.use("createRollout", request)["moves"])
+        self.assertEqual(self.use("controlRollout", {"action": "cancel"})["state"], "cancelled")
 
     def move_guests(self):
         self.use("probeForecast", query="?to=host-a")

@@ -127,7 +127,7 @@ class Values(Base):
 
     def test_a_missing_timeline_says_what_writes_one(self) -> None:
         folder = self.copy_of("old")
-        with self.assertRaisesRegex(dwcp.Error, r"timeline.json does not exist: .*version 0\.1\.0, commit .*dwcp run"):
+        with self.assertRaisesRegex(dwcp.Error, r"timeline.json does not exist: .*version \d+\.\d+\.\d+, commit .*dwcp run"):
             dwcp.Result(folder).timeline
 
     def test_pickles(self) -> None:

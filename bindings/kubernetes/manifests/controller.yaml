@@ -23,7 +23,7 @@ spec:
       securityContext: {runAsNonRoot: true, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: controller
-          image: localhost/dwcp-controller:0.1.0
+          image: localhost/dwcp-controller:0.3.0
           args: ["-agents=$(AGENTS)"]
           env:
             - name: AGENTS

@@ -39,6 +39,7 @@ from ._load import load
 from ._moving import Migration, Progress
 from ._program import find_program
 from ._replication import RecoveryFailed, Replication
+from ._rollout import Rollout
 from ._request_options import request_options
 from ._result import Result
 from ._results import Results
@@ -71,7 +72,7 @@ if _TYPE_CHECKING:
     from . import hde
     from ._qemu import QemuStream
 
-__version__ = "0.1.0"
+__version__ = "0.3.0"
 
 __all__ = [
     "Aborted",
@@ -110,6 +111,7 @@ __all__ = [
     "Replication",
     "Result",
     "Results",
+    "Rollout",
     "RunFailed",
     "Scenario",
     "ScenarioError",

@@ -24,6 +24,7 @@ from ._moving import Migration
 from ._plan_request import evacuation, plan_options, rebalancing
 from ._printable import escape, printable
 from ._replication import Replication
+from ._rollout import Rollout
 from ._world import BLOCKING, LOOP, Place, World, run
 from .errors import ClusterError, Conflict, NotFound
 
@@ -352,6 +353,11 @@ class Cluster:
     ) -> Plan:
         """:meth:`rebalance` for asyncio."""
         return await self._plan(LOOP, rebalancing(consolidate) | plan_options(options), dry_run, within_s)
+
+    @property
+    def rollout(self) -> Rollout:
+        """Staged upgrades of the hosts."""
+        return Rollout(lambda method, target, body: run(self._ask_in(BLOCKING, method, target, body)))
 
     @property
     def rules(self) -> pandas.DataFrame:

@@ -478,6 +478,126 @@ pub enum DrillState {
     Unrecognized,
 }
 
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutRequestWaitFor {
+    #[serde(rename = "reboot")]
+    Reboot,
+    #[serde(rename = "restart")]
+    Restart,
+    #[serde(rename = "exit")]
+    Exit,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutActionAction {
+    #[serde(rename = "pause")]
+    Pause,
+    #[serde(rename = "resume")]
+    Resume,
+    #[serde(rename = "roll_back")]
+    RollBack,
+    #[serde(rename = "cancel")]
+    Cancel,
+    #[serde(rename = "finalize")]
+    Finalize,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutState {
+    #[serde(rename = "planned")]
+    Planned,
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "rolling_back")]
+    RollingBack,
+    #[serde(rename = "paused")]
+    Paused,
+    #[serde(rename = "completed")]
+    Completed,
+    #[serde(rename = "finalized")]
+    Finalized,
+    #[serde(rename = "rolled_back")]
+    RolledBack,
+    #[serde(rename = "cancelled")]
+    Cancelled,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutHostState {
+    #[serde(rename = "pending")]
+    Pending,
+    #[serde(rename = "changed")]
+    Changed,
+    #[serde(rename = "upgraded")]
+    Upgraded,
+    #[serde(rename = "rolled_back")]
+    RolledBack,
+    #[serde(rename = "skipped")]
+    Skipped,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutHostStep {
+    #[serde(rename = "none")]
+    None,
+    #[serde(rename = "drain")]
+    Drain,
+    #[serde(rename = "hook")]
+    Hook,
+    #[serde(rename = "doctor")]
+    Doctor,
+    #[serde(rename = "trial")]
+    Trial,
+    #[serde(rename = "release")]
+    Release,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutHostTrial {
+    #[serde(rename = "none")]
+    None,
+    #[serde(rename = "no_guest")]
+    NoGuest,
+    #[serde(rename = "passed")]
+    Passed,
+    #[serde(rename = "as_fast")]
+    AsFast,
+    #[serde(rename = "slower")]
+    Slower,
+    #[serde(rename = "inconclusive")]
+    Inconclusive,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
 /// All hosts
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -2265,6 +2385,149 @@ pub struct GuestDrill {
     pub error: String,
 }
 
+/// A staged rollout. Hooks are names from each host's configuration.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RolloutRequest {
+    /// Upgrades a drained host.
+    pub hook: String,
+    /// Undoes the upgrade. Without it, a bad release pauses the rollout.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rollback_hook: Option<String>,
+    /// Must succeed after the host's return.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
+    /// Cumulative percentages of the hosts; 10,50,100 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stages: Option<String>,
+    /// The hosts to upgrade; all by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hosts: Option<Vec<String>>,
+    /// The machine's reboot (default), the agent's restart, or the hook's exit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wait_for: Option<RolloutRequestWaitFor>,
+    /// Hosts in maintenance together, up to 16; 1 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at_once: Option<u64>,
+    /// Time between a stage and its evaluation; 300 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub soak_s: Option<f64>,
+    /// Time limit for a host's hook, return and check; 1800 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout_s: Option<f64>,
+    /// When hosts may enter maintenance, such as 'Sat,Sun 22:00-04:00 +01:00'; UTC without an offset.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub window: Option<String>,
+    /// The guest for all trial migrations; a small one by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trial_guest: Option<String>,
+    /// How much longer a trial migration may take than before; 40 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_slowdown_percent: Option<u64>,
+    /// Proceed even if protected guests could not fail over meanwhile.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allow_degraded: Option<bool>,
+    /// Options for every migration.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub migration: Option<MigrationOptions>,
+    /// Only plan.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dry_run: Option<bool>,
+}
+
+/// A command for the current rollout.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RolloutAction {
+    /// The command.
+    pub action: RolloutActionAction,
+    /// With resume: hosts to leave as they are.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub skip: Option<Vec<String>>,
+    /// With resume: proceed without failover capacity.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allow_degraded: Option<bool>,
+    /// With roll_back: replaces the rollout's rollback hook.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rollback_hook: Option<String>,
+}
+
+/// The current or most recent rollout.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Rollout {
+    /// Counts from 1; 0 for a dry run.
+    pub id: u64,
+    /// A completed rollout can be rolled back until it is finalized.
+    pub state: RolloutState,
+    /// Why it is paused, what it waits for, or why a planned one cannot start.
+    pub reason: String,
+    /// Why it is rolled back.
+    pub rollback_cause: String,
+    /// The current stage, from 1.
+    pub stage: u64,
+    /// The number of stages that have hosts.
+    pub stages: u64,
+    /// As requested.
+    pub hook: String,
+    /// As requested.
+    pub rollback_hook: String,
+    /// As requested.
+    pub window: String,
+    /// The requester.
+    pub asked_by: String,
+    /// The time of the request.
+    pub started_at: String,
+    /// The host whose agent runs it.
+    pub coordinator: String,
+    /// The newest release whose stored formats are enabled.
+    pub cluster_version: String,
+    /// By stage.
+    pub hosts: Vec<RolloutHost>,
+    /// Expected migrations, without trials; only in the response to createRollout.
+    pub moves: Vec<RolloutMove>,
+}
+
+/// One host of a rollout.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RolloutHost {
+    /// Host name.
+    pub name: String,
+    /// From 1.
+    pub stage: u64,
+    /// Changed: a hook has started, and the checks have not passed.
+    pub state: RolloutHostState,
+    /// While it is in maintenance.
+    pub step: RolloutHostStep,
+    /// The result of its trial migration; the last three are timed.
+    pub trial: RolloutHostTrial,
+    /// Of a timed trial, up to 255.
+    pub slowdown_percent: u64,
+}
+
+/// A migration that a drain is expected to need.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RolloutMove {
+    /// Guest name.
+    pub guest: String,
+    /// Its UUID.
+    pub uuid: String,
+    /// Source host.
+    pub from: String,
+    /// Destination host.
+    pub to: String,
+}
+
+/// The hooks in a host's configuration.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Hooks {
+    /// Their names.
+    pub hooks: Vec<String>,
+}
+
 /// A change in the cluster.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
@@ -2468,6 +2731,26 @@ impl Client {
     /// Runs a plan; evacuated hosts enter maintenance mode: `POST /v1/plans/{id}/run`.
     pub fn run_plan(&self, id: &str) -> Result<Plan> {
         self.call("POST", &format!("/v1/plans/{}/run", escape(id)), &(), &())
+    }
+
+    /// The current or most recent rollout: `GET /v1/rollout`.
+    pub fn get_rollout(&self) -> Result<Rollout> {
+        self.call("GET", "/v1/rollout", &(), &())
+    }
+
+    /// Plans or starts a staged upgrade of the hosts: `POST /v1/rollout`.
+    pub fn create_rollout(&self, body: &RolloutRequest) -> Result<Rollout> {
+        self.call("POST", "/v1/rollout", &(), body)
+    }
+
+    /// Pauses, resumes, rolls back, cancels or finalizes the rollout: `POST /v1/rollout/actions`.
+    pub fn control_rollout(&self, body: &RolloutAction) -> Result<Rollout> {
+        self.call("POST", "/v1/rollout/actions", &(), body)
+    }
+
+    /// The names of a host's hooks: `GET /v1/hooks`.
+    pub fn get_hooks(&self, query: &AgentChoice) -> Result<Hooks> {
+        self.call("GET", "/v1/hooks", query, &())
     }
 
     /// Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`.

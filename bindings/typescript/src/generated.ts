@@ -87,6 +87,12 @@ export type Failovers = components["schemas"]["Failovers"];
 export type Drills = components["schemas"]["Drills"];
 export type GuestFailover = components["schemas"]["GuestFailover"];
 export type GuestDrill = components["schemas"]["GuestDrill"];
+export type RolloutRequest = components["schemas"]["RolloutRequest"];
+export type RolloutAction = components["schemas"]["RolloutAction"];
+export type Rollout = components["schemas"]["Rollout"];
+export type RolloutHost = components["schemas"]["RolloutHost"];
+export type RolloutMove = components["schemas"]["RolloutMove"];
+export type Hooks = components["schemas"]["Hooks"];
 
 export const eventKinds = ["snapshot", "host", "guest", "path", "migration", "plan", "gone", "replication"];
 
@@ -245,6 +251,26 @@ export class Operations extends Transport {
   /** Runs a plan; evacuated hosts enter maintenance mode: `POST /v1/plans/{id}/run`. */
   runPlan(id: string, options?: CallOptions): Promise<Plan> {
     return this.call({ method: "POST", path: `/v1/plans/${encodeURIComponent(id)}/run` }, options);
+  }
+
+  /** The current or most recent rollout: `GET /v1/rollout`. */
+  getRollout(options?: CallOptions): Promise<Rollout> {
+    return this.call({ method: "GET", path: `/v1/rollout` }, options);
+  }
+
+  /** Plans or starts a staged upgrade of the hosts: `POST /v1/rollout`. */
+  createRollout(body: RolloutRequest, options?: CallOptions): Promise<Rollout> {
+    return this.call({ method: "POST", path: `/v1/rollout`, body }, options);
+  }
+
+  /** Pauses, resumes, rolls back, cancels or finalizes the rollout: `POST /v1/rollout/actions`. */
+  controlRollout(body: RolloutAction, options?: CallOptions): Promise<Rollout> {
+    return this.call({ method: "POST", path: `/v1/rollout/actions`, body }, options);
+  }
+
+  /** The names of a host's hooks: `GET /v1/hooks`. */
+  getHooks(query: AgentChoice = {}, options?: CallOptions): Promise<Hooks> {
+    return this.call({ method: "GET", path: `/v1/hooks`, query }, options);
   }
 
   /** Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`. */

@@ -23,8 +23,8 @@ struct Candidate {
   std::string site = {};
 };
 
-// The setting in which a host publishes its site.
-inline std::string site_key(const NodeId& host) { return "sites/" + host.text; }
+// The setting in which a host publishes its site, as text. The number is the format's version.
+inline std::string site_key(const NodeId& host) { return "sites/1/" + host.text; }
 
 // The host is to keep the log, under a number that nobody had.
 struct GiveNumber {

@@ -6,10 +6,11 @@ namespace dwcp::node {
 namespace {
 
 constexpr std::byte lease_confirmed{1};
+constexpr std::uint8_t lease_relay_version = 1;  // a request of another version is refused
 
 ByteVector lease_relay_request(Duration lease) {
   const auto seconds = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(lease).count());
-  return FieldWriter().put(lease_relay_opening).put(seconds).take();
+  return FieldWriter().put(lease_relay_opening).put(lease_relay_version).put(seconds).take();
 }
 
 }  // namespace

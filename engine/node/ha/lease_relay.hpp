@@ -1,7 +1,7 @@
 // Renews a lease through another host. On a lossy WAN the one connection to the leader can stall for longer than a
 // short lease. The other host's linearizable read starts after the request was sent, so it proves as much as one's own.
 //
-//   request  opening u8, the lease in seconds u32
+//   request  opening u8, version u8, the lease in seconds u32
 //   reply    1 if that lease is published, and the sender is neither in doubt nor dead; otherwise the session is
 //   aborted
 #pragma once

@@ -55,6 +55,8 @@ class Plans {
   Task<PlanPtr> begin(std::string id);
   // What moves is asked to roll back, what has arrived stays there. Throws Error as above.
   PlanPtr cancel(const std::string& id);
+  // Throws Error(not_found).
+  PlanPtr find(const std::string& id) const;
   // Those of all hosts that are being carried out, by the registry; none without one.
   std::vector<KeptPlan> kept();
 
@@ -67,7 +69,6 @@ class Plans {
  private:
   Task<std::shared_ptr<Plan>> plan_now(PlanWish wish, bool goes_on);
   PlanPtr add(Plan plan);
-  PlanPtr find(const std::string& id) const;
   void show() const;
   PlanPtr change(const std::string& id, const std::function<void(Plan&)>& how);
   Task<void> close_hosts(std::vector<std::string> hosts, std::string asked_by);

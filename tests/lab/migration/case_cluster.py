@@ -42,10 +42,10 @@ class Member(Agent):
         return json.loads(done.stdout.splitlines()[-1])
 
 
-def joined(lab, settings=None, witness=None):
+def joined(lab, settings=None, witness=None, program=PROGRAM):
     """Agents of all hosts, the first of which made the cluster. settings: further lines of their configurations, by name;
     witness: the host that votes and has no hypervisor."""
-    first, *others = (Member(lab, host, (settings or {}).get(name, "")) for name, host in lab.hosts.items())
+    first, *others = (Member(lab, host, (settings or {}).get(name, ""), program) for name, host in lab.hosts.items())
     join = first.become("cluster", "init", "--name", "lab")["join"]
     first.start()
     for member in others:

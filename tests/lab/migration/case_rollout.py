@@ -1,0 +1,102 @@
+"""Three hosts go from the last release to today's agent as docs/upgrades.md says, and then through `dwcp rollout`."""
+import shlex
+import time
+from pathlib import Path
+
+import released
+from agents import PROGRAM
+from case_cluster import CLUSTER_WAIT, joined
+from hosts import Failed, Guest, Lab, Load, Switch, wait_until
+
+LOAD = Load(fill=16, dirty=1, working_set=4, check=2, beat_ms=100, tick_ms=50)
+# As a package upgrade would, it restarts the agent that runs it. The case plays the service manager.
+HOOK = """#!/bin/sh
+echo "$DWCP_HOST" >> {calls}
+kill $PPID
+sleep 60
+"""
+
+
+def wait_for_voters(agent):
+    def is_whole():
+        voters = [host for host in agent.get("/v1/registry")["hosts"] if host["part"] == "votes"]
+        return len(voters) == 3 and all(host["state"] == "alive" for host in agent.get("/v1/hosts")["hosts"])
+    wait_until(is_whole, 2 * CLUSTER_WAIT, "three voters that answer")
+
+
+def install(agent, program, settings=""):
+    agent.stop()
+    agent.program, agent.settings = program, settings
+    wait_for_voters(agent.start())
+
+
+def check_mixed_cluster(new, old, guest):
+    reason = new.ask("rollout", "--hook", "upgrade", "--dry-run", "--json")["reason"]
+    _, refusal = new.command("replicate", guest.name, "--to", old.host.name).communicate(timeout=60)
+    if "too old" not in reason or "cluster version" not in refusal:
+        raise Failed(f"a mixed cluster must refuse rollouts and new formats: {reason}; {refusal}")
+    for source, destination in (new, old), (old, new):
+        if (report := source.migrate(guest.name, destination.host))["outcome"] != "completed":
+            raise Failed(f"{report}")
+
+
+def roll_out(agents, guests):
+    # The machine's speed must not decide the result.
+    command = agents[0].command(*"rollout --stages 10,50,100 --hook upgrade --wait-for restart --soak 2s".split(),
+                                "--max-slowdown", "10000", "--max-downtime", "2s")
+    try:
+        while command.poll() is None:
+            for agent in (one for one in agents if one.process.poll() is not None):
+                if any(guest.host() is agent.host for guest in guests):
+                    raise Failed(f"the hook ran under a guest on {agent.host.name}")
+                agent.start()
+            time.sleep(0.2)
+    finally:
+        command.kill()
+    output = "".join(command.communicate())
+    if command.returncode != 0:
+        raise Failed(f"dwcp rollout: exit {command.returncode}\n{output}")
+    return output
+
+
+def upgrade_and_roll_out(old):
+    with Lab(Switch()) as lab:
+        hook, calls = Path(lab.a.folder) / "upgrade", Path(lab.a.folder) / "calls"
+        hook.write_text(HOOK.format(calls=shlex.quote(str(calls))))
+        hook.chmod(0o755)
+        settings = f"hooks: {{upgrade: {hook}}}\n"
+        agents = a, b, _ = joined(lab, program=old)
+        try:
+            guests = [Guest(lab, name=f"web-{n}", memory=128, load=LOAD) for n in (1, 2, 3)]
+            for guest, agent in zip(guests, agents):
+                guest.start(agent.host)
+                guest.wait_filled()
+            wait_for_voters(a)
+            if old != PROGRAM:
+                install(a, PROGRAM, settings)
+                check_mixed_cluster(a, b, guests[0])
+                install(a, old)  # the old release still opens what the new one has stored
+            for agent in agents:
+                install(agent, PROGRAM, settings)
+            output = roll_out(agents, guests)
+            final = b.ask("rollout", "--finalize", "--json")
+            if sorted(calls.read_text().split()) != ["A", "B", "C"] or final["cluster_version"] == "0.1":
+                raise Failed(f"hooks ran on {calls.read_text().split()}; {final}")
+            if harmed := [health for guest in guests if not (health := guest.check()).whole]:
+                raise Failed(f"a guest took harm: {harmed}")
+            return output
+        finally:
+            for agent in agents:
+                agent.stop()
+
+
+def same_release(short):
+    return upgrade_and_roll_out(PROGRAM)
+
+
+def from_last_release(short):
+    return upgrade_and_roll_out(released.program(commit=released.LATEST))
+
+
+from_last_release.limit_s = released.LIMIT_S
+CASES = [same_release, from_last_release]
