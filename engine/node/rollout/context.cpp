@@ -17,7 +17,7 @@ Task<RolloutView> view_for_rollout(Cluster& cluster) {
   const ClusterStatePtr state = co_await cluster.whole();
   const Registry& registry = cluster.node().registry();
   RolloutView view{*state, rules_in(registry.known()), {}};
-  // The view may also show hosts that are not members.
+  // The view also shows edge hosts, which are not members.
   std::vector<std::string> members = cluster.node().neighbours().names();
   members.push_back(cluster.name());
   std::ranges::sort(members);

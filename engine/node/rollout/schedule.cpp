@@ -200,7 +200,8 @@ Drain next_batch(const RolloutView& view, const Rollout& rollout) {
 
 std::vector<Drain> preview_rollout(RolloutView view, Rollout rollout) {
   std::vector<Drain> batches;
-  for (; rollout.stage < rollout.stages(); ++rollout.stage) {
+  for (unsigned stage = 0; stage < rollout.stages(); ++stage) {
+    rollout.stage = static_cast<std::uint8_t>(stage);
     while (!hosts_due(rollout).empty()) {
       const Drain& batch = batches.emplace_back(next_batch(view, rollout));
       if (!batch.obstacle.empty()) return batches;
