@@ -109,7 +109,8 @@ class IncludeChecker {
       if (include.target.starts_with(prefix))
         add(source, line, "engine/ includes <" + include.target + ">",
             "engine code reaches it only through the Platform or Hypervisor port");
-    if (include.target.starts_with(json) && !source.is_in(api) && source.path != etcds &&
+    const bool stores_json = source.is_in("engine/history");  // its segments and reports are JSON documents
+    if (include.target.starts_with(json) && !stores_json && !source.is_in(api) && source.path != etcds &&
         !(source.path.starts_with(speaks_json) && source.path.ends_with(".cpp")))
       add(source, line, "engine/ includes <" + include.target + ">",
           "JSON is spoken by " + std::string(speaks_json) + "*.cpp and " + std::string(api) +
