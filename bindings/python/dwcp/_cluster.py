@@ -10,11 +10,12 @@ import weakref
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import _frames, _html
+from . import _html
 from ._cache import Cache
 from ._administration import Administration
 from ._archives import Archives
 from ._agents import SOCKET, Agents, PathLike, find_certificate, place_of, tls_context
+from ._cluster_frames import frame as frame
 from ._evacuation import Plan
 from ._events import Events, Feed
 from ._forecast import Forecast, question
@@ -30,18 +31,6 @@ from .errors import ClusterError, Conflict, NotFound
 
 if TYPE_CHECKING:
     import pandas
-
-_COLUMNS = {
-    "hosts": ["name", "state", "guests", "processors", "processors_used", "memory_bytes", "memory_free_bytes", "takes_guests",
-              "outgoing", "incoming", "text"],
-    "guests": ["name", "host", "state", "memory_bytes", "vcpus", "migration", "note", "uuid"],
-    "paths": ["from", "to", "mode", "rtt_s", "rate_bps", "loss", "text"],
-    "migrations": ["id", "guest", "from", "to", "state", "outcome", "reason", "total_time_s", "downtime_s", "rounds", "asked_by",
-                   "asked_at", "began_at", "ended_at"],
-    "plans": ["id", "kind", "host", "state", "asked_by", "asked_at"],
-    "replications": ["guest", "from", "to", "state", "lag_s", "rpo_s", "rpo_missed", "point_count", "problem", "obstacle", "uuid"],
-    "rules": ["id", "rule", "broken"],
-}  # fmt: skip
 
 
 def connect(
@@ -439,20 +428,3 @@ class Cluster:
 
 def _path(kind: str, name: str) -> str:
     return f"/v1/{kind}/{urllib.parse.quote(name, safe='')}"
-
-
-def _with_report(row: Mapping[str, Any]) -> Mapping[str, Any]:
-    # A migration's report has the columns that Result.migrations has.
-    report = {key: value for key, value in (row.get("report") or {}).items() if key != "vm"}
-    return {**report, **{key: value for key, value in row.items() if key != "report" and (key != "progress" or value)}}
-
-
-def frame(what: str, rows: Iterable[Mapping[str, Any]]) -> pandas.DataFrame:
-    """A list of the API as a data frame: parts of parts have names with points, times of day are times."""
-    found = _frames.frame_of((_frames.flat(_with_report(row)) for row in rows), _COLUMNS[what])
-    if times := [name for name in found.columns if name.endswith("_at")]:
-        import pandas
-
-        for name in times:
-            found[name] = pandas.to_datetime(found[name], utc=True)
-    return found
