@@ -79,7 +79,12 @@ Task<void> prune(const Repository& repository, const Point& head, std::vector<Se
       points.push_back(name_of(sequence));
       continue;
     }
-    const std::optional<Point> point = co_await repository.read_point(sequence);
+    std::optional<Point> point;
+    try {
+      point = co_await repository.read_point(sequence);
+    } catch (const Error& error) {
+      if (error.code() != Errc::checksum_mismatch) throw;  // a damaged point is of no use to its reader
+    }
     if (!point) continue;
     for (const PackUse& pack : point->packs) needed.insert(name_of(pack.id));
   }
