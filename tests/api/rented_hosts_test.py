@@ -11,7 +11,7 @@ from replication_case import ReplicationCase
 
 class RentedHosts(ReplicationCase):
     def run_user_data(self, text):
-        """As cloud-init would, with this test's directory as /etc/dwcp. Returns the calls that would change the host."""
+        """As cloud-init would, with this test's directory as /etc/dwcp. Returns the calls of the stand-ins."""
         tools = self.folder / "bin"
         tools.mkdir()
         logged = f'echo "$0 $*" >>{self.folder}/calls'

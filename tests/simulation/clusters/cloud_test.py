@@ -42,7 +42,8 @@ class Buckets(ScenarioTest):
                   expect=["drills.passed == 1", "drill.data_age_s >= 14", "requests.refused == 1"])
 
     def test_a_slow_first_upload_of_several_segments_goes_through_the_spool(self):
-        run = self.play(agent=bucket(rate_limit="40Mbit/s"), vms=archived({"size": "100MiB", "filled": "90%"}, rpo="1h"),
+        run = self.play(agent=bucket(rate_limit="40Mbit/s"),
+                        vms=archived({"size": "100MiB", "filled": "90%"}, rpo="1h"),
                         events=[at(40, drill=FROM)], expect=["drills.passed == 1"])
         self.assertGreater(run.events("replication.archived")[0]["took_ns"], 12e9)
 
