@@ -11,14 +11,15 @@ if TYPE_CHECKING:
     import pandas
 
 _COLUMNS = {
-    "hosts": ["name", "state", "guests", "processors", "processors_used", "memory_bytes", "memory_free_bytes", "takes_guests",
-              "outgoing", "incoming", "text"],
+    "hosts": ["name", "state", "guests", "processors", "processors_used", "memory_bytes", "memory_free_bytes",
+              "takes_guests", "outgoing", "incoming", "text"],
     "guests": ["name", "host", "state", "memory_bytes", "vcpus", "migration", "note", "uuid"],
     "paths": ["from", "to", "mode", "rtt_s", "rate_bps", "loss", "text"],
-    "migrations": ["id", "guest", "from", "to", "state", "outcome", "reason", "total_time_s", "downtime_s", "rounds", "asked_by",
-                   "asked_at", "began_at", "ended_at"],
+    "migrations": ["id", "guest", "from", "to", "state", "outcome", "reason", "total_time_s", "downtime_s", "rounds",
+                   "asked_by", "asked_at", "began_at", "ended_at"],
     "plans": ["id", "kind", "host", "state", "asked_by", "asked_at"],
-    "replications": ["guest", "from", "to", "state", "lag_s", "rpo_s", "rpo_missed", "point_count", "problem", "obstacle", "uuid"],
+    "replications": ["guest", "from", "to", "state", "lag_s", "rpo_s", "rpo_missed", "point_count", "problem",
+                     "obstacle", "uuid"],
     "rules": ["id", "rule", "broken"],
 }  # fmt: skip
 
