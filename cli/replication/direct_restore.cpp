@@ -61,8 +61,8 @@ class DirectReader {
   }
 
   Task<void> show_progress() {
-    for (ProgressDisplay line(options_.json);;) {
-      co_await platform::sleep_for(platform_, ProgressDisplay::interval);
+    for (WaitDisplay line(options_.json);;) {
+      co_await platform::sleep_for(platform_, WaitDisplay::interval);
       line.show(bucket_recovery_progress(api::bucket_recovery_json(job_, "")));
     }
   }

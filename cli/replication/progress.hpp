@@ -10,14 +10,14 @@
 
 namespace dwcp::cli {
 
-class ProgressDisplay {
+class WaitDisplay {
  public:
   static constexpr Duration interval = std::chrono::milliseconds(300);
 
-  explicit ProgressDisplay(bool quiet) : quiet_(quiet) {}
-  ~ProgressDisplay() { clear(); }
-  ProgressDisplay(const ProgressDisplay&) = delete;
-  ProgressDisplay& operator=(const ProgressDisplay&) = delete;
+  explicit WaitDisplay(bool quiet) : quiet_(quiet) {}
+  ~WaitDisplay() { clear(); }
+  WaitDisplay(const WaitDisplay&) = delete;
+  WaitDisplay& operator=(const WaitDisplay&) = delete;
 
   Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
 
@@ -44,10 +44,10 @@ class ProgressDisplay {
   bool drawn_ = false;
 };
 
-class WaitProgress : public ProgressDisplay {
+class WaitProgress : public WaitDisplay {
  public:
   WaitProgress(ApiClient& client, bool quiet, std::string status_command = "dwcp replicate")
-      : ProgressDisplay(quiet), client_(client), status_command_(std::move(status_command)) {}
+      : WaitDisplay(quiet), client_(client), status_command_(std::move(status_command)) {}
 
   // Shows `text` until the next poll is due. Throws Error(cancelled) on Ctrl-C.
   void pause(const std::string& text) {
