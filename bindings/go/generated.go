@@ -233,6 +233,15 @@ const (
 	PKIRotationDone      PKIRotation = "done"
 )
 
+// CacheWarmingState is an enumeration. Newer agents may send other values.
+type CacheWarmingState string
+
+const (
+	CacheWarmingStateRunning   CacheWarmingState = "running"
+	CacheWarmingStateCompleted CacheWarmingState = "completed"
+	CacheWarmingStateFailed    CacheWarmingState = "failed"
+)
+
 // ProgressPhase is an enumeration. Newer agents may send other values.
 type ProgressPhase string
 
@@ -285,6 +294,59 @@ const (
 	DrillStateRunning DrillState = "running"
 	DrillStatePassed  DrillState = "passed"
 	DrillStateFailed  DrillState = "failed"
+)
+
+// ArchiveState is an enumeration. Newer agents may send other values.
+type ArchiveState string
+
+const (
+	ArchiveStateSyncing           ArchiveState = "syncing"
+	ArchiveStateReplicating       ArchiveState = "replicating"
+	ArchiveStatePaused            ArchiveState = "paused"
+	ArchiveStateGuestOff          ArchiveState = "guest_off"
+	ArchiveStateFailing           ArchiveState = "failing"
+	ArchiveStateSourceUnreachable ArchiveState = "source_unreachable"
+	ArchiveStateStopped           ArchiveState = "stopped"
+)
+
+// BucketRecoveryRequestAction is an enumeration. Newer agents may send other values.
+type BucketRecoveryRequestAction string
+
+const (
+	BucketRecoveryRequestActionRestore BucketRecoveryRequestAction = "restore"
+	BucketRecoveryRequestActionDrill   BucketRecoveryRequestAction = "drill"
+	BucketRecoveryRequestActionVerify  BucketRecoveryRequestAction = "verify"
+	BucketRecoveryRequestActionDiscard BucketRecoveryRequestAction = "discard"
+)
+
+// BucketRecoveryState is an enumeration. Newer agents may send other values.
+type BucketRecoveryState string
+
+const (
+	BucketRecoveryStateDownloading BucketRecoveryState = "downloading"
+	BucketRecoveryStateChecking    BucketRecoveryState = "checking"
+	BucketRecoveryStateSucceeded   BucketRecoveryState = "succeeded"
+	BucketRecoveryStateFailed      BucketRecoveryState = "failed"
+)
+
+// AvailabilityAlert is an enumeration. Newer agents may send other values.
+type AvailabilityAlert string
+
+const (
+	AvailabilityAlertNone     AvailabilityAlert = "none"
+	AvailabilityAlertWarning  AvailabilityAlert = "warning"
+	AvailabilityAlertCritical AvailabilityAlert = "critical"
+)
+
+// ServicePeriodState is an enumeration. Newer agents may send other values.
+type ServicePeriodState string
+
+const (
+	ServicePeriodStateUp      ServicePeriodState = "up"
+	ServicePeriodStatePause   ServicePeriodState = "pause"
+	ServicePeriodStateOutage  ServicePeriodState = "outage"
+	ServicePeriodStateUnknown ServicePeriodState = "unknown"
+	ServicePeriodStateStopped ServicePeriodState = "stopped"
 )
 
 // RolloutRequestWaitFor is an enumeration. Newer agents may send other values.
@@ -404,6 +466,12 @@ type ReplicationList struct {
 	Next string `json:"next,omitempty"`
 }
 
+// ArchiveList: All guests that are replicated to buckets
+type ArchiveList struct {
+	// The items.
+	Archives []Archive `json:"archives"`
+}
+
 // RuleList: Placement rules (affinity and anti-affinity)
 type RuleList struct {
 	// The items.
@@ -504,6 +572,8 @@ type Host struct {
 	PortBps *int64 `json:"port_bps"`
 	// The rack's uplink speed; null if not configured.
 	UplinkBps *int64 `json:"uplink_bps"`
+	// Null if not configured.
+	Price *HostPrice `json:"price"`
 }
 
 // Guest: One virtual machine, listed once, at the host that owns it.
@@ -694,6 +764,8 @@ type Plan struct {
 	IdleHosts []string `json:"idle_hosts"`
 	// Human-readable effect of a rebalancing, and the load that it assumed.
 	Summary string `json:"summary"`
+	// As first planned; null if no host has a price.
+	Cost *PlanCost `json:"cost"`
 	// Versions before replanning, oldest first.
 	Earlier []EarlierPlan `json:"earlier"`
 	// Actual duration; null until the plan ends.
@@ -784,6 +856,8 @@ type PlanOrder struct {
 	Rebalance *bool `json:"rebalance,omitempty"`
 	// With rebalance: pack the guests onto few hosts instead of balancing.
 	Consolidate *bool `json:"consolidate,omitempty"`
+	// Choose the cheapest hosts. With rebalance: free rented hosts instead of balancing.
+	MinimizeCost *bool `json:"minimize_cost,omitempty"`
 	// Deadline for all migrations, in seconds from now.
 	WithinS *float64 `json:"within_s,omitempty"`
 	// Hosts to evacuate in one plan.
@@ -1284,7 +1358,7 @@ type Renewal struct {
 
 // Backup: What operators have configured in the registry. It holds no ownership.
 type Backup struct {
-	// 1.
+	// 2. A restore also reads 1, which lacks `replicated`.
 	Format int64 `json:"format"`
 	// The cluster's name.
 	Cluster string `json:"cluster"`
@@ -1292,8 +1366,10 @@ type Backup struct {
 	Time time.Time `json:"time"`
 	// Placement rules.
 	Rules []string `json:"rules"`
-	// Protected guests.
+	// Guests that are protected on shared storage.
 	Protected []BackupGuest `json:"protected"`
+	// Replicated guests.
+	Replicated []BackupReplication `json:"replicated"`
 	// In hexadecimal.
 	RevokedSerials []string `json:"revoked_serials"`
 	// Hosts and users.
@@ -1322,6 +1398,74 @@ type Restore struct {
 	Restored []string `json:"restored"`
 	// What was not, and why.
 	Skipped []string `json:"skipped"`
+}
+
+// Cache: A host's content cache. Counters start with the agent, and exclude blocks of zeros.
+type Cache struct {
+	// The host.
+	Host string `json:"host"`
+	// The configured `cache.size`; 0 if the cache is off.
+	CapacityBytes int64 `json:"capacity_bytes"`
+	// Blocks in the cache.
+	StoredBytes int64 `json:"stored_bytes"`
+	// Memory of the index.
+	MemoryBytes int64 `json:"memory_bytes"`
+	// Blocks that transfers found.
+	HitBytes int64 `json:"hit_bytes"`
+	// Blocks that transfers did not find.
+	MissBytes int64 `json:"miss_bytes"`
+	// Blocks that failed verification and were dropped.
+	DamagedBytes int64 `json:"damaged_bytes"`
+	// Blocks that were dropped for new ones.
+	EvictedBytes int64 `json:"evicted_bytes"`
+	// The last storage error, until a write succeeds.
+	Problem string `json:"problem"`
+	// The trust domains that have blocks.
+	Domains []CacheDomain `json:"domains"`
+	// The latest warming since the agent started.
+	Warming *CacheWarming `json:"warming"`
+}
+
+// CacheDomain: The part of a content cache that one trust domain uses.
+type CacheDomain struct {
+	// The trust domain.
+	Name string `json:"name"`
+	// Its blocks.
+	StoredBytes int64 `json:"stored_bytes"`
+}
+
+// CacheWarming: An image whose blocks are added to a content cache.
+type CacheWarming struct {
+	// Distinguishes requests.
+	ID int64 `json:"id"`
+	// As requested.
+	Image string `json:"image"`
+	// The trust domain that gets the blocks.
+	Domain string `json:"domain"`
+	// Current state.
+	State CacheWarmingState `json:"state"`
+	// The image's virtual size.
+	SizeBytes int64 `json:"size_bytes"`
+	// Progress within that size.
+	ReadBytes int64 `json:"read_bytes"`
+	// Blocks that were new to the cache.
+	AddedBytes int64 `json:"added_bytes"`
+	// Why it failed.
+	Error string `json:"error"`
+}
+
+// WarmCacheRequest: Adds an image's blocks to a content cache.
+type WarmCacheRequest struct {
+	// Absolute path of a raw or qcow2 image in the host's `libvirt.disk_folders`.
+	Image string `json:"image"`
+	// A host of the trust domain that gets the blocks; by default the cache's host.
+	Sender string `json:"sender,omitempty"`
+}
+
+// ClearCacheRequest: Deletes cached blocks.
+type ClearCacheRequest struct {
+	// Only those of this trust domain.
+	Domain string `json:"domain,omitempty"`
 }
 
 // Tuning: Changes to a queued or running migration.
@@ -1742,6 +1886,32 @@ type ReplicationRequest struct {
 	RemoveHook *bool `json:"remove_hook,omitempty"`
 }
 
+// BackupReplication: A guest's replication settings.
+type BackupReplication struct {
+	// Identifies the guest in a restore.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Name string `json:"name"`
+	// The guest's host. It becomes the replica's if the guest runs on `to` by then.
+	From string `json:"from"`
+	// The replica's host.
+	To string `json:"to"`
+	// Recovery point objective: the largest acceptable lag. Initially 10.
+	RpoS float64 `json:"rpo_s"`
+	// How long earlier recovery points are kept. Initially 3600.
+	KeepS float64 `json:"keep_s"`
+	// Disk space for earlier recovery points. Initially 1 GiB.
+	KeepSpaceBytes int64 `json:"keep_space_bytes"`
+	// Whether the guest's file systems are frozen for each recovery point.
+	Quiesce bool `json:"quiesce"`
+	// Above 0, the guest fails over automatically if it loses no more than this.
+	MaxDataLossS float64 `json:"max_data_loss_s"`
+	// In a failover, guests with lower numbers start first.
+	StartOrder int64 `json:"start_order"`
+	// A hook of the replica's host that runs after a failover; empty: none.
+	Hook string `json:"hook"`
+}
+
 // StopReplicationOptions: Options for stopping replication.
 type StopReplicationOptions struct {
 	// Delete the replica even if the guest's host is unreachable.
@@ -1816,6 +1986,430 @@ type GuestDrill struct {
 	Drill *Drill `json:"drill"`
 	// Why it did not start; empty on success.
 	Error string `json:"error"`
+}
+
+// Archive: A guest that is replicated to a bucket.
+type Archive struct {
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// The URL of a bucket in the configuration of the guest's host.
+	To string `json:"to"`
+	// The largest acceptable lag. Initially 900.
+	RpoS float64 `json:"rpo_s"`
+	// How long earlier recovery points are kept. Initially a week.
+	KeepS float64 `json:"keep_s"`
+	// Whether the guest's file systems are frozen for each point.
+	Quiesce bool `json:"quiesce"`
+	// The guest's host; empty if no host has it.
+	From string `json:"from"`
+	// Syncing reads all of the disks. Migrations and backups pause it.
+	State ArchiveState `json:"state"`
+	// Why it makes no progress.
+	Problem string `json:"problem"`
+	// Age of the newest recovery point; null if none is known.
+	LagS *float64 `json:"lag_s"`
+	// Whether the guest's host reports that the RPO is missed now.
+	RpoMissed bool `json:"rpo_missed"`
+	// Uploaded since the host's agent started.
+	SentBytes int64 `json:"sent_bytes"`
+	// What the current round has not read yet.
+	BacklogBytes int64 `json:"backlog_bytes"`
+	// The size of all its data in the bucket.
+	StoredBytes int64 `json:"stored_bytes"`
+	// Recovery points.
+	PointCount int64 `json:"point_count"`
+	// Null if none is known.
+	NewestPoint *time.Time `json:"newest_point"`
+	// Oldest first. Empty unless the request names the guest.
+	Points []RecoveryPoint `json:"points"`
+}
+
+// ArchiveRequest: Settings that are omitted keep their values.
+type ArchiveRequest struct {
+	// The URL of a bucket in the configuration of the guest's host.
+	To string `json:"to,omitempty"`
+	// The largest acceptable lag. Initially 900.
+	RpoS *float64 `json:"rpo_s,omitempty"`
+	// How long earlier recovery points are kept. Initially a week.
+	KeepS *float64 `json:"keep_s,omitempty"`
+	// Whether the guest's file systems are frozen for each point.
+	Quiesce *bool `json:"quiesce,omitempty"`
+}
+
+// BucketQuery: Selects a bucket.
+type BucketQuery struct {
+	// A bucket in the host's configuration.
+	Url string `json:"url"`
+	// Only guests with this name or UUID, with their recovery points.
+	Guest string `json:"guest,omitempty"`
+	// The host that reads it; by default the one that receives the request.
+	Host string `json:"host,omitempty"`
+}
+
+// Bucket: What a bucket holds, from any cluster.
+type Bucket struct {
+	// By name.
+	Guests []BucketGuest `json:"guests"`
+}
+
+// BucketGuest: A guest in a bucket.
+type BucketGuest struct {
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Why its newest recovery point cannot be read.
+	Problem string `json:"problem"`
+	// The size of its disks.
+	DiskBytes int64 `json:"disk_bytes"`
+	// The size of all its data in the bucket.
+	StoredBytes int64 `json:"stored_bytes"`
+	// Recovery points.
+	PointCount int64 `json:"point_count"`
+	// Null if none is known.
+	NewestPoint *time.Time `json:"newest_point"`
+	// Oldest first. Empty unless the request names the guest.
+	Points []RecoveryPoint `json:"points"`
+}
+
+// BucketRecoveryRequest: Reads a recovery point from a bucket.
+type BucketRecoveryRequest struct {
+	// A bucket in the host's configuration.
+	Url string `json:"url"`
+	// Name or UUID. Optional if the bucket has one guest.
+	Guest string `json:"guest,omitempty"`
+	// Where the job runs; by default the host that receives the request.
+	Host string `json:"host,omitempty"`
+	// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+	Action BucketRecoveryRequestAction `json:"action,omitempty"`
+	// Use the newest recovery point at or before this time; by default the newest.
+	Point *time.Time `json:"point,omitempty"`
+	// Also start the restored guest. Needs confirm_lost.
+	Start *bool `json:"start,omitempty"`
+	// Confirms that the original guest is off. Needs the role admin.
+	ConfirmLost *bool `json:"confirm_lost,omitempty"`
+	// For a drill: a hook of the host; by default the hypervisor's check.
+	Check string `json:"check,omitempty"`
+	// For that check, from 1 to 3600; by default 300.
+	TimeoutS *float64 `json:"timeout_s,omitempty"`
+}
+
+// BucketRecovery: A job that reads a recovery point. Its agent forgets it in a restart.
+type BucketRecovery struct {
+	// Job ID.
+	ID string `json:"id"`
+	// Where it runs.
+	Host string `json:"host"`
+	// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+	Action BucketRecoveryRequestAction `json:"action"`
+	// The bucket.
+	Url string `json:"url"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Null for a discard.
+	Point *time.Time `json:"point"`
+	// A drill checks its guest, and a restore that the original is off.
+	State BucketRecoveryState `json:"state"`
+	// Progress through the disks.
+	DoneBytes int64 `json:"done_bytes"`
+	// The size of the disks.
+	TotalBytes int64 `json:"total_bytes"`
+	// Disk data read from the bucket.
+	DownloadedBytes int64 `json:"downloaded_bytes"`
+	// 0 until it has ended.
+	TookS float64 `json:"took_s"`
+	// The recovery point's age at the start.
+	DataAgeS float64 `json:"data_age_s"`
+	// What a drill has checked, or why the job failed.
+	Detail string `json:"detail"`
+	// A problem that did not end the job.
+	Warning string `json:"warning"`
+}
+
+// HostPrice: What a rented host costs, in the operator's currency.
+type HostPrice struct {
+	// Who rents it out.
+	Provider string `json:"provider"`
+	// Its rent.
+	PerHour float64 `json:"per_hour"`
+	// For data that leaves its site.
+	EgressPerGib float64 `json:"egress_per_gib"`
+}
+
+// PlanCost: What a plan costs, in the operator's currency.
+type PlanCost struct {
+	// The rent of the hosts that have running or paused guests.
+	PerHourBefore float64 `json:"per_hour_before"`
+	// The same after the plan.
+	PerHourAfter float64 `json:"per_hour_after"`
+	// The one-time charge for its migrations.
+	Egress float64 `json:"egress"`
+	// The data that is charged.
+	EgressBytes int64 `json:"egress_bytes"`
+	// A migration without a forecast counts with its memory, and no disks.
+	MemoryOnly bool `json:"memory_only"`
+}
+
+// SloQuery: By default, all guests during history.window.
+type SloQuery struct {
+	// The start of the period.
+	From *time.Time `json:"from,omitempty"`
+	// Its end.
+	To *time.Time `json:"to,omitempty"`
+	// A name, a UUID, or a pattern with an asterisk.
+	Guest string `json:"guest,omitempty"`
+	// Overrides history.objective, such as 0.999.
+	Objective *float64 `json:"objective,omitempty"`
+	// Include each guest's periods.
+	Timeline *bool `json:"timeline,omitempty"`
+}
+
+// Slo: Availability and incidents during a period.
+type Slo struct {
+	// The start of the period.
+	From time.Time `json:"from"`
+	// Its end.
+	To time.Time `json:"to"`
+	// The first observation in the period.
+	HistoryFrom *time.Time `json:"history_from"`
+	// The availability objective.
+	Objective float64 `json:"objective"`
+	// The sum over the guests.
+	Total Availability `json:"total"`
+	// Mean time to detect.
+	MttdS *float64 `json:"mttd_s"`
+	// Mean time to recover, over the incidents that have ended.
+	MttrS *float64 `json:"mttr_s"`
+	// By name.
+	Guests []GuestSlo `json:"guests"`
+	// Oldest first.
+	Incidents []Incident `json:"incidents"`
+	// Hosts that did not answer, with the reason. Copies of their history are used.
+	Missing []string `json:"missing"`
+}
+
+// Availability: Service time and error budget.
+type Availability struct {
+	// up / (up + pause + outage).
+	Availability *float64 `json:"availability"`
+	// The same if all unknown time was an outage.
+	AvailabilityMin *float64 `json:"availability_min"`
+	// Observed running.
+	UpS float64 `json:"up_s"`
+	// Paused for migrations.
+	PauseS float64 `json:"pause_s"`
+	// Down for any other reason.
+	OutageS float64 `json:"outage_s"`
+	// Not observed.
+	UnknownS float64 `json:"unknown_s"`
+	// Shut down or deleted on purpose.
+	StoppedS float64 `json:"stopped_s"`
+	// The part of outage_s before a failure was confirmed.
+	PresumedS float64 `json:"presumed_s"`
+	// The downtime that the objective allows for the observed time.
+	BudgetS float64 `json:"budget_s"`
+	// The unspent share; negative if the objective is missed.
+	BudgetLeft *float64 `json:"budget_left"`
+	// The most severe burn-rate alert.
+	Alert AvailabilityAlert `json:"alert"`
+	// At the end of the period.
+	BurnRates []BurnRate `json:"burn_rates"`
+}
+
+// BurnRate: How fast the error budget is spent.
+type BurnRate struct {
+	// The window.
+	WindowS float64 `json:"window_s"`
+	// 1 spends exactly the budget.
+	Rate float64 `json:"rate"`
+	// Of its alert.
+	Threshold float64 `json:"threshold"`
+	// The window and its last twelfth both exceed the threshold.
+	Firing bool `json:"firing"`
+}
+
+// GuestSlo: One guest's availability.
+type GuestSlo struct {
+	// Its name.
+	Guest string `json:"guest"`
+	// Its UUID.
+	UUID string `json:"uuid"`
+	// Its figures.
+	Service Availability `json:"service"`
+	// Empty without the parameter timeline.
+	Periods []ServicePeriod `json:"periods"`
+}
+
+// ServicePeriod: A part of a guest's timeline.
+type ServicePeriod struct {
+	// The start of the period.
+	From time.Time `json:"from"`
+	// Its end.
+	To time.Time `json:"to"`
+	// How it counts.
+	State ServicePeriodState `json:"state"`
+	// Where the guest was last active.
+	Host string `json:"host"`
+	// Of downtime, such as crashed or host_lost.
+	Cause string `json:"cause"`
+	// The guest may have run unobserved for a part of this downtime.
+	Presumed bool `json:"presumed"`
+}
+
+// Incident: An outage, or a fault of a host.
+type Incident struct {
+	// host, guest, unreachable, or a health check such as quorum.
+	Kind string `json:"kind"`
+	// Affected hosts.
+	Hosts []string `json:"hosts"`
+	// Guests that were down.
+	Guests []string `json:"guests"`
+	// Its start, or the last good observation.
+	StartedAt time.Time `json:"started_at"`
+	// Null while it lasts.
+	EndedAt *time.Time `json:"ended_at"`
+	// From its start until an agent noticed it.
+	DetectS float64 `json:"detect_s"`
+	// From its start to its end.
+	RecoverS *float64 `json:"recover_s"`
+	// Oldest first.
+	Timeline []IncidentStep `json:"timeline"`
+}
+
+// IncidentStep: One step of an incident.
+type IncidentStep struct {
+	// When.
+	Time time.Time `json:"time"`
+	// What happened.
+	Text string `json:"text"`
+}
+
+// PeriodQuery: A period.
+type PeriodQuery struct {
+	// The start of the period.
+	From *time.Time `json:"from,omitempty"`
+	// Its end.
+	To *time.Time `json:"to,omitempty"`
+}
+
+// Evidence: An evidence bundle. Save its files in one directory, unchanged.
+type Evidence struct {
+	// The host that signed it; empty if that has no certificate.
+	Signer string `json:"signer"`
+	// The cluster's name.
+	Cluster string `json:"cluster"`
+	// The start of the period.
+	From time.Time `json:"from"`
+	// Its end.
+	To time.Time `json:"to"`
+	// What the records show to be wrong.
+	Findings []EvidenceNote `json:"findings"`
+	// What they cannot show.
+	Gaps []EvidenceNote `json:"gaps"`
+	// The bundle.
+	Files []EvidenceFile `json:"files"`
+}
+
+// EvidenceNote: A finding or a gap.
+type EvidenceNote struct {
+	// Its topic, such as residency.
+	Item string `json:"item"`
+	// Its description.
+	Text string `json:"text"`
+}
+
+// EvidenceFile: A file of a bundle.
+type EvidenceFile struct {
+	// Its name.
+	Name string `json:"name"`
+	// UTF-8.
+	Content string `json:"content"`
+}
+
+// HostEvidence: One host's audit log and software.
+type HostEvidence struct {
+	// Where the log's hash chain is broken; empty if it is intact.
+	Damage string `json:"damage"`
+	// Rotation has deleted the entries before this time; empty if none.
+	RotatedUntil string `json:"rotated_until"`
+	// Those of the period, up to 50001.
+	Entries []AuditEntry `json:"entries"`
+	// The agent's libraries, and the hypervisor.
+	Software []Software `json:"software"`
+}
+
+// AuditEntry: A line of the audit log.
+type AuditEntry struct {
+	// Its number.
+	Entry int64 `json:"entry"`
+	// When.
+	Time time.Time `json:"time"`
+	// The user.
+	Who string `json:"who"`
+	// Empty on the control socket.
+	Role string `json:"role"`
+	// The client's address.
+	From string `json:"from"`
+	// The request or event.
+	What string `json:"what"`
+	// Its details.
+	About string `json:"about"`
+	// The HTTP status; 0 for an event.
+	Status int64 `json:"status"`
+	// Its link in the hash chain.
+	Digest string `json:"digest"`
+}
+
+// Software: A package or library.
+type Software struct {
+	// library or application.
+	Type string `json:"type"`
+	// Its name.
+	Name string `json:"name"`
+	// Empty if unknown.
+	Version string `json:"version"`
+	// Its package URL; empty if unknown.
+	Purl string `json:"purl"`
+}
+
+// HistoryIndex: The history segments that one host stores.
+type HistoryIndex struct {
+	// The host's clock.
+	Time time.Time `json:"time"`
+	// Including copies.
+	Segments []HistorySegment `json:"segments"`
+}
+
+// HistorySegment: What one agent observed without interruption.
+type HistorySegment struct {
+	// Unique in the cluster.
+	ID string `json:"id"`
+	// The observer.
+	Host string `json:"host"`
+	// Its first observation.
+	Start time.Time `json:"start"`
+	// Its last one so far.
+	Until time.Time `json:"until"`
+	// Of its text.
+	SizeBytes int64 `json:"size_bytes"`
+}
+
+// HistoryTextQuery: A part of a segment.
+type HistoryTextQuery struct {
+	// Bytes to skip.
+	Offset *int64 `json:"offset,omitempty"`
+}
+
+// HistoryText: The lines of a segment.
+type HistoryText struct {
+	// The segment.
+	Segment HistorySegment `json:"segment"`
+	// From the offset on.
+	Text string `json:"text"`
 }
 
 // RolloutRequest: A staged rollout. Hooks are names from each host's configuration.
@@ -2169,6 +2763,21 @@ func (c *Client) CloseHost(ctx context.Context, name string, options ...CallOpti
 	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/close"}, options)
 }
 
+// GetCache sends GET /v1/cache. A host's content cache.
+func (c *Client) GetCache(ctx context.Context, query AgentChoice, options ...CallOption) (*Cache, error) {
+	return call[Cache](ctx, c, request{method: "GET", path: "/v1/cache", query: query}, options)
+}
+
+// WarmCache sends POST /v1/cache/warm?host={host}. Starts adding an image's blocks to a host's content cache.
+func (c *Client) WarmCache(ctx context.Context, host string, body WarmCacheRequest, options ...CallOption) (*Cache, error) {
+	return call[Cache](ctx, c, request{method: "POST", path: "/v1/cache/warm?host=" + escape(host), body: body}, options)
+}
+
+// ClearCache sends POST /v1/cache/clear?host={host}. Deletes the blocks in a host's content cache.
+func (c *Client) ClearCache(ctx context.Context, host string, body ClearCacheRequest, options ...CallOption) (*Cache, error) {
+	return call[Cache](ctx, c, request{method: "POST", path: "/v1/cache/clear?host=" + escape(host), body: body}, options)
+}
+
 // ListReplications sends GET /v1/replications. All replicated guests.
 func (c *Client) ListReplications(ctx context.Context, query ReplicationQuery, options ...CallOption) (*ReplicationList, error) {
 	return call[ReplicationList](ctx, c, request{method: "GET", path: "/v1/replications", query: query}, options)
@@ -2212,6 +2821,41 @@ func (c *Client) VerifyReplica(ctx context.Context, guest string, options ...Cal
 // DiscardPreservedDisks sends POST /v1/guests/{guest}/replication/discard. Deletes the disks that a guest had before a failover.
 func (c *Client) DiscardPreservedDisks(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
 	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/discard"}, options)
+}
+
+// ListArchives sends GET /v1/archives. All guests that are replicated to buckets.
+func (c *Client) ListArchives(ctx context.Context, options ...CallOption) (*ArchiveList, error) {
+	return call[ArchiveList](ctx, c, request{method: "GET", path: "/v1/archives"}, options)
+}
+
+// GetArchive sends GET /v1/guests/{guest}/archive. A guest's replication to a bucket.
+func (c *Client) GetArchive(ctx context.Context, guest string, options ...CallOption) (*Archive, error) {
+	return call[Archive](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/archive"}, options)
+}
+
+// ArchiveGuest sends PUT /v1/guests/{guest}/archive. Starts replication to a bucket, or changes its settings.
+func (c *Client) ArchiveGuest(ctx context.Context, guest string, body ArchiveRequest, options ...CallOption) (*Archive, error) {
+	return call[Archive](ctx, c, request{method: "PUT", path: "/v1/guests/" + escape(guest) + "/archive", body: body}, options)
+}
+
+// StopArchive sends DELETE /v1/guests/{guest}/archive. Stops replication to a bucket; its recovery points stay.
+func (c *Client) StopArchive(ctx context.Context, guest string, options ...CallOption) (*Archive, error) {
+	return call[Archive](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/archive"}, options)
+}
+
+// GetBucket sends GET /v1/bucket. The guests and recovery points in a bucket.
+func (c *Client) GetBucket(ctx context.Context, query BucketQuery, options ...CallOption) (*Bucket, error) {
+	return call[Bucket](ctx, c, request{method: "GET", path: "/v1/bucket", query: query}, options)
+}
+
+// CreateBucketRecovery sends POST /v1/recoveries. Restores, drills or verifies a recovery point in a bucket.
+func (c *Client) CreateBucketRecovery(ctx context.Context, body BucketRecoveryRequest, options ...CallOption) (*BucketRecovery, error) {
+	return call[BucketRecovery](ctx, c, request{method: "POST", path: "/v1/recoveries", body: body}, options)
+}
+
+// GetBucketRecovery sends GET /v1/recoveries/{id}. The progress or result of a recovery from a bucket.
+func (c *Client) GetBucketRecovery(ctx context.Context, id string, options ...CallOption) (*BucketRecovery, error) {
+	return call[BucketRecovery](ctx, c, request{method: "GET", path: "/v1/recoveries/" + escape(id)}, options)
 }
 
 // CreateFailover sends POST /v1/failovers. Starts guests from their replicas.
@@ -2277,6 +2921,31 @@ func (c *Client) RemoveHost(ctx context.Context, name string, options ...CallOpt
 // GetHealth sends GET /v1/health. Problems of the hosts and the cluster, with remedies.
 func (c *Client) GetHealth(ctx context.Context, options ...CallOption) (*Health, error) {
 	return call[Health](ctx, c, request{method: "GET", path: "/v1/health"}, options)
+}
+
+// GetSlo sends GET /v1/slo. Availability, error budgets and incidents.
+func (c *Client) GetSlo(ctx context.Context, query SloQuery, options ...CallOption) (*Slo, error) {
+	return call[Slo](ctx, c, request{method: "GET", path: "/v1/slo", query: query}, options)
+}
+
+// GetEvidence sends GET /v1/evidence. A signed bundle of audit evidence.
+func (c *Client) GetEvidence(ctx context.Context, query PeriodQuery, options ...CallOption) (*Evidence, error) {
+	return call[Evidence](ctx, c, request{method: "GET", path: "/v1/evidence", query: query}, options)
+}
+
+// GetHostEvidence sends GET /v1/evidence/host. This host's audit log and software.
+func (c *Client) GetHostEvidence(ctx context.Context, query PeriodQuery, options ...CallOption) (*HostEvidence, error) {
+	return call[HostEvidence](ctx, c, request{method: "GET", path: "/v1/evidence/host", query: query}, options)
+}
+
+// GetHistory sends GET /v1/history. The history segments that this host stores.
+func (c *Client) GetHistory(ctx context.Context, query PeriodQuery, options ...CallOption) (*HistoryIndex, error) {
+	return call[HistoryIndex](ctx, c, request{method: "GET", path: "/v1/history", query: query}, options)
+}
+
+// GetHistorySegment sends GET /v1/history/{id}. The lines of a history segment.
+func (c *Client) GetHistorySegment(ctx context.Context, id string, query HistoryTextQuery, options ...CallOption) (*HistoryText, error) {
+	return call[HistoryText](ctx, c, request{method: "GET", path: "/v1/history/" + escape(id), query: query}, options)
 }
 
 // GetBackup sends GET /v1/backup. Rules, protected guests and revocations.

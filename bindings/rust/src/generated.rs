@@ -387,6 +387,21 @@ pub enum PkiRotation {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub enum CacheWarmingState {
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "completed")]
+    Completed,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum ProgressPhase {
     #[serde(rename = "starting")]
     Starting,
@@ -472,6 +487,97 @@ pub enum DrillState {
     Passed,
     #[serde(rename = "failed")]
     Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ArchiveState {
+    #[serde(rename = "syncing")]
+    Syncing,
+    #[serde(rename = "replicating")]
+    Replicating,
+    #[serde(rename = "paused")]
+    Paused,
+    #[serde(rename = "guest_off")]
+    GuestOff,
+    #[serde(rename = "failing")]
+    Failing,
+    #[serde(rename = "source_unreachable")]
+    SourceUnreachable,
+    #[serde(rename = "stopped")]
+    Stopped,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum BucketRecoveryRequestAction {
+    #[serde(rename = "restore")]
+    Restore,
+    #[serde(rename = "drill")]
+    Drill,
+    #[serde(rename = "verify")]
+    Verify,
+    #[serde(rename = "discard")]
+    Discard,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum BucketRecoveryState {
+    #[serde(rename = "downloading")]
+    Downloading,
+    #[serde(rename = "checking")]
+    Checking,
+    #[serde(rename = "succeeded")]
+    Succeeded,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum AvailabilityAlert {
+    #[serde(rename = "none")]
+    None,
+    #[serde(rename = "warning")]
+    Warning,
+    #[serde(rename = "critical")]
+    Critical,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ServicePeriodState {
+    #[serde(rename = "up")]
+    Up,
+    #[serde(rename = "pause")]
+    Pause,
+    #[serde(rename = "outage")]
+    Outage,
+    #[serde(rename = "unknown")]
+    Unknown,
+    #[serde(rename = "stopped")]
+    Stopped,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -664,6 +770,14 @@ pub struct ReplicationList {
     pub next: Option<String>,
 }
 
+/// All guests that are replicated to buckets
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ArchiveList {
+    /// The items.
+    pub archives: Vec<Archive>,
+}
+
 /// Placement rules (affinity and anti-affinity)
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -774,6 +888,8 @@ pub struct Host {
     pub port_bps: Option<u64>,
     /// The rack's uplink speed; null if not configured.
     pub uplink_bps: Option<u64>,
+    /// Null if not configured.
+    pub price: Option<HostPrice>,
 }
 
 /// One virtual machine, listed once, at the host that owns it.
@@ -999,6 +1115,8 @@ pub struct Plan {
     pub idle_hosts: Vec<String>,
     /// Human-readable effect of a rebalancing, and the load that it assumed.
     pub summary: String,
+    /// As first planned; null if no host has a price.
+    pub cost: Option<PlanCost>,
     /// Versions before replanning, oldest first.
     pub earlier: Vec<EarlierPlan>,
     /// Actual duration; null until the plan ends.
@@ -1105,6 +1223,9 @@ pub struct PlanOrder {
     /// With rebalance: pack the guests onto few hosts instead of balancing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub consolidate: Option<bool>,
+    /// Choose the cheapest hosts. With rebalance: free rented hosts instead of balancing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub minimize_cost: Option<bool>,
     /// Deadline for all migrations, in seconds from now.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub within_s: Option<f64>,
@@ -1727,7 +1848,7 @@ pub struct Renewal {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Backup {
-    /// 1.
+    /// 2. A restore also reads 1, which lacks `replicated`.
     pub format: u64,
     /// The cluster's name.
     pub cluster: String,
@@ -1735,8 +1856,10 @@ pub struct Backup {
     pub time: String,
     /// Placement rules.
     pub rules: Vec<String>,
-    /// Protected guests.
+    /// Guests that are protected on shared storage.
     pub protected: Vec<BackupGuest>,
+    /// Replicated guests.
+    pub replicated: Vec<BackupReplication>,
     /// In hexadecimal.
     pub revoked_serials: Vec<String>,
     /// Hosts and users.
@@ -1772,6 +1895,86 @@ pub struct Restore {
     pub restored: Vec<String>,
     /// What was not, and why.
     pub skipped: Vec<String>,
+}
+
+/// A host's content cache. Counters start with the agent, and exclude blocks of zeros.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Cache {
+    /// The host.
+    pub host: String,
+    /// The configured `cache.size`; 0 if the cache is off.
+    pub capacity_bytes: u64,
+    /// Blocks in the cache.
+    pub stored_bytes: u64,
+    /// Memory of the index.
+    pub memory_bytes: u64,
+    /// Blocks that transfers found.
+    pub hit_bytes: u64,
+    /// Blocks that transfers did not find.
+    pub miss_bytes: u64,
+    /// Blocks that failed verification and were dropped.
+    pub damaged_bytes: u64,
+    /// Blocks that were dropped for new ones.
+    pub evicted_bytes: u64,
+    /// The last storage error, until a write succeeds.
+    pub problem: String,
+    /// The trust domains that have blocks.
+    pub domains: Vec<CacheDomain>,
+    /// The latest warming since the agent started.
+    pub warming: Option<CacheWarming>,
+}
+
+/// The part of a content cache that one trust domain uses.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CacheDomain {
+    /// The trust domain.
+    pub name: String,
+    /// Its blocks.
+    pub stored_bytes: u64,
+}
+
+/// An image whose blocks are added to a content cache.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CacheWarming {
+    /// Distinguishes requests.
+    pub id: u64,
+    /// As requested.
+    pub image: String,
+    /// The trust domain that gets the blocks.
+    pub domain: String,
+    /// Current state.
+    pub state: CacheWarmingState,
+    /// The image's virtual size.
+    pub size_bytes: u64,
+    /// Progress within that size.
+    pub read_bytes: u64,
+    /// Blocks that were new to the cache.
+    pub added_bytes: u64,
+    /// Why it failed.
+    pub error: String,
+}
+
+/// Adds an image's blocks to a content cache.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct WarmCacheRequest {
+    /// Absolute path of a raw or qcow2 image in the host's `libvirt.disk_folders`.
+    pub image: String,
+    /// A host of the trust domain that gets the blocks; by default the cache's host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sender: Option<String>,
+}
+
+/// Deletes cached blocks.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ClearCacheRequest {
+    /// Only those of this trust domain.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub domain: Option<String>,
 }
 
 /// Changes to a queued or running migration.
@@ -2285,6 +2488,34 @@ pub struct ReplicationRequest {
     pub remove_hook: Option<bool>,
 }
 
+/// A guest's replication settings.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BackupReplication {
+    /// Identifies the guest in a restore.
+    pub uuid: String,
+    /// Guest name.
+    pub name: String,
+    /// The guest's host. It becomes the replica's if the guest runs on `to` by then.
+    pub from: String,
+    /// The replica's host.
+    pub to: String,
+    /// Recovery point objective: the largest acceptable lag. Initially 10.
+    pub rpo_s: f64,
+    /// How long earlier recovery points are kept. Initially 3600.
+    pub keep_s: f64,
+    /// Disk space for earlier recovery points. Initially 1 GiB.
+    pub keep_space_bytes: u64,
+    /// Whether the guest's file systems are frozen for each recovery point.
+    pub quiesce: bool,
+    /// Above 0, the guest fails over automatically if it loses no more than this.
+    pub max_data_loss_s: f64,
+    /// In a failover, guests with lower numbers start first.
+    pub start_order: u64,
+    /// A hook of the replica's host that runs after a failover; empty: none.
+    pub hook: String,
+}
+
 /// Options for stopping replication.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -2383,6 +2614,508 @@ pub struct GuestDrill {
     pub drill: Option<Drill>,
     /// Why it did not start; empty on success.
     pub error: String,
+}
+
+/// A guest that is replicated to a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Archive {
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// The URL of a bucket in the configuration of the guest's host.
+    pub to: String,
+    /// The largest acceptable lag. Initially 900.
+    pub rpo_s: f64,
+    /// How long earlier recovery points are kept. Initially a week.
+    pub keep_s: f64,
+    /// Whether the guest's file systems are frozen for each point.
+    pub quiesce: bool,
+    /// The guest's host; empty if no host has it.
+    pub from: String,
+    /// Syncing reads all of the disks. Migrations and backups pause it.
+    pub state: ArchiveState,
+    /// Why it makes no progress.
+    pub problem: String,
+    /// Age of the newest recovery point; null if none is known.
+    pub lag_s: Option<f64>,
+    /// Whether the guest's host reports that the RPO is missed now.
+    pub rpo_missed: bool,
+    /// Uploaded since the host's agent started.
+    pub sent_bytes: u64,
+    /// What the current round has not read yet.
+    pub backlog_bytes: u64,
+    /// The size of all its data in the bucket.
+    pub stored_bytes: u64,
+    /// Recovery points.
+    pub point_count: u64,
+    /// Null if none is known.
+    pub newest_point: Option<String>,
+    /// Oldest first. Empty unless the request names the guest.
+    pub points: Vec<RecoveryPoint>,
+}
+
+/// Settings that are omitted keep their values.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ArchiveRequest {
+    /// The URL of a bucket in the configuration of the guest's host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// The largest acceptable lag. Initially 900.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rpo_s: Option<f64>,
+    /// How long earlier recovery points are kept. Initially a week.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_s: Option<f64>,
+    /// Whether the guest's file systems are frozen for each point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quiesce: Option<bool>,
+}
+
+/// Selects a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketQuery {
+    /// A bucket in the host's configuration.
+    pub url: String,
+    /// Only guests with this name or UUID, with their recovery points.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// The host that reads it; by default the one that receives the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+}
+
+/// What a bucket holds, from any cluster.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Bucket {
+    /// By name.
+    pub guests: Vec<BucketGuest>,
+}
+
+/// A guest in a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketGuest {
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// Why its newest recovery point cannot be read.
+    pub problem: String,
+    /// The size of its disks.
+    pub disk_bytes: u64,
+    /// The size of all its data in the bucket.
+    pub stored_bytes: u64,
+    /// Recovery points.
+    pub point_count: u64,
+    /// Null if none is known.
+    pub newest_point: Option<String>,
+    /// Oldest first. Empty unless the request names the guest.
+    pub points: Vec<RecoveryPoint>,
+}
+
+/// Reads a recovery point from a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketRecoveryRequest {
+    /// A bucket in the host's configuration.
+    pub url: String,
+    /// Name or UUID. Optional if the bucket has one guest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Where the job runs; by default the host that receives the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub action: Option<BucketRecoveryRequestAction>,
+    /// Use the newest recovery point at or before this time; by default the newest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub point: Option<String>,
+    /// Also start the restored guest. Needs confirm_lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub start: Option<bool>,
+    /// Confirms that the original guest is off. Needs the role admin.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confirm_lost: Option<bool>,
+    /// For a drill: a hook of the host; by default the hypervisor's check.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
+    /// For that check, from 1 to 3600; by default 300.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout_s: Option<f64>,
+}
+
+/// A job that reads a recovery point. Its agent forgets it in a restart.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketRecovery {
+    /// Job ID.
+    pub id: String,
+    /// Where it runs.
+    pub host: String,
+    /// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+    pub action: BucketRecoveryRequestAction,
+    /// The bucket.
+    pub url: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// Null for a discard.
+    pub point: Option<String>,
+    /// A drill checks its guest, and a restore that the original is off.
+    pub state: BucketRecoveryState,
+    /// Progress through the disks.
+    pub done_bytes: u64,
+    /// The size of the disks.
+    pub total_bytes: u64,
+    /// Disk data read from the bucket.
+    pub downloaded_bytes: u64,
+    /// 0 until it has ended.
+    pub took_s: f64,
+    /// The recovery point's age at the start.
+    pub data_age_s: f64,
+    /// What a drill has checked, or why the job failed.
+    pub detail: String,
+    /// A problem that did not end the job.
+    pub warning: String,
+}
+
+/// What a rented host costs, in the operator's currency.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostPrice {
+    /// Who rents it out.
+    pub provider: String,
+    /// Its rent.
+    pub per_hour: f64,
+    /// For data that leaves its site.
+    pub egress_per_gib: f64,
+}
+
+/// What a plan costs, in the operator's currency.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PlanCost {
+    /// The rent of the hosts that have running or paused guests.
+    pub per_hour_before: f64,
+    /// The same after the plan.
+    pub per_hour_after: f64,
+    /// The one-time charge for its migrations.
+    pub egress: f64,
+    /// The data that is charged.
+    pub egress_bytes: u64,
+    /// A migration without a forecast counts with its memory, and no disks.
+    pub memory_only: bool,
+}
+
+/// By default, all guests during history.window.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SloQuery {
+    /// The start of the period.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// A name, a UUID, or a pattern with an asterisk.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Overrides history.objective, such as 0.999.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub objective: Option<f64>,
+    /// Include each guest's periods.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeline: Option<bool>,
+}
+
+/// Availability and incidents during a period.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Slo {
+    /// The start of the period.
+    pub from: String,
+    /// Its end.
+    pub to: String,
+    /// The first observation in the period.
+    pub history_from: Option<String>,
+    /// The availability objective.
+    pub objective: f64,
+    /// The sum over the guests.
+    pub total: Availability,
+    /// Mean time to detect.
+    pub mttd_s: Option<f64>,
+    /// Mean time to recover, over the incidents that have ended.
+    pub mttr_s: Option<f64>,
+    /// By name.
+    pub guests: Vec<GuestSlo>,
+    /// Oldest first.
+    pub incidents: Vec<Incident>,
+    /// Hosts that did not answer, with the reason. Copies of their history are used.
+    pub missing: Vec<String>,
+}
+
+/// Service time and error budget.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Availability {
+    /// up / (up + pause + outage).
+    pub availability: Option<f64>,
+    /// The same if all unknown time was an outage.
+    pub availability_min: Option<f64>,
+    /// Observed running.
+    pub up_s: f64,
+    /// Paused for migrations.
+    pub pause_s: f64,
+    /// Down for any other reason.
+    pub outage_s: f64,
+    /// Not observed.
+    pub unknown_s: f64,
+    /// Shut down or deleted on purpose.
+    pub stopped_s: f64,
+    /// The part of outage_s before a failure was confirmed.
+    pub presumed_s: f64,
+    /// The downtime that the objective allows for the observed time.
+    pub budget_s: f64,
+    /// The unspent share; negative if the objective is missed.
+    pub budget_left: Option<f64>,
+    /// The most severe burn-rate alert.
+    pub alert: AvailabilityAlert,
+    /// At the end of the period.
+    pub burn_rates: Vec<BurnRate>,
+}
+
+/// How fast the error budget is spent.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BurnRate {
+    /// The window.
+    pub window_s: f64,
+    /// 1 spends exactly the budget.
+    pub rate: f64,
+    /// Of its alert.
+    pub threshold: f64,
+    /// The window and its last twelfth both exceed the threshold.
+    pub firing: bool,
+}
+
+/// One guest's availability.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestSlo {
+    /// Its name.
+    pub guest: String,
+    /// Its UUID.
+    pub uuid: String,
+    /// Its figures.
+    pub service: Availability,
+    /// Empty without the parameter timeline.
+    pub periods: Vec<ServicePeriod>,
+}
+
+/// A part of a guest's timeline.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ServicePeriod {
+    /// The start of the period.
+    pub from: String,
+    /// Its end.
+    pub to: String,
+    /// How it counts.
+    pub state: ServicePeriodState,
+    /// Where the guest was last active.
+    pub host: String,
+    /// Of downtime, such as crashed or host_lost.
+    pub cause: String,
+    /// The guest may have run unobserved for a part of this downtime.
+    pub presumed: bool,
+}
+
+/// An outage, or a fault of a host.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Incident {
+    /// host, guest, unreachable, or a health check such as quorum.
+    pub kind: String,
+    /// Affected hosts.
+    pub hosts: Vec<String>,
+    /// Guests that were down.
+    pub guests: Vec<String>,
+    /// Its start, or the last good observation.
+    pub started_at: String,
+    /// Null while it lasts.
+    pub ended_at: Option<String>,
+    /// From its start until an agent noticed it.
+    pub detect_s: f64,
+    /// From its start to its end.
+    pub recover_s: Option<f64>,
+    /// Oldest first.
+    pub timeline: Vec<IncidentStep>,
+}
+
+/// One step of an incident.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct IncidentStep {
+    /// When.
+    pub time: String,
+    /// What happened.
+    pub text: String,
+}
+
+/// A period.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PeriodQuery {
+    /// The start of the period.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+}
+
+/// An evidence bundle. Save its files in one directory, unchanged.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Evidence {
+    /// The host that signed it; empty if that has no certificate.
+    pub signer: String,
+    /// The cluster's name.
+    pub cluster: String,
+    /// The start of the period.
+    pub from: String,
+    /// Its end.
+    pub to: String,
+    /// What the records show to be wrong.
+    pub findings: Vec<EvidenceNote>,
+    /// What they cannot show.
+    pub gaps: Vec<EvidenceNote>,
+    /// The bundle.
+    pub files: Vec<EvidenceFile>,
+}
+
+/// A finding or a gap.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EvidenceNote {
+    /// Its topic, such as residency.
+    pub item: String,
+    /// Its description.
+    pub text: String,
+}
+
+/// A file of a bundle.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EvidenceFile {
+    /// Its name.
+    pub name: String,
+    /// UTF-8.
+    pub content: String,
+}
+
+/// One host's audit log and software.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostEvidence {
+    /// Where the log's hash chain is broken; empty if it is intact.
+    pub damage: String,
+    /// Rotation has deleted the entries before this time; empty if none.
+    pub rotated_until: String,
+    /// Those of the period, up to 50001.
+    pub entries: Vec<AuditEntry>,
+    /// The agent's libraries, and the hypervisor.
+    pub software: Vec<Software>,
+}
+
+/// A line of the audit log.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AuditEntry {
+    /// Its number.
+    pub entry: u64,
+    /// When.
+    pub time: String,
+    /// The user.
+    pub who: String,
+    /// Empty on the control socket.
+    pub role: String,
+    /// The client's address.
+    pub from: String,
+    /// The request or event.
+    pub what: String,
+    /// Its details.
+    pub about: String,
+    /// The HTTP status; 0 for an event.
+    pub status: u64,
+    /// Its link in the hash chain.
+    pub digest: String,
+}
+
+/// A package or library.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Software {
+    /// library or application.
+    pub r#type: String,
+    /// Its name.
+    pub name: String,
+    /// Empty if unknown.
+    pub version: String,
+    /// Its package URL; empty if unknown.
+    pub purl: String,
+}
+
+/// The history segments that one host stores.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistoryIndex {
+    /// The host's clock.
+    pub time: String,
+    /// Including copies.
+    pub segments: Vec<HistorySegment>,
+}
+
+/// What one agent observed without interruption.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistorySegment {
+    /// Unique in the cluster.
+    pub id: String,
+    /// The observer.
+    pub host: String,
+    /// Its first observation.
+    pub start: String,
+    /// Its last one so far.
+    pub until: String,
+    /// Of its text.
+    pub size_bytes: u64,
+}
+
+/// A part of a segment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistoryTextQuery {
+    /// Bytes to skip.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offset: Option<u64>,
+}
+
+/// The lines of a segment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistoryText {
+    /// The segment.
+    pub segment: HistorySegment,
+    /// From the offset on.
+    pub text: String,
 }
 
 /// A staged rollout. Hooks are names from each host's configuration.
@@ -2763,6 +3496,21 @@ impl Client {
         self.call("POST", &format!("/v1/hosts/{}/close", escape(name)), &(), &())
     }
 
+    /// A host's content cache: `GET /v1/cache`.
+    pub fn get_cache(&self, query: &AgentChoice) -> Result<Cache> {
+        self.call("GET", "/v1/cache", query, &())
+    }
+
+    /// Starts adding an image's blocks to a host's content cache: `POST /v1/cache/warm?host={host}`.
+    pub fn warm_cache(&self, host: &str, body: &WarmCacheRequest) -> Result<Cache> {
+        self.call("POST", &format!("/v1/cache/warm?host={}", escape(host)), &(), body)
+    }
+
+    /// Deletes the blocks in a host's content cache: `POST /v1/cache/clear?host={host}`.
+    pub fn clear_cache(&self, host: &str, body: &ClearCacheRequest) -> Result<Cache> {
+        self.call("POST", &format!("/v1/cache/clear?host={}", escape(host)), &(), body)
+    }
+
     /// All replicated guests: `GET /v1/replications`.
     pub fn list_replications(&self, query: &ReplicationQuery) -> Result<ReplicationList> {
         self.call("GET", "/v1/replications", query, &())
@@ -2804,6 +3552,41 @@ impl Client {
     /// Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`.
     pub fn discard_preserved_disks(&self, guest: &str) -> Result<Replication> {
         self.call("POST", &format!("/v1/guests/{}/replication/discard", escape(guest)), &(), &())
+    }
+
+    /// All guests that are replicated to buckets: `GET /v1/archives`.
+    pub fn list_archives(&self) -> Result<ArchiveList> {
+        self.call("GET", "/v1/archives", &(), &())
+    }
+
+    /// A guest's replication to a bucket: `GET /v1/guests/{guest}/archive`.
+    pub fn get_archive(&self, guest: &str) -> Result<Archive> {
+        self.call("GET", &format!("/v1/guests/{}/archive", escape(guest)), &(), &())
+    }
+
+    /// Starts replication to a bucket, or changes its settings: `PUT /v1/guests/{guest}/archive`.
+    pub fn archive_guest(&self, guest: &str, body: &ArchiveRequest) -> Result<Archive> {
+        self.call("PUT", &format!("/v1/guests/{}/archive", escape(guest)), &(), body)
+    }
+
+    /// Stops replication to a bucket; its recovery points stay: `DELETE /v1/guests/{guest}/archive`.
+    pub fn stop_archive(&self, guest: &str) -> Result<Archive> {
+        self.call("DELETE", &format!("/v1/guests/{}/archive", escape(guest)), &(), &())
+    }
+
+    /// The guests and recovery points in a bucket: `GET /v1/bucket`.
+    pub fn get_bucket(&self, query: &BucketQuery) -> Result<Bucket> {
+        self.call("GET", "/v1/bucket", query, &())
+    }
+
+    /// Restores, drills or verifies a recovery point in a bucket: `POST /v1/recoveries`.
+    pub fn create_bucket_recovery(&self, body: &BucketRecoveryRequest) -> Result<BucketRecovery> {
+        self.call("POST", "/v1/recoveries", &(), body)
+    }
+
+    /// The progress or result of a recovery from a bucket: `GET /v1/recoveries/{id}`.
+    pub fn get_bucket_recovery(&self, id: &str) -> Result<BucketRecovery> {
+        self.call("GET", &format!("/v1/recoveries/{}", escape(id)), &(), &())
     }
 
     /// Starts guests from their replicas: `POST /v1/failovers`.
@@ -2869,6 +3652,31 @@ impl Client {
     /// Problems of the hosts and the cluster, with remedies: `GET /v1/health`.
     pub fn get_health(&self) -> Result<Health> {
         self.call("GET", "/v1/health", &(), &())
+    }
+
+    /// Availability, error budgets and incidents: `GET /v1/slo`.
+    pub fn get_slo(&self, query: &SloQuery) -> Result<Slo> {
+        self.call("GET", "/v1/slo", query, &())
+    }
+
+    /// A signed bundle of audit evidence: `GET /v1/evidence`.
+    pub fn get_evidence(&self, query: &PeriodQuery) -> Result<Evidence> {
+        self.call("GET", "/v1/evidence", query, &())
+    }
+
+    /// This host's audit log and software: `GET /v1/evidence/host`.
+    pub fn get_host_evidence(&self, query: &PeriodQuery) -> Result<HostEvidence> {
+        self.call("GET", "/v1/evidence/host", query, &())
+    }
+
+    /// The history segments that this host stores: `GET /v1/history`.
+    pub fn get_history(&self, query: &PeriodQuery) -> Result<HistoryIndex> {
+        self.call("GET", "/v1/history", query, &())
+    }
+
+    /// The lines of a history segment: `GET /v1/history/{id}`.
+    pub fn get_history_segment(&self, id: &str, query: &HistoryTextQuery) -> Result<HistoryText> {
+        self.call("GET", &format!("/v1/history/{}", escape(id)), query, &())
     }
 
     /// Rules, protected guests and revocations: `GET /v1/backup`.

@@ -10,6 +10,7 @@ export type PathList = components["schemas"]["PathList"];
 export type MigrationList = components["schemas"]["MigrationList"];
 export type PlanList = components["schemas"]["PlanList"];
 export type ReplicationList = components["schemas"]["ReplicationList"];
+export type ArchiveList = components["schemas"]["ArchiveList"];
 export type RuleList = components["schemas"]["RuleList"];
 export type Cluster = components["schemas"]["Cluster"];
 export type State = components["schemas"]["State"];
@@ -56,6 +57,11 @@ export type Backup = components["schemas"]["Backup"];
 export type BackupGuest = components["schemas"]["BackupGuest"];
 export type RestoreOptions = components["schemas"]["RestoreOptions"];
 export type Restore = components["schemas"]["Restore"];
+export type Cache = components["schemas"]["Cache"];
+export type CacheDomain = components["schemas"]["CacheDomain"];
+export type CacheWarming = components["schemas"]["CacheWarming"];
+export type WarmCacheRequest = components["schemas"]["WarmCacheRequest"];
+export type ClearCacheRequest = components["schemas"]["ClearCacheRequest"];
 export type Tuning = components["schemas"]["Tuning"];
 export type CpuBaseline = components["schemas"]["CpuBaseline"];
 export type HostCpu = components["schemas"]["HostCpu"];
@@ -80,6 +86,7 @@ export type RecoveryPoint = components["schemas"]["RecoveryPoint"];
 export type Drill = components["schemas"]["Drill"];
 export type PreservedDisks = components["schemas"]["PreservedDisks"];
 export type ReplicationRequest = components["schemas"]["ReplicationRequest"];
+export type BackupReplication = components["schemas"]["BackupReplication"];
 export type StopReplicationOptions = components["schemas"]["StopReplicationOptions"];
 export type FailoverRequest = components["schemas"]["FailoverRequest"];
 export type DrillRequest = components["schemas"]["DrillRequest"];
@@ -87,6 +94,34 @@ export type Failovers = components["schemas"]["Failovers"];
 export type Drills = components["schemas"]["Drills"];
 export type GuestFailover = components["schemas"]["GuestFailover"];
 export type GuestDrill = components["schemas"]["GuestDrill"];
+export type Archive = components["schemas"]["Archive"];
+export type ArchiveRequest = components["schemas"]["ArchiveRequest"];
+export type BucketQuery = components["schemas"]["BucketQuery"];
+export type Bucket = components["schemas"]["Bucket"];
+export type BucketGuest = components["schemas"]["BucketGuest"];
+export type BucketRecoveryRequest = components["schemas"]["BucketRecoveryRequest"];
+export type BucketRecovery = components["schemas"]["BucketRecovery"];
+export type HostPrice = components["schemas"]["HostPrice"];
+export type PlanCost = components["schemas"]["PlanCost"];
+export type SloQuery = components["schemas"]["SloQuery"];
+export type Slo = components["schemas"]["Slo"];
+export type Availability = components["schemas"]["Availability"];
+export type BurnRate = components["schemas"]["BurnRate"];
+export type GuestSlo = components["schemas"]["GuestSlo"];
+export type ServicePeriod = components["schemas"]["ServicePeriod"];
+export type Incident = components["schemas"]["Incident"];
+export type IncidentStep = components["schemas"]["IncidentStep"];
+export type PeriodQuery = components["schemas"]["PeriodQuery"];
+export type Evidence = components["schemas"]["Evidence"];
+export type EvidenceNote = components["schemas"]["EvidenceNote"];
+export type EvidenceFile = components["schemas"]["EvidenceFile"];
+export type HostEvidence = components["schemas"]["HostEvidence"];
+export type AuditEntry = components["schemas"]["AuditEntry"];
+export type Software = components["schemas"]["Software"];
+export type HistoryIndex = components["schemas"]["HistoryIndex"];
+export type HistorySegment = components["schemas"]["HistorySegment"];
+export type HistoryTextQuery = components["schemas"]["HistoryTextQuery"];
+export type HistoryText = components["schemas"]["HistoryText"];
 export type RolloutRequest = components["schemas"]["RolloutRequest"];
 export type RolloutAction = components["schemas"]["RolloutAction"];
 export type Rollout = components["schemas"]["Rollout"];
@@ -283,6 +318,21 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/close` }, options);
   }
 
+  /** A host's content cache: `GET /v1/cache`. */
+  getCache(query: AgentChoice = {}, options?: CallOptions): Promise<Cache> {
+    return this.call({ method: "GET", path: `/v1/cache`, query }, options);
+  }
+
+  /** Starts adding an image's blocks to a host's content cache: `POST /v1/cache/warm?host={host}`. */
+  warmCache(host: string, body: WarmCacheRequest, options?: CallOptions): Promise<Cache> {
+    return this.call({ method: "POST", path: `/v1/cache/warm?host=${encodeURIComponent(host)}`, body }, options);
+  }
+
+  /** Deletes the blocks in a host's content cache: `POST /v1/cache/clear?host={host}`. */
+  clearCache(host: string, body: ClearCacheRequest, options?: CallOptions): Promise<Cache> {
+    return this.call({ method: "POST", path: `/v1/cache/clear?host=${encodeURIComponent(host)}`, body }, options);
+  }
+
   /** All replicated guests: `GET /v1/replications`. */
   listReplications(query: ReplicationQuery = {}, options?: CallOptions): Promise<ReplicationList> {
     return this.call({ method: "GET", path: `/v1/replications`, query }, options);
@@ -320,6 +370,41 @@ export class Operations extends Transport {
   /** Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`. */
   discardPreservedDisks(guest: string, options?: CallOptions): Promise<Replication> {
     return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/discard` }, options);
+  }
+
+  /** All guests that are replicated to buckets: `GET /v1/archives`. */
+  listArchives(options?: CallOptions): Promise<ArchiveList> {
+    return this.call({ method: "GET", path: `/v1/archives` }, options);
+  }
+
+  /** A guest's replication to a bucket: `GET /v1/guests/{guest}/archive`. */
+  getArchive(guest: string, options?: CallOptions): Promise<Archive> {
+    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/archive` }, options);
+  }
+
+  /** Starts replication to a bucket, or changes its settings: `PUT /v1/guests/{guest}/archive`. */
+  archiveGuest(guest: string, body: ArchiveRequest, options?: CallOptions): Promise<Archive> {
+    return this.call({ method: "PUT", path: `/v1/guests/${encodeURIComponent(guest)}/archive`, body }, options);
+  }
+
+  /** Stops replication to a bucket; its recovery points stay: `DELETE /v1/guests/{guest}/archive`. */
+  stopArchive(guest: string, options?: CallOptions): Promise<Archive> {
+    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/archive` }, options);
+  }
+
+  /** The guests and recovery points in a bucket: `GET /v1/bucket`. */
+  getBucket(query: BucketQuery = {}, options?: CallOptions): Promise<Bucket> {
+    return this.call({ method: "GET", path: `/v1/bucket`, query }, options);
+  }
+
+  /** Restores, drills or verifies a recovery point in a bucket: `POST /v1/recoveries`. */
+  createBucketRecovery(body: BucketRecoveryRequest, options?: CallOptions): Promise<BucketRecovery> {
+    return this.call({ method: "POST", path: `/v1/recoveries`, body }, options);
+  }
+
+  /** The progress or result of a recovery from a bucket: `GET /v1/recoveries/{id}`. */
+  getBucketRecovery(id: string, options?: CallOptions): Promise<BucketRecovery> {
+    return this.call({ method: "GET", path: `/v1/recoveries/${encodeURIComponent(id)}` }, options);
   }
 
   /** Starts guests from their replicas: `POST /v1/failovers`. */
@@ -385,6 +470,31 @@ export class Operations extends Transport {
   /** Problems of the hosts and the cluster, with remedies: `GET /v1/health`. */
   getHealth(options?: CallOptions): Promise<Health> {
     return this.call({ method: "GET", path: `/v1/health` }, options);
+  }
+
+  /** Availability, error budgets and incidents: `GET /v1/slo`. */
+  getSlo(query: SloQuery = {}, options?: CallOptions): Promise<Slo> {
+    return this.call({ method: "GET", path: `/v1/slo`, query }, options);
+  }
+
+  /** A signed bundle of audit evidence: `GET /v1/evidence`. */
+  getEvidence(query: PeriodQuery = {}, options?: CallOptions): Promise<Evidence> {
+    return this.call({ method: "GET", path: `/v1/evidence`, query }, options);
+  }
+
+  /** This host's audit log and software: `GET /v1/evidence/host`. */
+  getHostEvidence(query: PeriodQuery = {}, options?: CallOptions): Promise<HostEvidence> {
+    return this.call({ method: "GET", path: `/v1/evidence/host`, query }, options);
+  }
+
+  /** The history segments that this host stores: `GET /v1/history`. */
+  getHistory(query: PeriodQuery = {}, options?: CallOptions): Promise<HistoryIndex> {
+    return this.call({ method: "GET", path: `/v1/history`, query }, options);
+  }
+
+  /** The lines of a history segment: `GET /v1/history/{id}`. */
+  getHistorySegment(id: string, query: HistoryTextQuery = {}, options?: CallOptions): Promise<HistoryText> {
+    return this.call({ method: "GET", path: `/v1/history/${encodeURIComponent(id)}`, query }, options);
   }
 
   /** Rules, protected guests and revocations: `GET /v1/backup`. */
