@@ -18,7 +18,7 @@ grep -q '"name": "internet/first-migration"' "$work/list"
 mapfile -t files < <(sed -n 's/.*"file": "\(.*\)",*/\1/p' "$work/list")
 [[ ${#files[@]} -gt 40 && ${files[0]} == "$work/prefix/"* ]]
 dwcp scenario check "${files[@]}" >/dev/null
-if said=$(dwcp run --suite none 2>&1) || [[ $said != *"known: chaos, datacenter"* ]]; then
+if said=$(dwcp run --suite none 2>&1) || [[ $said != *"known: chaos, cloud, datacenter"* ]]; then
   echo "dwcp run does not look there: $said" >&2
   exit 1
 fi
