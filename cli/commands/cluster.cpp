@@ -119,7 +119,10 @@ ExitCode invite(const ClusterCommand& o) {
   const std::string join = join_line(to_string(at), invitation) + (terms.edge ? " --edge" : "");
   const std::string file = (settings.state / "invitations" / invitation.id).string();
   if (o.json) {
-    print({{"join", join}, {"file", file}});
+    if (terms.count > 1)
+      print({{"join", join}, {"file", file}});
+    else
+      print({{"join", join}});
     return ExitCode::passed;
   }
   std::cout << "Run on " << (terms.count == 1 ? "the new host" : "up to " + std::to_string(terms.count) + " new hosts")
