@@ -68,7 +68,7 @@ std::string signal_text(int signal, double cpu_s) {
   // The hard limit sends SIGKILL. The kernel enforces it with a coarser clock than the one that it reports.
   rlimit cpu{RLIM_INFINITY, RLIM_INFINITY};
   getrlimit(RLIMIT_CPU, &cpu);
-  if (signal == SIGXCPU || (signal == SIGKILL && cpu_s >= 0.9 * static_cast<double>(cpu.rlim_max)))
+  if (signal == SIGXCPU || (signal == SIGKILL && cpu_s + 0.5 >= 0.9 * static_cast<double>(cpu.rlim_max)))
     return text + " at its CPU time limit; raise it (ulimit -t)";
   if (signal == SIGXFSZ) return text + "; raise the limit (ulimit -f)";
   if (signal == SIGKILL) return text + "; if memory ran out (see dmesg), lower --jobs";
