@@ -127,7 +127,11 @@ Task<void> Actuator::start(ReconcileStep step) {
   acp::Guest& entry = step.entry;
   DWCP_ASSERT(entry.owner == store.self() && step.facts.evidence && step.facts.evidence->copies.empty(), entry.id,
               entry.owner);
-  RestartRecord record = record_of(entry);
+  // Without a record the local definition is used, and record_running() stores one afterwards.
+  const bool has_record = store.book().find(entry.id) != nullptr;
+  RestartRecord record =
+      has_record || !step.facts.wanted ? record_of(entry) : RestartRecord{entry.id, step.facts.local.vm};
+  record.epoch = entry.epoch;
   // Hosts that took guests over at the same time did not know of each other.
   const bool is_placeable = step.facts.newly_owned && !store.replication(entry.id);
   if (const std::string rule = is_placeable ? store.violated_rule(entry.id) : ""; !rule.empty()) {
@@ -155,7 +159,7 @@ Task<void> Actuator::start(ReconcileStep step) {
   if (step.facts.local.cause == migration::StopCause::crashed)
     ha_.state.edit().protected_guests[entry.id] = {step.facts.crashes.recent(step.facts.now) + 1, step.facts.now};
   ha_.platform.record("registry.restarted", {{"vm", record.vm.text}});
-  co_await store.keep(std::move(record));
+  if (has_record) co_await store.keep(std::move(record));
 }
 
 Task<void> Actuator::boot(RestartRecord record, std::string definition) {

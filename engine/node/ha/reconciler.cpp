@@ -113,6 +113,10 @@ GuestFacts Reconciler::facts_about(const acp::Guest& entry, const LocalSurvey& s
   facts.migrated_in = !entry.came_from.text.empty();
   facts.source_may_undo = facts.migrated_in && !store.known().is_dead(entry.came_from);
   if (const auto local = survey.guests.find(entry.id); local != survey.guests.end()) facts.local = local->second;
+  // `protect` was interrupted before it stored the record. The guest was running then, and the lease already covers it.
+  if (entry.restart && !store.book().find(entry.id) && facts.local.defined && !facts.local.quarantined)
+    facts.wanted =
+        facts.local.cause != migration::StopCause::shut_down && facts.local.cause != migration::StopCause::departed;
   facts.in_hand_over = (ha_.here.is_moving && ha_.here.is_moving(facts.local.vm)) || ha_.is_promoting(entry.id);
   facts.migrating = ha_.here.is_migrating && ha_.here.is_migrating(facts.local.vm);
   facts.host_shutting_down = survey.shutting_down;

@@ -123,7 +123,10 @@ Task<void> Restarts::protect(VmId vm) {
     failure = std::current_exception();
   }
   if (!failure) co_return;
-  if (!was_protected) co_await unprotect(id);
+  // A guest that lost its lease meanwhile must stay protected, or nothing would restart it.
+  co_await ha.store.refresh();
+  const migration::GuestInfo now = co_await ha.guests.hypervisor().find(vm);
+  if (!was_protected && now.state != migration::GuestState::absent) co_await unprotect(id);
   std::rethrow_exception(failure);
 }
 

@@ -144,6 +144,22 @@ class Lease(Replication):
                 self.assertEqual(len(run.events("registry.lease_over")), failovers)
 
 
+class InterruptedProtection(Replication):
+    def test_a_guest_that_loses_its_lease_is_restarted(self):
+        topology = star("abc")
+        topology["links"][2]["delay"] = "20ms"
+        expired = 0
+        for delay in range(130, 230, 20):
+            with self.subTest(delay):
+                run = self.play(topology=topology, vms={"web": vm("c")}, expect=["requests.refused >= 0"],
+                                events=[at(10, protect="web"), at(60, protect="web")],
+                                faults=[at(10 + delay / 1000, cut={"link": "to-c", "for": "20s"}),
+                                        outage(11, "kill", "c", 1)])
+                self.assertEqual(list(run.copies("web").values()), ["running"])
+                expired += len(run.events("registry.lease_over"))
+        self.assertGreater(expired, 0)
+
+
 class Voters(Replication):
     def test_a_member_that_is_replaced_by_another_site_keeps_using_the_registry(self):
         sites = {"a": "west", "b": "west", "c": "east", "d": "north"}
