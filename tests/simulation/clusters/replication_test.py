@@ -2,7 +2,7 @@
 import itertools
 import unittest
 
-from harness import ScenarioTest, at, outage, star, vm
+from harness import ROOT, Run, ScenarioTest, at, outage, star, vm
 
 FAST = {"registry": {"fence": {"profile": "fast", "watchdog": "/dev/watchdog"}},
         "hooks": {"good": "/usr/local/bin/update-dns", "bad": "/bin/false"}}
@@ -145,19 +145,11 @@ class Lease(Replication):
 
 
 class InterruptedProtection(Replication):
-    def test_a_guest_that_loses_its_lease_is_restarted(self):
-        topology = star("abc")
-        topology["links"][2]["delay"] = "20ms"
-        expired = 0
-        for delay in range(130, 230, 20):
-            with self.subTest(delay):
-                run = self.play(topology=topology, vms={"web": vm("c")}, expect=["requests.refused >= 0"],
-                                events=[at(10, protect="web"), at(60, protect="web")],
-                                faults=[at(10 + delay / 1000, cut={"link": "to-c", "for": "20s"}),
-                                        outage(11, "kill", "c", 1)])
-                self.assertEqual(list(run.copies("web").values()), ["running"])
-                expired += len(run.events("registry.lease_over"))
-        self.assertGreater(expired, 0)
+    def test_a_guest_is_restarted_once_the_registry_has_its_flag(self):
+        # With this seed the only voter crashes between the flag and the record, and the guest's lease expires.
+        run = Run(ROOT / "scenarios/failover/random-faults.yaml", "--seed", "2342")
+        self.assertEqual(run.status, 0, run.result.get("violations"))
+        self.assertTrue(run.events("registry.lease_over", vm="db"))
 
 
 class Voters(Replication):
