@@ -98,8 +98,11 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         ++disks_served_;  // QEMU has a connection for each
         auto socket = co_await connect_to_qemu(paths_.disks());
         const auto file_of = [this](const std::string& served_as) { return raw_file_of(served_as); };
-        co_await relay(platform_, std::move(socket),
-                       std::make_shared<SparsePipe>(platform_, lane_view(platform_, pipe), file_of));
+        pipe = lane_view(platform_, pipe);
+        // It copies every byte, and only raw files need it.
+        if (std::ranges::any_of(disks_expected_, [](const Disk& disk) { return disk.format == "raw"; }))
+          pipe = std::make_shared<SparsePipe>(platform_, pipe, file_of);
+        co_await relay(platform_, std::move(socket), pipe);
         break;
       }
       case Purpose::parallel:

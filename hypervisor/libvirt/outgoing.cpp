@@ -167,6 +167,15 @@ Task<void> Departure::accept_stream() {
 
 Task<void> Departure::accept_disks() {
   const auto self = shared_from_this();
+  const bool compares = disk_purpose_ == Purpose::disk_difference;
+  // The first pass over the disks ends before memory is sent.
+  const std::function<bool()> is_comparing = [weak = weak_from_this()] {
+    const auto departure = weak.lock();
+    return departure && departure->streams_.empty() && departure->status_.rounds == 0;
+  };
+  // Before QEMU connects: libvirt's setup would otherwise count as the path's rate.
+  if (auto* comparison = migration::comparison_of(*pipes_); comparison && compares)
+    comparison->announce_comparison(is_comparing);
   for (;;) {
     auto socket = co_await disk_listener_->accept();
     socket = move_to_lane(platform_, socket);
@@ -174,15 +183,7 @@ Task<void> Departure::accept_disks() {
     auto pipe = pipes_->open(
         {.purpose = static_cast<std::uint8_t>(disk_purpose_), .urgent = false, .compress = true, .disk = true});
     co_await announce(*pipe);
-    if (disk_purpose_ == Purpose::disk_difference) {
-      // The first pass over the disks ends before memory is sent.
-      const auto is_comparing = [weak = weak_from_this()] {
-        const auto departure = weak.lock();
-        return departure && departure->streams_.empty() && departure->status_.rounds == 0;
-      };
-      pipe = difference::sending_end(platform_, pipe, is_comparing);
-      if (auto* comparison = migration::comparison_of(*pipes_)) comparison->announce_comparison(is_comparing);
-    }
+    if (compares) pipe = difference::sending_end(platform_, pipe, is_comparing);
     pipe = lane_view(platform_, pipe);
     const bool behind = streams_.empty() && !options_.disks.sync_writes;
     if (!behind) {
