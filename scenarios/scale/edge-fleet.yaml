@@ -20,7 +20,7 @@ faults:
   - {at: 60s, crash: {host: core-5, restart_after: 60s}}
 
 events:
-  - {at: 15min, status: {}}
+  - {at: 10min, status: {}}
 
 expect:
   - edge.connected == 1000
