@@ -9,8 +9,7 @@ vms:
   web: {<<: *guest, host: 'base-*', count: 1}
 
 events:
-  # The voters first spread over the sites, and a host that loses its vote cannot migrate guests for 30 s.
-  - {at: 40s, name: burst, evacuate: {site: own, minimize_cost: true, copy_disks: true, stay_closed: false}}
+  - {at: 10s, name: burst, evacuate: {site: own, minimize_cost: true, copy_disks: true, stay_closed: false}}
   - {after: burst, delay: 20s, name: back, rebalance: {minimize_cost: true, copy_disks: true}}
   - {after: back, delay: 15s, drill: {vm: db, from: 's3://recovery/dwcp'}}
 
