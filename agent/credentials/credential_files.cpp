@@ -27,8 +27,7 @@ Result<std::string> read_text(const std::filesystem::path& file) {
     return Failure(Errc::bad_value, file.string() + " has " + to_string(Bytes(size)) + "; too large for a certificate");
   std::ostringstream text;
   text << std::ifstream(file, std::ios::binary).rdbuf();
-  // Files in /proc report a size of 0.
-  if (text.view().size() < size) return Failure(Errc::storage_failed, file.string() + " cannot be read");
+  if (text.view().size() != size) return Failure(Errc::storage_failed, file.string() + " cannot be read");
   return std::move(text).str();
 }
 

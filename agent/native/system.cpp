@@ -1,5 +1,7 @@
 #include "agent/system.hpp"
 
+#include <fstream>
+
 #include <unistd.h>
 
 #include <array>
@@ -19,7 +21,12 @@ namespace {
 
 class NativeSystem final : public System {
  public:
-  Result<std::string> read(const Path& file) const override { return read_text(file); }
+  Result<std::string> read(const Path& file) const override {
+    if (file != boot_id_file) return read_text(file);
+    std::string id;  // this file reports a size of 0, which read_text() rejects
+    if (!std::getline(std::ifstream(file), id)) return Failure(Errc::storage_failed, file.string() + " cannot be read");
+    return id + "\n";
+  }
   std::vector<api::Software> software() const override { return installed_software(); }
 
   Result<FileStatus> status(const Path& file) const override {

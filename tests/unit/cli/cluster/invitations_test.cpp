@@ -49,7 +49,7 @@ TEST_F(Invited, AHundredAtMostAndThoseThatEndedMakeRoom) {
   invitations.add(noon - 1s);
   for (int i = 1; i < 100; ++i) invitations.add(noon);
   EXPECT_EQ(thrown_by([&] { invitations.add(noon + 1h - 2s); }),
-            "out of budget: 100 invitations are open, which is the maximum; each expires after an hour, or when its "
+            "out of budget: 100 invitations are open, which is the maximum; each ends when it expires, or when its "
             "file in " +
                 named("state/invitations") + " is removed");
   EXPECT_EQ(files(), 100);
