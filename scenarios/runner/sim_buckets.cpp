@@ -22,7 +22,9 @@ class ArchiveAudit {
   void run() const {
     const std::string points = uuid_ + "/points/";
     auto newest = objects_.lower_bound(points + "~");
-    if (newest == objects_.begin() || !(--newest)->first.starts_with(points)) return;
+    if (newest == objects_.begin()) return;
+    --newest;
+    if (!newest->first.starts_with(points)) return;
     for (const archive::PointEntry& entry : point(newest->first).catalog)
       for (const auto& disk : point(points + archive::name_of(entry.sequence)).segments)
         for (const archive::BlobRef& segment : disk)
