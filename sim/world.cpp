@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/event_queue.hpp"
+
 namespace dwcp::sim {
 namespace {
 
@@ -43,6 +45,7 @@ World::World(const WorldOptions& options) : options_(options) {
   options_.tcp.mtu = options.mtu;
   ns3::RngSeedManager::SetSeed(static_cast<std::uint32_t>(Random(options.seed, "ns-3")() >> 33) + 1);
   ns3::RngSeedManager::SetRun(1);
+  ns3::Simulator::SetScheduler(ns3::ObjectFactory(EventQueue::type().GetName()));
   world_exists = true;
 }
 

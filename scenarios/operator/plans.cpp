@@ -9,8 +9,9 @@
 namespace dwcp::scenarios {
 namespace {
 
-constexpr Duration plan_poll = std::chrono::milliseconds(250);
-constexpr Duration takeover_timeout = std::chrono::seconds(45);  // for another agent to resume a plan
+constexpr Duration plan_poll_min = std::chrono::milliseconds(250), plan_poll_max = std::chrono::seconds(5);
+constexpr Duration plan_poll_per_move = std::chrono::milliseconds(5);  // every answer lists all moves
+constexpr Duration takeover_timeout = std::chrono::seconds(45);        // for another agent to resume a plan
 constexpr unsigned submissions_max = 16;
 
 // An agent that loses the quorum ends its plan, and cancels the moves that have not started.
@@ -155,7 +156,8 @@ void PlanEvents::submit(const RunPtr& run) {
 }
 
 void PlanEvents::follow(const RunPtr& run) {
-  stage_.world.at(stage_.world.now() + plan_poll, [this, run] {
+  const Duration plan_poll = std::clamp(plan_poll_per_move * std::ssize(run->leaving), plan_poll_min, plan_poll_max);
+  stage_.world.at(stage_.world.now() + plan_poll, [this, run, plan_poll] {
     // Only in a cluster can another agent have the plan.
     const bool missing = stage_.world.now() - run->last_seen > 4 * plan_poll || !stage_.world.is_ready(run->host);
     const bool search = missing && stage_.scenario.cluster;
