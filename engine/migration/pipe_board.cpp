@@ -13,6 +13,7 @@
 #include "engine/migration/extents.hpp"
 #include "engine/migration/page_sample.hpp"
 #include "engine/migration/pipe_reader.hpp"
+#include "engine/migration/sparse_pipe.hpp"
 #include "engine/platform/filler.hpp"
 
 namespace dwcp::migration {
@@ -88,6 +89,7 @@ struct PipeBoard::Side {
 class PipeBoard::Line final : public Pipe,
                               public Compressing,
                               public SampledPipe,
+                              public SparsePipe,
                               public std::enable_shared_from_this<Line> {
  public:
   Line(std::shared_ptr<Side> side, PipeId id, PipeTraits traits)
@@ -109,6 +111,7 @@ class PipeBoard::Line final : public Pipe,
   Task<void> end() override;
   bool compresses() const override { return compresses_; }
   void set_sample(PageSample& sample) override { sample_ = &sample; }
+  void compress_at_any_rate() override { ignores_rate_ = true; }
 
   Bytes piece_size() const override;
 
@@ -138,6 +141,7 @@ class PipeBoard::Line final : public Pipe,
   hde::CodecChooser chooser_;
   PageSample* sample_ = nullptr;
   bool compresses_ = false;  // not for a trial only
+  bool ignores_rate_ = false;
 
   const std::shared_ptr<PipeReader> reader_;
   Slice head_;  // what is left of the piece that is being read
@@ -183,7 +187,8 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
     if (!traits_.urgent) side_->written += Bytes(piece.size);
     const bool worthwhile = traits_.compress && side_->may_compress;
     compresses_ = compresses_ && worthwhile;
-    const bool compress = worthwhile && (piece.filler ? sample_ != nullptr : may_shrink(first.bytes()));
+    const bool compress =
+        worthwhile && (piece.filler ? sample_ != nullptr : ignores_rate_ || may_shrink(first.bytes()));
     if (!compress && unsent_.empty()) {
       co_await send(piece, std::move(first));
       continue;
@@ -237,8 +242,8 @@ Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
     Packed packed{};
   };
   chooser_.observe_link(side_->link > BitRate(0) ? side_->link : side_->session->path().delivery_rate);
-  compresses_ = chooser_.best() != hde::Codec::none;
-  auto job = std::make_shared<Job>(Job{std::move(bytes), chooser_.choose()});
+  compresses_ = ignores_rate_ || chooser_.best() != hde::Codec::none;
+  auto job = std::make_shared<Job>(Job{std::move(bytes), ignores_rate_ ? hde::Codec::zstd3 : chooser_.choose()});
   if (job->codec == hde::Codec::none) co_return Packed{};
   std::function<platform::WorkList()> work = [job, sample = sample_] {
     job->packed.bytes = compressed(job->codec, job->in, sample);

@@ -1,6 +1,7 @@
 #include "hypervisor/model/cached_copy.hpp"
 
 #include "engine/cache/fingerprint.hpp"
+#include "engine/migration/sparse_pipe.hpp"
 
 namespace dwcp::model {
 namespace {
@@ -28,6 +29,7 @@ Task<void> fill_lookup(migration::Pipe& pipe, const OpenLookup& lookup) {
 
 Task<void> copy_through_cache(platform::Platform& platform, migration::Pipe& pipe, std::size_t disk,
                               const ReplicaImage& contents, std::function<bool(Bytes)> advance) {
+  if (auto* sparse = dynamic_cast<migration::SparsePipe*>(&pipe)) sparse->compress_at_any_rate();
   const Writes& blocks = contents.blocks().holds();
   const auto last = std::find_if(blocks.rbegin(), blocks.rend(), [](std::uint32_t number) { return number != 0; });
   const std::uint64_t end = contents.block_size().value * static_cast<std::uint64_t>(blocks.rend() - last);

@@ -1,6 +1,7 @@
 #include <deque>
 
 #include "engine/cache/fingerprint.hpp"
+#include "engine/migration/sparse_pipe.hpp"
 #include "hypervisor/libvirt/difference/mirror_splitter.hpp"
 #include "hypervisor/libvirt/difference/pipe_end.hpp"
 
@@ -95,6 +96,13 @@ class Sender final : public PipeEnd {
     return first_ != before;
   }
 
+  void use(Method method) {
+    method_ = method;
+    // Compressing the missing blocks costs about as much as hashing them, which a cache needs anyway.
+    auto* sparse = dynamic_cast<migration::SparsePipe*>(pipe_.get());
+    if (sparse != nullptr && method == Method::cache) sparse->compress_at_any_rate();
+  }
+
   Method method_for(const StreamPiece& piece) const {
     if (!piece.offset || !method_ || !may_offer_()) return Method::none;
     return *method_ == Method::cache && piece.bytes.size() % cache::block_size != 0 ? Method::none : *method_;
@@ -139,7 +147,7 @@ class Sender final : public PipeEnd {
       if (const auto* literal = std::get_if<Literal>(&*frame)) co_return literal->bytes;
       const auto* answer = std::get_if<Answer>(&*frame);
       if (const auto* choice = std::get_if<Choice>(&*frame))
-        method_ = choice->method;
+        use(choice->method);
       else if (answer != nullptr && answer->id >= first_ && answer->id < sent_ && !entry(answer->id).missing)
         entry(answer->id).missing = entry(answer->id).missing_after(answer->reply);
       else

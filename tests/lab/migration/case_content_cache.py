@@ -56,4 +56,17 @@ def damaged(short: bool) -> str:
         return "rotten, truncated and deleted segments were sent again; both disks are identical"
 
 
-CASES = [warmed, damaged]
+def compressed_misses(short: bool) -> str:
+    with replicated_pair(Veth(), SETTINGS) as pair:
+        first, second = shifted_images(pair)
+        warm(pair, first)
+        with open(second, "r+b") as file:
+            for offset in range(0, DATA, 8192):
+                os.pwrite(file.fileno(), os.urandom(16) * 256, offset)
+        start(pair, "moved", second)
+        traffic = migrate(pair, "moved", second)
+        expect(traffic < DATA // 8, f"{traffic} bytes were sent for {DATA // 2} repetitive ones")
+        return f"{traffic >> 10} KiB sent for {DATA // MIB // 2} MiB of repetitive new blocks"
+
+
+CASES = [warmed, damaged, compressed_misses]
