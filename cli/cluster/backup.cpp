@@ -65,7 +65,7 @@ ExitCode back_up(const BackupCommand& command) {
     std::cout << summary << '\n';
   else
     std::cout << "Saved to " << command.file.string() << ". Rules: " << summary["rules"]
-              << ", protected guests: " << summary["protected"] << ", replicated guests: " << summary["replicated"]
+              << ", protected guests: " << summary["protected"] << ", replications: " << summary["replicated"]
               << ", revocations: " << summary["revocations"] << ".\n";
   return ExitCode::passed;
 }

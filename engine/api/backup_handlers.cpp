@@ -9,6 +9,7 @@
 #include "engine/api/revocation_json.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/itp/rule_words.hpp"
+#include "engine/node/archives/uploads.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/assembly/revocation_list.hpp"
 #include "engine/node/plans/rule_book.hpp"
@@ -52,8 +53,11 @@ class Restoration {
       co_await attempt("rule '" + rule.get<std::string>() + "'", add_rule(rule.get<std::string>()));
     for (const Json& guest : backup["protected"])
       co_await attempt("protection of " + guest["name"].get<std::string>(), protect(guest["uuid"].get<std::string>()));
-    for (const Json& entry : backup["replicated"])
-      co_await attempt("replication of " + entry["name"].get<std::string>(), replicate(entry));
+    for (const Json& entry : backup["replicated"]) {
+      const auto to = entry["to"].get<std::string>();
+      const std::string what = entry["name"].get<std::string>() + (archive::is_url(to) ? " to " + to : "");
+      co_await attempt("replication of " + what, replicate(entry));
+    }
     Json result{{"restored", restored_}, {"skipped", skipped_}};
     co_return result;
   }
@@ -108,7 +112,9 @@ class Restoration {
   // The direction is reversed if the guest has moved to its replica since the backup.
   Task<bool> replicate(const Json& entry) {
     const auto uuid = entry["uuid"].get<std::string>();
-    if (node_.replication().policies().active(uuid)) co_return false;
+    node::ReplicationService& replication = node_.replication();
+    const bool to_bucket = archive::is_url(entry["to"].get<std::string>());
+    if ((to_bucket ? replication.archives().policies() : replication.policies()).active(uuid)) co_return false;
     node::ReplicationSettings settings;
     read_settings(entry, settings);
     check(settings).value();
@@ -116,12 +122,16 @@ class Restoration {
     if (dry_run_) co_return true;
     const auto to = entry[entry["to"] == guest.host ? "from" : "to"].get<std::string>();
     Json request = settings_json(settings);
+    if (to_bucket)
+      request = {{"rpo_s", request["rpo_s"]}, {"keep_s", request["keep_s"]}, {"quiesce", settings.quiesce}};
     request["to"] = to;
-    if (guest.host == service_.cluster.name())
-      co_await node_.replication().replicate(VmId(guest.name), NodeId(to), settings);
+    const std::string route = "/v1/guests/" + percent_encoded(uuid) + (to_bucket ? "/archive" : "/replication");
+    if (guest.host != service_.cluster.name())
+      co_await service_.peers.request(guest.host, "PUT", route + "?here", to_text(request));
+    else if (to_bucket)
+      co_await replication.replicate_to_bucket(VmId(guest.name), to, settings);
     else
-      co_await service_.peers.request(guest.host, "PUT", "/v1/guests/" + percent_encoded(uuid) + "/replication?here",
-                                      to_text(request));
+      co_await replication.replicate(VmId(guest.name), NodeId(to), settings);
     co_return true;
   }
 
@@ -144,11 +154,13 @@ Task<Response> get_backup(Service& service, const Call&) {
               {"replicated", Json::array()}};
   for (const node::GuestRule& rule : node::rules_in(node.registry().known())) backup["rules"].push_back(rule.text);
   const node::PolicyTable& policies = node.replication().policies();
-  for (const auto& [uuid, policy] : policies.all()) {
-    if (policy.stopped) continue;
-    Json entry{{"uuid", uuid}, {"name", policy.vm.text}, {"from", policy.primary.text}, {"to", policy.replica.text}};
-    entry.update(settings_json(policy.settings));
-    backup["replicated"].push_back(std::move(entry));
+  for (const node::PolicyTable* table : {&policies, &node.replication().archives().policies()}) {
+    for (const auto& [uuid, policy] : table->all()) {
+      if (policy.stopped) continue;
+      Json entry{{"uuid", uuid}, {"name", policy.vm.text}, {"from", policy.primary.text}, {"to", policy.replica.text}};
+      entry.update(settings_json(policy.settings));
+      backup["replicated"].push_back(std::move(entry));
+    }
   }
   node::RestartBook book;
   book.read(node.registry().known());

@@ -210,7 +210,7 @@ std::vector<Schema> replication_schemas() {
            {{"uuid", Kind::text, "Identifies the guest in a restore."},
             {"name", Kind::text, "Guest name."},
             {"from", Kind::text, "The guest's host. It becomes the replica's if the guest runs on `to` by then."},
-            {"to", Kind::text, "The replica's host."}})},
+            {"to", Kind::text, "The replica's host, or a bucket's URL."}})},
       {"StopReplicationOptions",
        "Options for stopping replication.",
        {{"force", Kind::flag, "Delete the replica even if the guest's host is unreachable."}},

@@ -69,6 +69,32 @@ class Buckets(ReplicationCase):
         eventually(lambda: [(one["from"], one["state"]) for one in archives.all()] == [("host-b", "replicating")])
         self.assertEqual(archives.stop("web-3")["state"], "stopped")
 
+    def test_a_cluster_backup_restores_both_the_replica_and_the_bucket(self):
+        file = str(self.folder / "backup.json")
+        self.dwcp("replicate", "web-3", "--to", S3, "--rpo", "1min", "--keep", "2h")
+        self.dwcp("replicate", "web-3", "--to", "host-b")
+        self.dwcp("cluster", "backup", file)
+        self.dwcp("replicate", "web-3", "--off")
+        eventually(lambda: self.request("GET", "/v1/guests/web-3/replication").status == 404)
+        for via in "host-c", "host-a":
+            self.dwcp("replicate", "web-3", "--bucket", "--off")
+            self.dwcp("cluster", "restore", file, "--yes", via=via)
+            archive = self.get("/v1/guests/web-3/archive")
+            self.assertEqual([archive[key] for key in ("to", "rpo_s", "keep_s")], [S3, 60, 7200])
+        self.assertEqual(self.replication("web-3")["to"], "host-b")
+        self.assertEqual(self.dwcp("cluster", "restore", file, "--json")["restored"], [])
+
+    def test_https_needs_a_trusted_certificate_for_the_endpoint(self):
+        self.bucket = MockBucket(self, tls=True)
+        self.bucket.configure(self, "host-b")
+        eventually(lambda: self.request("GET", "/v1/guests/web-2", via="host-b").status == 200)
+        self.dwcp("replicate", "web-2", "--to", S3, "--wait", via="host-b")
+        self.direct("--verify")
+        other_name = self.bucket.settings["endpoint"].replace("127.0.0.1", "localhost")
+        self.assertIn("localhost", self.direct("--list", status=2, endpoint=other_name))
+        del self.bucket.settings["authorities"]
+        self.assertIn("'authorities'", self.direct("--list", status=2))
+
     def test_mistakes_are_named(self):
         self.assertIn("'buckets'", self.dwcp("replicate", "web-3", "--to", "s3://other", status=2))
         self.bucket.honours_conditions = False

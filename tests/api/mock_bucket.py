@@ -4,6 +4,8 @@ import hashlib
 import hmac
 import http.server
 import re
+import ssl
+import subprocess
 import threading
 import urllib.parse
 
@@ -94,7 +96,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 class MockBucket(http.server.ThreadingHTTPServer):
     request_queue_size = 64
 
-    def __init__(self, case):
+    def __init__(self, case, tls=False):
         super().__init__(("127.0.0.1", 0), Handler)
         self.objects, self.honours_conditions = {}, True
         self.fault = lambda method, key: None
@@ -103,9 +105,20 @@ class MockBucket(http.server.ThreadingHTTPServer):
             (case.folder / name).touch(0o600)
             (case.folder / name).write_text(text)
             self.settings[name] = str(case.folder / name)
+        if tls:
+            self.use_tls(case.folder / "bucket.pem", case.folder / "bucket.key")
         threading.Thread(target=self.serve_forever, daemon=True).start()
         case.addCleanup(self.server_close)
         case.addCleanup(self.shutdown)
+
+    def use_tls(self, certificate, key):
+        subprocess.run([*"openssl req -x509 -newkey ed25519 -nodes -subj /CN=mock".split(), "-addext",
+                        "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key], check=True,
+                       capture_output=True)
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(certificate, key)
+        self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
+        self.settings.update(endpoint=f"https://127.0.0.1:{self.server_port}", authorities=str(certificate))
 
     def handle_error(self, *_):
         """Killed agents reset their connections."""
