@@ -109,6 +109,7 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
         if (status_.held) leave_paused(*frame);
         stop_.seen_stopped(platform_.now());
       }
+      rpc_closed_ = rpc_closed_ || is_close(*frame);
       co_await pipe->write(*frame);
     }
   }
@@ -215,6 +216,13 @@ void Departure::check_ended() {
     if (const std::string why = disk->why_lost(); !why.empty())
       throw Error(Errc::hypervisor_failed, call_.failure() + " (" + why + ")");
   throw Error(Errc::hypervisor_failed, call_.failure());
+}
+
+Task<void> Departure::throw_if_refused() {
+  const auto self = shared_from_this();
+  if (!rpc_closed_ || has_stats_ || at_rest()) co_return;
+  co_await has_ended_by(platform_.now() + last_word_patience);
+  check_ended();
 }
 
 Task<std::size_t> Departure::read_stream(MutableByteSpan into) {

@@ -41,6 +41,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   }
   const std::string& direct_obstacle() const { return direct_obstacle_; }
   bool is_held() const { return status_.held; }
+  // If libvirt has disconnected before it sent any memory, throws its error. The destination cannot know that error.
+  Task<void> throw_if_refused();
 
   // The stream was read to its end, or post-copy began: only the owner's journal may decide what becomes of the guest.
   // One whose stream is carried as it is, and read by nobody here, is at rest as soon as it stands still.
@@ -107,7 +109,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   bool has_stats_ = false;
   InBulk in_bulk_ = true;
   TimePoint looked_{};  // when look() last returned
-  bool at_rest_ = false, called_off_ = false;
+  bool at_rest_ = false, called_off_ = false, rpc_closed_ = false;
 
   MigrationCall call_;
 };
@@ -122,7 +124,7 @@ class Outgoing final : public migration::OutgoingGuest {
   migration::OutgoingStatus status() const override { return departure_->status(); }
   Task<void> allow_switchover(Bytes limit) override {
     departure_->allow_switchover(limit);
-    co_return;
+    co_await departure_->throw_if_refused();
   }
   // QEMU throttles by itself (auto-converge), when the guest's migration was started with a throttle_max.
   Task<void> throttle(unsigned) override { co_return; }

@@ -75,6 +75,8 @@ bool is_call(ByteSpan frame) {
   return header.program == remote_program && header.type == static_cast<std::uint32_t>(RpcType::call);
 }
 
+bool is_close(ByteSpan frame) { return is_call(frame) && header_of(frame).procedure == connect_close; }
+
 bool is_reply(ByteSpan frame) {
   const RpcHeader header = header_of(frame);
   return header.program == remote_program && header.type == static_cast<std::uint32_t>(RpcType::reply);

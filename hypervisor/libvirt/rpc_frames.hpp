@@ -47,6 +47,7 @@ RpcVerdict judge_client_frame(ByteSpan frame);
 bool is_keepalive_ping(ByteSpan frame);
 ByteVector keepalive_pong();
 bool is_call(ByteSpan frame);
+bool is_close(ByteSpan frame);
 bool is_reply(ByteSpan frame);
 
 // Makes a Finish leave the guest paused (VIR_MIGRATE_PAUSED). Precondition: RpcVerdict::finish.

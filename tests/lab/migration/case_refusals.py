@@ -3,7 +3,9 @@ import shutil
 from pathlib import Path
 
 from agents import issue
-from hosts import Disk, Failed, Load, apt
+from case_disks import Shared
+from case_restarts import served_file
+from hosts import Disk, Failed, Load, Wan, apt
 from hosts.process import run
 from stage import Stage
 
@@ -35,6 +37,13 @@ def no_memory(short):
 def missing_disk(short):
     with Stage(load=Load(fill=32), disk=Disk(mib=64, format="raw")) as stage:
         return refused(stage, "is missing", "--keep-disk", "vda")
+
+
+def by_source_libvirt(short):
+    """The source's libvirt refuses after it has connected, and its reason must not be masked by the disconnection."""
+    with served_file() as file, Stage(link=Wan("rate=1Gbit/s,delay=10ms"), load=Load(fill=32),
+                                      disk=Shared("file", f"<source file='{file}'/>")) as stage:
+        return [refused(stage, "shared_filesystems", way) for way in ("--carry", "--encode", "--post-copy")][0]
 
 
 def foreign_folder(short):
@@ -109,4 +118,4 @@ def no_agent(short):
         return refused(stage, "refused")
 
 
-CASES = [wrong_name, no_memory, missing_disk, foreign_folder, full_disk, wrong_processor, old_qemu, stranger, exists_already, no_agent]
+CASES = [wrong_name, no_memory, missing_disk, by_source_libvirt, foreign_folder, full_disk, wrong_processor, old_qemu, stranger, exists_already, no_agent]
