@@ -1,4 +1,5 @@
 """Three hosts go from the last release to today's agent as docs/upgrades.md says, and then through `dwcp rollout`."""
+import contextlib
 import shlex
 import time
 from pathlib import Path
@@ -40,26 +41,29 @@ def check_mixed_cluster(new, old, guest):
             raise Failed(f"{report}")
 
 
-def roll_out(agents, guests):
+def roll_out(agents, guests, wait_for):
     # The machine's speed must not decide the result.
-    command = agents[0].command(*"rollout --stages 10,50,100 --hook upgrade --wait-for restart --soak 2s".split(),
-                                "--max-slowdown", "10000", "--max-downtime", "2s")
-    try:
-        while command.poll() is None:
-            for agent in (one for one in agents if one.process.poll() is not None):
-                if any(guest.host() is agent.host for guest in guests):
-                    raise Failed(f"the hook ran under a guest on {agent.host.name}")
-                agent.start()
-            time.sleep(0.2)
-    finally:
-        command.kill()
-    output = "".join(command.communicate())
-    if command.returncode != 0:
-        raise Failed(f"dwcp rollout: exit {command.returncode}\n{output}")
+    agents[0].ask(*"rollout --stages 10,50,100 --hook upgrade --soak 2s --detach --json".split(),
+                  "--wait-for", wait_for, "--max-slowdown", "10000", "--max-downtime", "2s")
+    state = "running"
+    while state == "running":
+        time.sleep(0.5)
+        for agent in (one for one in agents if one.process.poll() is not None):
+            if any(guest.host() is agent.host for guest in guests):
+                raise Failed(f"the hook ran under a guest on {agent.host.name}")
+            if wait_for == "reboot":
+                agent.host.kill()
+                agent.host.start()
+            agent.start()
+        with contextlib.suppress(OSError):  # this agent restarts too
+            state = agents[0].get("/v1/rollout").get("state", state)
+    output = "".join(agents[0].command("rollout").communicate(timeout=60))
+    if state != "completed":
+        raise Failed(output)
     return output
 
 
-def upgrade_and_roll_out(old):
+def upgrade_and_roll_out(old, wait_for="restart"):
     with Lab(Switch()) as lab:
         hook, calls = Path(lab.a.folder) / "upgrade", Path(lab.a.folder) / "calls"
         hook.write_text(HOOK.format(calls=shlex.quote(str(calls))))
@@ -78,7 +82,7 @@ def upgrade_and_roll_out(old):
                 install(a, old)  # the old release still opens what the new one has stored
             for agent in agents:
                 install(agent, PROGRAM, settings)
-            output = roll_out(agents, guests)
+            output = roll_out(agents, guests, wait_for)
             final = b.ask("rollout", "--finalize", "--json")
             if sorted(calls.read_text().split()) != ["A", "B", "C"] or final["cluster_version"] == "0.1":
                 raise Failed(f"hooks ran on {calls.read_text().split()}; {final}")
@@ -91,7 +95,7 @@ def upgrade_and_roll_out(old):
 
 
 def same_release(short):
-    return upgrade_and_roll_out(PROGRAM)
+    return upgrade_and_roll_out(PROGRAM, "reboot")
 
 
 def from_last_release(short):

@@ -1,6 +1,6 @@
 """A writing guest migrates to its replica and back. Only the difference is sent, and a failure harms neither copy."""
 from bare import IMAGES, expect, expect_completed
-from hosts import Guest, Load, Veth, wait_until
+from hosts import Guest, Load, Veth, Wan, wait_until
 from replicated_pair import MIB, RandomDisk, replicated_pair
 
 DATA_MIB = 256
@@ -59,11 +59,16 @@ def qcow2(short):
     return there_and_back("qcow2", "--sync-writes")
 
 
-def interrupt(pair, guest, victim, end):
+def begin_copy(pair, guest):
     lab = pair.lab
     incoming = lab.b.path(guest.disk.path)
     migration = pair.agents[lab.a].begin(guest.name, lab.b, "--bandwidth", "20Mbit/s")
     wait_until(lambda: incoming.exists() and incoming.stat().st_blocks * 512 > 32 * MIB, 60, "the copy", step=0.01)
+    return migration
+
+
+def interrupt(pair, guest, victim, end):
+    lab, migration = pair.lab, begin_copy(pair, guest)
     getattr(pair.agents[victim], end)()
     pair.agents[victim].start()
     migration.communicate(timeout=120)
@@ -90,4 +95,17 @@ def killed_midway(short):
         return "three rollbacks left guest and replica intact; damage to the replica did not reach the guest"
 
 
-CASES = [raw, qcow2, killed_midway]
+def cancelled(short):
+    with replicated_pair(Wan("rate=1Gbit/s,delay=10ms")) as pair:
+        lab, guest = pair.lab, start(pair, "raw")
+        source = pair.agents[lab.a]
+        migration = begin_copy(pair, guest)
+        source.command("cancel", guest.name).communicate(timeout=60)
+        migration.communicate(timeout=120)
+        expect(guest.host() is lab.a, "the migration was not cancelled")
+        forecast = source.migrate(guest.name, lab.b, "--dry-run")
+        expect("--try-path" in str(forecast["unknown"]), f"the comparison counted as the path's rate: {forecast}")
+        return "the forecast still treats the path as unmeasured"
+
+
+CASES = [raw, qcow2, killed_midway, cancelled]
