@@ -1,6 +1,7 @@
 // What the routes of plans do. A plan is its host's: others pass on what is asked of it.
 #include <algorithm>
 
+#include "engine/api/reading.hpp"
 #include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
@@ -29,6 +30,9 @@ Task<Response> pass_on(Service& service, const Call& call, std::string host) {
   if (std::ranges::find(*state->hosts, host, &node::ClusterHost::name) == state->hosts->end())
     throw Error(Errc::not_found, "the cluster has no host '" + host + "'");
   Answer answer = co_await service.peers.pass_on(host, call.request, call.caller.name);
+  if (answer.status == 404)
+    if (const Failure failure = failure_in(answer, host); failure.code == Errc::refused)  // it lacks the route
+      throw Error(Errc::not_found, failure.detail);
   if (call.request.method != "GET") service.cluster.has_moved(host);
   Response response =
       text_response(std::move(answer.body), answer.status, std::string(find(answer.headers, "Content-Type")));

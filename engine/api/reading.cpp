@@ -300,7 +300,8 @@ Failure failure_in(const Answer& answer, const std::string& host) {
   const int code =
       is_problem && json.contains("code") && json["code"].is_number_integer() ? json["code"].get<int>() : 0;
   if (code != 0) return {ErrorCode(code, error_category()), detail};
-  return {Errc::refused, "host '" + host + "' responded with status " + std::to_string(answer.status) + ": " + detail};
+  return {Errc::refused, "host '" + host + "' responded with status " + std::to_string(answer.status) + ": " + detail +
+                             (answer.status == 404 ? "; upgrade its agent" : "")};
 }
 
 }  // namespace dwcp::api

@@ -58,7 +58,7 @@ Task<std::string> missing_hook(Service& service, std::string host, const node::R
   try {
     if (host != service.cluster.name()) names = co_await list_from_host(service, host, "/v1/hooks", "hooks");
   } catch (const Error& error) {
-    if (error.code() != Errc::not_found) throw;
+    if (error.code() != Errc::refused) throw;  // an unknown route has no error code of its own
     co_return "the agent of " + host + " is too old for rollouts; upgrade it to 0.3 or later by hand";
   }
   for (const std::string* hook : std::array{&spec.hook, &spec.rollback_hook, &spec.check})

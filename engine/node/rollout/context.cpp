@@ -10,12 +10,25 @@ void require_same_term(const Rollout& known, const Rollout& stored) {
   if (known.term != stored.term) throw Error(Errc::cancelled, "the rollout has changed");
 }
 
+// An agent that has just started learns members and voters from the leader. Until then, every guard would pass.
+Task<void> wait_for_roster(Node& node) {
+  const TimePoint deadline = node.platform().now() + std::chrono::seconds(10);
+  for (;;) {
+    const acp::ServiceStatus status = node.registry().status();
+    if (status.protocol != "raft" || !status.hosts.empty()) co_return;
+    if (node.platform().now() >= deadline)
+      throw Error(Errc::unreachable, "the cluster's members are unknown without a registry leader; run 'dwcp doctor'");
+    co_await platform::sleep_for(node.platform(), std::chrono::milliseconds(100));
+  }
+}
+
 }  // namespace
 
 Task<RolloutView> view_for_rollout(Cluster& cluster) {
+  co_await wait_for_roster(cluster.node());
   co_await cluster.recheck();
   const ClusterStatePtr state = co_await cluster.whole();
-  const Registry& registry = cluster.node().registry();
+  Registry& registry = cluster.node().registry();
   RolloutView view{*state, rules_in(registry.known()), {}};
   // The view also shows edge hosts, which are not members.
   std::vector<std::string> members = cluster.node().neighbours().names();
@@ -23,9 +36,16 @@ Task<RolloutView> view_for_rollout(Cluster& cluster) {
   std::ranges::sort(members);
   std::vector<ClusterHost> hosts = *state->hosts;
   std::erase_if(hosts, [&](const ClusterHost& host) { return !std::ranges::binary_search(members, host.name); });
-  view.cluster.hosts = share(std::move(hosts));
-  for (const acp::HostStatus& host : registry.status().hosts)
+  std::vector<NodeId> registered = registry.members().guest_hosts();
+  for (const acp::HostStatus& host : registry.status().hosts) {
     if (host.part == acp::Part::votes) view.voters.insert(host.host.text);
+    if (host.witness && !registry.members().is_removed(host.host.text)) registered.push_back(host.host);
+  }
+  // After an upgrade from 0.1, an agent has no address of a member that it has not heard from yet.
+  for (const NodeId& host : registered)
+    if (std::ranges::count(hosts, host.text, &ClusterHost::name) == 0) hosts.push_back({host.text});
+  std::ranges::sort(hosts, {}, &ClusterHost::name);
+  view.cluster.hosts = share(std::move(hosts));
   co_return view;
 }
 

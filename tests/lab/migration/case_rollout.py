@@ -18,10 +18,14 @@ sleep 60
 """
 
 
+def alive_hosts(agent):
+    return sum(host["state"] == "alive" for host in agent.get("/v1/hosts")["hosts"])
+
+
 def wait_for_voters(agent):
     def is_whole():
         voters = [host for host in agent.get("/v1/registry")["hosts"] if host["part"] == "votes"]
-        return len(voters) == 3 and all(host["state"] == "alive" for host in agent.get("/v1/hosts")["hosts"])
+        return len(voters) == 3 and alive_hosts(agent) == 3
     wait_until(is_whole, 2 * CLUSTER_WAIT, "three voters that answer")
 
 
@@ -29,6 +33,21 @@ def install(agent, program, settings=""):
     agent.stop()
     agent.program, agent.settings = program, settings
     wait_for_voters(agent.start())
+
+
+def check_absent_member(a, b, c, guest):
+    """An old agent that is down during the others' upgrade still holds new formats back."""
+    for agent in a, b, c:
+        agent.stop()
+    for agent in a, b:
+        agent.program = PROGRAM
+        agent.start()
+    wait_until(lambda: alive_hosts(a) == 2 and a.get("/v1/registry")["no_majority_s"] is None, CLUSTER_WAIT, "a quorum")
+    _, refusal = a.command("replicate", guest.name, "--to", "B").communicate(timeout=60)
+    if "'C' does not answer" not in refusal:
+        raise Failed(f"the cluster version must wait for C: {refusal}")
+    c.start()
+    install(b, c.program)
 
 
 def check_mixed_cluster(new, old, guest):
@@ -39,6 +58,11 @@ def check_mixed_cluster(new, old, guest):
     for source, destination in (new, old), (old, new):
         if (report := source.migrate(guest.name, destination.host))["outcome"] != "completed":
             raise Failed(f"{report}")
+    _, refusal = new.command("cache", "status", "--host", old.host.name).communicate(timeout=60)
+    slo = new.ask("slo", guest.name, "--json")["total"]
+    evidence = new.ask("evidence", "--json", "--out", str(new.host.folder / "evidence"))
+    if "upgrade" not in refusal or slo["outage_s"] > 0 or evidence["findings"] or not evidence["gaps"]:
+        raise Failed(f"an old agent must be a gap, and no failure: {refusal}; {slo}; {evidence}")
 
 
 def roll_out(agents, guests, wait_for):
@@ -77,6 +101,7 @@ def upgrade_and_roll_out(old, wait_for="restart"):
                 guest.wait_filled()
             wait_for_voters(a)
             if old != PROGRAM:
+                check_absent_member(*agents, guests[0])
                 install(a, PROGRAM, settings)
                 check_mixed_cluster(a, b, guests[0])
                 install(a, old)  # the old release still opens what the new one has stored
