@@ -21,7 +21,7 @@ docs_packages=(python3 mkdocs mkdocs-material)
 # Reports and the site are tried in a browser where the system has these; elsewhere those tests are skipped.
 browser_packages=(chromium chromium-driver python3-selenium)
 mutant_packages=(bubblewrap)
-lint_packages=(git clang-format-14 clang-tidy-19 shellcheck flake8 mypy golang-go rustfmt)
+lint_packages=(git clang-format-14 clang-tidy-22 shellcheck flake8 mypy golang-go rustfmt)
 integration_packages=(iproute2 openssl python3-venv golang-go cargo rust-clippy librust-curl-dev librust-getrandom-dev
   librust-openssl-probe-dev librust-openssl-sys-dev librust-serde-derive-dev librust-serde-json-dev)
 

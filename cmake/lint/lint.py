@@ -83,7 +83,7 @@ def clang_tidy(files: list[Path], flags: list[str]) -> str:
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as unit:
         unit.writelines(f'#include "{path}"  // NOLINT\n' for path in paths)
         unit.flush()
-        findings = check(["clang-tidy-19", "--quiet", "--config-file=.clang-tidy"],
+        findings = check(["clang-tidy-22", "--quiet", "--config-file=.clang-tidy"],
                          f"--header-filter=^({'|'.join(map(re.escape, paths))})$", unit.name, "--", *flags)
     # Sources that are compiled apart may define the same name.
     if len(files) > 1 and "[clang-diagnostic-error]" in findings:
@@ -93,6 +93,8 @@ def clang_tidy(files: list[Path], flags: list[str]) -> str:
 
 def lint_unit(path: Path) -> Path:
     """Return the directory whose sources are checked together. Most tests and benches are separate programs."""
+    if path.name.startswith("no_"):  # replaces its sibling where a library is missing
+        return path
     if path.parts[0] in ("tests", "bench"):
         return path.parent
     return Path(*path.parent.parts[:2 if path.parts[0] == "hypervisor" else 1])

@@ -1,11 +1,11 @@
 // What the routes of plans do. A plan is its host's: others pass on what is asked of it.
 #include <algorithm>
 
-#include "engine/api/reading.hpp"
 #include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
 #include "engine/api/plan_request.hpp"
+#include "engine/api/reading.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/node/plans/plans.hpp"
 

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-TOOLS = ["git", "clang-format-14", "clang-tidy-19", "shellcheck", "flake8", "mypy"]
+TOOLS = ["git", "clang-format-14", "clang-tidy-22", "shellcheck", "flake8", "mypy"]
 UNFORMATTED = "".join(f"int   function_{number}( );\n" for number in range(20))
 UNTYPED = "def same(value):\n    return value\n"
 

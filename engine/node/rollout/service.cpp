@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration idle_poll = std::chrono::seconds(1), retry_delay = std::chrono::seconds(5);
 // The coordinator writes at least this often. Another agent takes over when it has seen no write for much longer.
-constexpr Duration heartbeat_interval = std::chrono::seconds(10), takeover_after = std::chrono::seconds(30);
+constexpr Duration renewal_interval = std::chrono::seconds(10), takeover_after = std::chrono::seconds(30);
 constexpr unsigned step_attempts = 6;
 
 class RolloutService {
@@ -57,7 +57,7 @@ class RolloutService {
 
   Task<void> keep_coordinator() {
     const bool is_ours = rollout_.coordinator == cluster_.name();
-    if (!rollout_.is_moving() || node_.platform().now() - written_at_ < (is_ours ? heartbeat_interval : takeover_after))
+    if (!rollout_.is_moving() || node_.platform().now() - written_at_ < (is_ours ? renewal_interval : takeover_after))
       co_return;
     RolloutEdit claim = [this, seen = revision_](Rollout& rollout) {
       if (rollout_revision(node_) != seen) throw Error(Errc::cancelled, "the rollout has a coordinator");
