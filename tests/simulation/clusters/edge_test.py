@@ -24,6 +24,13 @@ class Edge(ScenarioTest):
         self.assertEqual(run.moves, [("pos", "s", "t")])
         self.assertTrue(run.events("migration.refused", source="a/agent"))
 
+    def test_an_edge_host_that_reports_a_core_guest_neither_stops_nor_hides_it(self):
+        run = self.play(topology=sites("abc"), vms={"pos": protected("a")}, events=[move(60, "b", via="c")],
+                        faults=[at(10, virsh={"do": "start", "vm": "pos", "host": "k"})], duration="65s", status=1)
+        self.assertEqual({one["checker"] for one in run.result["violations"]}, {"one_owner"})  # the planted copy
+        self.assertEqual(run.moves, [("pos", "a", "b")])
+        self.assertEqual(run.copies("pos"), {"b": "running", "k": "running"})
+
     def test_a_permit_works_once(self):
         run = self.play(events=[move(5, "k"), move(10, "s"), move(15, "k", via="s")],
                         expect=["migrations.completed == 2"])
