@@ -1894,7 +1894,7 @@ type BackupReplication struct {
 	Name string `json:"name"`
 	// The guest's host. It becomes the replica's if the guest runs on `to` by then.
 	From string `json:"from"`
-	// The replica's host.
+	// The replica's host, or a bucket's URL.
 	To string `json:"to"`
 	// Recovery point objective: the largest acceptable lag. Initially 10.
 	RpoS float64 `json:"rpo_s"`

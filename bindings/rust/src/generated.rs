@@ -2498,7 +2498,7 @@ pub struct BackupReplication {
     pub name: String,
     /// The guest's host. It becomes the replica's if the guest runs on `to` by then.
     pub from: String,
-    /// The replica's host.
+    /// The replica's host, or a bucket's URL.
     pub to: String,
     /// Recovery point objective: the largest acceptable lag. Initially 10.
     pub rpo_s: f64,

@@ -4,6 +4,17 @@
 #include "engine/archive/format.hpp"
 #include "engine/archive/url.hpp"
 #include "engine/base/assert.hpp"
+#include "tests/fuzz/examples.hpp"
+
+extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
+  using namespace dwcp::archive;
+  dwcp::fuzz::write_examples_if_asked(*argc, *argv, [] {
+    Point point;
+    point.catalog.push_back({1});
+    return std::vector{serialize(point), serialize(Segment(segment_chunks))};
+  });
+  return 0;
+}
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace dwcp;
