@@ -14,8 +14,7 @@ namespace {
 constexpr std::array<unsigned char, 8> tunnel_prefix{1};
 constexpr std::uint16_t tunnel_port = 4700;
 
-// A connection's lane is chosen before its purpose is known. Asio lets any one thread use a socket, and completes each
-// operation on the executor of its handler.
+// A connection's lane is chosen before its purpose is known. Each operation completes on the executor of its handler.
 class ReboundStream final : public platform::StreamDecorator {
  public:
   ReboundStream(platform::Stream stream, Executor lane, Endpoint peer)

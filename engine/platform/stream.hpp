@@ -1,6 +1,7 @@
 // A reliable ordered byte stream: a TCP connection, real or simulated. Satisfies Asio's AsyncReadStream and
-// AsyncWriteStream, so async_read, async_write and ssl::stream work on it. Used on one executor only: the one it was
-// made for (a lane). Cheap to copy; the connection closes with the last copy.
+// AsyncWriteStream, so async_read, async_write and ssl::stream work on it. Used on one executor at a time: the one it
+// was made for (a lane), or one that took it over while no operation was pending. A backend that works in the
+// background must therefore lock. Cheap to copy; the connection closes with the last copy.
 #pragma once
 
 #include <boost/asio/async_result.hpp>

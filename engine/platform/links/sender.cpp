@@ -28,6 +28,7 @@ Sender::Sender(Platform& platform, Stream below, std::shared_ptr<Link> link)
       timer_(platform.timer(below_.get_executor())) {}
 
 void Sender::write(const WriteBuffers& buffers, Handler handler) {
+  const std::scoped_lock guard(lock_);
   if (closed_) return handler.complete(asio::error::bad_descriptor);
   if (ended_) return handler.complete(asio::error::shut_down);
   if (error_) return handler.complete(error_);
@@ -35,12 +36,28 @@ void Sender::write(const WriteBuffers& buffers, Handler handler) {
   write_buffers_ = buffers;
   write_ = std::move(handler);
   on_cancel(write_, [self = shared_from_this()] {
-    if (self->write_) std::exchange(self->write_, {}).complete(asio::error::operation_aborted);
+    const std::scoped_lock cancelling(self->lock_);
+    self->complete_write(asio::error::operation_aborted);
   });
   advance();
 }
 
+// The writer's cancellation slot may be cleared only on the writer's executor.
+void Sender::complete_write(const ErrorCode& error, std::size_t count) {
+  if (!write_) return;
+  const Executor writer = write_.get_executor();
+  asio::post(writer, [handler = std::exchange(write_, {}), error, count]() mutable {
+    handler.disconnect();
+    handler(error, count);
+  });
+}
+
 void Sender::end() {
+  const std::scoped_lock guard(lock_);
+  queue_end();
+}
+
+void Sender::queue_end() {
   if (std::exchange(ended_, true) || error_) return;
   Piece last;
   last.ready = platform_.now();
@@ -50,19 +67,22 @@ void Sender::end() {
 }
 
 void Sender::close() {
+  const std::scoped_lock guard(lock_);
   if (std::exchange(closed_, true)) return;
-  if (write_) std::exchange(write_, {}).complete(asio::error::operation_aborted);
+  complete_write(asio::error::operation_aborted);
   if (error_) return let_go();
   gives_up_at_ = platform_.now() + patience;
-  end();
+  queue_end();
   advance();
 }
 
 void Sender::set_congestion(CongestionControl wanted) {
+  const std::scoped_lock guard(lock_);
   if (wanted != CongestionControl::platform_default && wanted != CongestionControl::by_path) congestion_ = wanted;
 }
 
 PathSample Sender::path() {
+  const std::scoped_lock guard(lock_);
   meter_.hear(platform_.now());
   PathSample sample = meter_.sample();
   sample.congestion_window =
@@ -101,7 +121,7 @@ std::size_t Sender::take(TimePoint now) {
 
 void Sender::try_write(TimePoint now) {
   if (!write_) return;
-  if (const std::size_t taken = take(now); taken > 0) std::exchange(write_, {}).complete({}, taken);
+  if (const std::size_t taken = take(now); taken > 0) complete_write({}, taken);
 }
 
 void Sender::advance() {
@@ -158,6 +178,7 @@ void Sender::deliver(TimePoint now) {
 }
 
 void Sender::delivered(const ErrorCode& error, std::size_t count) {
+  const std::scoped_lock guard(lock_);
   delivering_ = false;
   if (error) return fail(error);
   const TimePoint heard = platform_.now() + link_->options().delay;
@@ -184,6 +205,7 @@ void Sender::wake_for_what_comes() {
   timer_.expires_at(next);
   timer_.async_wait([self = shared_from_this()](const ErrorCode& error) {
     if (error) return;
+    const std::scoped_lock guard(self->lock_);
     self->wakes_at_ = TimePoint::max();
     self->advance();
   });
@@ -194,7 +216,7 @@ void Sender::fail(const ErrorCode& error) {
   waiting_.clear();
   travelling_.clear();
   unsent_ = Bytes(0);
-  if (write_) std::exchange(write_, {}).complete(error);
+  complete_write(error);
   if (closed_) let_go();
 }
 

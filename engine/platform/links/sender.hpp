@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <memory>
+#include <mutex>
 #include <vector>
 
 #include "engine/platform/links/link.hpp"
@@ -12,7 +13,8 @@
 
 namespace dwcp::platform::links {
 
-// Used on the connection's executor only. It lives until all has arrived, whoever holds it.
+// It delivers on the connection's executor, and may be called from another. It lives until all has arrived, whoever
+// holds it.
 class Sender : public std::enable_shared_from_this<Sender> {
  public:
   // That wait for the link: as much as the kernel takes (engine/platform/native/tcp_tuning.hpp).
@@ -43,6 +45,8 @@ class Sender : public std::enable_shared_from_this<Sender> {
 
   std::size_t take(TimePoint now);
   void try_write(TimePoint now);
+  void complete_write(const ErrorCode& error, std::size_t count = 0);
+  void queue_end();
   void advance();
   void send(TimePoint now);
   void deliver(TimePoint now);
@@ -51,6 +55,7 @@ class Sender : public std::enable_shared_from_this<Sender> {
   void fail(const ErrorCode& error);
   void let_go();
 
+  std::mutex lock_;  // guards all members
   Platform& platform_;
   Stream below_;
   const std::shared_ptr<Link> link_;

@@ -78,6 +78,7 @@ void LinkedStream::close() {
   if (began_here_) host_->network().leave(Transport::stream, below_.local());
   if (!sender_) return below_.close();
   reading_->cancel.emit(asio::cancellation_type::terminal);
+  reading_->cancel.slot().clear();  // from here on, only the sender uses the connection below
   sender_->close();
 }
 
@@ -89,8 +90,9 @@ void LinkedStream::set_congestion(CongestionControl wanted) {
 }
 
 PathSample LinkedStream::path_sample() const {
+  if (closed_) return {};
   Sender* const over_link = sender();
-  return over_link && !closed_ ? over_link->path() : below_.path_sample();
+  return over_link ? over_link->path() : below_.path_sample();
 }
 
 }  // namespace dwcp::platform::links

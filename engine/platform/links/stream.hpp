@@ -20,7 +20,9 @@ class LinkedStream final : public StreamBackend {
   Executor executor() const override { return executor_; }
   void read_some(ReadBuffers buffers, Handler handler) override;
   void write_some(WriteBuffers buffers, Handler handler) override;
-  void set_receive_low_water(std::size_t bytes) override { below_.set_receive_low_water(bytes); }
+  void set_receive_low_water(std::size_t bytes) override {
+    if (!closed_) below_.set_receive_low_water(bytes);
+  }
   void shutdown_send() override;
   void close() override;
   void set_congestion(CongestionControl wanted) override;
