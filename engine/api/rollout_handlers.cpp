@@ -59,7 +59,7 @@ Task<std::string> missing_hook(Service& service, std::string host, const node::R
     if (host != service.cluster.name()) names = co_await list_from_host(service, host, "/v1/hooks", "hooks");
   } catch (const Error& error) {
     if (error.code() != Errc::refused) throw;  // an unknown route has no error code of its own
-    co_return "the agent of " + host + " is too old for rollouts; upgrade it to 0.3 or later by hand";
+    co_return "cannot list the hooks of " + host + " (agents before 0.3 are too old for rollouts): " + error.detail();
   }
   for (const std::string* hook : std::array{&spec.hook, &spec.rollback_hook, &spec.check})
     if (!hook->empty() && std::find(names.begin(), names.end(), *hook) == names.end())
