@@ -126,9 +126,11 @@ TryHost::~TryHost() { kill(); }
 
 void TryHost::start() {
   // Other variables, such as DWCP_NODE, cannot apply to all hosts.
-  agent::Environment tracing = agent::process_environment();
-  std::erase_if(tracing, [](const auto& variable) { return !variable.first.starts_with("DWCP_TRACING_"); });
-  layout_.settings = load_settings((layout_.folder / "agent.yaml").string(), tracing).value();
+  agent::Environment shared = agent::process_environment();
+  std::erase_if(shared, [](const auto& variable) {
+    return !variable.first.starts_with("DWCP_TRACING_") && !variable.first.starts_with("DWCP_MIGRATION_");
+  });
+  layout_.settings = load_settings((layout_.folder / "agent.yaml").string(), shared).value();
   if (auto& registry = layout_.settings.node.registry; events_.fence && registry && !registry->fence) {
     registry->lease = std::chrono::seconds(8);
     node::FenceConfig& fence = registry->fence.emplace();

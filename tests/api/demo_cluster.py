@@ -55,6 +55,8 @@ class ClusterCase(unittest.TestCase):
         eventually(lambda: self.request("GET", f"/v1/cache?host={host}").json.get("capacity_bytes"))
 
     def start_cluster(self, hosts=3, sites=0, **environment):
+        # A fixed downtime limit would assert wall-clock time: a busy machine cannot meet it, and the guest stays.
+        environment = {"DWCP_MIGRATION_ESCALATE": "10s", **environment}
         self.process = self.spawn(
             PROGRAM, *f"try --json --no-page --hosts {hosts} --guests 2 --memory 16MiB --link 1Gbit/s,1ms".split(),
             *(["--sites", str(sites)] if sites else []),
@@ -63,6 +65,8 @@ class ClusterCase(unittest.TestCase):
         self.pki = self.folder / "c/admin"
         if hosts >= 3:  # the quorum then survives one host
             eventually(lambda: sum(host["part"] == "votes" for host in self.get("/v1/registry")["hosts"]) >= 3)
+        for name in self.hosts:
+            eventually(lambda: all(host.get("ready") for host in self.get("/v1/hosts", via=name)["hosts"]))
 
     def order(self, line):
         """`kill HOST`, `power-off HOST` or `start HOST`."""

@@ -48,7 +48,11 @@ class Tracing(ClusterCase):
         plan = self.start_plan({"evacuate_rack": "r1"}, PARENT)
         eventually(lambda: collector.requests)
         collector.status = 200
-        eventually(lambda: [len(collector.spans(name)) for name in ("plan", "migration", "resume")] == [1, 4, 4])
+        ended = self.ended("plans", plan)
+        self.assertEqual([move["state"] for move in ended["moves"]], ["completed"] * 4, ended)
+        expected = {"plan": 1, "migration": 4, "resume": 4}
+        eventually(lambda: all(len(collector.spans(name)) >= count for name, count in expected.items()))
+        self.assertEqual({name: len(collector.spans(name)) for name in expected}, expected)
         self.check_plan(collector.spans(), 4)
         (request,) = collector.spans("POST /v1/plans")
         self.assertEqual((request["traceId"], request["parentSpanId"]), (TRACE, CALLER))
