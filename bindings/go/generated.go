@@ -762,7 +762,7 @@ type Plan struct {
 	Consolidate bool `json:"consolidate"`
 	// Hosts that a consolidation leaves without running or paused guests.
 	IdleHosts []string `json:"idle_hosts"`
-	// Human-readable effect of a rebalancing, and the load that it assumed.
+	// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
 	Summary string `json:"summary"`
 	// As first planned; null if no host has a price.
 	Cost *PlanCost `json:"cost"`

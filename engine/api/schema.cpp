@@ -152,7 +152,7 @@ Schema plan() {
        {"instead_of", Kind::text, "ID of the failed agent's plan that this plan resumes.", "", null},
        {"consolidate", Kind::flag, "Whether a rebalancing packs the guests onto few hosts."},
        {"idle_hosts", Kind::texts, "Hosts that a consolidation leaves without running or paused guests."},
-       {"summary", Kind::text, "Human-readable effect of a rebalancing, and the load that it assumed."},
+       {"summary", Kind::text, "Human-readable notes: the effect of a rebalancing, or hosts of unknown location."},
        {"cost", Kind::object, "As first planned; null if no host has a price.", "PlanCost", null},
        {"earlier", Kind::objects, "Versions before replanning, oldest first.", "EarlierPlan"},
        {"took_s", Kind::number, "Actual duration; null until the plan ends.", "", null}}};

@@ -1113,7 +1113,7 @@ pub struct Plan {
     pub consolidate: bool,
     /// Hosts that a consolidation leaves without running or paused guests.
     pub idle_hosts: Vec<String>,
-    /// Human-readable effect of a rebalancing, and the load that it assumed.
+    /// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
     pub summary: String,
     /// As first planned; null if no host has a price.
     pub cost: Option<PlanCost>,

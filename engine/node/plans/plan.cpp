@@ -96,6 +96,19 @@ std::vector<std::string> hosts_in_site(const ClusterState& cluster, const std::s
   return hosts;
 }
 
+// Hosts report their own rack and site. One that has never answered may run guests in the place that is evacuated.
+Plan with_unplaced_hosts(Plan plan, const ClusterState& cluster, const PlanWish& wish) {
+  if (wish.what != PlanWish::What::rack && wish.what != PlanWish::What::site) return plan;
+  std::string names;
+  for (const ClusterHost& host : *cluster.hosts)
+    if (!host.figures && !is_edge(host)) names += (names.empty() ? "" : ", ") + host.name;
+  if (names.empty()) return plan;
+  if (!plan.summary.empty()) plan.summary += "; ";
+  plan.summary +=
+      "warning: hosts that have not answered may also be in " + plan.subject + ", and are not evacuated: " + names;
+  return plan;
+}
+
 std::string load_basis(const itp::Fleet& fleet) {
   const auto measured =
       std::ranges::count_if(fleet.guests, [](const itp::FleetGuest& guest) { return guest.cpu_load.has_value(); });
@@ -221,12 +234,12 @@ Plan plan_rebalancing(const ClusterState& cluster, const GuestRules& rules) {
 }
 
 Plan plan_for(const ClusterState& cluster, const PlanWish& wish, const GuestRules& rules) {
-  if (wish.options.minimize_cost) return plan_by_cost(cluster, wish, rules);
+  if (wish.options.minimize_cost) return with_unplaced_hosts(plan_by_cost(cluster, wish, rules), cluster, wish);
   const auto evacuation = [&](const std::vector<std::string>& hosts) {
     Plan plan =
         plan_emptying(with_offline_guests(cluster, wish.options, hosts), subject_of(wish), hosts, rules, wish.options);
     if (wish.what == PlanWish::What::host) plan.host = wish.name;
-    return plan;
+    return with_unplaced_hosts(std::move(plan), cluster, wish);
   };
   switch (wish.what) {
     case PlanWish::What::host:
