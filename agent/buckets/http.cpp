@@ -47,8 +47,11 @@ class Transfer {
     if (code == CURLE_WRITE_ERROR)
       throw Error(Errc::checksum_mismatch, label + ": an object exceeds " + to_string(Bytes(archive::object_size_max)));
     if (code != CURLE_OK) throw archive::Unavailable(reason);
-    curl_off_t wait = 0;
     curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &response_.status);
+    // libcurl reports this as a success with an empty body.
+    if (!headers_complete_ || response_.status < 200)
+      throw archive::Unavailable(label + ": the connection closed within the response headers");
+    curl_off_t wait = 0;
     curl_easy_getinfo(curl_, CURLINFO_RETRY_AFTER, &wait);
     response_.retry_after = std::chrono::seconds(std::clamp<curl_off_t>(wait, 0, INT32_MAX));
     return std::move(response_);
@@ -74,7 +77,9 @@ class Transfer {
     set(CURLOPT_XFERINFOFUNCTION, &on_progress);
     set(CURLOPT_READFUNCTION, &on_read);
     set(CURLOPT_WRITEFUNCTION, &on_write);
-    for (const CURLoption data : {CURLOPT_XFERINFODATA, CURLOPT_READDATA, CURLOPT_WRITEDATA}) set(data, this);
+    set(CURLOPT_HEADERFUNCTION, &on_header);
+    for (const CURLoption data : {CURLOPT_XFERINFODATA, CURLOPT_READDATA, CURLOPT_WRITEDATA, CURLOPT_HEADERDATA})
+      set(data, this);
   }
 
   void configure_request() {
@@ -104,6 +109,14 @@ class Transfer {
     return count;
   }
 
+  // Interim responses and proxies send header blocks of their own, and trailers follow the last one.
+  static std::size_t on_header(const char* data, std::size_t, std::size_t count, void* self) {
+    const std::string_view line(data, count);
+    bool& complete = static_cast<Transfer*>(self)->headers_complete_;
+    complete = line == "\r\n" || line == "\n" || (complete && !line.starts_with("HTTP/"));
+    return count;
+  }
+
   static std::size_t on_write(char* data, std::size_t, std::size_t count, void* self) {
     auto& transfer = *static_cast<Transfer*>(self);
     ByteVector& body = transfer.response_.body;
@@ -122,6 +135,7 @@ class Transfer {
   curl_slist* headers_ = nullptr;
   std::array<char, CURL_ERROR_SIZE> error_{};
   HttpResponse response_;
+  bool headers_complete_ = false;
 };
 
 // All that a request's thread shares with its caller, which therefore need not wait for a stalled server.

@@ -1,5 +1,6 @@
 """The commands for object storage, against a mock. tests/lab/migration/case_buckets.py uses emulators."""
 
+import collections
 import itertools
 import sys
 import threading
@@ -51,6 +52,12 @@ class Buckets(ReplicationCase):
         self.dwcp("replicate", "web-3", "--off")
         self.assertEqual(self.dwcp("replicate", "--json")["archives"], [])
         self.dwcp("restore", URLS[-1], "--verify")
+
+    def test_a_response_that_ends_within_its_headers_is_retried(self):
+        self.dwcp("replicate", "web-3", "--to", S3, "--wait")
+        attempts = collections.defaultdict(itertools.count)
+        self.bucket.fault = lambda *request: next(attempts[request]) == 0 and "cut headers"
+        self.direct("--verify")
 
     def test_python_restores_the_guest_of_a_lost_host(self):
         self.bucket.configure(self, "host-b")

@@ -87,8 +87,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         else:
             status, reply = self.execute(key, query, body)
         response = f"HTTP/1.1 {status} -\r\nContent-Length: {len(reply)}\r\n\r\n".encode() + reply
-        self.close_connection = fault in ("cut request", "cut response")
-        self.wfile.write(response[:len(reply) // 2] if self.close_connection else response)
+        sent = {"cut request": 0, "cut headers": response.index(b"Length"), "cut response": len(reply) // 2}
+        self.close_connection = fault in sent
+        self.wfile.write(response[:sent.get(fault)])
 
     do_PUT = do_DELETE = do_GET
 
