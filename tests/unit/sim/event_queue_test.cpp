@@ -2,8 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include <random>
 #include <set>
+
+#include "engine/base/random.hpp"
 
 namespace dwcp::sim {
 namespace {
@@ -11,16 +12,16 @@ namespace {
 TEST(EventQueue, OrdersByTimeAndInsertionDespiteRemovals) {
   const auto queue = ns3::CreateObject<EventQueue>();
   std::set<ns3::Scheduler::Event> expected;
-  std::mt19937 random(1);
+  Random random(1, "events");
   std::uint64_t now = 0;
   for (std::uint32_t id = 0; id < 50'000; ++id) {
-    const auto action = random() % 8;
+    const auto action = random.below(8);
     if (expected.empty() || action < 4) {
-      const ns3::Scheduler::Event event{nullptr, {now + random() % 3, id, 0}};
+      const ns3::Scheduler::Event event{nullptr, {now + random.below(3), id, 0}};
       queue->Insert(event);
       expected.insert(event);
     } else if (action == 4) {
-      const auto removed = std::next(expected.begin(), static_cast<std::ptrdiff_t>(random() % expected.size()));
+      const auto removed = std::next(expected.begin(), static_cast<std::ptrdiff_t>(random.below(expected.size())));
       queue->Remove(*removed);
       expected.erase(removed);
     } else {
