@@ -7,11 +7,13 @@ from collections.abc import Iterator
 from api_model import Api, Operation, pascal
 
 
-def call(operation: Operation) -> Iterator[str]:
+def call(api: Api, operation: Operation) -> Iterator[str]:
     parameters = [f"{argument}: string" for argument in operation.arguments]
     request = f'method: "{operation.method}", path: '
     request += re.sub(r"{(\w+)}", r"${encodeURIComponent(\1)}", f"`{operation.path}`")
-    for part, kind, default in (("body", operation.body, ""), ("query", operation.query, " = {}")):
+    needs_query = operation.query and any(field.required for field in api.structs[operation.query].fields)
+    for part, kind, default in (("body", operation.body, ""),
+                                ("query", operation.query, "" if needs_query else " = {}")):
         if kind:
             parameters.append(f"{part}: {kind}{default}")
             request += f", {part}"
@@ -40,5 +42,5 @@ def emit(api: Api) -> Iterator[str]:
     yield f"\nexport const eventKinds = {json.dumps(list(api.events))};"
     yield "\nexport class Operations extends Transport {"
     for operation in api.operations:
-        yield from call(operation)
+        yield from call(api, operation)
     yield "}"

@@ -393,7 +393,7 @@ export class Operations extends Transport {
   }
 
   /** The guests and recovery points in a bucket: `GET /v1/bucket`. */
-  getBucket(query: BucketQuery = {}, options?: CallOptions): Promise<Bucket> {
+  getBucket(query: BucketQuery, options?: CallOptions): Promise<Bucket> {
     return this.call({ method: "GET", path: `/v1/bucket`, query }, options);
   }
 
