@@ -9,6 +9,7 @@ run_integration() {
   "$root/dwcp" build
   lock_build
   ensure_packages integration
+  ensure_curl_crates
   exec 9>&-
   DWCP_PROGRAM=$program exec /usr/bin/python3 -B "$root/tests/integration/run.py" "$@"
 }

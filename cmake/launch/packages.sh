@@ -22,7 +22,8 @@ docs_packages=(python3 mkdocs mkdocs-material)
 browser_packages=(chromium chromium-driver python3-selenium)
 mutant_packages=(bubblewrap)
 lint_packages=(git clang-format-14 clang-tidy-22 shellcheck flake8 mypy golang-go rustfmt)
-integration_packages=(iproute2 openssl python3-venv golang-go cargo rust-clippy librust-curl-dev librust-getrandom-dev
+integration_packages=(iproute2 openssl python3-venv golang-go cargo rust-clippy librust-getrandom-dev
+  librust-{cc,libc,pkg-config,schannel,socket2,vcpkg,winapi}-dev
   librust-openssl-probe-dev librust-openssl-sys-dev librust-serde-derive-dev librust-serde-json-dev)
 
 has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }

@@ -54,6 +54,14 @@ ensure_valijson() {
   [[ -d $prefix/usr/include/valijson || -d /usr/include/valijson ]] || private_files libvalijson-dev include/valijson
 }
 
+# Installing these crates would replace libcurl4-openssl-dev. Their other dependencies are in integration_packages.
+ensure_curl_crates() {
+  local crate
+  for crate in curl curl-sys; do
+    [[ -d $prefix/$crate/usr/share/cargo ]] || ! has_apt || prefix=$prefix/$crate private_files "librust-$crate-dev" share/cargo
+  done
+}
+
 # private_program PACKAGE NAME: for tests and benches, which do without where it is not to be had.
 private_program() {
   [[ -x $prefix/usr/bin/$2 ]] || command -v "$2" >/dev/null || ! has_apt || (private_files "$1" "bin/$2") ||

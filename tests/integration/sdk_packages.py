@@ -5,6 +5,7 @@ import re
 import shutil
 import sys
 import zipfile
+from pathlib import Path
 
 from demo_cluster import ROOT, run
 from npm_tools import workspace
@@ -58,8 +59,13 @@ def rust(place):
         run("cargo", *arguments, cwd=cwd, env=os.environ | {
             "PATH": "/usr/bin:/bin", "CARGO_HOME": str(place), "CARGO_TARGET_DIR": str(TOOLS / "rust")})
 
+    registry = place / "registry"
+    registry.mkdir()
+    for prefix in Path("/"), *ROOT.glob("build/deps/curl*"):
+        for crate in prefix.glob("usr/share/cargo/registry/*"):
+            (registry / crate.name).symlink_to(crate)
     (place / "config.toml").write_text('net.offline = true\nsource.crates-io.replace-with = "system"\n'
-                                       'source.system.directory = "/usr/share/cargo/registry"\n')
+                                       f'source.system.directory = "{registry}"\n')
     source = shutil.copytree(BINDINGS / "rust", place / "source", ignore=shutil.ignore_patterns("target", "*.lock"))
     cargo("clippy", "--", "-D", "warnings", cwd=source)
     cargo("package", "--no-verify", cwd=source)
