@@ -63,7 +63,8 @@ def rust(place):
     registry.mkdir()
     for prefix in Path("/"), *ROOT.glob("build/deps/curl*"):
         for crate in prefix.glob("usr/share/cargo/registry/*"):
-            (registry / crate.name).symlink_to(crate)
+            if not (registry / crate.name).exists():
+                (registry / crate.name).symlink_to(crate)
     (place / "config.toml").write_text('net.offline = true\nsource.crates-io.replace-with = "system"\n'
                                        f'source.system.directory = "{registry}"\n')
     source = shutil.copytree(BINDINGS / "rust", place / "source", ignore=shutil.ignore_patterns("target", "*.lock"))
