@@ -24,8 +24,8 @@ struct ByteRange {
 };
 
 struct KeyPage {
-  std::vector<std::string> keys;
-  std::string next;  // the token of the next page; empty after the last
+  std::vector<std::string> keys;  // ascending across pages
+  std::string next;               // the token of the next page; empty after the last
 };
 
 enum class PutMode : std::uint8_t { overwrite, create };
@@ -39,6 +39,10 @@ class Store {
   // Returns none if there is no such object, and fewer bytes if it ends early.
   virtual Task<std::optional<Slice>> get(std::string key, ByteRange range) = 0;
   virtual Task<KeyPage> list(std::string prefix, std::string token) = 0;
+  // Like list(), but the keys below one directory of `prefix` may be replaced by one entry, "PREFIXDIRECTORY/".
+  virtual Task<KeyPage> list_level(std::string prefix, std::string token) {
+    return list(std::move(prefix), std::move(token));
+  }
   // A missing object is no error.
   virtual Task<void> remove(std::string key) = 0;
 };
