@@ -36,9 +36,7 @@ bool host_is_shutting_down() {
 
 }  // namespace
 
-Task<std::string> Failover::definition(VmId vm) {
-  return calls().run([vm](virConnectPtr connection) { return definition_of(connection, vm); });
-}
+Task<std::string> Failover::definition(VmId vm) { return definition_of(calls(), vm); }
 
 Task<void> Failover::start(VmId vm, std::string definition) {
   return calls().run([this, vm, definition](virConnectPtr connection) {
@@ -62,9 +60,7 @@ Task<void> Failover::start_local(const VmId& vm, const std::string& uuid) {
 }
 
 Task<std::optional<std::string>> Failover::objection(VmId vm, std::string definition) {
-  return calls().run([vm, definition](virConnectPtr connection) -> std::optional<std::string> {
-    return start_objection(connection, vm, definition);
-  });
+  return start_objection(calls(), vm, definition);
 }
 
 void Failover::mark_active(virConnectPtr connection, const VmId& vm, GuestHistory::Mark mark) {

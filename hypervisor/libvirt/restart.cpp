@@ -134,6 +134,20 @@ void start_anew(virConnectPtr connection, const VmId& vm, const std::string& def
   throw Error(Errc::hypervisor_failed, "starting guest '" + vm.text + "': " + why);
 }
 
+Task<std::string> definition_of(Calls& calls, const VmId& vm) {
+  return calls.run([vm](virConnectPtr connection) { return definition_of(connection, vm); });
+}
+
+Task<void> start_anew(Calls& calls, const VmId& vm, const std::string& definition) {
+  return calls.run([vm, definition](virConnectPtr connection) { start_anew(connection, vm, definition); });
+}
+
+Task<std::optional<std::string>> start_objection(Calls& calls, const VmId& vm, const std::string& definition) {
+  return calls.run([vm, definition](virConnectPtr connection) -> std::optional<std::string> {
+    return start_objection(connection, vm, definition);
+  });
+}
+
 void cut_off_guest(virConnectPtr connection, const VmId& vm) {
   const Domain domain = look_up(connection, vm);
   if (!domain || state_of(domain.get()) == GuestState::absent) return;

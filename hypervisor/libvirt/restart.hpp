@@ -32,6 +32,10 @@ void start_anew(virConnectPtr connection, const VmId& vm, const std::string& def
 // What start_anew() would refuse; empty: nothing.
 std::string start_objection(virConnectPtr connection, const VmId& vm, const std::string& definition,
                             FirmwareState firmware = FirmwareState::shared);
+// The same three, off the control executor.
+Task<std::string> definition_of(Calls& calls, const VmId& vm);
+Task<void> start_anew(Calls& calls, const VmId& vm, const std::string& definition);
+Task<std::optional<std::string>> start_objection(Calls& calls, const VmId& vm, const std::string& definition);
 // Ended, whatever it does.
 void cut_off_guest(virConnectPtr connection, const VmId& vm);
 

@@ -282,10 +282,13 @@ void DiskMirror::cancel() {
   changed_.notify_all();
 }
 
-Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<const Blueprint> blueprint,
-                      std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
-                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end,
-                      std::shared_ptr<CachedCopyReceiver> cached) {
+namespace {
+
+// `platform` accounts for the work on a replica; it is null if there is none.
+Task<void> receive_disks(platform::Platform* platform, VmId vm, std::shared_ptr<const Blueprint> blueprint,
+                         std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
+                         std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end,
+                         std::shared_ptr<CachedCopyReceiver> cached) {
   const auto& disks = blueprint->config().disks;
   std::optional<Bytes> reused;
   std::size_t body_max = compare_message_max.value;
@@ -294,8 +297,8 @@ Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<con
     if (message->saying == Saying::receipt || message->saying == Saying::disks_end) {
       if (message->saying == Saying::disks_end) on_end();
       if (message->saying == Saying::disks_end && cached) cached->report(vm);
-      if (message->saying == Saying::disks_end && reused)
-        platform.record("migration.replica_reused", {{"vm", vm.text}, {"bytes", *reused}});
+      if (message->saying == Saying::disks_end && reused && platform)
+        platform->record("migration.replica_reused", {{"vm", vm.text}, {"bytes", *reused}});
       co_await say(*pipe, Saying::receipt);
       continue;
     }
@@ -311,7 +314,7 @@ Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<con
     if (message->saying == Saying::digests) {
       const ReplicaMatches matches = copy_from_replica(fields, disks, images, replica);
       reused = reused.value_or(Bytes(0)) + matches.reused;
-      co_await spend_on_hashing(platform, matches.compared);
+      if (platform) co_await spend_on_hashing(*platform, matches.compared);
       co_await say(*pipe, Saying::digests, matches.heads);
       continue;
     }
@@ -333,6 +336,23 @@ Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<con
                                               "' was corrupted in transit");
     images[head.disk]->write(head.block, head.number);
   }
+}
+
+}  // namespace
+
+Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<const Blueprint> blueprint,
+                      std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
+                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end,
+                      std::shared_ptr<CachedCopyReceiver> cached) {
+  return receive_disks(&platform, std::move(vm), std::move(blueprint), std::move(images), std::move(replica),
+                       std::move(pipe), std::move(on_end), std::move(cached));
+}
+
+Task<void> take_disks(std::shared_ptr<const Blueprint> blueprint, std::vector<std::shared_ptr<DiskImage>> images,
+                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end) {
+  FindReplica no_replica = [](const std::string&) -> const DiskImage* { return nullptr; };
+  return receive_disks(nullptr, {}, std::move(blueprint), std::move(images), std::move(no_replica), std::move(pipe),
+                       std::move(on_end), nullptr);
 }
 
 }  // namespace dwcp::model

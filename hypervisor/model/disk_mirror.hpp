@@ -74,5 +74,8 @@ Task<void> take_disks(platform::Platform& platform, VmId vm, std::shared_ptr<con
                       std::vector<std::shared_ptr<DiskImage>> images, FindReplica replica,
                       std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end,
                       std::shared_ptr<CachedCopyReceiver> cached = {});
+// The same on a host that has no replica and no content cache.
+Task<void> take_disks(std::shared_ptr<const Blueprint> blueprint, std::vector<std::shared_ptr<DiskImage>> images,
+                      std::shared_ptr<migration::Pipe> pipe, std::function<void()> on_end);
 
 }  // namespace dwcp::model

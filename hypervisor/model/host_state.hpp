@@ -14,6 +14,8 @@
 
 namespace dwcp::model {
 
+// Private to GuestHost, so no user can initialise it by position. The members of every release keep their names and
+// their relative order; add new ones at the end.
 struct GuestHost::State {
   // Of a guest that leaves, or left, by post-copy.
   struct Giving {

@@ -46,6 +46,10 @@ int to_ready_to_receive(ibv_qp& pair, const Place& place, const PairAddress& pee
                            IBV_QP_MAX_DEST_RD_ATOMIC | IBV_QP_MIN_RNR_TIMER);
 }
 
+int to_ready_to_receive(ibv_qp& pair, const Place& place, const PairAddress& peer) {
+  return to_ready_to_receive(pair, place, peer, QueuePairOptions{});
+}
+
 int to_ready_to_send(ibv_qp& pair, std::uint32_t first_packet) {
   ibv_qp_attr to{};
   to.qp_state = IBV_QPS_RTS;
