@@ -26,14 +26,40 @@ integration_packages=(iproute2 openssl python3-venv golang-go cargo rust-clippy 
   librust-{cc,libc,pkg-config,schannel,socket2,vcpkg,winapi}-dev
   librust-openssl-probe-dev librust-openssl-sys-dev librust-serde-derive-dev librust-serde-json-dev)
 
+# Packages that serve as well as the wanted one, and that apt would remove for it.
+declare -gA substitutes=([libcurl4-openssl-dev]="libcurl4-gnutls-dev libcurl4-nss-dev" [golang-go]=gccgo-go [cargo]="cargo-web rustup"
+  [rustfmt]="rustfmt-web rustup" [rust-clippy]="rust-web-clippy rustup")
+
 has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
 
-# Prints those of its arguments that are not installed.
+# Prints those of its arguments that are not installed, and have no installed substitute. A package on hold is installed.
 missing_packages() {
-  local installed
-  installed=$(dpkg-query -W -f='${db:Status-Abbrev} ${Package}\n' "$@" 2>/dev/null | sed -n 's/^ii *//p') || true
+  local installed package accepted
+  read -ra accepted <<<"${substitutes[*]}"
+  installed=$(dpkg-query -W -f='${db:Status-Abbrev} ${Package}\n' "$@" "${accepted[@]}" 2>/dev/null | sed -n 's/^[ih]i *//p') || true
   for package in "$@"; do
-    grep -qxF -- "$package" <<<"$installed" || echo "$package"
+    read -ra accepted <<<"$package ${substitutes[$package]-}"
+    grep -qxF -- "$(printf '%s\n' "${accepted[@]}")" <<<"$installed" || echo "$package"
+  done
+}
+
+# Prints, on one line, the installed packages that apt would remove to install its arguments. Changes nothing.
+removed_by() {
+  { LC_ALL=C apt-get --simulate --no-install-recommends install "$@" 2>/dev/null || true; } | awk '$1 == "Remv" { print $2 }' | xargs
+}
+
+# Prints those of its arguments that can be installed together without removing anything, and reports the others.
+without_conflicts() {
+  local package removed kept=()
+  [[ -n $(removed_by "$@") ]] || { printf '%s\n' "$@"; return 0; }
+  for package in "$@"; do
+    removed=$(removed_by "${kept[@]}" "$package")
+    if [[ -z $removed ]]; then
+      kept+=("$package")
+      echo "$package"
+    else
+      say "not installing $package, because apt would remove $removed; if the next step needs it, run: apt-get install $package"
+    fi
   done
 }
 
@@ -60,9 +86,11 @@ install_packages() {
   local missing
   mapfile -t missing < <(missing_packages "$@")
   [[ ${#missing[@]} -gt 0 ]] || return 0
-  say "installing ${#missing[@]} packages: ${missing[*]}"
   : >"$root/build/apt.log"
   ensure_package_lists "${missing[0]}"
+  mapfile -t missing < <(without_conflicts "${missing[@]}")
+  [[ ${#missing[@]} -gt 0 ]] || return 0
+  say "installing ${#missing[@]} packages: ${missing[*]}"
   local install=(install -y --no-install-recommends --no-remove "${missing[@]}")
   # A second try after an update: lists that are older than the mirror name files that are gone.
   apt_as_root "${install[@]}" || { apt_as_root update && apt_as_root "${install[@]}"; } || {
@@ -83,9 +111,18 @@ install_offered() {
   [[ ${#offered[@]} -eq 0 ]] || (install_packages "${offered[@]}") || say "tests that need these packages are skipped"
 }
 
+# ccache only makes builds faster, so it is tried once for each checkout, and a failure stops nothing.
+ensure_ccache() {
+  local tried=$root/build/.ccache-tried
+  [[ ! -e $tried && -n $(missing_packages ccache) ]] || return 0
+  touch "$tried"
+  (ensure_package_lists ccache && has_candidate ccache && install_packages ccache) ||
+    say "building without ccache; install it to make rebuilds faster"
+}
+
 list_needs() {
   say "this system has no apt-get. dwcp needs, under whatever names they have here:"
-  printf '  %s\n' "CMake >= 3.25, Ninja, pkg-config, a C++20 compiler (g++ >= 12)" \
+  printf '  %s\n' "CMake >= 3.25, Ninja, pkg-config, a C++20 compiler (g++ >= 12); optionally ccache" \
     "Boost >= 1.81 (headers), valijson (headers), nlohmann-json, yaml-cpp, CLI11" \
     "dygraphs 2 (dygraph.min.js and its synchronizer)" \
     "zstd, lz4, xxHash, OpenSSL >= 3.0, libcurl >= 7.88, pugixml, libibverbs (rdma-core >= 32), jemalloc 5" "ns-3 3.37 to 3.43 with its headers (for the simulated world)" \
@@ -106,6 +143,7 @@ ensure_packages() {
     wanted+=("${of_purpose[@]}")
   done
   install_packages "${wanted[@]}"
+  [[ " $* " != *" program "* ]] || ensure_ccache
   ensure_boost
   ensure_valijson
 }

@@ -63,7 +63,7 @@ expect "a removed package counts as missing" says 'installing 1 packages: cmake'
 
 machine_with "$nothing_installed"
 fake apt-get 'echo "E: Packages need to be removed but remove is disabled."; exit 100'
-expect "a conflict stops the launcher" not in_launcher 'install_packages cmake'
+expect "a failure of apt stops the launcher" not in_launcher 'install_packages cmake'
 expect "with apt's own words" says 'remove is disabled'
 expect "after one try with fresh lists" called 'apt-get -q -o DPkg::Lock::Timeout=600 update'
 
@@ -72,7 +72,7 @@ machine_with "$nothing_installed"
 [[ $EUID -ne 0 ]] || { become=(setpriv --reuid=65534 --regid=65534 --clear-groups) && mkdir -p "$work/root" && chmod -R 777 "$work"; }
 expect "without root and sudo the launcher stops" not in_launcher 'command() { [[ $2 != sudo ]] && builtin command "$@"; }; install_packages cmake'
 expect "with the command that root would run" says 'as root run: apt-get install -y --no-install-recommends --no-remove cmake'
-expect "and runs nothing" not called 'install'
+expect "and installs nothing" not called 'install -y'
 become=()
 
 machine_with "$nothing_installed"

@@ -1,7 +1,7 @@
 """Debian packages: installed from the machine's own sources, or unpacked from bookworm-backports into a folder.
 
 The machine's sources are never changed and nothing is removed: what is newer than the machine's distribution comes through
-lists of the lab's own.
+lists of the lab's own, and a package that conflicts with an installed one is unpacked into the lab's cache.
 """
 import contextlib
 import functools
@@ -9,6 +9,7 @@ import os
 import re
 import stat
 import sys
+import tempfile
 from pathlib import Path
 
 from . import cache
@@ -20,7 +21,7 @@ KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
 
 def missing(packages):
     known = run(["dpkg-query", "-W", "-f=${db:Status-Abbrev} ${Package}\n", *packages], check=False).stdout
-    installed = {line.split()[1] for line in known.splitlines() if line.startswith("ii")}
+    installed = {line.split()[1] for line in known.splitlines() if line.startswith(("ii", "hi"))}
     return [package for package in packages if package not in installed]
 
 
@@ -38,12 +39,69 @@ def no_daemon_starts():
         POLICY.unlink(missing_ok=True)
 
 
+def removed_by(packages: list[str]) -> list[str]:
+    """The installed packages that apt would remove to install these."""
+    command = ["apt-get", "--simulate", "--no-install-recommends", "install", *packages]
+    plan = run(command, timeout=180, check=False)
+    if plan.returncode != 0:  # a container may have no package lists yet
+        run(["apt-get", "-q", "update"], timeout=300, check=False)
+        plan = run(command, timeout=180)
+    return re.findall(r"^Remv (\S+)", plan.stdout, re.M)
+
+
+def without_conflicts(packages: list[str]) -> list[str]:
+    """Those that can be installed together without removing anything."""
+    if not removed_by(packages):
+        return packages
+    kept: list[str] = []
+    for package in packages:
+        if not removed_by([*kept, package]):
+            kept.append(package)
+    return kept
+
+
+def unpack_with_needs(packages: list[str], into: Path) -> None:
+    """Unpacks the packages, and their dependencies that this machine lacks. Installs and removes nothing."""
+    with tempfile.TemporaryDirectory(prefix=".apt.", dir=cache.folder()) as work:
+        (Path(work) / "archives/partial").mkdir(parents=True)
+        run(["apt-get", "-q", "-o", f"Dir::Cache={work}", "-o", "Debug::NoLocking=1", "-o", "APT::Sandbox::User=root", "install",
+             "--download-only", "--reinstall", "-y", "--no-install-recommends", *packages], timeout=600)
+        for package in Path(work).glob("archives/*.deb"):
+            run(["dpkg-deb", "-x", package, into], timeout=120)
+
+
+def unpacked(package: str) -> Path:
+    return cache.folder() / "unpacked" / package
+
+
+def use_unpacked(package: str) -> None:
+    """Puts the package's programs and libraries first on the search paths of this process and of those that it starts."""
+    root = unpacked(package)
+    with cache.alone("unpacked"):
+        if not root.exists():
+            print(f"lab: unpacking {package} into {root}, because installing it would remove another package", file=sys.stderr)
+            with cache.appearing(root) as staging:
+                unpack_with_needs([package], staging)
+    for variable, patterns in (("PATH", ("bin", "sbin")), ("LD_LIBRARY_PATH", ("lib/*-linux-*",))):
+        found = [str(path) for pattern in patterns for top in (root, root / "usr") for path in top.glob(pattern)]
+        if found:
+            others = [path for path in os.environ.get(variable, "").split(":") if path and path not in found]
+            os.environ[variable] = ":".join(found + others)
+
+
 def install(packages):
-    wanted = missing(packages)
-    if not wanted:
-        return
-    if os.geteuid() != 0:
+    absent = missing(packages)
+    wanted = [package for package in absent if not unpacked(package).exists()]
+    if wanted and os.geteuid() != 0:
         raise Failed(f"the lab needs root, and these packages: {' '.join(wanted)}")
+    if wanted := wanted and without_conflicts(wanted):
+        install_on_machine(wanted)
+    for package in absent:
+        if package not in wanted:
+            use_unpacked(package)
+
+
+def install_on_machine(wanted: list[str]) -> None:
     print(f"lab: installing {len(wanted)} packages: {' '.join(wanted)}", file=sys.stderr)
     command = ["apt-get", "-q", "install", "-y", "--no-install-recommends", "--no-remove", *wanted]
     environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}

@@ -6,7 +6,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from . import cache
+from . import apt, cache
 from .process import run
 
 PROGRAMS = {"qemu-guest-agent": "usr/sbin/qemu-ga", "util-linux-extra": "sbin/hwclock"}  # it sets no clock without the second
@@ -30,12 +30,8 @@ def place_of(path: Path) -> str:
 def fetch(target: Path):
     print("lab: fetching the guest agent", file=sys.stderr)
     with tempfile.TemporaryDirectory(prefix=".apt.", dir=cache.folder()) as work, cache.appearing(target) as staging:
-        (Path(work) / "archives/partial").mkdir(parents=True)
-        run(["apt-get", "-q", "-o", f"Dir::Cache={work}", "-o", "Debug::NoLocking=1", "-o", "APT::Sandbox::User=root", "install",
-             "--download-only", "--reinstall", "-y", "--no-install-recommends", *PROGRAMS], timeout=600)
-        unpacked = Path(work) / "root"
-        for package in Path(work).glob("archives/*.deb"):
-            run(["dpkg-deb", "-x", package, unpacked], timeout=120)
+        unpacked = Path(work)
+        apt.unpack_with_needs(list(PROGRAMS), unpacked)
         for program in PROGRAMS.values():
             for path in (unpacked / program, *needs(unpacked / program, unpacked)):
                 to = staging / place_of(path)
