@@ -9,9 +9,18 @@
 
 namespace dwcp::replication {
 
+// The last field of a message that has been extended. Without a value it takes no bytes, so older agents can read it.
+template <class T>
+struct Trailing : std::optional<T> {
+  using Extension = T;
+  using std::optional<T>::optional;
+};
+
 template <class T>
 void write_field(FieldWriter& out, const T& value) {
-  if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) {
+  if constexpr (requires { typename T::Extension; }) {
+    if (value) write_field(out, *value);
+  } else if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) {
     out.put(value);
   } else if constexpr (std::is_same_v<T, std::string> || std::is_same_v<T, ByteVector>) {
     out.put(static_cast<std::uint32_t>(value.size())).put_bytes(std::as_bytes(std::span(value)));
@@ -36,7 +45,9 @@ void write_field(FieldWriter& out, const T& value) {
 
 template <class T>
 void read_field(FieldReader& in, T& value) {
-  if constexpr (std::is_same_v<T, bool>) {
+  if constexpr (requires { typename T::Extension; }) {
+    if (!in.at_end()) read_field(in, value.emplace());
+  } else if constexpr (std::is_same_v<T, bool>) {
     value = in.get<std::uint8_t>() != 0;
   } else if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) {
     value = in.get<T>();

@@ -7,6 +7,9 @@
 //   data      Batch                            overrides the batches that were answered before it was sent
 //   lookup    see cache_lookup.hpp             like data, from the content cache
 //   commit    Commit
+//
+// A source that appends its revision to the opening message gets a ReplicaHead with an extension. Only then may it use
+// the other Trailing fields.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +20,7 @@
 
 namespace dwcp::replication {
 
-constexpr std::byte session_opening{66}, protocol_version{2};
+constexpr std::byte session_opening{66}, protocol_version{2}, protocol_revision{1};
 
 enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit, lookup };
 
@@ -41,31 +44,54 @@ inline auto fields_of(Manifest& manifest) {
 }
 inline std::uint64_t hash_of(const Manifest& manifest) { return hash64(serialize(manifest)); }
 
+inline auto fields_of(Extent& extent) { return std::tie(extent.offset, extent.length); }
+
+// Damaged blocks of the replica. The round must send them, as if the guest had written them.
+struct Repair {
+  std::string disk;
+  std::vector<Extent> extents = {};
+};
+inline auto fields_of(Repair& repair) { return std::tie(repair.disk, repair.extents); }
+
+struct HeadExtension {
+  bool needs_round = false;  // even if the guest has written nothing
+  std::vector<Repair> repairs = {};
+};
+inline auto fields_of(HeadExtension& extension) { return std::tie(extension.needs_round, extension.repairs); }
+
 // The newest recovery point.
 struct ReplicaHead {
   Mark mark = 0;  // 0: there is none
   Duration age{0};
   std::uint64_t manifest_hash = 0;
-  std::vector<DiskLayout> disks = {};
-  bool has_cache = false;  // the receiver answers lookups
+  std::vector<DiskLayout> disks = {};  // without those that must be compared in full
+  bool has_cache = false;              // the receiver answers lookups
+  Trailing<HeadExtension> extension = {};
 };
 inline auto fields_of(ReplicaHead& head) {
-  return std::tie(head.mark, head.age, head.manifest_hash, head.disks, head.has_cache);
+  return std::tie(head.mark, head.age, head.manifest_hash, head.disks, head.has_cache, head.extension);
 }
 
 struct DigestRequest {
   std::string disk;
   std::uint64_t offset = 0;
   Duration time_limit{0};
+  Trailing<bool> allow_stored = {};  // the receiver may answer from its digest index, without reading the image
 };
-inline auto fields_of(DigestRequest& request) { return std::tie(request.disk, request.offset, request.time_limit); }
+inline auto fields_of(DigestRequest& request) {
+  return std::tie(request.disk, request.offset, request.time_limit, request.allow_stored);
+}
 
 struct Commit {
   Mark mark = 0;
   Duration taken_after{0};  // the reply to `begin`, so that the hosts' clocks need not agree
   bool quiesced = false;
+  Trailing<std::uint64_t> after_sequence =
+      {};  // the point's number is above this one, which the source's host has used
 };
-inline auto fields_of(Commit& commit) { return std::tie(commit.mark, commit.taken_after, commit.quiesced); }
+inline auto fields_of(Commit& commit) {
+  return std::tie(commit.mark, commit.taken_after, commit.quiesced, commit.after_sequence);
+}
 
 // The place of `disk` among `disks`, whatever its size there.
 inline std::optional<std::size_t> find_same_disk(const std::vector<DiskLayout>& disks, const DiskLayout& disk) {

@@ -16,6 +16,7 @@ using PointTime = std::chrono::sys_time<std::chrono::milliseconds>;
 struct RecoveryPoint {
   PointTime time{};  // the data is no older than this
   bool quiesced = false;
+  std::uint64_t sequence = 0;  // ascending; it orders the points, and `time` is only a label
 };
 
 enum class SourceState : std::uint8_t { syncing, replicating, paused, guest_off, failing };
