@@ -1,15 +1,17 @@
-"""The TypeScript SDK's tools, installed under build/ so that the sources stay free of node_modules."""
+"""The TypeScript SDK's tools, installed under build/ or DWCP_TOOLS so that the sources stay free of node_modules."""
 
+import os
 import shutil
 import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+TOOLS = Path(os.environ.get("DWCP_TOOLS") or ROOT / "build/tools")
 
 
 def workspace() -> Path:
     """Return a current copy of bindings/typescript with its development dependencies."""
-    source, copy = ROOT / "bindings/typescript", ROOT / "build/tools/typescript"
+    source, copy = ROOT / "bindings/typescript", TOOLS / "typescript"
     if not shutil.which("npm"):
         raise SystemExit("npm was not found; install Node.js 20.19 or later")
     for stale in ("src", "dist"):

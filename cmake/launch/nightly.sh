@@ -1,14 +1,34 @@
 # shellcheck shell=bash disable=SC2154
 # ./dwcp test --nightly [PART...]: the checks that take too long for every commit. A failed part does not stop the others.
 
-integration_parts=(sdk jaeger vault post-quantum kubernetes)
+integration_parts=(sdk jaeger vault post-quantum kubernetes packages)
+
+# Builds the Debian packages, and installs, uses and removes them in a bare Debian.
+run_packages() {
+  [[ $EUID -eq 0 ]] || fail "installing the packages needs root, for debootstrap and chroot"
+  "$root/dwcp" package
+  lock_build
+  install_packages debootstrap git
+  exec 9>&-
+  exec "$root/tests/install/packages-debian12.sh"
+}
 
 # ./dwcp test --integration PART [TEST...]
+# The part sdk-build is for every commit: it needs no program, and keeps its tools and caches outside the checkout.
 run_integration() {
-  [[ " ${integration_parts[*]} " == *" ${1-} "* ]] || fail "unknown part '${1-}'; expected one of: ${integration_parts[*]}"
-  "$root/dwcp" build
+  local parts="${integration_parts[*]} sdk-build"
+  [[ " $parts " == *" ${1-} "* ]] || fail "unknown part '${1-}'; expected one of: $parts"
+  [[ $1 != packages ]] || run_packages
+  if [[ $1 == sdk-build ]]; then
+    export DWCP_TOOLS=${DWCP_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/dwcp/tools}
+    mkdir -p "$DWCP_TOOLS"
+    exec 8>"$DWCP_TOOLS/.lock"
+    flock 8
+  else
+    "$root/dwcp" build
+  fi
   lock_build
-  ensure_packages integration
+  ! has_apt || install_packages "${integration_packages[@]}"
   ensure_curl_crates
   exec 9>&-
   DWCP_PROGRAM=$program exec /usr/bin/python3 -B "$root/tests/integration/run.py" "$@"

@@ -7,7 +7,7 @@ boost_version_min=108100
 # private_files PACKAGE PATH: takes usr/PATH out of the package.
 private_files() {
   local package=$1 path=usr/$2 staging sandbox=()
-  say "fetching $path of $package into build/deps"
+  say "fetching $path of $package into ${prefix#"$root"/}"
   ensure_package_lists "$package"
   has_candidate "$package" || fail "no package source offers $package; its $path is needed"
   mkdir -p "$prefix/${path%/*}"
@@ -56,7 +56,7 @@ ensure_valijson() {
 
 # Installing these crates would replace libcurl4-openssl-dev. Their other dependencies are in integration_packages.
 ensure_curl_crates() {
-  local crate
+  local crate prefix=${DWCP_TOOLS:-$root/build/tools}/crates
   for crate in curl curl-sys; do
     [[ -d $prefix/$crate/usr/share/cargo ]] || ! has_apt || prefix=$prefix/$crate private_files "librust-$crate-dev" share/cargo
   done

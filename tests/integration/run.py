@@ -13,10 +13,13 @@ PATHS = [str(HERE), str(HERE.parent / "api"), str(HERE.parents[1] / "bindings/ge
 
 def main(part, *tests):
     sys.path[:0] = PATHS
+    if part == "sdk-build":
+        return importlib.import_module("sdk_packages").build_compiled_sdks()
     module = part.replace("-", "_") + "_test"
     with tempfile.TemporaryDirectory() as home:
         importlib.import_module(module).install(Path(home))
-        environment = {name: os.environ[name] for name in ("PATH", "DWCP_PROGRAM")}
+        passed_on = ("PATH", "DWCP_PROGRAM", "DWCP_TOOLS")
+        environment = {name: os.environ[name] for name in passed_on if name in os.environ}
         environment |= {"HOME": home, "PYTHONPATH": os.pathsep.join(PATHS), "AWS_EC2_METADATA_DISABLED": "true",
                         "CHECKPOINT_DISABLE": "1", "REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true"}
         isolated = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--net", "--pid", "--fork",

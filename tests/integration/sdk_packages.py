@@ -4,12 +4,13 @@ import os
 import re
 import shutil
 import sys
+import time
 import zipfile
 from pathlib import Path
 
 from demo_cluster import ROOT, run
 from npm_tools import workspace
-from servers import TOOLS, go
+from servers import TOOLS, conda, go
 
 BINDINGS, DRIVERS = ROOT / "bindings", ROOT / "tests/integration/drivers"
 
@@ -43,6 +44,8 @@ def golang(place):
 
 
 def typescript(place):
+    if not shutil.which("npm"):
+        conda("node", "nodejs=22")
     tools = workspace()
     run("npm", "run", "lint", cwd=tools)
     package = run("npm", "pack", "--pack-destination", place, cwd=tools).split()[-1]
@@ -61,7 +64,7 @@ def rust(place):
 
     registry = place / "registry"
     registry.mkdir()
-    for prefix in Path("/"), *ROOT.glob("build/deps/curl*"):
+    for prefix in Path("/"), *TOOLS.glob("crates/curl*"):
         for crate in prefix.glob("usr/share/cargo/registry/*"):
             if not (registry / crate.name).exists():
                 (registry / crate.name).symlink_to(crate)
@@ -78,3 +81,13 @@ def rust(place):
     shutil.copy(DRIVERS / "driver.rs", place / "src/bin")
     cargo("build", cwd=place)
     shutil.copy(TOOLS / "rust/debug/driver", place)
+
+
+def build_compiled_sdks():
+    """Builds in the same directory each time, because cargo's and Go's caches depend on paths."""
+    for build in (golang, typescript, rust):
+        place, began = TOOLS / "packages" / build.__name__, time.monotonic()
+        shutil.rmtree(place, ignore_errors=True)
+        place.mkdir(parents=True)
+        build(place)
+        print(f"sdk: {build.__name__} built in {time.monotonic() - began:.0f} s", flush=True)

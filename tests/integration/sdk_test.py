@@ -14,12 +14,10 @@ from pathlib import Path
 import sdk_packages
 from collector import TRACE
 from demo_cluster import PROGRAM, ClusterCase, eventually, run
-from servers import TOOLS, conda
+from servers import TOOLS
 
 
 def install(home):
-    if not shutil.which("npm"):
-        conda("node", "nodejs=22")
     for build in (sdk_packages.python, sdk_packages.golang, sdk_packages.typescript, sdk_packages.rust):
         (home / build.__name__).mkdir()
         build(home / build.__name__)

@@ -1,13 +1,12 @@
-"""Third-party servers from conda-forge, installed under build/tools."""
+"""Third-party servers from conda-forge, installed under build/tools or DWCP_TOOLS."""
 
 import os
 import shutil
 import socket
 import subprocess
 
-from demo_cluster import ROOT, ClusterCase, eventually, run
-
-TOOLS = ROOT / "build/tools"
+from demo_cluster import ClusterCase, eventually, run
+from npm_tools import TOOLS
 
 
 def conda(name, *packages):
