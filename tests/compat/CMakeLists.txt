@@ -4,12 +4,27 @@ if(DWCP_SANITIZE OR NOT TARGET dwcp_program OR NOT TARGET dwcp_ns3)
   return()
 endif()
 include(Python)
-set(path ${PROJECT_SOURCE_DIR}/bindings/python:${PROJECT_BINARY_DIR}/python)
-foreach(case IN ITEMS commands stored python)
-  add_test(NAME compat.${case} COMMAND ${DWCP_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/test_${case}.py)
-  set_tests_properties(compat.${case} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "skipped="
+set(path ${PROJECT_SOURCE_DIR}/bindings/python:${PROJECT_BINARY_DIR}/python:${PROJECT_SOURCE_DIR}/tests/api)
+
+# dwcp_compat_test(NAME FILE [CLASS...]): the classes of test_FILE.py, or all of them, as the test compat.NAME.
+function(dwcp_compat_test name file)
+  add_test(NAME compat.${name} COMMAND ${DWCP_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/test_${file}.py ${ARGN})
+  set_tests_properties(compat.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "OK \\(skipped="
     ENVIRONMENT "DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>;PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1")
+endfunction()
+
+foreach(case IN ITEMS commands stored python)
+  dwcp_compat_test(${case} ${case})
 endforeach()
+dwcp_compat_test(names.extension names Extension)
+dwcp_compat_test(a435e2f0.files release_a435e2f0 Files)
+if(TARGET dwcp_libvirt) # the releases had it
+  dwcp_compat_test(names names Names Comparison)
+  dwcp_compat_test(names.installed names Installed)
+  dwcp_compat_test(cc020838 release_cc020838)
+  dwcp_compat_test(a435e2f0.hosts release_a435e2f0 Hosts)
+  dwcp_compat_test(a435e2f0.clusters release_a435e2f0 Clusters)
+endif()
 
 # Minutes: every public header with all that it includes.
 if(TARGET dwcp_libvirt)
