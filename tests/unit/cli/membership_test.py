@@ -13,6 +13,7 @@ import subprocess
 import unittest
 
 from program_case import FAILED, PASSED, PATIENCE, PROGRAM, USAGE, ProgramCase
+from transcript import expect_text
 
 TOKEN = re.compile("dwcp1-[a-z2-7]+")
 INIT = "cluster init --folder etc --state state"
@@ -31,28 +32,8 @@ class Membership(ProgramCase):
         return line
 
     def test_the_first_host_is_told_how_to_go_on(self) -> None:
-        said = self.output(f"{INIT} --name prod --node a --listen {self.address}")
-        self.assertEqual(TOKEN.sub("TOKEN", said), f"""Cluster 'prod' created on this host, a.
-
-Start its agent:
-  dwcp agent --config etc/agent.yaml
-
-Then on another host, within an hour:
-  dwcp cluster join {self.address} --token TOKEN
-
-'dwcp cluster invite' prints the command for each further host. Anyone with etc/authority/ca.key can add hosts: back it up and keep it secret.
-""")
-        self.assertEqual(self.text_of("etc/agent.yaml"), f"""# Every key: dwcp schema --agent --markdown
-listen: ["{self.address}"]
-state: "{self.folder}/state"
-registry:
-  kind: hosts
-security:
-  certificate: "{self.folder}/etc/pki/node.pem"
-  key: "{self.folder}/etc/pki/node.key"
-  authorities: "{self.folder}/etc/pki/ca.pem"
-  authority: "{self.folder}/etc/authority"
-""")
+        self.shows(f"{INIT} --name prod --node a --listen {self.address}")
+        expect_text(self, self.text_of("etc/agent.yaml"))
         self.assertEqual({file.name: file.stat().st_mode & 0o777 for file in (self.folder / "etc/authority").iterdir()},
                          {"ca.key": 0o600, "ca.pem": 0o644, "cluster": 0o644})
         self.assertEqual(self.text_of("etc/authority/cluster"), "prod\n")
@@ -68,31 +49,26 @@ security:
             "authority": "etc/authority", "join": f"dwcp cluster join {self.address} --token TOKEN"})
         key = self.text_of("etc/authority/ca.key")
         for words in (init, made["join"].removeprefix("dwcp ") + " --folder etc --state state"):
-            self.refuses(words, USAGE, "already exists: etc/agent.yaml; this host has been set up already; move the file away to start again, "
-                                       "or use --folder")
+            self.refuses(words, USAGE, "already exists")
         (self.folder / "etc/agent.yaml").unlink()
         shutil.rmtree(self.folder / "etc/pki")
-        self.refuses(init, USAGE, "already exists: etc/authority/ca.key; this host already has a CA; move it away to start again")
+        self.refuses(init, USAGE, "already exists")
         self.assertEqual(self.text_of("etc/authority/ca.key"), key)
 
     def test_each_invitation_is_another(self) -> None:
         first = self.json_of(f"{INIT} --node a --listen {self.address}")["join"]
         second, third = self.output("cluster invite --config etc/agent.yaml"), self.output("cluster invite --config etc/agent.yaml --json")
-        line = f"dwcp cluster join {self.address} --token TOKEN"
-        self.assertEqual(TOKEN.sub("TOKEN", second + third), f'Run on the new host within an hour:\n  {line}\n{{"join":"{line}"}}\n')
+        expect_text(self, second + third)
         kept = [self.text_of(f"state/invitations/{name}").split()[1] for name in self.names_in("state/invitations")]
         self.assertCountEqual(TOKEN.findall(first + second + third), kept)
 
     def test_a_host_joins_and_knows_whom_it_asked(self) -> None:
         line = self.begin()
-        self.assertEqual(self.output(f"{line} --node b --listen 10.0.0.2 --folder b --state of-b"),
-                         "b joined cluster 'prod'. Start its agent:\n  dwcp agent --config b/agent.yaml\n")
+        self.shows(f"{line} --node b --listen 10.0.0.2 --folder b --state of-b")
         self.assertIn(f'listen: ["10.0.0.2:4700"]\npeers:\n  "a": ["{self.address}"]\nstate: "{self.folder}/of-b"\n', self.text_of("b/agent.yaml"))
         self.assertEqual(self.text_of("b/pki/ca.pem"), self.text_of("etc/authority/ca.pem"))
         self.assertEqual(self.json_of("cluster key --config b/agent.yaml")["node"], "b", "key and certificate belong together")
-        self.refuses(f"{line} --node c --folder c --state of-c", FAILED,
-                     f"not trusted: the agent at {self.address} does not know this token: a token is valid once, for an hour, on the host "
-                     "that issued it; run 'dwcp cluster invite' there for a new one")
+        self.refuses(f"{line} --node c --folder c --state of-c", FAILED, "not trusted")
         self.assertFalse((self.folder / "c").exists())
 
     def test_one_that_joins_has_its_hosts_name_and_the_address_that_it_came_from(self) -> None:
@@ -101,7 +77,7 @@ security:
 
     def test_where_no_agent_answers_nobody_joins(self) -> None:
         line = self.json_of(f"{INIT} --node a --listen {self.address}")["join"].removeprefix("dwcp ")
-        self.refuses(f"{line} --folder b --state of-b", FAILED, f"unreachable: no agent answers at {self.address}: Connection refused")
+        self.refuses(f"{line} --folder b --state of-b", FAILED, "unreachable")
 
     def test_a_certificate_is_no_proof_of_knowing_the_token(self) -> None:
         listener = self.held_port()
@@ -152,10 +128,9 @@ class ListenAddress(ProgramCase):
         self.assertEqual(self.chosen("address add fd00::1/64 dev north nodad", "address add fe80::1/64 dev north nodad"), "[fd00::1]:4700")
 
     def test_is_asked_for_where_that_does_not_tell(self) -> None:
-        question = "dwcp: bad value: cannot choose a listen address: "
-        self.assertEqual(self.chosen(), question + "this host has only loopback addresses; pass --listen ADDRESS:PORT\n")
-        self.assertEqual(self.chosen("address add 10.1.0.1/24 dev north", "address add 10.2.0.1/24 dev east"),
-                         question + "pass --listen with one of 10.1.0.1:4700, 10.2.0.1:4700\n")
+        for orders in ((), ("address add 10.1.0.1/24 dev north", "address add 10.2.0.1/24 dev east")):
+            self.assertRegex(said := self.chosen(*orders), "^dwcp: bad value: ")
+            expect_text(self, said)
 
 
 class Audit(ProgramCase):
@@ -167,7 +142,7 @@ class Audit(ProgramCase):
             self.file(f"state/audit/{entry:012}.jsonl", f'{said},"digest":"{digest}"}}\n')
         self.file("state/audit/notes.txt", "no entry\n")
         verify = "audit verify --state state"
-        self.assertEqual(self.output(verify), "intact: entries 7 to 12, at 7 to at 12\n")
+        self.shows(verify)
         self.assertEqual(self.json_of(verify), {"intact": True, "entries": 6, "first": 7, "last": 12, "begins": "at 7", "ends": "at 12", "wrong": ""})
         (self.folder / "state/audit/000000000009.jsonl").unlink()
         wrong = "state/audit/000000000010.jsonl:1: entry 10 follows entry 8"
@@ -177,11 +152,11 @@ class Audit(ProgramCase):
 
     def test_what_cannot_be_read_is_not_intact(self) -> None:
         verify = "audit verify --state ."
-        self.refuses(verify, FAILED, "storage failed: ./audit: No such file or directory")
+        self.refuses(verify, FAILED, "storage failed")
         (self.folder / "audit").mkdir()
         self.assertEqual(self.output(verify), "no entries\n")
         (self.folder / "audit/1.jsonl").symlink_to("gone")
-        self.refuses(verify, FAILED, "storage failed: ./audit/1.jsonl cannot be read")
+        self.refuses(verify, FAILED, "storage failed")
 
 
 if __name__ == "__main__":

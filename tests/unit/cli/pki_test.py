@@ -10,6 +10,7 @@ import unittest
 from datetime import date, datetime, timedelta, timezone
 
 from program_case import FAILED, PASSED, USAGE, ProgramCase
+from transcript import expect_text
 
 
 def der_of(pem: str) -> bytes:
@@ -39,13 +40,12 @@ class Pki(ProgramCase):
         return {file.name: file.stat().st_mode & 0o777 for file in (self.folder / folder).iterdir()}
 
     def test_an_authority_is_replaced_only_when_that_is_said(self) -> None:
-        self.assertEqual(self.output("pki init --cluster prod --folder ca"),
-                         "CA of cluster 'prod' in ca\nkeep ca.key secret; next: dwcp pki issue --role host NODE...\n")
+        self.shows("pki init --cluster prod --folder ca")
         self.assertEqual(self.modes_in("ca"), {"ca.key": 0o600, "ca.pem": 0o644, "cluster": 0o644})
         self.assertEqual(self.text_of("ca/cluster"), "prod\n")
-        self.refuses("pki init --folder ca", USAGE, "already exists: ca/ca.key; use --replace to overwrite it")
+        self.refuses("pki init --folder ca", USAGE, "already exists")
         (self.folder / "ca/ca.key").unlink()
-        self.refuses("pki init --folder ca", USAGE, "already exists: ca/ca.pem; use --replace to overwrite it")
+        self.refuses("pki init --folder ca", USAGE, "already exists")
         facts = self.json_of("pki init --folder ca --replace --days 30")
         self.lasts(facts, 30)
         self.assertEqual((facts["subject"], facts["authority"], facts["fingerprint_sha256"]),
@@ -62,22 +62,20 @@ class Pki(ProgramCase):
     def test_each_node_gets_a_folder_and_is_told_where_it_belongs(self) -> None:
         self.output("pki init --cluster prod --folder ca")
         said = self.output("pki issue --folder ca --role host a b") + self.output("pki issue --folder ca --role viewer --into people ann")
-        self.assertEqual(re.sub(r"\d{4}-\d\d-\d\d", "DAY", said), "dwcp://prod/host/a until DAY: copy ca/a/* to /etc/dwcp/pki on that host\n"
-                                                                  "dwcp://prod/host/b until DAY: copy ca/b/* to /etc/dwcp/pki on that host\n"
-                                                                  "dwcp://prod/viewer/ann until DAY: copy people/ann/* to that user\n")
+        expect_text(self, re.sub(r"\d{4}-\d\d-\d\d", "DAY", said))
         self.assertGreater(date.fromisoformat(said.split()[2][:-1]), date.today() + timedelta(360))
         for folder in ("ca/b", "people/ann"):
             self.assertEqual(self.modes_in(folder), {"node.key": 0o600, "node.pem": 0o644, "ca.pem": 0o644})
             self.assertEqual(self.text_of(f"{folder}/ca.pem"), self.text_of("ca/ca.pem"))
         for kept, gone in (("a/node.key", "a/node.pem"), ("b/node.pem", "b/node.key")):
             (self.folder / "ca" / gone).unlink()
-            self.refuses(f"pki issue --folder ca --role host {kept[0]}", USAGE, f"already exists: ca/{kept}; use --replace to overwrite it")
+            self.refuses(f"pki issue --folder ca --role host {kept[0]}", USAGE, "already exists")
 
     def test_what_was_issued_is_told_to_programs(self) -> None:
         self.output("pki init --cluster prod")
         status, output, said = self.dwcp("pki issue a --address a.example --json")
-        self.assertEqual((status, said), (PASSED, "dwcp: without --role a certificate has a host's permissions everywhere: use --role host "
-                                                  "for agents, --role transfer for dwcp send and receive\n"))
+        self.assertEqual(status, PASSED)
+        expect_text(self, said)
         (facts,) = json.loads(output)
         self.lasts(facts, 365)
         pem = self.text_of("dwcp-pki/a/node.pem")
@@ -91,10 +89,8 @@ class Pki(ProgramCase):
     def test_a_node_has_a_name_that_a_folder_may_have(self) -> None:
         self.output("pki init")
         for name in ("", ".", "..", "a/b", "x" * 256):
-            self.refuses(f"pki issue --role host '{name}'", USAGE,
-                         f"bad value: node '{name}'; expected a valid directory name of 1 to 255 bytes")
-        self.refuses("pki issue --role host a b --address a.example", USAGE,
-                     "bad value: --address is for one host, but 2 are named; run one command per host")
+            self.refuses(f"pki issue --role host '{name}'", USAGE, "bad value")
+        self.refuses("pki issue --role host a b --address a.example", USAGE, "bad value")
         self.assertEqual(self.names_in("dwcp-pki"), ["ca.key", "ca.pem", "cluster"])
         self.output(f"pki issue --role host {'x' * 255}")
 
@@ -129,8 +125,8 @@ class Pki(ProgramCase):
 
     def test_what_is_no_certificate_is_named(self) -> None:
         self.file("some/notes.txt", "no certificate")
-        self.refuses("pki show none", USAGE, "not found: none")
-        self.refuses("pki show some", USAGE, "not found: no .pem file in some")
+        self.refuses("pki show none", USAGE, "not found")
+        self.refuses("pki show some", USAGE, "not found")
         status, _, said = self.dwcp("pki show some/notes.txt")
         self.assertEqual(status, USAGE)
         self.assertRegex(said, "^dwcp: bad value: some/notes.txt: .*certificate")

@@ -12,6 +12,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from transcript import expect_transcript
+
 PROGRAM = os.path.abspath(sys.argv.pop(1))
 PASSED, FAILED, USAGE, THRESHOLD, INVALID, ABORTED = 0, 1, 2, 99, 104, 105
 PATIENCE = 60  # seconds
@@ -97,5 +99,12 @@ class ProgramCase(unittest.TestCase):
     def json_of(self, words: str, status: int = PASSED, **variables: str):
         return json.loads(self.output(f"{words} --json", status, **variables))
 
-    def refuses(self, words: str, status: int, message: str, **variables: str) -> None:
-        self.assertEqual(self.dwcp(words, **variables), (status, "", f"dwcp: {message}\n"), words)
+    def shows(self, words: str, status: int = PASSED, error: str | None = None, **variables: str) -> None:
+        """All that it prints is compared with a snapshot."""
+        expect_transcript(self, words, self.dwcp(words, **variables), status, error)
+
+    def refuses(self, words: str, status: int, error: str, **variables: str) -> None:
+        """The same for a command that prints nothing but an error."""
+        ended = self.dwcp(words, **variables)
+        self.assertEqual(ended[1], "", words)
+        expect_transcript(self, words, ended, status, error)

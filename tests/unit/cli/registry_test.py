@@ -32,19 +32,7 @@ class Registry(ProgramCase):
             here | {"domain": "new"},
             here | {"domain": "few", "no_majority_s": 3},
             here | {"domain": "ill", "no_majority_s": 3, "trouble": "its disk is full"}]}})
-        self.assertEqual(self.output("cluster registry --socket s"), f"""
-  1 voter (Raft), leader a
-{BY_RAFT}\
-  far manages 1 guest of its own, with 2 hosts
-  led manages 2 guests of its own, with 3 hosts; leader b
-  new manages 2 guests of its own, with 3 hosts; starting
-  few manages 2 guests of its own, with 3 hosts; no quorum, so these guests cannot migrate
-  ill manages 2 guests of its own, with 3 hosts; its disk is full
-
-  host  role     log on disk
-  a     voter              9
-
-""")
+        self.shows("cluster registry --socket s")
 
     def test_without_a_majority_guests_move_where_their_own_group_has_one(self) -> None:
         others = [{"domain": "far"}, {"domain": "few", "here": True, "no_majority_s": 3}]
@@ -55,8 +43,7 @@ class Registry(ProgramCase):
 
     def test_the_table_is_as_wide_as_its_names_and_not_there_without_hosts(self) -> None:
         self.agent({REGISTRY: [{"part": "none"}, RAFT | {"protocol": "etcd", "hosts": [{"name": "longer", "part": "asks", "silent_s": 6}]}]})
-        self.assertEqual(self.output("cluster registry --socket s", FAILED),
-                         f"\n  no registry yet: run 'dwcp cluster begin' on one host to create it\n{BY_RAFT}\n\n")
+        self.shows("cluster registry --socket s", FAILED)
         lines = self.output("cluster registry --socket s").splitlines()
         self.assertEqual([lines[1], *lines[-3:]],
                          ["  0 voters, leader a", "  host    role     log on disk", "  longer  client             -  silent for 6 s", ""])
@@ -67,7 +54,7 @@ class Registry(ProgramCase):
         self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n  1 voter (Raft), leader a\n\n")
         self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n")
         self.assertEqual(self.json_of("cluster status --socket s"), HOSTS["GET /v1/cluster"] | HOSTS["GET /v1/hosts"] | {"registry": None})
-        self.refuses("cluster status --socket s", FAILED, "storage failed: no")
+        self.refuses("cluster status --socket s", FAILED, "storage failed")
 
     def test_what_is_wrong_is_red_on_a_terminal(self) -> None:
         hosts = {"hosts": [{"name": "a", "state": "alive"}, {"name": "b", "state": "dead"}]}
@@ -87,14 +74,13 @@ class Registry(ProgramCase):
     def test_a_host_leaves_when_no_guest_runs_there(self) -> None:
         guests = [{"guests": [{"state": state} for state in states.split()]} for states in ("running off paused", "off")]
         self.agent(HOSTS | {"GET /v1/guests?here": guests})
-        self.refuses("cluster leave --socket s", FAILED, "refused by the peer: this host has 2 guests running; 'dwcp evacuate a' drains it")
-        self.assertEqual(self.output("cluster leave --socket s"), "a has left the cluster. Now stop its agent:\n  systemctl disable --now "
-                                                                  "dwcp-agent\n")
+        self.refuses("cluster leave --socket s", FAILED, "refused by the peer")
+        self.shows("cluster leave --socket s")
 
     def test_names_travel_as_one_part_of_a_path(self) -> None:
         agent = self.agent({})
-        self.assertEqual(self.output("cluster lost a/b --yes --socket s"), "a/b is marked dead; hand-overs no longer wait for it\n")
-        self.assertEqual(self.output("cluster back a/b --socket s"), "a/b is no longer marked dead\n")
+        self.shows("cluster lost a/b --yes --socket s")
+        self.shows("cluster back a/b --socket s")
         self.output("cluster rules remove 1/2 --socket s")
         self.assertEqual(agent.asked, ["POST /v1/hosts/a%2Fb/lost", "POST /v1/hosts/a%2Fb/back", "DELETE /v1/rules/1%2F2"])
 

@@ -47,17 +47,17 @@ class Scenario(WithSuites):
     def test_one_is_shown_as_it_runs_unless_it_cannot(self) -> None:
         self.assertIn("\nduration: 5s\n", self.output("scenario show a.yaml --set duration=5s"))
         self.assertEqual(self.json_of("scenario show a.yaml")["duration"], "60s")
-        self.refuses("scenario show none.yaml", USAGE, "not found: file 'none.yaml' cannot be opened")
+        self.refuses("scenario show none.yaml", USAGE, "not found")
         status, output, said = self.dwcp("scenario show a.yaml --set engine.streams=0 --set nokey=1")
         self.assertEqual((status, output), (INVALID, ""))
         self.assertRegex(said, r"(?s)engine.streams.*\n.*nokey|nokey.*\n.*engine.streams", "each problem has its line")
 
     def test_a_new_one_goes_where_its_name_says_and_is_valid(self) -> None:
-        self.assertEqual(self.output("scenario new east/b --scenarios library"), "wrote library/east/b.yaml\nrun it: dwcp run library/east/b.yaml\n")
+        self.shows("scenario new east/b --scenarios library")
         self.assertEqual(self.json_of("scenario list east --scenarios library")[0]["name"], "east/b")
-        self.assertEqual(self.output("scenario new east/b --out b.yaml"), "wrote b.yaml\nrun it: dwcp run b.yaml\n")
+        self.shows("scenario new east/b --out b.yaml")
         (self.folder / "link.yaml").symlink_to("none/b.yaml")
-        self.refuses("scenario new east/b --out link.yaml", FAILED, "storage failed: 'link.yaml' could not be written")
+        self.refuses("scenario new east/b --out link.yaml", FAILED, "storage failed")
         status, _, said = self.dwcp("scenario new east/b --out a.yaml/b.yaml")
         self.assertEqual(status, FAILED)
         self.assertRegex(said, r"^dwcp: .*Not a directory.*a\.yaml.*\n$")
@@ -74,11 +74,10 @@ class Schema(ProgramCase):
     def test_what_is_written_is_told_and_so_is_what_is_not(self) -> None:
         for kept in self.KEPT[:2]:
             self.file(kept, "of before")
-        self.refuses("schema --write", USAGE, "not found: 'docs/reference/agent.md' does not exist; run --write in a checkout of dwcp")
+        self.refuses("schema --write", USAGE, "not found")
         self.assertEqual(self.text_of(self.KEPT[0]), "of before")
         (self.folder / self.KEPT[2]).mkdir()
-        self.assertEqual(self.dwcp("schema --write"), (FAILED, "wrote scenarios/schema.json\nwrote docs/reference/scenario.md\n",
-                                                       "dwcp: storage failed: 'docs/reference/agent.md' could not be written\n"))
+        self.shows("schema --write", FAILED, "storage failed")
 
 
 class Run(WithSuites):
@@ -110,7 +109,7 @@ class Explore(WithSuites):
         self.assertEqual(self.json_of(f"explore a.yaml --seeds 1..1 --jobs 1 {FAILS}", THRESHOLD)["seeds"]["failed"], 1)
 
     def test_what_cannot_be_explored_is_refused(self) -> None:
-        self.refuses("explore", USAGE, "bad value: nothing to explore: name a scenario file, or a suite with --suite")
+        self.refuses("explore", USAGE, "bad value")
         for option in ("--time", "--run-time"):
             status, _, said = self.dwcp(f"explore a.yaml --seeds 1..1 {option} soon")
             self.assertEqual(status, USAGE)
@@ -137,7 +136,7 @@ class Report(ProgramCase):
         ):
             self.assertEqual(self.output(f"report {words}"), f"{file}\n")
             self.assertEqual(self.kind_of(file), kind)
-        self.refuses("report runs page.html", USAGE, "not found: 'page.html' is not a directory")
+        self.refuses("report runs page.html", USAGE, "not found")
 
     def test_is_opened_only_when_that_is_asked_for(self) -> None:
         path = {"PATH": str(self.folder / "bin")}
@@ -147,9 +146,7 @@ class Report(ProgramCase):
         self.assertEqual(self.text_of("opened"), f"{self.folder}/runs/report.html\n")
         for does in ("exit 3", "kill -9 $$"):
             self.script("bin/xdg-open", does)
-            self.assertEqual(self.dwcp("report runs --open", **path), (
-                USAGE, "runs/report.html\n",
-                f"dwcp: not found: xdg-open could not open '{self.folder}/runs/report.html'; the report was written, open it manually\n"))
+            self.shows("report runs --open", USAGE, "not found", **path)
 
 
 class Compare(ProgramCase):

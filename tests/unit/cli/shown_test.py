@@ -1,11 +1,7 @@
-"""What people read: whole screens of what an agent tells, as they stand in shown.txt.
-
-Where they are meant to change: shown_test.py PROGRAM --write, and the difference shows what became of them.
-"""
+"""What people read: whole screens of what an agent tells, as they stand in the snapshot shown.txt."""
 
 from __future__ import annotations
 
-import difflib
 import os
 import re
 import subprocess
@@ -16,6 +12,7 @@ from pathlib import Path
 
 from scripted_agent import Agent
 from terminal import Terminal
+from transcript import snapshot
 
 PROGRAM = sys.argv.pop(1)
 SCREENS = Path(__file__).with_name("shown.txt")
@@ -212,11 +209,7 @@ class Shown(unittest.TestCase):
             for name, text in FILES.items():
                 (folder / "agent.yaml").write_text(text.lstrip().replace("DIR", place))
                 screens.append(f"# {name}\n" + self.screen(folder, ["agent", "--check", "--config", "agent.yaml"]))
-        shown = "\n".join(screens)
-        if WRITES:
-            SCREENS.write_text(shown)
-        changes = difflib.unified_diff(SCREENS.read_text().splitlines(), shown.splitlines(), "shown.txt", "now", lineterm="")
-        self.assertEqual("", "\n".join(changes))
+        snapshot.expect_snapshot_file(self, SCREENS, "\n".join(screens))
 
     def test_others_do_not_steer_the_terminal(self) -> None:
         with tempfile.TemporaryDirectory(prefix="dwcp-shown-") as place:
@@ -254,5 +247,4 @@ def on_terminal(command: list[str], folder: Path, environment: dict) -> tuple[in
 
 
 if __name__ == "__main__":
-    WRITES = "--write" in sys.argv
-    unittest.main(argv=[word for word in sys.argv if word != "--write"])
+    unittest.main()

@@ -15,6 +15,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).parents[1]))
 from scripted_agent import Agent
 from terminal import Terminal
+from transcript import expect_text, expect_transcript
 
 PROGRAM = os.path.abspath(sys.argv.pop(1))
 PASSED, FAILED, USAGE, ABORTED = 0, 1, 2, 105
@@ -67,6 +68,15 @@ class CommandTest(unittest.TestCase):
         """Its exit status, standard output and standard error."""
         self.start(words, answers)
         return self.end()
+
+    def shows(self, words: str, answers: dict, status: int = PASSED, error: str | None = None) -> None:
+        """All that it prints is compared with a snapshot."""
+        expect_transcript(self, words, self.command(words, answers), status, error)
+
+    def shows_on_terminal(self, words: str, answers: dict, status: int = PASSED) -> None:
+        ended, shown = self.on_terminal(words, answers)
+        self.assertEqual(ended, status, shown)
+        expect_text(self, f"$ dwcp {words}\n{shown}")
 
     def on_terminal(self, words: str, answers: dict, rows: int = 40) -> tuple[int, str]:
         terminal = Terminal(rows)

@@ -6,6 +6,7 @@ import json
 import unittest
 
 from commands import ABORTED, BAD_VALUE, CONFLICT, FAILED, NOT_FOUND, PASSED, REFUSED, USAGE, CommandTest, http_refusal, line_of, refusal
+from transcript import expect_text, expect_transcript
 
 JOB = {"id": 7, "vm": "g", "to": "c", "state": "running"}
 PLACE = {"POST /v1/plans": {"moves": [{"guest": "g", "to": "c", "why": "most room"}]}}
@@ -27,15 +28,12 @@ def progress(**way) -> dict:
 class Migrate(CommandTest):
     def test_says_which_place_it_chose_unless_told_not_to(self) -> None:
         answers = PLACE | {"migrate": {"job": JOB}}
-        begun = "g is migrating to c; dwcp status g --watch follows it, dwcp cancel g cancels it\n"
-        self.assertEqual(self.command("migrate g --detach", answers), (PASSED, begun, "g will migrate to c: most room\n"))
-        self.assertEqual(self.command("migrate g --detach --quiet", answers), (PASSED, begun, ""))
+        self.shows("migrate g --detach", answers)
+        self.assertEqual(self.command("migrate g --detach --quiet", answers), (PASSED, self.command("migrate g --detach", answers)[1], ""))
         self.assertEqual(self.command("migrate g --detach --json", answers), (PASSED, line_of(JOB), ""))
 
     def test_counts_who_else_would_have_to_move(self) -> None:
-        why = "refused by the peer: VM 'g' can only migrate together with other guests: 2 more; use --to HOST to migrate it alone"
-        self.assertEqual(self.command("migrate g --json", {"POST /v1/plans": {"moves": [{}, {}, {}]}}),
-                         (FAILED, line_of({"schema": 1, "vm": "g", "to": "", "outcome": "failed", "reason": why}), f"dwcp: {why}\n"))
+        self.shows("migrate g --json", {"POST /v1/plans": {"moves": [{}, {}, {}]}}, FAILED, "refused by the peer")
 
     def test_prepares_for_post_copy_where_it_may_come_to_that(self) -> None:
         order = {"do": "migrate", "vm": "g", "to": "127.0.0.1:9", "follow": False, "post_copy": True, "on_timeout": "post-copy"}
@@ -65,18 +63,13 @@ class Migrate(CommandTest):
                          (FAILED, line_of({"schema": 1, **event["job"]["report"]}), ""))
 
     def test_takes_its_line_away_before_anything_else_is_said(self) -> None:
-        status, shown = self.on_terminal("migrate g --to c", {"migrate": {"job": JOB, "then": progress(phase="fetching", note="slowed")}})
-        line = "  g → c  ····················    0 %  "
-        self.assertEqual((status, shown.split(WIPE)), (FAILED, [
-            "", line + "starting", "dwcp: g: slowed\n", line + "post-copy, fetching pages",
-            "dwcp: session closed: the agent disconnected; it completes or rolls back the migration when it restarts; check with dwcp status g\n"]))
+        self.shows_on_terminal("migrate g --to c", {"migrate": {"job": JOB, "then": progress(phase="fetching", note="slowed")}}, FAILED)
 
     def test_says_at_ctrl_c_that_the_migration_goes_on(self) -> None:
         self.start("migrate g --to c", {"migrate": {"job": JOB, "stays": True}})
-        self.assertEqual(self.process.stderr.readline(), "dwcp: g → c: starting, 0 %\n")
+        expect_text(self, self.process.stderr.readline())
         self.ctrl_c()
-        self.assertEqual(self.end(),
-                         (ABORTED, "", "dwcp: the migration of g continues; dwcp status g --watch follows it, dwcp cancel g cancels it\n"))
+        expect_transcript(self, "migrate g --to c", self.end(), ABORTED)
 
 
 class Elsewhere(CommandTest):
@@ -88,14 +81,13 @@ class Elsewhere(CommandTest):
     def test_other_refusals_of_this_host_stand(self) -> None:
         for words in ("migrate g --to c", "cancel g"):
             answers = ELSEWHERE | {words.split()[0]: refusal(REFUSED, "no")}
-            self.assertEqual(self.command(words, answers), (FAILED, "", "dwcp: refused by the peer: no\n"))
+            self.shows(words, answers, FAILED, "refused by the peer")
             self.assertEqual(len(self.asked), 1)
 
     def test_a_guest_must_be_on_one_other_host(self) -> None:
         for where in ({}, {"host": "a"}):
-            self.assertEqual(self.command("cancel g", ELSEWHERE | {WHERE: where}), (USAGE, "", "dwcp: not found: not here\n"))
-        self.assertEqual(self.command("cancel g", ELSEWHERE | {WHERE: http_refusal(CONFLICT, "b and c have one")}),
-                         (FAILED, "", "dwcp: ownership conflict: b and c have one\n"))
+            self.shows("cancel g", ELSEWHERE | {WHERE: where}, USAGE, "not found")
+        self.shows("cancel g", ELSEWHERE | {WHERE: http_refusal(CONFLICT, "b and c have one")}, FAILED, "ownership conflict")
 
     def test_what_was_refused_before_it_began_is_reported_too(self) -> None:
         over = MOVING | {"state": "ended", "outcome": "failed", "reason": "c is full"}
@@ -118,25 +110,27 @@ class Elsewhere(CommandTest):
         others = [over | {"id": "5"}, MOVING | {"id": "6", "guest": "h", "uuid": "2"}]
         answers = ELSEWHERE | {LIST: {"migrations": [*others, MOVING]}, "GET /v1/guests/1": {"host": "b"}, "DELETE /v1/migrations/7": over}
         for name in ("g", "1"):
-            self.assertEqual(self.command(f"cancel {name}", answers), (PASSED, f"{name} stays on b\n", ""))
-        self.assertEqual(self.command("cancel g", answers | {LIST: {"migrations": others}}),
-                         (USAGE, "", "dwcp: not found: VM 'g' runs on node 'b', and has no migration\n"))
+            self.shows(f"cancel {name}", answers)
+        self.shows("cancel g", answers | {LIST: {"migrations": others}}, USAGE, "not found")
 
 
 class Others(CommandTest):
     def test_cancel_waits_for_the_end(self) -> None:
-        for outcome, status, says in (("rolled_back", PASSED, "g keeps running here\n"), ("completed", FAILED, "g: too late, the migration ended as completed\n")):
+        for outcome, status in (("rolled_back", PASSED), ("completed", FAILED)):
             answers = {"cancel": {"stays": True}, "follow": {"then": [progress(), ended(outcome)]}}
-            self.assertEqual(self.command("cancel g", answers), (status, says, ""))
+            self.shows("cancel g", answers, status)
             self.assertEqual(self.asked, [{"do": "cancel", "vm": "g"}, {"do": "follow", "vm": "g"}])
             self.assertEqual(self.command("cancel g --json", answers), (status, line_of({"vm": "g", "outcome": outcome}), ""))
 
     def test_protect_tells_of_a_note_only_where_the_guest_runs_nowhere(self) -> None:
-        starts, off = "g is protected: it restarts on another host if its host is confirmed dead\n", {"state": "off", "note": "no bridge"}
-        for words, guest, says in (("", off | {"note": ""}, starts), ("", off | {"state": "running"}, starts), ("--json", off, line_of(off)),
-                                   ("--off", off, "g is unprotected: it stays off if its host fails\n")):
-            answers = {f"{method} /v1/guests/g/protection": guest for method in ("POST", "DELETE")}
-            self.assertEqual(self.command(f"protect g {words}", answers), (PASSED, says, ""))
+        def answers(guest: dict) -> dict:
+            return {f"{method} /v1/guests/g/protection": guest for method in ("POST", "DELETE")}
+
+        off = {"state": "off", "note": "no bridge"}
+        self.shows("protect g", answers(off | {"note": ""}))
+        self.assertEqual(self.command("protect g", answers(off | {"state": "running"})), self.command("protect g", answers(off | {"note": ""})))
+        self.assertEqual(self.command("protect g --json", answers(off)), (PASSED, line_of(off), ""))
+        self.shows("protect g --off", answers(off))
 
     def test_release_prints_a_line_for_each_host(self) -> None:
         status, shown, _ = self.command("release a/1 b --json", {"POST /v1/hosts/a%2F1/release": {"name": "a/1"}, "POST /v1/hosts/b/release": {"name": "b"}})

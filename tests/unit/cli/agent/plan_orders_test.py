@@ -39,7 +39,7 @@ class Plans(CommandTest):
                                       forecast(3, "b", "POST"), wanted])
 
     def test_a_dry_run_without_moves_says_only_that(self) -> None:
-        self.assertEqual(self.command("evacuate a --dry-run", {PLANS: plan()}), (PASSED, "  no guests to migrate\n", ""))
+        self.shows("evacuate a --dry-run", {PLANS: plan()})
 
     def test_who_detaches_gets_the_plan_as_it_has_begun(self) -> None:
         answers = {PLANS: plan("ab"), RUN: plan("ab") | {"state": "running"}}
@@ -52,7 +52,7 @@ class Plans(CommandTest):
 
     def test_a_plan_is_kept_without_a_forecast_but_not_after_ctrl_c(self) -> None:
         words, kept = "evacuate a --dry-run --keep plan.yaml --json", self.folder / "plan.yaml"
-        self.assertEqual(self.command(words, cluster(MIB) | {forecast(0, "b"): self.ctrl_c}), (ABORTED, "", "dwcp: cancelled: interrupted\n"))
+        self.shows(words, cluster(MIB) | {forecast(0, "b"): self.ctrl_c}, ABORTED, "cancelled")
         self.assertFalse(kept.exists())
         answers = cluster(MIB) | {forecast(0, "b"): http_refusal(REFUSED, "no"), forecast(1, "b"): {"writes_bps": 8}}
         self.assertEqual(self.command(words, answers), (PASSED, line_of(answers[PLANS]), ""))

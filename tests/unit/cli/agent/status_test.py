@@ -38,8 +38,7 @@ class Status(CommandTest):
         for code in (REFUSED, NOT_FOUND):
             self.assertEqual(self.command("status g --cluster", ANSWERS | {REGISTRY: http_refusal(code, "none")}),
                              (PASSED, "  g  running on b\n  1\n", ""))
-        self.assertEqual(self.command("status --cluster", ANSWERS | {REGISTRY: http_refusal(INTERNAL, "oh")}),
-                         (FAILED, "", "dwcp: internal error: oh\n"))
+        self.shows("status --cluster", ANSWERS | {REGISTRY: http_refusal(INTERNAL, "oh")}, FAILED, "internal error")
 
     def test_a_guest_that_is_gone_is_known_by_its_migration(self) -> None:
         state = CLUSTER | {"migrations": [{"guest": "h"}, {"guest": "i"}]}
