@@ -47,10 +47,12 @@ Task<Outcome<T>> outcome_of(Task<T> task) {
 namespace detail {
 
 // Shared by both sides; the signal and `ended` are used on the other executor only.
-template <class T>
-struct Crossing {
+struct CrossingState {
   asio::cancellation_signal signal;
   bool ended = false;
+};
+template <class T>
+struct Crossing : CrossingState {
   Outcome<T> outcome;
 };
 
@@ -59,29 +61,8 @@ Task<void> settle(std::shared_ptr<Crossing<T>> crossing, Task<T> task) {
   crossing->outcome = co_await outcome_of(std::move(task));
 }
 
-struct StartCrossing {
-  template <class Handler, class T>
-  void operator()(Handler handler, Executor other, std::shared_ptr<Crossing<T>> crossing, Task<T> task) const {
-    auto slot = asio::get_associated_cancellation_slot(handler);
-    const Executor back = asio::get_associated_executor(handler, other);
-    if (slot.is_connected())
-      slot.assign([crossing, other](asio::cancellation_type type) {
-        asio::post(other, [crossing, type] {
-          if (!crossing->ended) crossing->signal.emit(type);
-        });
-      });
-    // No executor is bound to this handler: then co_spawn emits in place, which is on `other`.
-    auto done = [crossing, back, slot, handler = std::move(handler)](const std::exception_ptr&) mutable {
-      crossing->ended = true;
-      asio::post(back, [slot, handler = std::move(handler)]() mutable {
-        if (slot.is_connected()) slot.clear();
-        handler();
-      });
-    };
-    asio::co_spawn(other, shielded(settle(crossing, std::move(task))),
-                   asio::bind_cancellation_slot(crossing->signal.slot(), std::move(done)));
-  }
-};
+// Runs a task that throws nothing on `other`.
+Task<void> cross(Executor other, std::shared_ptr<CrossingState> crossing, Task<void> task);
 
 }  // namespace detail
 
@@ -93,9 +74,7 @@ Task<T> on(Executor executor, Task<T> task) {
   const Executor here = co_await asio::this_coro::executor;
   if (here == executor) co_return co_await std::move(task);
   const auto crossing = std::make_shared<detail::Crossing<T>>();
-  const asio::use_awaitable_t<> token;
-  co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(detail::StartCrossing{}, token, executor,
-                                                                       crossing, std::move(task));
+  co_await detail::cross(executor, crossing, detail::settle(crossing, std::move(task)));
   if (crossing->outcome.failure) std::rethrow_exception(crossing->outcome.failure);
   if constexpr (!std::is_void_v<T>) co_return std::move(*crossing->outcome.value);
 }

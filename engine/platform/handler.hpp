@@ -37,11 +37,7 @@ class Handler {
 
   // Posts the completion to the handler's executor, never inline; the slot is cleared first, so that a late
   // cancellation finds nothing.
-  void complete(ErrorCode error, std::size_t count = 0) {
-    disconnect();
-    auto executor = executor_;
-    asio::post(executor, [target = std::move(target_), error, count]() mutable { target->invoke(error, count); });
-  }
+  void complete(ErrorCode error, std::size_t count = 0);
 
   // Destroys the handler, and with it the suspended coroutine, without calling it: the process has been killed.
   void drop() {
