@@ -4,7 +4,9 @@ project(dwcp VERSION 0.3.0 LANGUAGES C CXX
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 include(Compiler)
+include(Cache)
 include(Dependencies)
+include(Optimisation)
 include(Component)
 include(Fuzz)
 include(BuildInfo)
@@ -50,3 +52,6 @@ endif()
 
 include(Install)
 add_subdirectory(packaging)
+if(DWCP_BUILD_TESTS)
+  include(Graph)
+endif()

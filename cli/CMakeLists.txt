@@ -19,3 +19,4 @@ foreach(component IN ITEMS allocator scenarios explore calibrate sim reports com
   endif()
 endforeach()
 dwcp_cold(dwcp_program)
+dwcp_prefer_hot_code(dwcp_program base platform amst migration native sim_flow sim node)

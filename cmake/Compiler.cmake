@@ -10,12 +10,6 @@ endif()
 string(REPLACE "-DNDEBUG" "" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
 string(REPLACE "-O3" "-O2" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
 
-find_program(CCACHE ccache)
-if(CCACHE)
-  # Without these it keeps nothing that uses a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
-endif()
-
 add_library(dwcp_options INTERFACE)
 target_compile_options(dwcp_options INTERFACE -Wall -Wextra -Wconversion -Wshadow -Werror
   # g++ 12 reports these inside coroutine frames and inlined Asio code where nothing is wrong
@@ -55,12 +49,4 @@ function(dwcp_unity target)
     # g++ takes the sources for headers then, where a private type within a coroutine's frame would be a fault.
     target_compile_options(${target} PRIVATE -Wno-subobject-linkage)
   endif()
-endfunction()
-
-# dwcp_cold(TARGET...): what waits for people, files and other programs. Optimised less, it compiles in a quarter to a third less time,
-# and nobody notices.
-function(dwcp_cold)
-  foreach(target IN LISTS ARGN)
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
-  endforeach()
 endfunction()

@@ -14,7 +14,7 @@ if(DWCP_BUILD_FUZZERS)
   target_compile_options(fuzz_options INTERFACE -O2 -g1 -fno-omit-frame-pointer ${sanitizers} -fno-sanitize-recover=undefined)
   target_link_options(fuzz_options INTERFACE ${sanitizers})
   target_compile_definitions(fuzz_options INTERFACE BOOST_ERROR_CODE_HEADER_ONLY BOOST_ASIO_NO_DEPRECATED
-    DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+    DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}" DWCP_PROGRAM="${PROJECT_BINARY_DIR}/cli/dwcp")
   target_include_directories(fuzz_options INTERFACE ${PROJECT_SOURCE_DIR})
   target_include_directories(fuzz_options SYSTEM INTERFACE ${DWCP_BOOST_INCLUDE})
 endif()

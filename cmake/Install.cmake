@@ -23,7 +23,7 @@ if(TARGET dwcp_program)
 endif()
 
 get_property(components GLOBAL PROPERTY DWCP_COMPONENTS)
-set(exported dwcp_boost dwcp_build_info)
+set(exported dwcp_boost dwcp_build_info dwcp_json_instances)
 foreach(component IN LISTS components)
   get_target_property(folder ${component} SOURCE_DIR)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${folder})

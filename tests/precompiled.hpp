@@ -1,4 +1,4 @@
-// What nearly all tests include, parsed once (cmake/Component.cmake). Nothing of the project: a change there would
+// What nearly all tests include, parsed once (cmake/Tests.cmake). Nothing of the project: a change there would
 // compile every test anew.
 #pragma once
 

@@ -2,4 +2,4 @@ dwcp_component(edge
   SOURCES directory.cpp gateway.cpp link.cpp messages.cpp network.cpp relay.cpp site.cpp tunnel.cpp uplink.cpp
   PUBLIC dwcp::amst dwcp::platform dwcp::security
   PRIVATE PkgConfig::zstd)
-dwcp_cold(dwcp_edge)
+dwcp_warm(dwcp_edge)

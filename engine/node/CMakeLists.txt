@@ -22,4 +22,4 @@ dwcp_component(node
     control/control_reply.cpp control/control_report.cpp control/control_request.cpp control/control_session.cpp control/line_splitter.cpp
   PUBLIC dwcp::acp_domain dwcp::acp_etcd dwcp::acp_realm dwcp::archive dwcp::ass dwcp::edge dwcp::foresight dwcp::itp dwcp::migration dwcp::pba dwcp::replication
   PRIVATE nlohmann_json::nlohmann_json PkgConfig::zstd)
-dwcp_cold(dwcp_node dwcp_foresight)
+dwcp_warm(dwcp_node dwcp_foresight)

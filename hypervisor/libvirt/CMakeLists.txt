@@ -9,5 +9,5 @@ dwcp_component(libvirt
           difference/frames.cpp difference/mirror_splitter.cpp difference/pipe_end.cpp difference/receiver.cpp difference/local_blocks.cpp difference/sender.cpp
   PUBLIC dwcp::cache dwcp::platform dwcp::native
   PRIVATE dwcp::migration PkgConfig::libvirt PkgConfig::pugixml nlohmann_json::nlohmann_json)
-dwcp_cold(dwcp_libvirt)
+dwcp_warm(dwcp_libvirt)
 add_subdirectory(replication)

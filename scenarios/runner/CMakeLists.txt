@@ -21,4 +21,4 @@ dwcp_component(scenarios
     ../operator/review.cpp ../operator/rollouts.cpp
   PUBLIC dwcp::runner dwcp::agent
   PRIVATE ${simulator})
-dwcp_cold(dwcp_runner dwcp_scenarios)
+dwcp_warm(dwcp_runner dwcp_scenarios)

@@ -5,6 +5,7 @@
 
 #include "engine/migration/ledger.hpp"
 #include "engine/platform/native/native_platform.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::migration {
 namespace {
@@ -15,7 +16,7 @@ class StoredJournal : public ::testing::Test {
     std::string pattern = (std::filesystem::temp_directory_path() / "dwcp-compat-XXXXXX").string();
     if (::mkdtemp(pattern.data()) == nullptr) throw std::runtime_error("mkdtemp " + pattern);
     folder_ = pattern;
-    std::filesystem::copy(DWCP_SOURCE_DIR "/tests/compat/data/ownership.journal", folder_);
+    std::filesystem::copy(source_path("tests/compat/data/ownership.journal"), folder_);
   }
   ~StoredJournal() override { std::filesystem::remove_all(folder_); }
 

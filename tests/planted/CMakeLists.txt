@@ -6,9 +6,7 @@ endif()
 if(DWCP_BUILD_SLOW_TESTS)
   # The same test for all of them.
   add_library(planted_test OBJECT planted_test.cpp)
-  target_link_libraries(planted_test PRIVATE dwcp_options dwcp::explore GTest::gmock GTest::gtest)
-  target_compile_definitions(planted_test PRIVATE DWCP_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-    DWCP_PROGRAM="$<TARGET_FILE:dwcp_program>")
+  target_link_libraries(planted_test PRIVATE dwcp_options dwcp::explore dwcp_test_paths GTest::gmock GTest::gtest)
 endif()
 
 # planted_bug(NAME): test_planted_NAME, with bugs/NAME.cmake in the engine. Of the component that it is in only the sources
@@ -47,10 +45,9 @@ const char* const planted_scenario = "@CMAKE_CURRENT_SOURCE_DIR@/scenarios/@scen
 const char* const planted_kind = "@kind@";
 }
 ]==])
-  dwcp_test(planted_${name} SOURCES ${which} LIBS dwcp::explore TIMEOUT 300 LABELS slow)
+  dwcp_test(planted_${name} RUNS_PROGRAM SOURCES ${which} CASES_IN planted_test.cpp LIBS dwcp::explore TIMEOUT 300 LABELS slow)
   target_sources(test_planted_${name} PRIVATE $<TARGET_OBJECTS:planted_test> $<TARGET_OBJECTS:planted_${name}>)
   target_link_options(test_planted_${name} PRIVATE -Wl,--allow-multiple-definition)
-  add_dependencies(test_planted_${name} dwcp_program)
 endfunction()
 
 planted_bug(resumes_after_hand_over)

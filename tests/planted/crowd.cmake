@@ -15,7 +15,7 @@ function(dwcp_planted_crowd name)
   add_library(${name}_planted OBJECT ${planted})
   target_link_libraries(${name}_planted PRIVATE dwcp_options dwcp::base)
   target_compile_definitions(${name}_planted PRIVATE DWCP_ASSERTIONS=false)  # the checkers must find the bugs unaided
-  dwcp_test(${name}_planted SOURCES planted_test.cpp LIBS dwcp_${name}_crowd LABELS release_only TIMEOUT 600)
+  dwcp_test(${name}_planted ALONE SOURCES planted_test.cpp LIBS dwcp_${name}_crowd LABELS release_only TIMEOUT 600)
   target_sources(test_${name}_planted PRIVATE $<TARGET_OBJECTS:${name}_planted>)
   target_link_options(test_${name}_planted PRIVATE -Wl,--allow-multiple-definition)
 endfunction()

@@ -7,6 +7,7 @@
 
 #include "scenarios/explore/explore.hpp"
 #include "scenarios/format/load.hpp"
+#include "tests/paths.hpp"
 #include "tests/planted/which.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
@@ -21,7 +22,7 @@ class PlantedBug : public RunTest {
  protected:
   // By the program, which has no bug planted.
   int run_without_bug(const std::string& file_and_options) const {
-    const std::string command = DWCP_PROGRAM " run " + file_and_options + " --quiet --no-report --out " +
+    const std::string command = program_path() + " run " + file_and_options + " --quiet --no-report --out " +
                                 (out_ / "without").string() + " >/dev/null 2>&1";
     const int status = std::system(command.c_str());
     return WIFEXITED(status) ? WEXITSTATUS(status) : -1;

@@ -5,6 +5,6 @@ add_library(dwcp_libvirt_replication OBJECT
 set(libraries PkgConfig::libvirt PkgConfig::libnbd PkgConfig::pugixml PkgConfig::zstd PkgConfig::libcrypto)
 target_link_libraries(dwcp_libvirt_replication PRIVATE dwcp_options dwcp::platform nlohmann_json::nlohmann_json ${libraries})
 dwcp_unity(dwcp_libvirt_replication)
-dwcp_cold(dwcp_libvirt_replication)
+dwcp_warm(dwcp_libvirt_replication)
 target_sources(dwcp_libvirt PRIVATE $<TARGET_OBJECTS:dwcp_libvirt_replication>)
 target_link_libraries(dwcp_libvirt PRIVATE ${libraries})

@@ -3,4 +3,4 @@ dwcp_test_part(dirty_trace_check SOURCES check.cpp LIBS dwcp::model)
 
 dwcp_fuzz(dirty_trace
   SOURCES fuzz_dirty_trace.cpp check.cpp
-  PARTS engine/base/error engine/base/plain_blanks engine/base/plain_text engine/base/units hypervisor/model/dirty_trace hypervisor/model/trace_lines)
+  PARTS tests/paths engine/base/error engine/base/plain_blanks engine/base/plain_text engine/base/units hypervisor/model/dirty_trace hypervisor/model/trace_lines)

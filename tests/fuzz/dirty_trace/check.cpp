@@ -8,6 +8,7 @@
 #include "engine/base/plain_text.hpp"
 #include "hypervisor/model/dirty_trace.hpp"
 #include "tests/fuzz/trace_text.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::fuzz {
 namespace {
@@ -79,7 +80,7 @@ std::vector<ByteVector> dirty_trace_examples() {
                                  "1000000 2147483000+647", "Guest web-1\ntime_ms;pages\n0;17;18+2\n500,5;19\n",
                                  "# ms pages\n\"0,5\",\"[17, 18]\"\n1.5,19.0,\n"};
   for (const char* name : {"compile.trace", "database.trace", "idle.trace"}) {
-    std::ifstream file(std::filesystem::path(DWCP_SOURCE_DIR "/scenarios/common/guests") / name);
+    std::ifstream file(std::filesystem::path(source_path("scenarios/common/guests")) / name);
     std::string line, text;
     for (std::size_t number = 0; number < lines_max && std::getline(file, line); ++number) {
       if (line.size() > line_max) line.resize(line.rfind(' ', line_max));

@@ -9,6 +9,7 @@
 #include "engine/base/plain_text.hpp"
 #include "scenarios/format/rate_trace.hpp"
 #include "tests/fuzz/trace_text.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::fuzz {
 namespace {
@@ -77,7 +78,7 @@ std::vector<ByteVector> rate_trace_examples() {
       "1289406399 549692 59.851754 10.781778 248069 1008\n1289406400 550772 59.8 10.7 191698 1080\n",
       R"({"intervals": [{"sum": {"start": 0, "bits_per_second": 1e6}}]})"};
   for (const char* name : {"dsl-evening.log", "train-4g.log"}) {
-    std::ifstream file(std::filesystem::path(DWCP_SOURCE_DIR "/scenarios/common/traces") / name);
+    std::ifstream file(std::filesystem::path(source_path("scenarios/common/traces")) / name);
     std::string line, text;
     for (std::size_t number = 0; number < lines_max && std::getline(file, line); ++number) text += line + "\n";
     if (text.empty()) std::abort();

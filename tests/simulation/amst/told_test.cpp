@@ -1,12 +1,13 @@
 // What both sides of a session tell of it in their logs stands in told.txt, for each thing that may become of one. How
 // to write it anew: tests/simulation/told.hpp.
 #include "tests/simulation/told.hpp"
+#include "tests/paths.hpp"
 #include "tests/simulation/amst/two_nodes.hpp"
 
 namespace dwcp::amst::test {
 namespace {
 
-const KnownWords known_of_sessions(DWCP_SOURCE_DIR "/tests/simulation/amst/told.txt");
+const KnownWords known_of_sessions(source_path("tests/simulation/amst/told.txt"));
 
 class SessionsTold : public ::testing::Test {
  protected:

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include "tests/paths.hpp"
 
 namespace dwcp {
 namespace {
@@ -19,7 +20,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 
-constexpr const char* small = DWCP_SOURCE_DIR "/tests/data/scenarios/small.yaml";
+const std::string small = source_path("tests/data/scenarios/small.yaml");
 
 struct Ended {
   int status = -1;
@@ -45,7 +46,7 @@ class GateProgram : public testing::Test {
     for (std::size_t at; (at = arguments.find("{}")) != std::string::npos;) arguments.replace(at, 2, folder_.string());
     const std::string out = (folder_ / "stdout").string(), err = (folder_ / "stderr").string();
     const std::string line =
-        environment + " " + DWCP_PROGRAM + " " + arguments + " >" + out + " 2>" + err + " </dev/null";
+        environment + " " + program_path() + " " + arguments + " >" + out + " 2>" + err + " </dev/null";
     const int status = std::system(line.c_str());
     return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, content_of(out), content_of(err)};
   }
@@ -129,8 +130,8 @@ TEST_F(GateProgram, WhatIsMissingIsNamed) {
 }
 
 TEST_F(GateProgram, WallClocksAreMeasuredInTurns) {
-  const Ended gate =
-      dwcp("gate --against " DWCP_PROGRAM " --repeats 5 --wall-limit 10 --json --out {}/turns " + std::string(small));
+  const Ended gate = dwcp("gate --against " + program_path() + " --repeats 5 --wall-limit 10 --json --out {}/turns " +
+                          std::string(small));
   ASSERT_EQ(gate.status, 0) << gate.output << gate.diagnostics;
   const auto json = nlohmann::json::parse(gate.output);
   ASSERT_EQ(json.at("wall_clock").size(), 2u);  // wall and processor time

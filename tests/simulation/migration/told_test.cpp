@@ -3,6 +3,7 @@
 // TOLD_WRITE=1 test_migration_simulation --gtest_filter='Told.*', and the difference shows what became of them.
 #include <gtest/gtest.h>
 
+#include "tests/paths.hpp"
 #include "tests/simulation/migration/two_hosts.hpp"
 #include "tests/simulation/migration/verdicts/court.hpp"
 #include "tests/simulation/told.hpp"
@@ -12,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const KnownWords known_of_migrations(DWCP_SOURCE_DIR "/tests/simulation/migration/told.txt");
+const KnownWords known_of_migrations(source_path("tests/simulation/migration/told.txt"));
 
 // Empty: it is of no interest here, or comes again and again.
 std::string line_of(const platform::Record& record) {

@@ -8,5 +8,5 @@ dwcp_test(simulation_platform
 # The same for the flow model.
 dwcp_test(simulation_platform_flow
   SOURCES cut_test.cpp chaos_test.cpp determinism_test.cpp
-  LIBS dwcp::sim)
-target_compile_definitions(test_simulation_platform_flow PRIVATE DWCP_TEST_FLOW)
+  LIBS dwcp::sim
+  ENVIRONMENT DWCP_TEST_FLOW=1)

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "reports/terminal.hpp"
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -18,7 +19,7 @@ class AskedFor : public RunTest {
   }
   RunOptions file(const std::string& name, std::vector<std::string> overrides = {}) const {
     RunOptions chosen = options(std::move(overrides));
-    chosen.files = {DWCP_SOURCE_DIR "/tests/data/scenarios/" + name + ".yaml"};
+    chosen.files = {source_path("tests/data/scenarios/") + name + ".yaml"};
     return chosen;
   }
 };

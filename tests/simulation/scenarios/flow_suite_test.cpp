@@ -1,4 +1,5 @@
 // The project's own scenarios in flow fidelity: what they expect holds there too.
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -8,7 +9,7 @@ class FlowSuite : public RunTest, public testing::WithParamInterface<const char*
 
 TEST_P(FlowSuite, Passes) {
   auto flow = options({"fidelity=flow"});
-  flow.files = {std::string(DWCP_SOURCE_DIR "/scenarios/") + GetParam() + ".yaml"};
+  flow.files = {source_path("scenarios/") + GetParam() + ".yaml"};
   EXPECT_EQ(run_scenarios(flow), RunOutcome::passed);
 }
 

@@ -1,6 +1,7 @@
 // Scenarios in flow fidelity: the same outcome as with packets, at a small part of the events.
 #include <gmock/gmock.h>
 
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -54,7 +55,7 @@ TEST_F(Flow, OnePageStandsForManyThatAreLikeIt) {
 
 TEST_F(Flow, WhateverFailsAVmSurvives) {
   auto chaos = options({"fidelity=flow"});
-  chaos.files = {DWCP_SOURCE_DIR "/scenarios/chaos/random-faults.yaml"};
+  chaos.files = {source_path("scenarios/chaos/random-faults.yaml")};
   chaos.seeds = std::pair<std::uint64_t, std::uint64_t>(1, 20);
   EXPECT_EQ(run_scenarios(chaos), RunOutcome::passed);
 }

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -24,7 +25,7 @@ class Program : public RunTest {
     std::filesystem::create_directories(out_);
     const std::string out = (out_ / "stdout").string(), err = (out_ / "stderr").string();
     const int status = std::system(
-        (environment + " " DWCP_PROGRAM " " + arguments + " >" + out + " 2>" + err + " </dev/null").c_str());
+        (environment + " " + program_path() + " " + arguments + " >" + out + " 2>" + err + " </dev/null").c_str());
     return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, content_of(out), content_of(err)};
   }
   Ended run(const std::string& arguments, const std::string& environment = "") {
@@ -64,7 +65,7 @@ TEST_F(Program, ARunIsTheSameWhateverTheMachineAllowsOfTls) {
     std::ofstream(file) << settings;
     // The first has keys that are looked at before any world begins.
     const Ended run_ =
-        run(DWCP_SOURCE_DIR "/scenarios/chaos/parties.yaml " + std::string(small), "OPENSSL_CONF=" + file);
+        run(source_path("scenarios/chaos/parties.yaml") + " " + std::string(small), "OPENSSL_CONF=" + file);
     EXPECT_EQ(run_.status, 0) << run_.diagnostics;
     return events();
   };

@@ -1,6 +1,7 @@
 // Several ways between switches: the best is taken, and the next best when it is cut.
 #include <gmock/gmock.h>
 
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -14,7 +15,7 @@ class TwoLines : public RunTest, public testing::WithParamInterface<const char*>
   reports::Result run_with(std::vector<std::string> overrides) {
     overrides.push_back(std::string("fidelity=") + GetParam());
     RunOptions chosen = options(std::move(overrides));
-    chosen.files = {DWCP_SOURCE_DIR "/tests/data/scenarios/backup-line.yaml"};
+    chosen.files = {source_path("tests/data/scenarios/backup-line.yaml")};
     EXPECT_EQ(run_scenarios(chosen), RunOutcome::passed);
     return reports::parse_result(content_of(latest("test/backup-line") / "result.json")).value();
   }

@@ -9,6 +9,7 @@
 
 #include "reports/result.hpp"
 #include "scenarios/runner/runner.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::scenarios {
 
@@ -21,7 +22,7 @@ inline std::string content_of(const std::filesystem::path& file) {
 
 class RunTest : public testing::Test {
  protected:
-  static constexpr const char* small = DWCP_SOURCE_DIR "/tests/data/scenarios/small.yaml";
+  static inline const std::string small = source_path("tests/data/scenarios/small.yaml");
 
   void SetUp() override {
     out_ = std::filesystem::path(testing::TempDir()) / ("dwcp-runs-" + std::to_string(getpid()) + "-" +

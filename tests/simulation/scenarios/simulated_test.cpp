@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -44,7 +45,7 @@ TEST_F(Simulated, TheSameSeedGivesTheSameEventsByteForByte) {
 
 TEST_F(Simulated, FaultsFollowTheSeedToo) {
   auto chaos = options();
-  chaos.files = {DWCP_SOURCE_DIR "/scenarios/chaos/random-faults.yaml"};
+  chaos.files = {source_path("scenarios/chaos/random-faults.yaml")};
   const auto events_of = [&](std::uint64_t seed) {
     chaos.seed = seed;
     run_scenarios(chaos);
@@ -128,7 +129,7 @@ TEST_F(ShortMemory, InTheMiddleOfAMigrationIsOverWhenTheLastShortageIs) {
 // Whatever a seed draws: the migration completes or is rolled back, one host owns the guest, its memory is the same.
 TEST_F(Simulated, ShortMemoryNeverLosesAGuest) {
   auto chaos = options();
-  chaos.files = {DWCP_SOURCE_DIR "/scenarios/chaos/short-memory.yaml"};
+  chaos.files = {source_path("scenarios/chaos/short-memory.yaml")};
   chaos.seeds = {1, 8};
   EXPECT_EQ(run_scenarios(chaos), RunOutcome::passed);
 }
@@ -136,7 +137,7 @@ TEST_F(Simulated, ShortMemoryNeverLosesAGuest) {
 // Whatever a seed draws to lie about: guests between honest hosts are none the worse for it, and are judged.
 TEST_F(Simulated, AHostThatLiesHarmsOnlyGuestsThatItHad) {
   auto chaos = options();
-  chaos.files = {DWCP_SOURCE_DIR "/scenarios/chaos/liar.yaml"};
+  chaos.files = {source_path("scenarios/chaos/liar.yaml")};
   chaos.seeds = {1, 10};
   EXPECT_EQ(run_scenarios(chaos), RunOutcome::passed);
   EXPECT_THAT(content_of(latest("chaos/liar") / "events.jsonl"), HasSubstr("sim.lie"));
@@ -204,14 +205,14 @@ TEST_F(Simulated, AFullDiskStopsMigrationsBeforeTheyBeginOrNotAtAll) {
 TEST_F(Simulated, SeveralVmsMoveAtOnceOverSeveralPaths) {
   auto hybrid = options({"vms.web-1.memory=8MiB", "vms.build-1.memory=8MiB", "vms.web-1.dirty.working_set=2MiB",
                          "vms.build-1.dirty.working_set=2MiB"});
-  hybrid.files = {DWCP_SOURCE_DIR "/scenarios/hybrid/two-sites.yaml"};
+  hybrid.files = {source_path("scenarios/hybrid/two-sites.yaml")};
   EXPECT_EQ(run_scenarios(hybrid), RunOutcome::passed);
 }
 
 // The command for more: dwcp run scenarios/chaos/random-faults.yaml --seeds 1..1000 --jobs 2
 TEST_F(Simulated, NoVmIsLostInAHundredSeedsOfRandomFaults) {
   auto chaos = options();
-  chaos.files = {DWCP_SOURCE_DIR "/scenarios/chaos/random-faults.yaml"};
+  chaos.files = {source_path("scenarios/chaos/random-faults.yaml")};
   chaos.seeds = {1, 100};
   chaos.jobs = 2;
   EXPECT_EQ(run_scenarios(chaos), RunOutcome::passed);

@@ -1,8 +1,5 @@
 # The program is run as its users run it.
-dwcp_test(cli SOURCES exit_codes_test.cpp outcomes_test.cpp program_test.cpp
-  ${PROJECT_SOURCE_DIR}/cli/exit_codes.cpp LIBS dwcp::base)
-target_compile_definitions(test_cli PRIVATE DWCP_PROGRAM="$<TARGET_FILE:dwcp_program>")
-add_dependencies(test_cli dwcp_program)
+dwcp_test(cli RUNS_PROGRAM SOURCES exit_codes_test.cpp outcomes_test.cpp program_test.cpp LIBS dwcp::cli_agent)
 # What its commands are made of, without a process.
 dwcp_test(cli_parts
   SOURCES cluster/invitations_test.cpp security/credential_watch_test.cpp security/files_test.cpp try/layout_test.cpp try/orders_test.cpp

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <stdlib.h>
 
+#include "tests/paths.hpp"
 #include "tests/unit/cli/control_script.hpp"
 #include "tests/unit/cli/transfer/process.hpp"
 
@@ -47,7 +48,7 @@ class Outcomes : public ::testing::Test {
     int status = -1;
     {
       ControlScript agent(socket, std::move(answers), speech);
-      arguments.insert(arguments.begin(), DWCP_PROGRAM);
+      arguments.insert(arguments.begin(), program_path());
       arguments.insert(arguments.end(), {"--socket", socket.string()});
       Process program(folder_, "program", arguments);
       status = program.wait();

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdio>
 #include <string>
+#include "tests/paths.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -22,7 +23,7 @@ struct Outcome {
 // `redirection` chooses what is read: "2>/dev/null" for standard output, "2>&1 >/dev/null" for the diagnostics.
 Outcome run(const std::string& arguments, const std::string& redirection) {
   Outcome outcome;
-  FILE* pipe = popen((std::string(DWCP_PROGRAM " ") + arguments + " " + redirection).c_str(), "r");
+  FILE* pipe = popen((program_path() + " " + arguments + " " + redirection).c_str(), "r");
   if (pipe == nullptr) return outcome;
   std::array<char, 4096> buffer{};
   while (const std::size_t n = std::fread(buffer.data(), 1, buffer.size(), pipe))

@@ -8,5 +8,5 @@ dwcp_test(unit_sim
 # What holds for any way to carry streams, for the flow model.
 dwcp_test(unit_sim_flow_port
   SOURCES congestion_test.cpp datagram_test.cpp process_test.cpp stream_test.cpp world_test.cpp
-  LIBS dwcp::sim)
-target_compile_definitions(test_unit_sim_flow_port PRIVATE DWCP_TEST_FLOW)
+  LIBS dwcp::sim
+  ENVIRONMENT DWCP_TEST_FLOW=1)

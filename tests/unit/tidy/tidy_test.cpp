@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "tests/paths.hpp"
 #include "tests/unit/tidy/rules.hpp"
 
 namespace dwcp::tidy {
@@ -10,7 +11,7 @@ namespace {
 
 class Project : public testing::Test {
  protected:
-  static void SetUpTestSuite() { sources = load_project(DWCP_SOURCE_DIR); }
+  static void SetUpTestSuite() { sources = load_project(source_path()); }
 
   static void expect_none(const std::vector<Violation>& violations) {
     for (const auto& violation : violations) ADD_FAILURE() << violation.text();

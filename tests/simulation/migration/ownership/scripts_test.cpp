@@ -4,12 +4,13 @@
 #include <filesystem>
 #include <fstream>
 
+#include "tests/paths.hpp"
 #include "tests/simulation/migration/ownership/theatre.hpp"
 
 namespace dwcp::migration::test {
 namespace {
 
-const std::filesystem::path scripts_folder = DWCP_SOURCE_DIR "/tests/simulation/migration/ownership/scripts";
+const std::filesystem::path scripts_folder = source_path("tests/simulation/migration/ownership/scripts");
 
 struct Scene {
   std::string heading;

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "scenarios/format/load.hpp"
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -14,8 +15,8 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 
-constexpr const char* chaos = DWCP_SOURCE_DIR "/scenarios/chaos/random-faults.yaml";
-constexpr const char* slow = DWCP_SOURCE_DIR "/tests/data/scenarios/explore-slow.yaml";
+const std::string chaos = source_path("scenarios/chaos/random-faults.yaml");
+const std::string slow = source_path("tests/data/scenarios/explore-slow.yaml");
 
 struct Explored {
   int status = -1;
@@ -32,8 +33,8 @@ class ExploreProgram : public RunTest {
     const auto folder = out_ / out;
     std::filesystem::create_directories(folder);
     const std::string stdout_file = (out_ / "stdout").string(), stderr_file = (out_ / "stderr").string();
-    const int status = shell(DWCP_PROGRAM " " + arguments + " --out " + folder.string() + " >" + stdout_file + " 2>" +
-                             stderr_file + " </dev/null");
+    const int status = shell(program_path() + " " + arguments + " --out " + folder.string() + " >" + stdout_file +
+                             " 2>" + stderr_file + " </dev/null");
     return {status, content_of(stdout_file), content_of(stderr_file)};
   }
   // The names of what an exploration left.
@@ -213,7 +214,7 @@ TEST_F(ExploreProgram, EndsWhenTimeIsUp) {
 TEST_F(ExploreProgram, TellsWhatItFoundWhenItIsInterrupted) {
   const auto out = (out_ / "interrupted").string(), folder = out + "/explore/chaos/random-faults";
   std::filesystem::create_directories(out);
-  EXPECT_EQ(shell(std::string(DWCP_PROGRAM " explore ") + chaos + " --out " + out + " --quiet >" + out +
+  EXPECT_EQ(shell(program_path() + " explore " + chaos + " --out " + out + " --quiet >" + out +
                   "/stdout & pid=$!; until ls -d " + folder + "/.runs-* >/dev/null 2>&1; do sleep 0.02; done; " +
                   "kill -TERM $pid; wait $pid"),
             105);

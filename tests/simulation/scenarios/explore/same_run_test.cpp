@@ -2,6 +2,7 @@
 #include "config/yaml.hpp"
 #include "scenarios/explore/concrete.hpp"
 #include "scenarios/format/table.hpp"
+#include "tests/paths.hpp"
 #include "tests/simulation/scenarios/run.hpp"
 
 namespace dwcp::scenarios {
@@ -11,7 +12,7 @@ namespace {
 class SameRunOf : public RunTest, public testing::WithParamInterface<const char*> {};
 
 TEST_P(SameRunOf, RandomFaultsAndOfTheFaultsThatTheSeedDraws) {
-  const std::filesystem::path file = DWCP_SOURCE_DIR "/scenarios/chaos" / std::filesystem::path(GetParam());
+  const std::filesystem::path file = source_path("scenarios/chaos") / std::filesystem::path(GetParam());
   const Document document = load_scenario_document(file).value();
   const Scenario scenario = load_scenario(file).value();
   std::filesystem::create_directories(out_);

@@ -11,6 +11,7 @@
 #include "cli/agent_names.hpp"
 #include "engine/platform/native/native_platform.hpp"
 #include "engine/security/authority.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/cli/transfer/process.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
 
@@ -301,11 +302,11 @@ TEST_F(AgentCredentials, AnExpiredOneIsShownAsSuch) {
   const security::Validity past{today() - std::chrono::days(9), today() - std::chrono::days(1)};
   const security::Issued authority = security::Authority::create("prod", past, entropy_);
   std::ofstream(path("an-old-one.pem")) << authority.certificate;
-  Process show(folder_.path(), "show", {DWCP_PROGRAM, "pki", "show", path("an-old-one.pem")});
+  Process show(folder_.path(), "show", {program_path(), "pki", "show", path("an-old-one.pem")});
   EXPECT_EQ(show.wait(), 1);
-  EXPECT_EQ(Process(folder_.path(), "show", {DWCP_PROGRAM, "pki", "show", path("")}).wait(), 1) << "one of several";
+  EXPECT_EQ(Process(folder_.path(), "show", {program_path(), "pki", "show", path("")}).wait(), 1) << "one of several";
   EXPECT_THAT(show.output(), HasSubstr("EXPIRED"));
-  EXPECT_EQ(Process(folder_.path(), "show", {DWCP_PROGRAM, "pki", "show", path("ca.pem")}).wait(), 0);
+  EXPECT_EQ(Process(folder_.path(), "show", {program_path(), "pki", "show", path("ca.pem")}).wait(), 0);
 }
 
 TEST_F(AgentCredentials, NewOnesAreTakenWhileItRuns) {

@@ -1,6 +1,7 @@
 // Two agents as an operator sets them up: certificates by dwcp pki, a file for each host, commands.
 #include <gmock/gmock.h>
 
+#include "tests/paths.hpp"
 #include "tests/unit/cli/agent/agent_process.hpp"
 #include "tests/unit/cli/agent/two_agents.hpp"
 
@@ -19,7 +20,7 @@ class OperatorsFiles : public ::testing::Test {
   std::string path(const std::string& name) const { return (folder_.path() / name).string(); }
   // The exit status.
   int program(std::vector<std::string> arguments) {
-    arguments.insert(arguments.begin(), DWCP_PROGRAM);
+    arguments.insert(arguments.begin(), program_path());
     Process process(folder_.path(), "program", arguments);
     const int status = process.wait();
     said_ = process.diagnostics();

@@ -7,6 +7,7 @@
 
 #include "cli/agent/hypervisor.hpp"
 #include "hypervisor/model/host.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/cli/agent/agent_process.hpp"
 #include "tests/unit/cli/agent/local_http.hpp"
 #include "tests/unit/cli/agent/two_agents.hpp"
@@ -44,7 +45,7 @@ class AgentProcesses : public ::testing::Test {
     return std::make_unique<AgentProcess>(settings_, folder_.path() / (name + ".log"));
   }
   int status() const {
-    return Process(folder_.path(), "status", {DWCP_PROGRAM, "status", "--socket", settings_.socket.string()}).wait();
+    return Process(folder_.path(), "status", {program_path(), "status", "--socket", settings_.socket.string()}).wait();
   }
 
   platform::native::TemporaryFolder folder_;
@@ -149,11 +150,11 @@ TEST_F(AgentProcesses, TheLogShowsForeignNamesAsTheyAreWritten) {
     const std::string address = to_string(settings_.node.agent.listen.front());
     const std::string file = (folder_.path() / "foreign.log").string();
     Process(folder_.path(), "send",
-            {DWCP_PROGRAM, "send", file, address, "--plain-text", "--node", foreign, "--cluster", foreign,
+            {program_path(), "send", file, address, "--plain-text", "--node", foreign, "--cluster", foreign,
              "--connect-timeout", "1s"})
         .wait();
     Process(folder_.path(), "migrate",
-            {DWCP_PROGRAM, "migrate", foreign, "--to", address, "--socket", settings_.socket.string()})
+            {program_path(), "migrate", foreign, "--to", address, "--socket", settings_.socket.string()})
         .wait();
     ASSERT_TRUE(living->says("node.request_refused")) << living->log();
     living->end(SIGTERM);

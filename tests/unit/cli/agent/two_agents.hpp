@@ -3,6 +3,7 @@
 
 #include "cli/agent/process.hpp"
 #include "cli/agent/process_figures.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/cli/transfer/process.hpp"
 #include "tests/unit/engine/node/two_nodes.hpp"
 
@@ -29,7 +30,7 @@ class TwoAgents : public node::test::TwoNodes {
 
   // dwcp COMMAND... --socket PATH
   std::unique_ptr<Process> program(const std::string& name, std::vector<std::string> arguments) {
-    arguments.insert(arguments.begin(), DWCP_PROGRAM);
+    arguments.insert(arguments.begin(), program_path());
     arguments.insert(arguments.end(), {"--socket", socket().string()});
     return std::make_unique<Process>(folder_.path(), name, arguments);
   }

@@ -18,6 +18,7 @@
 #include "cli/agent/plan_view.hpp"
 #include "cli/agent/view.hpp"
 #include "reports/terminal.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -25,7 +26,7 @@ namespace {
 class Views : public ::testing::Test {
  protected:
   void compare(const std::string& name) {
-    const std::string path = DWCP_SOURCE_DIR "/tests/unit/cli/agent/views/" + name + ".txt";
+    const std::string path = source_path("tests/unit/cli/agent/views/") + name + ".txt";
     std::ifstream file(path);
     std::string kept, now, said, changes;
     bool goes_on = false;

@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <sys/socket.h>
 
+#include "tests/paths.hpp"
 #include "tests/unit/cli/transfer/two_processes.hpp"
 
 namespace dwcp::cli {
@@ -131,7 +132,7 @@ TEST_F(TransferPrograms, WhoIsThereIsToldAndPlainTextMustBeAskedFor) {
   const auto plain = sender("plain", {a}, {"--plain-text", "--connect-timeout", "2s"});
   EXPECT_EQ(plain->wait(), 1);
   const auto nobody = std::make_unique<Process>(
-      folder_, "nobody", std::vector<std::string>{DWCP_PROGRAM, "send", a, "127.0.0.1:1", "--pki", pki("nobody")});
+      folder_, "nobody", std::vector<std::string>{program_path(), "send", a, "127.0.0.1:1", "--pki", pki("nobody")});
   EXPECT_EQ(nobody->wait(), 2);
   EXPECT_NE(nobody->diagnostics().find("certificates with dwcp pki"), std::string::npos) << nobody->diagnostics();
   const auto sending = sender("send", {a}, {"--json"});
@@ -142,14 +143,14 @@ TEST_F(TransferPrograms, WhoIsThereIsToldAndPlainTextMustBeAskedFor) {
 }
 
 TEST_F(TransferPrograms, CertificatesAreShown) {
-  Process show(folder_, "show", {DWCP_PROGRAM, "pki", "show", pki("sender"), "--json"});
+  Process show(folder_, "show", {program_path(), "pki", "show", pki("sender"), "--json"});
   ASSERT_EQ(show.wait(), 0) << show.diagnostics();
   const auto list = json_of(show);
   ASSERT_EQ(list.size(), 2u) << show.output();  // the authority's, and its own
   EXPECT_TRUE(list[0]["authority"]);
   EXPECT_EQ(list[1]["name"], "dwcp://default/sender");
   EXPECT_GE(list[1]["days_left"], 364);
-  Process again(folder_, "again", {DWCP_PROGRAM, "pki", "issue", "sender", "--folder", pki("")});
+  Process again(folder_, "again", {program_path(), "pki", "issue", "sender", "--folder", pki("")});
   EXPECT_EQ(again.wait(), 2);
   EXPECT_NE(again.diagnostics().find("use --replace to overwrite it"), std::string::npos) << again.diagnostics();
   EXPECT_EQ(std::filesystem::status(pki("sender") + "/node.key").permissions(),

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <random>
 
+#include "tests/paths.hpp"
 #include "tests/unit/cli/transfer/process.hpp"
 
 namespace dwcp::cli {
@@ -18,8 +19,8 @@ class TwoProcesses : public ::testing::Test {
     if (::mkdtemp(pattern.data()) == nullptr) throw std::runtime_error("mkdtemp " + pattern);
     folder_ = pattern;
     std::filesystem::create_directory(into());
-    run({DWCP_PROGRAM, "pki", "init", "--folder", pki("")});
-    run({DWCP_PROGRAM, "pki", "issue", "sender", "receiver", "--folder", pki("")});
+    run({program_path(), "pki", "init", "--folder", pki("")});
+    run({program_path(), "pki", "issue", "sender", "receiver", "--folder", pki("")});
   }
   ~TwoProcesses() override {
     std::error_code ignored;
@@ -57,7 +58,7 @@ class TwoProcesses : public ::testing::Test {
   std::unique_ptr<Process> receiver(const std::string& name, std::vector<std::string> more = {}, int port = 0,
                                     const std::vector<std::string>& prefix = {}) {
     std::vector<std::string> arguments = prefix;
-    for (const char* argument : {DWCP_PROGRAM, "receive", "--listen"}) arguments.emplace_back(argument);
+    arguments.insert(arguments.end(), {program_path(), "receive", "--listen"});
     arguments.push_back("127.0.0.1:" + std::to_string(port));
     arguments.emplace_back("--into");
     arguments.push_back(into().string());
@@ -74,7 +75,7 @@ class TwoProcesses : public ::testing::Test {
   }
   std::unique_ptr<Process> sender(const std::string& name, const std::vector<std::string>& files,
                                   const std::vector<std::string>& more = {}) {
-    std::vector<std::string> arguments{DWCP_PROGRAM, "send"};
+    std::vector<std::string> arguments{program_path(), "send"};
     arguments.insert(arguments.end(), files.begin(), files.end());
     arguments.push_back("127.0.0.1:" + std::to_string(port_));
     if (std::find(more.begin(), more.end(), "--plain-text") == more.end()) {

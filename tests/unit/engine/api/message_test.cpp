@@ -9,6 +9,7 @@
 #include "engine/api/rates.hpp"
 #include "engine/api/routes.hpp"
 #include "engine/api/schema.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -59,7 +60,7 @@ TEST(Description, HasEveryRouteAndEverySchemaThatItNames) {
 }
 
 TEST(Documents, NameEveryRoute) {
-  std::ifstream file(DWCP_SOURCE_DIR "/docs/api.md");
+  std::ifstream file(source_path("docs/api.md"));
   const std::string manual{std::istreambuf_iterator<char>(file), {}};
   std::set<std::string> paths;
   for (const Route& route : routes()) {

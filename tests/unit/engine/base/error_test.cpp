@@ -19,6 +19,7 @@ struct Row {
 const std::vector<Row> table = {
 #define DWCP_ERROR(name, number, text) {#name, number, text},
 #include "engine/base/error_table.def"
+#include "tests/paths.hpp"
 #undef DWCP_ERROR
 };
 
@@ -45,7 +46,7 @@ TEST(ErrorTable, PublishedNumbersStay) {
 }
 
 TEST(ErrorTable, EveryRowSaysWhatItMeans) {
-  std::ifstream file(DWCP_SOURCE_DIR "/engine/base/error_table.def");
+  std::ifstream file(source_path("engine/base/error_table.def"));
   ASSERT_TRUE(file.is_open());
   std::size_t rows = 0;
   for (std::string line; std::getline(file, line);) {

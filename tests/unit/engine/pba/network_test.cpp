@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "engine/pba/series_forecast.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/engine/pba/made_up.hpp"
 
 namespace dwcp::pba {
@@ -15,7 +16,7 @@ namespace {
 using namespace std::chrono_literals;
 
 std::string text_of(const std::string& name) {
-  std::ifstream file(DWCP_SOURCE_DIR "/tests/unit/engine/pba/network/" + name);
+  std::ifstream file(source_path("tests/unit/engine/pba/network/") + name);
   std::ostringstream text;
   text << file.rdbuf();
   return text.str();

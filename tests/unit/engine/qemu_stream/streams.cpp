@@ -9,11 +9,12 @@
 #include <stdexcept>
 
 #include "engine/base/random.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::qemu_stream::testing {
 
 namespace {
-const std::filesystem::path folder = std::filesystem::path(DWCP_SOURCE_DIR) / "tests/data/qemu_stream";
+const std::filesystem::path folder = std::filesystem::path(source_path()) / "tests/data/qemu_stream";
 constexpr std::size_t stream_max = std::size_t{8} << 20;
 }  // namespace
 

@@ -8,6 +8,7 @@
 
 #include "hypervisor/libvirt/next_definition.hpp"
 #include "tests/fuzz/libvirt/check.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -140,7 +141,7 @@ TEST_F(Held, TheDaemonIsOpenedAsItsAgentDoes) {
 class NextDefinition : public Held {
  protected:
   static std::string captured(const std::string& name) {
-    std::ifstream file(DWCP_SOURCE_DIR "/tests/unit/hypervisor/libvirt/captured/" + name);
+    std::ifstream file(source_path("tests/unit/hypervisor/libvirt/captured/") + name);
     std::string text;
     std::getline(file, text, '\0');
     return text;

@@ -8,6 +8,7 @@
 
 #include "reports/compare/metric_table.hpp"
 #include "reports/text.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::reports {
 namespace {
@@ -32,7 +33,7 @@ std::string line_of(const MetricTraits& row) {
 
 TEST(MetricTable, IsTheDocuments) {
   std::ostringstream document;
-  document << std::ifstream(DWCP_SOURCE_DIR "/docs/gate.md").rdbuf();
+  document << std::ifstream(source_path("docs/gate.md")).rdbuf();
   std::size_t at = 0;
   for (const MetricTraits& row : metric_table()) {
     const std::size_t found = document.str().find("\n" + line_of(row) + "\n", at);

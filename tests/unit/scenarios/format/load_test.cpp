@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "scenarios/format/table.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/scenarios/format/schema_validator.hpp"
 
 namespace dwcp::scenarios {
@@ -42,7 +43,7 @@ std::string with(const std::string& assignment) { return refused(minimal, {assig
 
 TEST(Load, WhatATraceSaysIsPartOfTheHash) {
   const auto hashes = [](const std::string& name) {
-    const auto file = std::filesystem::path(DWCP_SOURCE_DIR) / "scenarios" / name;
+    const auto file = std::filesystem::path(source_path()) / "scenarios" / name;
     return std::pair(load_scenario(file).value().hash, load_scenario_document(file).value().hash);
   };
   const auto [plain, of_file] = hashes("internet/first-migration.yaml");
@@ -242,14 +243,14 @@ TEST(Load, SchemaAndShapesAgree) {
 
 TEST(Load, ShippedScenariosAreValid) {
   unsigned count = 0;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(DWCP_SOURCE_DIR "/scenarios")) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(source_path("scenarios"))) {
     if (entry.path().extension() != ".yaml" || entry.path().parent_path().filename() == "common") continue;
     const auto scenario = load_scenario(entry.path());
     EXPECT_TRUE(scenario) << entry.path() << ": " << scenario.error().message();
     for (const Problem& problem : problems_by_schema(load_scenario_document(entry.path()).value()))
       ADD_FAILURE() << to_string(problem.where) << ": " << problem.text;
     if (!scenario) continue;
-    EXPECT_EQ(scenario->name + ".yaml", std::filesystem::relative(entry.path(), DWCP_SOURCE_DIR "/scenarios").string());
+    EXPECT_EQ(scenario->name + ".yaml", std::filesystem::relative(entry.path(), source_path("scenarios")).string());
     ++count;
   }
   EXPECT_GE(count, 8u);

@@ -6,12 +6,13 @@
 #include <sstream>
 
 #include "scenarios/format/table.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::scenarios {
 namespace {
 
 std::string content_of(const std::string& path) {
-  std::ifstream in(std::string(DWCP_SOURCE_DIR "/") + path);
+  std::ifstream in(source_path(path));
   std::ostringstream text;
   text << in.rdbuf();
   return text.str();

@@ -4,6 +4,7 @@
 
 #include "scenarios/format/load.hpp"
 #include "scenarios/format/table.hpp"
+#include "tests/paths.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -62,7 +63,7 @@ TEST(YamlWriter, WhatItWritesReadsBackTheSame) {
 
 TEST(YamlWriter, EveryScenarioReadsBackTheSame) {
   std::size_t count = 0;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(DWCP_SOURCE_DIR "/scenarios")) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(source_path("scenarios"))) {
     if (entry.path().extension() != ".yaml") continue;
     const Json root = load_document(entry.path()).value().root;
     EXPECT_EQ(read_back(root), root) << entry.path();

@@ -103,7 +103,7 @@ TEST(LineChannel, LosesNothingWhenItsDescriptorDoesNotBlock) {
   EXPECT_EQ(b.receive()->at("number"), 2);
 }
 
-TEST(Live, RefusesFaultsThatItCannotMake) {
+TEST(LiveWorld, RefusesFaultsThatItCannotMake) {
   Scenario s;
   Fault kill, cut;
   kill.what = KillFault{{"a", 1s}};

@@ -1,6 +1,7 @@
 #include "scenarios/runner/runner.hpp"
 
 #include <gtest/gtest.h>
+#include "tests/paths.hpp"
 
 namespace dwcp::scenarios {
 namespace {
@@ -14,7 +15,7 @@ TEST(Seeds, AreARange) {
 
 TEST(RunScenarios, NothingRunsWhenOneFileIsWrong) {
   RunOptions options;
-  options.files = {DWCP_SOURCE_DIR "/scenarios/chaos/random-faults.yaml", "/nowhere.yaml"};
+  options.files = {source_path("scenarios/chaos/random-faults.yaml"), "/nowhere.yaml"};
   options.out = std::filesystem::path(testing::TempDir()) / "dwcp-never-made";
   EXPECT_THROW(run_scenarios(options), Error);
   EXPECT_FALSE(std::filesystem::exists(options.out));

@@ -4,4 +4,3 @@ endif()
 dwcp_test(unit_sim_flow
   SOURCES ledger_test.cpp max_min_test.cpp network_test.cpp transport_test.cpp
   LIBS dwcp::sim)
-target_compile_definitions(test_unit_sim_flow PRIVATE DWCP_TEST_FLOW)

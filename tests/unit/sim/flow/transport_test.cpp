@@ -18,7 +18,7 @@ struct Ran {
 };
 
 Ran send(const WireOptions& wire, CongestionControl congestion, Bytes size, std::uint64_t seed = 1) {
-  Pair pair(wire, seed);
+  Pair pair(wire, seed, Fidelity::flow);
   Ran ran;
   auto& server = pair.world.start(pair.right, "server", [&](Platform& p) -> Task<void> {
     auto listener = p.listen(any(4700), {});
@@ -147,7 +147,7 @@ TEST(FlowTransport, AMebibyteCostsFewEvents) {
 }
 
 TEST(FlowTransport, ADatagramWaitsBehindTheFluid) {
-  Pair pair({.rate = BitRate(100'000'000), .delay = 20ms});
+  Pair pair({.rate = BitRate(100'000'000), .delay = 20ms}, 1, Fidelity::flow);
   Duration before{0}, behind{0};
   auto& server = pair.world.start(pair.right, "server", [](Platform& p) -> Task<void> {
     auto listener = p.listen(any(4700), {});
@@ -181,7 +181,7 @@ TEST(FlowTransport, ADatagramWaitsBehindTheFluid) {
 
 // A connection whose writer has gone on gives up by itself when nobody answers for about a quarter of an hour.
 TEST(FlowTransport, AClosedConnectionGivesUpWhenThePathDoesNotComeBack) {
-  Pair pair({.rate = BitRate(100'000'000), .delay = 10ms});
+  Pair pair({.rate = BitRate(100'000'000), .delay = 10ms}, 1, Fidelity::flow);
   Received received;
   auto& server = pair.world.start(pair.right, "server", [&](Platform& p) -> Task<void> {
     auto listener = p.listen(any(4700), {});

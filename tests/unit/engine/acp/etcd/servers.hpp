@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "engine/acp/etcd/client.hpp"
+#include "tests/paths.hpp"
 #include "tests/unit/cli/transfer/process.hpp"
 #include "tests/unit/engine/node/free_port.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
@@ -17,7 +18,7 @@ using namespace std::chrono_literals;
 
 // Empty: there is none. ./dwcp test brings it into build/deps.
 inline std::string etcd_program() {
-  const std::string ours = DWCP_SOURCE_DIR "/build/deps/usr/bin/etcd";
+  const std::string ours = source_path("build/deps/usr/bin/etcd");
   if (std::filesystem::exists(ours)) return ours;
   const char* path = std::getenv("PATH");
   std::istringstream folders(path ? path : "");
