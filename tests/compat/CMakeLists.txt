@@ -1,5 +1,8 @@
 # What users of released versions rely on. Not under a sanitizer: the module and the program are tested as they are released.
 dwcp_test(compat SOURCES journal_test.cpp LIBS dwcp::migration dwcp::native)
+if(TARGET dwcp_libvirt)
+  dwcp_test(compat_calls SOURCES calls_test.cpp LIBS dwcp::libvirt dwcp::model dwcp::native PkgConfig::libvirt)
+endif()
 if(DWCP_SANITIZE OR NOT TARGET dwcp_program OR NOT TARGET dwcp_ns3)
   return()
 endif()
