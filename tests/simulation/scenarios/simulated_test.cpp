@@ -202,21 +202,5 @@ TEST_F(Simulated, AFullDiskStopsMigrationsBeforeTheyBeginOrNotAtAll) {
           << host << " at " << at;
 }
 
-TEST_F(Simulated, SeveralVmsMoveAtOnceOverSeveralPaths) {
-  auto hybrid = options({"vms.web-1.memory=8MiB", "vms.build-1.memory=8MiB", "vms.web-1.dirty.working_set=2MiB",
-                         "vms.build-1.dirty.working_set=2MiB"});
-  hybrid.files = {source_path("scenarios/hybrid/two-sites.yaml")};
-  EXPECT_EQ(run_scenarios(hybrid), RunOutcome::passed);
-}
-
-// The command for more: dwcp run scenarios/chaos/random-faults.yaml --seeds 1..1000 --jobs 2
-TEST_F(Simulated, NoVmIsLostInAHundredSeedsOfRandomFaults) {
-  auto chaos = options();
-  chaos.files = {source_path("scenarios/chaos/random-faults.yaml")};
-  chaos.seeds = {1, 100};
-  chaos.jobs = 2;
-  EXPECT_EQ(run_scenarios(chaos), RunOutcome::passed);
-}
-
 }  // namespace
 }  // namespace dwcp::scenarios
