@@ -1,4 +1,4 @@
-"""Expected text that DWCP_UPDATE_SNAPSHOTS=1 rewrites (README.md)."""
+"""Expected text that DWCP_UPDATE_SNAPSHOTS=1 rewrites (README.md). snapshot.hpp has the same format for C++."""
 import inspect
 import os
 import re

@@ -1,14 +1,8 @@
-// What is told in the logs of simulated hosts, as text that stands in a file beside the test. Figures are left out:
-// they change with every path. Where the words are meant to change: TOLD_WRITE=1 PROGRAM --gtest_filter='*Told.*', and
-// the difference shows what became of them.
+// Log records of simulated hosts, as text for snapshots. Figures are left out: they change with every path.
 #pragma once
 
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <regex>
 #include <set>
-#include <sstream>
 #include <string>
 
 #include "engine/platform/record.hpp"
@@ -32,26 +26,3 @@ inline std::string in_words(const dwcp::platform::Record& record) {
   }
   return line;
 }
-
-class KnownWords {
- public:
-  explicit KnownWords(std::filesystem::path file) : file_(std::move(file)) {
-    std::ostringstream all;
-    all << std::ifstream(file_).rdbuf();
-    text_ = all.str();
-  }
-  // Up to the next empty line.
-  std::string below(const std::string& what) const {
-    const std::string heading = "# " + what + "\n";
-    const std::size_t at = text_.find(heading);
-    if (at == std::string::npos) return "";
-    return text_.substr(at + heading.size(), text_.find("\n\n", at) + 1 - at - heading.size());
-  }
-  void write_anew(const std::string& text) const {
-    if (std::getenv("TOLD_WRITE")) std::ofstream(file_) << text;
-  }
-
- private:
-  std::filesystem::path file_;
-  std::string text_;
-};

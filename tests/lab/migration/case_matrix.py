@@ -1,6 +1,7 @@
 """If `virsh migrate` can move a guest, so can dwcp, and the dry run predicts every refusal.
 
-The results must equal the table in docs/guest-support.md. MATRIX_WRITE=1 rewrites it; MATRIX_ONLY=REGEX selects shapes.
+The results must equal the table in docs/guest-support.md. DWCP_UPDATE_SNAPSHOTS=1 rewrites it;
+MATRIX_ONLY=REGEX selects shapes.
 """
 import os
 import re
@@ -67,7 +68,7 @@ def shapes(short):
                     failures.append(f"{shape.name}: {str(failure)[:600]}")
                 clean(lab)
     expect(not failures, "\n".join(failures))
-    if os.environ.get("MATRIX_WRITE") and selected == SHAPES:
+    if os.environ.get("DWCP_UPDATE_SNAPSHOTS") == "1" and selected == SHAPES:
         MANUAL.write_text(re.sub(re.escape(HEADER) + r"(\|.*\n)*", HEADER + "".join(rows), MANUAL.read_text()))
     outdated = [line for line in rows if line not in MANUAL.read_text()]
     expect(not outdated, "docs/guest-support.md lacks:\n" + "".join(outdated))

@@ -1,13 +1,10 @@
-// What both sides of a session tell of it in their logs stands in told.txt, for each thing that may become of one. How
-// to write it anew: tests/simulation/told.hpp.
+// What both sides of a session log, for each thing that may happen to it, against the snapshot told.txt.
 #include "tests/simulation/told.hpp"
-#include "tests/paths.hpp"
 #include "tests/simulation/amst/two_nodes.hpp"
+#include "tests/snapshot.hpp"
 
 namespace dwcp::amst::test {
 namespace {
-
-const KnownWords known_of_sessions(source_path("tests/simulation/amst/told.txt"));
 
 class SessionsTold : public ::testing::Test {
  protected:
@@ -42,7 +39,6 @@ class SessionsTold : public ::testing::Test {
       for (const std::string& line : lines) told += host + ": " + line + "\n";
     for (const auto& [host, end] : ends) told += host + " ends: " + end + "\n";
     all_ += "# " + what + "\n" + told + "\n";
-    EXPECT_EQ(told, known_of_sessions.below(what)) << what;
     EXPECT_EQ(sink.repeated + sink.damaged, 0u) << what;
   }
   static void cut(TwoNodes& nodes, std::size_t link, Duration from, Duration until = 1h) {
@@ -84,7 +80,7 @@ TEST_F(SessionsTold, AsItStandsInTheFile) {
     for (const bool wanted : {false, true})
       nodes.world.at(at_time(wanted ? 600ms : 300ms), [&nodes, wanted] { nodes.left_session->set_rdma(wanted); });
   });
-  known_of_sessions.write_anew(all_);
+  EXPECT_SNAPSHOT_FILE("tests/simulation/amst/told.txt", all_);
 }
 
 }  // namespace

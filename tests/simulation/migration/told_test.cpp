@@ -1,19 +1,15 @@
-// What the two agents tell of a migration, in their logs and to whoever asked for it, stands in told.txt, for each
-// thing that may become of one. Figures are left out: they change with every path. Where the words are meant to change:
-// TOLD_WRITE=1 test_migration_simulation --gtest_filter='Told.*', and the difference shows what became of them.
+// What the two agents log and report, for each way in which a migration may end, against the snapshot told.txt.
 #include <gtest/gtest.h>
 
-#include "tests/paths.hpp"
 #include "tests/simulation/migration/two_hosts.hpp"
 #include "tests/simulation/migration/verdicts/court.hpp"
 #include "tests/simulation/told.hpp"
+#include "tests/snapshot.hpp"
 
 namespace dwcp::migration::test {
 namespace {
 
 using namespace std::chrono_literals;
-
-const KnownWords known_of_migrations(source_path("tests/simulation/migration/told.txt"));
 
 // Empty: it is of no interest here, or comes again and again.
 std::string line_of(const platform::Record& record) {
@@ -67,7 +63,6 @@ class Told : public ::testing::Test {
     for (const std::size_t host : {0, 1})
       told += std::string("guest at ") + (host ? "b" : "a") + ": " + states[static_cast<int>(hosts.state(host))] + "\n";
     all_ += "# " + what + "\n" + told + "\n";
-    EXPECT_EQ(told, known_of_migrations.below(what)) << what;
     EXPECT_LE(hosts.running_max(), 1u) << what;
   }
 
@@ -181,7 +176,7 @@ TEST_F(Told, AsItStandsInTheFile) {
   hosts_->run_for(1s);
   court_.bury(NodeId("b"));
   end("a cluster has lost the destination that ran it");
-  known_of_migrations.write_anew(all_);
+  EXPECT_SNAPSHOT_FILE("tests/simulation/migration/told.txt", all_);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include "tests/paths.hpp"
 #include "tests/simulation/migration/ownership/theatre.hpp"
+#include "tests/snapshot.hpp"
 
 namespace dwcp::migration::test {
 namespace {
@@ -72,18 +73,17 @@ INSTANTIATE_TEST_SUITE_P(Of, Scripts, ::testing::ValuesIn(script_names()), [](co
 TEST_P(Scripts, HappenAsTheyAreWritten) {
   const std::vector<Scene> scenes = scenes_of(GetParam());
   ASSERT_FALSE(scenes.empty());
-  const bool anew = std::getenv("TOLD_WRITE") != nullptr;
   std::string all;
   for (const Scene& scene : scenes) {
     Theatre theatre;
     std::string text = scene.heading + "\n" + perform(theatre, scene);
     text += theatre.summary() + "\n";
-    if (!anew) {
+    if (!snapshot::is_updating()) {
       ASSERT_EQ(scene.text, text);
     }
     all += (all.empty() ? "" : "\n") + text;
   }
-  if (anew) std::ofstream(scripts_folder / (GetParam() + ".txt")) << all;
+  EXPECT_SNAPSHOT_FILE("tests/simulation/migration/ownership/scripts/" + GetParam() + ".txt", all);
 }
 
 }  // namespace

@@ -5,10 +5,9 @@
 //   $ VIEW WORD... how it is shown: colour, width=N, rows=N, guest=NAME, with=TEXT for only the lines that have it
 //   | TEXT         what is read; ^ is the escape character
 //
-// Where that is meant to change: VIEWS_WRITE=1 test_cli_agent_parts --gtest_filter='Views.*'.
+// The lines with | are snapshots.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
 
@@ -18,7 +17,7 @@
 #include "cli/agent/plan_view.hpp"
 #include "cli/agent/view.hpp"
 #include "reports/terminal.hpp"
-#include "tests/paths.hpp"
+#include "tests/snapshot.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -26,22 +25,18 @@ namespace {
 class Views : public ::testing::Test {
  protected:
   void compare(const std::string& name) {
-    const std::string path = source_path("tests/unit/cli/agent/views/") + name + ".txt";
-    std::ifstream file(path);
-    std::string kept, now, said, changes;
+    const std::string path = "tests/unit/cli/agent/views/" + name + ".txt";
+    std::ifstream file(source_path(path));
+    std::string now, said, changes;
     bool goes_on = false;
     for (std::string line; std::getline(file, line); goes_on = line.starts_with('<')) {
-      kept += line + "\n";
       if (!line.starts_with('|')) now += line + "\n";
       if (line.starts_with('<')) said = (goes_on ? said : "") + line.substr(1);
       if (line.starts_with('+')) changes += line.substr(1);
       if (line.starts_with('$')) now += read_of(line.substr(1), changed(said, std::exchange(changes, {})));
     }
-    ASSERT_NE(kept, "") << path;
-    if (std::getenv("VIEWS_WRITE"))
-      std::ofstream(path) << now;
-    else
-      EXPECT_EQ(kept, now);
+    ASSERT_NE(now, "") << path;
+    EXPECT_SNAPSHOT_FILE(path, now);
   }
 
  private:

@@ -4,6 +4,7 @@
 
 #include "scenarios/format/table.hpp"
 #include "tests/paths.hpp"
+#include "tests/snapshot.hpp"
 #include "tests/unit/scenarios/format/schema_validator.hpp"
 
 namespace dwcp::scenarios {
@@ -35,6 +36,7 @@ Result<Scenario> read(const std::string& text, const std::vector<std::string>& o
 // The message of a scenario that must be refused.
 std::string refused(const std::string& text, const std::vector<std::string>& overrides = {}) {
   const auto scenario = read(text, overrides);
+  EXPECT_FALSE(scenario) << testing::PrintToString(overrides);
   if (scenario) return "was accepted";
   EXPECT_EQ(scenario.error().code, make_error_code(Errc::bad_scenario));
   return scenario.error().message();
@@ -149,45 +151,42 @@ TEST(Load, UnknownKeysSuggestTheNearest) {
 TEST(Load, UnitsAreWritten) {
   std::string text(minimal);
   text.replace(text.find("40ms"), 4, "40");
-  EXPECT_THAT(refused(text),
-              HasSubstr("test.yaml:5:40: topology.links.0.delay: expected a duration with a unit (ns, us, "
-                        "ms, s, min, h) such as 40ms, got the bare number 40"));
-  EXPECT_THAT(with("topology.links.0.rate=1Gbaud"), AllOf(HasSubstr("unknown unit 'Gbaud'"), HasSubstr("Gbit/s")));
-  EXPECT_THAT(with("topology.links.0.loss=120%"), HasSubstr("is not between 0% and 100%"));
-  EXPECT_THAT(with("topology.links.0.loss=0.01"), HasSubstr("got the bare number 0.01"));
-  EXPECT_THAT(with("vms.v.memory=99999999TiB"), HasSubstr("is too large"));
-  EXPECT_THAT(with("vms.v.memory=-1GiB"), HasSubstr("is not a number with a unit"));
+  EXPECT_SNAPSHOT(refused(text));
+  EXPECT_SNAPSHOT(with("topology.links.0.rate=1Gbaud"));
+  EXPECT_SNAPSHOT(with("topology.links.0.loss=120%"));
+  EXPECT_SNAPSHOT(with("topology.links.0.loss=0.01"));
+  EXPECT_SNAPSHOT(with("vms.v.memory=99999999TiB"));
+  EXPECT_SNAPSHOT(with("vms.v.memory=-1GiB"));
 }
 
 TEST(Load, KindsAndRangesAreChecked) {
-  EXPECT_THAT(with("engine.streams=65"), HasSubstr("expected a whole number from 1 to 64, got 65"));
-  EXPECT_THAT(with("engine.streams=1.5"), HasSubstr("expected a whole number from 1 to 64, got 1.5"));
-  EXPECT_THAT(with("engine.compress=maybe"), HasSubstr("expected true or false, got 'maybe'"));
-  EXPECT_THAT(with("topology=7"), HasSubstr("expected a mapping, got 7"));
-  EXPECT_THAT(with("events=7"), HasSubstr("expected a list, got 7"));
-  EXPECT_THAT(with("seed=-1"), HasSubstr("expected a whole number of at least 0, got -1"));
+  EXPECT_SNAPSHOT(with("engine.streams=65"));
+  EXPECT_SNAPSHOT(with("engine.streams=1.5"));
+  EXPECT_SNAPSHOT(with("engine.compress=maybe"));
+  EXPECT_SNAPSHOT(with("topology=7"));
+  EXPECT_SNAPSHOT(with("events=7"));
+  EXPECT_SNAPSHOT(with("seed=-1"));
   EXPECT_THAT(refused(std::string(minimal) + "faults:\n  - {at: 1s, cut: a--b, kill: a}\n"),
               HasSubstr("test.yaml:12:5: faults.0: expected exactly one of cut, flap"));
-  EXPECT_THAT(with("topology.links.0.between=[a]"), HasSubstr("expected at least 2, got 1"));
+  EXPECT_SNAPSHOT(with("topology.links.0.between=[a]"));
 }
 
 TEST(Load, ImpossibleWorldsAreRefused) {
-  EXPECT_THAT(with("vms.v.host=z"), HasSubstr("there is no host 'z'; there are: a, b, c"));
-  EXPECT_THAT(with("topology.links.0.between=[a, q]"), HasSubstr("there is no host or switch 'q'"));
-  EXPECT_THAT(with("topology.links.0.between=[a, a]"), HasSubstr("two different machines, got 'a' twice"));
-  EXPECT_THAT(with("vms.v.memory=2GiB"), HasSubstr("VM 'v' does not fit: the VMs on host 'a' take 2 GiB of its 1 GiB"));
-  EXPECT_THAT(with("vms.v.memory=768MiB"), HasSubstr("VM 'v' (768 MiB) is larger than host 'b' (512 MiB)"));
-  EXPECT_THAT(with("events.0.migrate.to=c"), HasSubstr("host 'c' is unreachable from 'a'"));
-  EXPECT_THAT(with("events.0.migrate.to=a"), HasSubstr("is on host 'a' already"));
-  EXPECT_THAT(with("events.0.migrate.vm=w"), HasSubstr("there is no VM 'w'; there are: v"));
-  EXPECT_THAT(with("events.0.at=1h"), HasSubstr("is not before the end of the run"));
-  EXPECT_THAT(with("vms.v.content.zero=90%"), HasSubstr("the shares sum to 160% instead of 100%"));
-  EXPECT_THAT(with("topology.links.0.name=b"), HasSubstr("a host or switch is named 'b' too"));
-  EXPECT_THAT(with("topology.mtu=1GiB"), HasSubstr("the MTU must be from 576 B to 65000 B"));
-  EXPECT_THAT(with("topology.links.0.rate=0bit/s"), HasSubstr("must be above 0"));
-  EXPECT_THAT(refused(std::string(minimal) + "faults:\n  - {at: 1s, cut: b--a}\n"),
-              HasSubstr("test.yaml:12:14: there is no link 'b--a'; did you mean 'a--b'?"));
-  EXPECT_THAT(refused(std::string(minimal) + "faults:\n  - {cut: a--b}\n"), HasSubstr("'at' is missing"));
+  EXPECT_SNAPSHOT(with("vms.v.host=z"));
+  EXPECT_SNAPSHOT(with("topology.links.0.between=[a, q]"));
+  EXPECT_SNAPSHOT(with("topology.links.0.between=[a, a]"));
+  EXPECT_SNAPSHOT(with("vms.v.memory=2GiB"));
+  EXPECT_SNAPSHOT(with("vms.v.memory=768MiB"));
+  EXPECT_SNAPSHOT(with("events.0.migrate.to=c"));
+  EXPECT_SNAPSHOT(with("events.0.migrate.to=a"));
+  EXPECT_SNAPSHOT(with("events.0.migrate.vm=w"));
+  EXPECT_SNAPSHOT(with("events.0.at=1h"));
+  EXPECT_SNAPSHOT(with("vms.v.content.zero=90%"));
+  EXPECT_SNAPSHOT(with("topology.links.0.name=b"));
+  EXPECT_SNAPSHOT(with("topology.mtu=1GiB"));
+  EXPECT_SNAPSHOT(with("topology.links.0.rate=0bit/s"));
+  EXPECT_SNAPSHOT(refused(std::string(minimal) + "faults:\n  - {at: 1s, cut: b--a}\n"));
+  EXPECT_SNAPSHOT(refused(std::string(minimal) + "faults:\n  - {cut: a--b}\n"));
 }
 
 TEST(Load, ThresholdsAreOnMetricsThatExist) {

@@ -6,6 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+TESTS = Path(__file__).resolve().parents[2]
 AWKWARD = ["", "no newline", "two\n\n", "=== T.test_b\n\\escaped\n", "carriage\r\nreturn \x1b ü"]
 
 
@@ -19,7 +20,7 @@ class Snapshots(unittest.TestCase):
         for name, texts in tests.items():
             source += f"  def test_{name}(self):\n    for text in {texts!a}: snapshot.expect_snapshot(self, text)\n"
         (self.directory / "sample.py").write_text(source + "unittest.main()\n")
-        environment = os.environ | {"PYTHONPATH": str(Path(__file__).resolve().parent), "DWCP_UPDATE_SNAPSHOTS": update}
+        environment = os.environ | {"PYTHONPATH": str(TESTS), "DWCP_UPDATE_SNAPSHOTS": update}
         command = [sys.executable, "-B", self.directory / "sample.py", *selected]
         return subprocess.run(command, env=environment, capture_output=True).returncode == 0
 

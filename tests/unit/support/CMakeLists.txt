@@ -1,0 +1,5 @@
+dwcp_test(snapshot SOURCES snapshot_test.cpp LIBS dwcp::native)
+find_program(DWCP_SYSTEM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
+if(DWCP_SYSTEM_PYTHON)
+  add_test(NAME snapshot.python COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/snapshot_test.py)
+endif()
