@@ -12,7 +12,7 @@ dwcp_component(cli_agent
     fence_check.cpp log_limit.cpp reload.cpp ../cluster/backup.cpp ../cluster/edge_status.cpp ../cluster/health_view.cpp ../cluster/pki_requests.cpp
     ../cluster/cloud_init.cpp ../replication/direct_restore.cpp ../replication/image_files.cpp ../replication/restore.cpp
     ../rollout/requests.cpp ../rollout/view.cpp
-    ../replication/recovery.cpp ../replication/replicate.cpp ../replication/view.cpp
+    ../replication/recovery.cpp ../replication/replicate.cpp ../replication/sync.cpp ../replication/view.cpp
   PUBLIC dwcp::agent dwcp::reports
   PRIVATE dwcp::build_info PkgConfig::libssl PkgConfig::libcrypto ${libvirt} nlohmann_json::nlohmann_json)
 # Tests bring another hypervisor; the linker leaves this one out only when it is an object of its own.

@@ -23,6 +23,7 @@ Run setup_replicate(CLI::App& app) {
           "a hook of the replica's host to run after a failover; '' for none"),
       app.add_flag("--wait", o->wait, "wait until the replica is in sync")};
   const std::vector<CLI::Option*> actions{
+      app.add_flag("--sync", o->sync, "make a recovery point now, and wait for it"),
       app.add_flag("--verify", o->verify, "compare the replica with the guest's disks, and repair it"),
       app.add_flag("--discard", o->discard, "delete the disks that were preserved after a failover"),
       app.add_flag("--off", o->off, "stop replication, and delete the replica; a bucket keeps its points")};
@@ -43,7 +44,7 @@ Run setup_replicate(CLI::App& app) {
     for (const CLI::Option* action : actions)
       for (const CLI::Option* other : all)
         if (other != action && action->count() > 0 && other->count() > 0 &&
-            !(o->verify && other->get_name() == "--wait"))
+            !((o->verify || o->sync) && other->get_name() == "--wait"))
           throw Error(Errc::bad_value, action->get_name() + " excludes " + other->get_name() + "; use two commands");
     return run_replicate(*o);
   };

@@ -4,6 +4,7 @@
 #include "cli/replication/progress.hpp"
 #include "cli/replication/requests.hpp"
 #include "cli/replication/restore.hpp"
+#include "cli/replication/sync.hpp"
 #include "cli/replication/view.hpp"
 
 namespace dwcp::cli {
@@ -68,7 +69,8 @@ ExitCode recover_guests(const RecoveryOptions& options, const char* target, Orde
   if (options.point)
     body["point"] = node::to_text(flag_value("--point", past_time(*options.point, std::time(nullptr))));
   ApiClient client(options.socket);
-  OrderedJson result = client.ask("POST", target, body);
+  OrderedJson result = update == update_failover ? request_failover(client, body, options.json, limit)
+                                                 : client.ask("POST", target, body);
   OrderedJson& entries = result.at("guests");
   std::vector<OrderedJson*> waiting;
   for (OrderedJson& entry : entries) waiting.push_back(&entry);

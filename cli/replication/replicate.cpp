@@ -1,6 +1,7 @@
 #include "cli/replication/progress.hpp"
 #include "cli/replication/requests.hpp"
 #include "cli/replication/restore.hpp"
+#include "cli/replication/sync.hpp"
 #include "cli/replication/view.hpp"
 #include "engine/archive/url.hpp"
 
@@ -30,8 +31,8 @@ OrderedJson await_replica(ApiClient& client, const std::string& target, OrderedJ
   WaitProgress progress(client, options.json);
   for (Duration healthy_at{0};; current = client.ask("GET", target)) {
     const std::string state = exact_text(current, "state"), problem = text_of(current, "problem");
-    if (state == "replicating" && whole_of(current, "point_count") > 0 && !current.value("verifying", false))
-      return current;
+    const bool in_sync = state == "replicating" || state == "guest_off";
+    if (in_sync && whole_of(current, "point_count") > 0 && !current.value("verifying", false)) return current;
     const std::string status =
         text_of(current, "guest") + ": " + replication_state(current) + (problem.empty() ? "" : ": " + problem);
     if (state == "syncing" || state == "replicating" || state == "paused") healthy_at = progress.elapsed();
@@ -103,6 +104,17 @@ ExitCode replicate_to_bucket(const ReplicateOptions& options, const OrderedJson&
   return ExitCode::passed;
 }
 
+ExitCode sync_guest(const ReplicateOptions& options, bool bucket) {
+  ApiClient client(options.socket);
+  const OrderedJson sync = await_sync(client, options.vm, {{"bucket", bucket}}, options.json);
+  if (options.json)
+    std::cout << sync.dump() << '\n';
+  else
+    std::cout << text_of(sync, "guest") << " has a new recovery point " << (bucket ? "in " : "on ")
+              << text_of(sync, "to") << '\n';
+  return ExitCode::passed;
+}
+
 bool means_bucket(const ReplicateOptions& options) {
   if (options.bucket || options.to) return options.bucket || archive::is_url(*options.to);
   return !options.discard && !sole_archive(options.socket, options.vm).is_null();
@@ -121,9 +133,10 @@ OrderedJson sole_archive(const std::string& socket, const std::string& vm) {
 
 ExitCode run_replicate(const ReplicateOptions& options) {
   const OrderedJson body = replication_request(options);
-  if (options.vm.empty() &&
-      (!body.empty() || options.off || options.discard || options.verify || options.wait || options.bucket))
+  if (options.vm.empty() && (!body.empty() || options.off || options.discard || options.verify || options.sync ||
+                             options.wait || options.bucket))
     throw Error(Errc::bad_value, "name a guest: dwcp replicate VM ...");
+  if (options.sync) return sync_guest(options, means_bucket(options));
   if (means_bucket(options)) return replicate_to_bucket(options, body);
   const std::string target =
       options.vm.empty() ? "/v1/replications" : "/v1/guests/" + segment(options.vm) + "/replication";

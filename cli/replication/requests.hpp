@@ -13,7 +13,7 @@ struct ReplicateOptions {
   std::optional<std::string> to, rpo, keep, keep_space, max_data_loss, hook;
   std::optional<unsigned> start_order;
   bool quiesce = false, no_quiesce = false, bucket = false;
-  bool wait = false, verify = false, off = false, force = false, discard = false, json = false;
+  bool wait = false, sync = false, verify = false, off = false, force = false, discard = false, json = false;
 };
 
 struct RecoveryOptions {

@@ -12,18 +12,6 @@ namespace {
 
 node::ArchiveUploads& uploads_of(Service& service) { return service.cluster.node().replication().archives(); }
 
-node::ReplicationPolicy archive_named(Service& service, const std::string& guest) {
-  std::vector<node::ReplicationPolicy> found;
-  for (const auto& [uuid, policy] : uploads_of(service).policies().all())
-    if (uuid == guest || policy.vm.text == guest) found.push_back(policy);
-  if (found.empty())
-    throw Error(Errc::not_found, "no guest '" + guest + "' is replicated to a bucket; start with 'dwcp replicate " +
-                                     guest + " --to URL'");
-  if (found.size() > 1)
-    throw Error(Errc::ownership_conflict, "several guests are named '" + guest + "'; specify the UUID");
-  return found.front();
-}
-
 std::string uploading_host(Service& service, const std::string& uuid) {
   const acp::Guest* entry = service.cluster.node().registry().known().guest(uuid);
   return entry ? entry->owner.text : "";
@@ -53,6 +41,18 @@ Task<Json> ask_uploading_host(Service& service, std::string host, std::string ta
 }
 
 }  // namespace
+
+node::ReplicationPolicy archive_named(Service& service, const std::string& guest) {
+  std::vector<node::ReplicationPolicy> found;
+  for (const auto& [uuid, policy] : uploads_of(service).policies().all())
+    if (uuid == guest || policy.vm.text == guest) found.push_back(policy);
+  if (found.empty())
+    throw Error(Errc::not_found, "no guest '" + guest + "' is replicated to a bucket; start with 'dwcp replicate " +
+                                     guest + " --to URL'");
+  if (found.size() > 1)
+    throw Error(Errc::ownership_conflict, "several guests are named '" + guest + "'; specify the UUID");
+  return found.front();
+}
 
 Task<Response> get_archives(Service& service, const Call& call) {
   node::Node& node = service.cluster.node();

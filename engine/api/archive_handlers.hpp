@@ -2,8 +2,12 @@
 #pragma once
 
 #include "engine/api/handlers.hpp"
+#include "engine/node/replication/policy.hpp"
 
 namespace dwcp::api {
+
+// By name or UUID. Throws Error: not_found, ownership_conflict.
+node::ReplicationPolicy archive_named(Service& service, const std::string& guest);
 
 Task<Response> get_archives(Service& service, const Call& call);
 Task<Response> get_archive(Service& service, const Call& call);

@@ -9,6 +9,7 @@
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_documents.hpp"
 #include "engine/api/rollout_documents.hpp"
+#include "engine/api/sync_handlers.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -152,8 +153,8 @@ std::vector<Schema> migration_schemas() {
 std::vector<Schema> with_operation_schemas(std::vector<Schema> others) {
   for (const std::vector<Schema>& more :
        {health_schemas(), edge_schemas(), pki_schemas(), backup_schemas(), cache_schemas(), migration_schemas(),
-        report_schemas(), query_schemas(), replication_schemas(), archive_schemas(), cost_schemas(), history_schemas(),
-        rollout_schemas()})
+        report_schemas(), query_schemas(), replication_schemas(), archive_schemas(), sync_schemas(), cost_schemas(),
+        history_schemas(), rollout_schemas()})
     others.insert(others.end(), more.begin(), more.end());
   return others;
 }

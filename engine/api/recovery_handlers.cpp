@@ -4,6 +4,7 @@
 #include "engine/api/operation_schemas.hpp"
 #include "engine/api/replication_documents.hpp"
 #include "engine/api/replication_handlers.hpp"
+#include "engine/api/sync_handlers.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/replication/service.hpp"
 
@@ -75,6 +76,7 @@ class Recovery {
     if (action_ == Action::drill) {
       entry["drill"] = drill_json(node::drill_view(node_.replication().drill(policy.guest, drill_)));
     } else {
+      if (!failover_.point && !failover_.confirm_lost) co_await require_last_round(service_, policy);
       const auto point = co_await node_.replication().failover(policy.guest, failover_);
       entry["point"] = node::to_text(point.time);
     }

@@ -7,6 +7,7 @@
 #include "engine/api/history_handlers.hpp"
 #include "engine/api/replication_handlers.hpp"
 #include "engine/api/rollout_handlers.hpp"
+#include "engine/api/sync_handlers.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -129,6 +130,10 @@ const std::vector<Route>& routes() {
       named("discardPreservedDisks", {"POST", "/v1/guests/{guest}/replication/discard", Role::admin,
                                       "Deletes the disks that a guest had before a failover", "", "Replication", "",
                                       200, discard_preserved, here}),
+      named("createSync", {"POST", "/v1/guests/{guest}/syncs", Role::mover, "Makes a recovery point now", "SyncRequest",
+                           "Sync", "", 202, post_sync, here}),
+      named("getSync", {"GET", "/v1/guests/{guest}/syncs/{id}", Role::viewer, "Whether that recovery point exists", "",
+                        "Sync", "", 200, get_sync, here}),
       named("listArchives", {"GET", "/v1/archives", Role::viewer, "All guests that are replicated to buckets", "",
                              "Archive", "archives", 200, get_archives, here}),
       named("getArchive", {"GET", "/v1/guests/{guest}/archive", Role::viewer, "A guest's replication to a bucket", "",

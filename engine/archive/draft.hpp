@@ -25,6 +25,7 @@ class ChunkSet {
   void add(std::uint64_t first, std::uint64_t end);
   ChunkNumbers take_batch();
   std::uint64_t size() const { return blocks_.size().value / replication::block_size; }
+  replication::BlockSet& blocks() { return blocks_; }
 
  private:
   replication::BlockSet blocks_;  // a block stands for a chunk

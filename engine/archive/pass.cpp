@@ -1,23 +1,19 @@
 #include "engine/archive/pass.hpp"
 
 #include "engine/archive/parallel.hpp"
-#include "engine/replication/attempt.hpp"
 
 namespace dwcp::archive {
 namespace {
 
-constexpr Duration snapshot_time = std::chrono::seconds(10);  // libvirt makes other jobs wait for 30 s at most
-constexpr std::size_t segments_indexed_ahead = 96;            // a tenth of the BlobIndex
+constexpr std::size_t segments_indexed_ahead = 96;  // a tenth of the BlobIndex
 
 }  // namespace
 
 Task<void> Pass::run(replication::Mark committed) {
   co_await index_previous_segments();
-  std::function<Task<void>(platform::Scope&)> body = std::bind_front(&Pass::with_snapshot, this, committed);
-  const Failure failure = co_await replication::attempt(platform::in_scope(platform_, std::move(body)));
-  source_.has_snapshot = false;
-  co_await packs_.finish();
-  if (failure.code) throw Error(failure);
+  draft_.entry.time = platform_.wall_time();
+  replication::SnapshotPass pass(platform_, hypervisor_, source_, *this);
+  co_await pass.run(replication::SnapshotPass::Series::bucket, draft_.mark, committed);
 }
 
 Task<void> Pass::index_previous_segments() {
@@ -34,28 +30,20 @@ Task<void> Pass::index_previous_segments() {
   co_await for_each_index(platform_, wanted.size(), small_requests_at_once, load);
 }
 
-Task<void> Pass::with_snapshot(replication::Mark committed, platform::Scope& scope) {
-  uploads_ = &scope;
-  if (source_.must_yield()) throw Error(Errc::ownership_conflict, "a migration is in progress");
-  const replication::Mark even_mark = replication::random_id(platform_) << 1;
-  const replication::SnapshotOptions options{even_mark, draft_.mark, committed, source_.quiesce};
-  draft_.entry.time = platform_.wall_time();
-  draft_.entry.quiesced = options.quiesce;
-  source_.has_snapshot = true;
-  const std::shared_ptr<replication::Snapshot> snapshot = co_await hypervisor_.snapshot(source_.vm, options);
-  const Failure failure = co_await replication::attempt(read(*snapshot));
-  co_await snapshot->close();
-  source_.has_snapshot = false;
-  if (failure.code) throw Error(failure);
-  draft_.mark = options.mark;
-  const IndexedTask store = std::bind_front(&Pass::store_segment, this);
-  co_await for_each_index(platform_, updates_.size(), small_requests_at_once, store);
-  co_await packs_.flush(scope);
+Task<void> Pass::store(replication::SnapshotPass& pass) {
+  draft_.mark = source_.last_snapshot.mark;
+  draft_.entry.quiesced = source_.last_snapshot.quiesced;
+  std::vector<SegmentPlace> places;
+  for (const auto& [place, update] : updates_) places.push_back(place);
+  const IndexedTask store_one = [&](std::size_t i) { return store_segment(places[i]); };
+  co_await for_each_index(platform_, places.size(), small_requests_at_once, store_one);
+  co_await packs_.flush(pass.uploads());
 }
 
-Task<void> Pass::read(replication::Snapshot& snapshot) {
+Task<void> Pass::read(replication::SnapshotPass& pass) {
+  uploads_ = &pass.uploads();
+  const replication::Snapshot& snapshot = pass.snapshot();
   const Manifest& manifest = snapshot.manifest();
-  if (manifest.uuid != repository_.uuid) throw Error(Errc::not_found, "'" + source_.vm.text + "' is another guest now");
   if (disks_size(manifest) > disks_size_max)
     throw Error(Errc::refused, "the guest's disks exceed " + to_string(disks_size_max) + "; replicate it to a host");
   const std::size_t count = manifest.disks.size();
@@ -64,34 +52,40 @@ Task<void> Pass::read(replication::Snapshot& snapshot) {
   if (!tracked) draft_.begin_scan(manifest);
   if (!tracked && draft_.mark != 0) platform_.record("replication.resync", {{"vm", source_.vm.text}});
   draft_.manifest = manifest;
-  for (std::size_t disk = 0; disk < count; ++disk) co_await add_changes(snapshot, disk);
-  read_deadline_ = platform_.now() + snapshot_time;
-  for (std::size_t disk = 0; disk < count; ++disk) co_await read_disk(snapshot, disk, true);
+  for (std::size_t disk = 0; disk < count; ++disk) {
+    DiskDraft& state = draft_.disks[disk];
+    const std::function<void(replication::Extent)> add = [&state](replication::Extent extent) {
+      state.dirty.add(extent.offset / chunk_size, (extent.end() + chunk_size - 1) / chunk_size);
+    };
+    // Changes beyond the scan's position do not matter: the scan will read them.
+    co_await pass.list_changes(disk, std::min(manifest.disks[disk].size.value, state.scanned * segment_size), add);
+  }
+  for (std::size_t disk = 0; disk < count; ++disk) co_await read_disk(pass, disk, true);
   // Changed chunks come last, because they may change again during a long scan.
-  for (std::size_t disk = 0; disk < count && !draft_.is_scanning(); ++disk) co_await read_disk(snapshot, disk, false);
-}
-
-// Changes beyond the scan's position do not matter: the scan will read them.
-Task<void> Pass::add_changes(replication::Snapshot& snapshot, std::size_t disk) {
-  DiskDraft& state = draft_.disks[disk];
-  const std::uint64_t end = std::min(draft_.manifest.disks[disk].size.value, state.scanned * segment_size);
-  for (std::uint64_t offset = 0; offset < end;) {
-    const replication::ExtentPage page = co_await snapshot.changed(disk, offset);
-    for (const replication::Extent& extent : page.extents)
-      state.dirty.add(extent.offset / chunk_size, (std::min(extent.end(), end) + chunk_size - 1) / chunk_size);
-    offset = page.end;
+  for (std::size_t disk = 0; disk < count && !draft_.is_scanning(); ++disk) {
+    co_await clear_holes(pass, disk);
+    co_await read_disk(pass, disk, false);
   }
 }
 
-bool Pass::may_read() const {
-  return platform_.now() < read_deadline_ && !packs_.is_full() && !source_.must_yield() &&
-         !platform_.maybe("replication.short_pass");
+Task<void> Pass::clear_holes(replication::SnapshotPass& pass, std::size_t disk) {
+  DiskDraft& state = draft_.disks[disk];
+  const std::vector<replication::Extent> holes = co_await pass.take_holes(disk, state.dirty.blocks(), chunk_size);
+  for (const replication::Extent& hole : holes)
+    for (std::uint64_t chunk = hole.offset / chunk_size, end = hole.end() / chunk_size; chunk < end;) {
+      const std::size_t segment = chunk / segment_chunks;
+      const std::uint64_t stop = std::min(end, (segment + 1) * segment_chunks);
+      if (!state.segments[segment].is_hole())
+        for (auto& cleared = updates_[{disk, segment}].cleared; chunk < stop; ++chunk)
+          cleared.set(chunk % segment_chunks);
+      chunk = stop;
+    }
 }
 
-Task<void> Pass::read_disk(replication::Snapshot& snapshot, std::size_t disk, bool scanning) {
+Task<void> Pass::read_disk(replication::SnapshotPass& pass, std::size_t disk, bool scanning) {
   DiskDraft& state = draft_.disks[disk];
-  ChunkReader reader(platform_, repository_.cipher, {&snapshot, disk, draft_.manifest.disks[disk]});
-  while ((scanning ? state.can_scan() : state.dirty.size() > 0) && may_read()) {
+  ChunkReader reader(platform_, repository_.cipher, {&pass.snapshot(), disk, draft_.manifest.disks[disk]});
+  while ((scanning ? state.can_scan() : state.dirty.size() > 0) && pass.may_read()) {
     std::vector<ChunkNumbers> batches;
     if (scanning)
       batches = co_await reader.allocated(state.scanned++);
@@ -132,18 +126,18 @@ Task<void> Pass::store_chunks(std::size_t disk, ChunkReader& reader, ChunkNumber
   co_await compute_each(platform_, missing.size(), each, seal);
   for (std::size_t i = 0; i < refs.size(); ++i) {
     if (!sealed[i].empty()) refs[i] = store_blob(batch.ids[i], sealed[i]);
-    const std::size_t segment = batch.numbers[i] / segment_chunks;
-    if (updates_.empty() || updates_.back().disk != disk || updates_.back().segment != segment)
-      updates_.push_back({disk, segment});
-    updates_.back().chunks.emplace_back(batch.numbers[i] % segment_chunks, refs[i]);
+    updates_[{disk, batch.numbers[i] / segment_chunks}].chunks.emplace_back(batch.numbers[i] % segment_chunks, refs[i]);
   }
   co_await packs_.flush_if_large(*uploads_);
 }
 
-Task<void> Pass::store_segment(std::size_t update) {
-  BlobRef& slot = draft_.disks[updates_[update].disk].segments[updates_[update].segment];
+Task<void> Pass::store_segment(SegmentPlace place) {
+  BlobRef& slot = draft_.disks[place.first].segments[place.second];
+  const SegmentUpdate& update = updates_.at(place);
   Segment segment = co_await repository_.read_segment(slot);
-  for (const auto& [chunk, ref] : updates_[update].chunks) draft_.assign(segment[chunk], ref);
+  for (std::size_t chunk = 0; chunk < segment_chunks; ++chunk)
+    if (update.cleared[chunk]) draft_.assign(segment[chunk], BlobRef());
+  for (const auto& [chunk, ref] : update.chunks) draft_.assign(segment[chunk], ref);
   for (const BlobRef& chunk : segment) index_.add(chunk);
   if (std::ranges::all_of(segment, &BlobRef::is_hole)) co_return draft_.assign(slot, BlobRef());
   BlobId id;

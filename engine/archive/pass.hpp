@@ -1,20 +1,14 @@
-// One short snapshot of a round: reads what it can of a draft's backlog, and uploads it.
+// The bucket's side of one snapshot: reads what it can of a draft's backlog, and uploads it.
 #pragma once
 
 #include "engine/archive/pack_writer.hpp"
+#include "engine/replication/snapshot_pass.hpp"
 
 namespace dwcp::archive {
 
-// A guest on its host.
-struct Source {
-  VmId vm;
-  bool quiesce = false;
-  std::function<bool()> must_yield = {};  // ends the pass early
-  bool has_snapshot = false;
-  Bytes sent{0};
-};
+using Source = replication::Source;
 
-class Pass {
+class Pass final : private replication::PassSink {
  public:
   // The references outlive this object.
   Pass(const Repository& repository, replication::Replicating& hypervisor, BlobIndex& index, Source& source,
@@ -25,7 +19,7 @@ class Pass {
         index_(index),
         source_(source),
         draft_(std::move(draft)),
-        packs_(repository, hypervisor.spool_storage(), draft_, source.sent) {}
+        packs_(repository, hypervisor.spool_storage(), draft_, source.status.sent) {}
 
   // `committed` is the mark of the newest point.
   Task<void> run(replication::Mark committed);
@@ -33,21 +27,24 @@ class Pass {
   Draft take_draft() { return std::move(draft_); }
 
  private:
+  using SegmentPlace = std::pair<std::size_t, std::size_t>;  // disk and segment
   struct SegmentUpdate {
-    std::size_t disk, segment;
-    std::vector<std::pair<std::size_t, BlobRef>> chunks = {};
+    std::bitset<segment_chunks> cleared;
+    std::vector<std::pair<std::size_t, BlobRef>> chunks;
   };
 
+  Task<void> read(replication::SnapshotPass& pass) override;
+  Task<void> store(replication::SnapshotPass& pass) override;
+  Task<void> finish() override { return packs_.finish(); }
+  bool is_full() const override { return packs_.is_full(); }
+
   Task<void> index_previous_segments();
-  Task<void> with_snapshot(replication::Mark committed, platform::Scope& scope);
-  Task<void> read(replication::Snapshot& snapshot);
-  Task<void> add_changes(replication::Snapshot& snapshot, std::size_t disk);
-  Task<void> read_disk(replication::Snapshot& snapshot, std::size_t disk, bool scanning);
+  Task<void> clear_holes(replication::SnapshotPass& pass, std::size_t disk);
+  Task<void> read_disk(replication::SnapshotPass& pass, std::size_t disk, bool scanning);
   Task<void> store_chunks(std::size_t disk, ChunkReader& reader, ChunkNumbers numbers);
-  Task<void> store_segment(std::size_t update);
+  Task<void> store_segment(SegmentPlace place);
   std::optional<BlobRef> find_stored(BlobId id) const;
   BlobRef store_blob(BlobId id, ByteSpan sealed);
-  bool may_read() const;
 
   const Repository& repository_;
   platform::Platform& platform_;
@@ -57,8 +54,7 @@ class Pass {
   Draft draft_;
   PackWriter packs_;
   platform::Scope* uploads_ = nullptr;
-  std::vector<SegmentUpdate> updates_;  // at most one per segment
-  TimePoint read_deadline_;
+  std::map<SegmentPlace, SegmentUpdate> updates_;
 };
 
 }  // namespace dwcp::archive

@@ -75,7 +75,7 @@ Task<void> Writer::commit(Duration keep) {
   const std::set<Sequence> pinned = co_await read_pins(repository_);
   apply_retention(point, keep, pinned);
   const Bytes size = co_await repository_.create_point(point);
-  source_.sent += size;
+  source_.status.sent += size;
   // The number may have been free only because another writer has used and pruned it. Such a point is never listed.
   std::vector<Sequence> stored = co_await repository_.list_points();
   if (stored.empty() || stored.back() != point.sequence())
@@ -83,9 +83,11 @@ Task<void> Writer::commit(Duration keep) {
   head_ = {std::move(point), stored.back(), {}};
   draft_.reset();
   distrusted_ = false;
-  platform.record("replication.archived", {{"vm", source_.vm.text},
-                                           {"bytes", source_.sent - std::exchange(reported_, source_.sent)},
-                                           {"took_ns", platform.now() - round_began_}});
+  source_.point_added();
+  platform.record("replication.archived",
+                  {{"vm", source_.vm.text},
+                   {"bytes", source_.status.sent - std::exchange(reported_, source_.status.sent)},
+                   {"took_ns", platform.now() - round_began_}});
   co_await prune(repository_, head_.point, std::move(stored));
 }
 

@@ -34,7 +34,7 @@ class Writer {
   Source& source_;
   Head head_;
   std::optional<Draft> draft_;
-  Bytes reported_{0};  // of source_.sent
+  Bytes reported_{0};  // of the bytes sent
   TimePoint round_began_;
   bool distrusted_ = false;
 };

@@ -18,13 +18,19 @@ class BlockSet {
   bool remove(Extent extent);
   // Removes and returns the lowest blocks.
   std::vector<Extent> take(std::size_t blocks_max);
+  // The first runs of at least `length_min` bytes from `offset` on, cut off `span` bytes after the start of the first.
+  std::vector<Extent> runs(std::uint64_t offset, std::uint64_t span, std::uint64_t length_min) const;
 
   bool empty() const { return count_ == 0; }
   Bytes size() const { return Bytes(count_ * block_size); }
 
  private:
   static constexpr std::uint64_t group_size = 4096;
-  std::map<std::uint64_t, std::bitset<group_size>> groups_;
+  using Bits = std::bitset<group_size>;
+  // The bits of a group that `extent` touches.
+  static Bits mask_of(std::uint64_t group, Extent extent);
+
+  std::map<std::uint64_t, Bits> groups_;
   std::uint64_t count_ = 0;
 };
 

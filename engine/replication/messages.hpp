@@ -6,6 +6,7 @@
 //   digests   DigestRequest  -> DigestWindow
 //   data      Batch                            overrides the batches that were answered before it was sent
 //   lookup    see cache_lookup.hpp             like data, from the content cache
+//   zeros     ZeroRanges                       like data; only if the head has an extension
 //   commit    Commit
 //
 // A source that appends its revision to the opening message gets a ReplicaHead with an extension. Only then may it use
@@ -22,7 +23,7 @@ namespace dwcp::replication {
 
 constexpr std::byte session_opening{66}, protocol_version{2}, protocol_revision{1};
 
-enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit, lookup };
+enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit, lookup, zeros = 32 };
 
 struct RequestHeader {
   std::uint64_t call = 0;

@@ -69,6 +69,11 @@ struct SnapshotOptions {
   bool quiesce = false;  // freeze the guest's file systems for the instant, or fail
 };
 
+// Whether a snapshot with these options ends the tracking for `mark`.
+constexpr bool is_obsolete(Mark mark, const SnapshotOptions& options) {
+  return same_series(mark, options.mark) && mark != options.mark && mark != options.since && mark != options.keep;
+}
+
 // All disks at one instant. It never blocks or fails the guest's writes: it fails itself instead, in read() or close().
 class Snapshot : public Disks {
  public:
@@ -77,6 +82,12 @@ class Snapshot : public Disks {
   // process.
   virtual bool is_tracked(std::size_t disk) const = 0;
   virtual Task<ExtentPage> changed(std::size_t disk, std::uint64_t offset) = 0;
+  // As allocated() from the start of `range`, but it need not look beyond its end.
+  virtual Task<ExtentPage> allocated_in(std::size_t disk, Extent range) { return allocated(disk, range.offset); }
+  // The guest is shut off. It may start at any time; close() then fails, as after any other change to its disks.
+  virtual bool is_stopped() const { return false; }
+  // What the operator must do although snapshots succeed; usually empty.
+  virtual std::string warning() const { return {}; }
 };
 
 struct DiskWrite {
@@ -123,9 +134,12 @@ class Replicating {
 
   // On the guest's host. The first throws Error(refused) with the reason if the guest cannot be replicated.
   virtual Task<void> check_replicable(VmId vm) = 0;
-  // Of a running or paused guest. Throws Error(ownership_conflict) at once while a backup or migration is in progress.
+  // Of a guest in any state. Throws Error(ownership_conflict) at once while a backup or migration is in progress.
   // It may wait until another snapshot of the guest is closed.
   virtual Task<std::shared_ptr<Snapshot>> snapshot(VmId vm, SnapshotOptions options) = 0;
+  // Whether the guest is shut off, and is known to have the disks and the manifest of the snapshot `since`. Reads no
+  // disk contents.
+  virtual Task<bool> is_unchanged(VmId vm, Mark since) = 0;
   virtual Task<void> stop_tracking(VmId vm) = 0;
 
   // On the replica's host. Creates, resizes and deletes the replica's images durably so that they match `manifest`; new

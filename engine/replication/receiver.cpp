@@ -3,6 +3,7 @@
 #include <set>
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/cache_lookup.hpp"
+#include "engine/replication/zero_ranges.hpp"
 
 namespace dwcp::replication {
 namespace {
@@ -80,6 +81,7 @@ Task<void> Receiver::dispatch(RequestKind kind, Slice body, ByteVector& reply) {
   if (!round_->manifest) throw Error(Errc::protocol_error, "the round has no manifest");
   if (kind == RequestKind::data) co_return co_await take_batch(deserialize<Batch>(body.bytes()).value());
   if (kind == RequestKind::lookup && round_->cached) co_return co_await look_up(std::move(body), reply);
+  if (kind == RequestKind::zeros) co_return co_await take_zeros(std::move(body));
   if (kind == RequestKind::commit) co_return co_await commit(deserialize<Commit>(body.bytes()).value());
   if (kind != RequestKind::digests) throw Error(Errc::protocol_error, "unknown replication request");
   reply = co_await digests(deserialize<DigestRequest>(body.bytes()).value());
@@ -134,6 +136,30 @@ Task<void> Receiver::take_batch(Batch batch) {
   if (round.cached && round.base == 0 && !encrypted) co_await round.cached->add(blocks_of(writes));
 }
 
+Task<void> Receiver::take_zeros(Slice request) {
+  OpenRound& round = *round_;
+  round.received += Bytes(request.size());
+  const ZeroRanges zeros = parse_zero_ranges(request.bytes(), *round.manifest);
+  const DiskLayout disk = round.manifest->disks[disk_index(*round.manifest, zeros.disk)];
+  BlockSet blocks;
+  add_written(blocks, round.spooled[disk.name], zeros.extents);
+  if (replica_.is_frozen() || !replica_.index().pending.empty()) {
+    for (const Extent& extent : zeros.extents) blocks.add(extent);  // the images are not those of the newest point
+  } else {
+    Manifest base = *round.manifest;
+    if (round.base != 0) base = co_await replica_.files().manifest(replica_.index().current->manifest_hash);
+    if (const auto existing = find_same_disk(base.disks, disk)) {
+      const auto images = co_await replica_.images(base);
+      const DiskView image{images.get(), *existing, base.disks[*existing]};
+      co_await add_allocated(blocks, image, zeros.extents);
+    }
+  }
+  while (!blocks.empty()) {
+    Batch batch = co_await take_zero_batch(platform_.compute(), disk, blocks);
+    co_await stage(std::move(batch));
+  }
+}
+
 Task<void> Receiver::look_up(Slice request, ByteVector& reply) {
   round_->received += Bytes(request.size());
   const Lookup lookup = parse_lookup(request.bytes(), *round_->manifest);
@@ -167,6 +193,8 @@ Task<std::vector<DiskWrite>> Receiver::stage(Batch batch) {
     round.point.log = random_id(platform_);
     round.spool = co_await replica_.files().log(round.point, manifest);
   }
+  for (const DiskWrite& write : writes)
+    if (!write.data.empty()) round.spooled[batch.disk].add(write.extent);
   co_await round.spool->append(std::move(batch));
   co_return writes;
 }

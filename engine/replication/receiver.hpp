@@ -32,6 +32,7 @@ class Receiver {
     StoredPoint point = {};
     std::optional<Manifest> manifest = {};
     std::shared_ptr<BatchLog> spool = {};
+    std::map<std::string, BlockSet> spooled = {};  // by disk: the blocks with data
     Bytes received{0};
     Bytes staged{0};  // encoded, with the blocks from the cache
     std::shared_ptr<cache::Partition> cached = {};
@@ -43,6 +44,7 @@ class Receiver {
   Task<void> take_manifest(Manifest manifest);
   Task<ByteVector> digests(DigestRequest request);
   Task<void> take_batch(Batch batch);
+  Task<void> take_zeros(Slice request);
   Task<void> look_up(Slice request, ByteVector& reply);
   Task<std::vector<DiskWrite>> stage(Batch batch);
   Task<void> commit(Commit commit);

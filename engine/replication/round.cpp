@@ -1,26 +1,13 @@
 #include "engine/replication/round.hpp"
 
-#include "engine/replication/attempt.hpp"
 #include "engine/replication/cache_lookup.hpp"
+#include "engine/replication/zero_ranges.hpp"
 
 namespace dwcp::replication {
 namespace {
 
-constexpr Duration snapshot_time = std::chrono::seconds(10);  // libvirt makes other jobs wait for 30 s at most
 constexpr Duration verification_step = std::chrono::seconds(1);
 constexpr Bytes lookup_worthwhile = KiB(128);  // encoded; less is not worth a round trip of lag
-
-Error yielded() { return {Errc::ownership_conflict, "a migration is in progress"}; }
-
-Task<void> add_changes(Snapshot& snapshot, std::size_t disk, BlockSet& dirty) {
-  const std::uint64_t size = snapshot.manifest().disks[disk].size.value;
-  for (std::uint64_t offset = 0; offset < size;) {
-    const ExtentPage page = co_await snapshot.changed(disk, offset);
-    for (const Extent& extent : page.extents)
-      if (extent.offset < size) dirty.add({extent.offset, std::min(extent.length, size - extent.offset)});
-    offset = page.end;
-  }
-}
 
 }  // namespace
 
@@ -31,7 +18,7 @@ Task<Slice> Round::call(RequestKind kind, ByteVector body) {
 }
 
 Task<void> Round::send(RequestKind kind, ByteVector body) {
-  if (source_.must_yield()) throw yielded();
+  source_.check_turn();
   if (kind == RequestKind::data && head_.has_cache && (syncing_ || Bytes(body.size()) >= lookup_worthwhile)) {
     Batch batch = deserialize<Batch>(std::exchange(body, {})).value();
     co_return co_await send_uncached(std::move(batch));
@@ -49,28 +36,30 @@ Task<void> Round::send_uncached(Batch batch) {
   if (rest) co_await call(RequestKind::data, serialize(*rest));
 }
 
-Task<void> Round::run(Epoch epoch) {
+Task<void> Round::begin(Epoch epoch) {
   const TimePoint asked = platform_.now();
   const Slice reply = co_await call(RequestKind::begin, serialize(epoch));
-  const TimePoint began = platform_.now();
+  began_ = platform_.now();
   head_ = deserialize<ReplicaHead>(reply.bytes()).value();
-  if (head_.mark == 0)
-    source_.newest_point.reset();
-  else if (!source_.newest_point)
-    source_.newest_point = asked - std::clamp<Duration>(head_.age, Duration(0), std::chrono::years(100));
+  source_.point_found(head_.mark, asked - std::clamp<Duration>(head_.age, Duration(0), std::chrono::years(100)));
+}
 
-  do {
-    co_await pass();
-  } while (is_comparing() || source_.status.backlog > Bytes(0));
-  const Commit commit{mark_, taken_at_ - began, quiesced_};
+Task<Progress> Round::advance(std::uint64_t after_sequence) {
+  co_await run_pass();
+  if (is_comparing() || source_.status.backlog > Bytes(0))
+    co_return syncing_ ? Progress::syncing : Progress::catching_up;
+  const Instant& last = source_.last_snapshot;
+  Commit commit{last.mark, last.time - began_, last.quiesced};
+  if (head_.extension) commit.after_sequence = after_sequence;
   co_await send(RequestKind::commit, serialize(commit));
-  source_.newest_point = taken_at_;
-  ++source_.status.points;
+  source_.point_added();
   advance_verification();
+  co_return Progress::committed;
 }
 
 Task<void> Round::fetch_digests(DiskWork& disk) {
-  const DigestRequest request{disk.layout.name, disk.compared, disk.verifying ? verification_step : snapshot_time / 2};
+  DigestRequest request{disk.layout.name, disk.compared, disk.verifying ? verification_step : snapshot_time / 2};
+  if (head_.extension) request.allow_stored = !disk.verifying;
   const Slice reply = co_await call(RequestKind::digests, serialize(request));
   disk.window = deserialize<DigestWindow>(reply.bytes()).value();
   if (disk.window.end <= disk.compared || disk.window.end > disk.compare_end || disk.window.end % chunk_size != 0 ||
@@ -79,36 +68,16 @@ Task<void> Round::fetch_digests(DiskWork& disk) {
   if (disk.verifying) disk.compare_end = disk.window.end;
 }
 
-Task<void> Round::pass() {
+Task<void> Round::run_pass() {
   std::shared_ptr<void> slot;
   if (syncing_) slot = co_await link_.bulk_slot();
   for (DiskWork& disk : disks_)
     if (disk.is_comparing() && disk.compared >= disk.window.end) co_await fetch_digests(disk);
-  if (source_.must_yield()) throw yielded();
-
-  Upload upload(platform_, hypervisor_, std::bind_front(&Round::send, this));
-  std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) {
-    return with_snapshot(upload, scope);
-  };
-  source_.has_snapshot = true;
-  const Failure failure = co_await attempt(platform::in_scope(platform_, std::move(body)));
-  source_.has_snapshot = false;
-  co_await upload.finish();
-  if (failure.code) throw Error(failure);
-  source_.status.problem.clear();
+  upload_.emplace(platform_, hypervisor_, std::bind_front(&Round::send, this));
+  SnapshotPass pass(platform_, hypervisor_, source_, *this);
+  co_await pass.run(SnapshotPass::Series::replica, mark_ != 0 ? mark_ : head_.mark, head_.mark);
+  mark_ = source_.last_snapshot.mark;
   report_progress();
-}
-
-Task<void> Round::with_snapshot(Upload& upload, platform::Scope& scope) {
-  const SnapshotOptions options{random_id(platform_), mark_ != 0 ? mark_ : head_.mark, head_.mark, source_.quiesce};
-  taken_at_ = platform_.now();
-  const std::shared_ptr<Snapshot> snapshot = co_await hypervisor_.snapshot(source_.vm, options);
-  const Failure failure = co_await attempt(read(*snapshot, upload, scope));
-  co_await snapshot->close();
-  source_.has_snapshot = false;
-  if (failure.code) throw Error(failure);
-  mark_ = options.mark;
-  quiesced_ = options.quiesce;
 }
 
 void Round::plan(const Snapshot& snapshot) {
@@ -136,40 +105,77 @@ void Round::plan(const Snapshot& snapshot) {
   }
 }
 
-Task<void> Round::read(Snapshot& snapshot, Upload& upload, platform::Scope& scope) {
+Task<void> Round::read(SnapshotPass& pass) {
+  Snapshot& snapshot = pass.snapshot();
   const Manifest& manifest = snapshot.manifest();
-  if (manifest.uuid != source_.uuid) throw Error(Errc::not_found, "'" + source_.vm.text + "' is another guest now");
   if (mark_ == 0) plan(snapshot);
   if (!std::ranges::equal(manifest.disks, disks_, {}, {}, &DiskWork::layout))
     throw Error(Errc::ownership_conflict, "the guest's disks have changed; the round restarts");
   const std::uint64_t hash = hash_of(manifest);
-  upload.start(scope, manifest, std::exchange(head_.manifest_hash, hash) != hash);
+  upload_->start(pass.uploads(), manifest, std::exchange(head_.manifest_hash, hash) != hash);
 
   std::vector<DiskView> views;
   for (DiskWork& disk : disks_) {
     const std::size_t index = views.size();
     views.push_back({&snapshot, index, disk.layout});
+    const std::function<void(Extent)> add = std::bind_front(&BlockSet::add, &disk.dirty);
     if (snapshot.is_tracked(index))
-      co_await add_changes(snapshot, index, disk.dirty);
+      co_await pass.list_changes(index, disk.layout.size.value, add);
     else if (mark_ != 0)
       throw Error(Errc::ownership_conflict, "change tracking was interrupted; the round restarts");
   }
-  read_deadline_ = platform_.now() + snapshot_time;
-  for (const DiskView& view : views) co_await compare(view, upload);
+  for (const DiskView& view : views) co_await compare(pass, view);
   // Digests describe the replica without this round, so nothing may be sent ahead of the comparison.
   if (is_comparing()) co_return;
-  for (const DiskView& view : views) {
-    for (BlockSet& dirty = disks_[view.index].dirty; !dirty.empty() && may_read(upload);) {
-      Batch batch = co_await read_batch(platform_.compute(), view, dirty.take(batch_blocks));
-      co_await upload.push(std::move(batch));
-    }
+  for (const DiskView& view : views) co_await send_changes(pass, view);
+}
+
+// After the comparison and the search for holes, which both skip what the replica seems to have.
+void Round::add_repairs(DiskWork& disk) {
+  if (!head_.extension) return;
+  const std::uint64_t size = disk.layout.size.value;
+  for (Repair& repair : head_.extension->repairs)
+    if (repair.disk == disk.layout.name)
+      for (const Extent& extent : std::exchange(repair.extents, {})) {
+        const std::uint64_t length = std::min(extent.length, size - std::min(size, extent.offset));
+        disk.dirty.add({extent.offset, length});
+        if (verification_) verification_->repaired += Bytes(length);
+      }
+}
+
+Task<void> Round::send_changes(SnapshotPass& pass, DiskView view) {
+  BlockSet& dirty = disks_[view.index].dirty;
+  std::vector<Extent> holes = co_await pass.take_holes(view.index, dirty, block_size);
+  co_await send_zeros(pass, disks_[view.index], std::move(holes));
+  add_repairs(disks_[view.index]);
+  while (!dirty.empty() && may_read(pass)) {
+    Batch batch = co_await read_batch(platform_.compute(), view, dirty.take(batch_blocks));
+    co_await upload_->push(std::move(batch));
   }
 }
 
-Task<void> Round::compare(DiskView view, Upload& upload) {
+Task<void> Round::send_zeros(SnapshotPass& pass, DiskWork& disk, std::vector<Extent> extents) {
+  if (head_.extension) {
+    for (std::span<const Extent> rest = extents; !rest.empty();) {
+      const auto part = rest.first(std::min(rest.size(), zero_extents_max));
+      upload_->push_zeros({disk.layout.name, {part.begin(), part.end()}});
+      rest = rest.subspan(part.size());
+    }
+    co_return;
+  }
+  BlockSet blocks;
+  for (const Extent& extent : extents) blocks.add(extent);
+  while (!blocks.empty() && may_read(pass)) {
+    Batch batch = co_await take_zero_batch(platform_.compute(), disk.layout, blocks);
+    co_await upload_->push(std::move(batch));
+  }
+  for (const Extent& rest : blocks.runs(0, disk.layout.size.value, block_size)) disk.dirty.add(rest);
+}
+
+Task<void> Round::compare(SnapshotPass& pass, DiskView view) {
   DiskWork& disk = disks_[view.index];
   ChunkScanner scanner(platform_.compute(), view, disk.compared, disk.window);
-  while (!scanner.done() && may_read(upload)) {
+  while (!scanner.done() && may_read(pass)) {
     ScannedChunks chunks = co_await scanner.next();
     disk.compared = scanner.position();
     std::vector<Extent> different;
@@ -185,14 +191,13 @@ Task<void> Round::compare(DiskView view, Upload& upload) {
     if (different.empty()) continue;
     Batch batch =
         co_await encode_batch(platform_.compute(), disk.layout, std::move(different), Slice::adopt(contents.take()));
-    co_await upload.push(std::move(batch));
+    co_await upload_->push(std::move(batch));
   }
 }
 
-bool Round::may_read(const Upload& upload) {
+bool Round::may_read(const SnapshotPass& pass) {
   report_progress();
-  return platform_.now() < read_deadline_ && !upload.is_full() && !source_.must_yield() &&
-         !platform_.maybe("replication.short_pass");
+  return pass.may_read();
 }
 
 void Round::report_progress() {

@@ -1,35 +1,15 @@
-// The source's side of one round: from the replica's newest recovery point to the next.
+// The replica as a sink: the source's side of one round, from the replica's newest recovery point to the next.
 //
-// Like pre-copy, a round takes short snapshots until one of them covers all that is left. It starts from what the
-// replica reports, so a failed round leaves nothing that the source must remember.
+// A round starts from what the replica reports, so a failed round leaves nothing that the source must remember.
 #pragma once
 
-#include "engine/replication/status.hpp"
+#include "engine/replication/loop.hpp"
+#include "engine/replication/snapshot_pass.hpp"
 #include "engine/replication/upload.hpp"
 
 namespace dwcp::replication {
 
-// A verification advances by one digest window per round, so recovery points continue meanwhile.
-struct Verification {
-  std::size_t disk = 0;
-  std::uint64_t offset = 0;
-  Bytes repaired{0};
-};
-
-// One replicated guest on its host.
-struct Source {
-  VmId vm;
-  std::string uuid;
-  bool quiesce = false;
-  std::function<bool()> must_yield = {};  // ends the round with Error(ownership_conflict)
-
-  SourceStatus status = {};
-  std::optional<TimePoint> newest_point = {};
-  std::optional<Verification> verification = {};
-  bool has_snapshot = false;
-};
-
-class Round {
+class Round final : private PassSink {
  public:
   // The references outlive this object.
   Round(platform::Platform& platform, Replicating& hypervisor, Link& link, Source& source)
@@ -40,8 +20,12 @@ class Round {
         id_(random_id(platform)),
         verification_(source.verification) {}
 
-  // Returns when the replica has a new recovery point.
-  Task<void> run(Epoch epoch);
+  // Learns the replica's newest point. The round may be abandoned after this, or after any pass.
+  Task<void> begin(Epoch epoch);
+  // After begin(): the replica needs a round even if the guest has written nothing.
+  bool is_requested() const { return head_.extension && head_.extension->needs_round; }
+  // As Sink::advance(). The round is over after a commit or a failure. The parameter is that of Commit.
+  Task<Progress> advance(std::uint64_t after_sequence = 0);
 
  private:
   struct DiskWork {
@@ -53,16 +37,21 @@ class Round {
     bool is_comparing() const { return compared < compare_end; }
   };
 
+  Task<void> read(SnapshotPass& pass) override;
+  Task<void> finish() override { return upload_->finish(); }
+  bool is_full() const override { return upload_->is_full(); }
+
   Task<Slice> call(RequestKind kind, ByteVector body);
   Task<void> send(RequestKind kind, ByteVector body);
   Task<void> send_uncached(Batch batch);
   Task<void> fetch_digests(DiskWork& disk);
-  Task<void> pass();
-  Task<void> with_snapshot(Upload& upload, platform::Scope& scope);
-  Task<void> read(Snapshot& snapshot, Upload& upload, platform::Scope& scope);
+  Task<void> run_pass();
   void plan(const Snapshot& snapshot);
-  Task<void> compare(DiskView view, Upload& upload);
-  bool may_read(const Upload& upload);
+  Task<void> compare(SnapshotPass& pass, DiskView view);
+  void add_repairs(DiskWork& disk);
+  Task<void> send_changes(SnapshotPass& pass, DiskView view);
+  Task<void> send_zeros(SnapshotPass& pass, DiskWork& disk, std::vector<Extent> extents);
+  bool may_read(const SnapshotPass& pass);
   bool is_comparing() const { return std::ranges::any_of(disks_, &DiskWork::is_comparing); }
   void report_progress();
   void advance_verification();
@@ -75,9 +64,10 @@ class Round {
   std::optional<Verification> verification_;
   ReplicaHead head_;
   std::vector<DiskWork> disks_;
-  Mark mark_ = 0;  // of the last snapshot
-  TimePoint taken_at_, read_deadline_;
-  bool quiesced_ = false, syncing_ = false;
+  std::optional<Upload> upload_;  // of the current pass
+  Mark mark_ = 0;                 // of the last pass
+  TimePoint began_;
+  bool syncing_ = false;
 };
 
 }  // namespace dwcp::replication

@@ -20,8 +20,9 @@ struct RecoveryPoint {
 };
 
 enum class SourceState : std::uint8_t { syncing, replicating, paused, guest_off, failing };
-//   syncing  the first copy, or a comparison by digests
-//   paused   for a migration, or for somebody's backup
+//   syncing    the first copy, or a comparison by digests
+//   paused     for a migration, or for somebody's backup
+//   guest_off  and the newest point holds its final state
 
 // Counters start at 0 with each run of the agent.
 struct SourceStatus {

@@ -47,6 +47,11 @@ Task<void> Upload::push(Batch batch) {
   dispatch();
 }
 
+void Upload::push_zeros(ZeroRanges zeros) {
+  queue_.emplace_back(std::move(zeros));
+  dispatch();
+}
+
 void Upload::dispatch() {
   for (std::size_t idle = queue_.size(); idle > 0 && senders_ < requests_in_flight && !announcing_ && !failure_.code;
        --idle) {
@@ -64,6 +69,8 @@ Task<void> Upload::send_next() {
   if (queue_.empty()) co_return;
   auto entry = std::move(queue_.front());
   queue_.pop_front();
+  if (const auto* zeros = std::get_if<ZeroRanges>(&entry))
+    co_return co_await send_(RequestKind::zeros, serialize(*zeros));
   if (const auto* offset = std::get_if<std::uint64_t>(&entry))
     entry = co_await spool_->read(*offset);
   else

@@ -6,6 +6,7 @@
 #include <variant>
 #include "engine/replication/batch_log.hpp"
 #include "engine/replication/link.hpp"
+#include "engine/replication/zero_ranges.hpp"
 
 namespace dwcp::replication {
 
@@ -23,6 +24,7 @@ class Upload {
   void start(platform::Scope& scope, Manifest manifest, bool announce);
   // Waits for the local disk at most.
   Task<void> push(Batch batch);
+  void push_zeros(ZeroRanges zeros);
   bool is_full() const;
   // After the scope has ended: removes the spool, and throws the first failure of a request.
   Task<void> finish();
@@ -39,7 +41,7 @@ class Upload {
   Send send_;
   platform::Scope* scope_ = nullptr;
   Manifest manifest_;
-  std::deque<std::variant<Batch, std::uint64_t>> queue_;  // in memory, or an offset in the spool
+  std::deque<std::variant<Batch, ZeroRanges, std::uint64_t>> queue_;  // in memory, or an offset in the spool
   std::optional<BatchLog> spool_;
   std::size_t in_memory_ = 0, senders_ = 0;
   bool announcing_ = false, spool_failed_ = false;

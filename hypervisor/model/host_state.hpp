@@ -62,6 +62,9 @@ struct GuestHost::State {
     std::vector<std::shared_ptr<DiskImage>> images;
     migration::StopCause cause = migration::StopCause::unknown;
     bool was_held = false;  // it was off before its last migration, too
+    // The snapshots since it stopped. An open one has a weak pointer to this.
+    using Marks = std::map<replication::Mark, replication::Manifest>;
+    std::shared_ptr<Marks> marks = std::make_shared<Marks>();
   };
 
   struct Replica {

@@ -58,6 +58,7 @@ Task<std::shared_ptr<replication::Snapshot>> GuestHost::ReplicationPort::snapsho
 
 std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot(
     const VmId& vm, const replication::SnapshotOptions& options) {
+  if (host_->defined.contains(vm) && !host_->residents.contains(vm)) return take_stopped_snapshot(vm, options);
   State::Resident& resident = host_->resident(vm);
   if (resident.outgoing || resident.giving || resident.runs == 0)
     throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is migrating");
@@ -73,10 +74,7 @@ std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot
   };
   ImageAccess access{agent_, {vm, uuid, {}, definition_bytes(uuid)}, std::make_shared<ReplicaImages>(), begin};
   std::map<std::string, Writes> since = resident.marks[options.since];
-  std::erase_if(resident.marks, [&](const auto& mark) {
-    return replication::same_series(mark.first, options.mark) && mark.first != options.since &&
-           mark.first != options.keep;
-  });
+  std::erase_if(resident.marks, [&](const auto& mark) { return is_obsolete(mark.first, options); });
   for (const GuestDisk& disk : resident.guest->disks()) {
     const DiskConfig& config = disk.config();
     const Bytes size = config.block() * config.blocks_at(now);
@@ -86,7 +84,51 @@ std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot
     access.images->try_emplace(config.name, uuid, config, *disk.image(), size);
     if (options.mark != 0) resident.marks[options.mark][config.name] = disk.image()->holds();
   }
-  return make_snapshot(std::move(access), std::move(since));
+  return make_snapshot(std::move(access), std::move(since), false);
+}
+
+Manifest GuestHost::ReplicationPort::stopped_manifest(const VmId& vm) const {
+  const VmId& listed = host_->defined.at(vm).listed;
+  const std::string uuid = host_->uuid(listed);
+  Manifest manifest{vm, uuid, {}, definition_bytes(uuid)};
+  for (const DiskConfig& config : host_->blueprint(listed)->config().disks)
+    if (const Bytes size = config.block() * config.blocks_at(host_->now()); size.value > 0)
+      manifest.disks.push_back({config.name, size});
+  return manifest;
+}
+
+std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_stopped_snapshot(
+    const VmId& vm, const replication::SnapshotOptions& options) {
+  const State::Off& off = host_->defined.at(vm);
+  const auto begin = [host = host_, vm, marks = std::weak_ptr(off.marks)](ImageOperation operation, Bytes size) {
+    if (!host->defined.contains(vm) || host->defined.at(vm).marks != marks.lock())
+      throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' has started since the snapshot");
+    return host->begin_image_operation(operation, size);
+  };
+  ImageAccess access{agent_, stopped_manifest(vm), std::make_shared<ReplicaImages>(), begin};
+  const std::vector<DiskConfig>& configs = host_->blueprint(off.listed)->config().disks;
+  std::map<std::string, Writes> since;
+  for (const replication::DiskLayout& disk : access.manifest.disks) {
+    const auto config = std::ranges::find(configs, disk.name, &DiskConfig::name);
+    DiskImage& image = *off.images.at(static_cast<std::size_t>(config - configs.begin()));
+    image.set_replicated();
+    access.images->try_emplace(disk.name, access.manifest.uuid, *config, image, disk.size);
+    if (off.marks->contains(options.since)) since[disk.name] = image.holds();
+  }
+  std::erase_if(*off.marks, [&](const auto& mark) { return is_obsolete(mark.first, options); });
+  (*off.marks)[options.mark] = access.manifest;
+  return make_snapshot(std::move(access), std::move(since), true);
+}
+
+Task<bool> GuestHost::ReplicationPort::is_unchanged(VmId vm, replication::Mark since) {
+  bool unchanged = false;
+  const std::function<void()> compare = [&] {
+    const auto off = host_->defined.find(vm);
+    unchanged = off != host_->defined.end() && !host_->residents.contains(vm) && off->second.marks->contains(since) &&
+                off->second.marks->at(since) == stopped_manifest(vm);
+  };
+  co_await through_daemon(compare);
+  co_return unchanged;
 }
 
 Task<void> GuestHost::ReplicationPort::stop_tracking(VmId vm) {

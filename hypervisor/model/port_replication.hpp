@@ -16,6 +16,7 @@ class GuestHost::ReplicationPort : public replication::Replicating {
 
   Task<void> check_replicable(VmId vm) override;
   Task<std::shared_ptr<replication::Snapshot>> snapshot(VmId vm, replication::SnapshotOptions options) override;
+  Task<bool> is_unchanged(VmId vm, replication::Mark since) override;
   Task<void> stop_tracking(VmId vm) override;
 
   Task<std::shared_ptr<replication::Images>> open_replica(replication::Manifest manifest,
@@ -33,6 +34,9 @@ class GuestHost::ReplicationPort : public replication::Replicating {
   // Runs `action` subject to GuestHost::set_answers().
   Task<void> through_daemon(std::function<void()> action);
   std::shared_ptr<replication::Snapshot> take_snapshot(const VmId& vm, const replication::SnapshotOptions& options);
+  std::shared_ptr<replication::Snapshot> take_stopped_snapshot(const VmId& vm,
+                                                               const replication::SnapshotOptions& options);
+  replication::Manifest stopped_manifest(const VmId& vm) const;
   // Returns the guest's name in the catalogue. Throws Error if the manifest does not describe that guest.
   VmId validate(const replication::Manifest& manifest) const;
   // Throws Error unless the replica exists, is closed, and has the manifest's disks.

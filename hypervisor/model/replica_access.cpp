@@ -88,10 +88,11 @@ class ImageWriter : public ImageReader<Interface> {
 
 class ModelSnapshot final : public ImageReader<replication::Snapshot> {
  public:
-  ModelSnapshot(ImageAccess disks, std::map<std::string, Writes> since)
-      : ImageReader(std::move(disks)), since_(std::move(since)) {}
+  ModelSnapshot(ImageAccess disks, std::map<std::string, Writes> since, bool stopped)
+      : ImageReader(std::move(disks)), since_(std::move(since)), stopped_(stopped) {}
 
   const replication::Manifest& manifest() const override { return access().manifest; }
+  bool is_stopped() const override { return stopped_; }
   bool is_tracked(std::size_t disk) const override { return since_.contains(manifest().disks.at(disk).name); }
   Task<replication::ExtentPage> changed(std::size_t disk, std::uint64_t offset) override {
     co_return differing_extents(image(disk), &since_.at(manifest().disks.at(disk).name), offset);
@@ -99,6 +100,7 @@ class ModelSnapshot final : public ImageReader<replication::Snapshot> {
 
  private:
   std::map<std::string, Writes> since_;
+  bool stopped_;
 };
 
 class ModelDrill final : public ImageWriter<replication::DrillGuest> {
@@ -134,8 +136,9 @@ class ModelDrill final : public ImageWriter<replication::DrillGuest> {
 
 }  // namespace
 
-std::shared_ptr<replication::Snapshot> make_snapshot(ImageAccess access, std::map<std::string, Writes> since) {
-  return std::make_shared<ModelSnapshot>(std::move(access), std::move(since));
+std::shared_ptr<replication::Snapshot> make_snapshot(ImageAccess access, std::map<std::string, Writes> since,
+                                                     bool stopped) {
+  return std::make_shared<ModelSnapshot>(std::move(access), std::move(since), stopped);
 }
 
 std::shared_ptr<replication::Images> make_images(ImageAccess access) {

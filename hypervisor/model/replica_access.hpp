@@ -18,7 +18,8 @@ struct ImageAccess {
 };
 
 // `since`: the earlier contents of the disks that are tracked, by name.
-std::shared_ptr<replication::Snapshot> make_snapshot(ImageAccess access, std::map<std::string, Writes> since);
+std::shared_ptr<replication::Snapshot> make_snapshot(ImageAccess access, std::map<std::string, Writes> since,
+                                                     bool stopped);
 std::shared_ptr<replication::Images> make_images(ImageAccess access);
 // `on_boot` gets the disks that the guest starts from, and may throw Error.
 std::shared_ptr<replication::DrillGuest> make_drill(ImageAccess access,

@@ -94,6 +94,7 @@ DWCP_GUEST_EVENT(ProtectEvent)
 DWCP_GUEST_EVENT(UnprotectEvent)
 DWCP_GUEST_EVENT(UnreplicateEvent)
 DWCP_GUEST_EVENT(VerifyEvent)
+DWCP_GUEST_EVENT(SyncEvent)
 DWCP_GUEST_EVENT(DiscardEvent)
 
 DWCP_TABLE(RulesEvent) {
@@ -311,6 +312,7 @@ DWCP_TABLE(Event) {
               Case<ReplicateEvent>{"replicate", "`dwcp replicate`: starts replication, or changes its settings."},
               Case<UnreplicateEvent>{"unreplicate",
                                      "`dwcp replicate --off`: ends replication and deletes the replica."},
+              Case<SyncEvent>{"sync", "`dwcp replicate --sync`: makes a recovery point, and waits for it."},
               Case<VerifyEvent>{"verify", "`dwcp replicate --verify`: compares and repairs the replica."},
               Case<DiscardEvent>{"discard", "`dwcp replicate --discard`: deletes the disks preserved by a failover."},
               Case<FailoverEvent>{"failover", "`dwcp failover`: starts VMs from their replicas."},

@@ -122,6 +122,7 @@ struct ProtectEvent : GuestEvent {};
 struct UnprotectEvent : GuestEvent {};
 struct UnreplicateEvent : GuestEvent {};
 struct VerifyEvent : GuestEvent {};
+struct SyncEvent : GuestEvent {};
 struct DiscardEvent : GuestEvent {};
 struct RulesEvent {
   std::string add, remove;  // exactly one
@@ -138,7 +139,7 @@ struct Event {
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
                BackupEvent, RestoreEvent, DoctorEvent, TuneEvent, ReplicateEvent, UnreplicateEvent, VerifyEvent,
                DiscardEvent, FailoverEvent, DrillEvent, WarmCacheEvent, ClearCacheEvent, RolloutEvent,
-               RolloutActionEvent>
+               RolloutActionEvent, SyncEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

@@ -16,6 +16,7 @@ std::string why_not_replicable(const Scenario& scenario, const Vm& vm) {
 const std::string* needed_replica(const Event& event) {
   if (const auto* one = event.as<UnreplicateEvent>()) return &one->vm;
   if (const auto* one = event.as<VerifyEvent>()) return &one->vm;
+  if (const auto* one = event.as<SyncEvent>()) return &one->vm;
   if (const auto* one = event.as<DiscardEvent>()) return &one->vm;
   if (const auto* one = event.as<FailoverEvent>()) return &one->vm;
   if (const auto* one = event.as<DrillEvent>()) return &one->vm;

@@ -67,7 +67,8 @@ void ReplicationEvents::replicate(const ReplicateEvent& event, const std::string
     }
     if (!event.wait) return done();
     const auto has_point = [](const Json& status) {
-      return status.at("state") == "replicating" && !status.at("lag_s").is_null();
+      return (status.at("state") == "replicating" || status.at("state") == "guest_off") &&
+             !status.at("lag_s").is_null();
     };
     wait_for(path, target, has_point, done);
   });
@@ -95,6 +96,20 @@ void ReplicationEvents::play(const VerifyEvent& event, const std::string& via, c
   const auto ended = [](const Json& status) { return !status.at("verifying").get<bool>(); };
   request(target, {"POST", path_of(event.vm) + "/verify"}, Client::Retry::transient, done,
           [=, this](const Reply&) { wait_for(path_of(event.vm), target, ended, done); });
+}
+
+void ReplicationEvents::play(const SyncEvent& event, const std::string& via, const Done& done) {
+  const Client::Target target = client_.any_host(via);
+  const std::string path = "/v1/guests/" + stage_.ids.uuid.at(event.vm) + "/syncs";
+  const auto ended = [this, vm = event.vm](const Json& sync) {
+    if (sync.at("state") == "failed")
+      refused("the sync of " + vm + " failed: " + sync.at("problem").get<std::string>());
+    return sync.at("state") != "running";
+  };
+  request(target, {"POST", path, Json{{"bucket", has_only_bucket(event.vm)}}.dump()}, Client::Retry::transient, done,
+          [=, this](const Reply& reply) {
+            wait_for(path + "/" + reply.body.at("id").get<std::string>(), target, ended, done);
+          });
 }
 
 void ReplicationEvents::play(const DiscardEvent& event, const std::string& via, const Done& done) {

@@ -15,6 +15,7 @@ class ReplicationEvents {
   void play(const ReplicateEvent& event, const std::string& via, const Done& done);
   void play(const UnreplicateEvent& event, const std::string& via, const Done& done);
   void play(const VerifyEvent& event, const std::string& via, const Done& done);
+  void play(const SyncEvent& event, const std::string& via, const Done& done);
   void play(const DiscardEvent& event, const std::string& via, const Done& done);
   void play(const FailoverEvent& event, const std::string& via, const Done& done);
   void play(const DrillEvent& event, const std::string& via, const Done& done);

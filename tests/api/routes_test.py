@@ -11,6 +11,7 @@ FOR_AGENTS = {"joinCluster", "createEdgePermit", "renewCertificate", "getStoredR
 WITH_DISKS = {"replicateGuest", "getReplication", "verifyReplica", "createDrill", "createFailover",
               "discardPreservedDisks", "stopReplication", "warmCache", "clearCache"}
 WITH_DISKS |= {"archiveGuest", "getArchive", "stopArchive", "getBucket", "createBucketRecovery", "getBucketRecovery"}
+WITH_DISKS |= {"createSync", "getSync"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
          "object": [dict]}
 
@@ -60,6 +61,8 @@ class Routes(ReplicationCase):
         self.use_a_bucket()
         self.use("replicateGuest", {"to": "site-1", "rpo_s": 2})
         eventually(lambda: self.use("getReplication")["points"])
+        id = self.use("createSync", {})["id"]
+        eventually(lambda: self.use("getSync", id=id)["state"] == "succeeded")
         self.use("verifyReplica")
         self.use("createDrill", {"guest": "web-2"})
         eventually(lambda: self.use("getReplication")["drills"][0]["state"] == "passed")

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 import urllib.parse
 from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime, timezone
 from typing import Any
 
-from .errors import ClusterError, TimedOut
+from .errors import ClusterError, Conflict, TimedOut
 
 _POLL_S = 0.25
 _STALL_S = 30  # agents retry, so a brief error does not end a wait
@@ -33,6 +34,20 @@ def _body(**fields: object) -> dict[str, object]:
 
 def _deadline(timeout: float | None) -> float:
     return float("inf") if timeout is None else time.monotonic() + timeout
+
+
+def _sync(ask: Callable[[str, str, Mapping[str, Any] | None], Any], guest: str, body: Mapping[str, Any],
+          timeout: float | None) -> dict[str, Any]:
+    deadline = _deadline(timeout)
+    sync = dict(ask("POST", f"/v1/guests/{urllib.parse.quote(guest, safe='')}/syncs", body))
+    while sync["state"] == "running":
+        if time.monotonic() > deadline:
+            raise TimedOut(f"{sync['guest']} has no new recovery point yet")
+        time.sleep(_POLL_S)
+        sync = dict(ask("GET", f"/v1/guests/{sync['uuid']}/syncs/{sync['id']}", None))
+    if sync["state"] != "succeeded":
+        raise ClusterError(f"{sync['guest']} has no new recovery point: {sync['problem']}")
+    return sync
 
 
 def _is_final(entry: dict[str, Any], status: Mapping[str, Any]) -> bool:
@@ -75,13 +90,17 @@ class Replication:
         """Waits until the replica is in sync. Raises ClusterError if replication fails for 30 s."""
         healthy_at = time.monotonic()
         for status in self._poll(guest, _deadline(timeout)):
-            if status["state"] == "replicating" and status["point_count"] and not status["verifying"]:
+            if status["state"] in ("replicating", "guest_off") and status["point_count"] and not status["verifying"]:
                 break
             if status["state"] in ("syncing", "replicating", "paused"):
                 healthy_at = time.monotonic()
             if time.monotonic() - healthy_at > _STALL_S:
                 raise ClusterError(f"{status['guest']} does not replicate: {status['problem'] or status['state']}")
         return status
+
+    def sync(self, guest: str, *, timeout: float | None = None) -> dict[str, Any]:
+        """Makes a recovery point now, and waits for it. Raises ClusterError if replication fails for 30 s."""
+        return _sync(self._ask, guest, {}, timeout)
 
     def verify(self, guest: str, *, timeout: float | None = None) -> int:
         """Compares the replica with the guest's disks. Returns the number of damaged bytes that were repaired."""
@@ -107,6 +126,11 @@ class Replication:
         :param confirm_lost: confirms that the guests' hosts are powered off. If one is not, its guests run twice.
         """
         body = _body(guest=guest, site=site, point=point, confirm_lost=confirm_lost)
+        if guest and wait and point is None and not confirm_lost:
+            with contextlib.suppress(Conflict):
+                return self._recover("/v1/failovers", body, wait, timeout)
+            with contextlib.suppress(ClusterError):  # the agent explains it below
+                _sync(self._ask, guest, {"last": True}, timeout)
         return self._recover("/v1/failovers", body, wait, timeout)
 
     def drill(self, guest: str | None = None, *, site: str | None = None, point: datetime | str | None = None,

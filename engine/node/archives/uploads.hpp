@@ -4,7 +4,7 @@
 
 #include "engine/archive/writer.hpp"
 #include "engine/node/health/finding.hpp"
-#include "engine/node/replication/context.hpp"
+#include "engine/node/replication/worker.hpp"
 
 namespace dwcp::node {
 
@@ -38,18 +38,13 @@ class ArchiveUploads {
   bool has_snapshot(const std::string& guest) const;
   // Starts a full upload if this host writes that archive, and then returns true.
   bool repair(const archive::Repository& damaged, const std::string& reason);
+  // Null unless this host replicates the guest. Not valid across a suspension.
+  ReplicationWorker* worker(const std::string& guest) const;
 
  private:
-  struct Worker;
-  bool is_wanted(const Worker& worker);
+  class Worker;
   void check_residency(const archive::Bucket& bucket, const VmId& vm, const std::string& guest) const;
   Task<void> run_worker(std::shared_ptr<Worker> worker);
-  Task<void> run_rounds(Worker& worker, const platform::Scope& scope);
-  Task<void> run_pass(Worker& worker);
-  Task<void> open(Worker& worker);
-  Task<bool> is_active(const Worker& worker);
-  Task<void> send_heartbeats(Worker& worker, const platform::Scope& scope);
-  Task<void> send_heartbeat(Worker& worker);
 
   ReplicationContext& context_;
   PolicyTable policies_{"archives/"};

@@ -34,6 +34,8 @@ void check_replicated_guest(const ClusterReplication& one, SitesByHost& sites, F
         one.state == Status::source_unreachable ? "bring the host back, or run 'dwcp failover " + one.guest + "'"
         : problem.empty() ? "add bandwidth to " + one.to + ", or " + command + "' with a longer --rpo"
                           : "remove the cause, or " + command + "' with another --to");
+  else if (one.state == Status::replicating && !problem.empty())
+    add(warning, one.from, guest + ": " + problem, "replication continues meanwhile");
   if (!one.hook_error.empty())
     add(error, one.from, guest + ": " + one.hook_error,
         "do the hook's work by hand, then " + command + " --to " + one.to + "' to clear this");

@@ -49,8 +49,11 @@ Task<void> ReplicationContext::become_primary(std::string guest) {
 Task<migration::GuestInfo> ReplicationContext::claim_replicable(VmId vm) {
   if (registry.is_byzantine())
     throw Error(Errc::refused, "replication is not supported in a cluster with several trust domains");
-  const migration::GuestInfo info = co_await node.hypervisor().find(vm);
-  if (info.state == migration::GuestState::absent || info.uuid.empty())
+  migration::GuestInfo info = co_await node.hypervisor().find(vm);
+  const bool stopped = info.state == migration::GuestState::absent;
+  if (const ReplicationPolicy* known = policies().active(info.uuid); known && stopped) info.memory = known->memory;
+  // A definition alone does not make a guest this host's.
+  if ((stopped && !owns(info.uuid)) || info.uuid.empty())
     throw Error(Errc::refused, "guest '" + vm.text + "' does not run on host '" + self.text + "'; start it first");
   if (is_migrating(vm) || is_promoting(info.uuid))
     throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is migrating or failing over; retry afterwards");

@@ -48,7 +48,7 @@ class ReplicationContext {
   Task<void> update_policy(std::string guest, PolicyEdit edit);
   // Records that the guest runs here now. That reverses the replication if its replica was here.
   Task<void> become_primary(std::string guest);
-  // Checks that a guest runs here and can be replicated, and registers it as this host's.
+  // Checks that a guest is here and can be replicated, and registers it as this host's.
   Task<migration::GuestInfo> claim_replicable(VmId vm);
 
   bool owns(const std::string& guest) const;

@@ -87,6 +87,10 @@ const std::map<std::string, std::string>& ReplicationService::hook_failures() co
 }
 void ReplicationService::verify(const std::string& guest) { parts_->sources.verify(guest); }
 
+ReplicationWorker* ReplicationService::worker(const std::string& guest, bool bucket) const {
+  return bucket ? parts_->archives.worker(guest) : parts_->sources.worker(guest);
+}
+
 bool ReplicationService::is_failing_over(const std::string& guest) {
   if (parts_->scope) return parts_->context.is_promoting(guest);
   const ReplicationPolicy* policy = policies().active(guest);

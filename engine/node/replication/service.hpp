@@ -15,6 +15,7 @@ namespace dwcp::node {
 class ArchiveUploads;
 class BucketRecoveries;
 class Node;
+class ReplicationWorker;
 
 struct ReplicaStatus {
   VmId vm;
@@ -53,6 +54,8 @@ class ReplicationService {
   // On the guest's host. The first starts replication, or replaces its settings.
   Task<ReplicationPolicy> replicate(VmId vm, NodeId to, ReplicationSettings settings);
   void verify(const std::string& guest);
+  // Null unless this host replicates the guest to that kind of sink. Not valid across a suspension.
+  ReplicationWorker* worker(const std::string& guest, bool bucket) const;
   // On any host. Ends automatic failover too. The replica's host deletes the replica.
   Task<void> stop(std::string guest);
 

@@ -2,168 +2,132 @@
 
 #include "engine/migration/link_shares.hpp"
 #include "engine/migration/peer_paths.hpp"
-#include "engine/node/archives/uploads.hpp"
-#include "engine/platform/deadline.hpp"
+#include "engine/replication/round.hpp"
 
 namespace dwcp::node {
 namespace {
 
-using replication::SourceState;
-
-constexpr Duration source_poll_interval = std::chrono::seconds(1), round_backoff_max = std::chrono::seconds(8);
-constexpr Duration round_gap = std::chrono::milliseconds(200);  // in which an operator's waiting job gets its turn
+constexpr Duration round_backoff_max = std::chrono::seconds(8);
 constexpr unsigned replication_streams = 4;
 
 }  // namespace
 
+class ReplicationSources::Worker final : public ReplicationWorker {
+ public:
+  Worker(ReplicationContext& context, const ReplicationPolicy& initial, replication::Link& link)
+      : ReplicationWorker(context, initial, replication::outgoing_spool(initial.guest), round_backoff_max),
+        link_(link) {}
+
+  bool is_wanted() const override { return ReplicationWorker::is_wanted() && !context_.is_promoting(policy.guest); }
+
+ private:
+  const ReplicationPolicy* stored_policy() const override { return context_.policies().active(policy.guest); }
+  bool needs_round() const override { return source.verification || requested_; }
+  void abandon_round() override { round_.reset(); }
+
+  std::string outage() const override {
+    const bool is_lost = link_.session() && link_.session()->state() == amst::State::suspended;
+    return is_lost ? "host '" + policy.replica.text + "' is unreachable" : "";
+  }
+
+  Task<void> find_newest_point() override {
+    co_await begin_round();
+    requested_ = round_->is_requested();
+    round_.reset();
+    if (source.newest_point) co_await mark_seeded();
+  }
+
+  Task<replication::Progress> advance() override {
+    if (!round_) co_await begin_round();
+    requested_ = false;
+    const replication::Progress progress = co_await round_->advance(last_local_sequence());
+    if (progress != replication::Progress::committed) co_return progress;
+    round_.reset();
+    co_await mark_seeded();
+    co_return progress;
+  }
+
+  Task<void> begin_round() {
+    if (context_.policy(policy.guest).primary != context_.self) co_await follow_guest();
+    source.check_turn();
+    if (policy.replica == context_.self) throw Error(Errc::ownership_conflict, "the replication is being reversed");
+    const Epoch epoch = context_.registry.known().guest(policy.guest)->epoch;
+    co_await round_.emplace(context_.platform, context_.hypervisor(), link_, source).begin(epoch);
+  }
+
+  // This host keeps the guest's points for a while after a failover.
+  std::uint64_t last_local_sequence() const {
+    const auto hosted = context_.replicas.find(policy.guest);
+    if (hosted == context_.replicas.end() || !hosted->second->index().newest()) return 0;
+    return hosted->second->index().newest()->point.sequence;
+  }
+
+  Task<void> mark_seeded() {
+    return context_.update_policy(policy.guest, [this](std::optional<ReplicationPolicy>& stored) {
+      if (stored && is_wanted()) stored->seeded = true;
+    });
+  }
+
+  // The guest has migrated here. Its replica goes first, so that a host never has recovery points beside newer disks.
+  Task<void> follow_guest() {
+    const std::string guest = policy.guest;
+    co_await context_.registry.refresh();
+    const bool active = co_await is_guest_active();
+    // Only a migration proves that the disks of a stopped guest are newer than its replica.
+    if (!active && context_.registry.known().guest(guest)->came_from.text.empty())
+      throw Error(Errc::refused, "the guest has not run on host '" + context_.self.text + "' yet; start it");
+    if (context_.replicas.contains(guest)) {
+      const HostedReplicaPtr hosted = context_.replicas.at(guest);
+      const auto lock = co_await hosted->mutex.lock();
+      if (!context_.owns(guest) || hosted->index().promotion) co_return;
+      co_await context_.remove_replica(hosted);
+    }
+    co_await context_.become_primary(guest);
+  }
+
+  replication::Link& link_;
+  std::optional<replication::Round> round_;
+  bool requested_ = false;  // by the replica
+};
+
 void ReplicationSources::tick(platform::Scope& scope) {
   for (const auto& [guest, policy] : context_.policies().all()) {
     if (policy.stopped || workers_.contains(guest) || !context_.owns(guest) || context_.is_promoting(guest)) continue;
-    Worker& worker = workers_[guest] = {{policy.vm, guest}, policy.replica, context_.platform.now()};
-    worker.source.must_yield = [this, &worker] {
-      return context_.is_migrating(worker.source.vm) || !is_wanted(worker);
-    };
     const auto [link, is_new] =
-        links_.try_emplace(worker.target, context_.platform, [this, host = worker.target] { return dial(host); });
+        links_.try_emplace(policy.replica, context_.platform, [this, host = policy.replica] { return dial(host); });
     if (is_new) scope.spawn(link->second.run());
-    scope.spawn(run_worker(worker, link->second));
+    scope.spawn(run_worker(workers_[guest] = std::make_shared<Worker>(context_, policy, link->second)));
   }
-  for (auto& [guest, worker] : workers_) check_rpo(worker);
+  for (const auto& [guest, worker] : workers_) worker->tick();
   for (auto& [host, link] : links_) share_bandwidth(host, link);
 }
 
-bool ReplicationSources::is_wanted(const Worker& worker) {
-  const std::string& guest = worker.source.uuid;
-  const ReplicationPolicy* policy = context_.policies().active(guest);
-  return policy && policy->replica == worker.target && policy->vm == worker.source.vm && context_.owns(guest) &&
-         !context_.is_promoting(guest);
-}
-
-Task<void> ReplicationSources::run_worker(Worker& worker, replication::Link& link) {
-  const std::string guest = worker.source.uuid;
-  std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
-    scope.spawn(run_rounds(worker, link, scope));
-    while (is_wanted(worker) || worker.source.has_snapshot)
-      co_await platform::sleep_for(context_.platform, source_poll_interval);
-    scope.cancel();
-  };
-  co_await platform::in_scope(context_.platform, std::move(body));
-  Failure failure =
-      co_await replication::attempt(context_.hypervisor().spool_storage().remove(replication::outgoing_spool(guest)));
-  if (context_.owns(guest) && !context_.policies().active(guest) &&
-      !context_.node.replication().archives().policies().active(guest))
-    failure = co_await replication::attempt(context_.hypervisor().stop_tracking(worker.source.vm));
-  context_.report(worker.source.vm, worker.source.status.problem, failure.detail);
-  workers_.erase(guest);
-}
-
-// Data is oldest just before a round commits, at the interval plus the round's duration. Each gets half of the RPO.
-Task<void> ReplicationSources::run_rounds(Worker& worker, replication::Link& link, const platform::Scope& scope) {
-  platform::Platform& platform = context_.platform;
-  replication::SourceStatus& status = worker.source.status;
-  for (Duration backoff = source_poll_interval; !scope.cancelled();) {
-    const TimePoint began = platform.now();
-    const Failure failure = co_await replication::attempt(run_round(worker, link));
-    if (!is_wanted(worker) || failure.code == Errc::ownership_conflict) {
-      status.state = SourceState::paused;
-      status.problem = failure.detail;
-    } else {
-      if (failure.code) status.state = SourceState::failing;
-      context_.report(worker.source.vm, status.problem, failure.detail);
-    }
-    backoff = status.state == SourceState::failing ? std::min(backoff * 2, round_backoff_max) : source_poll_interval;
-    if (status.state != SourceState::replicating) co_await platform::sleep_for(platform, backoff);
-    if (status.state != SourceState::replicating) continue;
-    co_await platform::sleep_for(platform, round_gap);
-    while (is_wanted(worker) && !worker.source.verification) {
-      const Duration left = began + context_.policy(worker.source.uuid).settings.rpo / 2 - platform.now();
-      if (left <= Duration(0)) break;
-      co_await platform::sleep_for(platform, std::min(left, source_poll_interval));
-    }
-  }
-}
-
-Task<void> ReplicationSources::run_round(Worker& worker, replication::Link& link) {
-  replication::Source& source = worker.source;
-  const migration::GuestInfo info = co_await context_.node.hypervisor().find(source.vm);
-  if (source.must_yield() || info.owes_pages) throw Error(Errc::ownership_conflict, "a migration is in progress");
-  if (info.uuid != source.uuid)
-    throw Error(Errc::not_found,
-                "guest '" + source.vm.text +
-                    "' is not defined on its host; if it was renamed, replicate it under its new name");
-  if (info.state == migration::GuestState::absent) {
-    source.status.state = SourceState::guest_off;
-    co_return;
-  }
-  if (context_.registry.restarts().is_quarantined(source.uuid))
-    throw Error(Errc::refused, "this host has a stale copy of the guest");
-  const Epoch epoch = context_.registry.known().guest(source.uuid)->epoch;
-  const ReplicationPolicy policy = context_.policy(source.uuid);
-  if (policy.primary != context_.self) co_await follow_guest(source.uuid);
-  if (worker.target == context_.self) co_return;
-
-  source.quiesce = policy.settings.quiesce;
-  replication::Round round(context_.platform, context_.hypervisor(), link, source);
-  co_await round.run(epoch);
-  source.status.state = SourceState::replicating;
-  ReplicationContext::PolicyEdit seeded = [&](std::optional<ReplicationPolicy>& stored) {
-    if (stored && is_wanted(worker)) stored->seeded = true;
-  };
-  co_await context_.update_policy(source.uuid, std::move(seeded));
-}
-
-// The guest has migrated here. Its replica goes first, so that a host never has recovery points beside newer disks.
-Task<void> ReplicationSources::follow_guest(std::string guest) {
-  co_await context_.registry.refresh();
-  if (context_.replicas.contains(guest)) {
-    const HostedReplicaPtr hosted = context_.replicas.at(guest);
-    const auto lock = co_await hosted->mutex.lock();
-    if (!context_.owns(guest) || hosted->index().promotion) co_return;
-    co_await context_.remove_replica(hosted);
-  }
-  co_await context_.become_primary(guest);
-}
-
-void ReplicationSources::check_rpo(Worker& worker) {
-  replication::Source& source = worker.source;
-  const ReplicationPolicy* policy = context_.policies().active(source.uuid);
-  if (!policy) return;
-  const SourceState state = source.status.state;
-  // A first copy has no deadline, unless it keeps failing.
-  const bool is_stuck = source.status.rpo_missed || state == SourceState::failing;
-  const bool late = (source.newest_point || is_stuck) &&
-                    context_.platform.now() - source.newest_point.value_or(worker.since) > policy->settings.rpo;
-  const bool missed = late && state != SourceState::guest_off;
-  if (std::exchange(source.status.rpo_missed, missed) || !missed) return;
-  ++source.status.rpo_misses;
-  context_.platform.record("replication.rpo_missed", {{"vm", source.vm.text}});
+Task<void> ReplicationSources::run_worker(std::shared_ptr<ReplicationWorker> worker) {
+  co_await worker->run();
+  workers_.erase(worker->policy.guest);
 }
 
 std::map<std::string, replication::SourceStatus> ReplicationSources::status() const {
   std::map<std::string, replication::SourceStatus> all;
-  for (const auto& [guest, worker] : workers_) {
-    replication::SourceStatus& status = all[guest] = worker.source.status;
-    if (worker.source.newest_point) status.lag = context_.platform.now() - *worker.source.newest_point;
-    status.verifying = worker.source.verification.has_value();
-    if (const amst::Session* session = links_.at(worker.target).session();
-        session && session->state() == amst::State::suspended) {
-      status.state = SourceState::failing;
-      status.problem = "host '" + worker.target.text + "' is unreachable";
-    }
-  }
+  for (const auto& [guest, worker] : workers_) all[guest] = worker->loop.status();
   return all;
 }
 
+ReplicationWorker* ReplicationSources::worker(const std::string& guest) const {
+  const auto found = workers_.find(guest);
+  return found != workers_.end() && found->second->is_wanted() ? found->second.get() : nullptr;
+}
+
 void ReplicationSources::verify(const std::string& guest) {
-  const auto worker = workers_.find(guest);
-  if (worker == workers_.end() || worker->second.source.status.state == SourceState::guest_off)
-    throw Error(Errc::refused, "guest '" + context_.policy(guest).vm.text + "' does not run on host '" +
-                                   context_.self.text + "'; start it first");
-  if (!worker->second.source.verification) worker->second.source.verification.emplace();
+  const auto found = workers_.find(guest);
+  if (found == workers_.end())
+    throw Error(Errc::refused, "host '" + context_.self.text + "' does not replicate guest '" +
+                                   context_.policy(guest).vm.text + "' now; retry");
+  if (!found->second->source.verification) found->second->source.verification.emplace();
 }
 
 bool ReplicationSources::has_snapshot(const std::string& guest) const {
-  return workers_.contains(guest) && workers_.at(guest).source.has_snapshot;
+  return workers_.contains(guest) && workers_.at(guest)->source.has_snapshot;
 }
 
 Task<std::shared_ptr<amst::Session>> ReplicationSources::dial(NodeId host) {
@@ -184,7 +148,8 @@ void ReplicationSources::share_bandwidth(const NodeId& host, replication::Link& 
   migration::LinkShares& shares = context_.node.agent().link_shares();
   const VmId member("replication/" + host.text);
   amst::Session* session = link.session();
-  const bool in_use = std::ranges::any_of(workers_, [&](const auto& worker) { return worker.second.target == host; });
+  const bool in_use =
+      std::ranges::any_of(workers_, [&](const auto& worker) { return worker.second->policy.replica == host; });
   BitRate rate{0};
   if (session && in_use && link.is_busy()) {
     if (sharing_.try_emplace(host, link.delivered()).second) shares.join(member, {.to = host.text});

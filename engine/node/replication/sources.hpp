@@ -1,8 +1,8 @@
-// Runs the rounds of this host's replicated guests, and the links that they use.
+// Replicates this host's guests to other hosts, and keeps the links that they use.
 #pragma once
 
-#include "engine/node/replication/context.hpp"
-#include "engine/replication/round.hpp"
+#include "engine/node/replication/worker.hpp"
+#include "engine/replication/upload.hpp"
 
 namespace dwcp::node {
 
@@ -15,26 +15,19 @@ class ReplicationSources {
   std::map<std::string, replication::SourceStatus> status() const;
   void verify(const std::string& guest);
   bool has_snapshot(const std::string& guest) const;
+  // Null unless this host replicates the guest. Not valid across a suspension.
+  ReplicationWorker* worker(const std::string& guest) const;
 
  private:
-  struct Worker {
-    replication::Source source;
-    NodeId target;
-    TimePoint since;
-  };
+  class Worker;
 
-  bool is_wanted(const Worker& worker);
-  Task<void> run_worker(Worker& worker, replication::Link& link);
-  Task<void> run_rounds(Worker& worker, replication::Link& link, const platform::Scope& scope);
-  Task<void> run_round(Worker& worker, replication::Link& link);
-  Task<void> follow_guest(std::string guest);
-  void check_rpo(Worker& worker);
+  Task<void> run_worker(std::shared_ptr<ReplicationWorker> worker);
   Task<std::shared_ptr<amst::Session>> dial(NodeId host);
   void share_bandwidth(const NodeId& host, replication::Link& link);
 
   ReplicationContext& context_;
-  std::map<std::string, Worker> workers_;
   std::map<NodeId, replication::Link> links_;
+  std::map<std::string, std::shared_ptr<ReplicationWorker>> workers_;
   std::map<NodeId, Bytes> sharing_;  // links that take part in the bandwidth shares, and what they had delivered before
 };
 

@@ -11,6 +11,7 @@
 #include "hypervisor/libvirt/host_files.hpp"
 #include "hypervisor/libvirt/objections.hpp"
 #include "hypervisor/libvirt/paths.hpp"
+#include "hypervisor/libvirt/replication/direct_backup.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/selinux.hpp"
@@ -70,14 +71,21 @@ void thaw(const Context& context, virDomainPtr domain) {
 }
 
 void end_backup(virConnectPtr connection, const Context& context, const ScratchDirectory& scratch,
-                const std::string& uuid) {
+                const std::string& uuid, bool is_replicated) {
   if (const Domain domain = find_by_uuid(connection, uuid)) {
     abort_our_backup(context, domain.get());
     thaw(context, domain.get());
+    // A QMP command taints a guest, so others are left alone.
+    pugi::xml_document other;
+    if ((is_replicated || scratch.has_files(uuid)) && virDomainIsActive(domain.get()) == 1 &&
+        !has_our_backup(context, domain.get(), other) && !other.first_child())
+      remove_unmanaged_backup(domain.get(), scratch_prefix(uuid));
   }
   backup_paths(context, uuid).remove();
   scratch.remove(uuid);
 }
+
+}  // namespace
 
 void require_replicable(virDomainPtr domain, const Definition& live) {
   const std::string name = live.name(), prefix = "guest '" + name + "' cannot be replicated: ";
@@ -100,8 +108,6 @@ ByteVector capture_state(virDomainPtr domain, const Definition& live) {
   return encode_state(state);
 }
 
-}  // namespace
-
 void check_replicable(virConnectPtr connection, const VmId& vm) {
   const Domain domain = must_find(connection, vm);
   const Definition live(domain_xml(domain.get(), 0));
@@ -117,7 +123,7 @@ std::vector<std::string> end_all_backups(virConnectPtr connection, const Context
     for (const VmId& vm : guests) {
       try {
         if (const Domain domain = look_up(connection, vm))
-          end_backup(connection, context, scratch, uuid_of(domain.get()));
+          end_backup(connection, context, scratch, uuid_of(domain.get()), false);
       } catch (const Error& error) {
         failures.push_back("guest '" + vm.text + "': " + error.detail());
       }
@@ -131,9 +137,11 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   const Domain owner = must_find(connection, vm);
   virDomain* const domain = owner.get();
   manifest_ = {vm, uuid_of(domain)};
-  end_backup(connection, context_, scratch_, manifest_.uuid);
-  if (virDomainIsActive(domain) == 0) throw Error(Errc::not_found, "guest '" + vm.text + "' is shut off");
-  require_no_job(domain);
+  end_backup(connection, context_, scratch_, manifest_.uuid, true);
+  if (virDomainIsActive(domain) == 0) throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' has just stopped");
+  direct_ = has_stuck_job(domain, context_.config.runtime / ("stuck-" + manifest_.uuid));
+  const auto require_idle = direct_ ? require_no_block_job : require_no_job;
+  require_idle(domain);
   const Definition live(domain_xml(domain, 0));
   require_replicable(domain, live);
   if (options.quiesce && agent_channel(live.xml()) != AgentChannel::open)
@@ -143,12 +151,10 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   manifest_.state = capture_state(domain, live);
   if (options.quiesce) {
     freeze(context_, domain);
-    require_no_job(domain);  // the calls below would wait for it with the guest frozen
+    require_idle(domain);  // the calls below would wait for it with the guest frozen
   }
   update_marks(domain, nodes_, options);
-  if (virDomainBackupBegin(domain, request.c_str(), nullptr, VIR_DOMAIN_BACKUP_BEGIN_REUSE_EXTERNAL) < 0)
-    throw_last(virGetLastErrorCode() == VIR_ERR_OPERATION_TIMEOUT ? Errc::ownership_conflict : Errc::hypervisor_failed,
-               "starting a snapshot of guest '" + vm.text + "'");
+  start(domain, request);
   thaw(context_, domain);
   // Whatever is the same before and after the instant belongs to it.
   const Definition after(domain_xml(domain, 0));
@@ -157,6 +163,26 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
                 "the disks, definition or firmware state of guest '" + vm.text + "' changed during a snapshot");
   connect(domain);
 }
+
+void Backup::start(virDomainPtr domain, const std::string& request) {
+  scratch_nodes_.clear();
+  if (direct_) {
+    // QMP would carry the scratch files' passphrase in plain text.
+    if (std::ranges::any_of(manifest_.disks, &replication::DiskLayout::encrypted))
+      throw Error(Errc::hypervisor_failed, stuck_job_warning);
+    try {
+      scratch_nodes_ =
+          begin_direct_backup(domain, nodes_, scratch_files_, backup_paths(context_, manifest_.uuid).disks());
+    } catch (const Error& error) {
+      throw Error(Errc::hypervisor_failed, stuck_job_warning + (" (" + error.detail() + ")"));
+    }
+  } else if (virDomainBackupBegin(domain, request.c_str(), nullptr, VIR_DOMAIN_BACKUP_BEGIN_REUSE_EXTERNAL) < 0) {
+    throw_last(virGetLastErrorCode() == VIR_ERR_OPERATION_TIMEOUT ? Errc::ownership_conflict : Errc::hypervisor_failed,
+               "starting a snapshot of guest '" + manifest_.vm.text + "'");
+  }
+}
+
+std::string Backup::warning() const { return direct_ ? stuck_job_warning : ""; }
 
 // Returns the backup's XML.
 std::string Backup::prepare(virDomainPtr domain, const Definition& live) {
@@ -187,14 +213,14 @@ std::string Backup::prepare(virDomainPtr domain, const Definition& live) {
 
 void Backup::connect(virDomainPtr domain) {
   pugi::xml_document backup;
-  if (!has_our_backup(context_, domain, backup))
+  if (!direct_ && !has_our_backup(context_, domain, backup))
     throw Error(Errc::ownership_conflict, "another program has aborted a snapshot");
   bitmaps_.clear();
   for (std::size_t disk = 0; disk < nodes_.size(); ++disk) {
     const std::string &target = manifest_.disks[disk].name, name = "dwcp-" + random_hex(8);
     const pugi::xml_node element = backup.first_child().child("disks").find_child_by_attribute("name", target.c_str());
-    export_snapshot(domain, nodes_[disk], std::string("libvirt-") + element.attribute("index").value() + "-format",
-                    name);
+    if (!direct_) scratch_nodes_.push_back(std::string("libvirt-") + element.attribute("index").value() + "-format");
+    export_snapshot(domain, nodes_[disk], scratch_nodes_[disk], name);
     NbdClient::Export from{backup_paths(context_, manifest_.uuid).disks(), "reading a snapshot of disk " + target,
                            name};
     clients_[disk] = std::make_shared<NbdClient>(from);
@@ -221,13 +247,13 @@ void Backup::verify(virConnectPtr connection) {
   const nlohmann::json jobs = qmp(domain.get(), "query-jobs", nullptr);
   pugi::xml_document backup;
   if (ended_ || std::count_if(jobs.begin(), jobs.end(), is_running) != std::ssize(nodes_) ||
-      !has_our_backup(context_, domain.get(), backup))
+      (!direct_ && !has_our_backup(context_, domain.get(), backup)))
     throw Error(Errc::hypervisor_failed, "the snapshot of guest '" + manifest_.vm.text + "' was aborted");
 }
 
 void Backup::end(virConnectPtr connection) {
   const std::lock_guard lock(mutex_);
-  if (!ended_ && !manifest_.uuid.empty()) end_backup(connection, context_, scratch_, manifest_.uuid);
+  if (!ended_ && !manifest_.uuid.empty()) end_backup(connection, context_, scratch_, manifest_.uuid, true);
   ended_ = true;
 }
 

@@ -8,8 +8,11 @@
 
 namespace dwcp::libvirt::replicas {
 
-// Throws Error(refused) with the reason.
+// These two throw Error(refused) with the reason.
+void require_replicable(virDomainPtr domain, const Definition& live);
 void check_replicable(virConnectPtr connection, const VmId& vm);
+// Manifest::state. `live` has the disks that are attached now.
+ByteVector capture_state(virDomainPtr domain, const Definition& live);
 // Ends the backups and freezes that this agent or an earlier run has left. Returns what went wrong.
 std::vector<std::string> end_all_backups(virConnectPtr connection, const Context& context,
                                          const ScratchDirectory& scratch);
@@ -29,21 +32,25 @@ class Backup {
 
   // Constant after begin().
   const Manifest& manifest() const { return manifest_; }
+  std::string warning() const;
   bool is_tracked(std::size_t disk) const { return bitmaps_.contains(disk); }
   const std::shared_ptr<NbdClient>& bitmap(std::size_t disk) const { return bitmaps_.at(disk); }
   const std::shared_ptr<NbdClient>& client(std::size_t disk) const { return clients_.at(disk); }
 
  private:
   std::string prepare(virDomainPtr domain, const Definition& live);
+  void start(virDomainPtr domain, const std::string& request);
   void connect(virDomainPtr domain);
 
   Context& context_;
   ScratchDirectory& scratch_;
   std::mutex mutex_;
   bool ended_ = false;
+  bool direct_ = false;  // see direct_backup.hpp
   Manifest manifest_;
   std::vector<TrackedNode> nodes_;
   std::vector<fs::path> scratch_files_;
+  std::vector<std::string> scratch_nodes_;
   std::map<std::size_t, std::shared_ptr<NbdClient>> clients_, bitmaps_;  // by disk
 };
 

@@ -35,12 +35,10 @@ void remove_named(pugi::xml_node parent, std::initializer_list<std::string_view>
 
 DiskEncryption topmost_encryption(pugi::xml_node disk) {
   for (pugi::xml_node layer = disk; layer; layer = layer.child("backingStore"))
-    for (const auto& element : {layer.child("source").child("encryption"), layer.child("encryption")})
-      if (element)
-        return {.format = attribute(element, "format"),
-                .secret_uuid = attribute(element.child("secret"), "uuid"),
-                .secret_usage = attribute(element.child("secret"), "usage"),
-                .in_backing_chain = layer != disk};
+    if (DiskEncryption found = encryption_of(layer); !found.format.empty()) {
+      found.in_backing_chain = layer != disk;
+      return found;
+    }
   return {};
 }
 
@@ -64,6 +62,15 @@ bool is_self_contained(pugi::xml_node device) {
 }
 
 }  // namespace
+
+DiskEncryption encryption_of(pugi::xml_node layer) {
+  for (const auto& element : {layer.child("source").child("encryption"), layer.child("encryption")})
+    if (element)
+      return {.format = attribute(element, "format"),
+              .secret_uuid = attribute(element.child("secret"), "uuid"),
+              .secret_usage = attribute(element.child("secret"), "usage")};
+  return {};
+}
 
 void append_encryption(pugi::xml_node source, const DiskEncryption& encryption) {
   pugi::xml_node element = source.append_child("encryption");

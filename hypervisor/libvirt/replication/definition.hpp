@@ -8,6 +8,8 @@
 namespace dwcp::libvirt::replicas {
 
 void append_encryption(pugi::xml_node source, const DiskEncryption& encryption);
+// Of a <disk> or <backingStore> itself.
+DiskEncryption encryption_of(pugi::xml_node layer);
 
 class Definition {
  public:

@@ -81,6 +81,10 @@ Task<std::shared_ptr<replication::Snapshot>> HostReplication::snapshot(VmId vm, 
   return parts().snapshots.take(std::move(vm), options);
 }
 
+Task<bool> HostReplication::is_unchanged(VmId vm, replication::Mark since) {
+  return parts().snapshots.is_unchanged(std::move(vm), since);
+}
+
 Task<void> HostReplication::stop_tracking(VmId vm) { return parts().snapshots.stop_tracking(std::move(vm)); }
 
 Task<std::shared_ptr<replication::Images>> HostReplication::open_replica(Manifest manifest,

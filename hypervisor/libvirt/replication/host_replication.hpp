@@ -21,6 +21,7 @@ class HostReplication : public replication::Replicating, public cache::Caching {
   Task<ByteVector> spool_key(replication::Manifest manifest, std::size_t disk) override;
   Task<void> check_replicable(VmId vm) override;
   Task<std::shared_ptr<replication::Snapshot>> snapshot(VmId vm, replication::SnapshotOptions options) override;
+  Task<bool> is_unchanged(VmId vm, replication::Mark since) override;
   Task<void> stop_tracking(VmId vm) override;
   Task<std::shared_ptr<replication::Images>> open_replica(replication::Manifest manifest,
                                                           std::vector<std::string> required) override;

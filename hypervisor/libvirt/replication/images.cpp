@@ -21,6 +21,8 @@ nlohmann::json layer_options(const Image& image, std::vector<std::string>& passp
       {"driver", image.format},
       {"file",
        {{"driver", fs::is_block_file(image.path) ? "host_device" : "file"}, {"filename", image.path.string()}}}};
+  if (image.backing && image.format == "qcow2")
+    options["backing"] = image.backing->path.empty() ? nlohmann::json() : layer_options(*image.backing, passphrases);
   if (image.passphrase.empty()) return options;
   const std::string key = "key" + std::to_string(passphrases.size());
   passphrases.push_back(image.passphrase);
@@ -33,7 +35,6 @@ nlohmann::json layer_options(const Image& image, std::vector<std::string>& passp
 
 std::string image_argument(const Image& image, std::vector<std::string>& passphrases, bool unlocked = false) {
   nlohmann::json options = layer_options(image, passphrases);
-  if (image.backing) options["backing"] = layer_options(*image.backing, passphrases);
   if (unlocked) options["force-share"] = true;
   return "json:" + options.dump();
 }

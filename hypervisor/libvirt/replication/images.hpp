@@ -11,7 +11,7 @@ struct Image {
   fs::path path;
   std::string format;
   std::string passphrase = {};                // empty: not encrypted
-  std::shared_ptr<const Image> backing = {};  // null: as the image's header says
+  std::shared_ptr<const Image> backing = {};  // null: as the image's header says; without a path: none
 };
 
 // These block. An encrypted image is created as qcow2, because unwritten space in a raw one does not read as zeros.

@@ -4,6 +4,7 @@
 #include <libvirt/virterror.h>
 
 #include <nlohmann/json.hpp>
+#include <set>
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -11,7 +12,9 @@ namespace {
 using nlohmann::json;
 
 constexpr int bitmap_granularity = 4096;
-constexpr std::string_view bitmap_prefix = "dwcp-mark-";
+constexpr std::string_view bitmap_prefix = "dwcp-mark-", end_prefix = "dwcp-end-";
+constexpr const char* probe_node = "dwcp-end-probe";
+constexpr std::uint64_t probe_write_size = 512;
 
 std::string bitmap_name(replication::Mark mark) { return std::string(bitmap_prefix) + std::to_string(mark); }
 
@@ -29,6 +32,64 @@ json result_of(const std::string& command, const std::string& reply) {
 }
 
 json block_nodes(virDomainPtr domain) { return qmp(domain, "query-named-block-nodes", {{"flat", true}}); }
+
+json bitmaps_of(const json& node) { return node.value("dirty-bitmaps", json::array()); }
+
+// Shrinking a disk cuts its bitmaps off, and growing it back adds clean bits although the contents are gone. An end
+// marker is a disabled bitmap in which only the disk's last block is set, so it is empty after any such cut.
+bool has_shrunk(const json& node) {
+  return std::ranges::any_of(bitmaps_of(node), [](const json& bitmap) {
+    return bitmap.value("name", "").starts_with(end_prefix) && bitmap.at("count") == 0;
+  });
+}
+
+// QMP cannot set a bit, but it can merge the bitmap of a null device that has been written to.
+void add_end_marker(virDomainPtr domain, const TrackedNode& node, const std::string& name) {
+  qmp(domain, "blockdev-add", {{"driver", "null-co"}, {"node-name", probe_node}, {"size", node.size.value}});
+  qmp(domain, "block-dirty-bitmap-add", {{"node", probe_node}, {"name", "end"}, {"granularity", bitmap_granularity}});
+  const std::string write = std::string("qemu-io ") + probe_node + " \"write -q " +
+                            std::to_string(node.size.value - probe_write_size) + " " +
+                            std::to_string(probe_write_size) + "\"";
+  const json said = qmp(domain, "human-monitor-command", {{"command-line", write}});
+  qmp(domain, "block-dirty-bitmap-add",
+      {{"node", node.name}, {"name", name}, {"granularity", bitmap_granularity}, {"disabled", true}});
+  const json source{{"node", probe_node}, {"name", "end"}};
+  qmp(domain, "block-dirty-bitmap-merge", {{"node", node.name}, {"target", name}, {"bitmaps", json::array({source})}});
+  qmp(domain, "blockdev-del", {{"node-name", probe_node}});
+  for (const json& after : block_nodes(domain))
+    if (after.at("node-name") == node.name && has_shrunk(after))
+      throw Error(Errc::hypervisor_failed, "QEMU has not marked the end of a disk: " + said.dump());
+}
+
+// Marks go before end markers and come after them, so a mark never outlives the evidence against it.
+void update_node(virDomainPtr domain, const json& node, const TrackedNode* tracked,
+                 const replication::SnapshotOptions& options) {
+  const auto remove = [&](const std::string& name) {
+    qmp(domain, "block-dirty-bitmap-remove", {{"node", node.at("node-name")}, {"name", name}});
+  };
+  const bool shrunk = has_shrunk(node);
+  std::set<std::string> marks, ends;
+  for (const json& bitmap : bitmaps_of(node)) {
+    const std::string name = bitmap.value("name", "");
+    if (name.starts_with(end_prefix)) ends.insert(name);
+    if (!name.starts_with(bitmap_prefix)) continue;
+    const auto is = [&](replication::Mark mark) { return tracked != nullptr && name == bitmap_name(mark); };
+    if (shrunk || (is_in_series(name, options.mark) && !is(options.mark) && !is(options.since) && !is(options.keep)))
+      remove(name);
+    else
+      marks.insert(name);
+  }
+  const std::string end = tracked ? std::string(end_prefix) + std::to_string(tracked->size.value) : "";
+  const bool has_end = !shrunk && ends.contains(end);
+  // The marker of an earlier size stays until that of the present size is known to be intact.
+  for (const std::string& name : ends)
+    if (shrunk || (has_end && name != end) || (!tracked && marks.empty())) remove(name);
+  if (!tracked) return;
+  if (!has_end) add_end_marker(domain, *tracked, end);
+  if (const std::string name = bitmap_name(options.mark); !marks.contains(name))
+    qmp(domain, "block-dirty-bitmap-add",
+        {{"node", tracked->name}, {"name", name}, {"granularity", bitmap_granularity}});
+}
 
 // libvirt names the nodes of an image after its index. Since version 10, a raw image has no format node.
 const json& top_node(const json& nodes, const Definition& live, const std::string& target) {
@@ -64,8 +125,13 @@ void require_no_job(virDomainPtr domain) {
   if (!known || job.type != VIR_DOMAIN_JOB_NONE)
     throw Error(Errc::ownership_conflict,
                 guest + " has a backup, migration or other job in progress (virsh domjobinfo)");
+  require_no_block_job(domain);
+}
+
+void require_no_block_job(virDomainPtr domain) {
   if (!qmp(domain, "query-block-jobs", nullptr).empty())
-    throw Error(Errc::ownership_conflict, guest + " has a block job in progress (virsh blockjob)");
+    throw Error(Errc::ownership_conflict,
+                "guest '" + std::string(virDomainGetName(domain)) + "' has a block job in progress (virsh blockjob)");
 }
 
 std::vector<TrackedNode> find_nodes(virDomainPtr domain, const Definition& live, replication::Mark since) {
@@ -74,9 +140,9 @@ std::vector<TrackedNode> find_nodes(virDomainPtr domain, const Definition& live,
   for (const Disk& disk : live.writable_disks()) {
     const json& top = top_node(all, live, disk.target);
     TrackedNode node{top.at("node-name"), Bytes(top.at("image").at("virtual-size").get<std::uint64_t>())};
-    for (const json& bitmap : top.value("dirty-bitmaps", json::array())) {
+    for (const json& bitmap : bitmaps_of(top)) {
       const std::string name = bitmap.value("name", "");
-      if (name == bitmap_name(since) && bitmap.value("recording", false)) node.since_bitmap = name;
+      if (name == bitmap_name(since) && bitmap.value("recording", false) && !has_shrunk(top)) node.since_bitmap = name;
     }
     nodes.push_back(std::move(node));
   }
@@ -86,20 +152,12 @@ std::vector<TrackedNode> find_nodes(virDomainPtr domain, const Definition& live,
 // Not in a transaction, which would drain the guest's I/O.
 void update_marks(virDomainPtr domain, const std::vector<TrackedNode>& nodes,
                   const replication::SnapshotOptions& options) {
-  for (const json& node : block_nodes(domain)) {
-    const std::string node_name = node.at("node-name");
-    const auto tracked = std::ranges::find(nodes, node_name, &TrackedNode::name);
-    bool marked = options.mark == 0;
-    for (const json& bitmap : node.value("dirty-bitmaps", json::array())) {
-      const std::string name = bitmap.value("name", "");
-      const auto is = [&](replication::Mark mark) { return tracked != nodes.end() && name == bitmap_name(mark); };
-      marked = marked || is(options.mark);
-      if (is_in_series(name, options.mark) && !is(options.mark) && !is(options.since) && !is(options.keep))
-        qmp(domain, "block-dirty-bitmap-remove", {{"node", node_name}, {"name", name}});
-    }
-    if (tracked == nodes.end() || marked) continue;
-    const std::string name = bitmap_name(options.mark);
-    qmp(domain, "block-dirty-bitmap-add", {{"node", node_name}, {"name", name}, {"granularity", bitmap_granularity}});
+  const json all = block_nodes(domain);
+  for (const json& node : all)
+    if (node.at("node-name") == probe_node) qmp(domain, "blockdev-del", {{"node-name", probe_node}});  // after a crash
+  for (const json& node : all) {
+    const auto tracked = std::ranges::find(nodes, node.at("node-name").get<std::string>(), &TrackedNode::name);
+    update_node(domain, node, tracked == nodes.end() ? nullptr : &*tracked, options);
   }
 }
 

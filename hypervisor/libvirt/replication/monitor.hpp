@@ -13,8 +13,9 @@ namespace dwcp::libvirt::replicas {
 nlohmann::json qmp(virDomainPtr domain, const std::string& command, const nlohmann::json& arguments);
 nlohmann::json ask_guest_agent(virDomainPtr domain, const std::string& command, std::chrono::seconds timeout);
 
-// Throws Error(ownership_conflict) if the guest has a libvirt job or a block job.
+// Both throw Error(ownership_conflict): the first if the guest has a libvirt job or a block job.
 void require_no_job(virDomainPtr domain);
+void require_no_block_job(virDomainPtr domain);
 
 // The top image of a disk in QEMU's block graph.
 struct TrackedNode {

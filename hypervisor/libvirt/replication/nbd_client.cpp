@@ -113,8 +113,8 @@ void NbdClient::flush() {
   await();
 }
 
-ExtentPage NbdClient::extents(std::uint64_t offset) {
-  BlockStatus status{std::min(size_.value, offset + page_range), {{}, offset}};
+ExtentPage NbdClient::extents(std::uint64_t offset, std::uint64_t end) {
+  BlockStatus status{std::min({size_.value, end, offset + page_range}), {{}, offset}};
   for (; offset < status.limit && status.page.extents.size() < page_extents; offset = status.page.end) {
     const nbd_extent_callback collect{collect_status, &status, nullptr};
     submit(nbd_aio_block_status(handle(), std::min(range_max, status.limit - offset), offset, collect, {}, 0));

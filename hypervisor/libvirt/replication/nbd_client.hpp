@@ -31,7 +31,7 @@ class NbdClient {
   void flush();
   // What Export::bitmap marks or, without one, what may be nonzero. A connection serves only one of them, because QEMU
   // would compute both for each request, and allocation is slow on large disks.
-  ExtentPage extents(std::uint64_t offset);
+  ExtentPage extents(std::uint64_t offset, std::uint64_t end = ~std::uint64_t{0});
   void disconnect();
 
  private:

@@ -13,8 +13,6 @@ namespace {
 constexpr Bytes scratch_headroom = MiB(256), scratch_metadata = MiB(8), template_size_max = MiB(64);
 constexpr std::size_t templates_max = 128;
 
-std::string scratch_prefix(const std::string& uuid) { return ".dwcp-scratch-" + uuid + "-"; }
-
 }  // namespace
 
 fs::path ScratchDirectory::directory() const {

@@ -6,6 +6,8 @@
 
 namespace dwcp::libvirt::replicas {
 
+inline std::string scratch_prefix(const std::string& uuid) { return ".dwcp-scratch-" + uuid + "-"; }
+
 // Thread-safe.
 class ScratchDirectory {
  public:
@@ -14,6 +16,9 @@ class ScratchDirectory {
   fs::path create(const std::string& uuid, const Disk& disk);
   // Throws Error(storage_full).
   void allocate_ahead(const fs::path& file, Bytes disk_size) const;
+  bool has_files(const std::string& uuid) const {
+    return !files_with_prefix(directory(), scratch_prefix(uuid)).empty();
+  }
   void remove(const std::string& uuid) const;
 
  private:

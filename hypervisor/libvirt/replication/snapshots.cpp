@@ -1,5 +1,7 @@
 #include "hypervisor/libvirt/replication/snapshots.hpp"
 
+#include <algorithm>
+
 #include "hypervisor/libvirt/replication/images.hpp"
 
 namespace dwcp::libvirt::replicas {
@@ -47,6 +49,20 @@ Task<void> guard(Context& context, std::shared_ptr<GuardedBackup> backup) {
   }
 }
 
+// Over the range that both have examined.
+ExtentPage united(const ExtentPage& one, const ExtentPage& other) {
+  std::vector<Extent> all;
+  std::ranges::merge(one.extents, other.extents, std::back_inserter(all), {}, &Extent::offset, &Extent::offset);
+  ExtentPage page{{}, std::min(one.end, other.end)};
+  for (const Extent& extent : all) {
+    if (extent.offset >= page.end) break;
+    if (page.extents.empty() || page.extents.back().end() < extent.offset) page.extents.push_back({extent.offset, 0});
+    Extent& last = page.extents.back();
+    last.length = std::max(last.end(), std::min(extent.end(), page.end)) - last.offset;
+  }
+  return page;
+}
+
 class BackupSnapshot final : public replication::Snapshot {
  public:
   BackupSnapshot(Context& context, std::shared_ptr<GuardedBackup> backup)
@@ -56,6 +72,7 @@ class BackupSnapshot final : public replication::Snapshot {
   BackupSnapshot& operator=(const BackupSnapshot&) = delete;
 
   const Manifest& manifest() const override { return backup_->manifest(); }
+  std::string warning() const override { return backup_->warning(); }
   bool is_tracked(std::size_t disk) const override { return backup_->is_tracked(disk); }
 
   Task<void> read(std::size_t disk, std::vector<Extent> extents, std::shared_ptr<ByteVector> into) override {
@@ -63,7 +80,18 @@ class BackupSnapshot final : public replication::Snapshot {
         context_.with_disks([client = backup_->client(disk), extents, into] { client->read(extents, *into); }));
   }
   Task<ExtentPage> allocated(std::size_t disk, std::uint64_t offset) override {
-    return explained(list_extents(context_, backup_->client(disk), offset));
+    return allocated_in(disk, {offset, manifest().disks.at(disk).size.value - offset});
+  }
+  // QEMU looks at the scratch file and then at the disk. A range that the guest discards in between appears empty,
+  // although it was copied to the scratch file. A second look finds it there.
+  Task<ExtentPage> allocated_in(std::size_t disk, Extent range) override {
+    const auto page = std::make_shared<ExtentPage>();
+    const std::function<void()> list = [client = backup_->client(disk), range, page] {
+      const ExtentPage first = client->extents(range.offset, range.end());
+      *page = united(first, client->extents(range.offset, first.end));
+    };
+    co_await explained(context_.with_disks(list));
+    co_return std::move(*page);
   }
   Task<ExtentPage> changed(std::size_t disk, std::uint64_t offset) override {
     return explained(list_extents(context_, backup_->bitmap(disk), offset));
@@ -95,7 +123,7 @@ class BackupSnapshot final : public replication::Snapshot {
 }  // namespace
 
 Snapshots::Snapshots(Context& context)
-    : context_(context), scratch_(context), guards_(context.platform, context.platform.control()) {}
+    : context_(context), scratch_(context), stopped_(context), guards_(context.platform, context.platform.control()) {}
 
 Snapshots::~Snapshots() {
   for (const auto& [vm, latest] : latest_) {
@@ -127,6 +155,8 @@ Task<void> Snapshots::end_previous(VmId vm) {
 }
 
 Task<std::shared_ptr<replication::Snapshot>> Snapshots::take(VmId vm, replication::SnapshotOptions options) {
+  std::shared_ptr<replication::Snapshot> stopped = co_await stopped_.snapshot(vm, options);
+  if (stopped) co_return stopped;
   co_await end_previous(vm);
   const auto backup = std::make_shared<GuardedBackup>(context_, scratch_);
   const auto snapshot = std::make_shared<BackupSnapshot>(context_, backup);
@@ -140,8 +170,9 @@ Task<std::shared_ptr<replication::Snapshot>> Snapshots::take(VmId vm, replicatio
 
 Task<void> Snapshots::stop_tracking(VmId vm) {
   co_await end_previous(vm);
-  const auto remove_marks = [vm](virConnectPtr connection) {
+  const auto remove_marks = [vm, this](virConnectPtr connection) {
     const Domain domain = look_up(connection, vm);
+    if (domain) stopped_.forget(domain.get());
     if (domain && virDomainIsActive(domain.get()) == 1) update_marks(domain.get(), {}, {});
   };
   co_await context_.with_libvirt(remove_marks);

@@ -3,6 +3,7 @@
 
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/replication/backup.hpp"
+#include "hypervisor/libvirt/replication/stopped_guests.hpp"
 
 namespace dwcp::libvirt::replicas {
 
@@ -18,6 +19,7 @@ class Snapshots {
 
   Task<void> recover();
   Task<std::shared_ptr<replication::Snapshot>> take(VmId vm, replication::SnapshotOptions options);
+  Task<bool> is_unchanged(VmId vm, replication::Mark since) { return stopped_.is_unchanged(std::move(vm), since); }
   Task<void> stop_tracking(VmId vm);
 
  private:
@@ -25,6 +27,7 @@ class Snapshots {
 
   Context& context_;
   ScratchDirectory scratch_;
+  StoppedGuests stopped_;
   std::map<VmId, std::weak_ptr<GuardedBackup>> latest_;
   platform::Scope guards_;
 };

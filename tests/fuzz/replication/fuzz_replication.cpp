@@ -1,6 +1,7 @@
 // libFuzzer target: any bytes as a replication message, a replica index or a batch.
 #include "engine/hde/encoder.hpp"
 #include "engine/replication/replica_files.hpp"
+#include "engine/replication/zero_ranges.hpp"
 #include "tests/fuzz/examples.hpp"
 
 namespace dwcp::replication {
@@ -24,6 +25,16 @@ void check_batch(ByteSpan bytes) {
   }
 }
 
+void check_zero_ranges(ByteSpan bytes) {
+  const Manifest manifest{VmId("web"), "uuid", {{"vda", GiB(1)}}};
+  try {
+    for (const Extent& extent : parse_zero_ranges(bytes, manifest).extents)
+      if (extent.offset > GiB(1).value || extent.length > GiB(1).value - extent.offset) std::abort();
+  } catch (const Error& error) {
+    if (error.code() != Errc::protocol_error) std::abort();
+  }
+}
+
 std::vector<ByteVector> examples() {
   const Slice block = Slice::adopt(ByteVector(block_size, std::byte{7}));
   const std::vector<hde::PageIn> pages{{{0, PageIndex(2)}, Version(1), block.bytes()},
@@ -32,8 +43,8 @@ std::vector<ByteVector> examples() {
   FieldWriter batch;
   for (const Slice& part : hde::Encoder::encode(encoder.plan(block, pages), hde::Codec::lz4).payload)
     batch.put_bytes(part.bytes());
-  return {batch.take(), serialize(Manifest{VmId("web"), "uuid", {{"vda", GiB(1), "raw"}}}),
-          serialize(ReplicaIndex{"uuid"})};
+  return {batch.take(), serialize(ZeroRanges{"vda", {{0, block_size}}}),
+          serialize(Manifest{VmId("web"), "uuid", {{"vda", GiB(1), "raw"}}}), serialize(ReplicaIndex{"uuid"})};
 }
 
 }  // namespace
@@ -50,6 +61,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_round_trip<DigestWindow>(bytes);
   check_round_trip<ReplicaIndex>(bytes);
   check_batch(bytes);
+  check_zero_ranges(bytes);
   return 0;
 }
 

@@ -70,6 +70,32 @@ class Rounds(Replication):
         self.assertLess(max(times(run, "replication.point")), 22)
 
 
+class StoppedGuests(Replication):
+    shutdown = at(30, virsh={"do": "shutdown", "vm": "web"})
+
+    def test_a_planned_failover_loses_nothing(self):
+        for faults in [], [outage(20, "kill", "b", 20)], [outage(29, "kill", "c", 5)]:
+            with self.subTest(faults):
+                self.play(vms={"web": replicated(rpo="1h")}, faults=[self.shutdown, *faults],
+                          events=[failover(42 if faults else 30.5, confirm_lost=False)],
+                          expect=["failovers.completed == 1", "failover.data_loss_s == 0"])
+
+    def test_it_is_refused_if_the_last_round_cannot_be_stored(self):
+        self.play(faults=[at(20, storage={"host": "b", "full_for": "4min"}), self.shutdown],
+                  events=[failover(40, confirm_lost=False)],
+                  expect=["requests.refused == 1", "failovers.completed == 0"])
+
+    def test_one_last_round_and_no_alert(self):
+        run = self.play(faults=[self.shutdown, outage(60, "kill", "c", 3)], events=[at(120, drill="web")],
+                        expect=["drill.data_age_s == 0", "replication.rpo_misses == 0"])
+        self.assertLess(max(times(run, "replication.point")), 37)
+
+    def test_sync_makes_a_point_now(self):
+        self.play(vms={"web": replicated(rpo="1h")},
+                  events=[at(60, name="now", sync="web"), {"after": "now", "drill": "web"}],
+                  expect=["replication.points == 2", "drill.data_age_s <= 3"])
+
+
 class Retention(Replication):
     def test_failover_to_an_earlier_point(self):
         self.play(vms={"web": replicated(keep="2min")}, faults=[lose(60)], events=[failover(80, point="30s")],
