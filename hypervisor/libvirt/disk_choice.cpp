@@ -8,7 +8,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr int answer_format = 1, difference_format = 2;
+constexpr int answer_format = 1, difference_format = 2, marks_format = 1;
 constexpr std::size_t answer_disks_max = 256;
 
 bool contains(const std::vector<std::string>& names, const std::string& name) {
@@ -127,6 +127,7 @@ std::string to_text(const Agreement& a) {
   if (!a.direct.empty()) json["direct"] = a.direct;
   if (!a.direct_obstacle.empty()) json["direct_obstacle"] = a.direct_obstacle;
   if (a.keeps_state) json["map"] = a.map;
+  if (a.marks) json["marks"] = marks_format;
   if (a.difference) json["difference"] = difference_format;
   return json.dump();
 }
@@ -149,6 +150,7 @@ Result<Agreement> parse_agreement(const std::string& text) {
     a.zstd = json.value("zstd", false);  // older agents do not say it
     a.direct = json.value("direct", "");
     a.direct_obstacle = json.value("direct_obstacle", "");
+    a.marks = json.value("marks", Json()) == marks_format;
     a.difference = json.value("difference", Json()) == difference_format;
     a.keeps_state = json.contains("map");
     a.map = json.value("map", a.map);

@@ -41,6 +41,7 @@ struct Agreement {
   // If the direct path was offered: the endpoint where QEMU will listen, or why it will not.
   std::string direct = {}, direct_obstacle = {};
   bool difference = false;  // it has a replica, and accepts Purpose::disk_difference
+  bool marks = false;       // it accepts Purpose::marks
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

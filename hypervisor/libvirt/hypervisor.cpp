@@ -3,12 +3,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <map>
 #include <set>
 
-#include "engine/base/hex.hpp"
 #include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/checkpoints.hpp"
@@ -37,12 +35,6 @@ constexpr Duration vanish_patience = std::chrono::seconds(20);
 constexpr Duration look_again = std::chrono::milliseconds(50);
 constexpr Duration last_page_patience = std::chrono::hours(24);
 constexpr Duration break_patience = std::chrono::seconds(30);
-
-std::string token(platform::Platform& platform) {
-  std::array<std::byte, 8> random{};
-  platform.entropy(random);
-  return to_hex(random);
-}
 
 class LibvirtHypervisor final : public HostQueries, public Failover, public HostReplication {
  public:
@@ -206,6 +198,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   auto departure = std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths,
                                                described.mapped().qemu, held(), direct);
   if (agreed.difference) departure->send_disk_differences();
+  if (agreed.marks) departure->carry_marks(mark_carrier());
   departure->start(scope_, pipes, definitions);
   departures_[vm] = departure;
   history().set_migrating(vm, true);
@@ -254,6 +247,9 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   const auto blocks = co_await difference::LocalBlocks::open(platform_, *this, vm, description.xml, coming, partition);
   agreed.difference = blocks != nullptr;
   landing->reuse(blocks);
+  // After post-copy, the guest runs before this host can track its writes.
+  agreed.marks = mark_carrier() && offer.options.movement != migration::Movement::post_copy;
+  if (agreed.marks) landing->accept_marks(mark_carrier());
   if (description.direct) direct_.answer(offer.options.movement, pipes.is_encrypted(), agreed);
   if (!agreed.direct.empty()) landing->listen_at(platform::parse_endpoint(agreed.direct).value());
   landing->expect_disks(std::move(coming));

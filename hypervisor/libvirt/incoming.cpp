@@ -89,6 +89,12 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         return_path_ = pipe;
         changed_.notify_all();
         break;
+      case Purpose::marks:
+        if (!carrier_ || std::exchange(marks_announced_, true))
+          throw Error(Errc::protocol_error, "the source sends dirty bitmaps that this host does not expect");
+        while (!tracks_writes_ && !dropped_) co_await changed_.wait();
+        if (tracks_writes_) co_await carrier_->receive_marks(vm_, pipe);
+        break;
       case Purpose::disk_difference:
         if (!local_blocks_)
           throw Error(Errc::protocol_error, "the source refers to blocks that this host does not have");
@@ -234,6 +240,11 @@ Task<void> Landing::finish() {
   if (!recovers_ && state != migration::GuestState::paused)
     throw Error(Errc::hypervisor_failed, "QEMU could not load guest '" + vm_.text + "'");
   if (held_ && !recovers_ && tunnel_->stays_paused()) held_->set(vm_, was_off_ ? Hold::off : Hold::paused);
+  if (marks_announced_) {
+    co_await carrier_->expect_marks(vm_);
+    tracks_writes_ = true;
+    changed_.notify_all();
+  }
   finished_ = true;
   if (!local_blocks_) co_return;
   local_blocks_->report();

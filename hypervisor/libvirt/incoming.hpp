@@ -8,6 +8,7 @@
 #include "hypervisor/libvirt/domain_xml.hpp"
 #include "hypervisor/libvirt/held_guests.hpp"
 #include "hypervisor/libvirt/paths.hpp"
+#include "hypervisor/libvirt/replication/mark_carrier.hpp"
 #include "hypervisor/libvirt/rpc_tunnel.hpp"
 
 namespace dwcp::libvirt {
@@ -28,6 +29,8 @@ class Landing : public std::enable_shared_from_this<Landing> {
     held_ = &held;
     was_off_ = was_off;
   }
+  // `carrier` outlives the landing; null: none.
+  void accept_marks(MarkCarrier* carrier) { carrier_ = carrier; }
   // QEMU is to listen there, instead of being connected to the agent.
   void listen_at(const platform::Endpoint& at);
   void start(platform::Scope& scope, migration::Pipes& pipes);
@@ -81,6 +84,8 @@ class Landing : public std::enable_shared_from_this<Landing> {
   bool stream_closed_ = false;  // by QEMU, which has read all of it, or died
   bool finished_ = false, dropped_ = false, main_connected_ = false;
   std::string failure_;
+  MarkCarrier* carrier_ = nullptr;
+  bool marks_announced_ = false, tracks_writes_ = false;
   const HeldGuests* held_ = nullptr;
   bool was_off_ = false;
   std::vector<Disk> disks_expected_;

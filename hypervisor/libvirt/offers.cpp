@@ -1,5 +1,8 @@
 #include "hypervisor/libvirt/offers.hpp"
 
+#include <array>
+
+#include "engine/base/hex.hpp"
 #include "engine/migration/encoding_config.hpp"
 #include "hypervisor/libvirt/checkpoints.hpp"
 #include "hypervisor/libvirt/checks.hpp"
@@ -104,6 +107,12 @@ Description admit_guest(virConnectPtr connection, Calls& calls, const VmId& vm, 
     if (!objection.empty()) refuse(objection + " after " + to_string(index) + " for decoding; use --carry");
   }
   return description;
+}
+
+std::string token(platform::Platform& platform) {
+  std::array<std::byte, 8> random{};
+  platform.entropy(random);
+  return to_hex(random);
 }
 
 }  // namespace dwcp::libvirt

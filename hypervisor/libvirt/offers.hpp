@@ -29,4 +29,7 @@ std::vector<std::pair<std::string, std::string>> mapped_definitions(virConnectPt
 Description admit_guest(virConnectPtr connection, Calls& calls, const VmId& vm, const migration::GuestOffer& offer,
                         const std::vector<std::string>& own_rules);
 
+// 16 random hexadecimal digits.
+std::string token(platform::Platform& platform);
+
 }  // namespace dwcp::libvirt

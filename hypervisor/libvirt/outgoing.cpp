@@ -77,12 +77,19 @@ Task<void> Departure::carry_rpc(std::shared_ptr<Socket> client) {
       pipes_->open({.purpose = static_cast<std::uint8_t>(Purpose::rpc), .urgent = true, .compress = false});
   std::string why = "the destination closed the connection";
   try {
+    std::shared_ptr<migration::Pipe> marks;
+    if (carrier_ && carrier_->has_marks(vm_))
+      marks = pipes_->open({.purpose = static_cast<std::uint8_t>(Purpose::marks), .urgent = true, .compress = true});
     co_await announce(*pipe);
+    if (marks) co_await announce(*marks);
     std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
       scope.spawn(forward_calls(client, pipe));
       ByteVector buffer(KiB(64).value);
-      while (const std::size_t count = co_await pipe->read_some(buffer))
+      while (const std::size_t count = co_await pipe->read_some(buffer)) {
+        // The answer to Finish comes when the downtime is over, and makes libvirt end this QEMU.
+        if (marks && finish_called_) co_await carrier_->send_marks(vm_, std::exchange(marks, nullptr));
         co_await write_all(*client, ByteSpan(buffer).first(count));
+      }
       scope.cancel();
     };
     co_await platform::in_scope(platform_, std::move(body));
@@ -105,6 +112,7 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
     splitter.feed(ByteSpan(buffer).first(count));
     while (auto frame = splitter.next().value()) {
       if (!options_.recover && judge_client_frame(*frame) == RpcVerdict::finish) {
+        finish_called_ = true;
         if (leaves_paused(*frame)) set_held(true);
         if (status_.held) leave_paused(*frame);
         stop_.seen_stopped(platform_.now());

@@ -10,6 +10,7 @@
 #include "hypervisor/libvirt/migration_call.hpp"
 #include "hypervisor/libvirt/paths.hpp"
 #include "hypervisor/libvirt/relay.hpp"
+#include "hypervisor/libvirt/replication/mark_carrier.hpp"
 #include "hypervisor/libvirt/rounds.hpp"
 #include "hypervisor/libvirt/stop.hpp"
 #include "hypervisor/libvirt/write_behind_pipe.hpp"
@@ -24,6 +25,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
             std::vector<std::string> disks, Paths paths, std::optional<QemuProcess> qemu, const HeldGuests& held,
             const DirectChoice& direct);
 
+  // `carrier` outlives the departure; null: none.
+  void carry_marks(MarkCarrier* carrier) { carrier_ = carrier; }
   void send_disk_differences() { disk_purpose_ = Purpose::disk_difference; }
   // Begins the migration. `scope` carries what runs beside it.
   void start(platform::Scope& scope, migration::Pipes& pipes,
@@ -85,6 +88,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   VmId vm_;
   migration::MoveOptions options_;
   std::vector<std::string> disks_;
+  MarkCarrier* carrier_ = nullptr;
+  bool finish_called_ = false;
   Purpose disk_purpose_ = Purpose::disk;
   Paths paths_;
   platform::Scope* scope_ = nullptr;

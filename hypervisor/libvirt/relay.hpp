@@ -13,7 +13,15 @@ Task<void> alone(platform::Platform& platform, std::string what, Task<void> task
 
 // What pipes are for.
 //   stream    QEMU's main one, where it is carried as it is; parallel: the others, with the pages
-enum class Purpose : std::uint8_t { rpc = 1, return_path = 2, disk = 3, stream = 4, parallel = 5, disk_difference = 6 };
+enum class Purpose : std::uint8_t {
+  rpc = 1,
+  return_path = 2,
+  disk = 3,
+  stream = 4,
+  parallel = 5,
+  disk_difference = 6,
+  marks = 7
+};
 
 // A pipe is seen by the peer when its first byte comes. Where the other end of a connection speaks first (NBD), the
 // connection must be made there before: so the side that opens a pipe writes one byte that the relay takes off again.

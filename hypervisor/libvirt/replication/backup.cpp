@@ -14,6 +14,7 @@
 #include "hypervisor/libvirt/replication/direct_backup.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
+#include "hypervisor/libvirt/replication/mark_transfer.hpp"
 #include "hypervisor/libvirt/selinux.hpp"
 #include "hypervisor/libvirt/xml_resources.hpp"
 
@@ -153,6 +154,7 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
     freeze(context_, domain);
     require_idle(domain);  // the calls below would wait for it with the guest frozen
   }
+  const Descriptor flag(marks_flag(context_, vm), O_WRONLY | O_CREAT);
   update_marks(domain, nodes_, options);
   start(domain, request);
   thaw(context_, domain);

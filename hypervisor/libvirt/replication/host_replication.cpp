@@ -81,6 +81,8 @@ Task<std::shared_ptr<replication::Snapshot>> HostReplication::snapshot(VmId vm, 
   return parts().snapshots.take(std::move(vm), options);
 }
 
+MarkCarrier* HostReplication::mark_carrier() { return parts_ ? &parts_->snapshots.mark_carrier() : nullptr; }
+
 Task<bool> HostReplication::is_unchanged(VmId vm, replication::Mark since) {
   return parts().snapshots.is_unchanged(std::move(vm), since);
 }

@@ -8,6 +8,7 @@
 namespace dwcp::libvirt {
 
 class Failover;
+class MarkCarrier;
 
 class HostReplication : public replication::Replicating, public cache::Caching {
  public:
@@ -36,6 +37,9 @@ class HostReplication : public replication::Replicating, public cache::Caching {
 
   platform::Storage& cache_storage() override { return spool_storage(); }
   Task<std::shared_ptr<cache::ImageScan>> scan_image(std::string image) override;
+
+  // Null on a host that replicates nothing.
+  MarkCarrier* mark_carrier();
 
   // One image of a replica as disk 0, decrypted. It takes no lock, so the engine may have the image open, but idle.
   // Null if there is no such image, or if it has another size.

@@ -3,6 +3,7 @@
 #include <libvirt/libvirt-qemu.h>
 #include <libvirt/virterror.h>
 
+#include <charconv>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -11,12 +12,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int bitmap_granularity = 4096;
 constexpr std::string_view bitmap_prefix = "dwcp-mark-", end_prefix = "dwcp-end-";
-constexpr const char* probe_node = "dwcp-end-probe";
 constexpr std::uint64_t probe_write_size = 512;
-
-std::string bitmap_name(replication::Mark mark) { return std::string(bitmap_prefix) + std::to_string(mark); }
 
 // As replication::same_series(); a number has the parity of its last digit.
 bool is_in_series(const std::string& name, replication::Mark mark) {
@@ -43,19 +40,17 @@ bool has_shrunk(const json& node) {
   });
 }
 
-// QMP cannot set a bit, but it can merge the bitmap of a null device that has been written to.
 void add_end_marker(virDomainPtr domain, const TrackedNode& node, const std::string& name) {
-  qmp(domain, "blockdev-add", {{"driver", "null-co"}, {"node-name", probe_node}, {"size", node.size.value}});
-  qmp(domain, "block-dirty-bitmap-add", {{"node", probe_node}, {"name", "end"}, {"granularity", bitmap_granularity}});
+  add_probe(domain, node.size, true);
   const std::string write = std::string("qemu-io ") + probe_node + " \"write -q " +
                             std::to_string(node.size.value - probe_write_size) + " " +
                             std::to_string(probe_write_size) + "\"";
   const json said = qmp(domain, "human-monitor-command", {{"command-line", write}});
   qmp(domain, "block-dirty-bitmap-add",
       {{"node", node.name}, {"name", name}, {"granularity", bitmap_granularity}, {"disabled", true}});
-  const json source{{"node", probe_node}, {"name", "end"}};
+  const json source{{"node", probe_node}, {"name", probe_node}};
   qmp(domain, "block-dirty-bitmap-merge", {{"node", node.name}, {"target", name}, {"bitmaps", json::array({source})}});
-  qmp(domain, "blockdev-del", {{"node-name", probe_node}});
+  remove_probe(domain);
   for (const json& after : block_nodes(domain))
     if (after.at("node-name") == node.name && has_shrunk(after))
       throw Error(Errc::hypervisor_failed, "QEMU has not marked the end of a disk: " + said.dump());
@@ -72,6 +67,7 @@ void update_node(virDomainPtr domain, const json& node, const TrackedNode* track
   for (const json& bitmap : bitmaps_of(node)) {
     const std::string name = bitmap.value("name", "");
     if (name.starts_with(end_prefix)) ends.insert(name);
+    if (name == arrival_bitmap) remove(name);
     if (!name.starts_with(bitmap_prefix)) continue;
     const auto is = [&](replication::Mark mark) { return tracked != nullptr && name == bitmap_name(mark); };
     if (shrunk || (is_in_series(name, options.mark) && !is(options.mark) && !is(options.since) && !is(options.keep)))
@@ -102,6 +98,8 @@ const json& top_node(const json& nodes, const Definition& live, const std::strin
 }
 
 }  // namespace
+
+std::string bitmap_name(replication::Mark mark) { return std::string(bitmap_prefix) + std::to_string(mark); }
 
 json qmp(virDomainPtr domain, const std::string& command, const json& arguments) {
   const json request{{"execute", command}, {"arguments", arguments.is_null() ? json::object() : arguments}};
@@ -149,12 +147,41 @@ std::vector<TrackedNode> find_nodes(virDomainPtr domain, const Definition& live,
   return nodes;
 }
 
+std::map<replication::Mark, bool> marks_of(virDomainPtr domain, const TrackedNode& node) {
+  std::map<replication::Mark, bool> marks;
+  for (const json& one : block_nodes(domain)) {
+    if (one.at("node-name") != node.name || has_shrunk(one)) continue;
+    for (const json& bitmap : bitmaps_of(one)) {
+      const std::string name = bitmap.value("name", "");
+      if (!name.starts_with(bitmap_prefix) || !bitmap.value("recording", false)) continue;
+      replication::Mark mark = 0;
+      std::from_chars(name.data() + bitmap_prefix.size(), name.data() + name.size(), mark);
+      if (name == bitmap_name(mark)) marks[mark] = bitmap.at("count") == 0;
+    }
+  }
+  return marks;
+}
+
+void add_probe(virDomainPtr domain, Bytes size, bool recording) {
+  qmp(domain, "blockdev-add", {{"driver", "null-co"}, {"node-name", probe_node}, {"size", size.value}});
+  qmp(domain, "block-dirty-bitmap-add",
+      {{"node", probe_node}, {"name", probe_node}, {"granularity", bitmap_granularity}, {"disabled", !recording}});
+}
+
+void remove_probe(virDomainPtr domain) {
+  const auto is_probe = [](const json& one) { return one.at("node-name") == probe_node; };
+  if (std::ranges::none_of(block_nodes(domain), is_probe)) return;
+  if (std::ranges::any_of(qmp(domain, "query-block-exports", nullptr), is_probe))
+    qmp(domain, "nbd-server-stop", nullptr);
+  qmp(domain, "blockdev-del", {{"node-name", probe_node}});
+}
+
 // Not in a transaction, which would drain the guest's I/O.
 void update_marks(virDomainPtr domain, const std::vector<TrackedNode>& nodes,
                   const replication::SnapshotOptions& options) {
   const json all = block_nodes(domain);
   for (const json& node : all)
-    if (node.at("node-name") == probe_node) qmp(domain, "blockdev-del", {{"node-name", probe_node}});  // after a crash
+    if (node.at("node-name") == probe_node) remove_probe(domain);  // after a crash
   for (const json& node : all) {
     const auto tracked = std::ranges::find(nodes, node.at("node-name").get<std::string>(), &TrackedNode::name);
     update_node(domain, node, tracked == nodes.end() ? nullptr : &*tracked, options);

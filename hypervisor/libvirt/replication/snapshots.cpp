@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "hypervisor/libvirt/replication/images.hpp"
+#include "hypervisor/libvirt/replication/mark_transfer.hpp"
 
 namespace dwcp::libvirt::replicas {
 
@@ -123,7 +124,11 @@ class BackupSnapshot final : public replication::Snapshot {
 }  // namespace
 
 Snapshots::Snapshots(Context& context)
-    : context_(context), scratch_(context), stopped_(context), guards_(context.platform, context.platform.control()) {}
+    : context_(context),
+      scratch_(context),
+      stopped_(context),
+      handover_(context),
+      guards_(context.platform, context.platform.control()) {}
 
 Snapshots::~Snapshots() {
   for (const auto& [vm, latest] : latest_) {
@@ -145,6 +150,7 @@ Task<void> Snapshots::recover() {
 
 // Otherwise its guard could end the next snapshot. One that is in use is waited for: a replica and a bucket take turns.
 Task<void> Snapshots::end_previous(VmId vm) {
+  co_await handover_.await_marks(vm);
   std::erase_if(latest_, [](const auto& entry) { return entry.second.expired(); });
   for (auto previous = latest_[vm].lock(); previous && !previous->finished; previous = latest_[vm].lock()) {
     if (previous->abandoned || previous->failure)
@@ -172,6 +178,7 @@ Task<void> Snapshots::stop_tracking(VmId vm) {
   co_await end_previous(vm);
   const auto remove_marks = [vm, this](virConnectPtr connection) {
     const Domain domain = look_up(connection, vm);
+    fs::remove(marks_flag(context_, vm));
     if (domain) stopped_.forget(domain.get());
     if (domain && virDomainIsActive(domain.get()) == 1) update_marks(domain.get(), {}, {});
   };

@@ -3,6 +3,7 @@
 
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/replication/backup.hpp"
+#include "hypervisor/libvirt/replication/mark_handover.hpp"
 #include "hypervisor/libvirt/replication/stopped_guests.hpp"
 
 namespace dwcp::libvirt::replicas {
@@ -17,6 +18,7 @@ class Snapshots {
   Snapshots(const Snapshots&) = delete;
   Snapshots& operator=(const Snapshots&) = delete;
 
+  MarkCarrier& mark_carrier() { return handover_; }
   Task<void> recover();
   Task<std::shared_ptr<replication::Snapshot>> take(VmId vm, replication::SnapshotOptions options);
   Task<bool> is_unchanged(VmId vm, replication::Mark since) { return stopped_.is_unchanged(std::move(vm), since); }
@@ -28,6 +30,7 @@ class Snapshots {
   Context& context_;
   ScratchDirectory scratch_;
   StoppedGuests stopped_;
+  MarkHandover handover_;
   std::map<VmId, std::weak_ptr<GuardedBackup>> latest_;
   platform::Scope guards_;
 };

@@ -18,9 +18,11 @@ TOP, BASE, RAW = f"{IMAGES}/web.qcow2", f"{IMAGES}/base.qcow2", f"{IMAGES}/web.r
 
 
 @contextlib.contextmanager
-def replicated_guest(rpo: str, size: str = "16M", libvirt: str | None = None, backed: bool = True) -> Iterator[Any]:
+def replicated_guest(rpo: str, size: str = "16M", libvirt: str | None = None, backed: bool = True,
+                     witness: str | None = "C") -> Iterator[Any]:
     """Both disks have data from 12 to 16 MiB, and an iothread."""
-    with Lab(Switch(), libvirt=libvirt) as lab, cluster(lab) as (a, b):
+    with Lab(Switch(), libvirt=libvirt) as lab, cluster(lab, witness=witness) as agents:
+        a = agents[0]
         create_image(lab.a, RAW, "raw", 16, 4)
         create_image(lab.a, BASE if backed else TOP, "qcow2", 16, 4)
         if backed:
@@ -33,7 +35,7 @@ def replicated_guest(rpo: str, size: str = "16M", libvirt: str | None = None, ba
         lab.a.virsh("start", VM, "--paused")
         wait_until_listed(a)
         dwcp(a, "replicate", VM, "--to", "B", "--rpo", rpo, "--wait")
-        yield a, b
+        yield agents
 
 
 def identical(host: Any, one: Any, other: Any) -> bool:
@@ -179,8 +181,29 @@ def libvirtd_crashes(short: bool, libvirt: str | None = None) -> str:
         return "during a round, at its end, and at its start"
 
 
+def migration(short: bool) -> str:
+    """Writes that no round has sent before a migration, and writes after it, arrive without a comparison."""
+    with replicated_guest("1h", "100G", backed=False, witness=None) as (a, b, c):
+        took = []
+        for turn, (source, target) in enumerate(((a, c), (c, a), (a, c))):
+            if turn < 2:
+                guest_io(source.host, "vda", f"write -P {turn + 1} 99G 68k")
+                guest_io(source.host, "vdb", f"write -P {turn + 1} 16380k 4k")
+            if turn == 1:
+                source.host.virsh("resume", VM)
+            dwcp(source, "migrate", VM, "--to", target.host.name, *(["--encode"] if turn == 2 else ["--carry"]))
+            began = time.monotonic()
+            if turn < 2:
+                guest_io(target.host, "vda", f"write -P {turn + 5} 1M 4k")
+            dwcp(target, "replicate", VM, "--sync")
+            took.append(f"{time.monotonic() - began:.1f} s")
+            expect(replica_is_current(target, b), f"the replica differs after migration {turn}")
+            expect("replication.resync" not in target.log(), f"migration {turn} needed a comparison")
+        return f"a point of 100 GiB after {', '.join(took)}"
+
+
 def libvirt_11(short: bool) -> str:
     return libvirtd_crashes(short, "11")
 
 
-CASES = [shutdown, trim_and_resize, libvirtd_crashes, libvirt_11]
+CASES = [shutdown, trim_and_resize, migration, libvirtd_crashes, libvirt_11]

@@ -82,12 +82,12 @@ def wait_until_listed(agent):
 
 
 @contextlib.contextmanager
-def cluster(lab, settings=None):
-    """Yields the agents of A and B."""
-    agents = joined(lab, settings, witness="C")
+def cluster(lab, settings=None, witness="C"):
+    """Yields the agents of A and B, and that of C unless it is the witness."""
+    agents = joined(lab, settings, witness=witness)
     try:
         wait_until(lambda: all(Scene.votes(agent) == 3 for agent in agents), 60, "three voters", step=0.5)
-        yield agents[:2]
+        yield agents[:2] if witness else agents
     except Failed as failure:
         logs = ["\n".join(line for line in agent.log().splitlines() if not re.search(ROUTINE, line))[-2500:]
                 for agent in agents[:2]]
