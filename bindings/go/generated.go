@@ -329,6 +329,15 @@ const (
 	BucketRecoveryStateFailed      BucketRecoveryState = "failed"
 )
 
+// SyncState is an enumeration. Newer agents may send other values.
+type SyncState string
+
+const (
+	SyncStateRunning   SyncState = "running"
+	SyncStateSucceeded SyncState = "succeeded"
+	SyncStateFailed    SyncState = "failed"
+)
+
 // AvailabilityAlert is an enumeration. Newer agents may send other values.
 type AvailabilityAlert string
 
@@ -1826,6 +1835,22 @@ type Replication struct {
 	Drills []Drill `json:"drills"`
 	// Oldest first. Empty in lists and events.
 	Points []RecoveryPoint `json:"points"`
+	// When the last full check of the replica ended.
+	CheckedAt *time.Time `json:"checked_at"`
+	// Whether a check of the replica is in progress.
+	Checking bool `json:"checking"`
+	// Damage that a check has found, and that is not repaired yet.
+	DamagedBytes int64 `json:"damaged_bytes"`
+	// Damage that the latest check has found, repaired or not.
+	DamageFoundBytes int64 `json:"damage_found_bytes"`
+	// The host that still has recovery points while `to` has none; otherwise empty.
+	PreviousReplica string `json:"previous_replica"`
+	// Recovery points from before a failover that is not committed yet.
+	KeptPointCount int64 `json:"kept_point_count"`
+	// When those are deleted.
+	KeptUntil *time.Time `json:"kept_until"`
+	// Those points, oldest first. Empty in lists and events.
+	KeptPoints []RecoveryPoint `json:"kept_points"`
 }
 
 // RecoveryPoint: A guest's disks at one instant.
@@ -1834,6 +1859,8 @@ type RecoveryPoint struct {
 	Time time.Time `json:"time"`
 	// Whether the guest's file systems were frozen.
 	Quiesced bool `json:"quiesced"`
+	// The point's number. Numbers give the order, even if a clock was set back.
+	Sequence int64 `json:"sequence"`
 }
 
 // Drill: A test boot of a replica.
@@ -1926,8 +1953,14 @@ type FailoverRequest struct {
 	Site string `json:"site,omitempty"`
 	// Use the newest recovery point at or before this time; by default the newest.
 	Point *time.Time `json:"point,omitempty"`
+	// Instead of `point`: the number of one guest's recovery point.
+	Sequence *int64 `json:"sequence,omitempty"`
 	// Confirms that their hosts are powered off. Needs the role admin.
 	ConfirmLost *bool `json:"confirm_lost,omitempty"`
+	// Start the guest even if its replica is damaged.
+	AcceptDamage *bool `json:"accept_damage,omitempty"`
+	// Do not keep the other recovery points. That saves a copy of the images.
+	NoUndo *bool `json:"no_undo,omitempty"`
 }
 
 // DrillRequest: Boots replicas without a network, and checks them.
@@ -1938,6 +1971,8 @@ type DrillRequest struct {
 	Site string `json:"site,omitempty"`
 	// Use the newest recovery point at or before this time; by default the newest.
 	Point *time.Time `json:"point,omitempty"`
+	// Instead of `point`: the number of one guest's recovery point.
+	Sequence *int64 `json:"sequence,omitempty"`
 	// A hook of the replica's host; by default the hypervisor's check.
 	Check string `json:"check,omitempty"`
 	// For the check, from 1 to 3600; by default 300.
@@ -2128,6 +2163,32 @@ type BucketRecovery struct {
 	Detail string `json:"detail"`
 	// A problem that did not end the job.
 	Warning string `json:"warning"`
+}
+
+// SyncRequest: Asks for a recovery point that holds every write made before the request.
+type SyncRequest struct {
+	// In the guest's bucket instead of its replica.
+	Bucket *bool `json:"bucket,omitempty"`
+	// Fail unless the guest is shut off, and accept the newest point if nothing has changed since.
+	Last *bool `json:"last,omitempty"`
+}
+
+// Sync: A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.
+type Sync struct {
+	// Identifies the request.
+	ID string `json:"id"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// The replica's host, or the bucket's URL.
+	To string `json:"to"`
+	// It fails after 30 s of failed rounds.
+	State SyncState `json:"state"`
+	// Why it makes no progress, or has failed.
+	Problem string `json:"problem"`
+	// What the current round has not read or compared yet.
+	RemainingBytes int64 `json:"remaining_bytes"`
 }
 
 // HostPrice: What a rented host costs, in the operator's currency.
@@ -2818,9 +2879,29 @@ func (c *Client) VerifyReplica(ctx context.Context, guest string, options ...Cal
 	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/verify"}, options)
 }
 
+// ScrubReplica sends POST /v1/guests/{guest}/replication/scrub. Checks the replica against its digests; the next round repairs any damage.
+func (c *Client) ScrubReplica(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/scrub"}, options)
+}
+
+// CommitFailover sends POST /v1/guests/{guest}/replication/commit. Deletes the recovery points that were kept after a failover.
+func (c *Client) CommitFailover(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/commit"}, options)
+}
+
 // DiscardPreservedDisks sends POST /v1/guests/{guest}/replication/discard. Deletes the disks that a guest had before a failover.
 func (c *Client) DiscardPreservedDisks(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
 	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/discard"}, options)
+}
+
+// CreateSync sends POST /v1/guests/{guest}/syncs. Makes a recovery point now.
+func (c *Client) CreateSync(ctx context.Context, guest string, body SyncRequest, options ...CallOption) (*Sync, error) {
+	return call[Sync](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/syncs", body: body}, options)
+}
+
+// GetSync sends GET /v1/guests/{guest}/syncs/{id}. Whether that recovery point exists.
+func (c *Client) GetSync(ctx context.Context, guest string, id string, options ...CallOption) (*Sync, error) {
+	return call[Sync](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/syncs/" + escape(id)}, options)
 }
 
 // ListArchives sends GET /v1/archives. All guests that are replicated to buckets.

@@ -12,7 +12,7 @@ inline std::shared_ptr<RecoveryOptions> add_recovery_options(CLI::App& app) {
   app.add_option("--site", options->site, "all guests that are replicated from this site, in start order");
   app.add_option_function<std::string>(
       "--point", [options](const std::string& time) { options->point = time; },
-      "use the newest recovery point at or before 22:30, '2026-12-21 22:30:15' or '10min ago'");
+      "a recovery point's number, or the newest point at or before 22:30, '2026-12-21 22:30:15' or '10min ago'");
   app.add_flag("--detach", options->detach, "do not wait for the result");
   app.add_flag("--json", options->json, "print the result as JSON");
   app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();

@@ -25,10 +25,11 @@ Run setup_replicate(CLI::App& app) {
   const std::vector<CLI::Option*> actions{
       app.add_flag("--sync", o->sync, "make a recovery point now, and wait for it"),
       app.add_flag("--verify", o->verify, "compare the replica with the guest's disks, and repair it"),
+      app.add_flag("--scrub", o->scrub, "check the replica against its digests now, without reading the guest's disks"),
       app.add_flag("--discard", o->discard, "delete the disks that were preserved after a failover"),
       app.add_flag("--off", o->off, "stop replication, and delete the replica; a bucket keeps its points")};
   app.add_flag("--bucket", o->bucket, "act on the bucket of a guest that also has a replica");
-  app.add_flag("--force", o->force, "even if the guest's host is unreachable")->needs("--off");
+  app.add_flag("--force", o->force, "even if the replica may be the only copy")->needs("--off");
   app.get_option("--quiesce")->excludes("--no-quiesce");
   app.add_flag("--json", o->json, "print the result as JSON");
   app.add_option("--socket", o->socket, "control socket of this host's agent")->capture_default_str();

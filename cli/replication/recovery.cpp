@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <charconv>
 
 #include "cli/agent/clock.hpp"
 #include "cli/replication/progress.hpp"
@@ -14,7 +15,9 @@ namespace {
 using UpdateEntry = bool (*)(OrderedJson& entry, const OrderedJson& replication);
 
 bool update_failover(OrderedJson& entry, const OrderedJson& replication) {
-  if (exact_text(replication, "from") == exact_text(entry, "to")) {
+  if (exact_text(replication, "from") == exact_text(entry, "to") &&
+      exact_text(replication, "state") != "failing_over") {
+    entry["kept_point_count"] = whole_of(replication, "kept_point_count");
     if (const std::string error = exact_text(replication, "hook_error"); !error.empty())
       entry["error"] = "it runs on " + exact_text(entry, "to") + ", but " + error;
     return true;
@@ -34,6 +37,13 @@ bool has_recovered(const OrderedJson& entry) {
   return exact_text(entry, "error").empty() && exact_text(part_of(entry, "drill"), "state") != "failed";
 }
 
+std::string undo_hint(const OrderedJson& entry) {
+  const std::uint64_t count = whole_of(entry, "kept_point_count");
+  if (count == 0) return "no other recovery point is kept, so this failover cannot be undone";
+  return std::to_string(count) + " recovery points are kept until --keep ends, or until 'dwcp failover " +
+         text_of(entry, "guest") + " --commit'";
+}
+
 void print_recovery(const OrderedJson& entry, bool detached) {
   const reports::Style style = reports::style_of(STDOUT_FILENO);
   const std::string host = text_of(entry, "to"), point = exact_text(entry, "point");
@@ -45,8 +55,9 @@ void print_recovery(const OrderedJson& entry, bool detached) {
            (point.empty() ? "" : ", with its data of " + local_time_text(point));
   std::cout << "  "
             << (has_recovered(entry) ? paint(style, reports::Ink::good, "✓ ") : paint(style, reports::Ink::bad, "✗ "))
-            << paint(style, reports::Ink::bold, text_of(entry, "guest")) << "  " << text << '\n'
-            << std::flush;
+            << paint(style, reports::Ink::bold, text_of(entry, "guest")) << "  " << text << '\n';
+  if (entry.contains("kept_point_count")) std::cout << "    " << undo_hint(entry) << '\n';
+  std::cout << std::flush;
 }
 
 // By UUID. The list is cheaper for many guests, but up to a few seconds old.
@@ -66,8 +77,7 @@ ExitCode recover_guests(const RecoveryOptions& options, const char* target, Orde
                         Duration limit) {
   if (options.vm.empty() == options.site.empty()) throw Error(Errc::bad_value, "name either a guest or --site SITE");
   body[options.vm.empty() ? "site" : "guest"] = options.vm + options.site;
-  if (options.point)
-    body["point"] = node::to_text(flag_value("--point", past_time(*options.point, std::time(nullptr))));
+  if (options.point) select_point(body, *options.point);
   ApiClient client(options.socket);
   OrderedJson result = update == update_failover ? request_failover(client, body, options.json, limit)
                                                  : client.ask("POST", target, body);
@@ -102,13 +112,39 @@ ExitCode recover_guests(const RecoveryOptions& options, const char* target, Orde
   return recovered == std::ssize(entries) ? ExitCode::passed : ExitCode::failed;
 }
 
+ExitCode commit_failover(const RecoveryOptions& options) {
+  if (options.vm.empty() || !options.site.empty() || options.point || options.confirm_lost || options.accept_damage ||
+      options.no_undo)
+    throw Error(Errc::bad_value, "--commit takes one guest and starts nothing: dwcp failover VM --commit");
+  const OrderedJson result =
+      ApiClient(options.socket).ask("POST", "/v1/guests/" + segment(options.vm) + "/replication/commit");
+  std::cout << (options.json ? result.dump()
+                             : text_of(result, "guest") + " has no recovery points from before a failover now")
+            << '\n';
+  return ExitCode::passed;
+}
+
 }  // namespace
 
+void select_point(OrderedJson& body, const std::string& text) {
+  const std::string_view digits = std::string_view(text).substr(text.starts_with('#') ? 1 : 0);
+  std::uint64_t sequence = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), sequence);
+  if (error == std::errc() && end == digits.data() + digits.size())
+    body["sequence"] = sequence;
+  else
+    body["point"] = node::to_text(flag_value("--point", past_time(text, std::time(nullptr))));
+}
+
 ExitCode run_failover(const RecoveryOptions& options) {
+  if (options.commit) return commit_failover(options);
   if (const std::string url = exact_text(sole_archive(options.socket, options.vm), "to"); !url.empty())
     throw Error(Errc::not_found, "guest '" + options.vm + "' has no replica on a host; run 'dwcp restore " + url + " " +
                                      options.vm + " --start --confirm-lost'");
-  return recover_guests(options, "/v1/failovers", {{"confirm_lost", options.confirm_lost}}, update_failover,
+  OrderedJson body{{"confirm_lost", options.confirm_lost}};
+  if (options.accept_damage) body["accept_damage"] = true;  // agents of 0.3.0 reject these two
+  if (options.no_undo) body["no_undo"] = true;
+  return recover_guests(options, "/v1/failovers", std::move(body), update_failover,
                         flag_value("--timeout", parse_duration(options.timeout)));
 }
 

@@ -31,7 +31,7 @@ OrderedJson await_replica(ApiClient& client, const std::string& target, OrderedJ
   WaitProgress progress(client, options.json);
   for (Duration healthy_at{0};; current = client.ask("GET", target)) {
     const std::string state = exact_text(current, "state"), problem = text_of(current, "problem");
-    const bool in_sync = state == "replicating" || state == "guest_off";
+    const bool in_sync = (state == "replicating" || state == "guest_off") && whole_of(current, "damaged_bytes") == 0;
     if (in_sync && whole_of(current, "point_count") > 0 && !current.value("verifying", false)) return current;
     const std::string status =
         text_of(current, "guest") + ": " + replication_state(current) + (problem.empty() ? "" : ": " + problem);
@@ -40,6 +40,34 @@ OrderedJson await_replica(ApiClient& client, const std::string& target, OrderedJ
       throw Error(Errc::timed_out, status + "; 'dwcp doctor' names a remedy");
     progress.pause(status + ", " + to_string(Bytes(whole_of(current, "sent_bytes"))) + " sent");
   }
+}
+
+// Waits for the check, and for the repair of what it finds.
+ExitCode scrub_replica(const ReplicateOptions& options) {
+  if (options.bucket) throw Error(Errc::bad_value, "--scrub needs a replica on a host; check a bucket with --verify");
+  constexpr Duration repair_margin = std::chrono::seconds(30);
+  ApiClient client(options.socket);
+  const std::string target = "/v1/guests/" + segment(options.vm) + "/replication";
+  WaitProgress progress(client, options.json);
+  OrderedJson current = client.ask("POST", target + "/scrub");
+  const std::string guest = text_of(current, "guest");
+  for (Duration checked_at{0};; current = client.ask("GET", target)) {
+    const bool checking = current.value("checking", false), damaged = whole_of(current, "damaged_bytes") > 0;
+    if (checking) checked_at = progress.elapsed();
+    if (!checking && (!damaged || progress.elapsed() - checked_at > repair_margin)) break;
+    progress.pause(guest + (checking ? ": checking" : ": repairing"));
+  }
+  progress.clear();
+  const std::string obstacle = text_of(current, "obstacle");
+  const Bytes found(whole_of(current, "damage_found_bytes"));
+  const bool is_good = obstacle.empty() && whole_of(current, "point_count") > 0 && current["checked_at"].is_string();
+  const std::string outcome = !is_good
+                                  ? " is not usable: " + (obstacle.empty() ? "its check did not complete" : obstacle)
+                              : found > Bytes(0) ? " was damaged: " + to_string(found) + " repaired"
+                                                 : " matches its digests";
+  std::cout << (options.json ? current.dump() : "the replica of " + guest + " on " + text_of(current, "to") + outcome)
+            << '\n';
+  return is_good ? ExitCode::passed : ExitCode::failed;
 }
 
 std::string replicate_outcome(const OrderedJson& result, const ReplicateOptions& options) {
@@ -134,8 +162,9 @@ OrderedJson sole_archive(const std::string& socket, const std::string& vm) {
 ExitCode run_replicate(const ReplicateOptions& options) {
   const OrderedJson body = replication_request(options);
   if (options.vm.empty() && (!body.empty() || options.off || options.discard || options.verify || options.sync ||
-                             options.wait || options.bucket))
+                             options.scrub || options.wait || options.bucket))
     throw Error(Errc::bad_value, "name a guest: dwcp replicate VM ...");
+  if (options.scrub) return scrub_replica(options);
   if (options.sync) return sync_guest(options, means_bucket(options));
   if (means_bucket(options)) return replicate_to_bucket(options, body);
   const std::string target =

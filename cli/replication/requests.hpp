@@ -14,6 +14,7 @@ struct ReplicateOptions {
   std::optional<unsigned> start_order;
   bool quiesce = false, no_quiesce = false, bucket = false;
   bool wait = false, sync = false, verify = false, off = false, force = false, discard = false, json = false;
+  bool scrub = false;
 };
 
 struct RecoveryOptions {
@@ -21,11 +22,15 @@ struct RecoveryOptions {
   std::optional<std::string> point, check;
   std::string from, host;  // a bucket, and the host that reads it
   bool confirm_lost = false, detach = false, json = false;
+  bool accept_damage = false, no_undo = false, commit = false;
 };
 
 ExitCode run_replicate(const ReplicateOptions& options);
 ExitCode run_failover(const RecoveryOptions& options);
 ExitCode run_drill(const RecoveryOptions& options);
+
+// Adds the value of --point to a request: a number as `sequence`, a time as `point`.
+void select_point(OrderedJson& body, const std::string& text);
 
 // A guest's Archive if it has one and no replica, otherwise null.
 OrderedJson sole_archive(const std::string& socket, const std::string& vm);

@@ -25,6 +25,7 @@ std::string replication_route(const OrderedJson& one) {
 std::string replication_warning(const OrderedJson& one) {
   if (!exact_text(one, "hook_error").empty()) return "hook failed";
   if (one.value("rpo_missed", false)) return "RPO missed";
+  if (whole_of(one, "damaged_bytes") > 0) return "replica damaged";
   if (!exact_text(one, "obstacle").empty() && whole_of(one, "point_count") > 0) return "cannot fail over";
   return part_of(one, "preserved").empty() ? "" : "disks preserved";
 }
@@ -34,17 +35,25 @@ bool needs_attention(const OrderedJson* one) {
   return state == "failing" || state == "source_unreachable" || !replication_warning(*one).empty();
 }
 
-std::vector<std::string> point_lines(const OrderedJson& one) {
+std::vector<std::string> point_lines(const OrderedJson& points) {
   constexpr std::size_t newest_shown = 5;
-  const OrderedJson& points = part_of(one, "points");
   if (points.empty()) return {"none available"};
   std::vector<std::string> lines;
   for (std::size_t i = points.size(); i-- > 0;) {
     if (lines.size() == newest_shown && i > 1)
       lines.push_back("… " + std::to_string(std::exchange(i, 0)) + " more; --json lists all");
-    lines.push_back(time_field(points[i], "time") + (points[i].value("quiesced", false) ? "  quiesced" : ""));
+    const std::uint64_t sequence = whole_of(points[i], "sequence");
+    lines.push_back(time_field(points[i], "time") + (sequence > 0 ? "  #" + std::to_string(sequence) : "") +
+                    (points[i].value("quiesced", false) ? "  quiesced" : ""));
   }
   return lines;
+}
+
+std::string check_text(const OrderedJson& one) {
+  return (one["checked_at"].is_null() ? "never in full" : time_field(one, "checked_at")) +
+         (whole_of(one, "damage_found_bytes") > 0 ? "; " + size_field(one, "damage_found_bytes") + " of damage found"
+                                                  : "") +
+         (one.value("checking", false) ? "; a check is in progress" : "");
 }
 
 std::string history_text(const OrderedJson& one) {
@@ -146,10 +155,17 @@ std::string render_replication(const OrderedJson& replication, const reports::St
                           "; start order " + std::to_string(whole_of(one, "start_order")) +
                           (hook.empty() ? "" : "; hook " + hook));
     if (whole_of(one, "sent_bytes") > 0) add("sent", size_field(one, "sent_bytes"));
+    if (one.contains("checked_at") && whole_of(one, "point_count") > 0) add("checked", check_text(one));
     add("history", history_text(one));
     if (one.contains("stored_bytes")) add("stored", size_field(one, "stored_bytes"));
     const char* heading = "points";
-    for (const std::string& line : point_lines(one)) add(std::exchange(heading, ""), line);
+    for (const std::string& line : point_lines(part_of(one, "points"))) add(std::exchange(heading, ""), line);
+    if (whole_of(one, "point_count") == 0 && !exact_text(one, "previous_replica").empty())
+      add("", "a failover uses the previous replica, on " + text_of(one, "previous_replica"));
+  }
+  if (whole_of(one, "kept_point_count") > 0) {
+    add("kept", "from before the failover, until " + time_field(one, "kept_until") + " or --commit");
+    for (const std::string& line : point_lines(part_of(one, "kept_points"))) add("", line);
   }
   if (const OrderedJson& drills = part_of(one, "drills"); !drills.empty()) {
     add("last drill", time_field(drills.back(), "started_at"));

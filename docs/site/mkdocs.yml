@@ -37,6 +37,7 @@ nav:
           - Upgrades and mixed versions: docs/upgrades.md
           - Replication: docs/replication.md
           - Replication on libvirt: docs/replication-libvirt.md
+          - Check and repair a replica: docs/replication-integrity.md
           - Migration to a replica: docs/replication-migration.md
           - Object storage: docs/object-storage.md
           - Archive format: docs/archive-format.md

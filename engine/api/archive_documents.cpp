@@ -16,7 +16,8 @@ void add_archive_points(Json& json, const std::vector<archive::PointEntry>& poin
   json["newest_point"] = points.empty() ? Json() : Json(node::to_text(points.back().time));
   json["points"] = Json::array();
   for (const archive::PointEntry& point : points)
-    json["points"].push_back({{"time", node::to_text(point.time)}, {"quiesced", point.quiesced}});
+    json["points"].push_back(
+        {{"time", node::to_text(point.time)}, {"quiesced", point.quiesced}, {"sequence", point.sequence}});
 }
 
 std::vector<Key> archived_guest_keys(std::vector<Key> keys) {

@@ -11,6 +11,22 @@
 namespace dwcp::api {
 namespace {
 
+// Whether the request means a point from before the guest's last failover, and not one of its new replica.
+bool means_kept_point(const node::ClusterReplication& state, const node::FailoverRequest& request) {
+  if (!request.selects_point() || !state.kept.until) return false;
+  const auto is_named = [&](const node::ClusterPoint& point) {
+    return request.sequence ? point.sequence == *request.sequence : point.time == *request.point;
+  };
+  const bool is_kept = std::ranges::any_of(state.kept.points, is_named);
+  if (is_kept && std::ranges::any_of(state.replica.points, is_named))
+    throw Error(Errc::bad_value, "both '" + state.from + "' and '" + state.to +
+                                     "' have that recovery point; choose it by its time, or commit the last failover");
+  if (is_kept || request.sequence) return is_kept;
+  const auto is_older = [&](const node::ClusterPoint& point) { return point.time <= *request.point; };
+  return *request.point <= *state.kept.until - state.settings.keep &&
+         std::ranges::none_of(state.replica.points, is_older);
+}
+
 class Recovery {
  public:
   enum class Action { failover, drill };
@@ -25,6 +41,9 @@ class Recovery {
       throw Error(Errc::bad_value, "the request needs exactly one of 'guest' and 'site'");
     drill_ = read_drill_request(body_);
     failover_.point = drill_.point;
+    failover_.sequence = drill_.sequence;
+    failover_.accept_damage = body_.value("accept_damage", false);
+    failover_.no_undo = body_.value("no_undo", false);
     failover_.confirm_lost = body_.value("confirm_lost", false);
     if (failover_.confirm_lost && !may(call.caller, security::Role::admin))
       throw Error(Errc::untrusted, "confirming that a host is lost needs the role admin");
@@ -35,7 +54,8 @@ class Recovery {
     if (body_.contains("site")) {
       co_await recover_site();
     } else {
-      const node::ReplicationPolicy policy = policy_named(service_, body_.value("guest", ""));
+      node::ReplicationPolicy policy = policy_named(service_, body_.value("guest", ""));
+      co_await find_points(policy);
       co_await check_confirmation(policy);
       if (!is_here(service_, call_, policy.replica.text))
         co_return co_await pass_on_with(service_, call_, policy.replica.text, body_for(policy));
@@ -66,6 +86,19 @@ class Recovery {
     return to_text(body);
   }
 
+  // Sets `policy.replica` to the host that has the wanted point.
+  Task<void> find_points(node::ReplicationPolicy& policy) {
+    if (action_ == Action::drill) co_return;
+    const bool may_replace = failover_.selects_point() && body_.contains("guest");
+    if (call_.here) policy.replica = NodeId(service_.cluster.name());
+    if (call_.here || (policy.seeded && !may_replace)) co_return;
+    const node::ClusterReplication state = co_await current_replication(service_, policy.guest, policy.vm.text);
+    if (may_replace && means_kept_point(state, failover_))
+      policy.replica = policy.primary;
+    else if (!policy.seeded && state.replica.point_count == 0 && !state.previous_replica.empty())
+      policy.replica = NodeId(state.previous_replica);
+  }
+
   Task<void> check_confirmation(const node::ReplicationPolicy& policy) {
     const bool was_checked = call_.here && call_.caller.role == security::Role::host;
     if (failover_.confirm_lost && !was_checked && !node_.registry().known().is_dead(policy.primary))
@@ -76,14 +109,19 @@ class Recovery {
     if (action_ == Action::drill) {
       entry["drill"] = drill_json(node::drill_view(node_.replication().drill(policy.guest, drill_)));
     } else {
-      if (!failover_.point && !failover_.confirm_lost) co_await require_last_round(service_, policy);
+      const auto* stored = node_.replication().policies().active(policy.guest);
+      const bool gets_rounds = stored && stored->replica == policy.replica;
+      if (gets_rounds && !failover_.selects_point() && !failover_.confirm_lost)
+        co_await require_last_round(service_, policy);
       const auto point = co_await node_.replication().failover(policy.guest, failover_);
       entry["point"] = node::to_text(point.time);
     }
   }
 
-  Task<void> recover_anywhere(const node::ReplicationPolicy& policy, Json& entry) {
+  Task<void> recover_anywhere(node::ReplicationPolicy& policy, Json& entry) {
+    co_await find_points(policy);
     const std::string& host = policy.replica.text;
+    entry["to"] = host;
     const auto seen = std::ranges::find(*state_->hosts, host, &node::ClusterHost::name);
     if (seen == state_->hosts->end() || seen->presence == node::Presence::dead)
       throw Error(Errc::unreachable, "host '" + host + "', which has the replica, is unreachable");

@@ -25,6 +25,8 @@ void list_fields(node::ReplicationSettings& one, const auto& field) {
 void list_fields(node::ClusterPoint& one, const auto& field) {
   field(one.time, {"time", Kind::time, "The data is no older than this, by the clock of the replica's host."});
   field(one.quiesced, {"quiesced", Kind::flag, "Whether the guest's file systems were frozen."});
+  field(one.sequence,
+        {"sequence", Kind::whole, "The point's number. Numbers give the order, even if a clock was set back."});
 }
 
 void list_fields(node::ClusterDrill& one, const auto& field) {
@@ -74,6 +76,18 @@ void list_fields(node::ClusterReplication& one, const auto& field) {
   field(one.preserved, {"preserved", Kind::objects, "Disks from before a failover.", "PreservedDisks"});
   field(replica.drills, {"drills", Kind::objects, "Oldest first. Lists and events have only the last.", "Drill"});
   field(replica.points, {"points", Kind::objects, "Oldest first. Empty in lists and events.", "RecoveryPoint"});
+  field(replica.checked_at, {"checked_at", Kind::time, "When the last full check of the replica ended.", "", or_none});
+  field(replica.checking, {"checking", Kind::flag, "Whether a check of the replica is in progress."});
+  field(replica.damaged,
+        {"damaged_bytes", Kind::whole, "Damage that a check has found, and that is not repaired yet."});
+  field(replica.found, {"damage_found_bytes", Kind::whole, "Damage that the latest check has found, repaired or not."});
+  field(one.previous_replica, {"previous_replica", Kind::text,
+                               "The host that still has recovery points while `to` has none; otherwise empty."});
+  field(one.kept.point_count,
+        {"kept_point_count", Kind::whole, "Recovery points from before a failover that is not committed yet."});
+  field(one.kept.until, {"kept_until", Kind::time, "When those are deleted.", "", or_none});
+  field(one.kept.points,
+        {"kept_points", Kind::objects, "Those points, oldest first. Empty in lists and events.", "RecoveryPoint"});
 }
 
 template <class T>
@@ -140,7 +154,8 @@ std::vector<Key> recovery_request_keys(std::vector<Key> keys) {
   keys.insert(keys.begin(),
               {{"guest", Kind::text, "Guest name or UUID."},
                {"site", Kind::text, "Instead of a guest: all guests that are replicated from this site."},
-               {"point", Kind::time, "Use the newest recovery point at or before this time; by default the newest."}});
+               {"point", Kind::time, "Use the newest recovery point at or before this time; by default the newest."},
+               {"sequence", Kind::whole, "Instead of `point`: the number of one guest's recovery point."}});
   return keys;
 }
 
@@ -186,6 +201,11 @@ node::DrillRequest read_drill_request(const Json& body) {
       throw Error(Errc::bad_value,
                   "'point' is " + to_text(body["point"]) + "; expected an RFC 3339 time such as 2026-12-21T22:30:00Z");
   }
+  if (body.contains("sequence")) {
+    if (drill.point || body.contains("site"))
+      throw Error(Errc::bad_value, "'sequence' names one guest's point, so it excludes 'point' and 'site'");
+    drill.sequence = body.value("sequence", std::uint64_t{0});
+  }
   const double timeout = body.value("timeout_s", to_seconds(drill.timeout));
   if (timeout < 1 || timeout > 3600)
     throw Error(Errc::bad_value, "'timeout_s' is " + to_text(body["timeout_s"]) + "; expected 1 to 3600 seconds");
@@ -217,7 +237,9 @@ std::vector<Schema> replication_schemas() {
        is_request},
       {"FailoverRequest", "Starts guests from their replicas.",
        recovery_request_keys(
-           {{"confirm_lost", Kind::flag, "Confirms that their hosts are powered off. Needs the role admin."}}),
+           {{"confirm_lost", Kind::flag, "Confirms that their hosts are powered off. Needs the role admin."},
+            {"accept_damage", Kind::flag, "Start the guest even if its replica is damaged."},
+            {"no_undo", Kind::flag, "Do not keep the other recovery points. That saves a copy of the images."}}),
        is_request},
       {"DrillRequest", "Boots replicas without a network, and checks them.",
        recovery_request_keys({{"check", Kind::text, "A hook of the replica's host; by default the hypervisor's check."},

@@ -75,34 +75,18 @@ Task<void> fetch_report(Service& service, std::string uuid, node::HostPart& part
   part.said = std::move(said);
 }
 
-// With current reports of the hosts involved, and all recovery points.
 Task<Response> replication_response(Service& service, std::string uuid, std::string name, unsigned status = 200) {
-  node::Node& node = service.cluster.node();
-  const node::ClusterStatePtr state = co_await service.cluster.whole();
-  std::set<std::string> involved;
-  if (const auto* policy = node.replication().policies().active(uuid))
-    involved = {policy->primary.text, policy->replica.text};
-  if (const auto cached = std::ranges::find(*state->replications, uuid, &ClusterReplication::uuid);
-      cached != state->replications->end()) {
-    involved.insert(cached->to);
-    for (const node::ClusterPreserved& disks : cached->preserved) involved.insert(disks.host);
-  }
-  std::vector<node::HostPart> parts;
-  for (const node::ClusterHost& host : *state->hosts)
-    if (involved.contains(host.name))
-      parts.push_back({.host = host.name, .presence = host.presence, .text = {}, .said = state});
-  std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
-    for (node::HostPart& part : parts)
-      if (part.presence == node::Presence::alive) scope.spawn(fetch_report(service, uuid, part));
-    co_return;
-  };
-  co_await platform::in_scope(node.platform(), std::move(ask_all));
-  ClusterReplication result;
-  result.uuid = uuid;
-  result.guest = name;
-  for (ClusterReplication& one : node::merge_replications(node.replication().policies(), parts))
-    if (one.uuid == uuid) result = std::move(one);
+  const ClusterReplication result = co_await current_replication(service, std::move(uuid), std::move(name));
   co_return text_response(text_of(result), status);
+}
+
+// Why the replica may be the guest's only copy; empty if the guest's host has the guest.
+Task<std::string> only_copy_reason(Service& service, node::ReplicationPolicy policy) {
+  const bool is_up = co_await host_answers(service, policy.primary.text);
+  if (!is_up) co_return "host '" + policy.primary.text + "' is unreachable";
+  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  if (std::ranges::count(*state->guests, policy.guest, &node::ClusterGuest::uuid) > 0) co_return "";
+  co_return "host '" + policy.primary.text + "' does not report the guest";
 }
 
 std::string replica_host(Service& service, const node::ClusterState& state, const node::ClusterGuest& guest,
@@ -138,6 +122,35 @@ node::ClusterGuest guest_to_replicate(Service& service, const node::ClusterState
 }
 
 }  // namespace
+
+Task<ClusterReplication> current_replication(Service& service, std::string uuid, std::string name) {
+  node::Node& node = service.cluster.node();
+  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  std::set<std::string> involved;
+  if (const auto* policy = node.replication().policies().active(uuid))
+    involved = {policy->primary.text, policy->replica.text};
+  if (const auto cached = std::ranges::find(*state->replications, uuid, &ClusterReplication::uuid);
+      cached != state->replications->end()) {
+    involved.insert({cached->to, cached->previous_replica});
+    for (const node::ClusterPreserved& disks : cached->preserved) involved.insert(disks.host);
+  }
+  std::vector<node::HostPart> parts;
+  for (const node::ClusterHost& host : *state->hosts)
+    if (involved.contains(host.name))
+      parts.push_back({.host = host.name, .presence = host.presence, .text = {}, .said = state});
+  std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
+    for (node::HostPart& part : parts)
+      if (part.presence == node::Presence::alive) scope.spawn(fetch_report(service, uuid, part));
+    co_return;
+  };
+  co_await platform::in_scope(node.platform(), std::move(ask_all));
+  ClusterReplication result;
+  result.uuid = uuid;
+  result.guest = name;
+  for (ClusterReplication& one : node::merge_replications(node.replication().policies(), parts))
+    if (one.uuid == uuid) result = std::move(one);
+  co_return result;
+}
 
 Task<void> refresh_policies(Service& service) {
   node::Node& node = service.cluster.node();
@@ -224,11 +237,10 @@ Task<Response> delete_replication(Service& service, const Call& call) {
   co_await refresh_policies(service);
   const node::ReplicationPolicy policy = policy_named(service, call.names.at("guest"));
   const auto force = call.request.query.find("force");
-  if (policy.seeded && (force == call.request.query.end() || (!force->second.empty() && force->second != "true"))) {
-    const bool is_up = co_await host_answers(service, policy.primary.text);
-    if (!is_up)
-      throw Error(Errc::refused, "host '" + policy.primary.text +
-                                     "' is unreachable, so the replica may be the only copy of '" + policy.vm.text +
+  if (force == call.request.query.end() || (!force->second.empty() && force->second != "true")) {
+    const std::string reason = co_await only_copy_reason(service, policy);
+    if (!reason.empty())
+      throw Error(Errc::refused, reason + ", so the replica may be the only copy of '" + policy.vm.text +
                                      "'; fail over first, or delete it with 'force' (--force)");
   }
   co_await service.cluster.node().replication().stop(policy.guest);
@@ -241,6 +253,22 @@ Task<Response> verify_replica(Service& service, const Call& call) {
   if (!is_here(service, call, policy.primary.text)) co_return co_await pass_on(service, call, policy.primary.text);
   service.cluster.node().replication().verify(policy.guest);
   co_return co_await replication_response(service, policy.guest, policy.vm.text, 202);
+}
+
+Task<Response> scrub_replica(Service& service, const Call& call) {
+  co_await refresh_policies(service);
+  const node::ReplicationPolicy policy = policy_named(service, call.names.at("guest"));
+  if (!is_here(service, call, policy.replica.text)) co_return co_await pass_on(service, call, policy.replica.text);
+  co_await service.cluster.node().replication().scrub(policy.guest);
+  co_return co_await replication_response(service, policy.guest, policy.vm.text, 202);
+}
+
+Task<Response> commit_failover(Service& service, const Call& call) {
+  co_await refresh_policies(service);
+  const node::ReplicationPolicy policy = policy_named(service, call.names.at("guest"));
+  if (!is_here(service, call, policy.primary.text)) co_return co_await pass_on(service, call, policy.primary.text);
+  co_await service.cluster.node().replication().commit_failover(policy.guest);
+  co_return co_await replication_response(service, policy.guest, policy.vm.text);
 }
 
 Task<Response> discard_preserved(Service& service, const Call& call) {

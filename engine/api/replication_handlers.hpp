@@ -2,7 +2,7 @@
 #pragma once
 
 #include "engine/api/handlers.hpp"
-#include "engine/node/replication/policy.hpp"
+#include "engine/node/view/replications.hpp"
 
 namespace dwcp::api {
 
@@ -10,6 +10,8 @@ namespace dwcp::api {
 Task<void> refresh_policies(Service& service);
 // By name or UUID, without asking the guest's host. Throws Error: not_found, ownership_conflict.
 node::ReplicationPolicy policy_named(Service& service, const std::string& guest);
+// With current reports of the hosts involved, and all recovery points.
+Task<node::ClusterReplication> current_replication(Service& service, std::string uuid, std::string name);
 // Has `host` do a part of the call, without the call's idempotency key. Throws its refusal as Error.
 Task<std::string> delegate(Service& service, const Call& call, std::string host, std::string body);
 // Passes the whole call on, with another body.
@@ -20,6 +22,8 @@ Task<Response> get_replication(Service& service, const Call& call);
 Task<Response> put_replication(Service& service, const Call& call);
 Task<Response> delete_replication(Service& service, const Call& call);
 Task<Response> verify_replica(Service& service, const Call& call);
+Task<Response> scrub_replica(Service& service, const Call& call);
+Task<Response> commit_failover(Service& service, const Call& call);
 Task<Response> discard_preserved(Service& service, const Call& call);
 Task<Response> post_failover(Service& service, const Call& call);
 Task<Response> post_drill(Service& service, const Call& call);

@@ -19,7 +19,7 @@ dwcp_component(node
     archives/recoveries.cpp archives/start_guard.cpp archives/uploads.cpp plans/plan_cost.cpp
     ha/actuator.cpp ha/census.cpp ha/fence.cpp ha/host_book.cpp ha/housekeeping.cpp ha/lease.cpp ha/lease_relay.cpp ha/local_guests.cpp ha/local_state.cpp ha/protection_store.cpp ha/reconcile.cpp ha/reconciler.cpp ha/refusals.cpp ha/restart_book.cpp ha/restarts.cpp ha/start_plan.cpp ha/takeover.cpp
     replication/context.cpp replication/drills.cpp replication/failovers.cpp replication/policy.cpp replication/replicas.cpp replication/service.cpp replication/sources.cpp
-    replication/worker.cpp
+    replication/preflight.cpp replication/scrubs.cpp replication/worker.cpp
     control/control_reply.cpp control/control_report.cpp control/control_request.cpp control/control_session.cpp control/line_splitter.cpp
   PUBLIC dwcp::acp_domain dwcp::acp_etcd dwcp::acp_realm dwcp::archive dwcp::ass dwcp::edge dwcp::foresight dwcp::itp dwcp::migration dwcp::pba dwcp::replication
   PRIVATE nlohmann_json::nlohmann_json PkgConfig::zstd)

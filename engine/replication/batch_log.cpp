@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::size_t record_header_size = 8, record_size_max = MiB(4).value, salt_size = 16;
 constexpr std::size_t seal_overhead = salt_size + security::MessageCipher::tag_size;
+constexpr unsigned log_reads_max = 3;
 
 Error damaged_log() { return {Errc::checksum_mismatch, "a replication log in the spool directory is damaged"}; }
 
@@ -30,6 +31,17 @@ ByteVector unseal(ByteSpan key, ByteSpan sealed) {
   ByteVector plain(sealed.size() - seal_overhead);
   security::MessageOpener(record_key(key, sealed)).open(sealed.subspan(salt_size), 0, plain);
   return plain;
+}
+
+template <class T>
+Task<T> read_repeatedly(std::function<Task<T>()> read) {
+  for (unsigned reads = 1;; ++reads) {
+    try {
+      co_return co_await read();
+    } catch (const Error& error) {
+      if (error.code() != Errc::checksum_mismatch || reads == log_reads_max) throw;
+    }
+  }
 }
 
 }  // namespace
@@ -59,6 +71,14 @@ Task<ByteVector> BatchLog::read_exactly(std::uint64_t offset, std::size_t length
 }
 
 Task<std::vector<std::uint64_t>> BatchLog::offsets() {
+  return read_repeatedly<std::vector<std::uint64_t>>([this] { return read_offsets(); });
+}
+
+Task<Batch> BatchLog::read(std::uint64_t offset) {
+  return read_repeatedly<Batch>([this, offset] { return read_record(offset); });
+}
+
+Task<std::vector<std::uint64_t>> BatchLog::read_offsets() {
   std::vector<std::uint64_t> offsets;
   for (std::uint64_t offset = 0; offset < size_;) {
     offsets.push_back(offset);
@@ -66,11 +86,12 @@ Task<std::vector<std::uint64_t>> BatchLog::offsets() {
     const auto length = load_le<std::uint32_t>(header.data());
     if (length == 0) throw damaged_log();
     offset += record_header_size + length;
+    if (offset > size_) throw damaged_log();
   }
   co_return offsets;
 }
 
-Task<Batch> BatchLog::read(std::uint64_t offset) {
+Task<Batch> BatchLog::read_record(std::uint64_t offset) {
   const ByteVector header = co_await read_exactly(offset, record_header_size);
   FieldReader fields(header);
   const ByteVector body = co_await read_exactly(offset + record_header_size, fields.get<std::uint32_t>());

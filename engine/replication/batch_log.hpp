@@ -22,11 +22,13 @@ class BatchLog {
   // Returns the record's offset. Calls do not overlap.
   Task<std::uint64_t> append(Batch batch);
   Task<void> sync() { return file_->sync(); }
-  // These throw Error(checksum_mismatch) if the file is damaged.
+  // These throw Error(checksum_mismatch) if the file is damaged, in several reads.
   Task<std::vector<std::uint64_t>> offsets();
   Task<Batch> read(std::uint64_t offset);
 
  private:
+  Task<std::vector<std::uint64_t>> read_offsets();
+  Task<Batch> read_record(std::uint64_t offset);
   Task<ByteVector> read_exactly(std::uint64_t offset, std::size_t length);
 
   platform::Platform& platform_;

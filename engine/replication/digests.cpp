@@ -1,18 +1,29 @@
 #include "engine/replication/digests.hpp"
 
 #include <algorithm>
-#include "engine/security/digest.hpp"
 
 namespace dwcp::replication {
 namespace {
 
 constexpr std::uint64_t listing_range = GiB(4).value;
+constexpr std::size_t chunk_blocks = chunk_size / block_size;
 
-ChunkDigest digest_of(std::uint64_t offset, ByteSpan chunk) {
-  if (chunk.front() == std::byte{0} && std::memcmp(chunk.data(), chunk.data() + 1, chunk.size() - 1) == 0)
-    return {offset};
-  const auto hash = security::sha256_of(chunk);
-  return {offset, load_le<std::uint64_t>(hash.data()), load_le<std::uint64_t>(hash.data() + 8)};
+ChunkDigest chunk_of_blocks(std::uint64_t offset, std::span<const HashedBlock> blocks) {
+  FieldWriter text;
+  for (const HashedBlock& block : blocks) text.put(block.digest.low).put(block.digest.high);
+  const BlockDigest digest = digest_of(text.take());
+  return {offset, digest.low, digest.high};
+}
+
+ChunkDigest chunk_digest(std::uint64_t offset, ByteSpan chunk, bool of_blocks) {
+  if (!of_blocks) {
+    const BlockDigest digest = digest_of(chunk);
+    return {offset, digest.low, digest.high};
+  }
+  std::array<HashedBlock, chunk_blocks> blocks{};
+  for (std::size_t i = 0; i < chunk_blocks; ++i)
+    blocks[i].digest = digest_of(chunk.subspan(i * block_size, block_size));
+  return chunk_of_blocks(offset, blocks);
 }
 
 }  // namespace
@@ -20,6 +31,22 @@ ChunkDigest digest_of(std::uint64_t offset, ByteSpan chunk) {
 bool DigestWindow::matches(const ChunkDigest& chunk) const {
   const auto found = std::ranges::lower_bound(digests, chunk.offset, {}, &ChunkDigest::offset);
   return found != digests.end() && found->offset == chunk.offset ? *found == chunk : chunk.is_zero();
+}
+
+Task<DigestWindow> stored_window(DigestIndex& index, std::uint64_t offset, std::uint64_t end, std::size_t digests_max) {
+  DigestWindow window{{}, offset, true};
+  for (std::size_t pages = 0; window.end < end && pages * (DigestIndex::page_range / chunk_size) < digests_max;
+       ++pages) {
+    const std::uint64_t begin = std::min(end, index.next_used(window.end));
+    window.end = std::min(end, round_up(begin + 1, DigestIndex::page_range));
+    const std::vector<Extent> page(1, {begin, window.end - begin});
+    const HashedBlocks blocks = co_await index.read(page);
+    for (std::size_t i = 0; i < blocks.size(); i += chunk_blocks) {
+      const ChunkDigest chunk = chunk_of_blocks(blocks[i].offset, std::span(blocks).subspan(i, chunk_blocks));
+      if (!chunk.is_zero()) window.digests.push_back(chunk);
+    }
+  }
+  co_return window;
 }
 
 Task<void> ChunkScanner::list_candidates() {
@@ -46,7 +73,8 @@ Task<ScannedChunks> ChunkScanner::next() {
     for (const Extent& extent : extents)
       for (std::uint64_t at = extent.offset; at < extent.end(); at += chunk_size)
         chunks.digests.push_back(
-            digest_of(at, chunks.contents.bytes().subspan(chunks.digests.size() * chunk_size, chunk_size)));
+            chunk_digest(at, chunks.contents.bytes().subspan(chunks.digests.size() * chunk_size, chunk_size),
+                         window_.of_blocks.value_or(false)));
     return WorkList{{WorkKind::hash, 0, Bytes(chunks.contents.size())}};
   };
   co_await compute_.run("replicate", std::move(job));

@@ -1,7 +1,8 @@
 // Digests of a disk's 64 KiB chunks, for a comparison without change tracking. Holes are not read.
 #pragma once
 
-#include "engine/replication/batch.hpp"
+#include "engine/replication/digest_index.hpp"
+#include "engine/replication/fields.hpp"
 
 namespace dwcp::replication {
 
@@ -19,10 +20,15 @@ inline auto fields_of(ChunkDigest& digest) { return std::tie(digest.offset, dige
 struct DigestWindow {
   std::vector<ChunkDigest> digests = {};
   std::uint64_t end = 0;
+  // Each digest is that of the chunk's 16 block digests, which a replica has stored, instead of that of its bytes.
+  Trailing<bool> of_blocks = {};
 
   bool matches(const ChunkDigest& chunk) const;
 };
-inline auto fields_of(DigestWindow& window) { return std::tie(window.digests, window.end); }
+inline auto fields_of(DigestWindow& window) { return std::tie(window.digests, window.end, window.of_blocks); }
+
+// The nonzero chunks from `offset` on, without reading the image. It stops at `end`, or after about `digests_max`.
+Task<DigestWindow> stored_window(DigestIndex& index, std::uint64_t offset, std::uint64_t end, std::size_t digests_max);
 
 struct ScannedChunks {
   std::vector<ChunkDigest> digests;

@@ -79,7 +79,7 @@ Task<void> Link::run() {
 
 Task<void> Link::converse() {
   const auto session = co_await dial_();
-  co_await session->send_message(serialize(session_opening, protocol_version));
+  co_await session->send_message(serialize(session_opening, protocol_version, protocol_revision));
   session_ = session;
   changed_.notify_all();
   for (;;) {

@@ -121,6 +121,20 @@ struct PreservedDisks {
   Bytes size{0};
 };
 
+// Tells whether something else has touched a replica image. Neither number is 0.
+struct ImageStamp {
+  std::string disk;
+  std::uint64_t file = 0;      // differs for another file at the same path
+  std::uint64_t contents = 0;  // differs after a write
+  bool resized = false;        // the file is known not to have the size that open_replica() gave it
+};
+
+// For all replicas of a host together.
+struct ScrubBudget {
+  Duration interval = std::chrono::days(7);  // between full checks of a replica; 0: only on request
+  Bytes per_second = MiB(32);
+};
+
 class Replicating {
  public:
   virtual ~Replicating() = default;
@@ -163,6 +177,20 @@ class Replicating {
   virtual Task<void> discard_preserved(std::string uuid) = 0;
   // The images are closed, and stay so until the drill is closed.
   virtual Task<std::shared_ptr<DrillGuest>> open_drill(Manifest manifest) = 0;
+
+  // Of the images that exist, whether they are open or not.
+  virtual Task<std::vector<ImageStamp>> stamp_replica(std::string uuid) = 0;
+  virtual ScrubBudget scrub_budget() = 0;
+  // The same point for a guest that has been renamed since.
+  virtual Manifest renamed(Manifest point, const VmId& name) = 0;
+  // Why copy_replica() would fail, such as too little space; empty if nothing is known.
+  virtual Task<std::string> copy_obstacle(std::string uuid) = 0;
+  // Copies the closed images, in place of an earlier copy, and opens the result. Throws Error(timed_out) at the limit.
+  virtual Task<std::shared_ptr<Images>> copy_replica(Manifest manifest, Duration time_limit) = 0;
+  // As promote(), with the closed copy. `manifest` has the copy's disks or fewer, and none that is larger.
+  virtual Task<void> promote_copy(Manifest manifest) = 0;
+  // Absence is no error. remove_replica() includes this.
+  virtual Task<void> remove_copy(std::string uuid) = 0;
 };
 
 }  // namespace dwcp::replication

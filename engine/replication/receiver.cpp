@@ -11,6 +11,41 @@ namespace {
 constexpr Bytes disk_size_max = GiB(65536);
 constexpr std::size_t pending_points_max = 4096, window_digests_max = 32768;
 constexpr Duration digest_time_max = std::chrono::seconds(5);
+constexpr unsigned damaged_failures_max = 5;
+
+// A source of 0.3.0 repairs a disk only by comparing all of it, which it does if the head does not list the disk.
+void request_repairs(ReplicaHead& head, const ReplicaIndex& index) {
+  for (const ImageState& image : index.images) {
+    if (image.damage.empty()) continue;
+    if (head.extension) head.extension->needs_round = true;
+    if (head.extension && !image.has_widespread_damage())
+      head.extension->repairs.push_back({image.disk, image.damage});
+    else
+      std::erase_if(head.disks, [&](const DiskLayout& disk) { return disk.name == image.disk; });
+  }
+}
+
+// A hole may be damage, too. Both lists are ascending.
+void add_damaged(BlockSet& blocks, const std::vector<Extent>& damage, const std::vector<Extent>& within) {
+  for (const Extent& range : within)
+    for (auto extent = std::ranges::upper_bound(damage, range.offset, {}, &Extent::end);
+         extent != damage.end() && extent->offset < range.end(); ++extent) {
+      const std::uint64_t from = std::max(range.offset, extent->offset);
+      blocks.add({from, std::min(range.end(), extent->end()) - from});
+    }
+}
+
+// Gives the damaged chunks a digest that no contents have, so that the source sends them.
+void spoil_digests(DigestWindow& window, std::uint64_t begin, const std::vector<Extent>& damage) {
+  std::map<std::uint64_t, ChunkDigest> chunks;
+  for (const Extent& extent : damage)
+    for (std::uint64_t at = std::max(begin, extent.offset / chunk_size * chunk_size);
+         at < std::min(window.end, extent.end()); at += chunk_size)
+      chunks[at] = {at, 1, 0};
+  if (chunks.empty()) return;
+  for (const ChunkDigest& digest : std::exchange(window.digests, {})) chunks.emplace(digest.offset, digest);
+  for (const auto& [offset, digest] : chunks) window.digests.push_back(digest);
+}
 
 }  // namespace
 
@@ -31,7 +66,7 @@ Result<Manifest> parse_manifest(ByteSpan bytes) {
   return manifest;
 }
 
-Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch) {
+Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch, bool extended) {
   if (replica_.index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over");
   if (header.kind == RequestKind::begin) {
     const Epoch claimed = deserialize<Epoch>(body.bytes()).value();
@@ -45,7 +80,7 @@ Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch)
     throw Error(Errc::not_found, "the round was interrupted");
   }
   ByteVector reply;
-  Task<void> step = header.kind == RequestKind::begin ? begin(header.round, epoch, reply)
+  Task<void> step = header.kind == RequestKind::begin ? begin(header.round, epoch, extended, reply)
                                                       : dispatch(header.kind, std::move(body), reply);
   const Failure failure = co_await attempt(std::move(step));
   if (!failure.code) co_return reply;
@@ -57,18 +92,39 @@ Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch)
   throw Error(failure);
 }
 
-Task<void> Receiver::begin(std::uint64_t id, Epoch epoch, ByteVector& reply) {
+// Points are given up only here, where the source is about to replace them.
+Task<void> Receiver::settle_or_start_over() {
+  const Failure failure = co_await attempt(replica_.settle());
+  const std::string damage = replica_.damage_report();
+  if (failure.code != Errc::storage_failed || damage.empty()) failures_while_damaged_ = 0;
+  const bool is_unusable =
+      failure.code == Errc::storage_failed && !damage.empty() && ++failures_while_damaged_ >= damaged_failures_max;
+  const bool is_missing = failure.code == Errc::not_found && replica_.index().current;
+  if (replica_.is_frozen() || !(is_unusable || is_missing || replica_.index().is_unprovable())) {
+    if (failure.code) throw Error(failure);
+    co_return;
+  }
+  platform_.record("replication.points_lost", {{"vm", replica_.index().vm.text},
+                                               {"count", std::uint64_t{replica_.index().points().size()}},
+                                               {"reason", failure.code ? failure.detail : damage}});
+  co_await replica_.forget_points();
+  co_await attempt(replica_.close_images());
+  if (is_unusable) co_await hypervisor_.remove_replica(replica_.index().uuid);
+}
+
+Task<void> Receiver::begin(std::uint64_t id, Epoch epoch, bool extended, ByteVector& reply) {
   if (std::exchange(round_, std::nullopt)) co_await replica_.files().sweep();
-  co_await replica_.settle();
+  co_await settle_or_start_over();
   if (replica_.index().pending.size() >= pending_points_max)
     throw Error(Errc::out_of_budget, "a drill is using the replica");
   OpenRound round{id, epoch, {}, newest_mark()};
   ReplicaHead head;
   if (const StoredPoint* newest = replica_.index().newest()) {
     round.manifest = co_await replica_.files().manifest(newest->manifest_hash);
-    head = {newest->mark, platform_.wall_time() + std::chrono::seconds(1) - newest->point.time, newest->manifest_hash,
-            round.manifest->disks};
+    head = {newest->mark, replica_.age(*newest), newest->manifest_hash, round.manifest->disks};
   }
+  if (extended) head.extension.emplace();
+  if (!replica_.is_frozen()) request_repairs(head, replica_.index());
   round.cached = std::exchange(next_cache_, nullptr);
   head.has_cache = round.cached != nullptr;
   round.began = platform_.now();
@@ -89,7 +145,7 @@ Task<void> Receiver::dispatch(RequestKind kind, Slice body, ByteVector& reply) {
 
 Task<void> Receiver::take_manifest(Manifest manifest) {
   if (manifest.uuid != replica_.index().uuid ||
-      (round_->received > Bytes(0) && manifest.disks != round_->manifest->disks))
+      ((round_->received > Bytes(0) || !round_->images.empty()) && manifest.disks != round_->manifest->disks))
     throw Error(Errc::protocol_error, "the manifest does not belong to this round");
   if (!round_->manifest) {
     // The index comes first: it replaces an unreadable one, and lets the images be found and removed later.
@@ -116,15 +172,50 @@ Task<ByteVector> Receiver::digests(DigestRequest request) {
   const auto images = co_await replica_.images(base);
   DiskView view{images.get(), *existing, disk};
   view.layout.size = std::min(disk.size, base.disks[*existing].size);
+  if (round_->base == 0) {
+    const DigestWindow window = co_await scan(view, request, whole.end);
+    co_return serialize(window);
+  }
+  const CheckedImage image = co_await replica_.checks().checked(base, *existing);
+  const bool use_stored = request.allow_stored.value_or(false) && !disk.encrypted && !replica_.index().scrub.suspect &&
+                          image.state.indexed == ImageState::all && image.state.size <= disk.size &&
+                          !image.state.has_widespread_damage();
+  Task<DigestWindow> list = use_stored ? stored_window(*image.digests, request.offset, whole.end, window_digests_max)
+                                       : scan(view, request, whole.end);
+  DigestWindow window = co_await std::move(list);
+  spoil_digests(window, request.offset, image.state.damage);
+  co_return serialize(window);
+}
+
+// The first copy may start from earlier contents. Their block digests are computed on the way.
+Task<DigestWindow> Receiver::scan(DiskView view, DigestRequest request, std::uint64_t end) {
+  std::shared_ptr<DigestIndex> index;
+  if (round_->base == 0) index = co_await first_digests(view.index);
+  const DigestWindow whole{{}, end};
   ChunkScanner scanner(platform_.compute(), view, request.offset, whole);
   const TimePoint deadline = platform_.now() + std::clamp(request.time_limit, Duration(1), digest_time_max);
   DigestWindow window;
   while (!scanner.done() && window.digests.size() < window_digests_max && platform_.now() < deadline) {
     const ScannedChunks chunks = co_await scanner.next();
     std::ranges::remove_copy_if(chunks.digests, std::back_inserter(window.digests), &ChunkDigest::is_zero);
+    if (!index || chunks.digests.empty()) continue;
+    std::vector<Extent> extents;
+    extents.reserve(chunks.digests.size());
+    for (const ChunkDigest& chunk : chunks.digests) extents.push_back({chunk.offset, chunk_size});
+    HashedBlocks blocks = co_await index->hash(std::move(extents), chunks.contents);
+    co_await index->store(std::move(blocks));
   }
   window.end = scanner.position();
-  co_return serialize(window);
+  if (index && request.offset <= round_->images[view.index].indexed)
+    round_->images[view.index].indexed = window.end >= end ? ImageState::all : window.end;
+  co_return window;
+}
+
+Task<std::shared_ptr<DigestIndex>> Receiver::first_digests(std::size_t disk) {
+  if (round_->images.empty())
+    for (const DiskLayout& layout : round_->manifest->disks)
+      round_->images.push_back(replica_.checks().new_state(layout, 0));
+  return replica_.checks().digests(round_->images[disk], *round_->manifest);
 }
 
 Task<void> Receiver::take_batch(Batch batch) {
@@ -152,6 +243,7 @@ Task<void> Receiver::take_zeros(Slice request) {
       const auto images = co_await replica_.images(base);
       const DiskView image{images.get(), *existing, base.disks[*existing]};
       co_await add_allocated(blocks, image, zeros.extents);
+      if (round.base != 0) add_damaged(blocks, replica_.index().images.at(*existing).damage, zeros.extents);
     }
   }
   while (!blocks.empty()) {
@@ -187,6 +279,9 @@ Task<std::vector<DiskWrite>> Receiver::stage(Batch batch) {
   if (round.base == 0) {
     const auto images = co_await replica_.images(manifest);
     co_await images->write(disk, writes);
+    const auto index = co_await first_digests(disk);
+    HashedBlocks blocks = co_await index->hash(writes);
+    co_await index->store(std::move(blocks));
     co_return writes;
   }
   if (!round.spool) {
@@ -207,6 +302,8 @@ Task<void> Receiver::commit(Commit commit) {
   const Duration age = elapsed - std::clamp(commit.taken_after, Duration(0), elapsed);
   StoredPoint& point = round.point;
   point.point = {platform_.wall_time() - std::chrono::ceil<std::chrono::milliseconds>(age), commit.quiesced};
+  point.point.sequence = std::max(replica_.index().sequence, commit.after_sequence.value_or(0)) + 1;
+  point.clock = replica_.files().clock() - age;
   point.mark = commit.mark;
   point.manifest_hash = hash_of(*round.manifest);
   if (round.spool) {
@@ -217,9 +314,13 @@ Task<void> Receiver::commit(Commit commit) {
   ReplicaIndex index = replica_.index();
   index.vm = round.manifest->vm;
   index.epoch = round.epoch;
+  index.sequence = point.point.sequence;
   if (round.base == 0) {
-    const auto images = co_await replica_.images(*round.manifest);
-    co_await images->flush();
+    co_await replica_.images(*round.manifest);
+    index.images = std::move(round.images);
+    co_await replica_.checks().commit(index.images);
+    if (std::ranges::count(index.images, ImageState::all, &ImageState::indexed) != std::ssize(index.images))
+      index.scrub.restart();
     index.current = point;
     for (const DiskLayout& disk : round.manifest->disks) index.required.push_back(disk.name);
   } else {
@@ -229,7 +330,8 @@ Task<void> Receiver::commit(Commit commit) {
   if (round.cached) round.cached->report(round.manifest->vm);
   platform_.record("replication.point", {{"vm", round.manifest->vm.text},
                                          {"time_ms", point.point.time.time_since_epoch().count()},
-                                         {"bytes", round.received}});
+                                         {"bytes", round.received},
+                                         {"sequence", point.point.sequence}});
   co_await replica_.settle();
   co_await replica_.files().sweep();
 }

@@ -6,7 +6,8 @@
 namespace dwcp::replication {
 namespace {
 
-constexpr unsigned history_points = 240;  // in the retention time
+constexpr unsigned history_points = 240;          // in the retention time
+constexpr std::ptrdiff_t history_points_min = 2;  // these never expire by age
 
 // The disks of `manifest` that `other` has too.
 std::vector<std::string> disk_names(const Manifest& manifest, const Manifest& other) {
@@ -23,22 +24,42 @@ bool can_undo(const Manifest& before, const Manifest& after) {
   });
 }
 
+ApplyWrites write_to(Images* target) {
+  if (!target) return {};
+  return [target](std::size_t disk, std::vector<DiskWrite> writes) { return target->write(disk, std::move(writes)); };
+}
+
+// The last block of a disk that has shrunk may have lost its tail.
+Task<void> shrink_digests(const CheckedImage& image) {
+  const std::uint64_t size = image.view.layout.size.value;
+  co_await image.digests->clear_from(round_up(size, block_size));
+  if (size % block_size == 0) co_return;
+  const std::vector<Extent> last(1, {size / block_size * block_size, block_size});
+  Slice contents = co_await image.view.read(last);
+  HashedBlocks blocks = co_await image.digests->hash(last, std::move(contents));
+  co_await image.digests->store(std::move(blocks));
+}
+
 }  // namespace
+
+Duration Replica::age(const StoredPoint& point) const {
+  return std::max<Duration>(platform_.wall_time() + std::chrono::seconds(1) - point.point.time,
+                            files_.clock() - point.clock);
+}
+
+std::string Replica::damage_report() const {
+  if (!index().current) return {};
+  if (!images_.missing().empty()) return "the replica image of disk " + images_.missing() + " is missing";
+  for (const ImageState& image : index().images)
+    if (!image.damage.empty())
+      return "the replica image of disk " + image.disk + " is damaged (" + to_string(index().damaged()) + ")";
+  if (index().is_unprovable()) return "a replica image was modified, and has no digests to check it against";
+  return index().scrub.suspect ? "a replica image was modified, and its check is not complete yet" : "";
+}
 
 Task<std::shared_ptr<Images>> Replica::images(Manifest manifest) {
   DWCP_ASSERT(!is_frozen(), manifest.uuid);
-  if (images_ && layout_ == manifest.disks) co_return images_;
-  co_await close_images();
-  const auto open = [&]() -> Task<void> { images_ = co_await hypervisor_.open_replica(manifest, index().required); };
-  const Failure failure = co_await attempt(open());
-  if (failure.code == Errc::not_found && index().current) co_await forget_points();
-  if (failure.code) throw Error(failure);
-  layout_ = manifest.disks;
-  co_return images_;
-}
-
-Task<void> Replica::close_images() {
-  if (const auto images = std::exchange(images_, nullptr)) co_await images->close();
+  return images_.open(std::move(manifest));
 }
 
 Task<std::shared_ptr<void>> Replica::freeze() {
@@ -46,10 +67,10 @@ Task<std::shared_ptr<void>> Replica::freeze() {
   co_return freeze_;
 }
 
-Task<void> Replica::settle() {
+Task<void> Replica::settle(Mark wanted) {
   co_await files_.resolve_failed_save();
-  if (is_frozen()) co_return;
-  const Failure failure = co_await attempt(advance());
+  if (is_frozen()) co_return co_await images_.inspect();
+  const Failure failure = co_await attempt(advance(wanted));
   if (!failure.code) co_return;
   co_await attempt(close_images());  // they are reopened for the next attempt
   if (failure.code == Errc::checksum_mismatch) {
@@ -63,118 +84,185 @@ Task<void> Replica::settle() {
   throw Error(failure);
 }
 
-Task<void> Replica::advance() {
+Task<void> Replica::advance(Mark wanted) {
+  co_await images_.inspect();
   while (index().current) {
-    ReplicaIndex next = index();
-    const Manifest manifest = co_await files_.manifest(next.current->manifest_hash);
-    const auto disks = co_await images(manifest);
-    next.required = disk_names(manifest, manifest);
-    if (next.current->log != 0) {
-      co_await replay(*next.current, manifest, disks.get(), false);
-    } else if (next.rewind_to != 0) {
-      co_await undo(disks.get(), next.rewind_to);
-      const auto target = std::ranges::find(next.history, std::exchange(next.rewind_to, 0), &StoredPoint::mark);
-      next.current = *target;
-      next.history.erase(target, next.history.end());
-      const Manifest earlier = co_await files_.manifest(next.current->manifest_hash);
-      next.required = disk_names(earlier, earlier);
-    } else if (next.required == index().required) {
-      if (next.pending.empty()) co_return;
-      co_await start_next_point();
-      continue;
-    }
-    co_await disks->flush();
-    next.current->log = next.current->log_size = 0;
-    co_await files_.save(std::move(next));
+    const Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
+    co_await images_.open(manifest);
+    const bool is_applied = index().current->log == 0 && index().required == disk_names(manifest, manifest) &&
+                            std::ranges::count(index().images, 0U, &ImageState::contents) == 0;
+    if (index().rewind_to != 0 && index().current->log == 0)
+      co_await rewind(manifest);
+    else if (!is_applied)
+      co_await apply_current(manifest);
+    else if (!index().pending.empty())
+      co_await start_next_point(wanted);
+    else
+      co_return;
   }
 }
 
-// Makes the first pending point the current one. The images are untouched until the index says so.
-Task<void> Replica::start_next_point() {
+Task<void> Replica::apply_current(Manifest manifest) {
+  const std::shared_ptr<Images> disks = co_await images_.open(manifest);
+  std::vector<CheckedImage> images;  // none if a rewind of 0.3.0 was interrupted
+  for (std::size_t disk = 0; disk < index().images.size(); ++disk) {
+    CheckedImage image = co_await images_.checked(manifest, disk);
+    if (image.view.layout.size < image.state.size) co_await shrink_digests(image);
+    images.push_back(std::move(image));
+  }
   ReplicaIndex next = index();
-  const StoredPoint point = next.pending.front();
-  const Manifest before = co_await files_.manifest(next.current->manifest_hash);
+  const ApplyWrites apply = [&](std::size_t disk, std::vector<DiskWrite> writes) -> Task<void> {
+    co_await disks->write(disk, writes);
+    if (images.empty()) co_return;
+    for (const DiskWrite& write : writes)
+      next.images[disk].clear_damage({write.extent.offset, round_up(write.extent.length, block_size)});
+    HashedBlocks blocks = co_await images[disk].digests->hash(std::move(writes));
+    co_await images[disk].digests->store(std::move(blocks));
+  };
+  co_await replay_log(platform_.compute(), files_, *next.current, manifest, Direction::forwards, apply);
+  co_await images_.commit(next.images);
+  for (std::size_t disk = 0; disk < images.size(); ++disk) {
+    ImageState& state = next.images[disk];
+    state.size = manifest.disks[disk].size;
+    const std::uint64_t end = round_up(state.size.value, block_size);
+    state.clear_damage({end, ImageState::all - end});
+    if (state.damage.empty() && !images[disk].state.damage.empty())
+      platform_.record("replication.repaired", {{"vm", next.vm.text}, {"disk", state.disk}});
+  }
+  next.required = disk_names(manifest, manifest);
+  next.current->log = next.current->log_size = 0;
+  co_await files_.save(std::move(next));
+}
+
+// The images are about to become the guest's disks, so their digests are not maintained.
+Task<void> Replica::rewind(Manifest manifest) {
+  const std::shared_ptr<Images> disks = co_await images_.open(std::move(manifest));
+  co_await undo(disks.get(), index().rewind_to);
+  co_await disks->flush();
+  ReplicaIndex next = index();
+  const auto target = std::ranges::find(next.history, std::exchange(next.rewind_to, 0), &StoredPoint::mark);
+  next.current = *target;
+  next.current->log = next.current->log_size = 0;
+  next.history.erase(target, next.history.end());
+  const Manifest earlier = co_await files_.manifest(next.current->manifest_hash);
+  next.required = disk_names(earlier, earlier);
+  next.images.clear();
+  co_await files_.save(std::move(next));
+}
+
+// Makes the first pending point the current one. The images are untouched until the index says so.
+Task<void> Replica::start_next_point(Mark wanted) {
+  const StoredPoint point = index().pending.front();
+  const Manifest before = co_await files_.manifest(index().current->manifest_hash);
   const Manifest after = co_await files_.manifest(point.manifest_hash);
+  std::vector<CheckedImage> images;
+  for (std::size_t disk = 0; disk < before.disks.size(); ++disk) {
+    CheckedImage image = co_await images_.checked(before, disk);
+    images.push_back(std::move(image));
+  }
+  ReplicaIndex next = index();
   if (retention_.time == Duration(0) || !can_undo(before, after)) {
     next.history.clear();
   } else {
     // A point that follows the last kept one closely is skipped: its undo records extend that one's log.
-    if (next.history.empty() ||
-        next.current->point.time - next.history.back().point.time >= retention_.time / history_points)
+    if (next.history.empty() || next.history.back().lost || next.current->mark == wanted ||
+        next.current->clock - next.history.back().clock >= retention_.time / history_points)
       next.history.push_back(*next.current);
-    const Failure failure = co_await attempt(write_undo(next.history.back(), point));
+    const Failure failure = co_await attempt(write_undo(next, images, point));
     if (failure.code && failure.code != Errc::out_of_budget) throw Error(failure);
     if (failure.code) {
       platform_.record("replication.history_dropped", {{"vm", next.vm.text}, {"reason", failure.detail}});
       next.history.clear();
     }
   }
+  next.images.clear();
+  for (const DiskLayout& disk : after.disks) {
+    const auto same = find_same_disk(before.disks, disk);
+    next.images.push_back(same ? images[*same].state : images_.new_state(disk, ImageState::all));
+    if (point.log != 0 || before.disks != after.disks) next.images.back().contents = 0;
+  }
+  if (before.disks != after.disks && next.scrub.active) next.scrub.restart();
   next.current = point;
   next.pending.erase(next.pending.begin());
   next.required = disk_names(after, before);
-  prune(next);
+  prune(next, wanted);
   co_await files_.save(std::move(next));
 }
 
-Task<void> Replica::write_undo(StoredPoint& undo, StoredPoint next) {
-  if (next.log == 0) co_return;
-  if (undo.log == 0) undo.log = next.log + 1;  // spools have odd numbers
+// Extends the log of the newest point of the history by what `point` overwrites.
+Task<void> Replica::write_undo(ReplicaIndex& next, std::vector<CheckedImage> images, StoredPoint point) {
+  if (point.log == 0) co_return;
+  StoredPoint undo = next.history.back();
+  if (undo.log == 0) undo.log = point.log + 1;  // spools have odd numbers
   const Manifest before = co_await files_.manifest(index().current->manifest_hash);
-  const Manifest after = co_await files_.manifest(next.manifest_hash);
-  const auto spool = co_await files_.log(next, after);
+  const Manifest after = co_await files_.manifest(point.manifest_hash);
   const auto log = co_await files_.log(undo, before);
-  const std::vector<std::uint64_t> offsets = co_await spool->offsets();
-  for (const std::uint64_t offset : offsets) {
-    Batch batch = co_await spool->read(offset);
-    const DiskLayout& disk = after.disks[disk_index(after, batch.disk)];
-    const auto existing = find_same_disk(before.disks, disk);
-    if (!existing) continue;
-    const DiskView view{images_.get(), *existing, before.disks[*existing]};
-    const std::vector<DiskWrite> writes = co_await decode_batch(platform_.compute(), std::move(batch), disk.size);
-    std::vector<Extent> extents;
-    for (const DiskWrite& write : writes)
-      if (write.extent.offset < view.layout.size.value)
-        extents.push_back({write.extent.offset, round_up(write.extent.length, block_size)});
-    if (extents.empty()) continue;
-    Batch old = co_await read_batch(platform_.compute(), view, std::move(extents));
-    co_await log->append(std::move(old));
+  BlocksByDisk lost;
+  const ApplyWrites save_old = [&](std::size_t disk, std::vector<DiskWrite> writes) -> Task<void> {
+    const auto existing = find_same_disk(before.disks, after.disks[disk]);
+    if (!existing) co_return;
+    BlockSet& lost_here = lost[after.disks[disk].name];
+    std::optional<Batch> old =
+        co_await undo_batch(platform_.compute(), images[*existing], std::move(writes), lost_here);
+    if (old) co_await log->append(std::move(*old));
     if (log->size() > retention_.space.value)
       throw Error(Errc::out_of_budget, "the changes exceed the " + to_string(retention_.space) + " for earlier points");
-  }
+  };
+  co_await replay_log(platform_.compute(), files_, point, after, Direction::forwards, save_old);
   co_await log->sync();
-  undo.log_size = log->size();
+  const std::size_t count = co_await points_needing(platform_.compute(), files_, next.history, before, std::move(lost));
+  mark_lost(next, next.history.size() - count, next.history.size(),
+            "a damaged block was overwritten before its repair");
+  next.history.back().log = undo.log;
+  next.history.back().log_size = log->size();
 }
 
-void Replica::prune(ReplicaIndex& index) const {
-  while (!index.history.empty() &&
+void Replica::mark_lost(ReplicaIndex& index, std::size_t begin, std::size_t end, const std::string& reason) const {
+  std::uint64_t count = 0;
+  for (std::size_t i = begin; i < end; ++i) count += std::exchange(index.history[i].lost, true) ? 0 : 1;
+  if (count > 0)
+    platform_.record("replication.points_lost", {{"vm", index.vm.text}, {"count", count}, {"reason", reason}});
+}
+
+void Replica::prune(ReplicaIndex& index, Mark wanted) const {
+  const auto has_expired = [&](const StoredPoint& point) {
+    return index.current->clock - point.clock > retention_.time &&
+           (point.lost || std::ranges::count(index.history, false, &StoredPoint::lost) > history_points_min);
+  };
+  while (!index.history.empty() && index.history.front().mark != wanted &&
          (index.history.size() > std::size_t{2} * history_points || index.history_size() > retention_.space ||
-          index.current->point.time - index.history.front().point.time > retention_.time))
+          has_expired(index.history.front())))
     index.history.erase(index.history.begin());
 }
 
-Task<void> Replica::replay(StoredPoint point, Manifest manifest, Images* target, bool backwards) {
-  if (point.log == 0) co_return;
-  const auto log = co_await files_.log(point, manifest);
-  std::vector<std::uint64_t> offsets = co_await log->offsets();
-  if (backwards) std::ranges::reverse(offsets);
-  for (const std::uint64_t offset : offsets) {
-    Batch batch = co_await log->read(offset);
-    if (!target) continue;
-    const std::size_t disk = disk_index(manifest, batch.disk);
-    std::vector<DiskWrite> writes =
-        co_await decode_batch(platform_.compute(), std::move(batch), manifest.disks[disk].size);
-    co_await target->write(disk, std::move(writes));
+Task<void> Replica::require_intact(Mark point) {
+  const std::string report = damage_report();
+  if (report.empty()) co_return;
+  const std::vector<StoredPoint> history = index().history;
+  const auto newer = static_cast<std::size_t>(history.end() - std::ranges::find(history, point, &StoredPoint::mark));
+  if (newer > 0 && images_.missing().empty() && !index().scrub.suspect &&
+      std::ranges::none_of(index().images, &ImageState::has_widespread_damage)) {
+    BlocksByDisk damage;
+    for (const ImageState& image : index().images)
+      for (const Extent& extent : image.damage) damage[image.disk].add(extent);
+    const Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
+    const std::size_t affected =
+        co_await points_needing(platform_.compute(), files_, history, manifest, std::move(damage));
+    if (affected < newer) co_return;
   }
+  throw Error(Errc::checksum_mismatch, report);
 }
 
 Task<void> Replica::undo(Images* overlay, Mark to) {
   if (index().current && index().current->mark == to) co_return;
   const std::vector<StoredPoint> history = index().history;
   const auto target = std::ranges::find(history, to, &StoredPoint::mark);
-  if (target == history.end()) throw Error(Errc::not_found, "the recovery point no longer exists");
+  if (target == history.end() || target->lost) throw Error(Errc::not_found, "the recovery point no longer exists");
   co_await files_.manifest(target->manifest_hash);
   const Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
-  for (auto point = history.end(); point != target;) co_await replay(*--point, manifest, overlay, true);
+  const ApplyWrites apply = write_to(overlay);
+  for (auto point = history.end(); point != target;)
+    co_await replay_log(platform_.compute(), files_, *--point, manifest, Direction::backwards, apply);
 }
 
 Task<void> Replica::restore(Mark to) {
@@ -194,6 +282,18 @@ Task<void> Replica::restore(Mark to) {
   co_await close_images();
 }
 
+Task<void> Replica::restore_copy(Mark to, Duration time_limit) {
+  co_await settle(to);
+  co_await undo(nullptr, to);
+  co_await close_images();
+  Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
+  const std::shared_ptr<Images> copy = co_await hypervisor_.copy_replica(std::move(manifest), time_limit);
+  co_await undo(copy.get(), to);
+  co_await copy->flush();
+  co_await copy->close();
+  co_await images_.inspect();
+}
+
 Task<void> Replica::drop_oldest_point() {
   if (index().history.empty() || index().rewind_to != 0) co_return;
   ReplicaIndex next = index();
@@ -203,7 +303,7 @@ Task<void> Replica::drop_oldest_point() {
 }
 
 Task<void> Replica::forget_points() {
-  ReplicaIndex empty{.uuid = index().uuid, .vm = index().vm, .drills = index().drills};
+  ReplicaIndex empty{.uuid = index().uuid, .vm = index().vm, .drills = index().drills, .sequence = index().sequence};
   co_await files_.save(std::move(empty));
 }
 

@@ -15,9 +15,11 @@ struct DirectConfig {
 };
 
 struct ReplicationConfig {
-  std::filesystem::path spool = {};    // empty: Config::state
-  std::filesystem::path scratch = {};  // empty: the first of Config::disk_folders
-  Bytes reserve{0};                    // 0: 5 % of the file system, at most 10 GiB
+  std::filesystem::path spool = {};                // empty: Config::state
+  std::filesystem::path scratch = {};              // empty: the first of Config::disk_folders
+  Bytes reserve{0};                                // 0: 5 % of the file system, at most 10 GiB
+  Duration scrub_interval = std::chrono::days(7);  // 0: only on request
+  Bytes scrub_per_second = MiB(32);
 };
 
 struct Config {

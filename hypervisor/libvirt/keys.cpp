@@ -28,7 +28,12 @@ DWCP_TABLE(libvirt::ReplicationConfig) {
                     "Default: the first of `disk_folders`.")
           .optional("reserve", &Settings::reserve,
                     "Replication stops when a file system has only this much free space. 0 means 5 % of its size, at "
-                    "most 10 GiB.");
+                    "most 10 GiB.")
+          .optional("scrub_interval", &Settings::scrub_interval,
+                    "How often each replica on this host is read in full and compared with its digests. 0s means only "
+                    "on request.")
+          .optional("scrub_per_second", &Settings::scrub_per_second,
+                    "How much the scheduled checks of all replicas may read each second; at least 1 MiB is used.");
   return table;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/platform/deadline.hpp"
 #include "hypervisor/model/port.hpp"
 
 namespace dwcp::model {
@@ -14,6 +15,9 @@ ByteVector definition_bytes(const std::string& uuid) {
   const ByteSpan bytes = std::as_bytes(std::span(uuid));
   return {bytes.begin(), bytes.end()};
 }
+
+// Its key among the host's replicas.
+std::string copy_name(const std::string& uuid) { return uuid + "/copy"; }
 
 Error replica_in_use(const Manifest& manifest) {
   return Error(Errc::ownership_conflict, "the replica of guest '" + manifest.vm.text + "' is in use");
@@ -235,26 +239,80 @@ Task<std::string> GuestHost::ReplicationPort::failover_obstacle(Manifest manifes
   co_return memory_obstacle(validate(manifest));
 }
 
+void GuestHost::ReplicationPort::define_from(const Manifest& manifest, const std::string& replica) {
+  const VmId listed = validate(manifest);
+  if (!host_->replicas.contains(replica) && (host_->is_defined(listed) || host_->find_listed(listed))) return;
+  check_inactive(manifest.vm);
+  if (host_->defined.contains(manifest.vm) && !host_->is_defined(listed))
+    throw Error(Errc::already_exists, "another guest '" + manifest.vm.text + "' is defined on this host");
+  Manifest stored = manifest;
+  stored.uuid = replica;
+  const ReplicaImages& images = *closed_replica(stored).images;
+  if (host_->is_defined(listed)) host_->preserved.push_back({manifest.vm, manifest.uuid, agent_.wall_time()});
+  State::Off off{listed, false, {}};
+  for (const DiskConfig& config : host_->blueprint(listed)->config().disks) {
+    const auto image = std::make_shared<DiskImage>(images.contains(config.name) ? images.at(config.name).blocks()
+                                                                                : DiskImage(config.blocks()));
+    image->set_replicated();
+    off.images.push_back(image);
+    host_->storage[{manifest.uuid, config.name}] = image;
+  }
+  host_->defined[manifest.vm] = std::move(off);
+  if (host_->options.disk_world) host_->options.disk_world->promoted(listed, digest_of(images));
+  host_->replicas.erase(replica);
+}
+
 Task<void> GuestHost::ReplicationPort::promote(Manifest manifest) {
+  return through_daemon([this, manifest = std::move(manifest)] { define_from(manifest, manifest.uuid); });
+}
+
+Task<void> GuestHost::ReplicationPort::promote_copy(Manifest manifest) {
   return through_daemon([this, manifest = std::move(manifest)] {
-    const VmId listed = validate(manifest);
-    if (!host_->replicas.contains(manifest.uuid) && (host_->is_defined(listed) || host_->find_listed(listed))) return;
-    check_inactive(manifest.vm);
-    if (host_->defined.contains(manifest.vm) && !host_->is_defined(listed))
-      throw Error(Errc::already_exists, "another guest '" + manifest.vm.text + "' is defined on this host");
-    const ReplicaImages& images = *closed_replica(manifest).images;
-    State::Off off{listed, false, {}};
-    for (const DiskConfig& config : host_->blueprint(listed)->config().disks) {
-      const auto image = std::make_shared<DiskImage>(images.contains(config.name) ? images.at(config.name).blocks()
-                                                                                  : DiskImage(config.blocks()));
-      image->set_replicated();
-      off.images.push_back(image);
-      host_->storage[{manifest.uuid, config.name}] = image;
+    if (const auto copy = host_->replicas.find(copy_name(manifest.uuid)); copy != host_->replicas.end()) {
+      ReplicaImages& images = *copy->second.images;
+      std::erase_if(images, [&](const auto& image) {
+        return std::ranges::count(manifest.disks, image.first, &replication::DiskLayout::name) == 0;
+      });
+      for (const replication::DiskLayout& disk : manifest.disks) images.at(disk.name).resize(disk.size);
     }
-    host_->defined[manifest.vm] = std::move(off);
-    if (host_->options.disk_world) host_->options.disk_world->promoted(listed, digest_of(images));
-    host_->replicas.erase(manifest.uuid);
+    define_from(manifest, copy_name(manifest.uuid));
   });
+}
+
+Task<std::vector<replication::ImageStamp>> GuestHost::ReplicationPort::stamp_replica(std::string uuid) {
+  std::vector<replication::ImageStamp> stamps;
+  if (const auto replica = host_->replicas.find(uuid); replica != host_->replicas.end())
+    for (const auto& [name, image] : *replica->second.images) stamps.push_back({name, image.file(), image.changes()});
+  co_return stamps;
+}
+
+replication::ScrubBudget GuestHost::ReplicationPort::scrub_budget() { return {}; }
+
+Manifest GuestHost::ReplicationPort::renamed(Manifest point, const VmId& name) {
+  point.vm = name;
+  return point;
+}
+
+Task<std::string> GuestHost::ReplicationPort::copy_obstacle(std::string /*uuid*/) { co_return ""; }
+
+// As on a file system without reflinks.
+Task<std::shared_ptr<replication::Images>> GuestHost::ReplicationPort::copy_replica(Manifest manifest,
+                                                                                    Duration time_limit) {
+  host_->replicas.erase(copy_name(manifest.uuid));
+  const auto images = std::make_shared<ReplicaImages>(*closed_replica(manifest).images);
+  Bytes size{0};
+  for (const auto& [name, image] : *images) size += image.allocated();
+  const Duration time = host_->begin_image_operation(ImageOperation::write, size);
+  co_await platform::sleep_for(agent_, std::min(time, time_limit));
+  if (time > time_limit) throw Error(Errc::timed_out, "copying the replica takes more than " + to_string(time_limit));
+  manifest.uuid = copy_name(manifest.uuid);
+  host_->replicas[manifest.uuid].images = images;
+  co_return make_images(lock_replica(manifest));
+}
+
+Task<void> GuestHost::ReplicationPort::remove_copy(std::string uuid) {
+  host_->replicas.erase(copy_name(uuid));
+  co_return;
 }
 
 Task<void> GuestHost::ReplicationPort::start_defined(VmId vm, std::string uuid) {
@@ -274,6 +332,7 @@ Task<void> GuestHost::ReplicationPort::start_defined(VmId vm, std::string uuid) 
 
 Task<void> GuestHost::ReplicationPort::remove_replica(std::string uuid) {
   host_->replicas.erase(uuid);
+  host_->replicas.erase(copy_name(uuid));
   co_return;
 }
 

@@ -29,6 +29,13 @@ class GuestHost::ReplicationPort : public replication::Replicating {
   Task<std::vector<replication::PreservedDisks>> preserved() override;
   Task<void> discard_preserved(std::string uuid) override;
   Task<std::shared_ptr<replication::DrillGuest>> open_drill(replication::Manifest manifest) override;
+  Task<std::vector<replication::ImageStamp>> stamp_replica(std::string uuid) override;
+  replication::ScrubBudget scrub_budget() override;
+  replication::Manifest renamed(replication::Manifest point, const VmId& name) override;
+  Task<std::string> copy_obstacle(std::string uuid) override;
+  Task<std::shared_ptr<replication::Images>> copy_replica(replication::Manifest manifest, Duration time_limit) override;
+  Task<void> promote_copy(replication::Manifest manifest) override;
+  Task<void> remove_copy(std::string uuid) override;
 
  private:
   // Runs `action` subject to GuestHost::set_answers().
@@ -42,6 +49,7 @@ class GuestHost::ReplicationPort : public replication::Replicating {
   // Throws Error unless the replica exists, is closed, and has the manifest's disks.
   State::Replica& closed_replica(const replication::Manifest& manifest);
   ImageAccess lock_replica(const replication::Manifest& manifest);
+  void define_from(const replication::Manifest& manifest, const std::string& replica);
   void check_inactive(const VmId& vm) const;
   std::string memory_obstacle(const VmId& listed) const;
 

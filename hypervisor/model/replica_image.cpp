@@ -25,7 +25,7 @@ void ReplicaImage::resize(Bytes size) {
   for (std::uint64_t block = end; block < blocks_.holds().size(); ++block) set_block(block, 0);
   mixed_.erase(mixed_.lower_bound(end), mixed_.end());
   flushed_.erase(flushed_.lower_bound(end * pages_per_block_), flushed_.end());
-  size_ = size;
+  if (std::exchange(size_, size) != size) ++changes_;
 }
 
 void ReplicaImage::check_range(std::uint64_t offset, std::uint64_t length) const {
@@ -82,6 +82,7 @@ void ReplicaImage::write(std::uint64_t offset, std::uint64_t length, ByteSpan da
   check_range(offset, length);
   if (!data.empty() && data.size() != length)
     throw Error(Errc::bad_value, std::to_string(data.size()) + " bytes for an extent of " + std::to_string(length));
+  ++changes_;
   for (std::size_t at = 0; at < length; at += page_size.value) {
     const std::uint64_t page = (offset + at) / page_size.value;
     const std::uint32_t before = number_at(page), after = data.empty() ? 0 : recognize(page, data.subspan(at));

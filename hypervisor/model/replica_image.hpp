@@ -26,8 +26,12 @@ class ReplicaImage {
   void flush() { flushed_.clear(); }
   // Each page written since flush() is kept, lost or torn.
   void lose_unflushed(Random& random);
-  // Damages the last page.
+  // Damages the last page, without counting as a change.
   void corrupt();
+  // They stand for a file's inode and modification time.
+  std::uint64_t file() const { return file_; }
+  std::uint64_t changes() const { return changes_; }
+  void move_to_new_file() { ++file_; }
 
  private:
   void check_range(std::uint64_t offset, std::uint64_t length) const;
@@ -40,7 +44,7 @@ class ReplicaImage {
   std::uint64_t seed_, initial_seed_, pages_per_block_;
   DiskImage blocks_;
   Bytes size_;
-  std::uint64_t nonzero_blocks_;
+  std::uint64_t nonzero_blocks_, file_ = 1, changes_ = 1;
   std::map<std::uint64_t, Writes> mixed_;           // by block: the numbers of its pages, if they differ
   std::map<std::uint64_t, std::uint32_t> flushed_;  // by page: the durable number, if it was written since
 };

@@ -96,6 +96,8 @@ DWCP_GUEST_EVENT(UnreplicateEvent)
 DWCP_GUEST_EVENT(VerifyEvent)
 DWCP_GUEST_EVENT(SyncEvent)
 DWCP_GUEST_EVENT(DiscardEvent)
+DWCP_GUEST_EVENT(ScrubEvent)
+DWCP_GUEST_EVENT(CommitEvent)
 
 DWCP_TABLE(RulesEvent) {
   static const auto table =
@@ -314,6 +316,8 @@ DWCP_TABLE(Event) {
                                      "`dwcp replicate --off`: ends replication and deletes the replica."},
               Case<SyncEvent>{"sync", "`dwcp replicate --sync`: makes a recovery point, and waits for it."},
               Case<VerifyEvent>{"verify", "`dwcp replicate --verify`: compares and repairs the replica."},
+              Case<ScrubEvent>{"scrub", "`dwcp replicate --scrub`: checks the replica against its digests."},
+              Case<CommitEvent>{"commit", "`dwcp failover --commit`: deletes the points that a failover has kept."},
               Case<DiscardEvent>{"discard", "`dwcp replicate --discard`: deletes the disks preserved by a failover."},
               Case<FailoverEvent>{"failover", "`dwcp failover`: starts VMs from their replicas."},
               Case<DrillEvent>{"drill", "`dwcp drill`: boots and checks replicas."},

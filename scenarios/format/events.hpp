@@ -124,6 +124,8 @@ struct UnreplicateEvent : GuestEvent {};
 struct VerifyEvent : GuestEvent {};
 struct SyncEvent : GuestEvent {};
 struct DiscardEvent : GuestEvent {};
+struct ScrubEvent : GuestEvent {};
+struct CommitEvent : GuestEvent {};
 struct RulesEvent {
   std::string add, remove;  // exactly one
 };
@@ -139,7 +141,7 @@ struct Event {
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
                BackupEvent, RestoreEvent, DoctorEvent, TuneEvent, ReplicateEvent, UnreplicateEvent, VerifyEvent,
                DiscardEvent, FailoverEvent, DrillEvent, WarmCacheEvent, ClearCacheEvent, RolloutEvent,
-               RolloutActionEvent, SyncEvent>
+               RolloutActionEvent, SyncEvent, ScrubEvent, CommitEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

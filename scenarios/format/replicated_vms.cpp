@@ -18,6 +18,8 @@ const std::string* needed_replica(const Event& event) {
   if (const auto* one = event.as<VerifyEvent>()) return &one->vm;
   if (const auto* one = event.as<SyncEvent>()) return &one->vm;
   if (const auto* one = event.as<DiscardEvent>()) return &one->vm;
+  if (const auto* one = event.as<ScrubEvent>()) return &one->vm;
+  if (const auto* one = event.as<CommitEvent>()) return &one->vm;
   if (const auto* one = event.as<FailoverEvent>()) return &one->vm;
   if (const auto* one = event.as<DrillEvent>()) return &one->vm;
   return nullptr;

@@ -27,9 +27,10 @@ struct RecoveryKeys {
   std::string vm, site;           // exactly one
   std::optional<Duration> point;  // since the start of the run
   std::string from;               // a bucket
+  std::optional<unsigned> sequence;
 };
 struct FailoverEvent : RecoveryKeys {
-  bool confirm_lost = false;
+  bool confirm_lost = false, accept_damage = false, no_undo = false;
 };
 struct DrillEvent : RecoveryKeys {
   std::string check;

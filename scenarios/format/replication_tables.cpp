@@ -30,6 +30,7 @@ ObjectTable<T> with_recovery_keys(ObjectTable<T> table) {
       .optional("site", &T::site, "Instead of `vm`: all replicated VMs of this site.", StandsFor{a_site})
       .optional("point", &T::point, "Use the newest recovery point up to this time, from the start of the run.",
                 OrTimeOfDay{})
+      .optional("sequence", &T::sequence, "Instead of `point`: the number of a recovery point. The first one is 1.")
       .optional("from", &T::from,
                 "With `vm`: download the point from this bucket to the host `via`, as `dwcp restore` does.")
       .exactly_one_of({"vm", "site"})
@@ -68,7 +69,9 @@ DWCP_TABLE(FailoverEvent) {
   static const auto table =
       with_recovery_keys(
           ObjectTable<FailoverEvent>("failover", "Starts VMs from their replicas, and waits until they run."))
-          .optional("confirm_lost", &FailoverEvent::confirm_lost, "Confirm that their hosts are off, as `lost` does.");
+          .optional("confirm_lost", &FailoverEvent::confirm_lost, "Confirm that their hosts are off, as `lost` does.")
+          .optional("accept_damage", &FailoverEvent::accept_damage, "Start the VM even if its replica is damaged.")
+          .optional("no_undo", &FailoverEvent::no_undo, "Do not keep the other recovery points.");
   return table;
 }
 

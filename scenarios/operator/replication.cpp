@@ -92,7 +92,7 @@ void ReplicationEvents::play(const UnreplicateEvent& event, const std::string& v
 void ReplicationEvents::play(const VerifyEvent& event, const std::string& via, const Done& done) {
   const Client::Target target = client_.host_of(via, event.vm);
   if (has_only_bucket(event.vm))
-    return read_bucket({event.vm, {}, {}, buckets_.at(event.vm)}, {{"action", "verify"}}, target, done);
+    return read_bucket({event.vm, {}, {}, buckets_.at(event.vm), {}}, {{"action", "verify"}}, target, done);
   const auto ended = [](const Json& status) { return !status.at("verifying").get<bool>(); };
   request(target, {"POST", path_of(event.vm) + "/verify"}, Client::Retry::transient, done,
           [=, this](const Reply&) { wait_for(path_of(event.vm), target, ended, done); });
@@ -116,11 +116,23 @@ void ReplicationEvents::play(const DiscardEvent& event, const std::string& via, 
   client_.require(client_.any_host(via), {"POST", path_of(event.vm) + "/discard"}, Client::Retry::transient, done);
 }
 
+void ReplicationEvents::play(const ScrubEvent& event, const std::string& via, const Done& done) {
+  const Client::Target target = client_.any_host(via);
+  const auto ended = [](const Json& status) { return !status.at("checking").get<bool>(); };
+  request(target, {"POST", path_of(event.vm) + "/scrub"}, Client::Retry::transient, done,
+          [=, this](const Reply&) { wait_for(path_of(event.vm), target, ended, done); });
+}
+
+void ReplicationEvents::play(const CommitEvent& event, const std::string& via, const Done& done) {
+  client_.require(client_.any_host(via), {"POST", path_of(event.vm) + "/commit"}, Client::Retry::transient, done);
+}
+
 Json ReplicationEvents::with_selection(Json body, const RecoveryKeys& keys) const {
   if (keys.vm.empty())
     body["site"] = keys.site;
   else
     body["guest"] = stage_.ids.uuid.at(keys.vm);
+  if (keys.sequence) body["sequence"] = *keys.sequence;
   if (keys.point)
     body["point"] = node::to_text(std::chrono::floor<std::chrono::milliseconds>(stage_.start + *keys.point));
   return body;
@@ -176,11 +188,19 @@ void ReplicationEvents::play(const FailoverEvent& event, const std::string& via,
   };
   if (!event.from.empty())
     return read_bucket(event, {{"start", true}, {"confirm_lost", event.confirm_lost}}, client_.any_host(via), ended);
-  recover("/v1/failovers", event, {{"confirm_lost", event.confirm_lost}}, via, ended,
+  const Json body{
+      {"confirm_lost", event.confirm_lost}, {"accept_damage", event.accept_damage}, {"no_undo", event.no_undo}};
+  recover("/v1/failovers", event, body, via, ended,
           [this, &event](const std::string& vm, const Json& guest, const Done& one_done) {
             if (event.confirm_lost) stage_.experiment.lost_hosts().insert(guest.at("from").get<std::string>());
             const std::string to = guest.at("to");
-            client_.when([this, vm, to] { return stage_.experiment.replication().last_host(vm) == to; }, one_done);
+            const bool replaces = guest.at("from") == to;  // the VM was on that host before the request
+            client_.when(
+                [this, vm, to, replaces] {
+                  return (replaces ? stage_.experiment.host_of(vm) : stage_.experiment.replication().last_host(vm)) ==
+                         to;
+                },
+                one_done);
           });
 }
 

@@ -17,6 +17,8 @@ class ReplicationEvents {
   void play(const VerifyEvent& event, const std::string& via, const Done& done);
   void play(const SyncEvent& event, const std::string& via, const Done& done);
   void play(const DiscardEvent& event, const std::string& via, const Done& done);
+  void play(const ScrubEvent& event, const std::string& via, const Done& done);
+  void play(const CommitEvent& event, const std::string& via, const Done& done);
   void play(const FailoverEvent& event, const std::string& via, const Done& done);
   void play(const DrillEvent& event, const std::string& via, const Done& done);
 

@@ -9,7 +9,7 @@ from replication_case import ReplicationCase
 # They authenticate a host to the CA's host, or serve other agents; their features' tests cover them.
 FOR_AGENTS = {"joinCluster", "createEdgePermit", "renewCertificate", "getStoredRequest"}
 WITH_DISKS = {"replicateGuest", "getReplication", "verifyReplica", "createDrill", "createFailover",
-              "discardPreservedDisks", "stopReplication", "warmCache", "clearCache"}
+              "discardPreservedDisks", "stopReplication", "warmCache", "clearCache", "scrubReplica", "commitFailover"}
 WITH_DISKS |= {"archiveGuest", "getArchive", "stopArchive", "getBucket", "createBucketRecovery", "getBucketRecovery"}
 WITH_DISKS |= {"createSync", "getSync"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
@@ -64,12 +64,15 @@ class Routes(ReplicationCase):
         id = self.use("createSync", {})["id"]
         eventually(lambda: self.use("getSync", id=id)["state"] == "succeeded")
         self.use("verifyReplica")
+        self.use("scrubReplica")
         self.use("createDrill", {"guest": "web-2"})
         eventually(lambda: self.use("getReplication")["drills"][0]["state"] == "passed")
         self.assertTrue(self.use("getState")["replications"])
         self.order("power-off host-b")
         self.use("createFailover", {"site": "site-2", "confirm_lost": True})
         eventually(lambda: self.use("getReplication")["from"] == "host-a")
+        eventually(lambda: self.use("getReplication")["state"] != "failing_over")
+        self.assertEqual(self.use("commitFailover")["kept_points"], [])
         self.order("start host-b")
         eventually(lambda: self.use("listReplications")["replications"][0]["preserved"])
         self.assertEqual(self.use("discardPreservedDisks")["preserved"], [])

@@ -56,7 +56,8 @@ def _is_final(entry: dict[str, Any], status: Mapping[str, Any]) -> bool:
         drill.update(next((one for one in status["drills"] if one["id"] == drill["id"]), {}))
         entry["error"] = f"the drill failed: {drill['detail']}" if drill["state"] == "failed" else ""
         return bool(drill["state"] != "running")
-    if status["from"] == entry["to"]:
+    if status["from"] == entry["to"] and status["state"] != "failing_over":
+        entry["kept_point_count"] = status.get("kept_point_count", 0)
         entry["error"] = status["hook_error"] and f"it runs on {entry['to']}, but {status['hook_error']}"
         return True
     entry["error"] = status["obstacle"] if status["state"] == "failing_over" else ""
@@ -90,7 +91,8 @@ class Replication:
         """Waits until the replica is in sync. Raises ClusterError if replication fails for 30 s."""
         healthy_at = time.monotonic()
         for status in self._poll(guest, _deadline(timeout)):
-            if status["state"] in ("replicating", "guest_off") and status["point_count"] and not status["verifying"]:
+            if status["state"] in ("replicating", "guest_off") and status["point_count"] and not (
+                    status["verifying"] or status.get("damaged_bytes")):
                 break
             if status["state"] in ("syncing", "replicating", "paused"):
                 healthy_at = time.monotonic()
@@ -110,8 +112,17 @@ class Replication:
             raise ClusterError("a migration or an agent restart interrupted the verification; run it again")
         return int(repaired)
 
+    def scrub(self, guest: str, *, timeout: float | None = None) -> dict[str, Any]:
+        """Checks the replica against its digests, and returns the status. The next round repairs `damaged_bytes`."""
+        self._ask("POST", _target(guest) + "/scrub", None)
+        return next(status for status in self._poll(guest, _deadline(timeout)) if not status["checking"])
+
+    def commit(self, guest: str) -> dict[str, Any]:
+        """Deletes the recovery points that were kept after a failover, which then cannot be undone."""
+        return dict(self._ask("POST", _target(guest) + "/commit", None))
+
     def stop(self, guest: str, *, force: bool = False) -> dict[str, Any]:
-        """Stops replication and deletes the replica; with `force`, even if the guest's host is unreachable."""
+        """Stops replication and deletes the replica; with `force`, even if it may be the only copy."""
         return dict(self._ask("DELETE", _target(guest) + ("?force" if force else ""), None))
 
     def discard(self, guest: str) -> dict[str, Any]:
@@ -119,14 +130,20 @@ class Replication:
         return dict(self._ask("POST", _target(guest) + "/discard", None))
 
     def failover(self, guest: str | None = None, *, site: str | None = None, point: datetime | str | None = None,
-                 confirm_lost: bool = False, wait: bool = True, timeout: float | None = 300) -> list[dict[str, Any]]:
+                 confirm_lost: bool = False, wait: bool = True, timeout: float | None = 300,
+                 sequence: int | None = None, accept_damage: bool = False,
+                 no_undo: bool = False) -> list[dict[str, Any]]:
         """Starts a guest, or those of a site, from their replicas. Raises RecoveryFailed.
 
         :param point: use the newest recovery point at or before this time. A naive datetime is local time.
         :param confirm_lost: confirms that the guests' hosts are powered off. If one is not, its guests run twice.
+        :param sequence: instead of `point`, the number of a recovery point.
+        :param accept_damage: start the guest even if its replica is damaged.
+        :param no_undo: do not keep the other recovery points, which saves a copy of the images.
         """
-        body = _body(guest=guest, site=site, point=point, confirm_lost=confirm_lost)
-        if guest and wait and point is None and not confirm_lost:
+        body = _body(guest=guest, site=site, point=point, confirm_lost=confirm_lost, sequence=sequence,
+                     accept_damage=accept_damage or None, no_undo=no_undo or None)
+        if guest and wait and point is None and sequence is None and not confirm_lost:
             with contextlib.suppress(Conflict):
                 return self._recover("/v1/failovers", body, wait, timeout)
             with contextlib.suppress(ClusterError):  # the agent explains it below
@@ -134,9 +151,10 @@ class Replication:
         return self._recover("/v1/failovers", body, wait, timeout)
 
     def drill(self, guest: str | None = None, *, site: str | None = None, point: datetime | str | None = None,
-              check: str | None = None, timeout_s: float = 300, wait: bool = True) -> list[dict[str, Any]]:
+              check: str | None = None, timeout_s: float = 300, wait: bool = True,
+              sequence: int | None = None) -> list[dict[str, Any]]:
         """Boots replicas in isolation, and gives the hook `check` `timeout_s` to pass. Raises RecoveryFailed."""
-        body = _body(guest=guest, site=site, point=point, check=check, timeout_s=timeout_s)
+        body = _body(guest=guest, site=site, point=point, check=check, timeout_s=timeout_s, sequence=sequence)
         return self._recover("/v1/drills", body, wait, timeout_s + _DRILL_SETUP_S)
 
     def _recover(self, target: str, body: Mapping[str, Any], wait: bool, timeout: float | None) -> list[dict[str, Any]]:

@@ -552,6 +552,21 @@ pub enum BucketRecoveryState {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub enum SyncState {
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "succeeded")]
+    Succeeded,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum AvailabilityAlert {
     #[serde(rename = "none")]
     None,
@@ -2411,6 +2426,22 @@ pub struct Replication {
     pub drills: Vec<Drill>,
     /// Oldest first. Empty in lists and events.
     pub points: Vec<RecoveryPoint>,
+    /// When the last full check of the replica ended.
+    pub checked_at: Option<String>,
+    /// Whether a check of the replica is in progress.
+    pub checking: bool,
+    /// Damage that a check has found, and that is not repaired yet.
+    pub damaged_bytes: u64,
+    /// Damage that the latest check has found, repaired or not.
+    pub damage_found_bytes: u64,
+    /// The host that still has recovery points while `to` has none; otherwise empty.
+    pub previous_replica: String,
+    /// Recovery points from before a failover that is not committed yet.
+    pub kept_point_count: u64,
+    /// When those are deleted.
+    pub kept_until: Option<String>,
+    /// Those points, oldest first. Empty in lists and events.
+    pub kept_points: Vec<RecoveryPoint>,
 }
 
 /// A guest's disks at one instant.
@@ -2421,6 +2452,8 @@ pub struct RecoveryPoint {
     pub time: String,
     /// Whether the guest's file systems were frozen.
     pub quiesced: bool,
+    /// The point's number. Numbers give the order, even if a clock was set back.
+    pub sequence: u64,
 }
 
 /// A test boot of a replica.
@@ -2538,9 +2571,18 @@ pub struct FailoverRequest {
     /// Use the newest recovery point at or before this time; by default the newest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub point: Option<String>,
+    /// Instead of `point`: the number of one guest's recovery point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<u64>,
     /// Confirms that their hosts are powered off. Needs the role admin.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confirm_lost: Option<bool>,
+    /// Start the guest even if its replica is damaged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accept_damage: Option<bool>,
+    /// Do not keep the other recovery points. That saves a copy of the images.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub no_undo: Option<bool>,
 }
 
 /// Boots replicas without a network, and checks them.
@@ -2556,6 +2598,9 @@ pub struct DrillRequest {
     /// Use the newest recovery point at or before this time; by default the newest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub point: Option<String>,
+    /// Instead of `point`: the number of one guest's recovery point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<u64>,
     /// A hook of the replica's host; by default the hypervisor's check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check: Option<String>,
@@ -2784,6 +2829,38 @@ pub struct BucketRecovery {
     pub detail: String,
     /// A problem that did not end the job.
     pub warning: String,
+}
+
+/// Asks for a recovery point that holds every write made before the request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SyncRequest {
+    /// In the guest's bucket instead of its replica.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bucket: Option<bool>,
+    /// Fail unless the guest is shut off, and accept the newest point if nothing has changed since.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last: Option<bool>,
+}
+
+/// A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Sync {
+    /// Identifies the request.
+    pub id: String,
+    /// Guest name.
+    pub guest: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// The replica's host, or the bucket's URL.
+    pub to: String,
+    /// It fails after 30 s of failed rounds.
+    pub state: SyncState,
+    /// Why it makes no progress, or has failed.
+    pub problem: String,
+    /// What the current round has not read or compared yet.
+    pub remaining_bytes: u64,
 }
 
 /// What a rented host costs, in the operator's currency.
@@ -3549,9 +3626,29 @@ impl Client {
         self.call("POST", &format!("/v1/guests/{}/replication/verify", escape(guest)), &(), &())
     }
 
+    /// Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`.
+    pub fn scrub_replica(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/scrub", escape(guest)), &(), &())
+    }
+
+    /// Deletes the recovery points that were kept after a failover: `POST /v1/guests/{guest}/replication/commit`.
+    pub fn commit_failover(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/commit", escape(guest)), &(), &())
+    }
+
     /// Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`.
     pub fn discard_preserved_disks(&self, guest: &str) -> Result<Replication> {
         self.call("POST", &format!("/v1/guests/{}/replication/discard", escape(guest)), &(), &())
+    }
+
+    /// Makes a recovery point now: `POST /v1/guests/{guest}/syncs`.
+    pub fn create_sync(&self, guest: &str, body: &SyncRequest) -> Result<Sync> {
+        self.call("POST", &format!("/v1/guests/{}/syncs", escape(guest)), &(), body)
+    }
+
+    /// Whether that recovery point exists: `GET /v1/guests/{guest}/syncs/{id}`.
+    pub fn get_sync(&self, guest: &str, id: &str) -> Result<Sync> {
+        self.call("GET", &format!("/v1/guests/{}/syncs/{}", escape(guest), escape(id)), &(), &())
     }
 
     /// All guests that are replicated to buckets: `GET /v1/archives`.

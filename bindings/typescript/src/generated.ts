@@ -101,6 +101,8 @@ export type Bucket = components["schemas"]["Bucket"];
 export type BucketGuest = components["schemas"]["BucketGuest"];
 export type BucketRecoveryRequest = components["schemas"]["BucketRecoveryRequest"];
 export type BucketRecovery = components["schemas"]["BucketRecovery"];
+export type SyncRequest = components["schemas"]["SyncRequest"];
+export type Sync = components["schemas"]["Sync"];
 export type HostPrice = components["schemas"]["HostPrice"];
 export type PlanCost = components["schemas"]["PlanCost"];
 export type SloQuery = components["schemas"]["SloQuery"];
@@ -367,9 +369,29 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/verify` }, options);
   }
 
+  /** Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`. */
+  scrubReplica(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/scrub` }, options);
+  }
+
+  /** Deletes the recovery points that were kept after a failover: `POST /v1/guests/{guest}/replication/commit`. */
+  commitFailover(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/commit` }, options);
+  }
+
   /** Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`. */
   discardPreservedDisks(guest: string, options?: CallOptions): Promise<Replication> {
     return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/discard` }, options);
+  }
+
+  /** Makes a recovery point now: `POST /v1/guests/{guest}/syncs`. */
+  createSync(guest: string, body: SyncRequest, options?: CallOptions): Promise<Sync> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/syncs`, body }, options);
+  }
+
+  /** Whether that recovery point exists: `GET /v1/guests/{guest}/syncs/{id}`. */
+  getSync(guest: string, id: string, options?: CallOptions): Promise<Sync> {
+    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/syncs/${encodeURIComponent(id)}` }, options);
   }
 
   /** All guests that are replicated to buckets: `GET /v1/archives`. */

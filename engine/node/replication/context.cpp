@@ -4,15 +4,6 @@
 
 namespace dwcp::node {
 
-replication::StoredPoint HostedReplica::point_at(std::optional<replication::PointTime> time) const {
-  const std::vector<replication::StoredPoint> points = index().points();
-  if (points.empty())
-    throw Error(Errc::not_found, "the replica has no recovery point, because its first copy is not complete");
-  for (auto stored = points.rbegin(); stored != points.rend(); ++stored)
-    if (!time || stored->point.time <= *time) return *stored;
-  throw Error(Errc::not_found, "no recovery point is that old; 'dwcp replicate " + index().vm.text + "' lists them");
-}
-
 replication::Replicating& ReplicationContext::hypervisor() const {
   if (auto* const able = dynamic_cast<replication::Replicating*>(&node.hypervisor())) return *able;
   throw Error(Errc::refused, "the hypervisor of host '" + self.text + "' does not support replication");
@@ -89,8 +80,31 @@ HostedReplicaPtr ReplicationContext::replica_of(const std::string& guest) {
     throw Error(Errc::ownership_conflict, "host '" + self.text + "' is restoring the guest from a bucket");
   if (!replicas.contains(guest))
     replicas[guest] = std::make_shared<HostedReplica>(platform, hypervisor(), replication::ReplicaIndex{guest});
-  replicas.at(guest)->replica.retain({wanted.settings.keep, wanted.settings.keep_space});
+  apply_retention(*replicas.at(guest));
   return replicas.at(guest);
+}
+
+HostedReplicaPtr ReplicationContext::replica_to_start(const std::string& guest) {
+  const ReplicationPolicy wanted = policy(guest);
+  const auto found = replicas.find(guest);
+  if (found == replicas.end()) return replica_of(guest);
+  const replication::ReplicaIndex& index = found->second->index();
+  if (index.kept && !owns(guest))
+    throw Error(Errc::not_found, "the replica has no recovery point yet, because the guest has just left its host");
+  const bool is_previous = index.current && !wanted.seeded && wanted.primary != self;
+  if (!index.kept && !is_previous) return replica_of(guest);
+  apply_retention(*found->second);
+  return found->second;
+}
+
+void ReplicationContext::apply_retention(HostedReplica& hosted) const {
+  if (const ReplicationPolicy* wanted = policies().active(hosted.index().uuid))
+    hosted.replica.retain({wanted->settings.keep, wanted->settings.keep_space});
+}
+
+VmId ReplicationContext::name_of(const replication::ReplicaIndex& index) const {
+  const ReplicationPolicy* wanted = policies().active(index.uuid);
+  return wanted && !index.promotion ? wanted->vm : index.vm;
 }
 
 Task<void> ReplicationContext::end_drill(HostedReplicaPtr hosted) const {

@@ -7,6 +7,7 @@
 #include "engine/node/replication/service.hpp"
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/receiver.hpp"
+#include "engine/replication/scrubber.hpp"
 
 namespace dwcp::node {
 
@@ -15,21 +16,21 @@ struct HostedReplica {
   HostedReplica(platform::Platform& platform, replication::Replicating& hypervisor, replication::ReplicaIndex index)
       : replica(platform, hypervisor, std::move(index)),
         receiver(platform, hypervisor, replica),
+        scrubber(platform, replica),
         mutex(platform, platform.control()) {}
 
   const replication::ReplicaIndex& index() const { return replica.index(); }
-  // The newest point at or before `time`. Throws Error(not_found).
-  replication::StoredPoint point_at(std::optional<replication::PointTime> time) const;
 
   replication::Replica replica;
   replication::Receiver receiver;
+  replication::Scrubber scrubber;
   platform::Mutex mutex;
   std::optional<replication::DrillResult> drill;  // in progress
   bool drill_unwanted = false;
-  std::optional<std::pair<Epoch, platform::WallTime>> owner_dead_since;
-  std::string problem, obstacle;
+  std::optional<std::pair<Epoch, TimePoint>> owner_dead_since;
+  std::string problem, obstacle, scrub_problem;
   bool tending = false;
-  TimePoint next_attempt, next_inspection;
+  TimePoint next_attempt, next_inspection, next_scrub;
 };
 using HostedReplicaPtr = std::shared_ptr<HostedReplica>;
 
@@ -56,6 +57,12 @@ class ReplicationContext {
   bool is_promoting(const std::string& guest) const;
   // Throws Error(refused) unless the policy names this host.
   HostedReplicaPtr replica_of(const std::string& guest);
+  // The same, or the points that this host has kept after its failover, or has while a new replica has none yet.
+  HostedReplicaPtr replica_to_start(const std::string& guest);
+  // Before any call that may apply a point.
+  void apply_retention(HostedReplica& hosted) const;
+  // A renamed guest has its new name in the policy first.
+  VmId name_of(const replication::ReplicaIndex& index) const;
   // Cancels a drill, and waits until it has released the images. The caller holds the mutex.
   Task<void> end_drill(HostedReplicaPtr hosted) const;
   Task<void> remove_replica(HostedReplicaPtr hosted) const;

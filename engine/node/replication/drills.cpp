@@ -1,11 +1,13 @@
 #include "engine/node/replication/drills.hpp"
 
+#include "engine/node/replication/preflight.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
 namespace {
 
 constexpr std::size_t drills_kept = 20, drill_detail_max = 1000;
+constexpr Duration drill_scrub_time = std::chrono::minutes(2), drill_scrub_gap = std::chrono::milliseconds(2);
 
 struct ReplicaDrill {
   ReplicationContext& context;
@@ -15,16 +17,38 @@ struct ReplicaDrill {
   std::shared_ptr<void> freeze = {};
   std::shared_ptr<replication::DrillGuest> guest = {};
   replication::Manifest manifest = {};
+  bool is_checked = false;
+
+  Task<void> next_step() const { co_await hosted->scrubber.step(); }
+
+  // In steps, so that rounds continue. Returns with the scrub still running if the replica is large.
+  Task<void> scrub() {
+    const HostedReplicaPtr alive = hosted;
+    const TimePoint deadline = context.platform.now() + drill_scrub_time;
+    for (bool is_first = true; context.platform.now() < deadline && !hosted->drill_unwanted; is_first = false) {
+      if (!is_first) co_await platform::sleep_for(context.platform, drill_scrub_gap);
+      const auto lock = co_await alive->mutex.lock();
+      if (hosted->index().promotion) co_return;
+      Task<void> part = is_first ? check_images(context, hosted, Duration(0)) : next_step();
+      co_await std::move(part);
+      is_checked = hosted->scrubber.has_covered_images();
+      if (is_checked || !hosted->scrubber.can_step()) co_return;
+    }
+  }
 
   Task<void> prepare() {
     const HostedReplicaPtr alive = hosted;  // a kill destroys frames in any order
     const auto lock = co_await alive->mutex.lock();
     if (hosted->index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over");
     replication::Replica& replica = hosted->replica;
-    co_await replica.settle();
-    const replication::StoredPoint target = hosted->point_at(request.point);
-    result.data_age = context.platform.wall_time() + std::chrono::seconds(1) - target.point.time;
-    manifest = co_await replica.files().manifest(target.manifest_hash);
+    const Failure failure = co_await replication::attempt(replica.settle());
+    if (failure.code && replica.checks().missing().empty()) throw Error(failure);
+    const replication::StoredPoint target =
+        replication::choose_point(replica.index(), {request.point, request.sequence});
+    result.data_age = replica.age(target);
+    co_await require_undamaged(hosted, target.mark);
+    co_await require_startable(context, hosted, target);
+    manifest = co_await manifest_to_start(context, hosted, target);
     replication::Manifest current = co_await replica.files().manifest(replica.index().current->manifest_hash);
     freeze = co_await replica.freeze();
     guest = co_await context.hypervisor().open_drill(std::move(current));
@@ -63,8 +87,9 @@ Task<std::string> boot_and_check(ReplicationContext& context, replication::Drill
 Task<void> run_drill(ReplicationContext& context, HostedReplicaPtr hosted, DrillRequest request) {
   ReplicaDrill drill{context, hosted, std::move(request), *hosted->drill};
   replication::DrillResult& result = drill.result;
+  Failure failure = co_await replication::attempt(drill.scrub());
   const TimePoint began = context.platform.now();
-  Failure failure = co_await replication::attempt(drill.prepare());
+  if (!failure.code) failure = co_await replication::attempt(drill.prepare());
   std::function<Task<void>(platform::Scope&)> check = [&](platform::Scope& scope) -> Task<void> {
     scope.spawn(drill.throw_if_unwanted());
     result.detail = co_await boot_and_check(context, *drill.guest, drill.manifest, drill.request);
@@ -79,6 +104,7 @@ Task<void> run_drill(ReplicationContext& context, HostedReplicaPtr hosted, Drill
   drill.guest.reset();
   drill.freeze.reset();
   result.state = failure.code ? replication::DrillResult::State::failed : replication::DrillResult::State::passed;
+  if (!drill.is_checked) result.detail += "; the images were checked only in part";
   if (failure.code) result.detail = failure.detail;
   result.detail.resize(std::min(result.detail.size(), drill_detail_max));
   context.platform.record("replication.drill", {{"vm", hosted->index().vm.text},

@@ -1,6 +1,7 @@
 #include "engine/node/replication/failovers.hpp"
 
 #include "engine/node/ha/doubt.hpp"
+#include "engine/node/replication/preflight.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -11,6 +12,11 @@ using replication::Promotion;
 constexpr Duration census_lifetime = std::chrono::seconds(3), start_order_timeout = std::chrono::minutes(1);
 constexpr Duration failover_hook_timeout = std::chrono::seconds(30);
 constexpr unsigned failover_hook_attempts = 3;
+// What a failover to the newest point may spend on checking the images, and on a copy that keeps the other points.
+constexpr Duration automatic_check_time = std::chrono::seconds(1), manual_check_time = std::chrono::seconds(2);
+constexpr Duration automatic_copy_time = std::chrono::seconds(2), manual_copy_time = std::chrono::seconds(30);
+constexpr Duration unlimited_copy_time = Duration::max();
+constexpr const char* no_undo_remedy = "; free some space, or give up the other recovery points with --no-undo";
 
 }  // namespace
 
@@ -45,10 +51,34 @@ Task<void> ReplicaFailovers::require_no_copy(const replication::ReplicaIndex& in
 
 Task<void> ReplicaFailovers::store(HostedReplicaPtr hosted, std::optional<Promotion> promotion) {
   replication::ReplicaIndex index = hosted->index();
+  index.vm = context_.name_of(index);
   index.promotion = std::move(promotion);
   hosted->receiver.end_round();
   co_await hosted->replica.files().sweep();
   co_await hosted->replica.files().save(std::move(index));
+}
+
+Task<void> ReplicaFailovers::preflight(HostedReplicaPtr hosted, Promotion promotion, Duration check_time) {
+  const replication::ReplicaIndex& index = hosted->index();
+  const replication::Mark target = promotion.target.mark;
+  const VmId name = context_.name_of(index);
+  const migration::GuestInfo local = co_await context_.node.hypervisor().find(name);
+  if (promotion.replaces && local.uuid == index.uuid && local.state != migration::GuestState::absent)
+    throw Error(Errc::ownership_conflict, "guest '" + name.text + "' is active; shut it down first");
+  if (!local.uuid.empty() && !(promotion.replaces && local.uuid == index.uuid))
+    throw Error(Errc::already_exists,
+                "host '" + context_.self.text + "' already has a guest '" + name.text + "'; use or undefine it");
+  co_await context_.end_drill(hosted);
+  co_await require_startable(context_, hosted, promotion.target);
+  co_await settle_images(hosted, target);
+  if (!promotion.accept_damage) co_await check_images(context_, hosted, check_time);
+  if (!promotion.accept_damage || !hosted->replica.checks().missing().empty())
+    co_await require_undamaged(hosted, target);
+  if (std::ranges::count(index.pending, target, &replication::StoredPoint::mark) == 0)
+    co_await hosted->replica.undo(nullptr, target);
+  if (promotion.copy_time != unlimited_copy_time) co_return;
+  const std::string obstacle = co_await context_.hypervisor().copy_obstacle(index.uuid);
+  if (!obstacle.empty()) throw Error(Errc::storage_full, obstacle + no_undo_remedy);
 }
 
 Task<void> ReplicaFailovers::begin_automatic(HostedReplicaPtr hosted) {
@@ -59,9 +89,11 @@ Task<void> ReplicaFailovers::begin_automatic(HostedReplicaPtr hosted) {
   if (!is_orphaned(policy) || policy.replica != context_.self) co_return;
   const acp::Guest entry = *context_.registry.known().guest(guest);
   if (!hosted->owner_dead_since || hosted->owner_dead_since->first != entry.epoch) co_return;
-  const Promotion promotion{entry.highest + Epoch(1), entry.owner, hosted->point_at({})};
+  Promotion promotion{entry.highest + Epoch(1), entry.owner, replication::choose_point(hosted->index(), {})};
+  if (hosted->index().points().size() > 1) promotion.copy_time = automatic_copy_time;
   // A guest whose agent hangs keeps writing until its host is fenced.
-  const Duration loss = hosted->owner_dead_since->second - promotion.target.point.time;
+  const Duration loss =
+      hosted->replica.age(promotion.target) - (context_.platform.now() - hosted->owner_dead_since->second);
   if (loss > policy.settings.max_data_loss)
     throw Error(Errc::refused, "a failover could lose " + to_string(loss) + " of writes, and " +
                                    to_string(policy.settings.max_data_loss) + " are allowed; 'dwcp failover " +
@@ -71,13 +103,15 @@ Task<void> ReplicaFailovers::begin_automatic(HostedReplicaPtr hosted) {
   if (const std::string rule = context_.registry.restarts().store().violated_rule(guest); !rule.empty())
     throw Error(Errc::refused,
                 "a failover would break the rule '" + rule + "'; 'dwcp failover " + policy.vm.text + "' overrides it");
+  co_await preflight(hosted, promotion, automatic_check_time);
+  co_await require_no_copy(hosted->index());
   co_await store(hosted, promotion);
   acp::Order take_over = acp::TakeOver{guest, entry.owner, context_.self, promotion.epoch};
   co_await context_.registry.order(std::move(take_over));
 }
 
-// Makes sure that another host, the owner, does not run the guest. Returns whether that host is alive.
-Task<bool> ReplicaFailovers::release_from_owner(acp::Guest entry, VmId vm, bool confirm_lost) {
+// Throws if another host, the owner, may run the guest. Returns whether that host is alive.
+bool ReplicaFailovers::is_planned(const acp::Guest& entry, const VmId& vm, bool confirm_lost) const {
   Registry& registry = context_.registry;
   const bool dead = registry.known().is_dead(entry.owner);
   if (census_.answered.contains(entry.owner)) {
@@ -86,30 +120,42 @@ Task<bool> ReplicaFailovers::release_from_owner(acp::Guest entry, VmId vm, bool 
                   (entry.restart && book.find(entry.id) && book.find(entry.id)->wanted && !book.is_given_back(entry))))
       throw Error(Errc::ownership_conflict, "host '" + entry.owner.text + "' may be about to start guest '" + vm.text +
                                                 "'; retry, or run 'dwcp protect " + vm.text + " --off' first");
-    co_return !dead;
+    return !dead;
   }
   // Self-fencing confirms the death of a host whose unprotected guests may still run.
   if (!confirm_lost && !(dead && entry.restart))
     throw Error(Errc::refused, "guest '" + vm.text + "' may still run on host '" + entry.owner.text +
                                    "'; power that host off, then add --confirm-lost");
-  if (!dead) co_await registry.bury(entry.owner.text);
-  co_return false;
+  return false;
+}
+
+// This host was the replica before `--to` named another one, which has no recovery point yet.
+Task<void> ReplicaFailovers::become_replica(std::string guest) {
+  ReplicationContext::PolicyEdit take_back = [&](std::optional<ReplicationPolicy>& stored) {
+    const acp::Guest* entry = context_.registry.known().guest(guest);
+    if (stored && !stored->seeded && entry && entry->owner == stored->primary) stored->replica = context_.self;
+  };
+  co_await context_.update_policy(guest, std::move(take_back));
+  co_await context_.registry.refresh();
+  context_.replica_of(guest);  // throws
 }
 
 Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr hosted, FailoverRequest request) {
   Registry& registry = context_.registry;
   const replication::ReplicaIndex& index = hosted->index();
-  Promotion promotion{{}, context_.policy(index.uuid).primary, hosted->point_at(request.point)};
+  Promotion promotion{
+      {}, context_.policy(index.uuid).primary, replication::choose_point(index, {request.point, request.sequence})};
+  promotion.replaces = index.kept.has_value();
+  promotion.accept_damage = request.accept_damage;
+  if (!request.no_undo && index.points().size() > 1)
+    promotion.copy_time = request.selects_point() ? unlimited_copy_time : manual_copy_time;
   if (index.promotion && is_granted(index) && (index.promotion->restored || index.rewind_to != 0)) {
-    if (!request.point || promotion.target.mark == index.promotion->target.mark)
+    if (!request.selects_point() || promotion.target.mark == index.promotion->target.mark)
       co_return index.promotion->target.point;
     throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is already failing over to another point");
   }
   if (index.promotion && index.promotion->restored)
     throw Error(Errc::ownership_conflict, "another host has taken the guest over");
-
-  if (std::ranges::count(index.history, promotion.target.mark, &replication::StoredPoint::mark) > 0)
-    co_await hosted->replica.undo(nullptr, promotion.target.mark);
 
   // The entry is read before the census, so the registry rejects the claim if the guest moves meanwhile.
   const acp::Guest* known = registry.known().guest(index.uuid);
@@ -120,25 +166,34 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   if (census_.answered.contains(entry.owner)) co_await require_no_copy(index);
   if (entry.owner != context_.self) {
     promotion.from = entry.owner;
-    promotion.planned = co_await release_from_owner(entry, index.vm, request.confirm_lost);
+    promotion.planned = is_planned(entry, index.vm, request.confirm_lost);
   }
+  const NodeId replica = context_.policy(index.uuid).replica;
+  const bool is_previous = !promotion.replaces && replica != context_.self;
+  if (is_previous && promotion.planned && !request.selects_point())
+    throw Error(Errc::refused, "the replica is moving to host '" + replica.text +
+                                   "', which has no recovery point yet; wait for it, or choose a point with --point");
+  co_await preflight(hosted, promotion, manual_check_time);
+  if (is_previous) co_await become_replica(index.uuid);
+  if (entry.owner != context_.self && !promotion.planned && !registry.known().is_dead(entry.owner))
+    co_await registry.bury(entry.owner.text);
   // The destination of an open migration resolves it once the source is confirmed dead.
   if (context_.is_migrating(index.vm) || census_.copies.contains(index.uuid))
     co_await platform::sleep_for(context_.platform, census_lifetime);
   co_await require_no_copy(index);
-  const migration::GuestInfo local = co_await context_.node.hypervisor().find(index.vm);
-  if (!local.uuid.empty())
-    throw Error(Errc::already_exists,
-                "host '" + context_.self.text + "' already has a guest '" + index.vm.text + "'; use or undefine it");
-  co_await store(hosted, promotion);
   std::vector<acp::Order> orders;
-  if (promotion.planned) {
+  if (promotion.replaces) {  // valid while this host remains the owner
+    promotion.from = replica;
+    promotion.epoch = entry.epoch;
+    promotion.planned = true;
+  } else if (promotion.planned) {
     orders.emplace_back(acp::Intend{index.uuid, entry.owner, context_.self, promotion.epoch});
     orders.emplace_back(
         acp::Settle{index.uuid, promotion.epoch, context_.self, acp::Side::destination, acp::Verdict::handed_over});
   } else {
     orders.emplace_back(acp::Claim{index.uuid, context_.self, promotion.epoch});
   }
+  co_await store(hosted, promotion);
   for (const acp::Order& order : orders) co_await registry.order(order);
   co_await registry.refresh();
   if (!is_granted(index))
@@ -159,27 +214,29 @@ Task<void> ReplicaFailovers::complete(HostedReplicaPtr hosted) {
   Promotion promotion = *index.promotion;
   co_await context_.registry.refresh();
   const migration::GuestInfo local = co_await context_.node.hypervisor().find(index.vm);
-  const bool superseded = !promotion.restored && (local.uuid == index.uuid || context_.is_migrating(index.vm));
+  const bool is_here =
+      local.uuid == index.uuid && (!promotion.replaces || local.state != migration::GuestState::absent);
+  const bool superseded = !promotion.restored && (is_here || context_.is_migrating(index.vm));
   if (!is_granted(index) || superseded) {
     if (promotion.restored) co_return co_await context_.remove_replica(hosted);
+    if (promotion.copy_time > Duration(0)) co_await context_.hypervisor().remove_copy(index.uuid);
     co_return co_await store(hosted, std::nullopt);
   }
-  if (!promotion.restored) {
-    co_await context_.end_drill(hosted);
-    co_await hosted->replica.restore(promotion.target.mark);
-    promotion.restored = true;
-    co_await store(hosted, promotion);
-  }
+  if (!promotion.restored) co_await restore(hosted, promotion);
   if (!promotion.defined) {
-    replication::Manifest manifest = co_await hosted->replica.files().manifest(promotion.target.manifest_hash);
+    replication::Manifest manifest = co_await manifest_to_start(context_, hosted, promotion.target);
     context_.platform.record(
         "replication.promoted",
         {{"vm", index.vm.text}, {"point_ms", promotion.target.point.time.time_since_epoch().count()}});
-    co_await context_.hypervisor().promote(std::move(manifest));
+    if (promotion.copy_time > Duration(0))
+      co_await context_.hypervisor().promote_copy(std::move(manifest));
+    else
+      co_await context_.hypervisor().promote(std::move(manifest));
     promotion.defined = true;
     co_await store(hosted, promotion);
   }
-  if (context_.policies().active(index.uuid) && context_.policy(index.uuid).replica == context_.self) {
+  if (context_.policies().active(index.uuid) &&
+      (promotion.replaces || context_.policy(index.uuid).replica == context_.self)) {
     const ReplicationSettings settings = context_.policy(index.uuid).settings;
     if (local.uuid != index.uuid || local.state == migration::GuestState::absent) {
       co_await wait_for_start_order(settings.start_order);
@@ -188,7 +245,45 @@ Task<void> ReplicaFailovers::complete(HostedReplicaPtr hosted) {
     if (!settings.hook.empty()) co_await run_hook(index, settings.hook);
     co_await context_.become_primary(index.uuid);
   }
-  co_await context_.remove_replica(hosted);
+  co_await finish(hosted);
+}
+
+Task<void> ReplicaFailovers::restore(HostedReplicaPtr hosted, Promotion& promotion) {
+  replication::Replica& replica = hosted->replica;
+  co_await context_.end_drill(hosted);
+  if (promotion.copy_time > Duration(0)) {
+    const Failure failure =
+        co_await replication::attempt(replica.restore_copy(promotion.target.mark, promotion.copy_time));
+    if (failure.code) {
+      co_await context_.hypervisor().remove_copy(hosted->index().uuid);
+      const bool is_full = failure.code == Errc::storage_full;
+      if (promotion.copy_time == unlimited_copy_time ||
+          !(is_full || failure.code == Errc::timed_out || failure.code == Errc::storage_failed))
+        throw Error(is_full ? Failure(Errc::storage_full, failure.detail + no_undo_remedy) : failure);
+      context_.platform.record("replication.history_dropped",
+                               {{"vm", hosted->index().vm.text}, {"reason", failure.detail}});
+      promotion.copy_time = Duration(0);
+      co_await store(hosted, promotion);
+    }
+  }
+  // The agent may have been stopped since the preflight.
+  if (!promotion.accept_damage && hosted->index().rewind_to == 0) {
+    co_await replica.checks().inspect();
+    co_await require_undamaged(hosted, promotion.target.mark);
+  }
+  if (promotion.copy_time == Duration(0)) co_await replica.restore(promotion.target.mark);
+  promotion.restored = true;
+  co_await store(hosted, promotion);
+}
+
+Task<void> ReplicaFailovers::finish(HostedReplicaPtr hosted) {
+  replication::ReplicaIndex index = hosted->index();
+  if (index.promotion->copy_time == Duration(0)) co_return co_await context_.remove_replica(hosted);
+  co_await context_.registry.refresh();  // kept points last only while the policy names this host as the primary
+  index.promotion.reset();
+  index.kept = {hosted->replica.clock()};
+  index.scrub.active = index.scrub.suspect;
+  co_await hosted->replica.files().save(std::move(index));
 }
 
 Task<void> ReplicaFailovers::wait_for_start_order(unsigned order) {

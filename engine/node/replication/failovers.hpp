@@ -22,7 +22,11 @@ class ReplicaFailovers {
  private:
   Task<void> update_census();
   Task<void> require_no_copy(const replication::ReplicaIndex& index);
-  Task<bool> release_from_owner(acp::Guest entry, VmId vm, bool confirm_lost);
+  bool is_planned(const acp::Guest& entry, const VmId& vm, bool confirm_lost) const;
+  Task<void> preflight(HostedReplicaPtr hosted, replication::Promotion promotion, Duration check_time);
+  Task<void> become_replica(std::string guest);
+  Task<void> restore(HostedReplicaPtr hosted, replication::Promotion& promotion);
+  Task<void> finish(HostedReplicaPtr hosted);
   Task<void> store(HostedReplicaPtr hosted, std::optional<replication::Promotion> promotion);
   bool is_granted(const replication::ReplicaIndex& index) const;
   Task<void> wait_for_start_order(unsigned order);

@@ -1,11 +1,13 @@
 #include "engine/node/replication/replicas.hpp"
 
 #include "engine/node/cache/host_cache.hpp"
+#include "engine/node/replication/preflight.hpp"
 
 namespace dwcp::node {
 namespace {
 
 constexpr Duration replica_retry = std::chrono::seconds(3), inspection_interval = std::chrono::seconds(30);
+constexpr Duration clock_save_interval = std::chrono::minutes(10);
 
 // The replica's host removes a stopped policy last, unless it has left the cluster.
 bool removes_policy(ReplicationContext& context, const ReplicationPolicy& policy) {
@@ -29,8 +31,17 @@ Task<void> ReplicaKeeper::load() {
 // A missing policy deletes nothing, because the registry may have been restored or recreated.
 bool ReplicaKeeper::is_obsolete(const std::string& guest) {
   const auto found = context_.policies().all().find(guest);
-  return found != context_.policies().all().end() &&
-         (found->second.stopped || (found->second.replica != context_.self && found->second.seeded));
+  if (found == context_.policies().all().end()) return false;
+  if (found->second.stopped) return true;
+  const HostedReplica& hosted = *context_.replicas.at(guest);
+  if (!hosted.index().kept) return found->second.replica != context_.self && found->second.seeded;
+  return found->second.primary != context_.self || time_left(hosted) == Duration(0);
+}
+
+Duration ReplicaKeeper::time_left(const HostedReplica& kept) const {
+  const ReplicationPolicy* policy = context_.policies().active(kept.index().uuid);
+  const Duration age = kept.replica.clock() - kept.index().kept->since;
+  return policy ? std::max(Duration(0), policy->settings.keep - age) : Duration(0);
 }
 
 void ReplicaKeeper::tick(platform::Scope& scope) {
@@ -54,7 +65,7 @@ void ReplicaKeeper::tick(platform::Scope& scope) {
       hosted->owner_dead_since.reset();
     } else if (const Epoch epoch = context_.registry.known().guest(guest)->epoch;
                !hosted->owner_dead_since || hosted->owner_dead_since->first != epoch) {
-      hosted->owner_dead_since.emplace(epoch, context_.platform.wall_time() + std::chrono::seconds(1));
+      hosted->owner_dead_since.emplace(epoch, now);
     }
     const bool has_work = hosted->index().promotion || hosted->owner_dead_since || is_obsolete(guest) ||
                           !hosted->problem.empty() || now >= hosted->next_inspection;
@@ -74,12 +85,22 @@ Task<void> ReplicaKeeper::tend(HostedReplicaPtr hosted) {
 
 Task<void> ReplicaKeeper::step(HostedReplicaPtr hosted) {
   const std::string guest = hosted->index().uuid;
-  if (!hosted->index().promotion && hosted->owner_dead_since) co_await failovers_.begin_automatic(hosted);
-  if (hosted->index().promotion) co_return co_await failovers_.complete(hosted);
+  context_.apply_retention(*hosted);
+  if (!hosted->index().promotion && !hosted->index().kept && hosted->owner_dead_since)
+    co_await failovers_.begin_automatic(hosted);
+  if (hosted->index().promotion) {
+    const bool replaces = hosted->index().promotion->replaces;
+    co_await failovers_.complete(hosted);
+    if (replaces) preserved_ = co_await context_.hypervisor().preserved();
+    co_return;
+  }
   if (is_obsolete(guest)) co_await context_.registry.refresh();
   if (!is_obsolete(guest)) {
     hosted->next_inspection = context_.platform.now() + (hosted->index().current ? inspection_interval : replica_retry);
+    co_await hosted->replica.checks().inspect();
     hosted->obstacle = co_await find_obstacle(hosted);
+    if (hosted->index().current && hosted->replica.clock() - hosted->index().clock > clock_save_interval)
+      co_await hosted->replica.files().save(hosted->index());
     co_return;
   }
   co_await context_.remove_replica(hosted);
@@ -94,12 +115,12 @@ Task<std::string> ReplicaKeeper::find_obstacle(HostedReplicaPtr hosted) {
   const ReplicationPolicy* policy = context_.policies().active(index.uuid);
   if (!policy)
     co_return "no policy refers to this replica; 'dwcp replicate " + index.vm.text + " --discard' deletes it";
-  if (!index.newest() || context_.is_migrating(index.vm)) co_return "";
+  if (!index.newest() || index.kept || context_.is_migrating(index.vm)) co_return "";
   if (!policy->settings.hook.empty()) context_.hook(policy->settings.hook);  // throws
   if (policy->settings.max_data_loss > Duration(0) && !context_.registry.restarts().is_protected(index.uuid))
     throw Error(Errc::refused, "failover is not automatic, because the guest is not protected; run 'dwcp protect " +
                                    index.vm.text + "'");
-  replication::Manifest manifest = co_await hosted->replica.files().manifest(index.newest()->manifest_hash);
+  replication::Manifest manifest = co_await manifest_to_start(context_, hosted, *index.newest());
   co_return co_await context_.hypervisor().failover_obstacle(std::move(manifest));
 }
 
@@ -110,10 +131,14 @@ bool ReplicaKeeper::may_send(const NodeId& peer, const std::string& guest) {
 }
 
 // Rounds continue without a quorum. Only this host starts the guest from this replica, so it knows of every failover.
-Task<ByteVector> ReplicaKeeper::handle(NodeId peer, replication::RequestHeader header, Slice body) {
+Task<ByteVector> ReplicaKeeper::handle(NodeId peer, bool extended, replication::RequestHeader header, Slice body) {
   if (!may_send(peer, header.guest)) co_await context_.registry.refresh();
   const HostedReplicaPtr hosted = context_.replica_of(header.guest);
   const auto lock = co_await hosted->mutex.lock();
+  if (hosted->index().kept && !hosted->index().promotion) {  // the guest has moved on since its failover
+    co_await context_.registry.refresh();
+    if (may_send(peer, header.guest)) co_await context_.remove_replica(hosted);
+  }
   const bool demotes = header.kind == replication::RequestKind::manifest && !hosted->index().current;
   if (demotes) co_await context_.registry.refresh();
   if (!may_send(peer, header.guest))
@@ -123,7 +148,7 @@ Task<ByteVector> ReplicaKeeper::handle(NodeId peer, replication::RequestHeader h
   const Epoch epoch = context_.registry.known().guest(header.guest)->epoch;
   if (const auto service = cache_of(context_.node); service && header.kind == replication::RequestKind::begin)
     hosted->receiver.use_cache(service->partition(peer));
-  ByteVector reply = co_await hosted->receiver.handle(header, std::move(body), epoch);
+  ByteVector reply = co_await hosted->receiver.handle(header, std::move(body), epoch, extended);
   if (demotes) preserved_ = co_await context_.hypervisor().preserved();
   co_return reply;
 }
@@ -138,6 +163,14 @@ Task<void> ReplicaKeeper::discard(std::string guest) {
   if (!context_.policies().active(guest) && !hosted->index().promotion) co_await context_.remove_replica(hosted);
 }
 
+Task<void> ReplicaKeeper::commit_failover(std::string guest) {
+  if (!context_.replicas.contains(guest)) co_return;
+  const HostedReplicaPtr hosted = context_.replicas.at(guest);
+  const auto lock = co_await hosted->mutex.lock();
+  if (hosted->index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over; retry afterwards");
+  if (hosted->index().kept) co_await context_.remove_replica(hosted);
+}
+
 std::map<std::string, ReplicaStatus> ReplicaKeeper::status() const {
   std::map<std::string, ReplicaStatus> all;
   for (const auto& [guest, hosted] : context_.replicas) {
@@ -149,6 +182,15 @@ std::map<std::string, ReplicaStatus> ReplicaKeeper::status() const {
                                           index.promotion.has_value(),
                                           hosted->problem.empty() ? hosted->obstacle : hosted->problem,
                                           index.drills};
+    if (const std::string damage = hosted->replica.damage_report();
+        !damage.empty() && !index.promotion && hosted->problem.empty())
+      status.problem = damage;
+    status.checked_at = index.scrub.checked_at;
+    status.checking = index.scrub.active && (hosted->scrubber.can_step() || hosted->replica.is_frozen()) &&
+                      hosted->scrub_problem.empty();
+    status.damaged = index.damaged();
+    status.found = index.scrub.found;
+    if (index.kept) status.kept_for = time_left(*hosted);
     for (const replication::StoredPoint& stored : index.points()) status.points.push_back(stored.point);
     if (hosted->drill && (index.drills.empty() || index.drills.back().id != hosted->drill->id))
       status.drills.push_back(*hosted->drill);

@@ -12,8 +12,9 @@ class ReplicaKeeper {
   Task<void> load();
   // Several times a second. Work runs in `scope`.
   void tick(platform::Scope& scope);
-  Task<ByteVector> handle(NodeId peer, replication::RequestHeader header, Slice body);
+  Task<ByteVector> handle(NodeId peer, bool extended, replication::RequestHeader header, Slice body);
   Task<void> discard(std::string guest);
+  Task<void> commit_failover(std::string guest);
 
   std::map<std::string, ReplicaStatus> status() const;
   const std::vector<replication::PreservedDisks>& preserved() const { return preserved_; }
@@ -21,6 +22,7 @@ class ReplicaKeeper {
  private:
   bool may_send(const NodeId& peer, const std::string& guest);
   bool is_obsolete(const std::string& guest);
+  Duration time_left(const HostedReplica& kept) const;
   Task<void> tend(HostedReplicaPtr hosted);
   Task<void> step(HostedReplicaPtr hosted);
   Task<std::string> find_obstacle(HostedReplicaPtr hosted);

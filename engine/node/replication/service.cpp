@@ -4,6 +4,7 @@
 #include "engine/node/ha/fence_timing.hpp"
 #include "engine/node/replication/drills.hpp"
 #include "engine/node/replication/replicas.hpp"
+#include "engine/node/replication/scrubs.hpp"
 #include "engine/node/replication/sources.hpp"
 #include "engine/node/view/edge_hosts.hpp"
 #include "engine/platform/deadline.hpp"
@@ -57,6 +58,7 @@ struct ReplicationService::Parts {
       if (context.node.ready()) sources.tick(tasks);
       if (context.node.ready()) archives.tick(tasks);
       if (context.node.ready() && !idle) keeper.tick(tasks);
+      if (context.node.ready() && !idle) scrubs.tick(tasks);
       co_await wake.wait_until(context.platform.now() + (idle ? Restarts::idle_for : replication_tick));
     }
   }
@@ -66,6 +68,7 @@ struct ReplicationService::Parts {
   ReplicationSources sources{context};
   ReplicaFailovers failovers{context};
   ReplicaKeeper keeper{context, failovers};
+  ReplicaScrubs scrubs{context};
   ArchiveUploads archives{context};
   std::optional<BucketRecoveries> recoveries;
   platform::Scope* scope = nullptr;  // once the replicas are loaded
@@ -128,8 +131,9 @@ void ReplicationService::accept(std::shared_ptr<amst::Session> session, ByteSpan
   } catch (const Error& error) {
     return session->abort(Failure(error.code(), error.detail()));
   }
-  parts_->scope->spawn(replication::serve_link(parts_->context.platform, std::move(session),
-                                               std::bind_front(&ReplicaKeeper::handle, &parts_->keeper, peer)));
+  parts_->scope->spawn(replication::serve_link(
+      parts_->context.platform, std::move(session),
+      std::bind_front(&ReplicaKeeper::handle, &parts_->keeper, peer, first_message.size() > 2)));
 }
 
 Task<void> ReplicationService::yield_to_migration(std::string guest) {
@@ -197,25 +201,39 @@ Task<void> ReplicationService::stop(std::string guest) {
 Task<replication::RecoveryPoint> ReplicationService::failover(std::string guest, FailoverRequest request) {
   parts_->require_ready();
   co_await parts_->context.registry.refresh();
-  const HostedReplicaPtr hosted = parts_->context.replica_of(guest);
+  const HostedReplicaPtr hosted = parts_->context.replica_to_start(guest);
   if (const auto& running = hosted->index().promotion;
-      running && !request.point && hosted->problem.empty() && parts_->context.owns(guest))
+      running && !request.selects_point() && hosted->problem.empty() && parts_->context.owns(guest))
     co_return running->target.point;
   const auto lock = co_await hosted->mutex.lock();
-  if (parts_->context.policy(guest).primary == parts_->context.self)
+  if (parts_->context.policy(guest).primary == parts_->context.self &&
+      !(hosted->index().kept && request.selects_point()))
     throw Error(Errc::already_exists, "the guest has already failed over");
   const replication::RecoveryPoint point = co_await parts_->failovers.begin_manual(hosted, request);
   hosted->problem.clear();
+  hosted->obstacle.clear();
   hosted->next_attempt = {};
   parts_->wake.notify_all();
   co_return point;
+}
+
+Task<void> ReplicationService::scrub(std::string guest) {
+  parts_->require_ready();
+  co_await parts_->scrubs.request(parts_->context.replica_of(guest));
+  parts_->wake.notify_all();
+}
+
+Task<void> ReplicationService::commit_failover(std::string guest) {
+  parts_->require_ready();
+  co_await parts_->keeper.commit_failover(std::move(guest));
 }
 
 replication::DrillResult ReplicationService::drill(const std::string& guest, DrillRequest request) {
   ReplicationContext& context = parts_->context;
   parts_->require_ready();
   const HostedReplicaPtr hosted = context.replica_of(guest);
-  hosted->point_at(request.point);  // these two throw
+  if (hosted->index().kept) throw Error(Errc::not_found, "the replica has no recovery point yet");
+  replication::choose_point(hosted->index(), {request.point, request.sequence});  // these two throw
   if (!request.check.empty()) context.hook(request.check);
   if (request.timeout <= Duration(0) || request.timeout > std::chrono::hours(1))
     throw Error(Errc::bad_value, "the drill's timeout is " + to_string(request.timeout) + "; expected up to 1h");

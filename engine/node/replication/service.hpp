@@ -24,17 +24,27 @@ struct ReplicaStatus {
   bool failing_over = false;
   std::string problem = {};                           // why it does not, or could not, fail over
   std::vector<replication::DrillResult> drills = {};  // oldest first
+  std::optional<replication::PointTime> checked_at = {};
+  bool checking = false;
+  Bytes damaged{0}, found{0};
+  std::optional<Duration> kept_for = {};  // the time left, if these points are kept after a failover
 };
 
 struct FailoverRequest {
   std::optional<replication::PointTime> point = {};  // the newest at or before this time
   bool confirm_lost = false;  // the operator confirms that the guest's host is off, as by `dwcp cluster lost`
+  std::optional<std::uint64_t> sequence = {};  // instead of `point`
+  bool accept_damage = false;
+  bool no_undo = false;  // the other points are not kept, which saves a copy of the images
+
+  bool selects_point() const { return point || sequence; }
 };
 
 struct DrillRequest {
   std::optional<replication::PointTime> point = {};
   std::string check = {};  // a hook; empty: the hypervisor's own check
   Duration timeout = std::chrono::minutes(5);
+  std::optional<std::uint64_t> sequence = {};  // instead of `point`
 };
 
 class ReplicationService {
@@ -61,6 +71,10 @@ class ReplicationService {
 
   // On the replica's host. The first returns once this host owns the guest; the policy's primary changes once it runs.
   Task<replication::RecoveryPoint> failover(std::string guest, FailoverRequest request);
+  // Starts a full check of the replica against its digests.
+  Task<void> scrub(std::string guest);
+  // On the host that the guest has failed over to. Deletes the recovery points that were kept.
+  Task<void> commit_failover(std::string guest);
   // Returns the running drill.
   replication::DrillResult drill(const std::string& guest, DrillRequest request);
   // Deletes this host's preserved disks of the guest, and a replica that no policy refers to.

@@ -47,10 +47,33 @@ void describe_source(ClusterReplication& view, const replication::SourceStatus& 
                  status.resyncs, status.rpo_misses, status.verifying, status.repaired};
 }
 
+std::vector<ClusterPoint> point_views(const ReplicaStatus& status) {
+  std::vector<ClusterPoint> points;
+  points.reserve(status.points.size());
+  for (const replication::RecoveryPoint& point : status.points)
+    points.push_back({point.time, point.quiesced, point.sequence});
+  return points;
+}
+
+// On the host that the guest has failed over to.
+void describe_kept(ClusterReplication& view, const ReplicaStatus& status, CalendarTime now, bool detailed) {
+  if (status.failing_over) {
+    view.state = ViewState::failing_over;
+    view.replica.obstacle = status.problem;
+  }
+  if (!status.kept_for) return;
+  view.kept = {status.points.size(), std::chrono::floor<std::chrono::seconds>(now + *status.kept_for), {}};
+  if (detailed) view.kept.points = point_views(status);
+}
+
 void describe_replica(ClusterReplication& view, const ReplicaStatus& status, CalendarTime now, bool detailed) {
   ClusterReplication::Replica& replica = view.replica;
   replica.obstacle = status.problem;
   replica.history = status.history_size;
+  replica.checked_at = status.checked_at;
+  replica.checking = status.checking;
+  replica.damaged = status.damaged;
+  replica.found = status.found;
   replica.point_count = status.points.size();
   for (const replication::DrillResult& drill : status.drills)
     if (detailed || &drill == &status.drills.back()) replica.drills.push_back(drill_view(drill));
@@ -60,8 +83,7 @@ void describe_replica(ClusterReplication& view, const ReplicaStatus& status, Cal
   replica.oldest_point = status.points.front().time;
   replica.newest_point = status.points.back().time;
   view.lag = std::max<Duration>(Duration(0), now - status.points.back().time);
-  if (!detailed) return;
-  for (const replication::RecoveryPoint& point : status.points) replica.points.push_back({point.time, point.quiesced});
+  if (detailed) replica.points = point_views(status);
 }
 
 // A report counts only for the role that both its host and the policy give that host.
@@ -70,15 +92,21 @@ void add_replication_report(ClusterReplication& view, const ClusterReplication& 
     if (disks.host == part.host) view.preserved.push_back(disks);
   if (part.presence != Presence::alive) return;
   if (!report.hook_error.empty()) view.hook_error = report.hook_error;
+  if (report.previous_replica == part.host && view.to != part.host) view.previous_replica = part.host;
   if (report.from == part.host && view.from == part.host && report.to == view.to) {
     if (view.state != ViewState::failing_over) view.state = report.state;
     view.source = report.source;
+    view.kept = report.kept;
+    if (report.state == ViewState::failing_over) view.replica.obstacle = report.replica.obstacle;
     view.rpo_missed = report.rpo_missed;
     if (report.lag) view.lag = report.lag;
   } else if (report.to == part.host && (view.to == part.host || view.to.empty())) {
     if (report.state == ViewState::failing_over) view.state = report.state;
     view.to = part.host;
+    const bool is_replaced = view.state == ViewState::failing_over && report.state != ViewState::failing_over;
+    const std::string obstacle = is_replaced ? view.replica.obstacle : report.replica.obstacle;
     view.replica = report.replica;
+    view.replica.obstacle = obstacle;
     if (!view.lag) view.lag = report.lag;
   }
 }
@@ -114,7 +142,12 @@ std::vector<ClusterReplication> local_replications(Node& node, std::string_view 
   for (const auto& [uuid, status] : service.replicas()) {
     ClusterReplication& view = view_in(views, policies, uuid, status.vm.text);
     if (view.to.empty()) view.to = self;
-    if (view.to == self) describe_replica(view, status, now, uuid == detailed);
+    if (view.from == self)
+      describe_kept(view, status, now, uuid == detailed);
+    else if (view.to == self && (!status.kept_for || view.from.empty()))
+      describe_replica(view, status, now, uuid == detailed);
+    else if (!status.kept_for && !status.points.empty())
+      view.previous_replica = self;
   }
   for (const auto& [uuid, error] : service.hook_failures())
     if (!error.empty() && policies.active(uuid)) view_in(views, policies, uuid, {}).hook_error = error;

@@ -18,6 +18,7 @@ class Node;
 struct ClusterPoint {
   CalendarTime time{};
   bool quiesced = false;
+  std::uint64_t sequence = 0;
 };
 
 struct ClusterDrill {
@@ -55,6 +56,15 @@ struct ClusterReplication {
     Bytes history{0};
     std::vector<ClusterDrill> drills;
     std::vector<ClusterPoint> points;
+    std::optional<CalendarTime> checked_at;
+    bool checking = false;
+    Bytes damaged{0}, found{0};
+  };
+  // The points from before a failover, on the guest's host.
+  struct Kept {
+    std::uint64_t point_count = 0;
+    std::optional<CalendarTime> until;
+    std::vector<ClusterPoint> points;
   };
 
   std::string uuid, guest, from, to;
@@ -66,6 +76,8 @@ struct ClusterReplication {
   Source source;
   Replica replica;
   std::vector<ClusterPreserved> preserved;
+  Kept kept;
+  std::string previous_replica;
 };
 
 std::string_view name_of(ClusterReplication::State state);

@@ -82,4 +82,14 @@ ReplicatedGuest decode_manifest(const Manifest& manifest) {
   return guest;
 }
 
+Manifest with_name(Manifest manifest, const VmId& name) {
+  GuestState state = decode_manifest(manifest);
+  const Definition definition(state.definition);
+  definition.domain().child("name").text() = name.text.c_str();
+  state.definition = definition.xml();
+  manifest.vm = name;
+  manifest.state = encode_state(state);
+  return manifest;
+}
+
 }  // namespace dwcp::libvirt::replicas

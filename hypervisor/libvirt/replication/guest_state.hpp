@@ -26,5 +26,6 @@ struct ReplicatedGuest : GuestState {
 // Validates a peer's manifest. Names and UUID are then safe in file names; paths are not checked.
 // Throws Error(protocol_error).
 ReplicatedGuest decode_manifest(const Manifest& manifest);
+Manifest with_name(Manifest manifest, const VmId& name);
 
 }  // namespace dwcp::libvirt::replicas

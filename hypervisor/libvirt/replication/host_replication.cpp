@@ -2,6 +2,8 @@
 
 #include "hypervisor/libvirt/failover.hpp"
 #include "hypervisor/libvirt/replication/drills.hpp"
+#include "hypervisor/libvirt/replication/host_paths.hpp"
+#include "hypervisor/libvirt/replication/image_copy.hpp"
 #include "hypervisor/libvirt/replication/image_scan.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/replication/preserved.hpp"
@@ -21,10 +23,11 @@ struct HostReplication::Parts : replicas::Context {
   replicas::Snapshots snapshots{*this};
   replicas::Drills drills{*this};
 
-  Task<void> change_replica(std::string uuid, std::function<void(Replica&)> change) {
+  Task<void> change_replica(std::string uuid, std::function<void(Replica&)> change,
+                            Replica::Set set = Replica::Set::original) {
     co_await drills.end(uuid);
     const auto call = [&](virConnectPtr connection) {
-      Replica replica(connection, *this, uuid);
+      Replica replica(connection, *this, uuid, set);
       change(replica);
     };
     co_await with_libvirt(call);
@@ -123,7 +126,9 @@ Task<void> HostReplication::demote(Manifest manifest) {
 
 Task<std::string> HostReplication::failover_obstacle(Manifest manifest) {
   return parts().with_libvirt([&host = parts(), manifest](virConnectPtr connection) {
-    return replicas::failover_obstacle(connection, host, manifest);
+    std::string obstacle = replicas::failover_obstacle(connection, host, manifest);
+    if (!obstacle.empty()) return obstacle;
+    return replicas::missing_host_path(replicas::Definition(replicas::localize(host, manifest).definition));
   });
 }
 
@@ -134,7 +139,63 @@ Task<void> HostReplication::promote(Manifest manifest) {
 Task<void> HostReplication::start_defined(VmId vm, std::string uuid) { return failover_.start_local(vm, uuid); }
 
 Task<void> HostReplication::remove_replica(std::string uuid) {
-  return parts().change_replica(std::move(uuid), &Replica::remove);
+  co_await remove_copy(uuid);
+  co_await parts().change_replica(std::move(uuid), &Replica::remove);
+}
+
+Task<std::vector<replication::ImageStamp>> HostReplication::stamp_replica(std::string uuid) {
+  Parts& host = parts();
+  std::vector<replication::ImageStamp> stamps;
+  const std::function<void()> stamp = [&] { stamps = replicas::stamp_images(host, uuid); };
+  co_await host.with_disks(stamp);
+  co_return stamps;
+}
+
+replication::ScrubBudget HostReplication::scrub_budget() {
+  const ReplicationConfig& config = parts().config.replication;
+  return {config.scrub_interval, config.scrub_per_second};
+}
+
+Manifest HostReplication::renamed(Manifest point, const VmId& name) {
+  return replicas::with_name(std::move(point), name);
+}
+
+Task<std::string> HostReplication::copy_obstacle(std::string uuid) {
+  Parts& host = parts();
+  std::string obstacle;
+  const std::function<void()> check = [&] {
+    obstacle = replicas::copy_obstacle(host, replicas::load_record(replicas::replica_record(host, uuid)));
+  };
+  co_await host.with_disks(check);
+  co_return obstacle;
+}
+
+Task<std::shared_ptr<replication::Images>> HostReplication::copy_replica(Manifest manifest, Duration time_limit) {
+  Parts& host = parts();
+  const TimePoint began = host.platform.now();
+  std::vector<std::pair<replicas::fs::path, replicas::fs::path>> files;
+  const auto plan = [&](virConnectPtr connection) {
+    Replica original(connection, host, manifest.uuid);
+    files = Replica(connection, host, manifest.uuid, Replica::Set::copy).plan_copy(original, manifest);
+  };
+  co_await host.with_libvirt(plan);
+  for (const auto& [from, to] : files) co_await replicas::copy_image_file(host, from, to, began, time_limit);
+  std::vector<std::string> required;
+  required.reserve(manifest.disks.size());
+  for (const replication::DiskLayout& disk : manifest.disks) required.push_back(disk.name);
+  std::vector<std::shared_ptr<replicas::OpenImage>> images;
+  const std::function<void(Replica&)> open = [&](Replica& copy) { images = copy.open(manifest, required); };
+  co_await host.change_replica(manifest.uuid, open, Replica::Set::copy);
+  co_return std::make_shared<replicas::ImageSet>(host, std::move(images));
+}
+
+Task<void> HostReplication::promote_copy(Manifest manifest) {
+  return parts().change_replica(
+      manifest.uuid, [manifest](Replica& copy) { copy.promote(manifest); }, Replica::Set::copy);
+}
+
+Task<void> HostReplication::remove_copy(std::string uuid) {
+  return parts().change_replica(std::move(uuid), &Replica::remove, Replica::Set::copy);
 }
 
 Task<std::vector<replication::PreservedDisks>> HostReplication::preserved() {

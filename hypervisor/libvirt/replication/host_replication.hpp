@@ -34,6 +34,13 @@ class HostReplication : public replication::Replicating, public cache::Caching {
   Task<std::vector<replication::PreservedDisks>> preserved() override;
   Task<void> discard_preserved(std::string uuid) override;
   Task<std::shared_ptr<replication::DrillGuest>> open_drill(replication::Manifest manifest) override;
+  Task<std::vector<replication::ImageStamp>> stamp_replica(std::string uuid) override;
+  replication::ScrubBudget scrub_budget() override;
+  replication::Manifest renamed(replication::Manifest point, const VmId& name) override;
+  Task<std::string> copy_obstacle(std::string uuid) override;
+  Task<std::shared_ptr<replication::Images>> copy_replica(replication::Manifest manifest, Duration time_limit) override;
+  Task<void> promote_copy(replication::Manifest manifest) override;
+  Task<void> remove_copy(std::string uuid) override;
 
   platform::Storage& cache_storage() override { return spool_storage(); }
   Task<std::shared_ptr<cache::ImageScan>> scan_image(std::string image) override;

@@ -39,6 +39,16 @@ std::string image_argument(const Image& image, std::vector<std::string>& passphr
   return "json:" + options.dump();
 }
 
+// An image that another process has locked is not a damaged one.
+void throw_server_error(Tool& server) {
+  try {
+    server.wait();
+  } catch (const Error& error) {
+    if (error.detail().find("Is another process using the image") == std::string::npos) throw;
+    throw Error(Errc::refused, error.detail());
+  }
+}
+
 }  // namespace
 
 void create_image(const Context& context, const Image& image, Bytes size) {
@@ -84,7 +94,7 @@ OpenImage::OpenImage(const Context& context, const Image& image, Mode mode) : pa
     } catch (const Error&) {
       if (!server_->has_exited() && attempt < connect_attempts_max) continue;
       remove_file(socket);
-      if (server_->has_exited()) server_->wait();
+      if (server_->has_exited()) throw_server_error(*server_);
       throw;
     }
   }

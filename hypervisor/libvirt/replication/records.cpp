@@ -68,6 +68,10 @@ fs::path replica_record(const Context& context, const std::string& uuid) {
   return context.config.state / "replicas" / (uuid + ".json");
 }
 
+fs::path copy_record(const Context& context, const std::string& uuid) {
+  return replica_record(context, uuid).replace_extension(".copy.json");
+}
+
 fs::path preserved_record(const Context& context, const ImageRecord& record) {
   return context.config.state / "preserved" / (record.uuid + "-" + std::to_string(record.time) + ".json");
 }

@@ -28,6 +28,8 @@ void erase_record(const fs::path& file);
 
 // Throws Error(bad_value) unless `uuid` is one.
 fs::path replica_record(const Context& context, const std::string& uuid);
+// Of the copy that a failover promotes while the replica stays.
+fs::path copy_record(const Context& context, const std::string& uuid);
 fs::path preserved_record(const Context& context, const ImageRecord& record);
 std::vector<std::string> replica_uuids(const Context& context);
 // Oldest first. Of all guests if `uuid` is empty.

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "engine/base/checksum.hpp"
 #include "hypervisor/libvirt/description.hpp"
 #include "hypervisor/libvirt/disk_records.hpp"
 #include "hypervisor/libvirt/disk_users.hpp"
@@ -53,8 +54,11 @@ std::vector<fs::path> left_by_migration(virConnectPtr connection, const Context&
 
 }  // namespace
 
-Replica::Replica(virConnectPtr connection, Context& context, const std::string& uuid)
-    : connection_(connection), context_(context), file_(replica_record(context, uuid)), record_(load_record(file_)) {
+Replica::Replica(virConnectPtr connection, Context& context, const std::string& uuid, Set set)
+    : connection_(connection),
+      context_(context),
+      file_(set == Set::copy ? copy_record(context, uuid) : replica_record(context, uuid)),
+      record_(load_record(file_)) {
   if (!record_.renaming) return;
   if (find_by_uuid(connection, uuid)) {
     erase_record(file_);
@@ -198,6 +202,29 @@ void Replica::promote(const Manifest& manifest) {
 void Replica::remove() {
   remove_unlisted({});
   erase_record(file_);
+}
+
+std::vector<std::pair<fs::path, fs::path>> Replica::plan_copy(Replica& original, const Manifest& manifest) {
+  remove_unlisted({});
+  std::vector<std::pair<fs::path, fs::path>> files;
+  for (const replication::DiskLayout& layout : manifest.disks) {
+    const Disk& disk = original.existing(layout).disk;
+    files.emplace_back(disk.path, add(manifest, disk, fs::path(disk.path).parent_path()).disk.path);
+  }
+  return files;
+}
+
+std::vector<replication::ImageStamp> stamp_images(const Context& context, const std::string& uuid) {
+  std::vector<replication::ImageStamp> stamps;
+  for (const RecordedImage& image : load_record(replica_record(context, uuid)).images) {
+    if (!fs::exists(image.disk.path)) continue;
+    const FileStamp file = stamp_of(image.disk.path);
+    const bool resized =
+        image.disk.format == "raw" && image.disk.capacity != Bytes(0) && file.size != image.disk.capacity;
+    stamps.push_back({image.disk.target, hash64(FieldWriter().put(file.inode).take()) | 1,
+                      hash64(FieldWriter().put(file.size.value).put(file.modified_ns).take()) | 1, resized});
+  }
+  return stamps;
 }
 
 std::vector<Seed> Replica::find_seeds(const Manifest& manifest) {

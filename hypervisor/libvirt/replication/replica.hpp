@@ -15,13 +15,17 @@ struct Seed {
 
 class Replica {
  public:
+  enum class Set : std::uint8_t { original, copy };
   // Completes or undoes an interrupted promotion, depending on whether the guest is defined.
-  Replica(virConnectPtr connection, Context& context, const std::string& uuid);
+  Replica(virConnectPtr connection, Context& context, const std::string& uuid, Set set = Set::original);
 
   // As in replication::Replicating.
   std::vector<std::shared_ptr<OpenImage>> open(const Manifest& manifest, const std::vector<std::string>& required);
   void promote(const Manifest& manifest);
   void remove();
+
+  // Records these images as copies of those of `original`, in place of earlier ones. Returns the files to copy.
+  std::vector<std::pair<fs::path, fs::path>> plan_copy(Replica& original, const Manifest& manifest);
 
   // For the disks that have no image yet.
   std::vector<Seed> find_seeds(const Manifest& manifest);
@@ -41,5 +45,8 @@ class Replica {
   fs::path file_;
   ImageRecord record_;
 };
+
+// As in replication::Replicating. It needs no libvirt.
+std::vector<replication::ImageStamp> stamp_images(const Context& context, const std::string& uuid);
 
 }  // namespace dwcp::libvirt::replicas

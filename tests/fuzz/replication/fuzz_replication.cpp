@@ -44,7 +44,7 @@ std::vector<ByteVector> examples() {
   for (const Slice& part : hde::Encoder::encode(encoder.plan(block, pages), hde::Codec::lz4).payload)
     batch.put_bytes(part.bytes());
   return {batch.take(), serialize(ZeroRanges{"vda", {{0, block_size}}}),
-          serialize(Manifest{VmId("web"), "uuid", {{"vda", GiB(1), "raw"}}}), serialize(ReplicaIndex{"uuid"})};
+          serialize(Manifest{VmId("web"), "uuid", {{"vda", GiB(1), "raw"}}}), encode_index({"uuid"})};
 }
 
 }  // namespace
@@ -59,7 +59,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_round_trip<Manifest>(bytes);
   check_round_trip<ReplicaHead>(bytes);
   check_round_trip<DigestWindow>(bytes);
-  check_round_trip<ReplicaIndex>(bytes);
+  if (const auto index = decode_index(bytes);
+      index && encode_index(decode_index(encode_index(*index)).value()) != encode_index(*index))
+    std::abort();
   check_batch(bytes);
   check_zero_ranges(bytes);
   return 0;

@@ -110,6 +110,34 @@ class Retention(Replication):
                           expect=["drills.passed == 1", "requests.refused == 1", "drill.data_age_s <= 30"])
 
 
+class Undo(Replication):
+    shutdown = at(70, virsh={"do": "shutdown", "vm": "web"})
+    again = at(80, failover={"vm": "web", "sequence": 1})
+
+    def test_an_earlier_point_replaces_a_wrong_one_also_after_a_restart(self):
+        run = self.play(vms={"web": replicated(keep="4min")},
+                        faults=[lose(30), outage(60, "kill", "b", 2), self.shutdown],
+                        events=[failover(50), self.again])
+        first, second = run.events("replication.failed_over")
+        self.assertGreater(first["point_ms"] - second["point_ms"], 15000)
+        self.assertEqual(run.copies("web"), {"b": "running"})
+
+    def test_not_after_a_commit_or_the_end_of_keep(self):
+        for keep, events in ("4min", [at(60, commit="web")]), ("15s", []):
+            with self.subTest(keep):
+                self.play(vms={"web": replicated(keep=keep)}, faults=[lose(12), self.shutdown],
+                          events=[failover(40), *events, self.again],
+                          expect=["failovers.completed == 1", "requests.refused == 1"])
+
+
+class Retarget(Replication):
+    def test_the_previous_replica_starts_while_the_new_one_has_no_point(self):
+        run = self.play(faults=[at(19, storage={"host": "a", "full_for": "12s"}), lose(30)],
+                        events=[at(20, replicate={"vm": "web", "to": "a"}), at(50, unreplicate="web"), failover(60)],
+                        expect=["requests.refused == 1", "failovers.completed == 1"])
+        self.assertEqual(run.copies("web"), {"b": "running"})
+
+
 class Failover(Replication):
     def test_it_is_automatic_only_by_request(self):
         self.play(faults=[lose(30)], events=[at(120, status={})], expect=["vms.running == 0"])
@@ -192,13 +220,20 @@ class Voters(Replication):
 class Damage(Replication):
     corrupt = at(20, storage={"host": "b", "corrupt_replica": "web"})
 
-    def test_the_checker_finds_a_damaged_failover(self):
-        run = self.play(status=1, faults=[self.corrupt, lose(30)], events=[failover(50)])
+    def test_a_damaged_replica_starts_only_if_the_operator_accepts_that(self):
+        faults = [self.corrupt, lose(21)]
+        self.play(faults=faults, events=[at(70, drill="web"), failover(80)],
+                  expect=["drills.failed == 1", "requests.refused == 2", "failovers.completed == 0"])
+        run = self.play(status=1, vms={"web": replicated(max_data_loss="40s")}, faults=faults,
+                        events=[failover(100, accept_damage=True)])
+        self.assertGreater(min(times(run, "replication.failed_over")), 100)
         self.assertEqual([found["checker"] for found in run.result["violations"]], ["recovered_disks"])
 
-    def test_a_drill_finds_it_and_verify_repairs_it(self):
-        self.play(faults=[self.corrupt, lose(60)], events=[at(25, drill="web"), at(30, verify="web"), failover(80)],
-                  expect=["drills.failed == 1", "requests.refused == 1", "failovers.completed == 1"])
+    def test_a_scrub_or_a_verification_repairs_it(self):
+        for check in "scrub", "verify":
+            with self.subTest(check):
+                self.play(faults=[self.corrupt, lose(60)], events=[at(25, **{check: "web"}), failover(80)],
+                          expect=["failovers.completed == 1", "replication.resyncs == 0"])
 
     def test_a_hook_decides_a_drill(self):
         for check, failed in ("good", 0), ("bad", 1):

@@ -1,0 +1,96 @@
+#include "engine/replication/undo_log.hpp"
+
+#include "engine/replication/attempt.hpp"
+
+namespace dwcp::replication {
+namespace {
+
+bool is_damaged(const ImageState& image, std::uint64_t offset) {
+  const auto extent = std::ranges::upper_bound(image.damage, offset, {}, &Extent::end);
+  return extent != image.damage.end() && extent->offset <= offset;
+}
+
+// Moves the blocks that match their digests, or have none, from `wanted` to `contents`.
+Task<void> read_matching(const CheckedImage& image, HashedBlocks& wanted, std::map<std::uint64_t, Slice>& contents) {
+  if (wanted.empty()) co_return;
+  const Slice bytes = co_await image.view.read(extents_of(wanted));
+  const HashedBlocks actual = co_await image.digests->hash(extents_of(wanted), bytes);
+  HashedBlocks wrong;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (actual[i] == wanted[i] || wanted[i].offset >= image.state.indexed)
+      contents[wanted[i].offset] = bytes.sub(i * block_size, block_size);
+    else
+      wrong.push_back(wanted[i]);
+  }
+  wanted = std::move(wrong);
+}
+
+}  // namespace
+
+Task<void> replay_log(platform::Compute& compute, ReplicaFiles& files, StoredPoint point, Manifest manifest,
+                      Direction direction, ApplyWrites apply) {
+  if (point.log == 0) co_return;
+  const auto log = co_await files.log(point, manifest);
+  std::vector<std::uint64_t> offsets = co_await log->offsets();
+  if (direction == Direction::backwards) std::ranges::reverse(offsets);
+  for (const std::uint64_t offset : offsets) {
+    Batch batch = co_await log->read(offset);
+    if (!apply) continue;
+    const std::size_t disk = disk_index(manifest, batch.disk);
+    std::vector<DiskWrite> writes = co_await decode_batch(compute, std::move(batch), manifest.disks[disk].size);
+    co_await apply(disk, std::move(writes));
+  }
+}
+
+Task<std::size_t> points_needing(platform::Compute& compute, ReplicaFiles& files, std::vector<StoredPoint> history,
+                                 Manifest current, BlocksByDisk blocks) {
+  const auto none_left = [&] { return std::ranges::all_of(blocks, [](const auto& of) { return of.second.empty(); }); };
+  const ApplyWrites cover = [&](std::size_t disk, std::vector<DiskWrite> writes) -> Task<void> {
+    for (const DiskWrite& write : writes) blocks[current.disks[disk].name].remove(write.extent);
+    co_return;
+  };
+  std::size_t count = 0;
+  for (auto point = history.rbegin(); point != history.rend() && !none_left(); ++point) {
+    const Failure failure = co_await attempt(replay_log(compute, files, *point, current, Direction::backwards, cover));
+    if (failure.code == Errc::checksum_mismatch) co_return history.size();
+    if (failure.code) throw Error(failure);
+    if (!none_left()) ++count;
+  }
+  co_return count;
+}
+
+Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedImage& image,
+                                      std::vector<DiskWrite> writes, BlockSet& lost) {
+  HashedBlocks after = co_await image.digests->hash(std::move(writes));
+  std::erase_if(after, [&](const HashedBlock& block) { return block.offset >= image.view.layout.size.value; });
+  const HashedBlocks before = co_await image.digests->read(extents_of(after));
+  std::map<std::uint64_t, Slice> contents;  // empty: zeros
+  HashedBlocks wanted;
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    const auto& [offset, digest] = before[i];
+    const bool is_known = offset < image.state.indexed;
+    if (is_known && digest == after[i].digest) continue;
+    if (is_known && digest.is_zero())
+      contents[offset] = {};
+    else if (is_damaged(image.state, offset))
+      lost.add({offset, block_size});
+    else
+      wanted.push_back(before[i]);
+  }
+  co_await read_matching(image, wanted, contents);
+  wanted = co_await image.digests->read(extents_of(wanted));
+  co_await read_matching(image, wanted, contents);
+  for (const Extent& extent : extents_of(wanted)) lost.add(extent);
+  if (contents.empty()) co_return std::nullopt;
+
+  HashedBlocks logged;
+  ByteVector bytes(contents.size() * block_size);
+  for (const auto& [offset, block] : contents) {
+    std::ranges::copy(block.bytes(), &bytes[logged.size() * block_size]);
+    logged.push_back({offset});
+  }
+  Batch batch = co_await encode_batch(compute, image.view.layout, extents_of(logged), Slice::adopt(std::move(bytes)));
+  co_return batch;
+}
+
+}  // namespace dwcp::replication

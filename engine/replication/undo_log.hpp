@@ -1,0 +1,34 @@
+// Writes and replays the logs between recovery points.
+#pragma once
+
+#include "engine/replication/replica_files.hpp"
+
+namespace dwcp::replication {
+
+using BlocksByDisk = std::map<std::string, BlockSet>;
+
+enum class Direction : std::uint8_t { forwards, backwards };
+// `disk` indexes the manifest's disks.
+using ApplyWrites = std::function<Task<void>(std::size_t disk, std::vector<DiskWrite> writes)>;
+
+// Without `apply` it only checks the log. Throws Error(checksum_mismatch).
+Task<void> replay_log(platform::Compute& compute, ReplicaFiles& files, StoredPoint point, Manifest manifest,
+                      Direction direction, ApplyWrites apply);
+
+// How many of the newest points of `history` need one of these blocks from the images. Older ones have them in a log.
+Task<std::size_t> points_needing(platform::Compute& compute, ReplicaFiles& files, std::vector<StoredPoint> history,
+                                 Manifest current, BlocksByDisk blocks);
+
+// An open image, with what it should contain.
+struct CheckedImage {
+  DiskView view;
+  std::shared_ptr<DigestIndex> digests;
+  ImageState state;
+};
+
+// The old contents of the blocks that `writes` change, if there are any. Blocks that stay the same, and blocks of
+// zeros, are not read. A block that fails its digest twice is left out, and added to `lost`.
+Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedImage& image,
+                                      std::vector<DiskWrite> writes, BlockSet& lost);
+
+}  // namespace dwcp::replication

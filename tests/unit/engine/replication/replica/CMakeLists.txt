@@ -1,0 +1,2 @@
+dwcp_test(replica SOURCES digest_index_test.cpp replica_index_test.cpp replica_test.cpp
+  LIBS dwcp::model dwcp::native dwcp::replication)
