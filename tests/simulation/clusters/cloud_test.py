@@ -36,6 +36,11 @@ class Buckets(ScenarioTest):
                           at(35, drill="web")],
                   expect=["replication.resyncs == 0", "drills.passed == 2", "drill.data_age_s <= 8"])
 
+    def test_a_stopped_guest_gets_a_last_round_before_its_rpo(self):
+        run = self.play(vms=archived(rpo="1h"), faults=[at(30, virsh={"do": "shutdown", "vm": "web"})],
+                        events=[at(15, sync="web"), at(45, via="a", drill=FROM)], expect=["drill.data_age_s == 0"])
+        self.assertEqual(len(sizes(run)), 3)
+
     def test_earlier_points_stay_until_they_expire(self):
         earlier = {**FROM, "point": "12s"}
         self.play(vms=archived(keep="25s"), events=[at(28, drill=earlier), at(45, drill=earlier)],

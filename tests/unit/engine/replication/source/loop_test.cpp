@@ -180,6 +180,7 @@ TEST(ReplicationLoop, ASyncIsNotAnsweredByARoundThatBeganBeforeIt) {
 
 TEST(ReplicationLoop, ASyncFailsWhenRoundsKeepFailing) {
   with_loop<DigestSink>([](DigestSink& it) -> Task<void> {
+    co_await it.wait(1s);
     it.is_down = true;
     const std::uint64_t request = it.loop.request_sync(false);
     co_await it.wait(29s);
