@@ -187,6 +187,11 @@ Task<Bytes> Scrubber::check_log(Manifest manifest) {
       next.scrub.checked_clock = replica_.files().clock();
       platform_.record("replication.scrubbed", {{"vm", next.vm.text}, {"damaged", next.scrub.found}});
     }
+    if (position_.indexing && next.scrub.urgent) {  // a check was requested, and this was none
+      next.scrub.restart();
+      co_await replica_.files().save(std::move(next));
+      co_return Bytes(0);
+    }
     next.scrub.active = next.scrub.urgent = position_.active = false;
     co_await save(std::move(next));
     co_return Bytes(0);

@@ -140,6 +140,25 @@ Task<void> ReplicaFailovers::become_replica(std::string guest) {
   context_.replica_of(guest);  // throws
 }
 
+// This host already owns the guest, but the failover is stuck, for example because its point does not start.
+Task<replication::RecoveryPoint> ReplicaFailovers::amend(HostedReplicaPtr hosted, Promotion wanted,
+                                                         bool selects_point) {
+  const replication::ReplicaIndex& index = hosted->index();
+  const Promotion running = *index.promotion;
+  if (running.restored || index.rewind_to != 0) {
+    if (!selects_point || wanted.target.mark == running.target.mark) co_return running.target.point;
+    if (running.copy_time == Duration(0))
+      throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is already failing over to another point");
+  }
+  wanted.epoch = running.epoch;
+  wanted.from = running.from;
+  wanted.planned = running.planned;
+  wanted.replaces = running.replaces || running.restored;
+  co_await preflight(hosted, wanted, manual_check_time);
+  co_await store(hosted, wanted);
+  co_return wanted.target.point;
+}
+
 Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr hosted, FailoverRequest request) {
   Registry& registry = context_.registry;
   const replication::ReplicaIndex& index = hosted->index();
@@ -149,11 +168,7 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   promotion.accept_damage = request.accept_damage;
   if (!request.no_undo && index.points().size() > 1)
     promotion.copy_time = request.selects_point() ? unlimited_copy_time : manual_copy_time;
-  if (index.promotion && is_granted(index) && (index.promotion->restored || index.rewind_to != 0)) {
-    if (!request.selects_point() || promotion.target.mark == index.promotion->target.mark)
-      co_return index.promotion->target.point;
-    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is already failing over to another point");
-  }
+  if (index.promotion && is_granted(index)) co_return co_await amend(hosted, promotion, request.selects_point());
   if (index.promotion && index.promotion->restored)
     throw Error(Errc::ownership_conflict, "another host has taken the guest over");
 

@@ -24,6 +24,7 @@ class ReplicaFailovers {
   Task<void> require_no_copy(const replication::ReplicaIndex& index);
   bool is_planned(const acp::Guest& entry, const VmId& vm, bool confirm_lost) const;
   Task<void> preflight(HostedReplicaPtr hosted, replication::Promotion promotion, Duration check_time);
+  Task<replication::RecoveryPoint> amend(HostedReplicaPtr hosted, replication::Promotion wanted, bool selects_point);
   Task<void> become_replica(std::string guest);
   Task<void> restore(HostedReplicaPtr hosted, replication::Promotion& promotion);
   Task<void> finish(HostedReplicaPtr hosted);

@@ -185,6 +185,7 @@ std::map<std::string, ReplicaStatus> ReplicaKeeper::status() const {
     if (const std::string damage = hosted->replica.damage_report();
         !damage.empty() && !index.promotion && hosted->problem.empty())
       status.problem = damage;
+    if (status.problem.empty() && index.scrub.active && !index.promotion) status.problem = hosted->scrub_problem;
     status.checked_at = index.scrub.checked_at;
     status.checking = index.scrub.active && (hosted->scrubber.can_step() || hosted->replica.is_frozen()) &&
                       hosted->scrub_problem.empty();

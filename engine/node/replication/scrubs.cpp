@@ -70,6 +70,7 @@ Task<void> ReplicaScrubs::request(HostedReplicaPtr hosted) {
   replication::choose_point(hosted->index(), {});  // throws
   co_await hosted->scrubber.start(true);
   hosted->next_scrub = {};
+  hosted->scrub_problem.clear();
 }
 
 }  // namespace dwcp::node

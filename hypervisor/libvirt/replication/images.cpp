@@ -151,6 +151,7 @@ Task<void> ImageSet::flush() {
     for (const auto& image : images) {
       image->client().flush();
       if (!is_occupied(image->path())) throw_io_error(image->path(), ENOENT);  // qemu-nbd does not notice a deletion
+      sync_path(image->path());  // its fdatasync() leaves out the modification time, which the stamp relies on
     }
   });
 }

@@ -2,10 +2,13 @@
 import contextlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import time
 
+import released
+from agents import PROGRAM
 from bare import IMAGES, define, expect
 from case_cluster import joined
 from case_registry import Scene
@@ -195,24 +198,71 @@ def retargeted_replica(short):
         return "the previous replica starts while the new one has no point"
 
 
+def redefine(agent, xml):
+    """Changes the stopped guest's definition, and waits until a point has it."""
+    agent.host.path("/run/edited.xml").write_text(xml)
+    agent.host.virsh("define", "/run/edited.xml")
+    dwcp(agent, "replicate", VM, "--sync")
+
+
 def preflight(short):
-    source = f"{IMAGES}/entropy"
-    with Lab(Switch()) as lab, cluster(lab) as (a, b):
-        a.host.path(source).write_bytes(bytes(64))
-        replicate(a, devices=f"<rng model='virtio'><backend model='random'>{source}</backend></rng>")
-        before = wait_for(a, "an obstacle", lambda it: source in it["obstacle"])
-        expect(source in refusal(a, "drill", VM), "the drill did not name the missing file")
+    nvdimm = f"{IMAGES}/nvdimm"
+    with replicated() as (a, b):
         shut_down(a)
-        expect(source in refusal(a, "failover", VM), "the failover did not name the missing file")
-        b.host.path(source).write_bytes(bytes(64))
-        define(lab, b.host, VM, "")
+        first, plain = status(a)["points"][0], a.host.virsh("dumpxml", VM)
+        slots = "<maxMemory slots='2' unit='GiB'>1</maxMemory>"
+        numa = "<numa><cell id='0' cpus='0' memory='128' unit='MiB'/></numa>"
+        devices = {"nobridge": "<interface type='bridge'><source bridge='nobridge'/></interface>",
+                   nvdimm: f"<memory model='nvdimm'><source><path>{nvdimm}</path></source>"
+                           "<target><size unit='MiB'>16</size><node>0</node></target></memory>"}
+        for missing, device in devices.items():
+            xml = plain.replace("</devices>", f"{device}</devices>")
+            if missing == nvdimm:
+                xml = re.sub(r"<cpu .*</cpu>", f"<cpu>{numa}</cpu>{slots}", xml, flags=re.S)
+            redefine(a, xml)
+            for command in "drill", "failover":
+                expect(missing in refusal(a, command, VM), f"the {command} did not name {missing}")
+        redefine(a, plain)
+        define(a.lab, b.host, VM)
         refusal(a, "failover", VM)
         after = status(a)
-        expect(after["from"] == "A" and after["state"] == "guest_off" and disks_of(a.host)
-               and after["points"][0] == before["points"][0], f"a refused failover has changed something: {after}")
+        expect((after["from"], after["state"], after["points"][0]) == ("A", "guest_off", first) and disks_of(a.host),
+               f"a refused failover has changed something: {after}")
         b.host.virsh("undefine", VM)
-        dwcp(a, "failover", VM)
-        return "a missing host file and a namesake are refused before anything changes"
+
+        # Only the start shows that the console's file is a directory.
+        console = f"<serial type='file'><source path='{IMAGES}'/></serial>"
+        redefine(a, plain.replace("</devices>", f"{console}</devices>"))
+        refusal(a, "failover", VM)
+        dwcp(a, "failover", VM, "--point", str(first["sequence"]))
+        expect(b.host.virsh("domstate", VM) == "running", "a point that does not start was not replaced")
+        return "bridge, NVDIMM and name are refused before anything changes; a point that does not start is replaced"
 
 
-CASES = [tampered_image, flipped_bit, clock_step_and_undo, renamed_guest, retargeted_replica, preflight]
+def last_release(short):
+    old = released.program(commit="a435e2f0")
+    with Lab(Switch()) as lab:
+        a, b, _ = agents = joined(lab, None, witness="C", program=old)
+        wait_until(lambda: all(Scene.votes(agent) == 3 for agent in agents), 90, "three voters", step=0.5)
+        replicate(a)
+        good, first = disk_of(a).read_bytes(), status(a)["points"][0]["time"]
+        for number, (agent, program) in enumerate([(b, PROGRAM), (b, old), (a, PROGRAM), (b, PROGRAM)], 1):
+            agent.stop()
+            agent.program = program
+            agent.start()
+            guest_io(a.host, "vda", f"write -P {number} {number}M 64k")
+            next_point(a)
+            if b.program == PROGRAM:
+                dwcp(b, "replicate", VM, "--scrub")
+                flip_bit(replica_of(b), 14 * MIB)
+                dwcp(b, "replicate", VM, "--scrub")
+            wait_until(lambda: are_equal(a, disk_of(a), replica_of(b)), 60, f"the replica in step {number}", step=0.5)
+        expect(status(a)["sent_bytes"] < MIB, "an upgrade caused a new copy")
+        shut_down(a)
+        dwcp(a, "failover", VM, "--point", first)
+        expect(disk_of(b).read_bytes() == good, "the point of 0.3.0 has changed")
+        return "upgrade, downgrade, and repairs by both releases"
+
+
+last_release.limit_s = released.LIMIT_S
+CASES = [tampered_image, flipped_bit, clock_step_and_undo, renamed_guest, retargeted_replica, preflight, last_release]

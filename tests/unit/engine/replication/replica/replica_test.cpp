@@ -146,7 +146,8 @@ TEST_F(ReplicaTest, LostOrStaleDigestsAreRebuiltWithoutBlamingTheImage) {
     co_await round();
     std::filesystem::rename(backup, file);
     co_await restart_agent();
-    co_await scrub();
+    co_await scrubber_->start(false);
+    while (scrubber_->can_step()) co_await scrubber_->step();
     EXPECT_FALSE(index().scrub.checked_at) << "computing digests is no check";
     co_await expect_restorable(1, 2);
     host_.corrupt_replica(vm_);
