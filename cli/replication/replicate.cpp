@@ -29,14 +29,20 @@ OrderedJson await_replica(ApiClient& client, const std::string& target, OrderedJ
                           const ReplicateOptions& options) {
   constexpr Duration stall_max = std::chrono::seconds(30);
   WaitProgress progress(client, options.json);
+  std::uint64_t compared_max = 0;
+  bool is_retrying = false;  // a retry shows as syncing, even if it fails at the same place
   for (Duration healthy_at{0};; current = client.ask("GET", target)) {
     const std::string state = exact_text(current, "state"), problem = text_of(current, "problem");
     const bool in_sync = (state == "replicating" || state == "guest_off") && whole_of(current, "damaged_bytes") == 0;
     if (in_sync && whole_of(current, "point_count") > 0 && !current.value("verifying", false)) return current;
     const std::string status =
         text_of(current, "guest") + ": " + replication_state(current) + (problem.empty() ? "" : ": " + problem);
-    if (state == "syncing" || state == "replicating" || state == "paused") healthy_at = progress.elapsed();
-    if (state == "stopped" || progress.elapsed() - healthy_at > stall_max)
+    const std::uint64_t compared = whole_of(current, "compared_bytes");
+    is_retrying = state == "failing" || (is_retrying && state == "syncing" && compared <= compared_max);
+    compared_max = std::max(compared_max, compared);
+    const bool is_active = state == "syncing" || state == "replicating" || state == "paused";
+    if (is_active && !is_retrying) healthy_at = progress.elapsed();
+    if (state == "stopped" || (!is_active && progress.elapsed() - healthy_at > stall_max))
       throw Error(Errc::timed_out, status + "; 'dwcp doctor' names a remedy");
     progress.pause(status + ", " + to_string(Bytes(whole_of(current, "sent_bytes"))) + " sent");
   }

@@ -89,14 +89,19 @@ class Replication:
 
     def wait(self, guest: str, *, timeout: float | None = None) -> dict[str, Any]:
         """Waits until the replica is in sync. Raises ClusterError if replication fails for 30 s."""
-        healthy_at = time.monotonic()
+        healthy_at, compared_max, is_retrying = time.monotonic(), 0, False
         for status in self._poll(guest, _deadline(timeout)):
             if status["state"] in ("replicating", "guest_off") and status["point_count"] and not (
                     status["verifying"] or status.get("damaged_bytes")):
                 break
-            if status["state"] in ("syncing", "replicating", "paused"):
+            # A retry shows as syncing, even if it fails at the same place.
+            is_retrying = status["state"] == "failing" or (
+                is_retrying and status["state"] == "syncing" and status["compared_bytes"] <= compared_max)
+            compared_max = max(compared_max, status["compared_bytes"])
+            is_active = status["state"] in ("syncing", "replicating", "paused")
+            if is_active and not is_retrying:
                 healthy_at = time.monotonic()
-            if time.monotonic() - healthy_at > _STALL_S:
+            if not is_active and time.monotonic() - healthy_at > _STALL_S:
                 raise ClusterError(f"{status['guest']} does not replicate: {status['problem'] or status['state']}")
         return status
 

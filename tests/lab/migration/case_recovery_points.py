@@ -239,6 +239,17 @@ def preflight(short):
         return "bridge, NVDIMM and name are refused before anything changes; a point that does not start is replaced"
 
 
+def no_space(short):
+    with Lab(Switch()) as lab, cluster(lab) as (a, _):
+        path = f"{IMAGES}/{VM}.qcow2"
+        a.host.run(["qemu-img", "create", "-f", "qcow2", path, "60T"])
+        define(lab, a.host, VM, disk_xml("vda", path, "qcow2"))
+        a.host.virsh("start", VM, "--paused")
+        wait_until_listed(a)
+        expect("overcommit" in refusal(a, "replicate", VM, "--to", "B", "--wait"), "--wait gave no remedy")
+        return "--wait ends with the reason if the replica does not fit"
+
+
 def last_release(short):
     old = released.program(commit="a435e2f0")
     with Lab(Switch()) as lab:
@@ -265,4 +276,5 @@ def last_release(short):
 
 
 last_release.limit_s = released.LIMIT_S
-CASES = [tampered_image, flipped_bit, clock_step_and_undo, renamed_guest, retargeted_replica, preflight, last_release]
+CASES = [tampered_image, flipped_bit, clock_step_and_undo, renamed_guest, retargeted_replica, preflight, no_space,
+         last_release]
