@@ -1,6 +1,5 @@
 """Recovery points are what they claim, whatever happens to images, clocks, names and the replica's place."""
 import contextlib
-import json
 import os
 import re
 import shutil
@@ -38,8 +37,8 @@ def replicate(a, image_format="raw", mib=16, devices=""):
 
 
 @contextlib.contextmanager
-def replicated(**guest):
-    with Lab(Switch()) as lab, cluster(lab) as (a, b):
+def replicated(settings=None, **guest):
+    with Lab(Switch()) as lab, cluster(lab, settings) as (a, b):
         replicate(a, **guest)
         yield a, b
 
@@ -107,10 +106,11 @@ def tampered_image(short):
 
 
 def flipped_bit(short):
-    with replicated(mib=10240) as (a, b):
+    settings = {"B": "libvirt: {replication: {scrub_interval: 5s, scrub_per_second: 8MiB}}\n"}
+    with replicated(settings, mib=10240) as (a, b):
         before = wait_for(a, "the first check", lambda it: it["checked_at"] and not it["checking"])
         flip_bit(replica_of(b), 10238 * MIB)
-        after = json.loads(dwcp(a, "replicate", VM, "--scrub", "--json"))
+        after = wait_for(a, "a scheduled scrub", lambda it: it["damage_found_bytes"] and not it["damaged_bytes"])
         expect(after["damage_found_bytes"] == 4096, f"the scrub found {after['damage_found_bytes']} bytes")
         expect(are_equal(a, disk_of(a), replica_of(b)), "the block was not repaired")
         sent = status(a)["sent_bytes"] - before["sent_bytes"]
