@@ -329,13 +329,21 @@ const (
 	BucketRecoveryStateFailed      BucketRecoveryState = "failed"
 )
 
-// SyncState is an enumeration. Newer agents may send other values.
-type SyncState string
+// BucketMaintenanceRequestAction is an enumeration. Newer agents may send other values.
+type BucketMaintenanceRequestAction string
 
 const (
-	SyncStateRunning   SyncState = "running"
-	SyncStateSucceeded SyncState = "succeeded"
-	SyncStateFailed    SyncState = "failed"
+	BucketMaintenanceRequestActionCheck BucketMaintenanceRequestAction = "check"
+	BucketMaintenanceRequestActionPrune BucketMaintenanceRequestAction = "prune"
+)
+
+// BucketMaintenanceState is an enumeration. Newer agents may send other values.
+type BucketMaintenanceState string
+
+const (
+	BucketMaintenanceStateRunning   BucketMaintenanceState = "running"
+	BucketMaintenanceStateSucceeded BucketMaintenanceState = "succeeded"
+	BucketMaintenanceStateFailed    BucketMaintenanceState = "failed"
 )
 
 // AvailabilityAlert is an enumeration. Newer agents may send other values.
@@ -2043,6 +2051,10 @@ type Archive struct {
 	State ArchiveState `json:"state"`
 	// Why it makes no progress.
 	Problem string `json:"problem"`
+	// A problem that does not stop new points, such as denied deletions.
+	Warning string `json:"warning"`
+	// Another host or cluster has taken over the archive, so this one writes nothing.
+	Stale bool `json:"stale"`
 	// Age of the newest recovery point; null if none is known.
 	LagS *float64 `json:"lag_s"`
 	// Whether the guest's host reports that the RPO is missed now.
@@ -2097,6 +2109,10 @@ type BucketGuest struct {
 	Guest string `json:"guest"`
 	// Why its newest recovery point cannot be read.
 	Problem string `json:"problem"`
+	// The host that wrote its newest point; empty for dwcp 0.3.0.
+	Writer string `json:"writer"`
+	// That writer's epoch, which rises with each new writer.
+	Epoch int64 `json:"epoch"`
 	// The size of its disks.
 	DiskBytes int64 `json:"disk_bytes"`
 	// The size of all its data in the bucket.
@@ -2121,6 +2137,8 @@ type BucketRecoveryRequest struct {
 	Action BucketRecoveryRequestAction `json:"action,omitempty"`
 	// Use the newest recovery point at or before this time; by default the newest.
 	Point *time.Time `json:"point,omitempty"`
+	// Use the recovery point with this number instead.
+	Sequence *int64 `json:"sequence,omitempty"`
 	// Also start the restored guest. Needs confirm_lost.
 	Start *bool `json:"start,omitempty"`
 	// Confirms that the original guest is off. Needs the role admin.
@@ -2147,6 +2165,8 @@ type BucketRecovery struct {
 	Guest string `json:"guest"`
 	// Null for a discard.
 	Point *time.Time `json:"point"`
+	// The point's number; 0 for a discard.
+	Sequence int64 `json:"sequence"`
 	// A drill checks its guest, and a restore that the original is off.
 	State BucketRecoveryState `json:"state"`
 	// Progress through the disks.
@@ -2163,6 +2183,88 @@ type BucketRecovery struct {
 	Detail string `json:"detail"`
 	// A problem that did not end the job.
 	Warning string `json:"warning"`
+}
+
+// BucketMaintenanceRequest: Checks or prunes the archives in a bucket.
+type BucketMaintenanceRequest struct {
+	// A bucket in the host's configuration.
+	Url string `json:"url"`
+	// Name or UUID; by default all guests.
+	Guest string `json:"guest,omitempty"`
+	// Where the job runs; by default the host that receives the request.
+	Host string `json:"host,omitempty"`
+	// A check, the default, reads every point. A pruning deletes, and needs the role admin.
+	Action BucketMaintenanceRequestAction `json:"action,omitempty"`
+	// A check only finds missing and truncated data, and downloads none.
+	Quick *bool `json:"quick,omitempty"`
+	// Deletes points that are this much older than the newest; by default none.
+	KeepS *float64 `json:"keep_s,omitempty"`
+	// Also deletes points that cannot be read, and the data kept for them.
+	DeleteUnreadable *bool `json:"delete_unreadable,omitempty"`
+	// Only counts what would be deleted.
+	DryRun *bool `json:"dry_run,omitempty"`
+}
+
+// BucketMaintenance: A job that checks or prunes a bucket. Its agent forgets it in a restart.
+type BucketMaintenance struct {
+	// Job ID.
+	ID string `json:"id"`
+	// Where it runs.
+	Host string `json:"host"`
+	// A check, the default, reads every point. A pruning deletes, and needs the role admin.
+	Action BucketMaintenanceRequestAction `json:"action"`
+	// The bucket.
+	Url string `json:"url"`
+	// As requested.
+	Quick bool `json:"quick"`
+	// As requested.
+	DryRun bool `json:"dry_run"`
+	// It fails if any guest has a damaged point or a problem.
+	State BucketMaintenanceState `json:"state"`
+	// Progress through the recovery points.
+	DonePoints int64 `json:"done_points"`
+	// The recovery points at the start.
+	TotalPoints int64 `json:"total_points"`
+	// Disk data read from the bucket.
+	DownloadedBytes int64 `json:"downloaded_bytes"`
+	// 0 until it has ended.
+	TookS float64 `json:"took_s"`
+	// Those that are done, by name.
+	Guests []GuestMaintenance `json:"guests"`
+	// What was repaired in the bucket as a whole.
+	Notes []string `json:"notes"`
+	// Why the job could not read the bucket.
+	Detail string `json:"detail"`
+}
+
+// GuestMaintenance: What a check or pruning did with one guest's archive.
+type GuestMaintenance struct {
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Recovery points that passed the check, or that remain after pruning.
+	PointCount int64 `json:"point_count"`
+	// What a check has found, oldest first.
+	Damaged []DamagedPoint `json:"damaged"`
+	// By a pruning.
+	DeletedPoints int64 `json:"deleted_points"`
+	// By a pruning. A pack holds up to about 16 MiB of disk data.
+	DeletedPacks int64 `json:"deleted_packs"`
+	// Repairs, and other remarks.
+	Notes []string `json:"notes"`
+	// Why the work on this guest is incomplete.
+	Problem string `json:"problem"`
+}
+
+// DamagedPoint: A recovery point that cannot be restored.
+type DamagedPoint struct {
+	// Its number.
+	Sequence int64 `json:"sequence"`
+	// Null if it is unknown.
+	Time *time.Time `json:"time"`
+	// The first defect that was found.
+	Problem string `json:"problem"`
 }
 
 // SyncRequest: Asks for a recovery point that holds every write made before the request.
@@ -2184,7 +2286,7 @@ type Sync struct {
 	// The replica's host, or the bucket's URL.
 	To string `json:"to"`
 	// It fails after 30 s of failed rounds.
-	State SyncState `json:"state"`
+	State BucketMaintenanceState `json:"state"`
 	// Why it makes no progress, or has failed.
 	Problem string `json:"problem"`
 	// What the current round has not read or compared yet.
@@ -2927,6 +3029,16 @@ func (c *Client) StopArchive(ctx context.Context, guest string, options ...CallO
 // GetBucket sends GET /v1/bucket. The guests and recovery points in a bucket.
 func (c *Client) GetBucket(ctx context.Context, query BucketQuery, options ...CallOption) (*Bucket, error) {
 	return call[Bucket](ctx, c, request{method: "GET", path: "/v1/bucket", query: query}, options)
+}
+
+// CreateBucketMaintenance sends POST /v1/bucket/maintenance. Checks or prunes the archives in a bucket.
+func (c *Client) CreateBucketMaintenance(ctx context.Context, body BucketMaintenanceRequest, options ...CallOption) (*BucketMaintenance, error) {
+	return call[BucketMaintenance](ctx, c, request{method: "POST", path: "/v1/bucket/maintenance", body: body}, options)
+}
+
+// GetBucketMaintenance sends GET /v1/bucket/maintenance/{id}. The progress or result of a check or pruning.
+func (c *Client) GetBucketMaintenance(ctx context.Context, id string, options ...CallOption) (*BucketMaintenance, error) {
+	return call[BucketMaintenance](ctx, c, request{method: "GET", path: "/v1/bucket/maintenance/" + escape(id)}, options)
 }
 
 // CreateBucketRecovery sends POST /v1/recoveries. Restores, drills or verifies a recovery point in a bucket.

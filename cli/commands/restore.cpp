@@ -1,16 +1,17 @@
 // dwcp restore: reads recovery points from object storage.
 #include "cli/replication/restore.hpp"
-#include "cli/command.hpp"
+#include "cli/replication/bucket_flags.hpp"
 
 namespace dwcp::cli {
 
 Run setup_restore(CLI::App& app) {
   auto o = std::make_shared<RestoreOptions>();
-  app.add_option("URL", o->bucket.url, "s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or az://CONTAINER/PREFIX")->required();
+  add_bucket_url(app, o->bucket);
   app.add_option("VM", o->vm, "name or UUID; optional if the bucket has one guest");
   app.add_option_function<std::string>(
       "--point", [o](const std::string& time) { o->point = time; },
-      "use the newest recovery point at or before 22:30, '2026-12-21 22:30:15' or '10min ago'");
+      "use the recovery point with this number, or the newest at or before 22:30, '2026-12-21 22:30:15' or '10min "
+      "ago'");
   app.add_flag("--start", o->start, "start the guest after defining it; needs --confirm-lost");
   app.add_flag("--confirm-lost", o->confirm_lost, "confirm that the original is off; marks its host as dead");
   app.add_option("--host", o->host, "the host to restore to; default: this one");
@@ -21,14 +22,8 @@ Run setup_restore(CLI::App& app) {
   app.add_flag("--json", o->json, "print the result as JSON");
   app.add_option("--socket", o->socket, "control socket of this host's agent")->capture_default_str();
   const std::string direct = "Without an agent (--list, --verify or --image)";
-  CLI::Option* key = app.add_option("--key-file", o->bucket.key_file, "the bucket's encryption key")->group(direct);
-  for (CLI::Option* option :
-       {app.add_option("--image", o->image, "write the disks as raw images into this directory"),
-        app.add_option("--credentials-file", o->bucket.credentials_file, "NAME=VALUE lines; default: the environment"),
-        app.add_option("--endpoint", o->bucket.endpoint, "the server's URL; default: the provider's"),
-        app.add_option("--region", o->bucket.region, "the bucket's region; default for S3: us-east-1"),
-        app.add_option("--authorities", o->bucket.authorities, "PEM file of the server's CA; default: the system's")})
-    option->group(direct)->needs(key);
+  CLI::Option* key = add_bucket_access(app, o->bucket, direct);
+  app.add_option("--image", o->image, "write the disks as raw images into this directory")->group(direct)->needs(key);
   app.footer(
       "Examples:\n"
       "  dwcp restore s3://backups/dwcp --list\n"

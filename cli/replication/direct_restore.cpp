@@ -40,7 +40,7 @@ class DirectReader {
     const archive::Summary summary = co_await archive::find_guest(interactive_, options_.vm);
     job_.uuid = summary.uuid;
     job_.vm = summary.vm;
-    job_.point = archive::choose_point(summary, job_.request.point);
+    job_.point = archive::choose_point(summary, job_.request.point, job_.request.sequence);
     job_.data_age = platform_.wall_time() - job_.point.time;
     scope.spawn(show_progress());
     const archive::Repository repository(archive::Client(platform_, bucket_), job_.uuid);

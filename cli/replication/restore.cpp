@@ -1,6 +1,5 @@
 #include "cli/replication/restore.hpp"
 
-#include "cli/agent/clock.hpp"
 #include "cli/replication/progress.hpp"
 #include "cli/replication/view.hpp"
 
@@ -10,12 +9,7 @@ namespace {
 void add_selection(OrderedJson& request, const RecoveryOptions& options) {
   if (!options.vm.empty()) request["guest"] = options.vm;
   if (!options.host.empty()) request["host"] = options.host;
-  if (options.point)
-    request["point"] = node::to_text(flag_value("--point", past_time(*options.point, std::time(nullptr))));
-}
-
-std::string json_line(const OrderedJson& json) {
-  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n";
+  if (options.point) select_point(request, *options.point);
 }
 
 ExitCode show_bucket_recovery(const OrderedJson& job, bool started, bool json) {
@@ -45,6 +39,10 @@ ExitCode list_bucket(const RestoreOptions& o) {
 }
 
 }  // namespace
+
+std::string json_line(const OrderedJson& json) {
+  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n";
+}
 
 ExitCode run_bucket_recovery(const RecoveryOptions& options, OrderedJson request) {
   add_selection(request, options);

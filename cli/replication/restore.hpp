@@ -16,6 +16,8 @@ ExitCode run_restore(const RestoreOptions& options);
 // Has an agent run a BucketRecoveryRequest, which `options` complete, and shows its result.
 ExitCode run_bucket_recovery(const RecoveryOptions& options, OrderedJson request);
 
+std::string json_line(const OrderedJson& json);
+
 // Without an agent. They return what the API would: a Bucket, and a BucketRecovery with `images`.
 OrderedJson list_bucket_directly(const RestoreOptions& options);
 OrderedJson recover_directly(const RestoreOptions& options, const OrderedJson& request);

@@ -142,6 +142,7 @@ std::string render_replication(const OrderedJson& replication, const reports::St
   };
   add("hook", text_of(one, "hook_error"), Ink::bad);
   add("problem", text_of(one, "problem"), Ink::bad);
+  add("warning", text_of(one, "warning"), Ink::bad);
   if (whole_of(one, "point_count") > 0) add("obstacle", text_of(one, "obstacle"), Ink::bad);
   if (exact_text(one, "state") != "stopped") {
     const bool missed = one.value("rpo_missed", false), automatic = number_of(one, "max_data_loss_s") > 0;
@@ -192,7 +193,8 @@ std::string render_bucket(const OrderedJson& bucket, const reports::Style& style
     if (const std::string problem = text_of(guest, "problem"); !problem.empty())
       text += "    " + paint(style, Ink::bad, problem) + "\n";
     for (const OrderedJson& point : part_of(guest, "points"))
-      text += "    " + time_field(point, "time") + (point.value("quiesced", false) ? "  quiesced\n" : "\n");
+      text += reports::pad_left("#" + std::to_string(whole_of(point, "sequence")), 10) + "  " +
+              time_field(point, "time") + (point.value("quiesced", false) ? "  quiesced\n" : "\n");
   }
   return text.empty() ? "the bucket has no guests\n" : text;
 }

@@ -1,5 +1,6 @@
 #include "engine/api/archive_documents.hpp"
 
+#include "engine/api/archive_maintenance.hpp"
 #include "engine/api/replication_documents.hpp"
 
 namespace dwcp::api {
@@ -46,6 +47,7 @@ std::vector<Schema> bucket_recovery_schemas() {
             {"host", Kind::text, "Where the job runs; by default the host that receives the request."},
             recovery_action_key,
             {"point", Kind::time, "Use the newest recovery point at or before this time; by default the newest."},
+            {"sequence", Kind::whole, "Use the recovery point with this number instead."},
             {"start", Kind::flag, "Also start the restored guest. Needs confirm_lost."},
             {"confirm_lost", Kind::flag, "Confirms that the original guest is off. Needs the role admin."},
             {"check", Kind::text, "For a drill: a hook of the host; by default the hypervisor's check."},
@@ -60,6 +62,7 @@ std::vector<Schema> bucket_recovery_schemas() {
             {"uuid", Kind::text, "Guest UUID."},
             {"guest", Kind::text, "Guest name."},
             {"point", Kind::time, "Null for a discard.", "", true},
+            {"sequence", Kind::whole, "The point's number; 0 for a discard."},
             {"state", Kind::text, "A drill checks its guest, and a restore that the original is off.",
              "downloading|checking|succeeded|failed"},
             {"done_bytes", Kind::whole, "Progress through the disks."},
@@ -80,6 +83,8 @@ Json archive_json(const node::ReplicationPolicy& policy, const std::string& host
             {"to", policy.replica.text},
             {"state", node::name_of(static_cast<node::ClusterReplication::State>(status.state))},
             {"problem", status.problem},
+            {"warning", status.warning},
+            {"stale", status.stale},
             {"rpo_s", to_seconds(policy.settings.rpo)},
             {"keep_s", to_seconds(policy.settings.keep)},
             {"quiesce", policy.settings.quiesce},
@@ -98,6 +103,8 @@ Json bucket_json(const std::vector<archive::Summary>& guests, bool with_points) 
     list.push_back({{"uuid", guest.uuid},
                     {"guest", guest.vm.text},
                     {"problem", guest.problem},
+                    {"writer", guest.claim.writer.host.text},
+                    {"epoch", guest.claim.epoch},
                     {"disk_bytes", guest.disks_size.value},
                     {"stored_bytes", guest.stored_size.value}});
     add_archive_points(list.back(), guest.points);
@@ -115,6 +122,7 @@ Json bucket_recovery_json(const node::BucketRecovery& job, const std::string& ho
           {"uuid", job.uuid},
           {"guest", job.vm.text},
           {"point", job.point.sequence == 0 ? Json() : Json(node::to_text(job.point.time))},
+          {"sequence", job.point.sequence},
           {"state", states.at(static_cast<std::size_t>(job.state))},
           {"done_bytes", job.progress.done.value},
           {"total_bytes", job.progress.total.value},
@@ -138,6 +146,7 @@ node::BucketRecoveryRequest read_bucket_recovery(const Json& body) {
   request.intent = {body.value("start", false), body.value("confirm_lost", false)};
   request.drill = read_drill_request(body);
   if (request.drill.point) request.point = std::chrono::floor<std::chrono::seconds>(*request.drill.point);
+  request.sequence = request.drill.sequence;
   if (request.action != Action::restore && (request.intent.start || request.intent.confirm_lost))
     throw Error(Errc::bad_value, "'start' and 'confirm_lost' are options of a restore only");
   if (request.action != Action::drill && !request.drill.check.empty())
@@ -153,6 +162,8 @@ std::vector<Schema> archive_schemas() {
             {"state", Kind::text, "Syncing reads all of the disks. Migrations and backups pause it.",
              "syncing|replicating|paused|guest_off|failing|source_unreachable|stopped"},
             {"problem", Kind::text, "Why it makes no progress."},
+            {"warning", Kind::text, "A problem that does not stop new points, such as denied deletions."},
+            {"stale", Kind::flag, "Another host or cluster has taken over the archive, so this one writes nothing."},
             {"lag_s", Kind::number, "Age of the newest recovery point; null if none is known.", "", true},
             {"rpo_missed", Kind::flag, "Whether the guest's host reports that the RPO is missed now."},
             {"sent_bytes", Kind::whole, "Uploaded since the host's agent started."},
@@ -167,8 +178,11 @@ std::vector<Schema> archive_schemas() {
       {"Bucket", "What a bucket holds, from any cluster.", {{"guests", Kind::objects, "By name.", "BucketGuest"}}},
       {"BucketGuest", "A guest in a bucket.",
        archived_guest_keys({{"problem", Kind::text, "Why its newest recovery point cannot be read."},
+                            {"writer", Kind::text, "The host that wrote its newest point; empty for dwcp 0.3.0."},
+                            {"epoch", Kind::whole, "That writer's epoch, which rises with each new writer."},
                             {"disk_bytes", Kind::whole, "The size of its disks."}})}};
   std::ranges::move(bucket_recovery_schemas(), std::back_inserter(all));
+  std::ranges::move(maintenance_schemas(), std::back_inserter(all));
   return all;
 }
 

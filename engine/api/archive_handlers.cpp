@@ -1,6 +1,7 @@
 #include "engine/api/archive_handlers.hpp"
 
 #include "engine/api/archive_documents.hpp"
+#include "engine/api/archive_maintenance.hpp"
 #include "engine/api/operation_schemas.hpp"
 #include "engine/api/replication_documents.hpp"
 #include "engine/api/replication_handlers.hpp"
@@ -11,6 +12,9 @@ namespace dwcp::api {
 namespace {
 
 node::ArchiveUploads& uploads_of(Service& service) { return service.cluster.node().replication().archives(); }
+node::MaintenanceJobs& maintenance_of(Service& service) {
+  return service.cluster.node().replication().recoveries().maintenance();
+}
 
 std::string uploading_host(Service& service, const std::string& uuid) {
   const acp::Guest* entry = service.cluster.node().registry().known().guest(uuid);
@@ -146,6 +150,23 @@ Task<Response> get_bucket_recovery(Service& service, const Call& call) {
   if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
   co_return text_response(
       to_text(bucket_recovery_json(*service.cluster.node().replication().recoveries().find(id), host)));
+}
+
+Task<Response> post_bucket_maintenance(Service& service, const Call& call) {
+  const Json body = parse_body(call.request.body, "BucketMaintenanceRequest");
+  const archive::MaintenanceRequest request = read_maintenance(body);
+  if (request.action == archive::MaintenanceRequest::Action::prune && !may(call.caller, security::Role::admin))
+    throw Error(Errc::untrusted, "pruning a bucket needs the role admin");
+  const std::string host = body.value("host", service.cluster.name()), url = body.value("url", "");
+  if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
+  const node::MaintenanceJobPtr job = co_await maintenance_of(service).start(url, request);
+  co_return text_response(to_text(maintenance_json(*job, service.cluster.name())), 202);
+}
+
+Task<Response> get_bucket_maintenance(Service& service, const Call& call) {
+  const std::string &id = call.names.at("id"), host = id.substr(0, id.rfind('-'));
+  if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
+  co_return text_response(to_text(maintenance_json(*maintenance_of(service).find(id), host)));
 }
 
 }  // namespace dwcp::api

@@ -16,5 +16,7 @@ Task<Response> delete_archive(Service& service, const Call& call);
 Task<Response> get_bucket(Service& service, const Call& call);
 Task<Response> post_bucket_recovery(Service& service, const Call& call);
 Task<Response> get_bucket_recovery(Service& service, const Call& call);
+Task<Response> post_bucket_maintenance(Service& service, const Call& call);
+Task<Response> get_bucket_maintenance(Service& service, const Call& call);
 
 }  // namespace dwcp::api

@@ -7,13 +7,20 @@
 
 namespace dwcp::archive {
 
+// The key that encrypts a bucket's objects.
+struct DataKey {
+  Key key{};
+  ByteVector wrapped = {};  // by the key file's key; empty in a bucket of format version 1
+};
+
 struct Bucket {
   BucketUrl url;
   std::shared_ptr<Store> store;
-  Key key{};
-  std::vector<std::string> place = {};  // for residency rules
-  BitRate rate_limit{0};                // of uploads; 0: none
-  TimePoint next_upload{};              // that the limit allows
+  Key key{};                             // from the key file
+  std::vector<std::string> place = {};   // for residency rules
+  BitRate rate_limit{0};                 // of uploads; 0: none
+  TimePoint next_upload{};               // that the limit allows
+  std::optional<DataKey> data_key = {};  // set by unlock() and prepare_for_writing()
 };
 using BucketPtr = std::shared_ptr<Bucket>;
 

@@ -14,7 +14,7 @@ namespace dwcp::archive {
 namespace {
 
 constexpr int compression_level = 3;
-constexpr std::size_t tag_size = 16, seal_overhead = sizeof(Salt) + tag_size;
+constexpr std::size_t tag_size = 16, seal_overhead = sizeof(Salt) + tag_size, skippable_header_size = 8;
 
 const unsigned char* raw(ByteSpan bytes) { return reinterpret_cast<const unsigned char*>(bytes.data()); }
 unsigned char* writable(MutableByteSpan bytes) { return reinterpret_cast<unsigned char*>(bytes.data()); }
@@ -72,19 +72,26 @@ BlobId Cipher::id_of(ByteSpan plain) const {
   return {load_le<std::uint64_t>(hash.data()), load_le<std::uint64_t>(hash.data() + 8)};
 }
 
-ByteVector Cipher::seal(ByteSpan plain, ByteSpan name, const Salt& salt) const {
+ByteVector Cipher::seal(ByteSpan plain, ByteSpan name, const Salt& salt, ByteSpan extension) const {
   thread_local const std::unique_ptr<ZSTD_CCtx, std::size_t (*)(ZSTD_CCtx*)> zstd(ZSTD_createCCtx(), ZSTD_freeCCtx);
   ByteVector blob(ZSTD_compressBound(plain.size()) + seal_overhead);
   std::ranges::copy(salt, blob.begin());
   const std::size_t size = ZSTD_compressCCtx(zstd.get(), &blob[salt.size()], blob.size() - seal_overhead, plain.data(),
                                              plain.size(), compression_level);
   require_success(ZSTD_isError(size) == 0, "zstd");
-  blob.resize(size + seal_overhead);
+  blob.resize(size + seal_overhead + (extension.empty() ? 0 : skippable_header_size + extension.size()));
+  if (!extension.empty()) {
+    std::byte* const frame = &blob[salt.size() + size];
+    store_le<std::uint32_t>(frame, ZSTD_MAGIC_SKIPPABLE_START);
+    store_le(frame + sizeof(std::uint32_t), static_cast<std::uint32_t>(extension.size()));
+    std::ranges::copy(extension, frame + skippable_header_size);
+  }
   require_success(crypt_in_place(data_key_, blob, name, true), "AES-256-GCM");
   return blob;
 }
 
-std::optional<ByteVector> Cipher::open(ByteSpan sealed, ByteSpan name, std::size_t size_max) const {
+std::optional<ByteVector> Cipher::open(ByteSpan sealed, ByteSpan name, std::size_t size_max,
+                                       ByteVector* extension) const {
   thread_local const std::unique_ptr<ZSTD_DCtx, std::size_t (*)(ZSTD_DCtx*)> zstd(ZSTD_createDCtx(), ZSTD_freeDCtx);
   ByteVector blob(sealed.begin(), sealed.end());
   if (blob.size() <= seal_overhead || !crypt_in_place(data_key_, blob, name, false)) return {};
@@ -93,6 +100,11 @@ std::optional<ByteVector> Cipher::open(ByteSpan sealed, ByteSpan name, std::size
   if (size > size_max) return {};
   ByteVector plain(size);
   if (ZSTD_decompressDCtx(zstd.get(), plain.data(), plain.size(), frame.data(), frame.size()) != size) return {};
+  if (extension) {
+    const std::size_t start = ZSTD_findFrameCompressedSize(frame.data(), frame.size()) + skippable_header_size;
+    const ByteSpan rest = frame.subspan(std::min(start, frame.size()));
+    extension->assign(rest.begin(), rest.end());
+  }
   return plain;
 }
 

@@ -30,9 +30,11 @@ class Cipher {
 
   BlobId id_of(ByteSpan plain) const;
   // `name` is authenticated, so that one object cannot stand in for another. The salt must be random.
-  ByteVector seal(ByteSpan plain, ByteSpan name, const Salt& salt) const;
+  // `extension` goes into a skippable zstd frame, which readers that do not ask for it ignore.
+  ByteVector seal(ByteSpan plain, ByteSpan name, const Salt& salt, ByteSpan extension = {}) const;
   // None if the bytes are damaged, or expand to more than `size_max`.
-  std::optional<ByteVector> open(ByteSpan sealed, ByteSpan name, std::size_t size_max) const;
+  std::optional<ByteVector> open(ByteSpan sealed, ByteSpan name, std::size_t size_max,
+                                 ByteVector* extension = nullptr) const;
 
  private:
   Key id_key_, data_key_;

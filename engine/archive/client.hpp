@@ -15,7 +15,8 @@ class Client {
       : platform_(&host), bucket_(std::move(bucket)), attempts_(attempts) {}
 
   platform::Platform& platform() const { return *platform_; }
-  const Bucket& bucket() const { return *bucket_; }
+  Bucket& bucket() const { return *bucket_; }
+  std::string url_of(const std::string& name) const { return bucket_->url.text + "/" + name; }
 
   Task<void> put(std::string name, Slice data) const;
   // The same within the bucket's rate limit.
@@ -24,17 +25,30 @@ class Client {
   Task<bool> create(std::string name, Slice data) const;
   Task<std::optional<Slice>> get(std::string name, ByteRange range) const;
   Task<std::optional<Slice>> get(std::string name) const { return get(std::move(name), ByteRange()); }
-  // The rest of each name that starts with `directory`, sorted.
-  Task<std::vector<std::string>> list(std::string directory) const;
+  // Like get(), but it believes that an object is missing only after several answers.
+  Task<std::optional<Slice>> find(std::string name, ByteRange range) const;
+  Task<std::optional<Slice>> find(std::string name) const { return find(std::move(name), ByteRange()); }
+  Task<bool> exists(std::string name) const;
   Task<void> remove(std::string name) const;
 
-  // Checks the format's version and the key. Throws Error: not_found, version_mismatch, refused.
-  Task<void> check_format() const;
-  // The same after marking an empty bucket. It also refuses a store that ignores conditional writes.
-  Task<void> prepare_for_writing() const;
+  // The rest of each name that starts with `directory`, sorted.
+  Task<std::vector<std::string>> list(std::string directory) const;
+  // The same from the first page that has any.
+  Task<std::vector<std::string>> list_start(std::string directory) const;
+  // The directories at the top, without their '/', sorted.
+  Task<std::vector<std::string>> list_directories() const;
+
+  // Runs `read`, and repeats it a few times while it throws Error(checksum_mismatch): servers, proxies and memory
+  // corrupt downloads, so one bad answer does not show that the stored object is damaged.
+  Task<void> reread(std::function<Task<void>()> read) const;
+  // Throws Error(refused) if the store lets two requests create one object.
+  Task<void> check_conditional_writes() const;
 
  private:
-  Task<bool> write(const std::string& name, Slice data, PutMode mode) const;
+  enum class Listing : std::uint8_t { all, start, level };
+  Task<std::vector<std::string>> list(std::string directory, Listing kind) const;
+  Task<bool> write(std::string name, Slice data, PutMode mode) const;
+  Task<bool> write_or_find(std::string name, Slice data, PutMode mode) const;
   template <class T>
   Task<T> retry(std::function<Task<T>()> request) const;
 

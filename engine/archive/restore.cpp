@@ -1,8 +1,10 @@
 #include "engine/archive/restore.hpp"
 
 #include "engine/archive/chunk_reader.hpp"
+#include "engine/archive/download.hpp"
+#include "engine/archive/head.hpp"
 #include "engine/archive/parallel.hpp"
-#include "engine/archive/retention.hpp"
+#include "engine/archive/pins.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/mutex.hpp"
 #include "engine/replication/attempt.hpp"
@@ -10,33 +12,7 @@
 namespace dwcp::archive {
 namespace {
 
-constexpr std::size_t segments_at_once = 2, downloads_per_segment = 4;
-constexpr std::uint64_t gap_max = KiB(128).value;  // obsolete bytes that are downloaded to save a request
-constexpr Duration pin_renewal = std::chrono::hours(1);
-
-struct Download {
-  PackId pack;
-  ByteRange range;
-  std::vector<std::size_t> chunks = {};  // within the segment
-};
-
-std::vector<Download> plan_downloads(const Segment& segment) {
-  std::vector<std::size_t> order;
-  for (std::size_t chunk = 0; chunk < segment.size(); ++chunk)
-    if (!segment[chunk].is_hole()) order.push_back(chunk);
-  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return std::pair(segment[i].pack, segment[i].offset); });
-  std::vector<Download> downloads;
-  for (const std::size_t chunk : order) {
-    const BlobRef& ref = segment[chunk];
-    if (downloads.empty() || downloads.back().pack != ref.pack || downloads.back().chunks.size() == batch_chunks ||
-        ref.offset > downloads.back().range.offset + downloads.back().range.length + gap_max)
-      downloads.push_back({ref.pack, {ref.offset, 0}});
-    ByteRange& range = downloads.back().range;
-    range.length = std::max(range.length, ref.offset - range.offset + ref.length);
-    downloads.back().chunks.push_back(chunk);
-  }
-  return downloads;
-}
+constexpr std::size_t segments_at_once = 2;
 
 class DiskRestore {
  public:
@@ -92,19 +68,15 @@ class DiskRestore {
   }
 
   Task<void> download(std::size_t number, const Segment& segment, const Download& part) {
-    const Slice sealed = co_await repository_.read_pack(part.pack, part.range);
-    progress_.downloaded += Bytes(sealed.size());
-    std::vector<replication::DiskWrite> writes(part.chunks.size());
-    const std::function<void(std::size_t)> open = [&](std::size_t i) {
-      const BlobRef& ref = segment[part.chunks[i]];
-      ByteVector plain = repository_.open_blob(ref, sealed.bytes().subspan(ref.offset - part.range.offset, ref.length));
-      writes[i].extent = extent_of(number * segment_chunks + part.chunks[i]);
-      plain.resize(writes[i].extent.length);
-      writes[i].data = Slice::adopt(std::move(plain));
-    };
-    const Work each{WorkKind::zstd_decode, 0, Bytes(chunk_size)};
-    co_await compute_each(platform_, writes.size(), each, open);
+    std::vector<ByteVector> chunks = co_await download_chunks(repository_, segment, part);
+    progress_.downloaded += Bytes(part.range.length);
     if (!images_) co_return;
+    std::vector<replication::DiskWrite> writes;
+    for (std::size_t i = 0; i < chunks.size(); ++i) {
+      const replication::Extent extent = extent_of(number * segment_chunks + part.chunks[i]);
+      chunks[i].resize(extent.length);
+      writes.push_back({extent, Slice::adopt(std::move(chunks[i]))});
+    }
     const auto mutex = mutex_;
     const auto lock = co_await mutex->lock();
     co_await images_->write(disk_, std::move(writes));
@@ -124,20 +96,19 @@ class DiskRestore {
 Task<void> renew_pin(const Repository& repository, Sequence sequence, std::string& pin) {
   for (;;) {
     co_await platform::sleep_for(repository.client.platform(), pin_renewal);
-    std::string other = co_await write_pin(repository, sequence);
-    std::swap(pin, other);
-    co_await repository.client.remove(other);
+    const auto renewed = co_await platform::outcome_of(write_pin(repository, sequence));
+    // The old pin lasts for a day, and an immutable bucket keeps it, so neither failure ends the download.
+    if (renewed.value) co_await replication::attempt(repository.client.remove(std::exchange(pin, *renewed.value)));
   }
 }
 
 // A pin counts only if the point is still listed after the pin was written.
 Task<Point> read_listed_point(const Repository& repository, Sequence sequence) {
-  Head head = co_await repository.read_head();
+  Head head = co_await read_head(repository);
   if (head.point.sequence() == sequence) co_return std::move(head.point);
-  if (!std::ranges::binary_search(head.point.catalog, sequence, {}, &PointEntry::sequence))
-    throw Error(Errc::not_found, "the recovery point has just expired; retry");
+  if (!head.point.lists(sequence)) throw Error(Errc::not_found, "the recovery point has just expired; retry");
   std::optional<Point> point = co_await repository.read_point(sequence);
-  if (!point) throw repository.damaged(repository.points_directory() + name_of(sequence), "missing");
+  if (!point) throw repository.damaged(repository.point_name(sequence), "missing");
   co_return std::move(*point);
 }
 

@@ -1,24 +1,20 @@
-// Which points an archive keeps, and the deletion of the rest. It needs no lock; docs/archive-format.md says why.
+// Which points an archive keeps. Ages come from PointEntry::clock, never from a wall clock. Pure.
 #pragma once
 
 #include <set>
 
-#include "engine/archive/repository.hpp"
+#include "engine/archive/format.hpp"
 
 namespace dwcp::archive {
 
-constexpr std::size_t points_max = 240;
+// The newest points stay whatever their age. Only a `keep` of 0, which asks for no history, leaves a single one.
+constexpr std::size_t points_min = 3, points_max = 240;
 
-// Drops points from the catalog, and the packs that only they refer to. The newest point always stays.
+// How many of the oldest entries have expired when the archive's clock shows `now`.
+std::size_t count_expired(const std::vector<PointEntry>& catalog, Duration keep, Duration now);
+// Drops expired points that are not pinned, thins out the rest to `points_max`, and drops the packs of both.
 void apply_retention(Point& point, Duration keep, const std::set<Sequence>& pinned);
-
-// A pin protects a point for a day. This returns the pin's object name.
-Task<std::string> write_pin(const Repository& repository, Sequence sequence);
-// Also deletes expired pins.
-Task<std::set<Sequence>> read_pins(const Repository& repository);
-
-// Deletes what `head` does not need. `stored` was listed after `head` was committed, and ends with it.
-// Throws Error(checksum_mismatch) if a pack of that point is missing.
-Task<void> prune(const Repository& repository, const Point& head, std::vector<Sequence> stored);
+// Drops the packs that no point of the catalog refers to.
+void drop_unused_packs(Point& point);
 
 }  // namespace dwcp::archive

@@ -1,7 +1,6 @@
 #include "engine/archive/writer.hpp"
 
 #include "engine/archive/parallel.hpp"
-#include "engine/archive/retention.hpp"
 
 namespace dwcp::archive {
 
@@ -11,36 +10,36 @@ void Writer::distrust_stored_data(const std::string& reason) {
   draft_.reset();
 }
 
-Task<void> Writer::refresh() {
-  const std::vector<Sequence> stored = co_await repository_.list_points();
-  if (!stored.empty() && stored.back() == head_.newest) co_return;
-  co_await repository_.client.prepare_for_writing();
-  if (stored.empty() && head_.newest == 0) co_return;
-  draft_.reset();
-  head_ = co_await repository_.read_head();
-  if (!head_.damage.empty()) distrust_stored_data(head_.damage);
-}
-
 Task<bool> Writer::advance(Duration keep) {
+  Failure failure;
   try {
     co_return co_await step(keep);
   } catch (const Error& error) {
-    if (error.code() == Errc::checksum_mismatch) distrust_stored_data(error.detail());
-    throw;
+    failure = {error.code(), error.detail()};
   }
+  if (failure.code == Errc::checksum_mismatch) {
+    distrust_stored_data(failure.detail);  // older points may be all that is intact, so none is pruned
+  } else if (failure.code != Errc::ownership_conflict) {
+    std::set<std::string> in_use;
+    if (draft_)
+      for (const auto& [id, pack] : draft_->packs) in_use.insert(name_of(id));
+    co_await timeline_.make_room(keep, std::move(in_use));
+  }
+  throw Error(failure);
 }
 
 Task<bool> Writer::step(Duration keep) {
   if (!draft_) round_began_ = repository_.client.platform().now();
-  co_await refresh();
+  co_await timeline_.begin();
+  if (std::exchange(drafted_at_, timeline_.generation()) != timeline_.generation()) draft_.reset();
   if (!draft_) {
     const Point empty{};
-    Draft next(distrusted_ ? empty : head_.point, head_.newest + 1);
+    Draft next(distrusted_ ? empty : newest(), timeline_.next_sequence());
     co_await plan_compaction(next);
     draft_ = std::move(next);
   }
   Pass pass(repository_, hypervisor_, index_, source_, *draft_);
-  co_await pass.run(head_.point.mark);
+  co_await pass.run(newest().mark);
   draft_ = pass.take_draft();
   if (backlog() > Bytes(0)) co_return false;
   co_await commit(keep);
@@ -71,24 +70,17 @@ Task<void> Writer::plan_compaction(Draft& draft) {
 
 Task<void> Writer::commit(Duration keep) {
   platform::Platform& platform = repository_.client.platform();
-  Point point = draft_->to_point(head_.point);
-  const std::set<Sequence> pinned = co_await read_pins(repository_);
-  apply_retention(point, keep, pinned);
-  const Bytes size = co_await repository_.create_point(point);
+  const Bytes size = co_await timeline_.commit(draft_->to_point(newest()), keep);
   source_.status.sent += size;
-  // The number may have been free only because another writer has used and pruned it. Such a point is never listed.
-  std::vector<Sequence> stored = co_await repository_.list_points();
-  if (stored.empty() || stored.back() != point.sequence())
-    throw Error(Errc::ownership_conflict, "another writer has added later recovery points; the round restarts");
-  head_ = {std::move(point), stored.back(), {}};
   draft_.reset();
   distrusted_ = false;
   source_.point_added();
   platform.record("replication.archived",
                   {{"vm", source_.vm.text},
+                   {"point", newest().sequence()},
                    {"bytes", source_.status.sent - std::exchange(reported_, source_.status.sent)},
                    {"took_ns", platform.now() - round_began_}});
-  co_await prune(repository_, head_.point, std::move(stored));
+  co_await timeline_.prune(keep);
 }
 
 }  // namespace dwcp::archive

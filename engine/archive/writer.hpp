@@ -2,6 +2,7 @@
 #pragma once
 
 #include "engine/archive/pass.hpp"
+#include "engine/archive/timeline.hpp"
 
 namespace dwcp::archive {
 
@@ -9,17 +10,25 @@ namespace dwcp::archive {
 class Writer {
  public:
   // The references outlive this object.
-  Writer(const Repository& repository, replication::Replicating& hypervisor, BlobIndex& index, Source& source)
-      : repository_(repository), hypervisor_(hypervisor), index_(index), source_(source) {}
+  Writer(const Repository& repository, replication::Replicating& hypervisor, BlobIndex& index, Source& source,
+         Fence::Identity identity)
+      : repository_(repository),
+        hypervisor_(hypervisor),
+        index_(index),
+        source_(source),
+        timeline_(repository, source.vm, std::move(identity)) {}
 
   // Reads the newest point, unless it is known.
-  Task<void> refresh();
+  Task<void> refresh() { return timeline_.refresh(); }
   // Runs one pass. If that leaves no backlog, it commits a point, prunes, and returns true.
+  // After a failure, it prunes what has expired, because the bucket may be full.
   Task<bool> advance(Duration keep);
   // Makes the next point a full upload that shares nothing with earlier ones.
   void distrust_stored_data(const std::string& reason);
 
-  const Point& newest() const { return head_.point; }
+  const Point& newest() const { return timeline_.newest(); }
+  Timeline& timeline() { return timeline_; }
+  const Timeline& timeline() const { return timeline_; }
   bool is_scanning() const { return draft_ && draft_->is_scanning(); }
   Bytes backlog() const { return draft_ ? draft_->backlog() : Bytes(0); }
 
@@ -32,9 +41,10 @@ class Writer {
   replication::Replicating& hypervisor_;
   BlobIndex& index_;
   Source& source_;
-  Head head_;
+  Timeline timeline_;
   std::optional<Draft> draft_;
-  Bytes reported_{0};  // of the bytes sent
+  std::uint64_t drafted_at_ = 0;  // the timeline's generation
+  Bytes reported_{0};             // of the bytes sent
   TimePoint round_began_;
   bool distrusted_ = false;
 };

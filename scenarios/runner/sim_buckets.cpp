@@ -10,13 +10,19 @@ constexpr Duration bucket_delay = std::chrono::milliseconds(15), late_request_ma
 constexpr BitRate bucket_rate{500'000'000};
 constexpr std::size_t keys_per_page = 10;  // few, so that small archives are paged too
 
+// Each point starts with the wrapped key. Any key will do while there is no point.
+archive::Key data_key_in(const std::map<std::string, Slice>& objects) {
+  const archive::Key key = archive::parse_key(MemorySystem::archive_key).value();
+  for (const auto& [name, object] : objects)
+    if (const auto data_key = archive::unwrap_key(key, archive::wrapped_key_in(object.bytes()))) return *data_key;
+  return key;
+}
+
 // Follows all references of an archive, without the engine's bookkeeping of packs.
 class ArchiveAudit {
  public:
   ArchiveAudit(const std::map<std::string, Slice>& objects, std::string uuid)
-      : objects_(objects),
-        uuid_(std::move(uuid)),
-        cipher_(archive::parse_key(MemorySystem::archive_key).value(), uuid_) {}
+      : objects_(objects), uuid_(std::move(uuid)), cipher_(data_key_in(objects), uuid_) {}
 
   // Throws Error with the first defect.
   void run() const {
@@ -25,10 +31,13 @@ class ArchiveAudit {
     if (newest == objects_.begin()) return;
     --newest;
     if (!newest->first.starts_with(points)) return;
-    for (const archive::PointEntry& entry : point(newest->first).catalog)
-      for (const auto& disk : point(points + archive::name_of(entry.sequence)).segments)
+    for (const archive::PointEntry& entry : point(newest->first).catalog) {
+      const std::string name = points + archive::name_of(entry.sequence);
+      if (!objects_.contains(name)) continue;  // pruned without a commit, and so not listed
+      for (const auto& disk : point(name).segments)
         for (const archive::BlobRef& segment : disk)
           if (!segment.is_hole()) check_segment(segment);
+    }
   }
 
  private:
@@ -47,7 +56,7 @@ class ArchiveAudit {
     return std::move(*value);
   }
   archive::Point point(const std::string& name) const {
-    return intact(archive::parse_point(intact(cipher_.open(object(name), as_bytes(name), archive::object_size_max))));
+    return intact(archive::open_point(cipher_, name, object(name)));
   }
   void check_segment(const archive::BlobRef& ref) const {
     const ByteVector plain = intact(cipher_.open(blob(ref), archive::serialize(ref.id), archive::chunk_size));

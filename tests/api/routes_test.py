@@ -11,6 +11,7 @@ FOR_AGENTS = {"joinCluster", "createEdgePermit", "renewCertificate", "getStoredR
 WITH_DISKS = {"replicateGuest", "getReplication", "verifyReplica", "createDrill", "createFailover",
               "discardPreservedDisks", "stopReplication", "warmCache", "clearCache", "scrubReplica", "commitFailover"}
 WITH_DISKS |= {"archiveGuest", "getArchive", "stopArchive", "getBucket", "createBucketRecovery", "getBucketRecovery"}
+WITH_DISKS |= {"createBucketMaintenance", "getBucketMaintenance"}
 WITH_DISKS |= {"createSync", "getSync"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
          "object": [dict]}
@@ -101,6 +102,8 @@ class Routes(ReplicationCase):
         self.use("getBucket", query=f"?url={URLS[0]}&guest=web-2&host=host-b")
         id = self.use("createBucketRecovery", {"url": URLS[0], "host": "host-b", "action": "verify"})["id"]
         eventually(lambda: self.use("getBucketRecovery", id=id)["state"] == "succeeded")
+        id = self.use("createBucketMaintenance", {"url": URLS[0], "host": "host-b"})["id"]
+        eventually(lambda: self.use("getBucketMaintenance", id=id)["state"] == "succeeded")
         self.assertEqual(self.use("stopArchive")["state"], "stopped")
 
     def roll_out(self):

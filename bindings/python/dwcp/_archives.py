@@ -68,27 +68,59 @@ class Archives:
 
     def restore(self, url: str, guest: str | None = None, *, host: str | None = None,
                 point: datetime | str | None = None, start: bool = False, confirm_lost: bool = False,
-                timeout: float | None = None) -> dict[str, Any]:
+                timeout: float | None = None, sequence: int | None = None) -> dict[str, Any]:
         """Downloads and defines a guest, as `dwcp restore`. Repeat an interrupted call to resume it.
 
         :param confirm_lost: confirms that the original is off. `start` needs it.
+        :param sequence: selects a point by its number instead of its time.
         """
-        return self._run(timeout, url=url, guest=guest, host=host, point=point, start=start, confirm_lost=confirm_lost)
+        return self._run(timeout, url=url, guest=guest, host=host, point=point, start=start, confirm_lost=confirm_lost,
+                         sequence=sequence)
 
     def drill(self, url: str, guest: str | None = None, *, host: str | None = None, point: datetime | str | None = None,
-              check: str | None = None, timeout_s: float = 300, timeout: float | None = None) -> dict[str, Any]:
+              check: str | None = None, timeout_s: float = 300, timeout: float | None = None,
+              sequence: int | None = None) -> dict[str, Any]:
         """Downloads a point, boots it in isolation, and gives the hook `check` `timeout_s` to pass."""
         return self._run(timeout, action="drill", url=url, guest=guest, host=host, point=point, check=check,
-                         timeout_s=timeout_s)
+                         timeout_s=timeout_s, sequence=sequence)
 
     def verify(self, url: str, guest: str | None = None, *, host: str | None = None,
-               point: datetime | str | None = None, timeout: float | None = None) -> dict[str, Any]:
+               point: datetime | str | None = None, timeout: float | None = None,
+               sequence: int | None = None) -> dict[str, Any]:
         """Downloads and authenticates a point. On the guest's own host, damage also starts a full upload."""
-        return self._run(timeout, action="verify", url=url, guest=guest, host=host, point=point)
+        return self._run(timeout, action="verify", url=url, guest=guest, host=host, point=point, sequence=sequence)
 
     def discard(self, url: str, guest: str | None = None, *, host: str | None = None) -> dict[str, Any]:
         """Cancels a restore or drill, and deletes its downloads."""
         return self._run(None, action="discard", url=url, guest=guest, host=host)
+
+    def check(self, url: str, guest: str | None = None, *, host: str | None = None, quick: bool = False,
+              timeout: float | None = None) -> dict[str, Any]:
+        """Downloads and authenticates all recovery points, of one guest or of all, as `dwcp archive check`.
+
+        :param quick: only looks for missing and truncated objects.
+        :raises RecoveryFailed: if a point is damaged. Its `guests` are the reports of all guests.
+        """
+        return self._maintain(timeout, action="check", url=url, guest=guest, host=host, quick=quick)
+
+    def prune(self, url: str, guest: str | None = None, *, host: str | None = None, keep_s: float | None = None,
+              delete_unreadable: bool = False, dry_run: bool = False, timeout: float | None = None) -> dict[str, Any]:
+        """Deletes unused data, and the points that are `keep_s` older than the newest, as `dwcp archive prune`."""
+        return self._maintain(timeout, action="prune", url=url, guest=guest, host=host, keep_s=keep_s,
+                              delete_unreadable=delete_unreadable, dry_run=dry_run)
+
+    def _maintain(self, timeout: float | None, **fields: object) -> dict[str, Any]:
+        job, deadline = self._ask("POST", "/v1/bucket/maintenance", _body(**fields)), _deadline(timeout)
+        while job["state"] == "running":
+            _pause(deadline, {"guest": job["url"], "state": job["state"]})
+            job = self._ask("GET", f"/v1/bucket/maintenance/{urllib.parse.quote(job['id'], safe='')}", None)
+        if job["state"] == "failed":
+            problems = [f"{one['guest']}: {one['problem'] or one['damaged'][0]['problem']}"
+                        for one in job["guests"] if one["problem"] or one["damaged"]]
+            error = RecoveryFailed(job["detail"] or "; ".join(problems))
+            error.guests = job["guests"]
+            raise error
+        return dict(job)
 
     def _run(self, timeout: float | None, **fields: object) -> dict[str, Any]:
         job, deadline = self._ask("POST", "/v1/recoveries", _body(**fields)), _deadline(timeout)

@@ -552,7 +552,20 @@ pub enum BucketRecoveryState {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum SyncState {
+pub enum BucketMaintenanceRequestAction {
+    #[serde(rename = "check")]
+    Check,
+    #[serde(rename = "prune")]
+    Prune,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum BucketMaintenanceState {
     #[serde(rename = "running")]
     Running,
     #[serde(rename = "succeeded")]
@@ -2683,6 +2696,10 @@ pub struct Archive {
     pub state: ArchiveState,
     /// Why it makes no progress.
     pub problem: String,
+    /// A problem that does not stop new points, such as denied deletions.
+    pub warning: String,
+    /// Another host or cluster has taken over the archive, so this one writes nothing.
+    pub stale: bool,
     /// Age of the newest recovery point; null if none is known.
     pub lag_s: Option<f64>,
     /// Whether the guest's host reports that the RPO is missed now.
@@ -2751,6 +2768,10 @@ pub struct BucketGuest {
     pub guest: String,
     /// Why its newest recovery point cannot be read.
     pub problem: String,
+    /// The host that wrote its newest point; empty for dwcp 0.3.0.
+    pub writer: String,
+    /// That writer's epoch, which rises with each new writer.
+    pub epoch: u64,
     /// The size of its disks.
     pub disk_bytes: u64,
     /// The size of all its data in the bucket.
@@ -2781,6 +2802,9 @@ pub struct BucketRecoveryRequest {
     /// Use the newest recovery point at or before this time; by default the newest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub point: Option<String>,
+    /// Use the recovery point with this number instead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<u64>,
     /// Also start the restored guest. Needs confirm_lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub start: Option<bool>,
@@ -2813,6 +2837,8 @@ pub struct BucketRecovery {
     pub guest: String,
     /// Null for a discard.
     pub point: Option<String>,
+    /// The point's number; 0 for a discard.
+    pub sequence: u64,
     /// A drill checks its guest, and a restore that the original is off.
     pub state: BucketRecoveryState,
     /// Progress through the disks.
@@ -2829,6 +2855,103 @@ pub struct BucketRecovery {
     pub detail: String,
     /// A problem that did not end the job.
     pub warning: String,
+}
+
+/// Checks or prunes the archives in a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketMaintenanceRequest {
+    /// A bucket in the host's configuration.
+    pub url: String,
+    /// Name or UUID; by default all guests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Where the job runs; by default the host that receives the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// A check, the default, reads every point. A pruning deletes, and needs the role admin.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub action: Option<BucketMaintenanceRequestAction>,
+    /// A check only finds missing and truncated data, and downloads none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quick: Option<bool>,
+    /// Deletes points that are this much older than the newest; by default none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_s: Option<f64>,
+    /// Also deletes points that cannot be read, and the data kept for them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delete_unreadable: Option<bool>,
+    /// Only counts what would be deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dry_run: Option<bool>,
+}
+
+/// A job that checks or prunes a bucket. Its agent forgets it in a restart.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketMaintenance {
+    /// Job ID.
+    pub id: String,
+    /// Where it runs.
+    pub host: String,
+    /// A check, the default, reads every point. A pruning deletes, and needs the role admin.
+    pub action: BucketMaintenanceRequestAction,
+    /// The bucket.
+    pub url: String,
+    /// As requested.
+    pub quick: bool,
+    /// As requested.
+    pub dry_run: bool,
+    /// It fails if any guest has a damaged point or a problem.
+    pub state: BucketMaintenanceState,
+    /// Progress through the recovery points.
+    pub done_points: u64,
+    /// The recovery points at the start.
+    pub total_points: u64,
+    /// Disk data read from the bucket.
+    pub downloaded_bytes: u64,
+    /// 0 until it has ended.
+    pub took_s: f64,
+    /// Those that are done, by name.
+    pub guests: Vec<GuestMaintenance>,
+    /// What was repaired in the bucket as a whole.
+    pub notes: Vec<String>,
+    /// Why the job could not read the bucket.
+    pub detail: String,
+}
+
+/// What a check or pruning did with one guest's archive.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestMaintenance {
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// Recovery points that passed the check, or that remain after pruning.
+    pub point_count: u64,
+    /// What a check has found, oldest first.
+    pub damaged: Vec<DamagedPoint>,
+    /// By a pruning.
+    pub deleted_points: u64,
+    /// By a pruning. A pack holds up to about 16 MiB of disk data.
+    pub deleted_packs: u64,
+    /// Repairs, and other remarks.
+    pub notes: Vec<String>,
+    /// Why the work on this guest is incomplete.
+    pub problem: String,
+}
+
+/// A recovery point that cannot be restored.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DamagedPoint {
+    /// Its number.
+    pub sequence: u64,
+    /// Null if it is unknown.
+    pub time: Option<String>,
+    /// The first defect that was found.
+    pub problem: String,
 }
 
 /// Asks for a recovery point that holds every write made before the request.
@@ -2856,7 +2979,7 @@ pub struct Sync {
     /// The replica's host, or the bucket's URL.
     pub to: String,
     /// It fails after 30 s of failed rounds.
-    pub state: SyncState,
+    pub state: BucketMaintenanceState,
     /// Why it makes no progress, or has failed.
     pub problem: String,
     /// What the current round has not read or compared yet.
@@ -3674,6 +3797,16 @@ impl Client {
     /// The guests and recovery points in a bucket: `GET /v1/bucket`.
     pub fn get_bucket(&self, query: &BucketQuery) -> Result<Bucket> {
         self.call("GET", "/v1/bucket", query, &())
+    }
+
+    /// Checks or prunes the archives in a bucket: `POST /v1/bucket/maintenance`.
+    pub fn create_bucket_maintenance(&self, body: &BucketMaintenanceRequest) -> Result<BucketMaintenance> {
+        self.call("POST", "/v1/bucket/maintenance", &(), body)
+    }
+
+    /// The progress or result of a check or pruning: `GET /v1/bucket/maintenance/{id}`.
+    pub fn get_bucket_maintenance(&self, id: &str) -> Result<BucketMaintenance> {
+        self.call("GET", &format!("/v1/bucket/maintenance/{}", escape(id)), &(), &())
     }
 
     /// Restores, drills or verifies a recovery point in a bucket: `POST /v1/recoveries`.

@@ -101,6 +101,10 @@ export type Bucket = components["schemas"]["Bucket"];
 export type BucketGuest = components["schemas"]["BucketGuest"];
 export type BucketRecoveryRequest = components["schemas"]["BucketRecoveryRequest"];
 export type BucketRecovery = components["schemas"]["BucketRecovery"];
+export type BucketMaintenanceRequest = components["schemas"]["BucketMaintenanceRequest"];
+export type BucketMaintenance = components["schemas"]["BucketMaintenance"];
+export type GuestMaintenance = components["schemas"]["GuestMaintenance"];
+export type DamagedPoint = components["schemas"]["DamagedPoint"];
 export type SyncRequest = components["schemas"]["SyncRequest"];
 export type Sync = components["schemas"]["Sync"];
 export type HostPrice = components["schemas"]["HostPrice"];
@@ -417,6 +421,16 @@ export class Operations extends Transport {
   /** The guests and recovery points in a bucket: `GET /v1/bucket`. */
   getBucket(query: BucketQuery, options?: CallOptions): Promise<Bucket> {
     return this.call({ method: "GET", path: `/v1/bucket`, query }, options);
+  }
+
+  /** Checks or prunes the archives in a bucket: `POST /v1/bucket/maintenance`. */
+  createBucketMaintenance(body: BucketMaintenanceRequest, options?: CallOptions): Promise<BucketMaintenance> {
+    return this.call({ method: "POST", path: `/v1/bucket/maintenance`, body }, options);
+  }
+
+  /** The progress or result of a check or pruning: `GET /v1/bucket/maintenance/{id}`. */
+  getBucketMaintenance(id: string, options?: CallOptions): Promise<BucketMaintenance> {
+    return this.call({ method: "GET", path: `/v1/bucket/maintenance/${encodeURIComponent(id)}` }, options);
   }
 
   /** Restores, drills or verifies a recovery point in a bucket: `POST /v1/recoveries`. */

@@ -12,10 +12,12 @@ constexpr std::size_t recoveries_at_once = 4, recoveries_kept = 256;
 
 class RecoverySteps {
  public:
-  RecoverySteps(ReplicationContext& context, const archive::Repository& repository, BucketRecovery& job)
+  RecoverySteps(ReplicationContext& context, const archive::Repository& repository, BucketRecovery& job,
+                bool has_policy)
       : context_(context),
         repository_(repository),
         job_(job),
+        has_policy_(has_policy),
         guard_(context, repository, job.vm, job.request.intent) {}
 
   Task<void> run() {
@@ -45,6 +47,10 @@ class RecoverySteps {
     co_await archive::with_point(repository_, job_.point.sequence, job_.progress, use);
     job_.state = BucketRecovery::State::checking;
     if (does(RecoveryAction::restore)) co_await guard_.acquire();
+    if (job_.request.intent.start) {
+      const std::string warning = co_await guard_.take_over_archive(has_policy_);
+      job_.progress.warning += (warning.empty() || job_.progress.warning.empty() ? "" : "; ") + warning;
+    }
     if (!does(RecoveryAction::drill)) co_return;
     const std::shared_ptr<replication::DrillGuest> guest = co_await context_.hypervisor().open_drill(manifest_);
     open_ = guest;
@@ -90,13 +96,15 @@ class RecoverySteps {
   ReplicationContext& context_;
   const archive::Repository& repository_;
   BucketRecovery& job_;
+  const bool has_policy_;  // this cluster replicates the guest to the bucket
   StartGuard guard_;
   replication::Manifest manifest_;
   std::shared_ptr<replication::Images> open_;
 };
 
 auto comparable(const BucketRecoveryRequest& one) {
-  return std::tie(one.action, one.url, one.point, one.intent.start, one.intent.confirm_lost, one.drill.check);
+  return std::tie(one.action, one.url, one.point, one.sequence, one.intent.start, one.intent.confirm_lost,
+                  one.drill.check);
 }
 
 }  // namespace
@@ -117,8 +125,8 @@ Task<BucketRecoveryPtr> BucketRecoveries::start(BucketRecoveryRequest request) {
     while (std::ranges::count(running_, job->uuid, &BucketRecovery::uuid) > 0)
       co_await platform::sleep_for(platform, Restarts::hurry_every);
   } else {
-    job->point = archive::choose_point(summary, request.point);
-    job->data_age = platform.wall_time() + std::chrono::seconds(1) - job->point.time;
+    job->point = archive::choose_point(summary, request.point, request.sequence);
+    job->data_age = std::max<Duration>(Duration(0), platform.wall_time() + std::chrono::seconds(1) - job->point.time);
   }
   const BucketRecoveryPtr admitted = admit(job);
   if (admitted == job) scope_.spawn(run(job, bucket));
@@ -147,13 +155,14 @@ Task<void> BucketRecoveries::run(BucketRecoveryPtr job, archive::BucketPtr bucke
   platform::Platform& platform = context_.platform;
   const TimePoint began = platform.now();
   const archive::Repository repository(archive::Client(platform, std::move(bucket)), job->uuid);
-  RecoverySteps steps(context_, repository, *job);
+  const std::string& url = repository.client.bucket().url.text;
+  RecoverySteps steps(context_, repository, *job, uploads_.has_policy(job->uuid, url));
   const Failure failure = co_await replication::attempt(steps.run());
   job->took = platform.now() - began;
   job->state = failure.code ? BucketRecovery::State::failed : BucketRecovery::State::succeeded;
   if (failure.code) context_.report(job->vm, job->detail, failure.detail);
   if (failure.code == Errc::checksum_mismatch)
-    job->detail += !job->request.point && uploads_.repair(repository, failure.detail)
+    job->detail += !job->request.point && !job->request.sequence && uploads_.repair(url, job->uuid, failure.detail)
                        ? "; the next recovery point will be a full upload"
                        : "; try another --point, and if the guest runs, repair with 'dwcp replicate " + job->vm.text +
                              " --bucket --verify'";

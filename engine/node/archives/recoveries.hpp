@@ -2,7 +2,9 @@
 // from which the next job for that guest resumes.
 #pragma once
 
+#include "engine/archive/guests.hpp"
 #include "engine/archive/restore.hpp"
+#include "engine/node/archives/maintenance_jobs.hpp"
 #include "engine/node/archives/start_guard.hpp"
 #include "engine/node/archives/uploads.hpp"
 
@@ -13,6 +15,7 @@ struct BucketRecoveryRequest {
   Action action = Action::restore;
   std::string url, guest;
   std::optional<platform::WallTime> point;
+  std::optional<std::uint64_t> sequence;
   StartGuard::Intent intent;
   DrillRequest drill;
 };
@@ -36,13 +39,14 @@ class BucketRecoveries {
  public:
   // The references outlive this object, and jobs run in `scope`.
   BucketRecoveries(ReplicationContext& context, ArchiveUploads& uploads, platform::Scope& scope)
-      : context_(context), uploads_(uploads), scope_(scope) {}
+      : context_(context), uploads_(uploads), scope_(scope), maintenance_(context, uploads, scope) {}
 
   // Returns once the point is chosen. The same request as that of a running job returns that job.
   Task<BucketRecoveryPtr> start(BucketRecoveryRequest request);
   // Throws Error(not_found).
   BucketRecoveryPtr find(const std::string& id) const;
   const std::deque<BucketRecoveryPtr>& ended() const { return ended_; }  // the most recent, oldest first
+  MaintenanceJobs& maintenance() { return maintenance_; }
 
  private:
   BucketRecoveryPtr admit(const BucketRecoveryPtr& job);
@@ -51,6 +55,7 @@ class BucketRecoveries {
   ReplicationContext& context_;
   ArchiveUploads& uploads_;
   platform::Scope& scope_;
+  MaintenanceJobs maintenance_;
   std::vector<BucketRecoveryPtr> running_;
   std::deque<BucketRecoveryPtr> ended_;
 };

@@ -1,26 +1,15 @@
 #include "engine/node/archives/start_guard.hpp"
 
+#include "engine/archive/takeover.hpp"
+#include "engine/node/archives/writer_id.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
-namespace {
-
-constexpr int missed_heartbeats = 3;
-constexpr Duration heartbeat_interval_max = std::chrono::minutes(1);
-// Providers reject requests from clocks that are 15 minutes off, so an older heartbeat has stopped by any clock.
-constexpr std::chrono::hours heartbeat_surely_stale{1};
-
-}  // namespace
 
 Task<void> StartGuard::begin() {
   co_await check_cluster();
   if (!intent_.start) co_return;
-  try {
-    heartbeat_ = co_await repository_.read_heartbeat();
-  } catch (const Error& error) {
-    if (error.code() != Errc::checksum_mismatch) throw;
-    throw Error(Errc::refused, error.detail() + ", so the guest may still run; restore it without --start");
-  }
+  activity_ = co_await archive::read_activity(repository_);
   heard_at_ = context_.platform.now();
 }
 
@@ -59,25 +48,41 @@ Task<void> StartGuard::check_cluster() {
                 guest + " may still run in another cluster; make sure that it is off, then add --confirm-lost");
 }
 
+// It always waits, however old the heartbeat looks: either host's wall clock may be wrong.
 Task<void> StartGuard::await_silence() {
   platform::Platform& platform = context_.platform;
-  const Duration interval = std::clamp(heartbeat_->interval, Duration(0), heartbeat_interval_max);
-  const bool stale = heartbeat_->time < platform.wall_time() - heartbeat_surely_stale;
-  for (const TimePoint until = heard_at_ + missed_heartbeats * interval;;) {
-    const bool is_last = stale || platform.now() >= until;
-    const std::optional<archive::Heartbeat> now = co_await repository_.read_heartbeat();
-    if (now && now->time != heartbeat_->time)
-      throw Error(Errc::ownership_conflict, "guest '" + vm_.text + "' still runs: host '" + now->host.text +
-                                                "' keeps reporting it to the bucket; shut it down there first");
+  const Duration interval = activity_->interval();
+  for (const TimePoint until = heard_at_ + archive::missed_heartbeats * interval;;) {
+    const bool is_last = platform.now() >= until;
+    const archive::Activity now = co_await archive::read_activity(repository_);
+    if (now.follows(*activity_)) {
+      const std::string host = now.heartbeat ? "host '" + now.heartbeat->host.text + "'" : "a host";
+      throw Error(Errc::ownership_conflict, "guest '" + vm_.text + "' still runs: " + host +
+                                                " keeps reporting it to the bucket; shut it down there first");
+    }
     if (is_last) co_return;
     co_await platform::sleep_until(platform, std::min(until, platform.now() + interval / 2));
+  }
+}
+
+// Of two clusters that restore the guest at once, only one gets the claim.
+Task<std::string> StartGuard::take_over_archive(bool has_policy) {
+  co_await context_.registry.refresh();
+  co_await ensure_cluster_id(context_);
+  const archive::Takeover takeover{writer_id(context_, repository_.uuid), has_policy, activity_};
+  try {
+    co_return co_await archive::take_over(repository_, takeover);
+  } catch (const Error& error) {
+    if (error.code() == Errc::ownership_conflict) throw;
+    // A restore must work with read-only credentials, and from a full bucket.
+    co_return "the old host can still write the archive until you run 'dwcp replicate': " + error.detail();
   }
 }
 
 Task<void> StartGuard::acquire() {
   Registry& registry = context_.registry;
   const NodeId confirmed = lost_owner_;
-  if (heartbeat_) co_await await_silence();
+  if (activity_) co_await await_silence();
   co_await check_cluster();
   if (!lost_owner_.text.empty()) {
     if (lost_owner_ != confirmed)

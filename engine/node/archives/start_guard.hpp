@@ -2,7 +2,7 @@
 // cannot be, so the operator must confirm its loss, and its heartbeat in the bucket must have stopped.
 #pragma once
 
-#include "engine/archive/repository.hpp"
+#include "engine/archive/heartbeat.hpp"
 #include "engine/node/replication/context.hpp"
 
 namespace dwcp::node {
@@ -21,6 +21,8 @@ class StartGuard {
   Task<void> begin();
   // After the download: waits out the heartbeat, checks again, and takes the guest's ownership.
   Task<void> acquire();
+  // After that, before a start: makes the previous writer stale. Returns a warning if it cannot.
+  Task<std::string> take_over_archive(bool has_policy);
 
  private:
   Task<void> check_cluster();
@@ -30,7 +32,7 @@ class StartGuard {
   const archive::Repository& repository_;
   const VmId vm_;
   const Intent intent_;
-  std::optional<archive::Heartbeat> heartbeat_;
+  std::optional<archive::Activity> activity_;
   TimePoint heard_at_;
   NodeId lost_owner_;  // empty: none
   Epoch next_epoch_;

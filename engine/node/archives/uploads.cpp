@@ -1,6 +1,9 @@
 #include "engine/node/archives/uploads.hpp"
 
+#include "engine/archive/keyring.hpp"
+#include "engine/archive/takeover.hpp"
 #include "engine/itp/rule_words.hpp"
+#include "engine/node/archives/writer_id.hpp"
 #include "engine/node/plans/guest_rules.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -14,7 +17,7 @@ constexpr long passes_at_once = 3;  // each buffers up to four packs
 
 // Google accepts one write per second to an object.
 Duration heartbeat_interval(Duration rpo) {
-  return std::clamp<Duration>(rpo / 2, std::chrono::seconds(2), std::chrono::seconds(30));
+  return std::clamp<Duration>(rpo / 2, std::chrono::seconds(2), archive::heartbeat_interval_max);
 }
 
 }  // namespace
@@ -24,6 +27,8 @@ class ArchiveUploads::Worker final : public ReplicationWorker {
   Worker(ArchiveUploads& uploads, const ReplicationPolicy& initial)
       : ReplicationWorker(uploads.context_, initial, archive::spool_name(initial.guest), upload_backoff_max),
         uploads_(uploads) {}
+
+  bool is_wanted() const override;
 
   std::optional<archive::Repository> repository;
   std::optional<archive::Writer> writer;  // once the bucket has accepted the key
@@ -41,6 +46,7 @@ class ArchiveUploads::Worker final : public ReplicationWorker {
   Task<void> send_heartbeat();
 
   ArchiveUploads& uploads_;
+  bool is_listed_ = false;  // by a first heartbeat
 };
 
 const PolicyTable& ArchiveUploads::policies() {
@@ -64,11 +70,28 @@ Task<void> ArchiveUploads::configure(VmId vm, std::string url, ReplicationSettin
   const archive::BucketPtr bucket = archive::find_bucket(context_.node.config().buckets, url, context_.self);
   const migration::GuestInfo info = co_await context_.claim_replicable(vm);
   check_residency(*bucket, vm, info.uuid);
-  const archive::Client client(context_.platform, bucket, archive::Client::interactive_attempts);
-  co_await client.prepare_for_writing();
+  // A change of settings writes nothing: the bucket may be full, and a stale writer must stay stale.
+  if (!has_policy(info.uuid, bucket->url.text)) co_await take_over(bucket, vm, info.uuid);
   const ReplicationPolicy policy{info.uuid, vm, context_.self, NodeId(bucket->url.text), info.memory, settings};
   ProtectionStore::Change store = [&] { return std::optional(policies().store(policy)); };
   co_await context_.registry.restarts().store().update(std::move(store));
+}
+
+Task<void> ArchiveUploads::take_over(archive::BucketPtr bucket, VmId vm, std::string guest) {
+  const archive::Client client(context_.platform, std::move(bucket), archive::Client::interactive_attempts);
+  co_await archive::prepare_for_writing(client);
+  co_await client.check_conditional_writes();
+  co_await ensure_cluster_id(context_);
+  const archive::Repository repository(client, guest);
+  const archive::Takeover takeover{writer_id(context_, guest)};
+  const std::string warning = co_await archive::take_over(repository, takeover);
+  if (!warning.empty())
+    context_.platform.record("replication.archive_not_locked", {{"vm", vm.text}, {"reason", warning}});
+}
+
+bool ArchiveUploads::has_policy(const std::string& guest, const std::string& url) {
+  const ReplicationPolicy* policy = policies().active(guest);
+  return policy && policy->replica.text == url;
 }
 
 Task<void> ArchiveUploads::stop(std::string guest) {
@@ -99,15 +122,29 @@ ReplicationWorker* ArchiveUploads::worker(const std::string& guest) const {
 Task<void> ArchiveUploads::Worker::open() {
   const archive::BucketPtr bucket =
       archive::find_bucket(context_.node.config().buckets, policy.replica.text, context_.self);
-  repository.emplace(archive::Client(context_.platform, bucket), policy.guest);
-  co_await repository->client.prepare_for_writing();
-  co_await send_heartbeat();  // it lists the guest, so it precedes the first point
-  writer.emplace(*repository, context_.hypervisor(), uploads_.index_, source);
+  const archive::Client client(context_.platform, bucket);
+  co_await ensure_cluster_id(context_);
+  co_await archive::prepare_for_writing(client);
+  repository.emplace(client, policy.guest);
+  writer.emplace(*repository, context_.hypervisor(), uploads_.index_, source,
+                 [this] { return writer_id(context_, policy.guest); });
+}
+
+// After a reload with another key file, or if the bucket has been set up again, a new worker takes over.
+bool ArchiveUploads::Worker::is_wanted() const {
+  const auto has_other_key = [this](const archive::BucketPtr& configured) {
+    const archive::Bucket& used = repository->client.bucket();
+    return configured->url.text == used.url.text && configured->key != used.key;
+  };
+  return ReplicationWorker::is_wanted() &&
+         !(repository &&
+           (repository->is_outdated() || std::ranges::any_of(context_.node.config().buckets, has_other_key)));
 }
 
 Task<void> ArchiveUploads::Worker::find_newest_point() {
   if (!writer) co_await open();
   co_await writer->refresh();
+  if (!std::exchange(is_listed_, true)) co_await send_heartbeat();
   const archive::Point& newest = writer->newest();
   if (newest.catalog.empty()) co_return source.point_found(0, {});
   const Duration age = std::max<Duration>(Duration(0), context_.platform.wall_time() - newest.catalog.back().time);
@@ -127,8 +164,10 @@ Task<replication::Progress> ArchiveUploads::Worker::advance() {
 }
 
 Task<void> ArchiveUploads::Worker::send_heartbeat() {
-  return repository->write_heartbeat(
-      {policy.vm, context_.self, context_.platform.wall_time(), heartbeat_interval(policy.settings.rpo)});
+  const archive::Heartbeat beat{policy.vm, context_.self, context_.platform.wall_time(),
+                                heartbeat_interval(policy.settings.rpo)};
+  const Failure failure = co_await replication::attempt(writer->timeline().beat(beat));
+  context_.report(policy.vm, heartbeat_problem, failure.detail);
 }
 
 // A hypervisor that does not answer may still run the guest, so only a guest that is known to be off has no heartbeat.
@@ -141,8 +180,7 @@ Task<void> ArchiveUploads::Worker::send_heartbeats(const platform::Scope& scope)
                                                                 context_.node.hypervisor().find(policy.vm));
     const auto info = co_await platform::outcome_of(std::move(lookup));
     if (info.value && info.value->state == migration::GuestState::absent) continue;
-    const Failure failure = co_await replication::attempt(send_heartbeat());
-    context_.report(policy.vm, heartbeat_problem, failure.detail);
+    co_await send_heartbeat();
   }
 }
 
@@ -160,6 +198,13 @@ ArchiveStatus ArchiveUploads::status(const std::string& guest) {
     status.backlog = its.writer->backlog();
     status.stored = its.writer->newest().stored_size();
     status.points = its.writer->newest().catalog;
+    const archive::Timeline& timeline = its.writer->timeline();
+    status.stale = !timeline.stale_reason().empty();
+    status.warning = status.stale ? "" : timeline.warning();
+    if (status.stale) {
+      status.state = SourceState::failing;
+      status.problem = timeline.stale_reason();
+    }
   }
   return status;
 }
@@ -169,10 +214,24 @@ Findings ArchiveUploads::findings() {
   for (const auto& [guest, worker] : workers_) {
     const ArchiveStatus now = status(guest);
     const ReplicationPolicy& policy = worker->policy;
-    if (!now.rpo_missed && now.state == SourceState::replicating && !worker->source.warning.empty())
-      found.push_back({Finding::Check::replication, Finding::Severity::warning,
-                       "guest " + policy.vm.text + ": " + worker->source.warning, "replication continues meanwhile",
-                       context_.self.text});
+    const std::string command = "'dwcp replicate " + policy.vm.text;
+    if (now.stale) {
+      found.push_back(
+          {Finding::Check::replication, Finding::Severity::error,
+           "guest " + policy.vm.text + " no longer replicates to " + policy.replica.text + ": " + now.problem,
+           "if the guest runs elsewhere now, shut this copy down and run " + command +
+               " --bucket --off'; to continue from this copy instead, also run " + command + " --to " +
+               policy.replica.text + "'",
+           context_.self.text});
+      continue;
+    }
+    const bool is_well = !now.rpo_missed && now.state == SourceState::replicating;
+    for (const std::string& warning :
+         {now.warning, is_well ? worker->source.warning : "", is_well ? worker->heartbeat_problem : ""})
+      if (!warning.empty())
+        found.push_back({Finding::Check::replication, Finding::Severity::warning,
+                         "guest " + policy.vm.text + ": " + warning, "replication continues meanwhile",
+                         context_.self.text});
     if (!now.rpo_missed && now.state != SourceState::failing) continue;
     found.push_back({Finding::Check::replication,
                      now.rpo_missed ? Finding::Severity::error : Finding::Severity::warning,
@@ -180,9 +239,8 @@ Findings ArchiveUploads::findings() {
                          (now.rpo_missed ? " misses its RPO of " + to_string(policy.settings.rpo) + " in "
                                          : " fails to replicate to ") +
                          policy.replica.text + (now.problem.empty() ? "" : ": " + now.problem),
-                     now.problem.empty()
-                         ? "add bandwidth, or run 'dwcp replicate " + policy.vm.text + " --bucket' with a longer --rpo"
-                         : "remove the cause; the agent keeps retrying",
+                     now.problem.empty() ? "add bandwidth, or run " + command + " --bucket' with a longer --rpo"
+                                         : "remove the cause; the agent keeps retrying",
                      context_.self.text});
   }
   return found;
@@ -192,9 +250,9 @@ bool ArchiveUploads::has_snapshot(const std::string& guest) const {
   return workers_.contains(guest) && workers_.at(guest)->source.has_snapshot;
 }
 
-bool ArchiveUploads::repair(const archive::Repository& damaged, const std::string& reason) {
-  const auto found = workers_.find(damaged.uuid);
-  if (found == workers_.end() || found->second->policy.replica.text != damaged.client.bucket().url.text) return false;
+bool ArchiveUploads::repair(const std::string& url, const std::string& guest, const std::string& reason) {
+  const auto found = workers_.find(guest);
+  if (found == workers_.end() || found->second->policy.replica.text != url) return false;
   found->second->damage = reason;
   return true;
 }

@@ -13,9 +13,9 @@ inline ReplicationSettings default_archive_settings() { return {std::chrono::min
 
 struct ArchiveStatus {
   replication::SourceState state = replication::SourceState::syncing;
-  std::string problem;
+  std::string problem, warning;
   std::optional<Duration> lag;
-  bool rpo_missed = false;
+  bool rpo_missed = false, stale = false;
   Bytes sent{0}, backlog{0}, stored{0};
   std::vector<archive::PointEntry> points;
 };
@@ -26,7 +26,8 @@ class ArchiveUploads {
 
   // Not valid across a suspension.
   const PolicyTable& policies();
-  // On the guest's host: starts replication, or replaces its settings.
+  bool has_policy(const std::string& guest, const std::string& url);
+  // On the guest's host: starts replication, which takes the archive over, or replaces its settings.
   Task<void> configure(VmId vm, std::string url, ReplicationSettings settings);
   // On any host. The points stay in the bucket.
   Task<void> stop(std::string guest);
@@ -37,13 +38,14 @@ class ArchiveUploads {
   Findings findings();
   bool has_snapshot(const std::string& guest) const;
   // Starts a full upload if this host writes that archive, and then returns true.
-  bool repair(const archive::Repository& damaged, const std::string& reason);
+  bool repair(const std::string& url, const std::string& guest, const std::string& reason);
   // Null unless this host replicates the guest. Not valid across a suspension.
   ReplicationWorker* worker(const std::string& guest) const;
 
  private:
   class Worker;
   void check_residency(const archive::Bucket& bucket, const VmId& vm, const std::string& guest) const;
+  Task<void> take_over(archive::BucketPtr bucket, VmId vm, std::string guest);
   Task<void> run_worker(std::shared_ptr<Worker> worker);
 
   ReplicationContext& context_;

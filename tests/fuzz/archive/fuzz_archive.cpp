@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
   dwcp::fuzz::write_examples_if_asked(*argc, *argv, [] {
     Point point;
     point.catalog.push_back({1});
-    return std::vector{serialize(point), serialize(Segment(segment_chunks))};
+    return std::vector{serialize(point), serialize(Segment(segment_chunks)), extension_of(point)};
   });
   return 0;
 }
@@ -25,6 +25,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto segment = parse_segment(bytes)) DWCP_ASSERT(std::ranges::equal(serialize(*segment), bytes), size);
   if (const auto url = parse_url(text)) DWCP_ASSERT(parse_url(url->text).value().prefix == url->prefix, url->text);
   if (const Sequence sequence = sequence_in(text)) DWCP_ASSERT(text.starts_with(name_of(sequence)), sequence);
+  if (const auto header = parse_header(text); header && header->version <= format_version)
+    DWCP_ASSERT(to_text(*header) == text, size);
+  Point plain;
+  plain.catalog.push_back({1});
+  if (const auto point = parse_point(serialize(plain), bytes); point && size > 0)
+    DWCP_ASSERT(std::ranges::equal(extension_of(*point), bytes), size);
+  DWCP_ASSERT(!unwrap_key(Key(), bytes), size);
   static_cast<void>(parse_key(text));
   static_cast<void>(agent::buckets::parse_credentials(text, "input"));
   agent::buckets::parse_listing(bytes);
@@ -36,5 +43,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   DWCP_ASSERT(cipher.open(sealed, name, size) == ByteVector(bytes.begin(), bytes.end()), size);
   DWCP_ASSERT(!cipher.open(sealed, as_bytes("other"), size), size);
   cipher.open(bytes, name, chunk_size);
+  DWCP_ASSERT(!open_point(cipher, "name", bytes), size);
+  const ByteVector object = seal_point(cipher, "name", plain, bytes, Salt());
+  DWCP_ASSERT(std::ranges::equal(wrapped_key_in(object), bytes) && open_point(cipher, "name", object), size);
   return 0;
 }

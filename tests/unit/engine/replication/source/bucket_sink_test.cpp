@@ -59,11 +59,17 @@ struct BucketSink final : LoopHarness {
     }
   }
 
-  const archive::BucketPtr bucket = std::make_shared<archive::Bucket>(
-      archive::Bucket{archive::parse_url("s3://backups/dwcp").value(), std::make_shared<MapStore>()});
+  const archive::BucketPtr bucket =
+      std::make_shared<archive::Bucket>(archive::Bucket{archive::parse_url("s3://backups/dwcp").value(),
+                                                        std::make_shared<MapStore>(),
+                                                        {},
+                                                        {},
+                                                        BitRate(0),
+                                                        {},
+                                                        archive::DataKey()});
   archive::Repository repository{archive::Client(platform, bucket), uuid()};
   archive::BlobIndex index;
-  archive::Writer writer{repository, hypervisor(), index, source};
+  archive::Writer writer{repository, hypervisor(), index, source, [] { return archive::WriterId{"cluster"}; }};
 };
 
 TEST(BucketSink, StoresChangesTrimsAndTheFinalStateOfAStoppedGuest) {
