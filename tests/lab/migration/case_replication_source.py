@@ -4,6 +4,7 @@ import os
 import signal
 import time
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from bare import IMAGES, define, expect
@@ -15,13 +16,14 @@ from replicated import (MIB, VM, cluster, create_image, disk_xml, disks_of, dwcp
                         wait_until_listed)
 
 TOP, BASE, RAW = f"{IMAGES}/web.qcow2", f"{IMAGES}/base.qcow2", f"{IMAGES}/web.raw"
+SETTINGS = dict.fromkeys("ABC", "libvirt: {overcommit: true}\n")
 
 
 @contextlib.contextmanager
 def replicated_guest(rpo: str, size: str = "16M", libvirt: str | None = None, backed: bool = True,
                      witness: str | None = "C") -> Iterator[Any]:
     """Both disks have data from 12 to 16 MiB, and an iothread."""
-    with Lab(Switch(), libvirt=libvirt) as lab, cluster(lab, witness=witness) as agents:
+    with Lab(Switch(), libvirt=libvirt) as lab, cluster(lab, SETTINGS, witness) as agents:
         a = agents[0]
         create_image(lab.a, RAW, "raw", 16, 4)
         create_image(lab.a, BASE if backed else TOP, "qcow2", 16, 4)
@@ -145,21 +147,44 @@ def trim_and_resize(short: bool) -> str:
         return f"a trim of 31 GiB took {cpu:.1f} CPU seconds"
 
 
+def libvirtd_of(host: Any) -> int:
+    return int(next(pid for pid in children_of(host.init) if "libvirtd" in Path(f"/proc/{pid}/comm").read_text()))
+
+
 def libvirtd_crashes(short: bool, libvirt: str | None = None) -> str:
     with replicated_guest("2s", libvirt=libvirt) as (a, b):
         host = a.host
         state = host.path(f"/run/libvirt/qemu/{VM}.xml")
+        lost: list[bool] = []
+
+        def find_lost_guest() -> None:
+            """libvirtd cannot load a status file in which only some disks of a backup have a state."""
+            wait_for(a, "the running QEMU to be noticed", lambda it: "open for writing" in it["problem"])
+            must_refuse(b, "last writes", "failover", VM, "--timeout", "1s")
+            host.run(["sed", "-i", "/<disk .*backup='yes'/{/state=/!s/<disk /<disk state='running' /}",
+                      f"/run/libvirt/qemu/{VM}.xml"])
+            restart_libvirtd()
+            lost.append(True)
+
+        def restart_libvirtd() -> None:
+            daemon = libvirtd_of(host)
+            host.stop_libvirtd(signal.SIGTERM)
+            wait_until(lambda: not os.path.exists(f"/proc/{daemon}/fd/0"), 60, "libvirtd to exit")
+            host.start_libvirtd()
 
         def crash_when(moment: Any) -> None:
-            daemon = next(pid for pid in children_of(host.init) if "libvirtd" in open(f"/proc/{pid}/comm").read())
+            daemon = libvirtd_of(host)
             wait_until(lambda: moment(state.read_text()), 120, "the moment for a crash", step=0.0005)
             os.kill(daemon, signal.SIGKILL)
             wait_until(lambda: not os.path.exists(f"/proc/{daemon}/fd/0"), 60, "libvirtd to exit")
             host.start_libvirtd()
+            if "shut off" in host.virsh("domstate", VM):
+                find_lost_guest()
             guest_io(host, "vda", f"write -P {int(time.time()) % 250 + 1} 0 1M")
             sync(a, b, "a crash of libvirtd")
 
         crash_when(lambda text: "<backups" in text)
+        crash_when(lambda text: "<backups" in text and text.count("<blockjob ") == 2)
         crash_when(lambda text: "state='aborting'" in text)
         while host.run(["virsh", "domjobinfo", VM], check=False).returncode == 0:
             crash_when(lambda text: "async='backup'" in text and "<backups" not in text)
@@ -173,12 +198,11 @@ def libvirtd_crashes(short: bool, libvirt: str | None = None) -> str:
         sync(a, b, "a restart of the agent")
 
         host.virsh("destroy", VM)
-        host.stop_libvirtd(signal.SIGTERM)
-        host.start_libvirtd()
+        restart_libvirtd()
         host.virsh("start", VM, "--paused")
         sync(a, b, "the remedy")
         expect(status(a)["problem"] == "", f"the warning stays: {status(a)}")
-        return "during a round, at its end, and at its start"
+        return f"during a round, at its end, and at its start; libvirtd lost the guest {len(lost)} times"
 
 
 def migration(short: bool) -> str:
