@@ -33,7 +33,8 @@ OrderedJson await_replica(ApiClient& client, const std::string& target, OrderedJ
   bool is_retrying = false;  // a retry shows as syncing, even if it fails at the same place
   for (Duration healthy_at{0};; current = client.ask("GET", target)) {
     const std::string state = exact_text(current, "state"), problem = text_of(current, "problem");
-    const bool in_sync = (state == "replicating" || state == "guest_off") && whole_of(current, "damaged_bytes") == 0;
+    const bool in_sync = (state == "replicating" || (state == "guest_off" && problem.empty())) &&
+                         whole_of(current, "damaged_bytes") == 0;
     if (in_sync && whole_of(current, "point_count") > 0 && !current.value("verifying", false)) return current;
     const std::string status =
         text_of(current, "guest") + ": " + replication_state(current) + (problem.empty() ? "" : ": " + problem);

@@ -3,6 +3,7 @@
 #include "engine/platform/deadline.hpp"
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/messages.hpp"
+#include "engine/replication/stopped_errors.hpp"
 
 namespace dwcp::replication {
 namespace {
@@ -12,6 +13,13 @@ constexpr Duration backoff_min = std::chrono::seconds(1), settings_poll_interval
 constexpr Duration watch_interval_max = std::chrono::seconds(5);
 constexpr Duration sync_stall_max = std::chrono::seconds(30);
 constexpr std::size_t sync_requests_max = 256;
+
+// The guest is off, and no round can fetch its last writes.
+bool is_unreadable(const SourceStatus& status) {
+  return status.state == SourceState::guest_off && !status.problem.empty();
+}
+
+bool is_failing(const SourceStatus& status) { return status.state == SourceState::failing || is_unreadable(status); }
 
 }  // namespace
 
@@ -34,7 +42,7 @@ Task<void> Loop::run(const platform::Scope& scope) {
   for (Duration backoff = backoff_min; !scope.cancelled();) {
     const Failure failure = co_await attempt(step());
     record_outcome(failure);
-    backoff = source_.status.state == SourceState::failing ? std::min(backoff * 2, backoff_max_) : backoff_min;
+    backoff = is_failing(source_.status) ? std::min(backoff * 2, backoff_max_) : backoff_min;
     if (!scope.cancelled()) co_await wait_until_due(backoff, static_cast<bool>(failure.code));
   }
 }
@@ -61,7 +69,7 @@ Task<void> Loop::step() {
       co_return;
     }
   }
-  if (status.state == SourceState::guest_off) status.state = SourceState::syncing;
+  if (status.state == SourceState::guest_off && (active || !is_unreadable(status))) status.state = SourceState::syncing;
   const Progress progress = co_await sink_.advance();
   in_round_ = progress != Progress::committed;
   if (!in_round_)
@@ -91,11 +99,15 @@ void Loop::record_outcome(const Failure& failure) {
     in_round_ = checking_ = false;
     const bool yields = failure.code == Errc::ownership_conflict || source_.must_yield();
     status.state = yields ? SourceState::paused : SourceState::failing;
+    if (failure.code == unreadable_while_stopped) status.state = SourceState::guest_off;
   }
   const std::string& problem = failure.code ? failure.detail : source_.warning;
-  if (status.state == SourceState::failing && problem != status.problem)
+  if (failure.code && status.state != SourceState::paused && problem != status.problem)
     platform_.record("replication.failed", {{"vm", source_.vm.text}, {"reason", problem}});
   status.problem = problem;
+  for (auto& [id, request] : requests_)
+    if (is_unreadable(status) && request.state == SyncRequest::State::running && request.asked <= step_began_)
+      request = {request.asked, request.last, SyncRequest::State::failed, problem};
   resolve_requests();
 }
 
@@ -144,7 +156,7 @@ bool Loop::misses_rpo() const {
   const SourceStatus& status = source_.status;
   if (checking_ && !unchanged_at_) return status.rpo_missed;
   const std::optional<Instant>& newest = source_.newest_point;
-  if (!newest && !status.rpo_missed && status.state != SourceState::failing) return false;
+  if (!newest && !status.rpo_missed && !is_failing(status)) return false;
   if (!newest) return platform_.now() - started_ > source_.rpo;
   return platform_.now() - std::max(newest->time, unchanged_at_.value_or(newest->time)) > source_.rpo;
 }
@@ -200,7 +212,9 @@ bool Loop::has_request(TimePoint since, bool last) const {
 
 void Loop::resolve_requests() {
   const SourceStatus now = status();
-  if (now.state != SourceState::failing) healthy_at_ = platform_.now();
+  // A first copy shows as syncing during each attempt, and keeps the problem of the last.
+  const bool is_retrying = now.state == SourceState::syncing && !now.problem.empty() && now.problem != source_.warning;
+  if (!is_failing(now) && !is_retrying) healthy_at_ = platform_.now();
   const std::optional<Instant>& newest = source_.newest_point;
   // The time of a point that the sink has reported proves nothing: it comes from another clock.
   const bool is_own = newest && newest->mark == source_.last_snapshot.mark;
@@ -211,7 +225,7 @@ void Loop::resolve_requests() {
     request.problem = now.problem;
     if (is_covered || (request.last && final_at_ && *final_at_ >= request.asked))
       request = {request.asked, request.last, SyncRequest::State::succeeded};
-    else if (platform_.now() - std::max(healthy_at_, request.asked) > sync_stall_max)
+    else if (is_failing(now) && platform_.now() - std::max(healthy_at_, request.asked) > sync_stall_max)
       request.state = SyncRequest::State::failed;
   }
 }

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from datetime import datetime
 from typing import Any
 
-from ._replication import _POLL_S, _STALL_S, RecoveryFailed, _body, _deadline, _sync
+from ._replication import _POLL_S, _STALL_S, RecoveryFailed, _body, _deadline, _is_in_sync, _sync
 from .errors import ClusterError, TimedOut
 
 
@@ -36,7 +36,7 @@ class Archives:
         """Replicates a guest to a bucket, or changes the given settings. `wait` waits for a recovery point."""
         status = dict(self._ask("PUT", _target(guest), _body(to=url, rpo_s=rpo_s, keep_s=keep_s, quiesce=quiesce)))
         deadline, healthy_at = _deadline(timeout), time.monotonic()
-        while wait and status["state"] not in ("replicating", "guest_off"):
+        while wait and not _is_in_sync(status):
             if status["state"] in ("syncing", "paused"):
                 healthy_at = time.monotonic()
             if time.monotonic() - healthy_at > _STALL_S:

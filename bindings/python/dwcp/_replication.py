@@ -36,6 +36,10 @@ def _deadline(timeout: float | None) -> float:
     return float("inf") if timeout is None else time.monotonic() + timeout
 
 
+def _is_in_sync(status: Mapping[str, Any]) -> bool:
+    return bool(status["state"] == "replicating" or (status["state"] == "guest_off" and not status["problem"]))
+
+
 def _sync(ask: Callable[[str, str, Mapping[str, Any] | None], Any], guest: str, body: Mapping[str, Any],
           timeout: float | None) -> dict[str, Any]:
     deadline = _deadline(timeout)
@@ -91,7 +95,7 @@ class Replication:
         """Waits until the replica is in sync. Raises ClusterError if replication fails for 30 s."""
         healthy_at, compared_max, is_retrying = time.monotonic(), 0, False
         for status in self._poll(guest, _deadline(timeout)):
-            if status["state"] in ("replicating", "guest_off") and status["point_count"] and not (
+            if _is_in_sync(status) and status["point_count"] and not (
                     status["verifying"] or status.get("damaged_bytes")):
                 break
             # A retry shows as syncing, even if it fails at the same place.

@@ -7,6 +7,7 @@
 
 #include <fstream>
 
+#include "engine/replication/stopped_errors.hpp"
 #include "hypervisor/libvirt/image_header.hpp"
 #include "hypervisor/libvirt/objections.hpp"
 
@@ -20,7 +21,7 @@ constexpr std::size_t qcow2_version_at = 4, qcow2_incompatible_at = 72;
 constexpr std::uint64_t qcow2_external_data = 4;
 
 [[noreturn]] void refuse_stopped(const std::string& target, const std::string& reason) {
-  throw Error(Errc::refused,
+  throw Error(replication::unreadable_while_stopped,
               "disk " + target + " " + reason +
                   ", so it is replicated only while the guest runs; its last writes follow at the next start");
 }

@@ -13,7 +13,7 @@ struct DiskFiles {
   std::vector<fs::path> paths = {};  // all of them
 };
 
-// `disk` has its path. Throws Error(refused) if only a running QEMU can read it.
+// `disk` has its path. Throws Error(unreadable_while_stopped) if only a running QEMU can read it.
 DiskFiles files_of(const Definition& definition, const Disk& disk);
 // Throws Error(ownership_conflict) if a QEMU program has the file open for writing, also on another host of a file
 // system with locks.

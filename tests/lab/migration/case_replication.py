@@ -270,6 +270,7 @@ def disks_and_firmware(short):
         foreign.write_text("another file")
         lab.a.virsh("destroy", VM)
         wait_for(a, "the guest to be off", lambda it: it["state"] == "guest_off")
+        wait_for(a, "the network disk to be reported", lambda it: it["rpo_missed"] and "vdd" in it["problem"])
         dwcp(b, "failover", VM, "--point", point)
         lab.b.virsh("suspend", VM)
         expect(foreign.read_text() == "another file", "the failover overwrote a file")

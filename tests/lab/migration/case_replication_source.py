@@ -91,10 +91,9 @@ def shutdown(short: bool) -> str:
         host.run(["kill", "-CONT", reader])
 
         def is_whole() -> bool:
-            written = [host.run(["qemu-io", "-r", "-U", "-f", kind, replica, "-c", f"read -P 8 {at} 64k"],
-                                check=False).returncode == 0
-                       for replica, kind, at in zip(files_of(b.host, ".dwcp-replica-*"), ("qcow2", "raw"), ("2M", "15M"))]
-            return all(written)
+            places = zip(files_of(b.host, ".dwcp-replica-*"), ("qcow2", "raw"), ("2M", "15M"))
+            return all(host.run(["qemu-io", "-r", "-U", "-f", kind, replica, "-c", f"read -P 8 {at} 64k"],
+                                check=False).returncode == 0 for replica, kind, at in places)
         wait_until(is_whole, 60, "the writes of the short run on both disks", step=0.5)
         sync(a, b, "a start during a round")
 

@@ -1,4 +1,5 @@
 #include "engine/replication/snapshot_pass.hpp"
+#include "engine/replication/stopped_errors.hpp"
 #include "tests/unit/engine/replication/source/loop_harness.hpp"
 
 namespace dwcp::replication::source_tests {
@@ -19,6 +20,7 @@ struct DigestSink final : LoopHarness, PassSink {
   }
   Task<Progress> advance() override {
     check_reachable();
+    if (before_pass) co_await before_pass();
     SnapshotPass pass(platform, hypervisor(), source, *this);
     co_await pass.run(SnapshotPass::Series::replica, stored.mark, stored.mark);
     stored = source.last_snapshot;
@@ -35,6 +37,7 @@ struct DigestSink final : LoopHarness, PassSink {
   bool is_full() const override { return false; }
 
   bool is_down = false;
+  std::function<Task<void>()> before_pass;
   Instant stored;
   std::uint64_t seen = 0;
   std::vector<std::uint64_t> points;
@@ -189,6 +192,39 @@ TEST(ReplicationLoop, ASyncFailsWhenRoundsKeepFailing) {
     co_await it.wait(3s);
     EXPECT_EQ(it.state_of(request), failed);
     EXPECT_EQ(it.loop.find_sync(request)->problem, "the sink is down");
+  });
+}
+
+TEST(ReplicationLoop, ASyncFailsWhenAFirstCopyKeepsFailingMidway) {
+  with_loop<DigestSink>([](DigestSink& it) -> Task<void> {
+    co_await it.wait(1s);
+    it.before_pass = [&it]() -> Task<void> {
+      it.source.status.state = SourceState::syncing;
+      co_await it.wait(3s);
+      throw Error(Errc::storage_full, "no space");
+    };
+    const std::uint64_t request = it.loop.request_sync(false);
+    co_await it.wait(45s);
+    EXPECT_EQ(it.state_of(request), failed);
+  });
+}
+
+TEST(ReplicationLoop, AStoppedGuestThatCannotBeReadIsOffAndMissesItsRpo) {
+  with_loop<DigestSink>([](DigestSink& it) -> Task<void> {
+    co_await it.wait(1s);
+    it.host.destroy(it.vm);
+    it.before_pass = []() -> Task<void> { throw Error(unreadable_while_stopped, "a network disk"); };
+    const std::uint64_t last = it.loop.request_sync(true);
+    co_await it.wait(1s);
+    EXPECT_EQ(it.state_of(last), failed);
+    co_await it.wait(20s);
+    EXPECT_EQ(it.loop.status().state, SourceState::guest_off);
+    EXPECT_EQ(it.loop.status().problem, "a network disk");
+    EXPECT_TRUE(it.loop.status().rpo_missed);
+    it.before_pass = nullptr;
+    it.host.boot(it.vm);
+    co_await it.wait(9s);
+    EXPECT_EQ(it.loop.status().state, SourceState::replicating);
   });
 }
 
