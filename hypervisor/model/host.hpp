@@ -12,6 +12,8 @@
 namespace dwcp::model {
 
 enum class ImageOperation { read, write, flush };
+// With the guest's first contents; to half the size; one block in place; the next read only.
+enum class Tampering { replace, cut, remove, change, misread };
 
 // Connects one host's replication to a simulated disk and to a checker. Digests cover all disks of a guest.
 class DiskWorld {
@@ -113,6 +115,8 @@ class GuestHost {
   void lose_unflushed();
   // Silently damages one block of each disk of the guest's replica, if there is one.
   void corrupt_replica(const VmId& vm);
+  // As a person or a script would, to all images of the guest's replica. Returns false if there are none.
+  bool tamper_with_replica(const VmId& vm, Tampering how);
 
   void set_answers(Answers answers);
   Answers answers() const;

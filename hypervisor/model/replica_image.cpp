@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <utility>
 
 namespace dwcp::model {
 
@@ -76,6 +77,7 @@ void ReplicaImage::read(std::uint64_t offset, MutableByteSpan into) const {
     const std::uint64_t page = (offset + at) / page_size.value;
     generate(page, number_at(page), into.subspan(at));
   }
+  if (!into.empty() && std::exchange(misread_, false)) into.back() ^= std::byte{1};
 }
 
 void ReplicaImage::write(std::uint64_t offset, std::uint64_t length, ByteSpan data) {

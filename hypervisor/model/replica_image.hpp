@@ -28,6 +28,8 @@ class ReplicaImage {
   void lose_unflushed(Random& random);
   // Damages the last page, without counting as a change.
   void corrupt();
+  // The next read() has a wrong bit.
+  void misread_once() { misread_ = true; }
   // They stand for a file's inode and modification time.
   std::uint64_t file() const { return file_; }
   std::uint64_t changes() const { return changes_; }
@@ -45,6 +47,7 @@ class ReplicaImage {
   DiskImage blocks_;
   Bytes size_;
   std::uint64_t nonzero_blocks_, file_ = 1, changes_ = 1;
+  mutable bool misread_ = false;
   std::map<std::uint64_t, Writes> mixed_;           // by block: the numbers of its pages, if they differ
   std::map<std::uint64_t, std::uint32_t> flushed_;  // by page: the durable number, if it was written since
 };

@@ -9,9 +9,13 @@ std::optional<Duration> RecoveredDisks::on_recovery(Duration now, const Recovery
   const std::string subject = "VM '" + recovery.vm + "': " + recovery.what;
   const auto match = std::ranges::find(states.rbegin(), states.rend(), recovery.digest, &DiskState::digest);
   if (match == states.rend()) {
-    violated(now, subject + " has disks that the source never had at one instant");
+    if (!stale_states_[recovery.vm].contains(recovery.digest))
+      violated(now, subject + " has disks that the source never had at one instant");
     return {};
   }
+  if (recovery.not_before &&
+      std::ranges::find(states.rbegin(), match, *recovery.not_before, &DiskState::digest) != match)
+    violated(now, subject + " has an older recovery point than the newest intact one");
   if (match == states.rbegin()) return Duration(0);
   const Duration first_missing = match.base()->from, loss = std::max(Duration(0), recovery.as_of - first_missing);
   if (first_missing < recovery.reported)

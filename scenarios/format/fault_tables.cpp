@@ -274,9 +274,12 @@ DWCP_TABLE(RandomFaults) {
           .required("until", &RandomFaults::until, "All faults start before this time.")
           .optional("count_min", &RandomFaults::count_min, "Minimum number of faults.", Range{0, 1000})
           .optional("count_max", &RandomFaults::count_max, "Maximum number of faults.", Range{0, 1000})
-          .optional("kinds", &RandomFaults::kinds,
-                    "The kinds to draw from; `cut`, `flap`, `kill` and `crash` by default. `restore_state` hits one "
-                    "host per run. `full` is `storage` with `full_for`.")
+          .optional(
+              "kinds", &RandomFaults::kinds,
+              "The kinds to draw from; `cut`, `flap`, `kill` and `crash` by default. `restore_state` hits one "
+              "host per run. `full` is `storage` with `full_for`. `clock` steps a clock by up to 30 days, and back. "
+              "`wrong_read` and `denied_delete` are `buckets` faults; for a VM with a replica, `wrong_read` is "
+              "`tamper` with `misread`. `returning_writer` hits the first host of a replicated VM.")
           .optional("outage_max", &RandomFaults::outage_max,
                     "Maximum time until a link is restored, an agent or machine restarts, or memory pressure ends.");
   return table;
@@ -288,6 +291,8 @@ DWCP_TABLE(AddressFault);
 DWCP_TABLE(ExpireFault);
 DWCP_TABLE(FenceFault);
 DWCP_TABLE(BucketFault);
+DWCP_TABLE(TamperFault);
+DWCP_TABLE(ReturningWriterFault);
 DWCP_TABLE(QemuCrashFault);
 DWCP_TABLE(VirshFault);
 
@@ -296,35 +301,37 @@ DWCP_TABLE(Fault) {
       ObjectTable<Fault>("fault", "An injected fault.")
           .optional("at", &Fault::at, "Time from the start of the run. Required except for `random` and `rare`.",
                     OrTimeOfDay{})
-          .one_of(&Fault::what, Case<CutFault>{"cut", "A link goes down."},
-                  Case<FlapFault>{"flap", "A link goes down and up."},
-                  Case<LinkChange>{"change", "A link's properties change."},
-                  Case<PartitionFault>{"partition", "Some hosts and switches are cut off from all others."},
-                  Case<KillFault>{"kill", "An agent is killed; its writes survive, synced or not."},
-                  Case<CrashFault>{
-                      "crash", "A machine's agent crashes and unsynced writes are lost; the modelled guests survive."},
-                  Case<StorageFault>{"storage", "Storage fills up, slows down or tears writes."},
-                  Case<RdmaFault>{"rdma_down", "An RDMA adapter fails."},
-                  Case<ClockFault>{"clock", "A clock is wrong."},
-                  Case<MemoryFault>{"memory", "A host is short of memory."},
-                  Case<ByzantineFault>{"byzantine", "A host shows Byzantine behaviour."},
-                  Case<RareFault>{"rare", "Triggers rare code paths, chosen by the seed."},
-                  Case<RandomFaults>{"random",
-                                     "Random cuts, flaps, kills, crashes and memory pressure, chosen by the seed."},
-                  Case<PowerFault>{"power",
-                                   "A machine loses power, and with it its agent, unsynced writes and guest memory. "
-                                   "Its guests restart when power returns; the agents handle protected guests."},
-                  Case<HypervisorFault>{"hypervisor", "A hypervisor answers late, or not at all."},
-                  Case<DestroyFault>{"destroy", "A guest is forcibly powered off."},
-                  Case<LoseFault>{"lose", "Hosts fail permanently, and an operator confirms it."},
-                  Case<RebootFault>{"reboot", "An orderly reboot."},
-                  Case<RestoreFault>{"restore_state", "A state directory is restored from a backup."},
-                  Case<AddressFault>{"readdress", "An agent's address changes."},
-                  Case<ExpireFault>{"expire", "A host's certificate expires."},
-                  Case<FenceFault>{"fence_down", "A fence device fails."},
-                  Case<QemuCrashFault>{"qemu_crash", "A guest's QEMU crashes."},
-                  Case<VirshFault>{"virsh", "An operator uses `virsh` without telling the agents."},
-                  Case<BucketFault>{"buckets", "Requests to object storage fail."});
+          .one_of(
+              &Fault::what, Case<CutFault>{"cut", "A link goes down."},
+              Case<FlapFault>{"flap", "A link goes down and up."},
+              Case<LinkChange>{"change", "A link's properties change."},
+              Case<PartitionFault>{"partition", "Some hosts and switches are cut off from all others."},
+              Case<KillFault>{"kill", "An agent is killed; its writes survive, synced or not."},
+              Case<CrashFault>{"crash",
+                               "A machine's agent crashes and unsynced writes are lost; the modelled guests survive."},
+              Case<StorageFault>{"storage", "Storage fills up, slows down or tears writes."},
+              Case<RdmaFault>{"rdma_down", "An RDMA adapter fails."}, Case<ClockFault>{"clock", "A clock is wrong."},
+              Case<MemoryFault>{"memory", "A host is short of memory."},
+              Case<ByzantineFault>{"byzantine", "A host shows Byzantine behaviour."},
+              Case<RareFault>{"rare", "Triggers rare code paths, chosen by the seed."},
+              Case<RandomFaults>{"random",
+                                 "Random cuts, flaps, kills, crashes and memory pressure, chosen by the seed."},
+              Case<PowerFault>{"power",
+                               "A machine loses power, and with it its agent, unsynced writes and guest memory. "
+                               "Its guests restart when power returns; the agents handle protected guests."},
+              Case<HypervisorFault>{"hypervisor", "A hypervisor answers late, or not at all."},
+              Case<DestroyFault>{"destroy", "A guest is forcibly powered off."},
+              Case<LoseFault>{"lose", "Hosts fail permanently, and an operator confirms it."},
+              Case<RebootFault>{"reboot", "An orderly reboot."},
+              Case<RestoreFault>{"restore_state", "A state directory is restored from a backup."},
+              Case<AddressFault>{"readdress", "An agent's address changes."},
+              Case<ExpireFault>{"expire", "A host's certificate expires."},
+              Case<FenceFault>{"fence_down", "A fence device fails."},
+              Case<QemuCrashFault>{"qemu_crash", "A guest's QEMU crashes."},
+              Case<VirshFault>{"virsh", "An operator uses `virsh` without telling the agents."},
+              Case<BucketFault>{"buckets", "Requests to object storage fail."},
+              Case<TamperFault>{"tamper", "Somebody damages a replica's images, or an object in a bucket."},
+              Case<ReturningWriterFault>{"returning_writer", "A host that seemed lost writes to its buckets again."});
   return table;
 }
 

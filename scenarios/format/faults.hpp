@@ -135,6 +135,19 @@ struct FenceFault {
 struct BucketFault {
   Fraction errors{0}, cuts{0};
   std::optional<Duration> lasting;
+  Fraction wrong_reads{0}, denied_deletes{0};
+  bool immutable = false, full = false;
+  std::string host = {};  // whose requests; empty: all
+};
+enum class TamperKind { replace, cut, remove, change, misread };
+struct TamperFault {
+  std::string vm;
+  TamperKind how = TamperKind::change;
+  bool bucket = false;  // instead of the replica
+};
+struct ReturningWriterFault {
+  std::string host;
+  Duration lasting = std::chrono::seconds(60), rejoin_after = std::chrono::seconds(20);
 };
 struct QemuCrashFault {
   std::string vm;
@@ -160,7 +173,12 @@ enum class RandomKind {
   qemu_crash,
   virsh,
   fence_down,
-  full
+  full,
+  tamper,
+  clock,
+  wrong_read,
+  denied_delete,
+  returning_writer
 };
 struct RandomFaults {
   Duration from{0}, until{0};
@@ -173,7 +191,7 @@ struct Fault {
   std::variant<CutFault, FlapFault, LinkChange, PartitionFault, KillFault, CrashFault, StorageFault, RdmaFault,
                ClockFault, MemoryFault, ByzantineFault, RareFault, RandomFaults, PowerFault, HypervisorFault,
                DestroyFault, LoseFault, RebootFault, RestoreFault, AddressFault, ExpireFault, FenceFault,
-               QemuCrashFault, VirshFault, BucketFault>
+               QemuCrashFault, VirshFault, BucketFault, TamperFault, ReturningWriterFault>
       what;
 
   template <class Kind>
@@ -196,9 +214,14 @@ struct Choices<scenarios::Word> {
 };
 template <>
 struct Choices<scenarios::RandomKind> {
-  static constexpr std::array<std::string_view, 15> names{
-      "cut",           "flap",      "kill",   "crash",      "memory", "power",      "hypervisor", "reboot",
-      "restore_state", "readdress", "expire", "qemu_crash", "virsh",  "fence_down", "full"};
+  static constexpr std::array<std::string_view, 20> names{
+      "cut",    "flap",          "kill",      "crash",      "memory",        "power",           "hypervisor",
+      "reboot", "restore_state", "readdress", "expire",     "qemu_crash",    "virsh",           "fence_down",
+      "full",   "tamper",        "clock",     "wrong_read", "denied_delete", "returning_writer"};
+};
+template <>
+struct Choices<scenarios::TamperKind> {
+  static constexpr std::array<std::string_view, 5> names{"replace", "cut", "delete", "change", "misread"};
 };
 template <>
 struct Choices<scenarios::VirshCommand> {

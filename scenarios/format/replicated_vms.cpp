@@ -36,6 +36,15 @@ std::set<std::string> replicated_vms(const Scenario& scenario) {
   return vms;
 }
 
+std::vector<const ReplicationKeys*> replication_settings(const Scenario& scenario, const std::string& vm) {
+  std::vector<const ReplicationKeys*> settings;
+  if (const auto& keys = scenario.vms.at(vm).replicate) settings.push_back(&*keys);
+  for (const Event& event : scenario.events)
+    if (const auto* replicate = event.as<ReplicateEvent>(); replicate && replicate->vm == vm)
+      settings.push_back(replicate);
+  return settings;
+}
+
 std::vector<model::DiskConfig> modelled_disks(const Vm& vm) {
   std::vector<model::DiskConfig> disks;
   for (const auto& [name, disk] : vm.disks) {
@@ -82,6 +91,10 @@ std::vector<Problem> problems_of_replication(const Scenario& scenario, const Doc
       report("/events/" + std::to_string(i),
              (vm->empty() ? "no VM is" : "VM '" + *vm + "' is never") + " replicated; add 'replicate' to the VM");
   }
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i)
+    if (const auto* tamper = scenario.faults[i].as<TamperFault>();
+        tamper && scenario.vms.contains(tamper->vm) && !replicated.contains(tamper->vm))
+      report("/faults/" + std::to_string(i), "VM '" + tamper->vm + "' is never replicated; add 'replicate' to the VM");
   return problems;
 }
 

@@ -57,11 +57,45 @@ DWCP_TABLE(ReplicateEvent) {
 
 DWCP_TABLE(BucketFault) {
   static const auto table =
-      ObjectTable<BucketFault>("buckets", "Requests to all buckets fail at random.")
+      ObjectTable<BucketFault>("buckets", "Requests to all buckets fail, or get wrong responses.")
           .optional("errors", &BucketFault::errors, "Share of requests that get status 503.")
           .optional("cuts", &BucketFault::cuts,
                     "Share of requests whose connection is cut. Half still take effect, some seconds later at most.")
+          .optional("wrong_reads", &BucketFault::wrong_reads,
+                    "Share of downloads that have a wrong bit, are short or empty, return another object, or get "
+                    "status 404. The stored object is intact.")
+          .optional("denied_deletes", &BucketFault::denied_deletes, "Share of deletions that are denied.")
+          .optional("immutable", &BucketFault::immutable, "No object can be replaced or deleted.")
+          .optional("full", &BucketFault::full, "Uploads fail, because the quota is reached.")
+          .optional("host", &BucketFault::host, "Only the requests of this host are affected.", StandsFor{a_host})
           .optional("for", &BucketFault::lasting, "The duration; until the end by default.");
+  return table;
+}
+
+DWCP_TABLE(TamperFault) {
+  static const auto table =
+      ObjectTable<TamperFault>("tamper", "Stored data changes without the agents being told.")
+          .required("vm", &TamperFault::vm, "The VM. Nothing happens while it has no replica or objects.",
+                    StandsFor{a_vm})
+          .optional("how", &TamperFault::how,
+                    "`replace`: with old contents; `cut`: to half the size; `delete`; `change`: one block, in place; "
+                    "`misread`: the next read is wrong, and the data stays intact.")
+          .optional("bucket", &TamperFault::bucket,
+                    "Hits one of its packs or points in a bucket, instead of its replica's images.")
+          .shorthand("vm");
+  return table;
+}
+
+DWCP_TABLE(ReturningWriterFault) {
+  static const auto table =
+      ObjectTable<ReturningWriterFault>(
+          "returning_writer",
+          "A host loses its links and its buckets, and its guests keep running. It reaches the buckets again before "
+          "the cluster. A guest that a `failover` event starts meanwhile runs twice until the host rejoins.")
+          .required("host", &ReturningWriterFault::host, "The host.", StandsFor{a_host})
+          .optional("for", &ReturningWriterFault::lasting, "The time until it reaches the buckets again.")
+          .optional("rejoin_after", &ReturningWriterFault::rejoin_after, "The time from then until its links are back.")
+          .shorthand("host");
   return table;
 }
 

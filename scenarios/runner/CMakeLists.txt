@@ -1,6 +1,6 @@
 # From scenarios to results. The simulated world needs ns-3; without it only live worlds run.
 if(TARGET dwcp::sim)
-  set(simulation link_load.cpp link_series.cpp link_totals.cpp sim_availability.cpp sim_buckets.cpp sim_edge.cpp sim_faults.cpp sim_fencing.cpp sim_guests.cpp sim_host.cpp sim_link_faults.cpp sim_links.cpp sim_releases.cpp sim_replication.cpp sim_series.cpp simulation.cpp traffic.cpp)
+  set(simulation archive_audit.cpp link_load.cpp link_series.cpp link_totals.cpp sim_availability.cpp sim_buckets.cpp sim_edge.cpp sim_faults.cpp sim_fencing.cpp sim_guests.cpp sim_host.cpp sim_link_faults.cpp sim_links.cpp sim_releases.cpp sim_replication.cpp sim_series.cpp simulation.cpp traffic.cpp)
   set(simulator dwcp::sim)
 else()
   set(simulation no_simulator.cpp)

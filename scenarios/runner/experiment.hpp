@@ -152,7 +152,8 @@ class Experiment {
             &rules_,
             &registry_,
             &protected_runs_,
-            &replication_.checker()};
+            &replication_.checker(),
+            &replication_.points_kept()};
   }
 
   const Scenario& scenario_;

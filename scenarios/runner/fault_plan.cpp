@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/archive/url.hpp"
 #include "engine/base/random.hpp"
 #include "scenarios/format/expand.hpp"
 #include "scenarios/format/operations.hpp"
@@ -56,6 +57,10 @@ class Draw {
         drawn.push_back(shortage(at, outage));
       else if (kind == RandomKind::hypervisor)
         drawn.push_back(bad_answers(at, outage));
+      else if (kind == RandomKind::clock)
+        drawn.push_back(clock_step(at, outage));
+      else if (is_about_recovery_points(kind))
+        add_recovery_point_fault(drawn, kind, at, outage);
       else if (kind != RandomKind::cut && kind != RandomKind::flap)
         drawn.push_back(operation(kind, at, outage));
       else if (!scenario_.topology.links.empty())
@@ -101,6 +106,46 @@ class Draw {
     if (kind != RandomKind::virsh) return {at, KillFault{{host, outage}}};
     if (random_.chance(0.5)) return {at, VirshFault{VirshCommand::migrate, vm, host, {}}};
     return {at, VirshFault{VirshCommand::shutdown, vm, "", outage}};
+  }
+
+  Fault clock_step(Duration at, Duration lasting) {
+    const std::vector<Duration> steps{std::chrono::seconds(5), std::chrono::minutes(2), std::chrono::hours(3),
+                                      std::chrono::days(30)};
+    ClockFault step{any_host(), {}, {}, {}, lasting};
+    const Duration size = any_of(steps);
+    (random_.chance(0.5) ? step.ahead : step.behind) = size;
+    return {at, step};
+  }
+
+  static bool is_about_recovery_points(RandomKind kind) {
+    return kind == RandomKind::tamper || kind == RandomKind::wrong_read || kind == RandomKind::denied_delete ||
+           kind == RandomKind::returning_writer;
+  }
+
+  // For one of the VMs that are replicated from the start.
+  void add_recovery_point_fault(std::vector<Fault>& drawn, RandomKind kind, Duration at, Duration outage) {
+    std::vector<std::string> replicated;
+    for (const auto& [name, vm] : scenario_.vms)
+      if (vm.replicate) replicated.push_back(name);
+    if (replicated.empty()) return;
+    const std::string name = any_of(replicated);
+    const Vm& vm = scenario_.vms.at(name);
+    const bool bucket = archive::is_url(vm.replicate->to);
+    if (kind == RandomKind::returning_writer) {
+      drawn.push_back({at, ReturningWriterFault{vm.host, outage}});
+    } else if (kind == RandomKind::tamper) {
+      const std::vector kinds{TamperKind::replace, TamperKind::cut, TamperKind::remove, TamperKind::change};
+      drawn.push_back({at, TamperFault{name, any_of(kinds), bucket}});
+    } else if (kind == RandomKind::wrong_read && !bucket) {
+      drawn.push_back({at, TamperFault{name, TamperKind::misread}});
+    } else {
+      BucketFault fault{.lasting = outage};
+      const std::vector shares{0.125, 0.5, 1.0};
+      const Fraction share{any_of(shares)};
+      (kind == RandomKind::wrong_read ? fault.wrong_reads : fault.denied_deletes) = share;
+      fault.immutable = kind == RandomKind::denied_delete && random_.chance(0.5);
+      drawn.push_back({at, fault});
+    }
   }
 
   Fault bad_answers(Duration at, Duration lasting) {
@@ -279,6 +324,12 @@ class Planner {
   }
   void plan(Duration at, const QemuCrashFault& fault) { act(at, fault); }
   void plan(Duration at, const BucketFault& fault) { act(at, fault); }
+  void plan(Duration at, const TamperFault& fault) { act(at, fault); }
+  void plan(Duration at, const ReturningWriterFault& fault) {
+    act(at, IsolateWriter{fault.host});
+    act(at, BucketFault{.errors = Fraction{1}, .lasting = fault.lasting, .host = fault.host});
+    cut(at, links_out_of(topology_, {fault.host}), fault.lasting + fault.rejoin_after);
+  }
   void plan(Duration at, const VirshFault& fault) {
     act(at, fault);
     if (fault.lasting)
@@ -347,6 +398,10 @@ std::string describe(const FaultAction& fault, const Topology& topology) {
     }
     std::string operator()(const QemuCrashFault& a) const { return "crash the QEMU of " + a.vm; }
     std::string operator()(const BucketFault&) const { return "fail requests to buckets"; }
+    std::string operator()(const TamperFault& a) const {
+      return std::string(word_of(a.how)) + (a.bucket ? " an object of " : " the replica of ") + a.vm;
+    }
+    std::string operator()(const IsolateWriter& a) const { return "isolate " + a.host; }
     std::string operator()(const VirshFault& a) const {
       return "virsh " + std::string(word_of(a.command)) + " " + a.vm + (a.host.empty() ? "" : " " + a.host);
     }

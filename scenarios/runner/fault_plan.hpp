@@ -108,11 +108,16 @@ struct InstallCertificate {
   std::optional<Duration> expires;  // from the beginning of the run; none: after the usual lifetime
 };
 
+// Nobody can tell any more whether the host's guests run.
+struct IsolateWriter {
+  std::string host;
+};
+
 struct FaultAction {
   Duration at{0};
   std::variant<CutLink, RestoreLink, ChangeLink, EndProcess, StartProcess, ChangeStorage, SetClock, SetMemory,
                SetHonesty, SwitchRdma, LosePower, SetAnswers, RestartHypervisor, DestroyGuest, LoseHost, ConfirmLoss,
-               HostStep, InstallCertificate, BucketFault, QemuCrashFault, VirshFault>
+               HostStep, InstallCertificate, BucketFault, QemuCrashFault, VirshFault, TamperFault, IsolateWriter>
       action;
 };
 

@@ -35,6 +35,8 @@ void ReplicationTracker::configured(const std::string& vm, Duration rpo, Duratio
   Replicated& guest = guests_.at(vm);
   guest.rpo = rpo;
   guest.max_data_loss = max_data_loss;
+  points_kept_.forget(vm, guest.replica);
+  guest.applied.reset();
   if (rpo == Duration(0)) guest.replica.clear();
 }
 
@@ -50,6 +52,9 @@ void ReplicationTracker::on_guest(const GuestChange& change) {
     ++metrics_["failovers.completed"];
     raise("failover.recovery_s", change.time - guest.stopped.value_or(change.time));
   }
+  if (guest.host != change.host) guest.applied.reset();
+  points_kept_.forget(change.vm, change.host);
+  guest.replaced.erase(change.host);
   guest.host = change.host;
   guest.stopped.reset();
   if (guest.replica == change.host) guest.replica.clear();
@@ -68,8 +73,8 @@ void ReplicationTracker::heard(const std::string& vm, const std::string& host, c
     guest.newest = std::chrono::milliseconds(integer_field(record, "time_ms")) - clock_offset;
   } else if (record.name == "replication.promoted") {
     // The point was dated by one of the two offsets, if the clock was set since.
-    guest.promoted_point =
-        std::chrono::milliseconds(integer_field(record, "point_ms")) - std::max(guest.clock_offset, clock_offset);
+    guest.promoted_point = std::chrono::milliseconds(integer_field(record, "point_ms")) -
+                           std::max(guest.clock_offset, clock_offset) - (clock_ahead_ - clock_behind_);
   } else if (record.name == "replication.rpo_missed") {
     ++metrics_["replication.rpo_misses"];
   } else if (record.name == "replication.resync") {
@@ -86,7 +91,8 @@ void ReplicationTracker::drill_ended(const std::string& vm, const std::string& h
   const auto digest = std::exchange(guest.drill, std::nullopt);
   if (!digest || (guest.corrupted && !passed)) return;
   const Duration now = record.time.time_since_epoch(), recovery(integer_field(record, "recovery_ns"));
-  const Duration began = now - recovery, reported = began - Duration(integer_field(record, "age_ns"));
+  const Duration began = now - recovery;
+  const Duration reported = began - Duration(integer_field(record, "age_ns")) - (clock_ahead_ - clock_behind_);
   const auto age = checker_.on_recovery(now, {vm, "the drill on " + host, *digest, reported, began});
   if (!passed) return;
   raise("drill.recovery_s", recovery);
@@ -97,19 +103,60 @@ void ReplicationTracker::corrupted(const std::string& vm) {
   if (follows(vm)) guests_.at(vm).corrupted = true;
 }
 
-// Between the first copy and a failover, the engine flushes the images only when it has applied a whole recovery point.
-void ReplicationTracker::flushed(const std::string& vm, const std::string& host, Duration now, std::uint64_t digest) {
-  const Replicated& guest = guests_.at(vm);
-  if (guest.replica == host && !guest.corrupted && !guest.stopped && !guest.manual)
-    checker_.on_recovery(now, {vm, "the replica on " + host, digest});
+void ReplicationTracker::tampered(const std::string& vm, bool lasting) {
+  if (lasting) guests_.at(vm).tampered = true;
 }
 
-void ReplicationTracker::promoted(const std::string& vm, const std::string& host, Duration now, std::uint64_t digest) {
+void ReplicationTracker::clock_stepped(Duration date_offset) {
+  clock_behind_ = std::min(clock_behind_, date_offset);
+  clock_ahead_ = std::max(clock_ahead_, date_offset);
+}
+
+void ReplicationTracker::written(const std::string& vm, const std::string& host, Duration time, std::uint64_t digest) {
+  if (guests_.at(vm).replaced.contains(host))
+    checker_.on_stale_write(vm, digest);
+  else
+    checker_.on_write(vm, time, digest);
+}
+
+// Damage to the images affects every point, because earlier ones are stored as differences.
+void ReplicationTracker::listed(const std::string& vm, const std::string& host, Duration now,
+                                const std::set<std::int64_t>& points, Duration keep) {
+  const Replicated& guest = guests_.at(vm);
+  if (guest.corrupted || guest.tampered || guest.manual)
+    points_kept_.forget(vm, host);
+  else
+    points_kept_.on_listing(now, vm, host, points, keep);
+}
+
+bool ReplicationTracker::archived(const std::string& vm, const std::string& host, Duration now) {
+  Replicated& guest = guests_.at(vm);
+  if (!guest.replaced.contains(host))
+    guest.successor_archived = true;
+  else if (guest.successor_archived)
+    points_kept_.on_stale_point(now, vm, host);
+  return host == guest.host;
+}
+
+// Between the first copy and a failover, the engine flushes the images only when it has applied a whole recovery point.
+void ReplicationTracker::flushed(const std::string& vm, const std::string& host, Duration now, std::uint64_t digest) {
+  Replicated& guest = guests_.at(vm);
+  if (guest.replica != host || guest.corrupted || guest.tampered || guest.stopped || guest.manual) return;
+  checker_.on_recovery(now, {vm, "the replica on " + host, digest});
+  guest.applied = digest;
+}
+
+void ReplicationTracker::promoted(const std::string& vm, const std::string& host, Duration now, std::uint64_t digest,
+                                  bool newest) {
   Replicated& guest = guests_.at(vm);
   guest.promoted_on = host;
-  const auto loss =
-      checker_.on_recovery(now, {vm, "the failover to " + host, digest, guest.promoted_point,
-                                 guest.stopped.value_or(now), guest.manual ? Duration(0) : guest.max_data_loss});
+  guest.replaced.insert(guest.host);
+  guest.replaced.erase(host);
+  guest.successor_archived = false;
+  const bool intact = guest.replica == host && !guest.corrupted && !guest.tampered;
+  const auto loss = checker_.on_recovery(
+      now, {vm, "the failover to " + host, digest, guest.promoted_point, guest.stopped.value_or(now),
+            guest.manual ? Duration(0) : guest.max_data_loss, newest && intact ? guest.applied : std::nullopt});
   if (loss) raise("failover.data_loss_s", *loss);
 }
 

@@ -1,8 +1,8 @@
 // The object storage of a simulated world. It has a fixed latency and rate, and does not use the topology's links.
 #pragma once
 
-#include "engine/archive/format.hpp"
 #include "engine/archive/store.hpp"
+#include "scenarios/runner/archive_audit.hpp"
 #include "scenarios/runner/sim_guests.hpp"
 
 namespace dwcp::scenarios {
@@ -10,28 +10,42 @@ namespace dwcp::scenarios {
 class SimBuckets {
  public:
   // All references outlive this object.
-  SimBuckets(sim::World& world, const SimGuests::Hosts& hosts, RecoveredDisks& checker, std::uint64_t seed)
-      : world_(world), hosts_(hosts), checker_(checker), random_(seed, "buckets") {}
+  SimBuckets(const Scenario& scenario, const GuestIds& ids, sim::World& world, const SimGuests::Hosts& hosts,
+             ReplicationTracker& tracker, std::uint64_t seed)
+      : scenario_(scenario), ids_(ids), world_(world), hosts_(hosts), tracker_(tracker), random_(seed, "buckets") {}
 
   std::shared_ptr<archive::Store> store(const std::string& host, const std::string& url);
   void begin_fault(const BucketFault& fault);
+  // With one pack or point of the VM in each bucket that has any.
+  void tamper(const std::string& vm, TamperKind how);
 
  private:
   class HostStore;
-  using Objects = std::map<std::string, Slice>;
+  struct StoredBucket {
+    StoredBucket(const Scenario& scenario, const GuestIds& ids, ReplicationTracker& tracker, const std::string& url)
+        : audit(scenario, ids, tracker, url, objects) {}
 
-  bool draws(Fraction BucketFault::*share);
+    BucketObjects objects;
+    ArchiveAudit audit;
+    std::set<std::string> misread;  // objects whose next download is wrong
+  };
+  using TimedFault = std::pair<TimePoint, BucketFault>;  // with its end
+
+  StoredBucket& bucket(const std::string& url);
+  bool affects(const TimedFault& fault, const std::string& host) const;
+  bool holds(const std::string& host, bool BucketFault::*flag) const;
+  bool draws(const std::string& host, Fraction BucketFault::*share);
   // Runs `effect` at the server, even if the host dies meanwhile.
   Task<void> request(std::string host, Bytes size, std::function<void()> effect);
-  // After each commit and each deletion, every listed point must be complete.
-  void audit(const Objects& objects, const std::string& changed);
 
+  const Scenario& scenario_;
+  const GuestIds& ids_;
   sim::World& world_;
   const SimGuests::Hosts& hosts_;
-  RecoveredDisks& checker_;
+  ReplicationTracker& tracker_;
   Random random_;
-  std::map<std::string, Objects> buckets_;                 // by URL; names are without its prefix
-  std::vector<std::pair<TimePoint, BucketFault>> faults_;  // with their ends
+  std::map<std::string, StoredBucket> buckets_;  // by URL
+  std::vector<TimedFault> faults_;
 };
 
 }  // namespace dwcp::scenarios

@@ -96,6 +96,7 @@ void SimFaults::apply(const HostStep& a) {
       return;
     case Kind::restore_state:
       experiment_.same_registry().allow_rewrite();
+      experiment_.replication().points_kept().excuse_place(a.host);
       host.kill();
       return host.program().disk().restore(backups_.at({a.host, a.backup}));
     case Kind::change_address:
@@ -124,6 +125,21 @@ void SimFaults::apply(const VirshFault& a) {
   }
 }
 
+void SimFaults::apply(const TamperFault& a) {
+  if (a.bucket) return buckets_.tamper(a.vm, a.how);
+  using model::Tampering;
+  constexpr std::array kinds{Tampering::replace, Tampering::cut, Tampering::remove, Tampering::change,
+                             Tampering::misread};
+  for (const auto& [name, host] : hosts_)
+    if (host->guests().tamper_with_replica(VmId(a.vm), kinds.at(static_cast<std::size_t>(a.how))))
+      experiment_.replication().tampered(a.vm, a.how != TamperKind::misread);
+}
+
+void SimFaults::apply(const IsolateWriter& a) {
+  for (const VmId& vm : hosts_.at(a.host)->guests().guests())
+    if (experiment_.replication().follows(vm.text)) experiment_.expect_double(vm.text);
+}
+
 void SimFaults::apply(const SwitchRdma& a) {
   int& failures = adapter_failures_[a.host];
   failures += a.on ? -1 : 1;
@@ -133,6 +149,7 @@ void SimFaults::apply(const SwitchRdma& a) {
 void SimFaults::apply(const SetClock& a) {
   sim::Clock& clock = hosts_.at(a.host)->machine().clock();
   if (a.date_offset) clock.set_date_offset(*a.date_offset);
+  if (a.date_offset && world_.now() > TimePoint()) experiment_.replication().clock_stepped(*a.date_offset);
   if (a.drift_ppm) clock.set_drift(std::llround(*a.drift_ppm * 1000), world_.now());
 }
 
@@ -171,6 +188,8 @@ void SimFaults::apply(const ChangeStorage& a) {
   }
   disk.set_options(options);
   if (a.fault.full_for) disk.set_images_full(true);
+  if (a.fault.full_for || a.fault.capacity || a.fault.tear)
+    experiment_.replication().points_kept().excuse_place(a.host);
   if (a.fault.corrupt_cache) damage_cache(disk);
   if (const auto& vm = a.fault.corrupt_replica) {
     hosts_.at(a.host)->guests().corrupt_replica(VmId(*vm));

@@ -54,6 +54,8 @@ class SimFaults {
   void apply(const QemuCrashFault& a);
   void apply(const BucketFault& a) { buckets_.begin_fault(a); }
   void apply(const VirshFault& a);
+  void apply(const TamperFault& a);
+  void apply(const IsolateWriter& a);
   void reroute_later(std::size_t link);
 
   const Scenario& scenario_;

@@ -9,8 +9,8 @@ class SimReplication final : public model::DiskWorld {
  public:
   // All references outlive this object.
   SimReplication(const Scenario& scenario, sim::World& world, const SimGuests::Hosts& hosts, SimHost& host,
-                 ReplicationTracker& tracker)
-      : scenario_(scenario), world_(world), hosts_(hosts), host_(host), tracker_(tracker) {}
+                 const GuestIds& ids, ReplicationTracker& tracker)
+      : scenario_(scenario), world_(world), hosts_(hosts), host_(host), ids_(ids), tracker_(tracker) {}
 
   void heard(const platform::Record& record);  // of this host's agent
 
@@ -23,11 +23,13 @@ class SimReplication final : public model::DiskWorld {
 
  private:
   void compute_writes(const VmId& vm);
+  void audit_points(const std::string& vm);
 
   const Scenario& scenario_;
   sim::World& world_;
   const SimGuests::Hosts& hosts_;
   SimHost& host_;
+  const GuestIds& ids_;
   ReplicationTracker& tracker_;
 };
 

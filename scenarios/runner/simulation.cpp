@@ -128,7 +128,7 @@ class Simulation : private HostControl {
       if (!shared) shared = std::make_shared<model::Storage>();
       model::HostOptions options = guest_host_options(scenario_, name, job_.seed, shared);
       replication_[name] =
-          std::make_shared<SimReplication>(scenario_, world_, hosts_, *host, experiment_.replication());
+          std::make_shared<SimReplication>(scenario_, world_, hosts_, *host, ids_, experiment_.replication());
       options.disk_world = replication_[name];
       host->place(catalogue_, std::move(options));
       host->install(*provisioning_, ids_, knowledge_);
@@ -339,7 +339,7 @@ class Simulation : private HostControl {
   SimGuests guests_{scenario_, hosts_, link_faults_, experiment_};
   SimEdge edge_{scenario_, hosts_, link_faults_};
   SimFencing fencing_{scenario_, world_, hosts_, guests_, experiment_};
-  SimBuckets buckets_{world_, hosts_, experiment_.replication().checker(), job_.seed};
+  SimBuckets buckets_{scenario_, ids_, world_, hosts_, experiment_.replication(), job_.seed};
   SimReleases releases_{{scenario_, world_, hosts_, links_, guests_, fencing_, experiment_,
                          [this](const std::string& host) -> MemorySystem& { return provisioning_->system(host); }}};
   SimAvailability availability_{scenario_, hosts_, link_faults_, fencing_, experiment_};
