@@ -199,12 +199,16 @@ DWCP_TABLE(BucketSection) {
       ObjectTable<BucketSection>("bucket", "Object storage for recovery points (docs/object-storage.md).")
           .required("url", &BucketSection::url,
                     "`s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `az://CONTAINER/PREFIX`.")
-          .optional("endpoint", &BucketSection::endpoint, "The server's URL. Default: the provider's.")
-          .optional("region", &BucketSection::region, "The bucket's region. Default for S3: `us-east-1`.")
+          .optional(
+              "endpoint", &BucketSection::endpoint,
+              "The server's URL, optionally with the bucket's name before its host name. Default: the provider's.")
+          .optional("region", &BucketSection::region,
+                    "The bucket's region. Default for S3: `AWS_REGION`, or `us-east-1`.")
           .optional("key_file", &BucketSection::key_file,
                     "File with the encryption key: 64 hexadecimal digits. Other users must have no access to it.")
-          .optional("credentials_file", &BucketSection::credentials_file,
-                    "File with `NAME=VALUE` lines, read for each request. Default: the agent's environment.")
+          .optional(
+              "credentials_file", &BucketSection::credentials_file,
+              "File with `NAME=VALUE` lines, read for each request. Default: the agent's environment and `~/.aws`.")
           .optional("authorities", &BucketSection::authorities, "PEM file of the server's CA. Default: the system's.")
           .optional("place", &BucketSection::place, "Where its data resides, such as `[eu, paris]`, for `keep` rules.")
           .optional("rate_limit", &BucketSection::rate_limit, "Average upload rate of this host. Default: no limit.");

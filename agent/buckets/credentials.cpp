@@ -15,7 +15,18 @@ std::string trimmed(const std::string& text) {
 
 std::string unquoted(const std::string& text) {
   if (text.starts_with('"') || text.starts_with('\'')) return text.substr(1, text.find(text.front(), 1) - 1);
-  return trimmed(text.substr(0, text.find(" #")));
+  return trimmed(text.substr(0, std::min({text.find(" #"), text.find("\t#"), text.find(" ;")})));
+}
+
+std::string upper_case(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return text;
+}
+
+std::string without_prefix(const std::string& text, std::initializer_list<std::string> prefixes) {
+  for (const std::string& prefix : prefixes)
+    if (upper_case(text).starts_with(upper_case(prefix))) return trimmed(text.substr(prefix.size()));
+  return text;
 }
 
 }  // namespace
@@ -35,27 +46,43 @@ std::string Credentials::require(const std::string& name) const {
   return value;
 }
 
-Result<Credentials> parse_credentials(std::string_view text, const std::string& origin) {
-  constexpr std::string_view exported = "export ";
-  const std::string usual = "[default]";
-  std::map<std::string, std::map<std::string, std::string>> sections;
+Result<Profiles> parse_profiles(std::string_view text, const std::string& origin) {
+  Profiles profiles;
   std::istringstream lines(plain_text(text));
-  std::string section = usual, line;
+  std::string section, parent, line;
+  std::size_t parent_indent = 0;
   for (unsigned number = 1; std::getline(lines, line); ++number) {
-    line = trimmed(line);
-    if (line.starts_with(exported)) line.erase(0, exported.size());
-    if (line.starts_with('[')) section = line;
-    if (line.empty() || line.find_first_of("#;[") == 0) continue;
+    const std::size_t indent = line.find_first_not_of(" \t");
+    line = without_prefix(trimmed(line), {"export ", "set ", "$env:"});
+    if (line.empty() || line.find_first_of("#;") == 0) continue;
+    if (line.starts_with('[')) {
+      section = without_prefix(trimmed(line.substr(1, line.find(']') - 1)), {"profile "});
+      parent.clear();
+      continue;
+    }
     const std::size_t equals = line.find('=');
-    if (equals == std::string::npos)
+    const std::string name = upper_case(trimmed(line.substr(0, equals)));
+    if (equals == std::string::npos || name.find_first_of("\",:") != std::string::npos)
       return Failure(Errc::bad_configuration, origin + ":" + std::to_string(number) + ": expected NAME=VALUE");
-    std::string name = trimmed(line.substr(0, equals));
-    for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    sections[section][name] = unquoted(trimmed(line.substr(equals + 1)));
+    const std::string value = unquoted(trimmed(line.substr(equals + 1)));
+    const bool nested = !parent.empty() && indent > parent_indent;
+    profiles[section.empty() ? "default" : section][nested ? parent + "." + name : name] = value;
+    if (nested) continue;
+    parent = value.empty() && !section.empty() ? name : "";
+    parent_indent = indent;
   }
-  if (sections.size() > 1 && !sections.contains(usual))
-    return Failure(Errc::bad_configuration, origin + " has several profiles; keep one, or name one [default]");
-  return Credentials{sections.size() == 1 ? sections.begin()->second : sections[usual], origin};
+  return profiles;
+}
+
+Result<Credentials> parse_credentials(std::string_view text, const std::string& origin, const std::string& profile) {
+  const Result<Profiles> profiles = parse_profiles(text, origin);
+  if (!profiles) return profiles.error();
+  if (profiles->empty()) return Credentials{{}, origin};
+  const auto chosen = profiles->size() == 1 ? profiles->begin() : profiles->find(profile);
+  if (chosen == profiles->end())
+    return Failure(Errc::bad_configuration, origin + " has several profiles, and none is [" + profile +
+                                                "]; keep one, or select one with AWS_PROFILE");
+  return Credentials{chosen->second, origin};
 }
 
 }  // namespace dwcp::agent::buckets

@@ -17,8 +17,15 @@ struct Credentials {
   std::string require(const std::string& name) const;
 };
 
-// NAME=VALUE lines, as in an environment file or ~/.aws/credentials. Of several sections, [default] is used.
+// The sections of a file by name, with upper-case keys. `[profile x]` is "x", lines before any section are "default",
+// and `b = 1` indented below `a =` is "A.B".
+using Profiles = std::map<std::string, std::map<std::string, std::string>>;
+
+// NAME=VALUE lines, as in an environment file, ~/.aws/credentials or ~/.aws/config.
 // Errors: bad_configuration, without any value.
-Result<Credentials> parse_credentials(std::string_view text, const std::string& origin);
+Result<Profiles> parse_profiles(std::string_view text, const std::string& origin);
+// The file's only profile, or else the named one.
+Result<Credentials> parse_credentials(std::string_view text, const std::string& origin,
+                                      const std::string& profile = "default");
 
 }  // namespace dwcp::agent::buckets

@@ -21,11 +21,51 @@ std::string query_text(const Fields& query) {
   return text;
 }
 
+std::string base64(ByteSpan bytes) {
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');
+  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), reinterpret_cast<const unsigned char*>(bytes.data()),
+                  static_cast<int>(bytes.size()));
+  return text;
+}
+
+// Empty if OpenSSL has no MD5, as in FIPS mode.
+std::string content_md5(ByteSpan body) {
+  std::array<unsigned char, 16> digest{};
+  if (EVP_Digest(body.data(), body.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) return {};
+  return base64(std::as_bytes(std::span(digest)));
+}
+
+// Object Lock accepts no upload without a checksum. Content-MD5 is the one that every compatible server knows.
+void add_s3_checksum(HttpRequest& request) {
+  const ByteSpan body = request.body.bytes();
+  if (const std::string md5 = content_md5(body); !md5.empty()) {
+    request.headers["content-md5"] = md5;
+    return;
+  }
+  std::array<unsigned char, 32> digest{};
+  if (EVP_Digest(body.data(), body.size(), digest.data(), nullptr, EVP_sha256(), nullptr) != 1)
+    throw Error(Errc::internal, "OpenSSL provides neither MD5 nor SHA-256");
+  request.headers["x-amz-checksum-sha256"] = base64(std::as_bytes(std::span(digest)));
+}
+
+// The DNS suffix of the region's partition.
+std::string aws_domain(const std::string& region) {
+  constexpr std::array<std::pair<const char*, const char*>, 6> partitions{{{"cn-", "amazonaws.com.cn"},
+                                                                           {"eusc-", "amazonaws.eu"},
+                                                                           {"us-iso-", "c2s.ic.gov"},
+                                                                           {"us-isob-", "sc2s.sgov.gov"},
+                                                                           {"us-isof-", "csp.hci.ic.gov"},
+                                                                           {"eu-isoe-", "cloud.adc-e.uk"}}};
+  for (const auto& [prefix, domain] : partitions)
+    if (region.starts_with(prefix)) return domain;
+  return "amazonaws.com";
+}
+
 std::string s3_base_url(const Location& location, const std::string& region) {
   const std::string& bucket = location.url.bucket;
-  if (!location.endpoint.empty()) return location.endpoint + "/" + bucket;
+  if (!location.endpoint.empty()) return location.endpoint + (location.virtual_host ? "" : "/" + bucket);
   if (location.url.provider == archive::Provider::gcs) return "https://storage.googleapis.com/" + bucket;
-  const std::string host = "s3." + region + ".amazonaws.com";
+  const std::string host = "s3." + region + "." + aws_domain(region);
   // The wildcard certificate does not cover names with dots.
   return "https://" + (bucket.find('.') == std::string::npos ? bucket + "." + host : host + "/" + bucket);
 }
@@ -37,9 +77,14 @@ void complete_for_s3(HttpRequest& request, const Location& location, const Crede
   std::string region = location.region;
   if (region.empty()) region = google ? "auto" : "us-east-1";
   request.url = s3_base_url(location, region) + "/";
-  if (operation.page) {
+  if (!operation.version_query.empty()) {
+    Fields query = operation.version_query;
+    if (operation.page) query["prefix"] = operation.key;
+    request.url += (operation.page ? "" : operation.key) + query_text(query);
+  } else if (operation.page) {
     Fields query{{"list-type", "2"}, {"prefix", operation.key}};
     if (!operation.page->empty()) query["continuation-token"] = *operation.page;
+    if (operation.one_level) query["delimiter"] = "/";
     request.url += query_text(query);
   } else {
     request.url += operation.key;
@@ -49,16 +94,11 @@ void complete_for_s3(HttpRequest& request, const Location& location, const Crede
   request.password = credentials.require(google ? "GS_SECRET_ACCESS_KEY" : "AWS_SECRET_ACCESS_KEY");
   request.headers[google ? "x-goog-content-sha256" : "x-amz-content-sha256"] =
       security::sha256(as_text(request.body.bytes()));
+  if (request.method == "PUT") add_s3_checksum(request);
+  if (google) request.headers.erase("x-amz-checksum-sha256");
   if (google && request.headers.erase("if-none-match") > 0) request.headers["x-goog-if-generation-match"] = "0";
   if (const std::string token = credentials.find("AWS_SESSION_TOKEN"); !google && !token.empty())
     request.headers["x-amz-security-token"] = token;
-}
-
-std::string base64(ByteSpan bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4, '\0');
-  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), reinterpret_cast<const unsigned char*>(bytes.data()),
-                  static_cast<int>(bytes.size()));
-  return text;
 }
 
 ByteVector azure_key(const Credentials& credentials) {
@@ -71,13 +111,6 @@ ByteVector azure_key(const Credentials& credentials) {
   if (size <= 0) throw Error(Errc::bad_configuration, "AZURE_STORAGE_KEY in " + credentials.origin + " is not Base64");
   key.resize(static_cast<std::size_t>(size));
   return key;
-}
-
-std::string content_md5(ByteSpan body) {
-  std::array<unsigned char, 16> digest{};
-  if (EVP_Digest(body.data(), body.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1)
-    throw Error(Errc::internal, "OpenSSL provides no MD5, with which Azure checks uploads");
-  return base64(std::as_bytes(std::span(digest)));
 }
 
 std::string http_date() {
@@ -106,20 +139,23 @@ std::string shared_key_text(const HttpRequest& request, const std::string& accou
 
 void complete_for_azure(HttpRequest& request, const Location& location, const Credentials& credentials,
                         const Operation& operation) {
-  const std::string account = credentials.require("AZURE_STORAGE_ACCOUNT");
+  const std::string token = credentials.find("AZURE_STORAGE_SAS_TOKEN");
+  const std::string account =
+      token.empty() || location.endpoint.empty() ? credentials.require("AZURE_STORAGE_ACCOUNT") : "";
   request.url =
       location.endpoint.empty() ? "https://" + percent_encoded(account) + ".blob.core.windows.net" : location.endpoint;
   request.url += "/" + location.url.bucket + (operation.page ? "" : "/" + operation.key);
   Fields query;
   if (operation.page) query = {{"comp", "list"}, {"prefix", operation.key}, {"restype", "container"}};
   if (operation.page && !operation.page->empty()) query["marker"] = *operation.page;
+  if (operation.one_level) query["delimiter"] = "/";
   request.headers["x-ms-date"] = http_date();
   request.headers["x-ms-version"] = azure_version;
   if (request.method == "PUT") {
     request.headers["x-ms-blob-type"] = "BlockBlob";
-    request.headers["content-md5"] = content_md5(request.body.bytes());
+    if (const std::string md5 = content_md5(request.body.bytes()); !md5.empty()) request.headers["content-md5"] = md5;
   }
-  if (const std::string token = credentials.find("AZURE_STORAGE_SAS_TOKEN"); !token.empty()) {
+  if (!token.empty()) {
     request.url += query_text(query) + (query.empty() ? "?" : "&") + token.substr(token.starts_with('?') ? 1 : 0);
     return;
   }
@@ -131,8 +167,10 @@ void complete_for_azure(HttpRequest& request, const Location& location, const Cr
 
 }  // namespace
 
-HttpRequest make_request(const Location& location, const Credentials& credentials, const Operation& operation) {
+HttpRequest make_request(const Access& access, const Operation& operation) {
+  const auto& [location, credentials] = access;
   HttpRequest request{operation.method, {}, {}, operation.body};
+  request.authorities = location.authorities;
   if (operation.mode == archive::PutMode::create) request.headers["if-none-match"] = "*";
   if (const auto [offset, length] = operation.range; length > 0)
     request.headers["range"] = "bytes=" + std::to_string(offset) + "-" + std::to_string(offset + length - 1);

@@ -34,7 +34,8 @@ class Transfer {
   Transfer(const Transfer&) = delete;
   Transfer& operator=(const Transfer&) = delete;
 
-  HttpResponse run(const std::string& authorities, const std::string& label) {
+  HttpResponse run(const std::string& label) {
+    const std::string& authorities = request_.authorities;
     configure_transport();
     configure_request();
     if (!authorities.empty()) set(CURLOPT_CAINFO, authorities.c_str());
@@ -46,6 +47,7 @@ class Transfer {
     if (code == CURLE_URL_MALFORMAT) throw Error(Errc::bad_configuration, reason + "; check 'endpoint'");
     if (code == CURLE_WRITE_ERROR)
       throw Error(Errc::checksum_mismatch, label + ": an object exceeds " + to_string(Bytes(archive::object_size_max)));
+    if (code == CURLE_COULDNT_RESOLVE_HOST) throw archive::Unavailable(reason + "; check DNS, 'endpoint' and 'region'");
     if (code != CURLE_OK) throw archive::Unavailable(reason);
     curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &response_.status);
     // libcurl reports this as a success with an empty body.
@@ -54,6 +56,8 @@ class Transfer {
     curl_off_t wait = 0;
     curl_easy_getinfo(curl_, CURLINFO_RETRY_AFTER, &wait);
     response_.retry_after = std::chrono::seconds(std::clamp<curl_off_t>(wait, 0, INT32_MAX));
+    response_.location = header("location");
+    response_.bucket_region = header("x-amz-bucket-region");
     return std::move(response_);
   }
 
@@ -62,6 +66,11 @@ class Transfer {
   void set(CURLoption option, T value) {
     if (const CURLcode code = curl_easy_setopt(curl_, option, value); code != CURLE_OK)
       throw Error(Errc::internal, "libcurl option " + std::to_string(option) + ": " + curl_easy_strerror(code));
+  }
+
+  std::string header(const char* name) const {
+    curl_header* found = nullptr;
+    return curl_easy_header(curl_, name, 0, CURLH_HEADER, -1, &found) == CURLHE_OK ? found->value : "";
   }
 
   void configure_transport() {
@@ -160,7 +169,7 @@ Task<HttpResponse> HttpClient::send(std::function<HttpRequest()> make) {
   asio::post(*threads_, [this, pending, request = std::move(make)] {
     if (pending->cancelled) return;
     try {
-      pending->result.set_value(Transfer(request(), pending->cancelled).run(authorities_, label_));
+      pending->result.set_value(Transfer(request(), pending->cancelled).run(label_));
     } catch (...) {
       pending->result.set_exception(std::current_exception());
     }

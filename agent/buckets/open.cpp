@@ -1,10 +1,44 @@
 #include "agent/buckets/open.hpp"
 
+#include <unistd.h>
+
+#include <cstring>
 #include <set>
 
-#include "engine/base/percent.hpp"
+#include "agent/buckets/http_store.hpp"
 
 namespace dwcp::agent {
+namespace {
+
+class ProcessEnvironment final : public buckets::Environment {
+ public:
+  std::map<std::string, std::string> variables() const override {
+    std::map<std::string, std::string> found;
+    for (char** entry = environ; *entry != nullptr; ++entry)
+      if (char* equals = std::strchr(*entry, '=')) found.emplace(std::string(*entry, equals), equals + 1);
+    return found;
+  }
+  bool is_readable(const std::string& file) const override { return ::access(file.c_str(), R_OK) == 0; }
+  std::string read(const std::string& file) const override { return native_system().read(file).value(); }
+  std::string read_private(const std::string& file) const override { return read_private_file(native_system(), file); }
+};
+
+buckets::Requests requests_to(const BucketSection& section) {
+  const archive::BucketUrl url = archive::parse_url(section.url).value();
+  const buckets::Configured configured{{url, section.endpoint, section.region, section.authorities},
+                                       section.credentials_file};
+  return {configured, std::make_shared<ProcessEnvironment>(), std::make_shared<buckets::HttpClient>(url.text)};
+}
+
+}  // namespace
+
+std::shared_ptr<archive::Store> http_store(const BucketSection& section) {
+  return buckets::make_http_store(requests_to(section));
+}
+
+std::shared_ptr<archive::Store> http_store_as_of(const BucketSection& section, std::chrono::sys_seconds time) {
+  return buckets::make_past_store(requests_to(section), time);
+}
 
 std::string read_private_file(const System& system, const std::string& file) {
   std::string text = system.read(file).value();
@@ -15,14 +49,8 @@ std::string read_private_file(const System& system, const std::string& file) {
 
 archive::BucketPtr open_bucket(const BucketSection& section, System& system) {
   const archive::BucketUrl url = archive::parse_url(section.url).value();
-  const std::string& endpoint = section.endpoint;
-  const bool is_http =
-      (endpoint.starts_with("https://") || endpoint.starts_with("http://")) && !endpoint.ends_with("//");
-  if (!endpoint.empty() && (!is_http || endpoint.find_first_of("?#@ ") != std::string::npos))
-    throw Error(Errc::bad_value,
-                "the endpoint is '" + endpoint + "'; expected a URL such as https://s3.example.org:9000");
-  if (!std::ranges::all_of(section.region, is_unreserved))
-    throw Error(Errc::bad_value, "the region is '" + section.region + "'; expected a name such as eu-west-3");
+  buckets::check_endpoint(section.endpoint, "the endpoint");
+  buckets::check_region(section.region, "the region");
   if (const auto status = system.status(section.key_file); !status && status.error().code == Errc::not_found)
     throw Error(Errc::not_found,
                 "the key file " + section.key_file +

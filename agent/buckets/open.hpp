@@ -14,6 +14,8 @@ std::vector<archive::BucketPtr> open_buckets(
     const AgentFile& file, System& system, const std::function<void(const std::string&, const std::string&)>& problem);
 // The provider's store, for a checked section.
 std::shared_ptr<archive::Store> http_store(const BucketSection& section);
+// The same, read-only, with the object versions that were current at `time`. Throws Error(bad_value) unless it is S3.
+std::shared_ptr<archive::Store> http_store_as_of(const BucketSection& section, std::chrono::sys_seconds time);
 // Throws Error if the file cannot be read, or if other users have access to it.
 std::string read_private_file(const System& system, const std::string& file);
 

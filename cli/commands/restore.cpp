@@ -24,6 +24,7 @@ Run setup_restore(CLI::App& app) {
   const std::string direct = "Without an agent (--list, --verify or --image)";
   CLI::Option* key = add_bucket_access(app, o->bucket, direct);
   app.add_option("--image", o->image, "write the disks as raw images into this directory")->group(direct)->needs(key);
+  app.add_option("--as-of", o->as_of, "read a versioned S3 bucket as it was at this time")->group(direct)->needs(key);
   app.footer(
       "Examples:\n"
       "  dwcp restore s3://backups/dwcp --list\n"

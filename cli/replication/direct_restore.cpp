@@ -1,5 +1,4 @@
 // Reads a bucket in this process, with the code that agents use.
-#include "agent/buckets/open.hpp"
 #include "cli/replication/image_files.hpp"
 #include "cli/replication/progress.hpp"
 #include "cli/replication/restore.hpp"
@@ -16,7 +15,7 @@ class DirectReader {
   explicit DirectReader(const RestoreOptions& options)
       : options_(options),
         platform_({.file_threads = 1, .lane_threads = false}),
-        bucket_(agent::open_bucket(options.bucket, agent::native_system())),
+        bucket_(open_directly(options)),
         interactive_(platform_, bucket_, archive::Client::interactive_attempts) {}
 
   OrderedJson list() {

@@ -1,5 +1,7 @@
 #include "cli/replication/restore.hpp"
 
+#include "agent/buckets/open.hpp"
+#include "cli/agent/clock.hpp"
 #include "cli/replication/progress.hpp"
 #include "cli/replication/view.hpp"
 
@@ -42,6 +44,14 @@ ExitCode list_bucket(const RestoreOptions& o) {
 
 std::string json_line(const OrderedJson& json) {
   return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n";
+}
+
+archive::BucketPtr open_directly(const RestoreOptions& options) {
+  archive::BucketPtr bucket = agent::open_bucket(options.bucket, agent::native_system());
+  if (!options.as_of) return bucket;
+  const auto time = flag_value("--as-of", past_time(*options.as_of, std::time(nullptr)));
+  bucket->store = agent::http_store_as_of(options.bucket, std::chrono::floor<std::chrono::seconds>(time));
+  return bucket;
 }
 
 ExitCode run_bucket_recovery(const RecoveryOptions& options, OrderedJson request) {

@@ -40,6 +40,7 @@ nav:
           - Check and repair a replica: docs/replication-integrity.md
           - Migration to a replica: docs/replication-migration.md
           - Object storage: docs/object-storage.md
+          - Object storage providers: docs/object-storage-providers.md
           - Archive format: docs/archive-format.md
           - Rented hosts and cost: docs/rented-hosts.md
           - Runbooks: docs/runbooks.md

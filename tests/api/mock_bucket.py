@@ -1,5 +1,9 @@
-"""An object store on loopback with the dialects of S3, Google and Azure. It checks V4 signatures, and can fail."""
+"""An object store on loopback with the dialects of S3, Google and Azure. It checks V4 signatures, and can fail.
 
+Like a bucket with Object Lock, it keeps all versions, and takes no upload without a checksum.
+"""
+
+import base64
 import hashlib
 import hmac
 import http.server
@@ -7,6 +11,7 @@ import re
 import ssl
 import subprocess
 import threading
+import time
 import urllib.parse
 
 SECRET, SAS = "test/secret+key", "sv=2021-08-06&sig=a%2Bb"
@@ -46,25 +51,48 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def listing(self, query):
         start = query.get("marker", query.get("continuation-token", "")).removeprefix("+=")
         keys = sorted(key for key in list(self.server.objects) if key.startswith(query["prefix"]) and key >= start)
+        if "delimiter" in query:
+            depth = query["prefix"].count("/") + 1
+            keys = sorted({"".join(re.findall("[^/]+/?", key)[:depth]) for key in keys})
         token = "".join("+=" + key for key in keys[PAGE_SIZE:PAGE_SIZE + 1])
         if "comp" in query:
-            blobs = "".join(f"<Blob><Name>{key}</Name></Blob>" for key in keys[:PAGE_SIZE])
+            blobs = "".join(f"<BlobPrefix><Name>{key}</Name></BlobPrefix>" if key.endswith("/") else
+                            f"<Blob><Name>{key}</Name></Blob>" for key in keys[:PAGE_SIZE])
             return f"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker>{token}</NextMarker></EnumerationResults>"
-        contents = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in keys[:PAGE_SIZE])
+        contents = "".join(f"<CommonPrefixes><Prefix>{key}</Prefix></CommonPrefixes>" if key.endswith("/") else
+                           f"<Contents><Key>{key}</Key></Contents>" for key in keys[:PAGE_SIZE])
         return (f"<ListBucketResult>{contents}<IsTruncated>{str(bool(token)).lower()}</IsTruncated>"
                 f"<NextContinuationToken>{token}</NextContinuationToken></ListBucketResult>")
 
+    def versions(self, prefix):
+        entries = ""
+        for number, (key, data, written) in reversed(list(enumerate(self.server.versions))):
+            kind = "DeleteMarker" if data is None else "Version"
+            if key.startswith(prefix):
+                entries += (f"<{kind}><Key>{key}</Key><VersionId>{number}</VersionId><LastModified>"
+                            f"{time.strftime('%FT%T.000Z', time.gmtime(written))}</LastModified></{kind}>")
+        return f"<ListVersionsResult>{entries}</ListVersionsResult>"
+
     def execute(self, key, query, body):
         objects, azure = self.server.objects, "sig" in query
-        if "prefix" in query:
-            return 200, self.listing(query).encode()
+        if "prefix" in query and key == "":
+            return 200, (self.versions(query["prefix"]) if "versions" in query else self.listing(query)).encode()
         if self.command == "PUT":
+            if self.headers["Content-MD5"] != base64.b64encode(hashlib.md5(body).digest()).decode():
+                return error(400, "InvalidRequest")
             condition = "x-goog-if-generation-match" if "x-goog-date" in self.headers else "If-None-Match"
+            if condition in self.headers and self.server.conditional_write_error:
+                return self.server.conditional_write_error
             if key in objects and condition in self.headers and self.server.honours_conditions:
                 return error(409, "BlobAlreadyExists") if azure else error(412, "PreconditionFailed")
             objects[key] = body
+            self.server.versions.append((key, body, time.time()))
             return 200, b""
         data = objects.pop(key, None) if self.command == "DELETE" else objects.get(key)
+        if self.command == "DELETE":
+            self.server.versions.append((key, None, time.time()))
+        if "versionId" in query:
+            data = self.server.versions[int(query["versionId"])][1]
         if data is None:
             return error(404, "BlobNotFound" if azure else "NoSuchKey")
         if "Range" in self.headers:
@@ -73,12 +101,19 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return 200, data if self.command == "GET" else b""
 
     def do_GET(self):
-        path, _, text = self.path.partition("?")
-        key, query = path.removeprefix("/box/"), dict(urllib.parse.parse_qsl(text))
+        url = urllib.parse.urlsplit(self.path)  # absolute if the mock is also the client's proxy
+        path, query = url.path, dict(urllib.parse.parse_qsl(url.query, keep_blank_values=True))
+        resource = "/box" + path if self.headers["Host"] == self.server.virtual_host else path
+        key = resource.removeprefix("/box").removeprefix("/")
+        self.server.requests.append((self.headers["Host"], self.headers.get("Authorization", "")))
         fault = self.server.fault(self.command, key)
         size = int(self.headers.get("Content-Length", 0))
         body = self.rfile.read(size // 2 if fault == "cut request" else size)
-        if not path.startswith("/box"):
+        headers = ""
+        if isinstance(fault, tuple):  # a status, a body, and header lines
+            status, reply, *lines = fault
+            headers = "".join(line + "\r\n" for line in lines)
+        elif not resource.startswith("/box"):
             status, reply = error(404, "NoSuchBucket")
         elif fault == "deny" or not self.is_signed(path, query, body):
             status, reply = error(403, "AccessDenied")
@@ -86,7 +121,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             status, reply = error(503, "SlowDown")
         else:
             status, reply = self.execute(key, query, body)
-        response = f"HTTP/1.1 {status} -\r\nContent-Length: {len(reply)}\r\n\r\n".encode() + reply
+        response = f"HTTP/1.1 {status} -\r\n{headers}Content-Length: {len(reply)}\r\n\r\n".encode() + reply
         sent = {"cut request": 0, "cut headers": response.index(b"Length"), "cut response": len(reply) // 2}
         self.close_connection = fault in sent
         self.wfile.write(response[:sent.get(fault)])
@@ -100,6 +135,8 @@ class MockBucket(http.server.ThreadingHTTPServer):
     def __init__(self, case, tls=False):
         super().__init__(("127.0.0.1", 0), Handler)
         self.objects, self.honours_conditions = {}, True
+        self.versions, self.requests, self.virtual_host = [], [], None
+        self.conditional_write_error = None
         self.fault = lambda method, key: None
         self.settings = {"endpoint": f"http://127.0.0.1:{self.server_port}"}
         for name, text in ("key_file", "5a" * 32), ("credentials_file", CREDENTIALS):

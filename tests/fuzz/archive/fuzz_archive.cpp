@@ -35,6 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(parse_key(text));
   static_cast<void>(agent::buckets::parse_credentials(text, "input"));
   agent::buckets::parse_listing(bytes);
+  agent::buckets::parse_versions(bytes);
   agent::buckets::parse_error(bytes);
 
   static const Cipher cipher(Key(), "guest");
