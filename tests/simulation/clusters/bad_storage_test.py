@@ -13,6 +13,10 @@ def replicated(to, keep="1min"):
     return {"web": vm("c", "64KiB", disks={"vda": DISK}, replicate={"to": to, "rpo": "4s", "keep": keep})}
 
 
+def lose(seconds):
+    return at(seconds, lose={"host": "c", "confirm": False})
+
+
 class Replicas(ScenarioTest):
     defaults = {"vms": replicated("b"), "duration": "5min"}
 
@@ -25,7 +29,7 @@ class Replicas(ScenarioTest):
     def test_a_tampered_replica_does_not_start(self):
         for how in KINDS:
             with self.subTest(how):
-                self.play(faults=[at(10, lose={"host": "c", "confirm": False}), at(12, tamper={"vm": "web", "how": how})],
+                self.play(faults=[lose(10), at(12, tamper={"vm": "web", "how": how})],
                           events=[at(25, via="b", failover={"vm": "web", "confirm_lost": True})],
                           expect=["requests.refused == 1", "failovers.completed == 0", "vms.running == 0"])
 
@@ -36,7 +40,7 @@ class Replicas(ScenarioTest):
     def test_a_clock_step_costs_no_point(self):
         for step in "ahead", "behind":
             with self.subTest(step):
-                self.play(faults=[at(10, clock={"host": "b", step: "3h"}), at(20, lose={"host": "c", "confirm": False})],
+                self.play(faults=[at(10, clock={"host": "b", step: "3h"}), lose(20)],
                           events=[at(35, via="b", failover={"vm": "web", "confirm_lost": True})],
                           expect=["failover.data_loss_s <= 4"])
 

@@ -117,11 +117,9 @@ TEST_F(BucketAccess, EachProvidersUploadHasAChecksum) {
 }
 
 TEST(BucketCredentials, LinesAreReadAsShellsAndEditorsWriteThem) {
-  for (const char* text : {"A=b/+=",
-                           "\xef\xbb\xbf"
-                           "a = b/+=\r\n",
-                           "export A='b/+=' # note", "SET A=b/+=", "$Env:A=\"b/+=\"", "[ only ] # note\nA=b/+= ; note",
-                           "B=\n  A=b/+=", "[x]\nA=no\n[default]\nA=b/+="})
+  for (const char* text :
+       {"A=b/+=", "\357\273\277a = b/+=\r\n", "export A='b/+=' # note", "SET A=b/+=", "$Env:A=\"b/+=\"",
+        "[ only ] # note\nA=b/+= ; note", "B=\n  A=b/+=", "[x]\nA=no\n[default]\nA=b/+="})
     EXPECT_EQ(parse_credentials(text, "file").value().find("A"), "b/+=") << text;
 }
 
