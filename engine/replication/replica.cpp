@@ -24,6 +24,11 @@ bool can_undo(const Manifest& before, const Manifest& after) {
   });
 }
 
+// For thinning, which the wall clock may only reduce. The replica's clock stands still while its agent is down.
+Duration distance(const StoredPoint& earlier, const StoredPoint& later) {
+  return std::max<Duration>(later.clock - earlier.clock, later.point.time - earlier.point.time);
+}
+
 ApplyWrites write_to(Images* target) {
   if (!target) return {};
   return [target](std::size_t disk, std::vector<DiskWrite> writes) { return target->write(disk, std::move(writes)); };
@@ -166,7 +171,7 @@ Task<void> Replica::start_next_point(Mark wanted) {
   } else {
     // A point that follows the last kept one closely is skipped: its undo records extend that one's log.
     if (next.history.empty() || next.history.back().lost || next.current->mark == wanted ||
-        next.current->clock - next.history.back().clock >= retention_.time / history_points)
+        distance(next.history.back(), *next.current) >= retention_.time / history_points)
       next.history.push_back(*next.current);
     const Failure failure = co_await attempt(write_undo(next, images, point));
     if (failure.code && failure.code != Errc::out_of_budget) throw Error(failure);

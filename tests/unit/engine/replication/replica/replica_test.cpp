@@ -184,6 +184,16 @@ TEST_F(ReplicaTest, PointsExpireByElapsedTimeAloneAndThreeRemain) {
   });
 }
 
+TEST_F(ReplicaTest, TheFirstPointAfterAnOutageIsNotThinnedOut) {
+  with_replica([&]() -> Task<void> {
+    clocks_.step = std::chrono::hours(1);
+    clocks_.passed -= std::chrono::minutes(1);  // round() adds it again, so only the wall clock has advanced
+    co_await round();
+    co_await round();
+    co_await expect_restorable(1, 3);
+  });
+}
+
 TEST_F(ReplicaTest, AFailoverOnACopyLeavesAllPoints) {
   with_replica([&]() -> Task<void> {
     write(3, 2);
