@@ -15,12 +15,12 @@ dwcp_test_program(workbench unit/reports unit/scenarios property/reports simulat
 
 # Small suites of one program that are compiled as one unit, because each unit instantiates the same templates. Their private names
 # must differ. Any other suite is a unit of its own.
-dwcp_test_unit(amst amst_properties amst_loopback)
-dwcp_test_unit(cli cli_parts cli_page cli_transfer)
+dwcp_test_unit(cli cli_parts cli_page)
 dwcp_test_unit(acp_core acp_council acp_etcd acp_service acp_conformance)  # conformance.hpp defines tests, so only one unit may include it
 dwcp_test_unit(acp_raft acp_simplex acp_succession acp_core_properties acp_letters_properties raft_crowd simplex_crowd)
-dwcp_test_unit(acp_council_simulation acp_realm_simulation acp_service_simulation acp_service_properties)
-dwcp_test_unit(ass ass_crowd ass_properties ass_simulation)
+dwcp_test_unit(acp_council_simulation acp_realm_simulation)
+dwcp_test_unit(acp_service_simulation acp_service_properties)
+dwcp_test_unit(ass ass_crowd ass_properties)
 dwcp_test_unit(hde property_hde bench_peers_encoding)
 dwcp_test_unit(qemu_stream property_qemu_stream)
 dwcp_test_unit(base base_properties config lab_wan tidy)
@@ -32,7 +32,6 @@ dwcp_test_unit(api history)
 dwcp_test_unit(api_simulation node_simulation)
 dwcp_test_unit(itp mode pba bench_peers_placement)
 dwcp_test_unit(unit_sim_flow simulation_platform sim_rdma_models sim_rdma sim_rdma_rate)
-dwcp_test_unit(sim_tcp sim_tcp_models)
-dwcp_test_unit(reports compare gate)
+dwcp_test_unit(reports compare)
 dwcp_test_unit(scenario_checkers scenario_runner compare_properties)
-dwcp_test_unit(scenario_runs scenario_explorations gate_program)
+dwcp_test_unit(scenario_runs gate_program)

@@ -38,6 +38,13 @@ job_count() {
   echo $((by_memory < 1 ? 1 : by_memory < processors ? by_memory : processors))
 }
 
+# The program takes 18 to 40 CPU minutes to compile, by the speed of the CPU. Its longest unit takes about one.
+first_build_minutes() {
+  local jobs
+  jobs=$(job_count)
+  echo "$(((18 + jobs - 1) / jobs)) to $(((40 + jobs - 1) / jobs + 1))"
+}
+
 # configure PRESET [NAME=VALUE...]: does nothing when the build folder is already configured so.
 configure() {
   local preset=$1 folder=$root/build/$1 definition wanted=()
@@ -79,7 +86,7 @@ ensure_program() {
   lock_build
   ensure_packages program
   [[ -f $release/build.ninja ]] || {
-    say "building the program; the first time takes a few minutes"
+    say "building the program; with an empty compiler cache that takes $(first_build_minutes) minutes on this machine's $(job_count) CPUs"
     configure release DWCP_BUILD_TESTS=OFF DWCP_BUILD_BENCHES=OFF
   }
   touch "$release/.building"  # an edit made while the compiler runs is newer than this

@@ -68,26 +68,9 @@ run_mutants() {
   exec /usr/bin/python3 -B "$root/tests/mutants/run.py" "$@"
 }
 
-run_tests() {
-  local preset=release excluded=slow arguments=()
-  [[ ${1-} != --lab ]] || run_lab "${@:2}"
-  [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
-  if [[ ${1-} == --nightly || ${1-} == --integration || ${1-} == --chaos ]]; then
-    source "$root/cmake/launch/nightly.sh"
-    "run_${1#--}" "${@:2}"
-  fi
-  for argument in "$@"; do
-    case $argument in
-      --help | -h) usage | sed -n '/^\.\/dwcp test/,/^\.\/dwcp fuzz/p' | sed '$d' && return 0 ;;
-      --slow) excluded= ;;
-      --asan | --tsan) preset=${argument#--} ;;
-      *) arguments+=("$argument") ;;
-    esac
-  done
-  # A test that measures, or that would take minutes under a sanitizer, is labelled release_only.
-  [[ $preset == release ]] || excluded=${excluded:+$excluded|}release_only
-  [[ -z $excluded ]] || arguments+=(-LE "^($excluded)\$")
-
+# build_tests PRESET EXCLUDED_LABELS: sets up and builds everything that ctest runs.
+build_tests() {
+  local preset=$1 excluded=$2
   lock_build
   # A sanitized extension would need a sanitized Python: the module is tested as it is released.
   local python=OFF
@@ -109,6 +92,51 @@ run_tests() {
   build "$preset" all
   [[ $preset == release ]] && mv "$release/.building" "$release/.built"
   exec 9>&-
+}
+
+# ./dwcp check and ./dwcp test --sanitize choose their work from the graph of a finished build.
+run_graph_tool() {
+  [[ " $* " =~ \ (--help|-h)\  ]] || build_tests release slow
+  exec /usr/bin/python3 -B "$root/cmake/check/$1.py" "${@:2}"
+}
+
+# ./dwcp test --suites [NAME...]: the scenario suites that have baselines, with one seed each, and their figures against those.
+run_suites() {
+  local said suite selected=()
+  [[ $# -gt 0 ]] || for suite in "$root"/reports/baselines/*.json; do set -- "$@" "$(basename "$suite" .json)"; done
+  for suite in "$@"; do selected+=(--suite "$suite"); done
+  cd "$root" || exit
+  rm -rf build/suites # results of earlier calls
+  said=$(./dwcp run "${selected[@]}" --jobs "$(nproc)" --out build/suites) || { tail -n 300 <<<"$said" >&2; exit 1; }
+  grep 'runs passed' <<<"$said" | sed 's/^ */suites: /'
+  ./dwcp gate --baseline reports/baselines build/suites --quiet | sed '1s/^/gate: /'
+  exit 0
+}
+
+run_tests() {
+  local preset=release excluded=slow arguments=()
+  [[ ${1-} != --lab ]] || run_lab "${@:2}"
+  [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
+  [[ ${1-} != --suites ]] || run_suites "${@:2}"
+  [[ ${1-} != --sanitize ]] || run_graph_tool sanitize "${@:2}"
+  if [[ ${1-} == --nightly || ${1-} == --integration || ${1-} == --chaos ]]; then
+    source "$root/cmake/launch/nightly.sh"
+    "run_${1#--}" "${@:2}"
+  fi
+  for argument in "$@"; do
+    case $argument in
+      --help | -h) usage | sed -n '/^\.\/dwcp test/,/^\.\/dwcp fuzz/p' | sed '$d' && return 0 ;;
+      --slow) excluded= ;;
+      --update-snapshots) export DWCP_UPDATE_SNAPSHOTS=1 ;;
+      --asan | --tsan) preset=${argument#--} ;;
+      *) arguments+=("$argument") ;;
+    esac
+  done
+  # A test that measures, or that would take minutes under a sanitizer, is labelled release_only.
+  [[ $preset == release ]] || excluded=${excluded:+$excluded|}release_only
+  [[ -z $excluded ]] || arguments+=(-LE "^($excluded)\$")
+
+  build_tests "$preset" "$excluded"
 
   local folder=$root/build/$preset
   : >"$folder/test.log"

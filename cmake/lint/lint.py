@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
+import hashlib
 import os
 import re
+import shutil
 import subprocess
 import sys
 import sysconfig
@@ -16,6 +19,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 EXEMPT = ROOT / "cmake/lint/exempt.txt"
 BASE_COMMIT = "cc020838"
+PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "dwcp/lint"
+STAMPS_MAX = 2000
 SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".sh": "shell", ".bash": "shell", ".py": "python", ".pyi": "python",
             ".go": "go", ".rs": "rust"}
 
@@ -91,6 +96,37 @@ def clang_tidy(files: list[Path], flags: list[str]) -> str:
     return findings
 
 
+def with_includes(files: list[Path]) -> list[Path]:
+    """Return the files and the project's headers that they include, directly or not."""
+    found = dict.fromkeys(files)
+    queue = list(found)
+    for path in queue:
+        for name in re.findall(r'^#include "(.+)"', path.read_text(errors="replace"), re.MULTILINE):
+            for header in (Path(name), path.parent / name):
+                if header not in found and header.is_file():
+                    found[header] = None
+                    queue.append(header)
+    return queue
+
+
+def cached_clang_tidy(files: list[Path], flags: list[str]) -> str:
+    """Skip a unit that has passed with the same sources, rules and tool, in any checkout."""
+    tool = shutil.which("clang-tidy-22")
+    key = hashlib.sha256(repr((files, [flag.replace(str(ROOT), "") for flag in flags],
+                               tool and os.stat(tool).st_mtime_ns)).encode())
+    for path in (Path(__file__), Path(".clang-tidy"), *with_includes(files)):
+        key.update(hashlib.sha256(path.read_bytes()).digest())
+    stamp = PASSED / key.hexdigest()
+    findings = "" if stamp.exists() else clang_tidy(files, flags)
+    if not findings:
+        with contextlib.suppress(OSError):  # without a cache, the unit is checked again next time
+            PASSED.mkdir(parents=True, exist_ok=True)
+            stamp.touch()
+            for old in sorted(PASSED.iterdir(), key=os.path.getmtime)[:-STAMPS_MAX]:
+                old.unlink()
+    return findings
+
+
 def lint_unit(path: Path) -> Path:
     """Return the directory whose sources are checked together. Most tests and benches are separate programs."""
     if path.name.startswith("no_"):  # replaces its sibling where a library is missing
@@ -121,7 +157,7 @@ def lint(files: list[Path], flags: list[str]) -> str:
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         jobs = [pool.submit(check, tool, *paths) for tool, paths in tools if paths]
         jobs.append(pool.submit(mypy, python))
-        jobs += [pool.submit(clang_tidy, paths, flags) for paths in directories.values()]
+        jobs += [pool.submit(cached_clang_tidy, paths, flags) for paths in directories.values()]
         return "".join(job.result() for job in jobs)
 
 
@@ -130,6 +166,7 @@ def main() -> int:
     parser.add_argument("files", nargs="*", type=Path, metavar="FILE", help="lint only these files, even if exempt")
     parser.add_argument("--record-moves", nargs="?", const=BASE_COMMIT, metavar="COMMIT",
                         help="update exempt.txt for staged or committed moves since COMMIT (default: %(const)s)")
+    parser.add_argument("--among", nargs="+", metavar="FILE", help="lint those of these files that a full run would")
     options = parser.parse_args()
     for path in options.files:
         if not path.is_file() or not language(path):
@@ -143,6 +180,8 @@ def main() -> int:
     exempt = set(EXEMPT.read_text().splitlines())
     files = [path.relative_to(ROOT) if path.is_relative_to(ROOT) else path for path in named]
     files = files or [path for path in everything if str(path) not in exempt and language(path)]
+    if options.among:
+        files = [path for path in files if str(path) in options.among]
     if findings := lint(files, compiler_flags(everything)):
         print(f"{findings}lint: failed (if you moved an exempt file, run ./dwcp lint --record-moves)", file=sys.stderr)
         return 1

@@ -17,9 +17,12 @@ grep -qxF -- "$1 ${2-}" fails && status=1
 case "$1 ${2-}" in
   "test --lab") echo "passed  a.case"; echo "$3: 2 passed, $status failed" ;;
   "test --chaos") echo "three-hosts: 50 seeds passed" ;;
-  "test "*) echo "100% tests passed, $status tests failed out of 7" ;;
+  "test --suites") echo "suites: 4 of 4 runs passed"; echo "gate: all is well" ;;
   "run "*) echo "  4 of 4 runs passed" ;;
   "gate "*) echo "all is well" ;;
+  "test --sanitize") echo "asan: $status reports" ;;
+  "test --integration") echo "sdk-build: $status failed" ;;
+  "test "*) echo "100% tests passed, $status tests failed out of 7" ;;
 esac
 exit "$status"
 FAKE
@@ -47,7 +50,7 @@ for line in "suites: 4 of 4 runs passed" "gate: all is well" "three-hosts: 50 se
   expect "it says: $line" says "$line"
 done
 expect "ctest's options are passed on" grep -qx "test -R none" "$work/calls"
-parts=("test -R" "run --suite" "gate --baseline" "test --chaos")
+parts=("test -R" "test --suites" "test --chaos" "test --sanitize" "test --integration")
 if [[ $EUID -eq 0 ]]; then
   parts+=("test --lab")
   expect "the lab counts" says "lab: migration: 2 passed, 0 failed"
@@ -59,11 +62,24 @@ for part in "${parts[@]}"; do
   expect "and does not say that tests passed" not grep -q 'tests passed' "$work/said"
 done
 expect "a lint finding fails it" not ci "lint "
-expect "a gate that fails" not ci "gate --baseline"
+expect "a gate that fails" not ci "test --suites"
 expect "says why" says "gate: all is well"
 : >"$work/calls"
 expect "--nightly passes" "$work/.ci/run" --nightly fuzz
 expect "and runs nothing else" test "$(<"$work/calls")" = "test --nightly fuzz"
+
+# The launcher's part: a run or a gate that fails is not passed over.
+mkdir -p "$work/reports/baselines"
+touch "$work/reports/baselines/"{one,two}.json
+suites() {
+  echo "$1" >"$work/fails"
+  : >"$work/calls"
+  root=$work bash -euo pipefail -c "source '$project/cmake/launch/test.sh'; run_suites" >"$work/said" 2>"$work/errors"
+}
+expect "the suites pass" suites ""
+expect "all that have baselines run" grep -q "^run --suite one --suite two " "$work/calls"
+expect "a failed run fails them" not suites "run --suite"
+expect "a failed gate fails them" not suites "gate --baseline"
 
 [[ $failures -eq 0 ]] || { echo "$failures expectations failed"; exit 1; }
 echo "CI behaves"

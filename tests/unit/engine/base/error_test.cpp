@@ -7,6 +7,8 @@
 #include <set>
 #include <vector>
 
+#include "tests/paths.hpp"
+
 namespace dwcp {
 namespace {
 
@@ -19,7 +21,6 @@ struct Row {
 const std::vector<Row> table = {
 #define DWCP_ERROR(name, number, text) {#name, number, text},
 #include "engine/base/error_table.def"
-#include "tests/paths.hpp"
 #undef DWCP_ERROR
 };
 
