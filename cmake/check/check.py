@@ -33,7 +33,8 @@ def explain(graph: Graph, files: list[str], selection: Selection, tests: list[Te
     slow = [test for test in selection.tests if test.name not in chosen]
     print(f"check: {len(files)} changed files affect {len(tests)} of {len(tests) + len(others)} tests "
           f"and {len(selection.suites)} scenario suites")
-    show("check: changed", sorted(name.removeprefix("dwcp_") for name, distance in selection.targets.items() if not distance))
+    changed = [name.removeprefix("dwcp_") for name, distance in selection.targets.items() if not distance]
+    show("check: changed", sorted(changed))
     show("check: no test names", selection.unread)
     show("check: left out as unaffected", group_names(others))
     show("check: left out as unaffected, scenario suites", sorted(set(scenario_suites(ROOT)) - set(selection.suites)))

@@ -1,0 +1,5 @@
+find_program(DWCP_SYSTEM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
+if(DWCP_SYSTEM_PYTHON AND NOT DWCP_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  add_test(NAME check.planted COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/planted_test.py ${PROJECT_SOURCE_DIR}/cmake)
+  set_tests_properties(check.planted PROPERTIES TIMEOUT 300)
+endif()
