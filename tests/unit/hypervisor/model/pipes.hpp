@@ -13,6 +13,10 @@ class PipesBetween {
  public:
   explicit PipesBetween(platform::Platform& platform)
       : world_(std::make_shared<World>(platform)), left_(world_, 0), right_(world_, 1) {}
+  // A pipe that nobody has accepted holds the world that holds it.
+  ~PipesBetween() {
+    for (auto& pipes : world_->opened) pipes.clear();
+  }
   migration::Pipes& left() { return left_; }
   migration::Pipes& right() { return right_; }
   // The session ended: whoever waits for a pipe, or ever will, is told.
