@@ -65,6 +65,7 @@ class Instrumented:
         hot = [word for word in words if word.startswith("-O")][-1:] == ["-O2"]
         words = [word for word in words if word not in ("-MD", "-Werror", "-Winvalid-pch", "-fpch-preprocess")]
         words += ["-Og" if hot else "-O0", "-g1", "-w", "-fno-omit-frame-pointer", *self.sanitizer.flags]
+        words.append("-DXXH_NO_INLINE_HINTS=1")  # xxHash demands inlining that -Og cannot do
         self._run(words, output)
         self.objects.add(output)
 

@@ -115,7 +115,8 @@ class Runner:
         variables = dict(setting.split("=", 1) for setting in test.properties.get("ENVIRONMENT", []))
         variables = {name: paths.get(value, value) if value else value for name, value in variables.items()}
         log = f"log_path={self.reports / re.sub('[^A-Za-z0-9_.]', '_', test.name)}"  # child processes report there too
-        variables |= {"ASAN_OPTIONS": f"{log}:verify_asan_link_order=0:allocator_may_return_null=1",
+        # Leaks are left to ./dwcp test --asan: they would be found in unchanged code too, and without a stack.
+        variables |= {"ASAN_OPTIONS": f"{log}:detect_leaks=0:verify_asan_link_order=0:allocator_may_return_null=1",
                       "UBSAN_OPTIONS": f"{log}:print_stacktrace=1", "TSAN_OPTIONS": log,
                       "DWCP_TEST_PROGRAM": paths[""]}
         with subprocess.Popen([paths.get(word, word) for word in test.command], env=os.environ | variables,
