@@ -9,7 +9,7 @@ import signal
 import subprocess
 import sys
 import time
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -86,7 +86,13 @@ def ranked(graph: Graph, tests: list[Test], objects: dict[str, str]) -> list[Tes
             else:
                 continue
             rank[test.name] = min(rank.get(test.name, (tier, test.cost)), (tier, test.cost))
-    return sorted((test for test in tests if test.name in rank), key=lambda test: rank[test.name])
+    # Suites take turns, so that one with many cheap groups does not use up the time.
+    turns: Counter[str] = Counter()
+    order = []
+    for test in sorted((test for test in tests if test.name in rank), key=lambda test: rank[test.name]):
+        turns[test.suite or test.name] += 1
+        order.append((rank[test.name][0], turns[test.suite or test.name], len(order), test))
+    return [entry[-1] for entry in sorted(order)]
 
 
 class Runner:
