@@ -88,7 +88,7 @@ def ranked(graph: Graph, tests: list[Test], objects: dict[str, str]) -> list[Tes
             rank[test.name] = min(rank.get(test.name, (tier, test.cost)), (tier, test.cost))
     # Suites take turns, so that one with many cheap groups does not use up the time.
     turns: Counter[str] = Counter()
-    order = []
+    order: list[tuple[int, int, int, Test]] = []
     for test in sorted((test for test in tests if test.name in rank), key=lambda test: rank[test.name]):
         turns[test.suite or test.name] += 1
         order.append((rank[test.name][0], turns[test.suite or test.name], len(order), test))
