@@ -1,6 +1,7 @@
 #include "hypervisor/libvirt/failover.hpp"
 
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/orphaned_qemu.hpp"
 #include "hypervisor/libvirt/replication/drill_name.hpp"
 #include "hypervisor/libvirt/restart.hpp"
 
@@ -24,6 +25,11 @@ std::vector<DomainStatus> domain_statuses(virConnectPtr connection) {
     DomainStatus& domain = all.emplace_back(identify_domain(record->dom));
     virTypedParamsGetInt(record->params, record->nparams, "state.state", &domain.state);
     virTypedParamsGetInt(record->params, record->nparams, "state.reason", &domain.reason);
+  }
+  for (const GuestProcess& orphan : orphaned_guests(connection)) {
+    if (replicas::is_drill_name(orphan.vm.text)) continue;
+    std::erase_if(all, [&](const DomainStatus& domain) { return domain.uuid == orphan.uuid; });
+    all.push_back({.name = orphan.vm.text, .uuid = orphan.uuid, .state = VIR_DOMAIN_RUNNING});
   }
   return all;
 }
@@ -69,8 +75,15 @@ void Failover::mark_active(virConnectPtr connection, const VmId& vm, GuestHistor
     history_.mark(identify_domain(domain.get()), mark);
 }
 
+void Failover::end_orphan(const GuestProcess& orphan) {
+  kill_guest_process(orphan);
+  const std::lock_guard lock(observing_);
+  history_.mark({.name = orphan.vm.text, .uuid = orphan.uuid}, GuestHistory::Mark::fenced);
+}
+
 Task<void> Failover::cut_off(VmId vm) {
   return calls().insist(host_, [this, vm](virConnectPtr connection) {
+    if (const auto orphan = find_orphan(connection, vm)) return end_orphan(*orphan);
     mark_active(connection, vm, GuestHistory::Mark::fenced);
     cut_off_guest(connection, vm);
   });
@@ -93,6 +106,7 @@ Task<std::optional<migration::HostSurvey>> Failover::survey() {
 
 Task<void> Failover::quarantine(VmId vm) {
   return calls().insist(host_, [this, vm](virConnectPtr connection) {
+    if (const auto orphan = find_orphan(connection, vm)) return end_orphan(*orphan);  // it cannot be paused
     const Domain domain = must_find(connection, vm);
     if (virDomainSuspend(domain.get()) < 0) throw_last(Errc::hypervisor_failed, "pausing guest '" + vm.text + "'");
     const std::lock_guard lock(observing_);

@@ -4,6 +4,7 @@
 #include "hypervisor/libvirt/calls.hpp"
 #include "hypervisor/libvirt/guest_history.hpp"
 #include "hypervisor/libvirt/held_guests.hpp"
+#include "hypervisor/libvirt/orphaned_qemu.hpp"
 
 namespace dwcp::libvirt {
 
@@ -29,6 +30,8 @@ class Failover : public migration::Restarting {
   void mark_active(virConnectPtr connection, const VmId& vm, GuestHistory::Mark mark);
 
  private:
+  void end_orphan(const GuestProcess& orphan);
+
   platform::Platform& host_;
   GuestHistory history_;
   HeldGuests held_;

@@ -2,6 +2,9 @@
 
 #include <libvirt/virterror.h>
 
+#include <algorithm>
+
+#include "hypervisor/libvirt/orphaned_qemu.hpp"
 #include "hypervisor/libvirt/replication/drill_name.hpp"
 
 namespace dwcp::libvirt {
@@ -50,22 +53,34 @@ GuestState state_of(virDomainPtr domain) {
     case VIR_DOMAIN_PAUSED:
     case VIR_DOMAIN_PMSUSPENDED:
       return GuestState::paused;
+    case VIR_DOMAIN_SHUTOFF:
+      return find_guest_process(uuid_of(domain)) ? GuestState::running : GuestState::absent;
     default:
       return GuestState::absent;
   }
 }
 
 std::vector<VmId> active_guests(virConnectPtr connection) {
-  return listed_guests(connection, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
+  std::vector<VmId> vms = listed_guests(connection, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
+  for (const GuestProcess& orphan : orphaned_guests(connection))
+    if (!replicas::is_drill_name(orphan.vm.text) && std::ranges::count(vms, orphan.vm) == 0) vms.push_back(orphan.vm);
+  return vms;
 }
 
 std::vector<VmId> inactive_guests(virConnectPtr connection) {
-  return listed_guests(connection, VIR_CONNECT_LIST_DOMAINS_INACTIVE);
+  std::vector<VmId> vms = listed_guests(connection, VIR_CONNECT_LIST_DOMAINS_INACTIVE);
+  if (!vms.empty())
+    for (const GuestProcess& orphan : orphaned_guests(connection)) std::erase(vms, orphan.vm);
+  return vms;
 }
 
 GuestInfo info_of(virConnectPtr connection, const VmId& vm) {
   GuestInfo guest;
   const Domain domain = look_up(connection, vm);
+  if (const auto orphan = domain ? std::nullopt : find_orphan(connection, vm)) {
+    guest.uuid = orphan->uuid;
+    guest.state = GuestState::running;
+  }
   if (!domain) return guest;
   guest.uuid = uuid_of(domain.get());
   guest.state = state_of(domain.get());

@@ -150,6 +150,33 @@ def libvirtd_of(host: Any) -> int:
     return int(next(pid for pid in children_of(host.init) if "libvirtd" in Path(f"/proc/{pid}/comm").read_text()))
 
 
+def restart_libvirtd(host: Any, meanwhile: Any = lambda: None) -> None:
+    daemon = libvirtd_of(host)
+    host.stop_libvirtd(signal.SIGTERM)
+    wait_until(lambda: not os.path.exists(f"/proc/{daemon}/fd/0"), 60, "libvirtd to exit")
+    meanwhile()
+    host.start_libvirtd()
+
+
+def lost_by_libvirt(short: bool) -> str:
+    """libvirt shows the guest as shut off, but its QEMU runs."""
+    with replicated_guest("1h") as (a, b):
+        host = a.host
+        qemu = host.path(f"/run/libvirt/qemu/{VM}.pid").read_text().strip()
+        restart_libvirtd(host, lambda: host.path(f"/run/libvirt/qemu/{VM}.xml").write_text("<domstatus"))
+        for after in "the restart of libvirtd", "a failed start":
+            expect("shut off" in host.virsh("domstate", VM), f"libvirt has not lost the guest after {after}")
+            must_refuse(b, "is active on host", "failover", VM, "--point", "0s")
+            must_refuse(b, "is active on host", "failover", VM, "--point", "0s", "--confirm-lost")
+            host.run(["virsh", "start", VM], check=False)
+            restart_libvirtd(host)
+        expect(VM not in b.host.virsh("list", "--all"), "the guest has a second copy")
+        host.run(["kill", "-KILL", qemu])
+        wait_for(a, "the last round", lambda it: it["state"] == "guest_off")
+        dwcp(b, "failover", VM)
+        return "no failover until its QEMU has ended"
+
+
 def libvirtd_crashes(short: bool, libvirt: str | None = None) -> str:
     with replicated_guest("2s", libvirt=libvirt) as (a, b):
         host = a.host
@@ -159,17 +186,11 @@ def libvirtd_crashes(short: bool, libvirt: str | None = None) -> str:
         def find_lost_guest() -> None:
             """libvirtd cannot load a status file in which only some disks of a backup have a state."""
             wait_for(a, "the running QEMU to be noticed", lambda it: "open for writing" in it["problem"])
-            must_refuse(b, "last writes", "failover", VM, "--timeout", "1s")
+            must_refuse(b, "is active on host", "failover", VM, "--point", "0s")
             host.run(["sed", "-i", "/<disk .*backup='yes'/{/state=/!s/<disk /<disk state='running' /}",
                       f"/run/libvirt/qemu/{VM}.xml"])
-            restart_libvirtd()
+            restart_libvirtd(host)
             lost.append(True)
-
-        def restart_libvirtd() -> None:
-            daemon = libvirtd_of(host)
-            host.stop_libvirtd(signal.SIGTERM)
-            wait_until(lambda: not os.path.exists(f"/proc/{daemon}/fd/0"), 60, "libvirtd to exit")
-            host.start_libvirtd()
 
         def crash_when(moment: Any) -> None:
             daemon = libvirtd_of(host)
@@ -197,7 +218,7 @@ def libvirtd_crashes(short: bool, libvirt: str | None = None) -> str:
         sync(a, b, "a restart of the agent")
 
         host.virsh("destroy", VM)
-        restart_libvirtd()
+        restart_libvirtd(host)
         host.virsh("start", VM, "--paused")
         sync(a, b, "the remedy")
         expect(status(a)["problem"] == "", f"the warning stays: {status(a)}")
@@ -229,4 +250,4 @@ def libvirt_11(short: bool) -> str:
     return libvirtd_crashes(short, "11")
 
 
-CASES = [shutdown, trim_and_resize, migration, libvirtd_crashes, libvirt_11]
+CASES = [shutdown, trim_and_resize, migration, lost_by_libvirt, libvirtd_crashes, libvirt_11]
