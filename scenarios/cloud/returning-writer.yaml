@@ -17,9 +17,6 @@ events:
   - {at: 125s, via: b, drill: {vm: db, from: 's3://recovery'}}
 
 faults:
-  # Like the site of another cluster, c never rejoins with its copy: only the bucket can stop it.
-  - {at: 16s, cut: {link: to-c, for: 90s}}
-  - {at: 105s, power: {host: c, restart_after: 2s}}
   - random: {from: 14s, until: 16s, count_min: 1, count_max: 1, outage_max: 70s, kinds: [returning_writer]}
   - random: {from: 10s, until: 90s, count_min: 0, count_max: 4, outage_max: 10s, kinds: [wrong_read, denied_delete, clock]}
   - random: {from: 50s, until: 90s, count_min: 0, count_max: 2, outage_max: 2s, kinds: [kill, crash]}

@@ -10,7 +10,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration redial_min = 100ms, redial_max = 10s;
+// A host that returns learns from these sessions that its guests run elsewhere, so they are redialed soon.
+constexpr Duration redial_min = 100ms, redial_max = 2s;
 constexpr Duration greeting_limit = 5s;
 constexpr Duration first_message_limit = 10s;
 constexpr std::size_t message_room = amst::Limits::message_size_max;
