@@ -15,7 +15,7 @@ include(BuildInfo)
 foreach(folder IN ITEMS
     engine/base engine/platform engine/platform/native engine/platform/links engine/security engine/cache engine/ass
     engine/acp/core engine/acp/raft engine/acp/simplex engine/acp/succession
-    engine/amst engine/hde engine/qemu_stream engine/mode engine/pba engine/itp engine/acp/service engine/acp/council engine/acp/realm engine/acp/domain engine/migration engine/transfer engine/replication engine/archive engine/edge engine/node engine/history engine/evidence engine/api
+    engine/amst engine/hde engine/lookup engine/qemu_stream engine/mode engine/pba engine/itp engine/acp/service engine/acp/council engine/acp/realm engine/acp/domain engine/migration engine/transfer engine/replication engine/archive engine/edge engine/node engine/history engine/evidence engine/api
     engine/acp/etcd
     hypervisor/model hypervisor/libvirt
     config agent sim/tcp sim/rdma sim/flow sim reports scenarios cli/allocator cli)

@@ -8,7 +8,7 @@ dwcp_test_program(hypervisor unit/hypervisor unit/engine/qemu_stream property/en
 dwcp_test_program(migration unit/engine/migration simulation/migration compat)
 dwcp_test_program(node unit/engine simulation/api simulation/node)
 dwcp_test_program(planning unit/engine/itp unit/engine/mode unit/engine/pba unit/bench/peers)
-dwcp_test_program(replication unit/agent unit/engine/archive unit/engine/cache unit/engine/replication simulation/replication)
+dwcp_test_program(replication unit/agent unit/engine/archive unit/engine/cache unit/engine/lookup unit/engine/replication simulation/replication)
 dwcp_test_program(sessions simulation/amst)
 dwcp_test_program(sim unit/sim simulation/platform)
 dwcp_test_program(workbench unit/reports unit/scenarios property/reports simulation/gate simulation/scenarios)

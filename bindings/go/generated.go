@@ -261,6 +261,17 @@ const (
 	ReportMovementCarried  ReportMovement = "carried"
 )
 
+// DiskIndexState is an enumeration. Newer agents may send other values.
+type DiskIndexState string
+
+const (
+	DiskIndexStateUnusable DiskIndexState = "unusable"
+	DiskIndexStateNone     DiskIndexState = "none"
+	DiskIndexStateBuilding DiskIndexState = "building"
+	DiskIndexStateReady    DiskIndexState = "ready"
+	DiskIndexStateFailed   DiskIndexState = "failed"
+)
+
 // GoneKind is an enumeration. Newer agents may send other values.
 type GoneKind string
 
@@ -1643,8 +1654,26 @@ type PageClasses struct {
 	Zstd ClassBytes `json:"zstd"`
 	// Pages sent unencoded.
 	Raw ClassBytes `json:"raw"`
+	// Pages that the destination read from the guest's disks.
+	Disk ClassBytes `json:"disk"`
 	// Headers.
 	Overhead ClassBytes `json:"overhead"`
+}
+
+// DiskIndex: An index of a guest's shared disks on another host.
+type DiskIndex struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// The host.
+	To string `json:"to"`
+	// Its state.
+	State DiskIndexState `json:"state"`
+	// The data on the disks.
+	BytesAllocated int64 `json:"bytes_allocated"`
+	// Of that.
+	BytesIndexed int64 `json:"bytes_indexed"`
+	// Why it is unusable or has failed; otherwise empty.
+	Problem string `json:"problem"`
 }
 
 // ClassBytes: The size of one class of pages.
@@ -2789,6 +2818,16 @@ func (c *Client) GetForecast(ctx context.Context, guest string, query ForecastOp
 // ProbeForecast sends POST /v1/guests/{guest}/forecast. Measures the path's throughput for a few seconds, then forecasts a migration.
 func (c *Client) ProbeForecast(ctx context.Context, guest string, query ForecastOptions, options ...CallOption) (*Forecast, error) {
 	return call[Forecast](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/forecast", query: query}, options)
+}
+
+// GetDiskIndex sends GET /v1/guests/{guest}/index. The index of a guest's shared disks on the destination of a migration.
+func (c *Client) GetDiskIndex(ctx context.Context, guest string, query ForecastOptions, options ...CallOption) (*DiskIndex, error) {
+	return call[DiskIndex](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/index", query: query}, options)
+}
+
+// BuildDiskIndex sends POST /v1/guests/{guest}/index. Starts to build that index, so that the migration can read memory pages from the disks.
+func (c *Client) BuildDiskIndex(ctx context.Context, guest string, query ForecastOptions, options ...CallOption) (*DiskIndex, error) {
+	return call[DiskIndex](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/index", query: query}, options)
 }
 
 // ListPaths sends GET /v1/paths. The paths between hosts.

@@ -3,6 +3,7 @@
 
 #include <iostream>
 #include <memory>
+#include <thread>
 
 #include "agent/native/addresses.hpp"
 #include "cli/agent/api_client.hpp"
@@ -19,7 +20,7 @@ namespace {
 
 struct MigrateCommand : MigrationOptions {
   std::string vm, to, socket = default_control_socket, within, by;
-  bool detach = false, json = false, quiet = false, dry_run = false, try_path = false;
+  bool detach = false, json = false, quiet = false, dry_run = false, try_path = false, index = false;
 };
 
 // The agent takes names of its peers and addresses; other names are looked up here.
@@ -73,12 +74,31 @@ bool has_guest(const MigrateCommand& o) {
   return std::any_of(guests.begin(), guests.end(), [&](const OrderedJson& one) { return one.at("name") == o.vm; });
 }
 
+// Returns when the destination has the index. An interrupted command leaves the build running.
+void index_disks(const MigrateCommand& o, const OrderedJson& order) {
+  const std::string target = "/v1/guests/" + segment(o.vm) + "/index" + query_of(order);
+  const bool shows_progress = !o.quiet && !o.json && ::isatty(STDERR_FILENO) == 1;
+  OrderedJson index = ApiClient(o.socket).ask("POST", target);
+  const auto size = [&index](const char* key) { return to_string(Bytes(index.value(key, std::uint64_t{0}))); };
+  for (; index.value("state", "") == "building"; index = ApiClient(o.socket).ask("GET", target)) {
+    if (shows_progress)
+      std::cerr << "indexing: " << size("bytes_indexed") << " of " << size("bytes_allocated") << "\033[K\r";
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
+  if (shows_progress) std::cerr << "\033[K";
+  if (index.value("state", "") == "none")
+    throw Error(Errc::cancelled, "host '" + o.to + "' has stopped indexing, as after a restart of its agent; retry");
+  if (index.value("state", "") != "ready")
+    throw Error(Errc::refused, "the disks of '" + o.vm + "' were not indexed: " + index.value("problem", ""));
+}
+
 // Any host's guest: the agent passes it on.
 ExitCode look_ahead(const MigrateCommand& o) {
   OrderedJson order = request_of(o);
   for (const char* key : {"do", "vm", "follow"}) order.erase(key);
   if (o.to.empty()) order.erase("to");
   const auto ask = [&] {
+    if (o.index) index_disks(o, order);
     return ApiClient(o.socket).ask(o.try_path ? "POST" : "GET",
                                    "/v1/guests/" + segment(o.vm) + "/forecast" + query_of(order));
   };
@@ -154,6 +174,10 @@ Run setup_migrate(CLI::App& app) {
                                     "forecast the duration and whether the limits are met; do not migrate");
   app.add_flag("--try-path", options->try_path, "first measure the path's throughput for a few seconds")
       ->needs(dry_run);
+  app.add_flag("--index", options->index,
+               "first index the guest's shared disks on the destination, so that it can read memory from them")
+      ->needs(dry_run)
+      ->needs("--to");
   app.add_flag("--detach", options->detach, "return once the migration has started");
   app.add_flag("--json", options->json, "print the result as JSON");
   app.add_flag("--quiet", options->quiet, "do not show progress");

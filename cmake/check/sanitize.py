@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import hashlib
 import os
 import re
 import signal
@@ -16,32 +17,38 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TypeVar
 
-from changes import Refusal, changed_since, git, uncommitted
+from changes import Refusal, changed_since, git
 from check import ROOT, group_names, show
 from graph import Graph, Test, distances, target_of
 from instrument import ADDRESS, THREAD, Instrumented
 
 Item = TypeVar("Item")
-PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "dwcp/sanitized-commits"
+PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "dwcp/sanitized-files"
 COMMITS_MAX = 30
+PASSED_MAX = 5000
 ROTATION_DAYS = 28
 SLOWDOWN = 4  # of a test with instrumented objects, as an estimate
 THREADED = re.compile(r"std::(j?thread|mutex|atomic|condition_variable)|\blane\(|compute\(\)|platform::on\(|asio::post")
 THREAD_SOURCE = "dwcp_native"  # without it, all executors are one queue
 
 
-def unchecked_base() -> str:
-    """Return the newest ancestor that has passed on this machine, or the oldest of the last commits."""
-    passed = PASSED.read_text().split() if PASSED.exists() else []
-    commits = git(ROOT, "rev-list", f"--max-count={COMMITS_MAX + 1}", "HEAD").split()
-    return next((commit for commit in commits if commit in passed), commits[-1])
+def oldest_recent_commit() -> str:
+    return git(ROOT, "rev-list", f"--max-count={COMMITS_MAX + 1}", "HEAD").split()[-1]
 
 
-def record_pass() -> None:
-    if not uncommitted(ROOT):
-        earlier = PASSED.read_text().split() if PASSED.exists() else []
-        PASSED.parent.mkdir(parents=True, exist_ok=True)
-        PASSED.write_text("\n".join([*earlier[-100:], git(ROOT, "rev-parse", "HEAD")]))
+def digest_of(file: str) -> str:
+    return hashlib.sha256((ROOT / file).read_bytes() if (ROOT / file).is_file() else b"").hexdigest()
+
+
+def passed_digests() -> list[str]:
+    """Return the contents that have been instrumented and have passed on this machine, oldest first."""
+    return PASSED.read_text().split() if PASSED.exists() else []
+
+
+def record_pass(files: list[str]) -> None:
+    digests = [*passed_digests(), *map(digest_of, files)]
+    PASSED.parent.mkdir(parents=True, exist_ok=True)
+    PASSED.write_text("\n".join(digests[-PASSED_MAX:]))
 
 
 def until(deadline: float, work: Callable[[Item], object], items: Sequence[Item], always: int = 0) -> None:
@@ -156,7 +163,8 @@ class Runner:
         return not reports
 
 
-def check_addresses(graph: Graph, changed: dict[str, str], day: int, seconds: float) -> bool:
+def check_addresses(graph: Graph, changed: dict[str, str], day: int, seconds: float) -> tuple[bool, set[str]]:
+    """Return whether there was no report, and the objects that were instrumented."""
     started, tests = time.monotonic(), batches(graph)
     product = distances(graph.links, ["dwcp_program"])
     everything = [output for target in sorted(product) for output in graph.objects.get(target, [])
@@ -170,7 +178,8 @@ def check_addresses(graph: Graph, changed: dict[str, str], day: int, seconds: fl
     second = ranked(graph, tests, {output: output for output in share if output in runner.build.objects})
     runner.run(first, deadline - (0.1 * seconds if second else 0))
     runner.run(second, min(deadline, time.monotonic() + 0.25 * seconds))
-    return runner.conclude(objects, list({test.name: test for test in first + second}.values()))
+    passed = runner.conclude(objects, list({test.name: test for test in first + second}.values()))
+    return passed, set(runner.build.objects)
 
 
 def check_threads(graph: Graph, changed: dict[str, str], seconds: float) -> bool:
@@ -193,12 +202,14 @@ def check_threads(graph: Graph, changed: dict[str, str], seconds: float) -> bool
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dwcp test --sanitize", description=__doc__)
-    parser.add_argument("--since", metavar="COMMIT", help="default: the last commit that passed on this machine, "
-                        f"at most {COMMITS_MAX} commits back")
+    parser.add_argument("--since", metavar="COMMIT", help=f"default: {COMMITS_MAX} commits back, without the files "
+                        "that have passed on this machine")
     parser.add_argument("--seconds", type=float, default=330, help="the time budget (default: %(default)s)")
     options = parser.parse_args()
     graph = Graph(ROOT, ROOT / "build/release")
-    files = changed_since(ROOT, options.since or unchecked_base())
+    skipped = set() if options.since else set(passed_digests())
+    files = [file for file in changed_since(ROOT, options.since or oldest_recent_commit())
+             if digest_of(file) not in skipped]
     objects = {file: [output for output in graph.objects_of(file) if (ROOT / output).exists()]
                for file in files if file.endswith((".cpp", ".hpp", ".def"))}
     changed: dict[str, str] = {}
@@ -208,13 +219,13 @@ def main() -> int:
     threaded = {outputs[0]: file for file, outputs in objects.items()
                 if outputs and (ROOT / file).exists() and THREADED.search((ROOT / file).read_text())}
     day = int(git(ROOT, "log", "-1", "--format=%ct")) // 86400
-    passed = check_addresses(graph, changed, day, options.seconds * (0.6 if threaded else 1))
+    passed, instrumented = check_addresses(graph, changed, day, options.seconds * (0.6 if threaded else 1))
     if threaded:
         passed &= check_threads(graph, threaded, options.seconds * 0.4)
     else:
         print("tsan: no threaded code has changed")
     if passed and not options.since:
-        record_pass()
+        record_pass([file for file, outputs in objects.items() if outputs and outputs[0] in instrumented])
     return 0 if passed else 1
 
 

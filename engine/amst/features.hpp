@@ -9,5 +9,7 @@ namespace dwcp::amst {
 constexpr std::uint64_t feature_packed_pieces = 4;
 // Pipe segments may be as large as PipePiece::large_size_max.
 constexpr std::uint64_t feature_large_pieces = 16;
+// Migrations may look pages up on the destination's disks (docs/disk-lookup-format.md).
+constexpr std::uint64_t feature_disk_lookups = 32;
 
 }  // namespace dwcp::amst

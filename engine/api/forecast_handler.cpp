@@ -88,6 +88,32 @@ Json json_of(const node::Foretold& said) {
 
 }  // namespace
 
+Task<Response> get_disk_index(Service& service, const Call& call) {
+  node::Order order = order_of(call);
+  if (order.to.empty()) throw Error(Errc::bad_value, "'to' is missing; name the destination of the migration");
+  if (!call.here) {
+    const node::ClusterStatePtr state = co_await service.cluster.whole();
+    const std::string host = node::find_guest(*state, order.vm.text).host;
+    if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
+  }
+  const node::ClusterStatePtr own = co_await service.cluster.here();
+  order.vm = VmId(node::find_guest(*own, order.vm.text).name);
+  const lookup::IndexRequest request{call.request.method == "POST"};
+  const migration::Precheck checked = co_await service.cluster.node().precheck(order, request);
+  if (!checked.refusal.empty()) throw Error(Errc::refused, checked.refusal);
+  if (!checked.skipped.empty())
+    throw Error(Errc::unreachable, "host '" + order.to + "' was not asked: " + checked.skipped);
+  const lookup::IndexStatus& index = checked.index;
+  Json json{{"guest", order.vm.text}, {"to", order.to}, {"state", lookup::name_of(index.state)}};
+  json["bytes_allocated"] = index.allocated.value;
+  json["bytes_indexed"] = (index.state == lookup::IndexState::ready ? index.allocated : index.indexed).value;
+  json["problem"] = index.state != lookup::IndexState::unusable
+                        ? index.problem
+                        : "the guest has no shared disk that is unencrypted and raw or qcow2, or one of the agents is "
+                          "older or has encoding.disk_lookups off; disks that a migration copies need no index";
+  co_return text_response(to_text(json));
+}
+
 Task<Response> get_forecast(Service& service, const Call& call) {
   node::Order order = order_of(call);
   const unsigned others = beside_in(call);

@@ -44,6 +44,7 @@ Task<Response> get_host(Service& service, const Call& call);
 Task<Response> get_guests(Service& service, const Call& call);
 Task<Response> get_guest(Service& service, const Call& call);
 Task<Response> get_forecast(Service& service, const Call& call);
+Task<Response> get_disk_index(Service& service, const Call& call);
 Task<Response> get_paths(Service& service, const Call& call);
 Task<Response> get_migrations(Service& service, const Call& call);
 Task<Response> get_migration(Service& service, const Call& call);

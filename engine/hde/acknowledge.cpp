@@ -3,6 +3,7 @@
 #include <cstring>
 #include <set>
 
+#include "engine/base/error.hpp"
 #include "engine/hde/encoder_state.hpp"
 
 namespace dwcp::hde {
@@ -23,6 +24,22 @@ void Encoder::State::acknowledge(BatchId id) {
     // A newer version under way, or a repair, has taken the page over: only its acknowledgement counts.
     if (is_under_way_in(table_.at(page.page.key), id, page.page)) settle(page, *batch);
   }
+}
+
+void Encoder::State::note_held(const HeldPage& held) {
+  const PageKey& key = held.page.key;
+  SentState& state = table_.at(key);
+  if (!tracked() || held.page.version.value <= state.version || held.page.version > max_version)
+    throw Error(Errc::bad_value, "a held page has version " + std::to_string(held.page.version.value) + " after " +
+                                     std::to_string(state.version) + "; it must increase");
+  if (state.link() == Link::cached) cache_.remove(state.place());
+  if (state.version != 0 && state.hash != zero_page_hash()) digest_.remove(key, state.hash);
+  if (held.hash != zero_page_hash()) digest_.add(key, held.hash);
+  state.hash = held.hash;
+  state.version = static_cast<std::uint32_t>(held.page.version.value);
+  state.set_link(Link::held);
+  if (!held.base.empty() && cache_.admits(PageWorth::sent_again))
+    to_cache(state, key, copy_page(held.base.data()), PageWorth::sent_again);
 }
 
 void Encoder::State::settle(SentPage& page, const SentBatch& batch) {

@@ -15,6 +15,8 @@ class BaseCache final : public PageSink, public BaseSource {
   ~BaseCache() override;
   void page(const PageKey& key, Version version, ByteSpan content) override;
   void pieced_page(const PageKey& key, Version version, ByteSpan content, const PiecedPage& pieced) override;
+  // A page of Decoder::note_held(). It is kept only as a base, as the encoder keeps it.
+  void held_page(const PageKey& key, Version version, ByteSpan content, bool is_base);
   void zero(const PageKey& key, Version version) override;
   bool read(const PageKey& key, MutableByteSpan content) override;
   Bytes held() const;

@@ -15,6 +15,7 @@ class Decoder::State {
 
   Result<void> declare_block(std::uint32_t block, std::uint64_t pages);
   Result<DecodeReport> apply(Unpacked::Contents& batch, PageSink& sink, BaseSource& bases);
+  Result<bool> note_held(const PageVersion& page, const Hash128& hash);
   const Digest& digest() const { return digest_; }
   HeldWindow& window() { return window_; }
 
@@ -140,6 +141,17 @@ Decoder::State::Outcome Decoder::State::apply_delta_page(const Record& record, C
   return Outcome::applied;
 }
 
+Result<bool> Decoder::State::note_held(const PageVersion& page, const Hash128& hash) {
+  const auto block = blocks_.find(page.key.block);
+  if (block == blocks_.end() || page.key.index.value >= block->second || page.version > max_version)
+    return Failure(Errc::bad_encoding, "a looked-up page is not in the guest's memory");
+  HeldState& held = table_.at(page.key);
+  if (page.version.value == held.version) return Failure(Errc::bad_encoding, "a page is looked up twice");
+  if (page.version.value < held.version) return false;
+  remember({page.key, static_cast<std::uint32_t>(page.version.value)}, held, hash);
+  return true;
+}
+
 void Decoder::State::remember(const Record& record, HeldState& held, const Hash128& hash) {
   if (held.version != 0 && held.hash != zero_page_hash()) digest_.remove(record.key, held.hash);
   if (hash != zero_page_hash()) digest_.add(record.key, hash);
@@ -170,6 +182,7 @@ Result<DecodeReport> Decoder::decode(Slice payload, PageSink& sink, BaseSource& 
   if (report) report->work.insert(report->work.begin(), work.begin(), work.end());
   return report;
 }
+Result<bool> Decoder::note_held(const PageVersion& page, const Hash128& hash) { return state_->note_held(page, hash); }
 Bytes Decoder::window() const { return state_->window().held(); }
 Digest Decoder::digest() const { return state_->digest(); }
 

@@ -120,6 +120,9 @@ class Decoder {
   Result<DecodeReport> apply(Unpacked&& batch, PageSink& sink, BaseSource& bases);
   // Both in one.
   Result<DecodeReport> decode(Slice payload, PageSink& sink, BaseSource& bases);
+  // For a page that comes from elsewhere, with the hash128 of its content. True: the caller must apply it. False: a
+  // newer version is there. Error: bad_encoding for an undeclared page, or for the version that is there.
+  Result<bool> note_held(const PageVersion& page, const Hash128& hash);
 
   Bytes window() const;  // Literals::cost() of what is held for later batches, <= window_budget
   // For a later session, when every batch has been applied.

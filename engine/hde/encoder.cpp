@@ -203,6 +203,9 @@ Encoder::~Encoder() = default;
 Plan Encoder::plan(Slice input, std::span<const PageIn> pages, bool windowed) {
   return state_->plan(std::move(input), pages, windowed);
 }
+void Encoder::note_held(std::span<const HeldPage> pages) {
+  for (const HeldPage& page : pages) state_->note_held(page);
+}
 void Encoder::acknowledge(BatchId batch) { state_->acknowledge(batch); }
 std::vector<PageKey> Encoder::forget(BatchId batch) { return state_->forget(batch); }
 Repair Encoder::missing(std::span<const PageVersion> pages) { return state_->missing(pages); }

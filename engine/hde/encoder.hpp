@@ -85,6 +85,13 @@ struct Repair {
   std::vector<PageVersion> ignored;
 };
 
+// A page that the receiver has applied without a batch (Decoder::note_held).
+struct HeldPage {
+  PageVersion page;
+  Hash128 hash;        // hash128 of its content
+  ByteSpan base = {};  // its content, if the receiver keeps it for a delta
+};
+
 // All members on one executor at a time, except encode().
 class Encoder {
  public:
@@ -108,6 +115,10 @@ class Encoder {
   Plan plan(Slice input, std::span<const PageIn> pages, bool windowed = false);
   // Thread-safe. Whole pages are compressed with `codec` where a sample of them says that it pays.
   static Encoded encode(Plan&& plan, Codec codec);
+
+  // As if the pages had been planned and acknowledged. Throws Error(bad_value) for a version that does not increase.
+  // With History::tracked only.
+  void note_held(std::span<const HeldPage> pages);
 
   // The receiver has applied the batch, but for pages that missing() was told of before. Unknown batches are ignored:
   // acknowledgements may come twice or late.

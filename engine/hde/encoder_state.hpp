@@ -39,6 +39,7 @@ class Encoder::State {
   State(const EncoderConfig& config, KeptWindow window);
 
   Plan plan(Slice input, std::span<const PageIn> pages, bool windowed);
+  void note_held(const HeldPage& held);
   void acknowledge(BatchId id);
   std::vector<PageKey> forget(BatchId id);
   Repair missing(std::span<const PageVersion> pages);

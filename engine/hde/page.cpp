@@ -16,6 +16,8 @@ std::string_view to_string(PageClass c) {
       return "zstd";
     case PageClass::raw:
       return "raw";
+    case PageClass::disk:
+      return "disk";
   }
   return "?";
 }

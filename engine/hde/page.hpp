@@ -45,8 +45,9 @@ struct PageIn {
 };
 
 // How a page travelled, cheapest first. `lz4` and `zstd` pages are compressed together, `delta` pages too.
-enum class PageClass : std::uint8_t { zero, unchanged, delta, lz4, zstd, raw };
-constexpr std::size_t page_class_count = 6;
+// `disk` pages are in no batch: the receiver has read them from its disks (engine/lookup).
+enum class PageClass : std::uint8_t { zero, unchanged, delta, lz4, zstd, raw, disk };
+constexpr std::size_t page_class_count = 7;
 std::string_view to_string(PageClass);
 
 // What is applied to whole pages and to deltas of a batch; `none` sends them as they are.

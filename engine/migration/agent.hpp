@@ -12,6 +12,7 @@
 
 #include "engine/amst/session.hpp"
 #include "engine/hde/page.hpp"
+#include "engine/lookup/status.hpp"
 #include "engine/migration/arbiter.hpp"
 #include "engine/migration/encoding_config.hpp"
 #include "engine/migration/hypervisor.hpp"
@@ -162,6 +163,7 @@ struct SwitchoverTakes {
 struct Precheck {
   std::string refusal = {};
   std::string skipped = {};  // why the destination did not run its checks
+  lookup::IndexStatus index = {};
 };
 
 class Agent {
@@ -186,6 +188,8 @@ class Agent {
   void tune(const VmId& vm, const Tuning& tuning);
   // Runs the checks of both hosts, and moves nothing.
   Task<Precheck> check(Request request);
+  // The same, with a request for the destination's index of the guest's shared disks.
+  Task<Precheck> check(Request request, lookup::IndexRequest index);
   void on_progress(std::function<void(const Progress&)> callback);
   void on_phase(std::function<void(const PhaseChange&)> callback);
   // Before run(): who takes connections from others that speak HTTP. Nobody: there are none.

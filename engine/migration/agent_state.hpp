@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "engine/lookup/index_service.hpp"
 #include "engine/migration/agent.hpp"
 #include "engine/migration/kept_windows.hpp"
 #include "engine/migration/ledger.hpp"
@@ -136,7 +137,8 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   // ---- others.cpp: serves it, or hands it to whoever else it is for.
   Task<void> sort(std::shared_ptr<amst::Session> session);
   // ---- precheck.cpp
-  Task<void> answer_check(std::shared_ptr<amst::Session> session, Offer offer);
+  Task<void> answer_check(std::shared_ptr<amst::Session> session, Check check);
+  Task<std::string> index_status(Check check);
   // Refuses, by throwing, what cannot be taken.
   void check_speech(const Message& first) const;
   void check_access(const NodeId& from) const;
@@ -208,6 +210,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   std::optional<amst::Acceptor> acceptor;
   std::exception_ptr fatal;  // of a task, that ends the agent
   platform::Event task_failed;
+  lookup::IndexService indexes{platform, scope};
   platform::Scope scope;  // everything that the agent started; last member: ends first
 };
 

@@ -19,6 +19,10 @@
 #include "engine/migration/memory_sample.hpp"
 #include "engine/platform/task.hpp"
 
+namespace dwcp::lookup {
+class Disks;
+}
+
 namespace dwcp::migration {
 
 enum class GuestState { absent, running, paused };
@@ -190,6 +194,8 @@ class OutgoingGuest {
   virtual void limit_rate(BitRate /*rate*/) {}
   // Why a configured direct path is not used; empty if it is, or if none is configured.
   virtual std::string direct_obstacle() const { return {}; }
+  // Whether its memory may hold copies of disk blocks.
+  virtual bool caches_disks() const { return false; }
 };
 
 // One guest on its way in. Destroying it before finish() returned discards it.
@@ -210,6 +216,8 @@ class IncomingGuest {
   virtual bool begins_blank(const std::string& /*block*/) const { return false; }
   // As OutgoingGuest::shares_no_disk(): what came is whole, whatever the guest does at its source.
   virtual bool shares_no_disk() const { return false; }
+  // Its disks that this host can read, at least one; null: none.
+  virtual std::shared_ptr<lookup::Disks> readable_disks() { return nullptr; }
 };
 
 // An offer for a dry run. It is valid while `lease` exists.
@@ -269,6 +277,8 @@ class Hypervisor {
   // For dry runs: these throw what describe() and start_incoming() would throw, and change no guest.
   virtual Task<std::optional<Preview>> preview(VmId /*vm*/, MoveOptions /*options*/) { co_return std::nullopt; }
   virtual Task<void> check_incoming(VmId /*vm*/, GuestOffer /*offer*/) { co_return; }
+  // After check_incoming(): those of IncomingGuest::readable_disks() that are shared. None is opened before it is read.
+  virtual Task<std::shared_ptr<lookup::Disks>> shared_disks(VmId /*vm*/, GuestOffer /*offer*/) { co_return nullptr; }
   // The best migratable CPU that all `definitions` have in common; of none, this host's. None: not supported.
   virtual Task<std::optional<CpuModel>> cpu_baseline(std::vector<std::string> /*definitions*/) {
     co_return std::nullopt;

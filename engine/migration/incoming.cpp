@@ -131,6 +131,7 @@ Task<void> Agent::State::serve(std::shared_ptr<amst::Session> session, ByteVecto
   const auto arrival = std::make_shared<Arrival>(platform, session);
   scope.spawn(take_stream(arrival, opaque_channel));
   scope.spawn(take_stream(arrival, pages_channel));
+  scope.spawn(take_stream(arrival, lookup_channel));
   scope.spawn(carry_pipes(arrival));
   platform::Scope watching(platform, platform.control());
   watching.spawn(expect_progress(platform, arrival));
@@ -145,7 +146,7 @@ Task<void> Agent::State::serve(std::shared_ptr<amst::Session> session, ByteVecto
     else if (offer)
       co_await take_in(arrival, *offer);
     else if (const auto* check = std::get_if<Check>(&first))
-      co_await answer_check(session, check->offer);
+      co_await answer_check(session, *check);
     else
       co_await answer(*this, *session, first);
     co_await answer_all(*this, *session);
@@ -230,6 +231,8 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
     const Bytes delta_cache = budget(offer.vm, "delta_cache", offer.delta_cache);
     const Bytes match_window = budget(offer.vm, "match_window", offer.match_window);
     arrival->receiver = std::make_shared<StreamReceiver>(platform, arrival->session, delta_cache, match_window, window);
+    if (const auto disks = config.encoding.disk_lookups ? guest->readable_disks() : nullptr)
+      scope.spawn(arrival->receiver->look_up_on(disks, offer.vm, offer.guest.guest.uuid));
   }
   // While a guest that failed to come is discarded, its source may call it off again: there is no scope to cancel then.
   const Coming key{offer.vm, offer.epoch, source};
@@ -264,6 +267,8 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
   entry.whole = offer.guest.options.movement != Movement::post_copy && guest->shares_no_disk();
   co_await ledger->record(entry);
   platform.record("migration.prepared", {{"vm", offer.vm.text}, {"epoch", offer.epoch.value}});
+  if (const auto disks = guest->readable_disks())
+    scope.spawn(indexes.discard_after_arrival(offer.guest.guest.uuid, disks));
 }
 
 // Whatever fails before `prepared` leaves the guest with the source: the incoming one is discarded, and the source

@@ -36,7 +36,11 @@ DWCP_TABLE(migration::EncodingConfig) {
           .optional("compress", &Encoding::compress, "Whether pages are compressed.")
           .optional("hot_pages", &Encoding::hot_pages,
                     "Memory per migration for repeatedly written pages, which are held back until switchover instead "
-                    "of being sent in every round. Limited to what fits in the downtime. 0B disables this.");
+                    "of being sent in every round. Limited to what fits in the downtime. 0B disables this.")
+          .optional(
+              "disk_lookups", &Encoding::disk_lookups,
+              "Whether the destination reads memory pages from the guest's disks instead of receiving them, where "
+              "that is faster. Either host can turn this off.");
   return table;
 }
 

@@ -42,7 +42,10 @@ struct Put {
   void operator()(const CannotRun& m) const { out.put(m.epoch.value).put_text(clipped(m.reason)); }
   void operator()(const Abort& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
   void operator()(const Aborted& m) const { out.put(m.epoch.value); }
-  void operator()(const Check& m) const { (*this)(m.offer); }
+  void operator()(const Check& m) const {
+    (*this)(m.offer);
+    if (!m.index.empty()) out.put_text(m.index);
+  }
   void operator()(const Asking& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
 };
 
@@ -171,7 +174,11 @@ Result<Message> get(std::size_t index, FieldReader& in) {
     default: {
       auto offer = get_offer(in);
       if (!offer) return offer;
-      return Message(Check{std::get<Offer>(std::move(*offer))});
+      Check m{std::get<Offer>(std::move(*offer))};
+      if (in.at_end()) return Message(std::move(m));
+      m.index = text(in);
+      if (m.index.empty()) return Failure(Errc::protocol_error, "a Check ends with an empty request");
+      return Message(std::move(m));
     }
   }
 }

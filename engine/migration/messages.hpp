@@ -105,6 +105,8 @@ struct Asking {
 // Source → destination, as the first message: a dry run. The answer is Accept or Refuse. Older agents end the session.
 struct Check {
   Offer offer;
+  // With amst::feature_disk_lookups: a lookup::IndexRequest. Accept::agreed is then a lookup::IndexStatus.
+  std::string index = {};
 };
 
 using Message = std::variant<Offer, Accept, Refuse, Missing, StreamEnd, Prepared, Commit, Running, CannotRun, Abort,

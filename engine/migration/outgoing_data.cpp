@@ -129,6 +129,8 @@ void DataPath::size_pipeline(const Decision& decision, const Measurement& now, b
     return size_pipe_line(decision, now);
   }
   sender_->hold_back(disks_first);
+  const BitRate path = attempt_.agent->paths.rate(attempt_.entry.partner), limit = attempt_.session->rate();
+  sender_->steer_lookups(attempt_.guest->status(), limit > BitRate(0) ? std::min(path, limit) : path);
   if (now.link.value == 0) return;
   const double per_guest = now.guest_bytes_read.value == 0 ? 1.0
                                                            : static_cast<double>(now.wire_bytes_made.value) /

@@ -59,6 +59,15 @@ Batch PageCollector::batch_of(HotPages::Pages& pages) {
   return batch;
 }
 
+void PageCollector::on_ram_layout(const qemu_stream::RamLayout& layout) {
+  Bytes main_least{0};
+  for (const qemu_stream::RamBlock& block : layout.blocks) main_least = std::clamp(block.length, main_least, MiB(128));
+  for (const qemu_stream::RamBlock& block : layout.blocks) {
+    is_main_.push_back(block.length >= main_least);
+    if (is_main_.back()) main_unread_ += block.length;
+  }
+}
+
 void PageCollector::on_ram_end() {
   ram_ended_ = true;
   hot_.set_room(Bytes(0));
@@ -80,6 +89,7 @@ void PageCollector::on_page(qemu_stream::BlockIndex block, PageIndex page, qemu_
 void PageCollector::add(qemu_stream::BlockIndex block, PageIndex page, ByteSpan content) {
   const hde::PageKey key{static_cast<std::uint32_t>(block.value), page};
   if (std::exchange(last_, key) >= key) ++turns_;
+  if (key.block < is_main_.size() && is_main_[key.block]) main_unread_ -= std::min(main_unread_, page_size);
   if (turns_ > 0 && hot_.keeps(key, content)) return;
   if (!open_.empty() &&
       (key <= open_.back().key || open_.size() == hde::max_batch_pages || open_content_ >= content_limit_))

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "engine/hde/page.hpp"
+#include "engine/hde/encoder.hpp"
 #include "engine/migration/extents.hpp"
 #include "engine/migration/hot_pages.hpp"
 #include "engine/platform/buffer_pool.hpp"
@@ -18,6 +18,8 @@ struct Batch {
   // In fleet simulations, instead of pages.
   std::vector<ExtentPart> extents = {};
   hde::BatchId id{0};
+  // The destination has these from its disks. They precede `pages`, which may then be empty; bases lie within `input`.
+  std::vector<hde::HeldPage> held = {};
 
   Bytes memory() const;
   Bytes content() const;  // of those that are not zero
@@ -68,6 +70,8 @@ class PageCollector final : public qemu_stream::Visitor {
   std::vector<Batch> take_batches();
   // How often the order of pages has turned back.
   unsigned turns() const { return turns_; }
+  // Of the first round, without the firmware and video memory at its end.
+  Bytes main_memory_unread() const { return main_unread_; }
   void set_room_for_hot(Bytes room) { hot_.set_room(ram_ended_ ? Bytes(0) : room); }
   HotSet waiting() const { return hot_.waiting(); }
   std::vector<Opaque> take_opaque() { return std::exchange(opaque_, {}); }
@@ -76,7 +80,7 @@ class PageCollector final : public qemu_stream::Visitor {
   const std::string& unreadable() const { return unreadable_; }
 
   void on_opaque(qemu_stream::Part part, ByteSpan bytes) override;
-  void on_ram_layout(const qemu_stream::RamLayout&) override {}
+  void on_ram_layout(const qemu_stream::RamLayout& layout) override;
   void on_page(qemu_stream::BlockIndex block, PageIndex page, qemu_stream::PageSpan bytes) override;
   void on_zero_page(qemu_stream::BlockIndex block, PageIndex page) override { add(block, page, {}); }
   void on_section_end() override {}
@@ -98,6 +102,8 @@ class PageCollector final : public qemu_stream::Visitor {
   Version next_version_{1};  // one for all pages of a batch
   std::optional<hde::PageKey> last_;
   unsigned turns_ = 0;
+  std::vector<bool> is_main_;  // by block
+  Bytes main_unread_{0};
   bool ram_ended_ = false;
   std::string unreadable_;
 };

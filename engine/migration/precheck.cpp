@@ -1,3 +1,5 @@
+#include "engine/amst/features.hpp"
+#include "engine/lookup/messages.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -14,6 +16,7 @@ Task<Message> ask_destination(std::shared_ptr<Agent::State> agent, Request reque
       co_await amst::connect(agent->platform, request.destination, agent->self(), config, request.destination_node);
   const auto leave = std::shared_ptr<void>(
       nullptr, [session](void*) { session->abort(Failure(Errc::session_closed, "the dry run ended")); });
+  if ((session->peer().features & amst::feature_disk_lookups) == 0) question.index.clear();
   Message message = std::move(question);
   co_await send(*session, std::move(message));
   co_return co_await receive(*session);
@@ -29,18 +32,36 @@ void Agent::State::check_access(const NodeId& from) const {
   if (const std::string why = config.closed ? config.closed() : ""; !why.empty()) throw Error(Errc::refused, why);
 }
 
-Task<void> Agent::State::answer_check(std::shared_ptr<amst::Session> session, Offer offer) {
+// A failure of the index refuses no migration.
+Task<std::string> Agent::State::index_status(Check check) {
+  lookup::IndexRequest request = lookup::decode_index_request(as_bytes(check.index)).value();
+  const Offer& offer = check.offer;
+  lookup::IndexStatus status;
+  try {
+    std::shared_ptr<lookup::Disks> disks;
+    if (config.encoding.disk_lookups) disks = co_await hypervisor.shared_disks(offer.vm, offer.guest);
+    if (disks) status = co_await indexes.handle(offer.vm, offer.guest.guest.uuid, disks, std::move(request));
+  } catch (const Error& error) {
+    status = {.state = lookup::IndexState::failed, .problem = error.detail()};
+  }
+  co_return std::string(as_text(lookup::encode(status)));
+}
+
+Task<void> Agent::State::answer_check(std::shared_ptr<amst::Session> session, Check check) {
   Message answer = Accept{};
   try {
     check_access(session->peer().node);
-    co_await hypervisor.check_incoming(offer.vm, offer.guest);
+    co_await hypervisor.check_incoming(check.offer.vm, check.offer.guest);
+    if (!check.index.empty()) std::get<Accept>(answer).agreed = co_await index_status(check);
   } catch (const Error& error) {
     answer = Refuse{static_cast<std::uint32_t>(error.code().value()), error.detail()};
   }
   co_await send(*session, std::move(answer));
 }
 
-Task<Precheck> Agent::check(Request request) {
+Task<Precheck> Agent::check(Request request) { return check(std::move(request), {}); }
+
+Task<Precheck> Agent::check(Request request, lookup::IndexRequest index) {
   const auto state = state_;
   Precheck result;
   const MoveOptions options{.movement = request.movement,
@@ -58,10 +79,13 @@ Task<Precheck> Agent::check(Request request) {
   if (!preview) co_return result;
   Check question{{request.vm, Epoch(0), state->config.node, preview->offer, Bytes(0), Bytes(0)}};
   question.offer.version = version_for(request.movement);
+  if (state->config.encoding.disk_lookups) question.index = as_text(lookup::encode(index));
   try {
     const Message answer = co_await platform::with_deadline(state->platform, check_timeout, "the destination's answer",
                                                             ask_destination(state, request, std::move(question)));
     if (const auto* refuse = std::get_if<Refuse>(&answer)) result.refusal = refuse->reason;
+    if (const auto* accept = std::get_if<Accept>(&answer); accept && !accept->agreed.empty())
+      result.index = lookup::decode_index_status(as_bytes(accept->agreed)).value();
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;
     result.skipped = std::string("it is unreachable, or its agent is older (") + error.what() + ")";

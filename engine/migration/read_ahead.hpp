@@ -41,6 +41,7 @@ class ReadAhead {
 
   // What is read and not yet encoded will take on the wire.
   Bytes to_come() const { return wire_of(unencoded_); }
+  Bytes wire_of(Bytes content) const { return Bytes(static_cast<std::uint64_t>(to_double(content) * shrinks_)); }
   // The contents that take so much.
   Bytes content_of(Bytes wire) const {
     return Bytes(static_cast<std::uint64_t>(to_double(wire) / std::max(shrinks_, shrinks_least)));
@@ -56,7 +57,6 @@ class ReadAhead {
   static constexpr double shrinks_least = 0.125;  // the next batch may not shrink at all
   static constexpr Duration hypervisor_tells_within = std::chrono::milliseconds(200);
   Bytes limit() const { return line_ + more_ + growth_; }
-  Bytes wire_of(Bytes content) const { return Bytes(static_cast<std::uint64_t>(to_double(content) * shrinks_)); }
   static double to_double(Bytes size) { return static_cast<double>(size.value); }
 
   Bytes line_ = first, more_{0}, growth_{0};

@@ -9,6 +9,7 @@ namespace dwcp::migration {
 
 constexpr amst::Channel pages_channel{1};
 constexpr amst::Channel opaque_channel{2};
+constexpr amst::Channel lookup_channel{4};  // in both directions, with amst::feature_disk_lookups
 
 // One piece of a part of the stream. Pieces of one part are put together by their offsets.
 struct OpaquePiece {

@@ -8,6 +8,7 @@
 #include "engine/hde/base_cache.hpp"
 #include "engine/hde/decoder.hpp"
 #include "engine/migration/extent_chunks.hpp"
+#include "engine/migration/lookup_server.hpp"
 #include "engine/migration/repairs.hpp"
 #include "engine/migration/stream_chunks.hpp"
 #include "engine/platform/filler.hpp"
@@ -61,7 +62,8 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
         bases(delta_cache, sink),
         writing(p, p.control()),
         output(p, p.control()),
-        changed(p, p.control()) {}
+        changed(p, p.control()),
+        lookups(session) {}
 
   Task<void> receive(IncomingGuest& guest, platform::Scope& scope);
   Task<void> take_pages(IncomingGuest& guest, amst::Delivery delivery);
@@ -73,6 +75,8 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
   Task<void> complete(std::shared_ptr<hde::Unpacked> batch);
   Task<std::vector<hde::PageVersion>> apply_and_write(IncomingGuest& guest, amst::Sequence chunk,
                                                       std::shared_ptr<hde::Unpacked> batch);
+  Task<void> apply_looked_up(IncomingGuest& guest, std::shared_ptr<const lookup::Resolution> found);
+  Task<std::vector<hde::PageVersion>> write_made(IncomingGuest& guest, platform::Mutex::Guard guard);
   void declare_blocks(const IncomingGuest& guest);
   bool complete() const {
     return end && opaque_written[static_cast<std::size_t>(qemu_stream::Part::tail)] == end->tail_bytes;
@@ -90,6 +94,8 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
   bool takes_pages = false;              // writer.ready(), for those who do not hold `writing`
   platform::Event changed;
   Repairs repairs;
+  LookupServer lookups;
+  std::optional<Failure> bad_lookup;
 
   std::deque<amst::Delivery> arrived;
   unsigned decoding = 0;
@@ -177,11 +183,7 @@ Task<void> StreamReceiver::State::complete(std::shared_ptr<hde::Unpacked> batch)
 // have been written, in this version or a newer one.
 Task<std::vector<hde::PageVersion>> StreamReceiver::State::apply_and_write(IncomingGuest& guest, amst::Sequence chunk,
                                                                            std::shared_ptr<hde::Unpacked> batch) {
-  std::optional<platform::Mutex::Guard> guard;
-  {
-    auto locked = co_await writing.lock();
-    guard.emplace(std::move(locked));
-  }
+  auto guard = co_await writing.lock();
   sink.clear();
   pages_made.clear();
   auto report = std::make_shared<std::optional<Result<hde::DecodeReport>>>();
@@ -193,12 +195,7 @@ Task<std::vector<hde::PageVersion>> StreamReceiver::State::apply_and_write(Incom
   };
   co_await platform.compute().run("apply", std::move(apply));
   if (!**report) throw Error((*report)->error());
-
-  const auto output_guard = co_await output.lock();
-  pages_written.swap(pages_made);
-  const std::vector<hde::PageVersion> applied = sink.applied();
-  guard.reset();  // the next batch is decoded while this one is written
-  if (!pages_written.empty()) co_await guest.write(pages_written);
+  const std::vector<hde::PageVersion> applied = co_await write_made(guest, std::move(guard));
 
   std::vector<hde::PageVersion> missing;
   for (const auto& rejected : (**report)->rejected) missing.push_back(rejected.page);
@@ -208,6 +205,37 @@ Task<std::vector<hde::PageVersion>> StreamReceiver::State::apply_and_write(Incom
     repairs.expect(chunk, missing);
   for (const amst::Sequence repaired : repairs.applied(applied)) session->release(repaired);
   co_return missing;
+}
+
+// Writes pages_made, and returns the pages that the sink has applied. `guard` is that of `writing`.
+Task<std::vector<hde::PageVersion>> StreamReceiver::State::write_made(IncomingGuest& guest,
+                                                                      platform::Mutex::Guard guard) {
+  const auto output_guard = co_await output.lock();
+  pages_written.swap(pages_made);
+  std::vector<hde::PageVersion> applied = sink.applied();
+  { const platform::Mutex::Guard released(std::move(guard)); }  // the next batch is decoded while this one is written
+  if (!pages_written.empty()) co_await guest.write(pages_written);
+  co_return applied;
+}
+
+// The source has not yet checked these pages. It sends a newer version of each one whose proof is wrong or late.
+Task<void> StreamReceiver::State::apply_looked_up(IncomingGuest& guest,
+                                                  std::shared_ptr<const lookup::Resolution> found) {
+  while (!takes_pages && !ram_finished) co_await changed.wait();
+  auto guard = co_await writing.lock();
+  if (ram_finished) co_return;
+  sink.clear();
+  pages_made.clear();
+  std::function<platform::WorkList()> apply = [self = shared_from_this(), found] {
+    for (const lookup::LocalPage& page : found->pages)
+      if (self->decoder.note_held({page.address, found->version}, page.hash).value())
+        self->bases.held_page(page.address, found->version, page.content, page.is_base);
+    self->writer.write_pages(self->sink.records(), self->pages_made).value();
+    return platform::WorkList{{platform::WorkKind::copy, 0, Bytes(self->pages_made.size())}};
+  };
+  co_await platform.compute().run("apply", std::move(apply));
+  const std::vector<hde::PageVersion> applied = co_await write_made(guest, std::move(guard));
+  for (const amst::Sequence repaired : repairs.applied(applied)) session->release(repaired);
 }
 
 Task<void> StreamReceiver::State::take_opaque(IncomingGuest& guest, amst::Delivery delivery) {
@@ -281,13 +309,21 @@ StreamReceiver::StreamReceiver(platform::Platform& platform, std::shared_ptr<ams
                                Bytes match_window, const hde::KeptWindow& window)
     : state_(std::make_shared<State>(platform, std::move(session), delta_cache, match_window, window)) {}
 
-StreamReceiver::~StreamReceiver() = default;
+StreamReceiver::~StreamReceiver() { state_->lookups.stop(); }
+
+Task<void> StreamReceiver::look_up_on(std::shared_ptr<lookup::Disks> disks, VmId vm, const std::string& uuid) {
+  return state_->lookups.open(state_->platform, std::move(disks), std::move(vm), uuid);
+}
 
 Task<void> StreamReceiver::run(IncomingGuest& guest) {
   const auto state = state_;
   std::function<Task<void>(platform::Scope&)> body = [state, &guest](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->receive(guest, scope));
-    while (!state->complete()) co_await state->changed.wait();
+    if (state->lookups.is_open())
+      scope.spawn(state->lookups.run(std::bind_front(&State::apply_looked_up, state, std::ref(guest))));
+    while (!state->complete() && !state->bad_lookup) co_await state->changed.wait();
+    state->lookups.stop();
+    if (state->bad_lookup) throw Error(*state->bad_lookup);
     scope.cancel();
   };
   co_await platform::in_scope(state->platform, std::move(body));
@@ -300,7 +336,12 @@ Task<void> StreamReceiver::run(IncomingGuest& guest) {
 hde::KeptWindow StreamReceiver::kept_window() const { return state_->decoder.kept_window(); }
 
 void StreamReceiver::take(amst::Delivery delivery) {
-  state_->arrived.push_back(std::move(delivery));
+  try {
+    if (delivery.channel == lookup_channel) return state_->lookups.take(delivery);
+    state_->arrived.push_back(std::move(delivery));
+  } catch (const Error& error) {
+    state_->bad_lookup = Failure(error.code(), error.detail());
+  }
   state_->changed.notify_all();
 }
 

@@ -26,8 +26,12 @@ class StreamReceiver {
   // Error(wrong_memory) when the memory here is not the source's, and what the guest, the session and the decoders
   // throw; then everything that it started has ended.
   Task<void> run(IncomingGuest& guest);
-  // A chunk of pages_channel or opaque_channel came. What waits here is bounded by the session's receive window.
+  // A chunk of pages_channel, opaque_channel or lookup_channel came. What waits here is bounded by the session's
+  // receive window.
   void take(amst::Delivery delivery);
+  // Before run(): answers the source's lookups from the guest's disks. The task must be started, in a scope that
+  // outlives the migration.
+  Task<void> look_up_on(std::shared_ptr<lookup::Disks> disks, VmId vm, const std::string& uuid);
   // After run().
   hde::KeptWindow kept_window() const;
   void stream_ends(const StreamEnd& end);

@@ -1,194 +1,13 @@
 #include "engine/migration/stream_sender.hpp"
 
-#include <deque>
-#include <map>
-#include <optional>
-
 #include "engine/amst/features.hpp"
-#include "engine/migration/batch_planner.hpp"
 #include "engine/migration/codec_trial.hpp"
-#include "engine/migration/extent_intake.hpp"
 #include "engine/migration/lanes_time.hpp"
-#include "engine/migration/opaque_cutter.hpp"
-#include "engine/migration/path_estimate.hpp"
-#include "engine/migration/read_ahead.hpp"
-#include "engine/migration/send_order.hpp"
-#include "engine/migration/sender_limits.hpp"
-#include "engine/migration/stream_intake.hpp"
+#include "engine/migration/sender_state.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/filler.hpp"
-#include "engine/platform/scope.hpp"
 
 namespace dwcp::migration {
-
-struct StreamSender::State : std::enable_shared_from_this<State> {
-  State(platform::Platform& p, std::shared_ptr<amst::Session> s, EncodingConfig c, hde::KeptWindow window)
-      : platform(p),
-        session(std::move(s)),
-        config(c),
-        pool(p, p.control(), StreamBuffer::size, c.memory),
-        planner(c, batch_max(), std::move(window)),
-        chooser(hde::CodecChooserConfig{.cores = p.compute().cores()}),
-        changed(p, p.control()),
-        line_moved(p, p.control()),
-        cutter(session->chunk_max()),
-        path_estimate(p.now()) {
-    chooser.limit(quick_enough);
-  }
-
-  // ---- the pipeline's coroutines
-  Task<void> read_stream(OutgoingGuest& guest);
-  Task<bool> read_extent(OutgoingGuest& guest);
-  Task<void> pace_reading(OutgoingGuest& guest);
-  Task<void> flush_stale();
-  Task<void> plan_batches(platform::Scope& scope);
-  Task<PlannedBatch> plan(Batch batch);
-  Task<void> encode_and_send(PlannedBatch plan, Bytes content, amst::Priority priority);
-  Task<void> send_opaque();
-  Task<void> wait_for_room(Bytes size);
-  Task<void> wait_to_read();
-  Bytes dirty_that_fits() const;
-
-  void line_up();
-  void on_acknowledged(Bytes size);
-  void observe_link();
-  // A batch is closed by the page that reaches the limit, and must fit a chunk whatever the codec makes of it.
-  Bytes chunk_room() const { return session->chunk_max() - hde::batch_overhead_max - page_size; }
-  Bytes batch_max() const { return std::min(bulk_batch, chunk_room()); }
-  unsigned rounds_read() const { return extents ? extents->turns() : collector.turns(); }
-  HotSet hot() const { return extents ? extents->hot().waiting() : collector.waiting(); }
-  unsigned encodings_max() const { return encodings_per_core * platform.compute().cores(); }
-  Bytes under_way() const { return counters.wire_made + ahead.to_come() - counters.wire_acked; }
-  // Every page that was read has its place in the session's sequence.
-  bool idle() const { return waiting.empty() && !planner.has_repair() && !planning && encoding == 0; }
-
-  platform::Platform& platform;
-  std::shared_ptr<amst::Session> session;
-  EncodingConfig config;
-  platform::BufferPool pool;
-  BatchPlanner planner;
-  hde::CodecChooser chooser;
-  platform::Event changed;     // anything below
-  platform::Event line_moved;  // for batches that wait to be sent: all that is read and planned would wake them too
-
-  StreamIntake intake;
-  PageCollector& collector = intake.collector();
-  std::deque<Batch> waiting;
-  std::unique_ptr<ExtentIntake> extents;  // in fleet simulations
-  OpaqueCutter cutter;
-  std::uint64_t opaque_tickets = 0, opaque_turn = 0;
-  bool input_ended = false;
-  bool planning = false;
-  unsigned encoding = 0;
-  bool comparing = false;
-  SendOrder turns{platform};  // of batches that copy from others, until they are handed to the session
-
-  std::map<hde::BatchId, Bytes> in_flight;  // sizes
-  Bytes unacknowledged{0};
-  ReadAhead ahead;
-  Bytes fits{0}, fits_beside{0};  // dirty_within(), and what was under way then
-  bool in_bulk = true, held_back = false;
-  Bytes line_limit = bulk_line_least;  // of what may wait in the session for a stream
-  PathEstimate path_estimate;
-  Duration rtt = session->path().rtt_min;
-  Duration lanes_at_link_sample{0};  // processor time
-  SenderCounters counters;
-};
-
-// Opaque pieces stay in the collector until send_opaque().
-void StreamSender::State::line_up() {
-  std::vector<Batch> batches = intake.take_batches();
-  if (extents) batches = extents->take_batches(collector.ram_ended());
-  for (auto& batch : batches) {
-    counters.guest_read += batch.memory();
-    counters.zero_read += batch.memory() - batch.content();
-    ahead.read(batch.content());
-    waiting.push_back(std::move(batch));
-  }
-  changed.notify_all();
-}
-
-Task<void> StreamSender::State::wait_to_read() {
-  for (;;) {
-    const bool may_grow = rounds_read() == 0 || counters.link == BitRate(0);
-    const BitRate growing = may_grow ? path_estimate.growing(platform.now()) : BitRate(0);
-    ahead.allow_growth(bytes_in(growth_time + growth_round_trips * rtt, growing));
-    if (!held_back && ahead.has_room(counters.wire_made - counters.wire_acked)) co_return;
-    // This says nothing of the path: where busy processors make acknowledgements late, less and less would be read.
-    co_await changed.wait();
-  }
-}
-
-Bytes StreamSender::State::dirty_that_fits() const {
-  const Bytes taken = ahead.content_of(under_way() - std::min(under_way(), fits_beside));
-  return hot().dirty_within(fits - std::min(fits, taken));
-}
-
-Task<void> StreamSender::State::read_stream(OutgoingGuest& guest) {
-  unsigned turns_seen = 0;
-  for (bool first = true;; first = false) {
-    co_await wait_to_read();
-    if (extents) {
-      const bool read = co_await read_extent(guest);
-      if (read) continue;
-    }
-    if (intake.needs_buffer()) {
-      line_up();
-      intake.begin(co_await pool.acquire());
-    }
-    const Bytes batch = ahead.batch() < bulk_batch ? ahead.batch() : Bytes(0);
-    const std::size_t count = co_await guest.read_some(intake.room(batch, batch_max()));
-    if (first) path_estimate = PathEstimate(platform.now());  // the hypervisor may have taken its time, or disks
-    intake.took(count);
-    if (count == 0 || extents || intake.has_batch()) line_up();
-    if (std::exchange(turns_seen, collector.turns()) != collector.turns()) ahead.round_ended(platform.now());
-    changed.notify_all();
-    if (intake.has_gathered()) continue;  // flush_stale() takes what waits too long
-    co_await send_opaque();
-    if (count == 0) break;
-    co_await pace_reading(guest);
-  }
-  intake.finish();
-  if (!collector.unreadable().empty())
-    platform.record("migration.unreadable_section", {{"section", collector.unreadable()}});
-  input_ended = true;
-  changed.notify_all();
-}
-
-Task<void> StreamSender::State::pace_reading(OutgoingGuest& guest) {
-  if (fits > Bytes(0) && under_way() > fits_beside && !guest.status().guest_stopped)
-    co_await guest.allow_switchover(dirty_that_fits());
-  while (waiting.size() >= batches_waiting_max || (extents && !extents->has_room())) co_await changed.wait();
-}
-
-// False: stream bytes come next.
-Task<bool> StreamSender::State::read_extent(OutgoingGuest& guest) {
-  const bool merges = in_bulk && rounds_read() == 0 && ahead.batch() >= bulk_batch &&
-                      may_merge_batches(chunk_room(), counters.link, platform.compute().cores());
-  const Bytes limit = merges ? chunk_room() : std::min(ahead.batch(), batch_max());
-  const auto extent = co_await extents->source().next_extent(limit);
-  if (!extent) co_return false;
-  const unsigned before = rounds_read();
-  extents->add(*extent);
-  line_up();
-  if (rounds_read() != before) ahead.round_ended(platform.now());
-  co_await pace_reading(guest);
-  co_return true;
-}
-
-Task<void> StreamSender::State::flush_stale() {
-  while (!input_ended) {
-    while (!intake.has_gathered()) {
-      if (input_ended) co_return;
-      co_await changed.wait();
-    }
-    co_await platform::sleep_for(platform, stale_after);
-    // While others are before them, nothing is gained: they may wait for their batch to fill up.
-    if (input_ended || !intake.has_gathered() || !idle()) continue;
-    line_up();
-    co_await send_opaque();
-  }
-}
 
 Task<void> StreamSender::State::send_opaque() {
   const std::vector<PageCollector::Opaque> collected = collector.take_opaque();
@@ -230,6 +49,8 @@ Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
   for (;;) {
     planner.update();
     observe_link();
+    if (encoding < encodings_max() && waiting.empty() && lookups.has_ready())
+      admit(lookups.take(std::min(ahead.batch(), batch_max())));
     if (encoding >= encodings_max() || (waiting.empty() && !planner.has_repair())) {
       // Until the last page is acknowledged the destination may still ask for one.
       if (input_ended && idle() && in_flight.empty()) co_return;
@@ -245,6 +66,9 @@ Task<void> StreamSender::State::plan_batches(platform::Scope& scope) {
       Batch batch = std::move(waiting.front());
       waiting.pop_front();
       content = batch.content();
+      planner.encoder().note_held(batch.held);
+      if (!batch.held.empty()) changed.notify_all();
+      if (batch.pages.empty() && batch.extents.empty()) continue;
       planning = true;
       next.emplace(co_await plan(std::move(batch)));
       planning = false;
@@ -383,6 +207,9 @@ Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(Stre
         std::make_unique<ExtentIntake>(dynamic_cast<ExtentSource&>(guest), state->config, state->batch_max());
   std::function<Task<void>(platform::Scope&)> body = [state, &guest, &on_end](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->flush_stale());
+    if (state->config.disk_lookups && guest.caches_disks() &&
+        (state->session->peer().features & amst::feature_disk_lookups) != 0)
+      scope.spawn(state->lookups.run());
     scope.spawn(state->plan_batches(scope));
     co_await state->read_stream(guest);
     while (!state->idle()) co_await state->changed.wait();
@@ -428,6 +255,14 @@ void StreamSender::let_hot_pages_wait(Bytes room) {
   if (!state_->intake.has_gathered()) state_->line_up();
 }
 
+void StreamSender::steer_lookups(const OutgoingStatus& guest, BitRate path) {
+  const BitRate link = std::max(path, state_->counters.link);
+  const Bytes per_second = state_->ahead.content_of(bytes_in(std::chrono::seconds(1), link));
+  if (state_->rounds_read() > 0) state_->lookups.set_unread(guest.remaining, false);
+  if (guest.guest_stopped) state_->lookups.finish();
+  state_->lookups.observe(rate_of(per_second, std::chrono::seconds(1)));
+}
+
 Bytes StreamSender::dirty_within(Bytes limit) {
   state_->fits = limit;
   state_->fits_beside = state_->under_way();
@@ -436,7 +271,9 @@ Bytes StreamSender::dirty_within(Bytes limit) {
 
 SenderCounters StreamSender::counters() const {
   SenderCounters counters = state_->counters;
-  counters.wire_made += state_->ahead.to_come();
+  counters.wire_made += state_->to_come();
+  counters.zero_read += state_->lookups.saved();
+  counters.classes[hde::PageClass::disk] = state_->lookups.totals();
   counters.hot = state_->hot();
   return counters;
 }

@@ -1,6 +1,6 @@
 // The source's half of the data path: reads the guest's stream, encodes its pages, sends everything.
 //
-//   read → (collector) batches → plan, in order → encode, several at once → send → acknowledged
+//   read → (collector) batches → (disk lookups) → plan, in order → encode, several at once → send → acknowledged
 //
 // Memory is bounded by the pool of stream buffers: not reading is the back-pressure that reaches the guest's stream.
 #pragma once
@@ -26,7 +26,7 @@ struct SenderCounters {
   BitRate link{0};      // what the path carries, as measured while it was the bottleneck; 0: not known yet
   hde::ClassStats classes;
   HotSet hot = {};
-  Bytes zero_read{0};  // of guest_read
+  Bytes zero_read{0};  // of guest_read; with the pages that the destination reads from its disks
 };
 
 class StreamSender {
@@ -55,6 +55,8 @@ class StreamSender {
   void hold_back(bool held);
   // So much of the pages that the guest writes most often may wait for the stream's end.
   void let_hot_pages_wait(Bytes room);
+  // Several times a second. `path`: what the link is known to carry at least, within any limit; 0: unknown.
+  void steer_lookups(const OutgoingStatus& guest, BitRate path);
   // How much the guest may have dirty when it stops, where `limit` would fit beside what is under way now. The guest is
   // told less and less of it while its stream is read on, until the next call.
   Bytes dirty_within(Bytes limit);

@@ -40,6 +40,7 @@ struct Config {
   std::vector<std::string> map = {};
   DirectConfig direct = {};
   ReplicationConfig replication = {};
+  bool reclaim_free_memory = false;  // of outgoing guests, with their balloons
 };
 
 }  // namespace dwcp::libvirt

@@ -156,6 +156,7 @@ std::string to_text(const Description& d) {
   if (!d.checkpoints.empty()) json["checkpoints"] = d.checkpoints;
   if (d.direct) json["direct"] = true;
   if (d.was_off) json["was_off"] = true;
+  if (d.balloon_size > Bytes(0)) json["balloon_size"] = d.balloon_size.value;
   return json.dump();
 }
 
@@ -182,6 +183,7 @@ Result<Description> parse_description(const std::string& text) {
     d.checkpoints = texts(json, "checkpoints", checkpoints_max);
     d.direct = json.value("direct", false);
     d.was_off = json.value("was_off", false);
+    if (json.contains("balloon_size")) d.balloon_size = Bytes(whole_number(json.at("balloon_size")));
     if (json.contains("pending")) read_pending(json.at("pending"), d);
     const auto decides = json.find("destination_decides");
     if (decides == json.end()) return d;

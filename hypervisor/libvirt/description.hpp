@@ -30,7 +30,8 @@ struct Description {
   bool can_map = false;  // the source applies Agreement::map
   std::vector<std::string> map = {}, checkpoints = {};
   bool was_off = false;
-  bool direct = false;  // the source offers the direct path
+  bool direct = false;    // the source offers the direct path
+  Bytes balloon_size{0};  // the guest's memory before its balloon was inflated; 0: it is not
 };
 
 std::string to_text(const Description&);

@@ -128,6 +128,7 @@ std::string to_text(const Agreement& a) {
   if (!a.direct_obstacle.empty()) json["direct_obstacle"] = a.direct_obstacle;
   if (a.keeps_state) json["map"] = a.map;
   if (a.marks) json["marks"] = marks_format;
+  if (a.deflates) json["deflates"] = true;
   if (a.difference) json["difference"] = difference_format;
   return json.dump();
 }
@@ -151,6 +152,7 @@ Result<Agreement> parse_agreement(const std::string& text) {
     a.direct = json.value("direct", "");
     a.direct_obstacle = json.value("direct_obstacle", "");
     a.marks = json.value("marks", Json()) == marks_format;
+    a.deflates = json.value("deflates", false);
     a.difference = json.value("difference", Json()) == difference_format;
     a.keeps_state = json.contains("map");
     a.map = json.value("map", a.map);

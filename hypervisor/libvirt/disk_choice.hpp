@@ -42,6 +42,7 @@ struct Agreement {
   std::string direct = {}, direct_obstacle = {};
   bool difference = false;  // it has a replica, and accepts Purpose::disk_difference
   bool marks = false;       // it accepts Purpose::marks
+  bool deflates = false;    // it has recorded Description::balloon_size
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

@@ -27,4 +27,17 @@ Task<migration::GuestInfo> HostQueries::find(VmId vm) {
   co_return co_await calls().insist(clock_, ask);
 }
 
+// QEMU and libvirt take a moment to see that a path of theirs is gone.
+Task<void> HostQueries::wait_until_broken(VmId vm) {
+  constexpr Duration look_again = std::chrono::milliseconds(50), break_patience = std::chrono::seconds(30);
+  const auto ask = [vm](virConnectPtr connection) { return broke_in_post_copy(connection, vm); };
+  for (const TimePoint deadline = clock_.now() + break_patience;;) {
+    const bool broke = co_await calls().insist(clock_, ask);
+    if (broke) co_return;
+    if (clock_.now() > deadline)
+      throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' has no interrupted post-copy migration to resume");
+    co_await platform::sleep_for(clock_, look_again);
+  }
+}
+
 }  // namespace dwcp::libvirt

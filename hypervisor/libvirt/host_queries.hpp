@@ -30,6 +30,7 @@ class HostQueries : public migration::Hypervisor {
   }
 
  protected:
+  Task<void> wait_until_broken(VmId vm);
   virtual Calls& calls() = 0;
 
  private:

@@ -9,6 +9,7 @@
 
 #include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
+#include "hypervisor/libvirt/balloons.hpp"
 #include "hypervisor/libvirt/checkpoints.hpp"
 #include "hypervisor/libvirt/checks.hpp"
 #include "hypervisor/libvirt/failover.hpp"
@@ -32,9 +33,7 @@ using migration::MoveOptions;
 
 constexpr Duration conclude_patience = std::chrono::seconds(15);
 constexpr Duration vanish_patience = std::chrono::seconds(20);
-constexpr Duration look_again = std::chrono::milliseconds(50);
 constexpr Duration last_page_patience = std::chrono::hours(24);
-constexpr Duration break_patience = std::chrono::seconds(30);
 
 class LibvirtHypervisor final : public HostQueries, public Failover, public HostReplication {
  public:
@@ -59,6 +58,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
     calls_.capabilities(connection.get());  // before a guest waits for them
     held().recover(connection.get());
     for (const VmId& vm : checkpoints_.guests()) scope_.spawn(alone(platform_, "checkpoints", define_checkpoints(vm)));
+    for (const VmId& vm : balloons_.guests()) scope_.spawn(alone(platform_, "balloon", balloons_.deflate(vm)));
     for (const std::string& failure : disks_.recover(connection.get()))
       platform_.record("libvirt.not_settled", {{"reason", failure}});
     for (const std::string& failure : host_start_.recover(connection.get()))
@@ -76,6 +76,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
 
   Task<std::optional<migration::Preview>> preview(VmId vm, MoveOptions options) override;
   Task<void> check_incoming(VmId vm, GuestOffer offer) override;
+  Task<std::shared_ptr<lookup::Disks>> shared_disks(VmId vm, GuestOffer offer) override;
 
  private:
   Calls& calls() override { return calls_; }
@@ -87,7 +88,9 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   Task<void> go_on(VmId vm);
   Task<Leaving> inspect(VmId vm, MoveOptions options) {
     return calls_.run([=, this, secret = token(platform_), mark = token(platform_)](virConnectPtr connection) {
-      return describe_guest(connection, calls_, disks_, vm, options, secret, mark);
+      Leaving leaving = describe_guest(connection, calls_, disks_, vm, options, secret, mark);
+      if (!options.recover) leaving.description.balloon_size = balloons_.size_to_restore(connection, vm);
+      return leaving;
     });
   }
   Task<void> define_checkpoints(VmId vm) {
@@ -95,7 +98,6 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   }
   Task<void> take_away(VmId vm);
   Task<void> remove(VmId vm);
-  Task<void> wait_until_broken(VmId vm);
   void on_failure(std::exception_ptr thrown);
 
   platform::native::NativePlatform& platform_;
@@ -105,6 +107,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   HostStart host_start_;
   DirectOffers direct_{config_.direct};
   PendingCheckpoints checkpoints_{state() / "checkpoints"};
+  Balloons balloons_{platform_, calls_, state() / "balloons", config_.reclaim_free_memory};
   Calls calls_;  // which use them
 
   std::map<VmId, Leaving> leaving_;
@@ -144,6 +147,14 @@ Task<void> LibvirtHypervisor::check_incoming(VmId vm, GuestOffer offer) {
     disks_.approve_pending(connection, description);
     disks_.check(connection, vm, description, offer.options.copy_disks);
   });
+}
+
+Task<std::shared_ptr<lookup::Disks>> LibvirtHypervisor::shared_disks(VmId vm, GuestOffer offer) {
+  const auto find = [vm, offer, this](virConnectPtr connection) {
+    return disks_kept_in_place(connection, calls_, disks_, vm, offer, config_.map);
+  };
+  std::vector<Disk> disks = co_await calls_.run(find);
+  co_return disks_for_lookups(std::move(disks), {});
 }
 
 Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoing(VmId vm, MoveOptions options,
@@ -186,13 +197,8 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   if (!agreed.keeps_state && !described.mapped().description.checkpoints.empty())
     platform_.record("libvirt.checkpoints_dropped",
                      {{"vm", vm.text}, {"reason", "the destination's agent is too old"}});
-  if (const ThrottleSteps steps = throttle_steps(options.throttle_max); steps.first > 0)
-    platform_.record("libvirt.throttle",
-                     {{"vm", vm.text},
-                      {"percent", steps.first},
-                      {"reason",
-                       "libvirt cannot cap QEMU's auto-converge: throttling starts at the limit when the dirty rate "
-                       "exceeds the path's throughput, and may rise by 1 % for every two rounds without progress"}});
+  record_throttle(platform_, vm, options.throttle_max);
+  if (agreed.deflates) co_await balloons_.inflate(vm, described.mapped().description.balloon_size);
   const DirectChoice direct =
       direct_.accept(options, described.mapped().description.direct, pipes.is_encrypted(), agreed);
   auto departure = std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths,
@@ -204,7 +210,8 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   history().set_migrating(vm, true);
   const bool whole =
       !options.recover && all_written_are_copied(read_domain(described.mapped().description.xml).value(), agreed);
-  co_return std::make_unique<Outgoing>(std::move(departure), scope_, whole);
+  co_return std::make_unique<Outgoing>(std::move(departure), scope_, whole,
+                                       !described.mapped().description.disks.empty());
 }
 
 Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incoming(VmId vm, GuestOffer offer,
@@ -225,6 +232,8 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
       agreed.map = description.map;
       checkpoints_.expect(vm, read_domain(description.xml).value().uuid, description.checkpoints);
       host_start_.expect(vm, read_domain(description.xml).value().uuid, description.autostart);
+      balloons_.record(vm, read_domain(description.xml).value().uuid, description.balloon_size);
+      agreed.deflates = description.balloon_size > Bytes(0);
     }
     const QemuProcess user = user_of_qemu(host, description.xml).value_or(QemuProcess{0, geteuid(), getegid()});
     return std::tuple(user, agreed, checked, description);
@@ -247,6 +256,8 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   const auto blocks = co_await difference::LocalBlocks::open(platform_, *this, vm, description.xml, coming, partition);
   agreed.difference = blocks != nullptr;
   landing->reuse(blocks);
+  if (offer.options.movement == migration::Movement::pre_copy)
+    landing->set_readable_disks(disks_for_lookups(description.disks, agreed.copy));
   // After post-copy, the guest runs before this host can track its writes.
   agreed.marks = mark_carrier() && offer.options.movement != migration::Movement::post_copy;
   if (agreed.marks) landing->accept_marks(mark_carrier());
@@ -324,6 +335,7 @@ Task<void> LibvirtHypervisor::resume_landed(VmId vm, std::shared_ptr<Landing> la
 Task<void> LibvirtHypervisor::settle_in(VmId vm, std::shared_ptr<Landing> landing) {
   if (landing) co_await landing->quiet(last_page_patience);
   scope_.spawn(alone(platform_, "checkpoints", define_checkpoints(vm)));
+  scope_.spawn(alone(platform_, "balloon", balloons_.deflate(vm)));
   const auto start_with_host = [vm, this](virConnectPtr connection) { host_start_.settle(connection, vm); };
   co_await calls_.insist(platform_, start_with_host);
   if (landing && config_.set_clock && held().of(vm) == Hold::none) co_await set_guest_clock(platform_, calls_, vm);
@@ -363,6 +375,7 @@ Task<void> LibvirtHypervisor::discard(VmId vm) {
     history().forget(vm);
     held().set(vm, Hold::none);
     checkpoints_.forget(vm);
+    balloons_.forget(vm);
     disks_.is_gone(connection, vm);
   };
   co_await calls_.run(is_gone);
@@ -414,18 +427,6 @@ Task<void> LibvirtHypervisor::take_away(VmId vm) {
 Task<void> LibvirtHypervisor::remove(VmId vm) {
   const auto destroy = [vm](virConnectPtr connection) { remove_guest(connection, vm); };
   co_await calls_.insist(platform_, destroy);
-}
-
-// QEMU and libvirt take a moment to see that a path of theirs is gone.
-Task<void> LibvirtHypervisor::wait_until_broken(VmId vm) {
-  const auto ask = [vm](virConnectPtr connection) { return broke_in_post_copy(connection, vm); };
-  for (const TimePoint deadline = platform_.now() + break_patience;;) {
-    const bool broke = co_await calls_.insist(platform_, ask);
-    if (broke) co_return;
-    if (platform_.now() > deadline)
-      throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' has no interrupted post-copy migration to resume");
-    co_await platform::sleep_for(platform_, look_again);
-  }
 }
 
 void LibvirtHypervisor::on_failure(std::exception_ptr thrown) {

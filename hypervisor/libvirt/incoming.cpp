@@ -5,6 +5,7 @@
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/domain_xml.hpp"
 #include "hypervisor/libvirt/guests.hpp"
+#include "hypervisor/libvirt/indexing_pipe.hpp"
 #include "hypervisor/libvirt/lanes.hpp"
 #include "hypervisor/libvirt/selinux.hpp"
 #include "hypervisor/libvirt/sparse_pipe.hpp"
@@ -104,7 +105,7 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         ++disks_served_;  // QEMU has a connection for each
         auto socket = co_await connect_to_qemu(paths_.disks());
         const auto file_of = [this](const std::string& served_as) { return raw_file_of(served_as); };
-        pipe = lane_view(platform_, pipe);
+        pipe = lane_view(platform_, indexing(pipe, readable_disks_, approval_.xml));
         // It copies every byte, and only raw files need it.
         if (std::ranges::any_of(disks_expected_, [](const Disk& disk) { return disk.format == "raw"; }))
           pipe = std::make_shared<SparsePipe>(platform_, pipe, file_of);

@@ -1,6 +1,7 @@
 // A guest on its way in: libvirt's migration as the destination's agent serves it.
 #pragma once
 
+#include "engine/lookup/port.hpp"
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/calls.hpp"
 #include "hypervisor/libvirt/difference/local_blocks.hpp"
@@ -24,6 +25,8 @@ class Landing : public std::enable_shared_from_this<Landing> {
   // Those that the source is to copy. It may have been told otherwise, or not have listened.
   void expect_disks(std::vector<Disk> disks) { disks_expected_ = std::move(disks); }
   void reuse(std::shared_ptr<difference::LocalBlocks> blocks) { local_blocks_ = std::move(blocks); }
+  void set_readable_disks(std::shared_ptr<lookup::Disks> disks) { readable_disks_ = std::move(disks); }
+  const std::shared_ptr<lookup::Disks>& readable_disks() const { return readable_disks_; }
   // `held` outlives the landing. `was_off`: a guest that arrives paused is to be shut off.
   void keep_state(const HeldGuests& held, bool was_off) {
     held_ = &held;
@@ -90,6 +93,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   bool was_off_ = false;
   std::vector<Disk> disks_expected_;
   std::shared_ptr<difference::LocalBlocks> local_blocks_;  // null: there are none
+  std::shared_ptr<lookup::Disks> readable_disks_;          // likewise
   std::size_t disks_served_ = 0;
 };
 
@@ -105,6 +109,7 @@ class Incoming final : public migration::IncomingGuest {
   Task<void> finish() override { return landing_->finish(); }
   std::string agreed() const override { return agreed_; }
   bool shares_no_disk() const override { return shares_no_disk_; }
+  std::shared_ptr<lookup::Disks> readable_disks() override { return landing_->readable_disks(); }
   bool begins_blank(const std::string& block) const override { return landing_->begins_blank(block); }
 
  private:

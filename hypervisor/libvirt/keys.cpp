@@ -53,6 +53,9 @@ DWCP_TABLE(libvirt::Config) {
           .optional("set_clock", &Config::set_clock,
                     "Set a migrated guest's clock through its guest agent, because the clock lags by the downtime. Has "
                     "no effect without a guest agent.")
+          .optional("reclaim_free_memory", &Config::reclaim_free_memory,
+                    "Inflate an outgoing guest's balloon, so that its free memory is not sent, and deflate it "
+                    "afterwards. Applies to guests whose `memballoon` has `autodeflate='on'`.")
           .optional("map", &Config::map,
                     "This host's names for the resources of incoming guests, as in `--map`: `bridge:br0=br1`, "
                     "`network:a=b`, `pool:a=b`, `path:/from=/to`. Give all hosts of a site the same list.")

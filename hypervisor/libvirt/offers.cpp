@@ -1,5 +1,6 @@
 #include "hypervisor/libvirt/offers.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include "engine/base/hex.hpp"
@@ -7,6 +8,7 @@
 #include "hypervisor/libvirt/checkpoints.hpp"
 #include "hypervisor/libvirt/checks.hpp"
 #include "hypervisor/libvirt/mapping.hpp"
+#include "hypervisor/libvirt/migration_call.hpp"
 #include "hypervisor/libvirt/objections.hpp"
 #include "hypervisor/libvirt/pool_volumes.hpp"
 
@@ -107,6 +109,25 @@ Description admit_guest(virConnectPtr connection, Calls& calls, const VmId& vm, 
     if (!objection.empty()) refuse(objection + " after " + to_string(index) + " for decoding; use --carry");
   }
   return description;
+}
+
+std::vector<Disk> disks_kept_in_place(virConnectPtr connection, Calls& calls, const HostDisks& disks, const VmId& vm,
+                                      const migration::GuestOffer& offer, const std::vector<std::string>& own_rules) {
+  Description description = admit_guest(connection, calls, vm, offer, own_rules);
+  const Agreement agreed = disks.check(connection, vm, description, offer.options.copy_disks);
+  std::erase_if(description.disks, [&](const Disk& disk) { return std::ranges::count(agreed.copy, disk.target) > 0; });
+  return std::move(description.disks);
+}
+
+void record_throttle(platform::Platform& platform, const VmId& vm, unsigned throttle_max) {
+  const ThrottleSteps steps = throttle_steps(throttle_max);
+  if (steps.first == 0) return;
+  platform.record("libvirt.throttle",
+                  {{"vm", vm.text},
+                   {"percent", steps.first},
+                   {"reason",
+                    "libvirt cannot cap QEMU's auto-converge: throttling starts at the limit when the dirty rate "
+                    "exceeds the path's throughput, and may rise by 1 % for every two rounds without progress"}});
 }
 
 std::string token(platform::Platform& platform) {

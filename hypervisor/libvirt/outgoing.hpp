@@ -122,8 +122,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
 // The engine's handle: dropping it before the stream's end calls the migration off.
 class Outgoing final : public migration::OutgoingGuest {
  public:
-  Outgoing(std::shared_ptr<Departure> departure, platform::Scope& scope, bool shares_no_disk)
-      : departure_(std::move(departure)), scope_(scope), shares_no_disk_(shares_no_disk) {}
+  Outgoing(std::shared_ptr<Departure> departure, platform::Scope& scope, bool shares_no_disk, bool has_disks)
+      : departure_(std::move(departure)), scope_(scope), shares_no_disk_(shares_no_disk), has_disks_(has_disks) {}
   ~Outgoing() override;
   Task<std::size_t> read_some(MutableByteSpan into) override { return departure_->read_stream(into); }
   migration::OutgoingStatus status() const override { return departure_->status(); }
@@ -139,11 +139,12 @@ class Outgoing final : public migration::OutgoingGuest {
   void limit_rate(BitRate rate) override { departure_->limit_rate(rate); }
   std::string direct_obstacle() const override { return departure_->direct_obstacle(); }
   bool shares_no_disk() const override { return shares_no_disk_; }
+  bool caches_disks() const override { return has_disks_; }
 
  private:
   std::shared_ptr<Departure> departure_;
   platform::Scope& scope_;
-  const bool shares_no_disk_;
+  const bool shares_no_disk_, has_disks_;
 };
 
 }  // namespace dwcp::libvirt

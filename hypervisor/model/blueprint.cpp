@@ -17,9 +17,31 @@ constexpr Bytes screen_size = MiB(1), firmware_size = KiB(256);
 constexpr Bytes device_state_max = MiB(256);
 constexpr std::uint32_t ram_section_id = 2;  // as QEMU 7.2 numbers it
 
+std::uint64_t filled_pages(const DiskConfig& disk) {
+  return std::min(disk.block() * disk.blocks_filled(), disk.size).value / page_size.value;
+}
+
 Content make_content(const GuestConfig& config) {
-  return config.image.empty() ? Content(config.content, config.seed, config.changed, config.writes)
-                              : Content(config.image, config.seed, config.changed, config.writes);
+  Content content = config.image.empty() ? Content(config.content, config.seed, config.changed, config.writes)
+                                         : Content(config.image, config.seed, config.changed, config.writes);
+  if (config.cached.exists())
+    content.cache_disk(config.cached, config.disks.front().image_seed(), filled_pages(config.disks.front()));
+  return content;
+}
+
+// Empty if the guest can cache its first disk.
+std::string cache_obstacle(const GuestConfig& config) {
+  constexpr Bytes cached_disk_max = GiB(16);  // every byte is generated for the index
+  if (std::min(config.cached.page_cache, config.cached.buffer_pool) < 0 ||
+      config.cached.page_cache + config.cached.buffer_pool > 1)
+    return "expected shares that sum to at most 100%";
+  if (!config.image.empty()) return "remove the memory image, which sets all pages";
+  if (config.samples) return "fleet fidelity has no disk lookups; use flow or packet fidelity";
+  if (config.disks.empty() || filled_pages(config.disks.front()) < Content::cached_run)
+    return "add a disk with at least 32 KiB filled";
+  if (page_size * filled_pages(config.disks.front()) > cached_disk_max)
+    return "disk '" + config.disks.front().name + "' may have at most " + to_string(cached_disk_max) + " filled";
+  return {};
 }
 
 }  // namespace
@@ -60,6 +82,13 @@ Result<std::shared_ptr<const Blueprint>> Blueprint::make(GuestConfig config) {
     if (auto ok = disk.check(); !ok) return ok.error();
     if (std::ranges::count(config.disks, disk.name, &DiskConfig::name) > 1)
       return bad("two disks are named '" + disk.name + "'");
+  }
+  if (config.cached.page_cache != 0 || config.cached.buffer_pool != 0) {
+    if (const std::string obstacle = cache_obstacle(config); !obstacle.empty())
+      return bad("page cache and buffer pool: " + obstacle);
+    DiskConfig& disk = config.disks.front();
+    disk.is_cached = true;
+    if (disk.image.empty()) disk.image = "cached by " + std::to_string(config.seed);
   }
   return std::shared_ptr<const Blueprint>(new Blueprint(std::move(config)));
 }

@@ -33,6 +33,7 @@ struct GuestConfig {
   std::string name = {};
   // Set in fleet simulations: memory then travels as extents, and has no versions. Shared by the guests of a world.
   std::shared_ptr<SampleLibrary> samples = {};
+  CacheProfile cached = {};  // of the first disk
 };
 
 class Blueprint {

@@ -119,6 +119,11 @@ void fill_random(std::uint64_t seed, MutableByteSpan into) {
   for (std::size_t at = 0; at + word_size <= into.size(); at += word_size) store_le(into.data() + at, random());
 }
 
+void fill_disk_page(std::uint64_t seed, std::uint64_t page, std::uint32_t number, PageBytes into) {
+  fill_low_entropy(mix(seed ^ (page << 32) ^ number), into);
+  std::memcpy(into.data(), &number, sizeof number);
+}
+
 Result<void> ContentProfile::check() const { return check_shares("content", {zero, repetitive, low_entropy, random}); }
 
 Result<void> WriteMix::check() const { return check_shares("write", {text, counters, random, freed}); }
@@ -151,7 +156,35 @@ std::uint64_t Content::seed_of(Frame frame, std::uint32_t version) const {
   return mix(mix(seed_ + frame.value * golden) + version);
 }
 
+void Content::cache_disk(const CacheProfile& shares, std::uint64_t disk_seed, std::uint64_t disk_pages) {
+  cached_up_to_ = thresholds({shares.page_cache, shares.buffer_pool, 0});
+  disk_seed_ = disk_seed;
+  disk_pages_ = disk_pages;
+}
+
+std::uint64_t Content::run_hash(Frame frame) const { return mix(~seed_ + frame.value / cached_run * golden); }
+
+// The runs are spread over the disk, and repeat only if it is smaller than the memory.
+void Content::generate_cached(Frame frame, PageBytes into) const {
+  constexpr std::uint64_t prime_stride = 1'000'003, pool_shift = 1152, buffer_pages = 2;
+  const auto disk_page = [this](std::uint64_t number) {
+    return number / cached_run * prime_stride % (disk_pages_ / cached_run) * cached_run + number % cached_run;
+  };
+  if (run_hash(frame) < cached_up_to_[0]) return fill_disk_page(disk_seed_, disk_page(frame.value), 1, into);
+  // Neighbouring buffers hold unrelated parts of the disk.
+  const auto pool_page = [&](std::uint64_t slot) {
+    const std::uint64_t run = slot / cached_run, buffer = slot % cached_run / buffer_pages;
+    return disk_page(run * cached_run + buffer * 3 % (cached_run / buffer_pages) * buffer_pages + slot % buffer_pages);
+  };
+  std::array<std::byte, page_size.value> block{};
+  fill_disk_page(disk_seed_, pool_page(frame.value), 1, block);
+  std::copy(block.end() - pool_shift, block.end(), into.begin());
+  fill_disk_page(disk_seed_, pool_page(frame.value + 1), 1, block);
+  std::copy(block.begin(), block.end() - pool_shift, into.begin() + pool_shift);
+}
+
 ContentClass Content::class_of(Frame frame) const {
+  if (disk_pages_ > 0 && run_hash(frame) < cached_up_to_[1]) return ContentClass::low_entropy;
   if (image_.size() > 0)
     return frame.value * page_size.value < image_.size() ? ContentClass::low_entropy : ContentClass::zero;
   const std::uint64_t hash = mix(seed_ ^ mix(frame.value * golden));
@@ -162,7 +195,9 @@ ContentClass Content::class_of(Frame frame) const {
 
 void Content::generate_first(Frame frame, PageBytes into) const {
   const ContentClass kind = class_of(frame);
-  if (kind == ContentClass::zero) {
+  if (disk_pages_ > 0 && run_hash(frame) < cached_up_to_[1]) {
+    generate_cached(frame, into);
+  } else if (kind == ContentClass::zero) {
     std::ranges::fill(into, std::byte{0});
   } else if (image_.size() > 0) {
     const ByteSpan rest = image_.bytes().subspan(frame.value * page_size.value);

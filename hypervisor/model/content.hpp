@@ -33,6 +33,13 @@ struct ContentProfile {
   Result<void> check() const;
 };
 
+// Shares of all pages that begin as copies of a disk's first contents. The ContentProfile divides the others.
+struct CacheProfile {
+  double page_cache = 0;   // whole blocks
+  double buffer_pool = 0;  // 8 KiB buffers that are not aligned to pages, as PostgreSQL's before version 16
+  bool exists() const { return page_cache + buffer_pool > 0; }
+};
+
 enum class WriteKind : std::uint8_t { text, counters, random, freed };
 
 // What writes are, as shares of them; they sum to 1. Which one a write is, seed, frame and version tell.
@@ -55,6 +62,10 @@ class Content {
   // as zeroes.
   Content(Slice image, std::uint64_t seed, double changed, std::optional<WriteMix> writes = {});
 
+  // `disk_seed` and `disk_pages`: for fill_disk_page(), of the filled part. Precondition: at least cached_run pages.
+  void cache_disk(const CacheProfile& shares, std::uint64_t disk_seed, std::uint64_t disk_pages);
+  static constexpr std::uint64_t cached_run = 8;  // pages that are adjacent in memory and on the disk
+
   // Of version 0. Pages of an image count as low_entropy.
   ContentClass class_of(Frame frame) const;
   void generate(Frame frame, std::uint32_t version, PageBytes into) const;
@@ -68,6 +79,8 @@ class Content {
  private:
   Content(std::uint64_t seed, double changed, const std::optional<WriteMix>& writes);
   void generate_first(Frame frame, PageBytes into) const;
+  std::uint64_t run_hash(Frame frame) const;
+  void generate_cached(Frame frame, PageBytes into) const;
   bool frees(Frame frame, std::uint32_t version) const { return mixed_ && kind_of(frame, version) == WriteKind::freed; }
   void write(Frame frame, std::uint32_t version, PageBytes page) const;
   std::uint64_t seed_of(Frame frame, std::uint32_t version) const;
@@ -78,10 +91,14 @@ class Content {
   bool mixed_ = false;
   std::array<std::uint64_t, 3> writes_up_to_{};  // of a write's: text, counters, random
   Slice image_;
+  std::array<std::uint64_t, 3> cached_up_to_{};  // of a run's hash: page cache, buffer pool
+  std::uint64_t disk_seed_ = 0, disk_pages_ = 0;
 };
 
 // The page's generators, seeded; the length is a multiple of 8. For content that is not memory: device state.
 void fill_low_entropy(std::uint64_t seed, MutableByteSpan into);
 void fill_random(std::uint64_t seed, MutableByteSpan into);
+// A page of a compressible disk after the write with that number, which is in its first bytes.
+void fill_disk_page(std::uint64_t seed, std::uint64_t page, std::uint32_t number, PageBytes into);
 
 }  // namespace dwcp::model

@@ -30,10 +30,12 @@ struct DiskConfig {
   };
   std::optional<Growth> growth = {};
   std::string image = {};  // disks with one image start with the same bytes; empty: unique ones
+  bool is_cached = false;  // in the guest's memory (CacheProfile); it then has an image, and is compressible
 
   // Errors: bad_value, naming the disk and the field.
   Result<void> check() const;
   Bytes block() const;
+  std::uint64_t image_seed() const { return Random(1, image)(); }
   std::uint64_t blocks() const;
   std::uint64_t blocks_filled() const;  // the first ones
   std::uint64_t blocks_at(TimePoint time) const;

@@ -204,6 +204,19 @@ Task<void> GuestHost::Port::check_incoming(VmId vm, migration::GuestOffer offer)
   co_return;
 }
 
+std::shared_ptr<CachedDisk> GuestHost::Port::cached_disk_of(const State::Arrival& arrival) const {
+  const auto& blueprint = state_->blueprint(arrival.listed);
+  if (!blueprint->config().cached.exists()) return nullptr;
+  return std::make_shared<CachedDisk>(platform_, state_->uuid(arrival.listed), blueprint, arrival.images.front(),
+                                      arrival.travelling.contains(0),
+                                      std::bind_front(&State::begin_image_operation, state_, ImageOperation::read));
+}
+
+Task<std::shared_ptr<lookup::Disks>> GuestHost::Port::shared_disks(VmId vm, migration::GuestOffer offer) {
+  const auto arrival = admit(vm, std::move(offer));
+  co_return arrival->travelling.contains(0) ? nullptr : cached_disk_of(*arrival);
+}
+
 Task<std::optional<migration::Preview>> GuestHost::Port::preview(VmId vm, migration::MoveOptions options) {
   if (!state_->residents.contains(vm)) co_return std::nullopt;
   migration::Preview result;
@@ -239,7 +252,9 @@ Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(
   state_->incoming[vm] = arrival;
   const unsigned expected = (taker ? 2 : 0) + (arrival->travelling.empty() ? 0 : 1);
   if (expected > 0) spawn(vm, take_pipes(vm, arrival, taker, expected, pipes));
-  co_return std::make_unique<Incoming>(state_, platform_, vm, std::move(arrival), std::move(taker));
+  const auto disk = taker ? nullptr : cached_disk_of(*arrival);
+  if (disk && disk->list().front().is_copied) spawn(vm, CachedDisk::report_copy(disk));
+  co_return std::make_unique<Incoming>(state_, platform_, vm, std::move(arrival), std::move(taker), disk);
 }
 
 Task<void> GuestHost::Port::take_pipes(VmId vm, std::shared_ptr<State::Arrival> arrival, std::shared_ptr<Taker> taker,

@@ -5,6 +5,7 @@
 #include "engine/migration/restarting.hpp"
 #include "engine/platform/event.hpp"
 #include "engine/platform/scope.hpp"
+#include "hypervisor/model/cached_disk.hpp"
 #include "hypervisor/model/disk_mirror.hpp"
 #include "hypervisor/model/host_state.hpp"
 #include "hypervisor/model/port_replication.hpp"
@@ -51,6 +52,7 @@ class GuestHost::Port final : public migration::Hypervisor,
                                                                  migration::Pipes& pipes) override;
   Task<std::optional<migration::Preview>> preview(VmId vm, migration::MoveOptions options) override;
   Task<void> check_incoming(VmId vm, migration::GuestOffer offer) override;
+  Task<std::shared_ptr<lookup::Disks>> shared_disks(VmId vm, migration::GuestOffer offer) override;
   Task<void> resume(VmId vm) override;
   Task<void> discard(VmId vm) override;
   Task<void> switch_off(VmId vm) override;
@@ -75,6 +77,7 @@ class GuestHost::Port final : public migration::Hypervisor,
   std::string start_objection(const VmId& listed) const;
   void let_run(const VmId& vm);
   std::shared_ptr<State::Arrival> admit(const VmId& vm, migration::GuestOffer offer) const;
+  std::shared_ptr<CachedDisk> cached_disk_of(const State::Arrival& arrival) const;  // null: none
   // Places of the disks that the guest takes along.
   std::set<std::size_t> leaving_disks(State::Resident& resident, const migration::MoveOptions& options) const;
   void place_disks(State::Arrival& arrival, const migration::GuestOffer& offer) const;
@@ -113,6 +116,7 @@ class GuestHost::Outgoing final : public migration::OutgoingGuest, public migrat
   Task<void> switch_to_post_copy() override;
   Task<void> emptied() override;
   bool shares_no_disk() const override { return all_travel_; }
+  bool caches_disks() const override;
 
  private:
   const bool all_travel_;
@@ -140,18 +144,20 @@ class GuestHost::Incoming final : public migration::IncomingGuest {
  public:
   // `taker`: of post-copy; null: the guest comes by its stream.
   Incoming(std::shared_ptr<State> state, platform::Platform& platform, VmId vm, std::shared_ptr<State::Arrival> arrival,
-           std::shared_ptr<Taker> taker)
+           std::shared_ptr<Taker> taker, std::shared_ptr<lookup::Disks> disks)
       : state_(std::move(state)),
         platform_(platform),
         vm_(std::move(vm)),
         arrival_(std::move(arrival)),
-        taker_(std::move(taker)) {}
+        taker_(std::move(taker)),
+        disks_(std::move(disks)) {}
   ~Incoming() override { state_->drop_arrival(vm_, arrival_); }
 
   Task<void> write(ByteSpan stream) override;
   Task<void> finish() override;
   std::string agreed() const override;
   bool shares_no_disk() const override { return arrival_->travelling.size() == arrival_->images.size(); }
+  std::shared_ptr<lookup::Disks> readable_disks() override { return disks_; }
 
  private:
   void check_under_way() const;
@@ -162,6 +168,7 @@ class GuestHost::Incoming final : public migration::IncomingGuest {
   VmId vm_;
   std::shared_ptr<State::Arrival> arrival_;
   std::shared_ptr<Taker> taker_;
+  std::shared_ptr<lookup::Disks> disks_;
 };
 
 }  // namespace dwcp::model

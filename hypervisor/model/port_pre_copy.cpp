@@ -18,6 +18,11 @@ GuestHost::State::Resident& GuestHost::Outgoing::resident() {
   return found->second;
 }
 
+bool GuestHost::Outgoing::caches_disks() const {
+  const auto found = state_->residents.find(vm_);
+  return found != state_->residents.end() && found->second.guest->blueprint().config().cached.exists();
+}
+
 Task<std::size_t> GuestHost::Outgoing::read_some(MutableByteSpan into) {
   std::size_t count = 0;
   std::function<bool()> read = [&] {

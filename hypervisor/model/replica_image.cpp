@@ -5,12 +5,15 @@
 #include <cstring>
 #include <utility>
 
+#include "hypervisor/model/content.hpp"
+
 namespace dwcp::model {
 
 ReplicaImage::ReplicaImage(const std::string& uuid, const DiskConfig& config, DiskImage blocks, Bytes size)
     : seed_(Random(0, uuid + config.name)()),
-      initial_seed_(config.image.empty() ? seed_ : Random(1, config.image)()),
+      initial_seed_(config.image.empty() ? seed_ : config.image_seed()),
       pages_per_block_(config.block().value / page_size.value),
+      compressible_(config.is_cached),
       blocks_(std::move(blocks)),
       size_(size),
       nonzero_blocks_(blocks_.holds().size() - static_cast<std::size_t>(std::ranges::count(blocks_.holds(), 0U))) {}
@@ -55,6 +58,8 @@ void ReplicaImage::generate(std::uint64_t page, std::uint32_t number, MutableByt
     std::memset(into.data(), 0, page_size.value);
     return;
   }
+  if (compressible_)
+    return fill_disk_page(number == 1 ? initial_seed_ : seed_, page, number, into.first<page_size.value>());
   Random random((number == 1 ? initial_seed_ : seed_) ^ (page << 32) ^ number);
   for (std::size_t at = 0; at < page_size.value; at += sizeof(std::uint64_t)) {
     const std::uint64_t word = random();

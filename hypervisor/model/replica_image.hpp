@@ -44,6 +44,7 @@ class ReplicaImage {
   std::uint32_t recognize(std::uint64_t page, ByteSpan bytes) const;
 
   std::uint64_t seed_, initial_seed_, pages_per_block_;
+  bool compressible_;
   DiskImage blocks_;
   Bytes size_;
   std::uint64_t nonzero_blocks_, file_ = 1, changes_ = 1;

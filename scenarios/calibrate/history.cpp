@@ -74,7 +74,8 @@ void read_encoded_guest(const json& report, double sent, bool has_disk, PastMigr
   const double whole = sum("bytes_in", {"raw", "lz4", "zstd"}), whole_sent = sum("bytes_out", {"raw", "lz4", "zstd"});
   migration.filled = std::clamp(1 - sum("bytes_in", {"zero"}) / migration.memory_bytes, 0.0, 1.0);
   if (whole > 0) migration.compressed = std::min(1.0, whole_sent / whole);
-  if (has_disk) migration.disk_bytes = std::max(0.0, sent - whole_sent - sum("bytes_out", {"delta", "overhead"}));
+  if (has_disk)
+    migration.disk_bytes = std::max(0.0, sent - whole_sent - sum("bytes_out", {"delta", "disk", "overhead"}));
   const double rewritten = number_field(report, "bytes_guest") - migration.memory_bytes;
   if (rewritten <= 0) return;
   migration.dirty_bps = std::max(migration.dirty_bps, 8 * rewritten / migration.measured.transfer_s);

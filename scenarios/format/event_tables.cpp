@@ -202,6 +202,16 @@ DWCP_TABLE(TryPathEvent) {
   return table;
 }
 
+DWCP_TABLE(IndexEvent) {
+  static const auto table =
+      ObjectTable<IndexEvent>("index",
+                              "Indexes a VM's shared disks on another host, as `dwcp migrate --dry-run --index` does. "
+                              "The event ends when the index is ready.")
+          .required("vm", &IndexEvent::vm, "A VM with `page_cache` or `buffer_pool`.", StandsFor{a_vm})
+          .required("to", &IndexEvent::to, "The destination of a later migration.", StandsFor{a_host});
+  return table;
+}
+
 DWCP_TABLE(RebalanceEvent) {
   static const auto table = with_migration_keys(
       ObjectTable<RebalanceEvent>(
@@ -318,6 +328,7 @@ DWCP_TABLE(Event) {
               Case<VerifyEvent>{"verify", "`dwcp replicate --verify`: compares and repairs the replica."},
               Case<ScrubEvent>{"scrub", "`dwcp replicate --scrub`: checks the replica against its digests."},
               Case<CommitEvent>{"commit", "`dwcp failover --commit`: deletes the points that a failover has kept."},
+              Case<IndexEvent>{"index", "Prepares disk lookups on a destination."},
               Case<DiscardEvent>{"discard", "`dwcp replicate --discard`: deletes the disks preserved by a failover."},
               Case<FailoverEvent>{"failover", "`dwcp failover`: starts VMs from their replicas."},
               Case<DrillEvent>{"drill", "`dwcp drill`: boots and checks replicas."},

@@ -94,6 +94,9 @@ struct PlanEvent : MigrationKeys {
 struct TryPathEvent {
   std::string from, to;
 };
+struct IndexEvent {
+  std::string vm, to;
+};
 struct HostEvent {
   std::string host;
 };
@@ -141,7 +144,7 @@ struct Event {
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
                BackupEvent, RestoreEvent, DoctorEvent, TuneEvent, ReplicateEvent, UnreplicateEvent, VerifyEvent,
                DiscardEvent, FailoverEvent, DrillEvent, WarmCacheEvent, ClearCacheEvent, RolloutEvent,
-               RolloutActionEvent, SyncEvent, ScrubEvent, CommitEvent>
+               RolloutActionEvent, SyncEvent, ScrubEvent, CommitEvent, IndexEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

@@ -104,6 +104,12 @@ DWCP_TABLE(Vm) {
           .optional("vcpus", &Vm::vcpus, "Number of virtual CPUs.", Range{1, 1024})
           .optional("content", &Vm::content, "Initial memory content.")
           .optional("image", &Vm::image, "A file of raw memory instead of `content`, relative to the scenario.")
+          .optional(
+              "page_cache", &Vm::page_cache,
+              "Share of the memory that begins as copies of blocks of the first disk by name, which may have up to "
+              "16 GiB filled. `content` divides the rest. Requires packet or flow fidelity.")
+          .optional("buffer_pool", &Vm::buffer_pool,
+                    "The same for a database's buffers that are not aligned to pages, as in PostgreSQL before 16.")
           .optional("dirty", &Vm::dirty, "How the guest dirties its memory.")
           .optional("name", &Vm::name,
                     "The VM's name on its host; its key by default. VMs on different hosts may share a name, since "

@@ -66,6 +66,7 @@ struct Vm {
   std::optional<unsigned> count = {};  // unset once the scenario is read
   std::string entry = {};              // the key in `vms` that this VM was generated from
   std::optional<ReplicationKeys> replicate = {};
+  Fraction page_cache{0}, buffer_pool{0};
 };
 
 }  // namespace dwcp::scenarios

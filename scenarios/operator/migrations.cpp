@@ -101,6 +101,28 @@ void MigrationEvents::play(const TryPathEvent& event, const std::string&, const 
   done();
 }
 
+void MigrationEvents::play(const IndexEvent& event, const std::string& via, const Done& done) {
+  follow_index("POST", event, via, done);
+}
+
+void MigrationEvents::follow_index(const std::string& method, const IndexEvent& event, const std::string& via,
+                                   const Done& done) {
+  const Call call{method, "/v1/guests/" + stage_.ids.uuid.at(event.vm) + "/index?to=" + percent_encoded(event.to) +
+                              (via.empty() ? "&here" : "")};
+  client_.send(client_.host_of(via, event.vm), call, Client::Retry::never, [=, this](const Reply& reply) {
+    const std::string state = reply.body.value("state", "");
+    if (state == "building")
+      return client_.when(
+          [this, due = stage_.world.now() + std::chrono::milliseconds(100)] { return stage_.world.now() >= due; },
+          [=, this] { follow_index("GET", event, via, done); });
+    if (state != "ready")
+      stage_.experiment.requests().refused(
+          stage_.world.now(),
+          "index " + event.vm + ": " + (reply.ok() ? reply.body.value("problem", state) : reply.reason()));
+    done();
+  });
+}
+
 void MigrationEvents::churn(const ChurnEvent& event, const std::string& via, const Done& done, bool has_moved) {
   if (const auto move = draw(event)) {
     has_moved = true;

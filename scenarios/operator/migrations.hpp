@@ -17,11 +17,13 @@ class MigrationEvents {
   void play(const TuneEvent& event, const std::string& via, const Done& done);
   void play(const ChurnEvent& event, const std::string& via, const Done& done) { churn(event, via, done, false); }
   void play(const TryPathEvent& event, const std::string& via, const Done& done);
+  void play(const IndexEvent& event, const std::string& via, const Done& done);
 
   // Records the migrations that no agent accepted before the end of the run.
   void conclude();
 
  private:
+  void follow_index(const std::string& method, const IndexEvent& event, const std::string& via, const Done& done);
   void churn(const ChurnEvent& event, const std::string& via, const Done& done, bool has_moved);
   std::optional<MigrateEvent> draw(const ChurnEvent& event);
   void not_accepted(const MigrateEvent& request, const std::string& from, Duration asked, const std::string& reason);

@@ -54,6 +54,7 @@ model::Catalogue make_catalogue(const Scenario& scenario, std::uint64_t seed) {
       config.dirty.trace = trace;
     }
     config.samples = samples;
+    config.cached = {vm.page_cache.value, vm.buffer_pool.value};
     config.seed = Random(seed, "guest." + name)();
     config.name = vm.name.value_or("");
     config.disks = modelled_disks(vm);

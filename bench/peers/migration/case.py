@@ -9,9 +9,10 @@ from statistics import median
 
 import application
 import causes
+from aged import AgedGuest
 from guest_shapes import Shape
 from hosts import Failed, Guest, Load, wait_until
-from movers import Stopped
+from movers import Dwcp, Stopped
 from processors import GUEST, Processors
 from system_disk import SystemDisk
 
@@ -25,6 +26,8 @@ def new_guest(lab, write: str, shape: Shape, disk: bool = False, name: str = "vm
     load = Load(fill=fill, zero=40, text=40, dirty=5, working_set=32, write=write, disk=2 if disk else 0, span=8)
     for boot in range(1, BOOTS_MAX + 1):
         guest = Guest(lab, name, memory=shape.memory_mib, load=load, disk=SystemDisk() if disk else None)
+        if shape.aged:
+            guest = AgedGuest(lab, shape.aged, shape.memory_mib, name)
         if shape.application:
             guest.initramfs = application.root_image()
         try:
@@ -80,14 +83,14 @@ def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, 
             case["downtime_s"] = max(guest.gap().seconds for guest in guests)
             for guest in guests:
                 if case.get("whole", True):
-                    look_after(guest, lab, case)
+                    look_after(guest, lab, case, isinstance(mover, Dwcp))
     except (Failed, causes.NoProfile) as failure:
         case.update(outcome="failed", why=str(failure))
     finally:
         mover.end()
     for guest in guests if case["outcome"] == "completed" else ():
         guest.destroy()
-        for host in lab.hosts.values() if disk else ():
+        for host in lab.hosts.values() if guest.disk else ():
             guest.disk.remove(host)
     return case
 
@@ -106,12 +109,12 @@ def typical(runs):
     return {**middle, **{key: median(run[key] for run in runs) for key in keys}, "runs": [{key: run[key] for key in keys} for run in runs]}
 
 
-def look_after(guest, lab, case):
-    """Is the guest where it should be, and whole?"""
+def look_after(guest, lab, case, thorough: bool):
+    """Is the guest where it should be, and whole? An aged guest checks its files and rows only if `thorough`."""
     if guest.host() is not lab.b:
         raise Failed(f"the guest is not on host B: {guest.states()}")
     try:
-        health = guest.check(600)
+        health = guest.check(600) if thorough else Guest.check(guest, 600)
         case["health"] = health._asdict()
         case["whole"] = health.whole
     except Failed as dead:

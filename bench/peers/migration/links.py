@@ -47,6 +47,7 @@ LINKS = (
     Link("1g", "1 Gbit/s", rate=1e9),
     Link("1g-disk", "1 Gbit/s, with a local disk", rate=1e9, disk=True),
     wan("clean", "100 Mbit/s", None),
+    wan("far", "100 Mbit/s, 50 ms RTT, BBR", "bbr"),
     wan("cubic-0.1", "100 Mbit/s, 50 ms RTT, 0.1 % loss, CUBIC", "cubic", "0.1%"),
     wan("bbr-0.1", "100 Mbit/s, 50 ms RTT, 0.1 % loss, BBR", "bbr", "0.1%"),
     wan("cubic-1", "100 Mbit/s, 50 ms RTT, 1 % loss, CUBIC", "cubic", "1%"),

@@ -2,8 +2,9 @@
 import json
 import re
 import subprocess
+import time
 
-from hosts import Failed
+from hosts import Failed, Guest
 from phases import phases
 
 
@@ -24,6 +25,10 @@ def finish(process, seconds: float, what: str) -> str:
     return out
 
 
+def copies_disk(guest: Guest) -> bool:
+    return bool(guest.disk and not guest.disk.shared)
+
+
 class Libvirt:
     """virsh migrate, with libvirt's and QEMU's defaults but for `flags`."""
 
@@ -34,12 +39,12 @@ class Libvirt:
         return None
 
     def ready(self, guest, lab):
-        if guest.disk:
+        if copies_disk(guest):
             guest.disk.create_empty(lab.b)
 
     def carry(self, guest, lab, seconds: float):
         command = ["virsh", "-q", "-c", "qemu:///system", "migrate", guest.name, "--live", "--persistent", "--undefinesource",
-                   *self.flags, *(["--copy-storage-all"] if guest.disk else []), lab.b.peer_uri]
+                   *self.flags, *(["--copy-storage-all"] if copies_disk(guest) else []), lab.b.peer_uri]
         finish(lab.a.popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True), seconds, "virsh migrate")
         return {}
 
@@ -53,10 +58,12 @@ class Libvirt:
 class Dwcp:
     """`dwcp migrate` between two agents of tests/lab/migration: defaults but for names, addresses and folders."""
 
-    def __init__(self, program: str, name="dwcp", about="DWCP", *flags, lanes: int | None = None, direct: bool = False):
+    def __init__(self, program: str, name="dwcp", about="DWCP", *flags, lanes: int | None = None, direct: bool = False,
+                 index: bool = True, settings: str = ""):
+        self.index, self.settings = index, settings
         self.program, self.name, self.about, self.flags = program, name, about, flags
         self.lanes, self.direct = lanes, direct
-        self._agents = None
+        self._agents, self._prepared = None, {}
 
     def missing(self):
         words = subprocess.run([self.program, "--help"], capture_output=True, text=True).stdout
@@ -64,17 +71,21 @@ class Dwcp:
 
     def ready(self, guest, lab):
         from migration.agents import Agents  # it takes the program from the environment when it is loaded
-        self._agents = Agents(lab, lanes=None if self.lanes is None else dict.fromkeys(lab.hosts, self.lanes))
+        self._agents = Agents(lab, self.settings, lanes=None if self.lanes is None else dict.fromkeys(lab.hosts, self.lanes))
         for agent in self._agents.of.values():
             agent.direct = self.direct
         self._agents.__enter__()
+        if self.index and guest.disk and guest.disk.shared:
+            began = time.monotonic()
+            self._agents[lab.a].ask("migrate", guest.name, "--to", lab.b.name, "--dry-run", "--index", "--json", limit=600)
+            self._prepared = {"index_s": time.monotonic() - began}
         self._before = {"source": {}, "destination": {}}
         self._before = self.stages(lab)
 
     def carry(self, guest, lab, seconds: float):
-        flags = [*self.flags, *(["--copy-storage"] if guest.disk else [])]
+        flags = [*self.flags, *(["--copy-storage"] if copies_disk(guest) else [])]
         report = json.loads(finish(self._agents[lab.a].begin(guest.name, lab.b, *flags), seconds, "dwcp migrate"))
-        return {**report, "phases": phases(self._agents[lab.a].log(), report)}
+        return {**report, **self._prepared, "phases": phases(self._agents[lab.a].log(), report)}
 
     def stages(self, lab):
         """Processor seconds of either side by stage, as the agents count them, since ready()."""
@@ -104,4 +115,6 @@ def movers(program: str, plain_text: bool = False, lanes: int | None = None, dir
         Dwcp(program, lanes=lanes, direct=direct),
         Dwcp(program, "encoded", "DWCP --encode", "--encode", lanes=lanes),
         Dwcp(program, "carried", "DWCP --carry", "--carry", lanes=lanes),
+        Dwcp(program, "unindexed", "DWCP, no index", lanes=lanes, index=False),
+        Dwcp(program, "no-lookups", "DWCP, no lookups", lanes=lanes, index=False, settings="encoding: {disk_lookups: false}\n"),
     ]

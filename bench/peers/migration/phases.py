@@ -9,6 +9,7 @@ def phases(log: str, report: dict[str, Any]) -> dict[str, float]:
     records = [json.loads(line) for line in log.splitlines() if line.startswith("{")]
     if sum(record["name"] == "migration.started" for record in records) != 1:
         return {}
+    records = records[[record["name"] for record in records].index("node.job_added"):]  # without a dry run's session
     at = {record["name"]: datetime.fromisoformat(record["time"]).timestamp() for record in reversed(records)}
     ends = {
         "checks": at["migration.started"],

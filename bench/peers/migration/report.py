@@ -128,6 +128,9 @@ def stages(case, memory: int):
         for program, threads in case[side].get("by_thread", {}).items():
             yield f"    {'':12} threads of {program}: " + ", ".join(f"{name} {used:.2f} s" for name, used in threads.items())
     yield ceiling(case)
+    if found := case["told"].get("classes", {}).get("disk", {}).get("bytes_in"):
+        before = case["told"].get("index_s")
+        yield f"    {'lookups':<12} {size(found)} read from disk" + (f"; the index took {span(before)} beforehand" if before else "")
     if phases := case["told"].get("phases"):
         yield f"    {'phases':<12} " + ", ".join(f"{name} {span(seconds)}" for name, seconds in phases.items())
     both = sum(sum(side.values()) for side in case["stages"].values())

@@ -16,6 +16,7 @@ from ._administration import Administration
 from ._archives import Archives
 from ._agents import SOCKET, Agents, PathLike, find_certificate, place_of, tls_context
 from ._cluster_frames import frame as frame
+from ._disk_index import build_index
 from ._evacuation import Plan
 from ._events import Events, Feed
 from ._forecast import Forecast, question
@@ -272,25 +273,35 @@ class Cluster:
             raise Conflict(f"'{guest}' fits only if other guests move: place('{guest}') moves all, to=... only this one")
         return str(plan["moves"][0]["to"])
 
-    def forecast(self, guest: str, to: str | None = None, *, try_path: bool = False, **options: Any) -> Forecast:
+    def forecast(
+        self, guest: str, to: str | None = None, *, try_path: bool = False, index: bool = False, **options: Any,
+    ) -> Forecast:
         """Forecasts `migrate` with the same options, and whether it meets its limits; nothing is migrated.
 
         :param guest: its name, or its UUID where several hosts have one of that name.
         :param to: a host; the cluster chooses one by default.
         :param try_path: first measure the path's throughput for a few seconds. Requires the operator role.
+        :param index: first index the guest's shared disks on `to`, for disk lookups. Requires the operator role.
         :param options: as for `migrate`, such as `downtime_max_s=0.1, timeout_s=600`.
 
         Takes a second if the dirty rate was not measured recently. Unknown values are None, and `unknown` says how to obtain
         them. Raises as `migrate` does.
         """
-        return run(self._forecast(BLOCKING, guest, to, try_path, options))
+        return run(self._forecast(BLOCKING, guest, to, try_path, index, options))
 
-    async def forecast_async(self, guest: str, to: str | None = None, *, try_path: bool = False, **options: Any) -> Forecast:
+    async def forecast_async(
+        self, guest: str, to: str | None = None, *, try_path: bool = False, index: bool = False, **options: Any,
+    ) -> Forecast:
         """:meth:`forecast` for asyncio."""
-        return await self._forecast(LOOP, guest, to, try_path, options)
+        return await self._forecast(LOOP, guest, to, try_path, index, options)
 
-    async def _forecast(self, world: World, guest: str, to: str | None, try_path: bool, options: dict[str, Any]) -> Forecast:
-        target = _path("guests", guest) + "/forecast" + question({"to": to, **options})
+    async def _forecast(
+        self, world: World, guest: str, to: str | None, try_path: bool, index: bool, options: dict[str, Any],
+    ) -> Forecast:
+        query = question({"to": to, **options})
+        if index:
+            await build_index(lambda method: self._ask_in(world, method, _path("guests", guest) + "/index" + query), world)
+        target = _path("guests", guest) + "/forecast" + query
         return Forecast(await self._ask_in(world, "POST" if try_path else "GET", target))
 
     def _migration(self, data: Mapping[str, Any]) -> Migration:

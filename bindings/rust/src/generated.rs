@@ -434,6 +434,25 @@ pub enum ReportMovement {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub enum DiskIndexState {
+    #[serde(rename = "unusable")]
+    Unusable,
+    #[serde(rename = "none")]
+    None,
+    #[serde(rename = "building")]
+    Building,
+    #[serde(rename = "ready")]
+    Ready,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum GoneKind {
     #[serde(rename = "host")]
     Host,
@@ -2182,8 +2201,28 @@ pub struct PageClasses {
     pub zstd: ClassBytes,
     /// Pages sent unencoded.
     pub raw: ClassBytes,
+    /// Pages that the destination read from the guest's disks.
+    pub disk: ClassBytes,
     /// Headers.
     pub overhead: ClassBytes,
+}
+
+/// An index of a guest's shared disks on another host.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DiskIndex {
+    /// Guest name.
+    pub guest: String,
+    /// The host.
+    pub to: String,
+    /// Its state.
+    pub state: DiskIndexState,
+    /// The data on the disks.
+    pub bytes_allocated: u64,
+    /// Of that.
+    pub bytes_indexed: u64,
+    /// Why it is unusable or has failed; otherwise empty.
+    pub problem: String,
 }
 
 /// The size of one class of pages.
@@ -3565,6 +3604,16 @@ impl Client {
     /// Measures the path's throughput for a few seconds, then forecasts a migration: `POST /v1/guests/{guest}/forecast`.
     pub fn probe_forecast(&self, guest: &str, query: &ForecastOptions) -> Result<Forecast> {
         self.call("POST", &format!("/v1/guests/{}/forecast", escape(guest)), query, &())
+    }
+
+    /// The index of a guest's shared disks on the destination of a migration: `GET /v1/guests/{guest}/index`.
+    pub fn get_disk_index(&self, guest: &str, query: &ForecastOptions) -> Result<DiskIndex> {
+        self.call("GET", &format!("/v1/guests/{}/index", escape(guest)), query, &())
+    }
+
+    /// Starts to build that index, so that the migration can read memory pages from the disks: `POST /v1/guests/{guest}/index`.
+    pub fn build_disk_index(&self, guest: &str, query: &ForecastOptions) -> Result<DiskIndex> {
+        self.call("POST", &format!("/v1/guests/{}/index", escape(guest)), query, &())
     }
 
     /// The paths between hosts: `GET /v1/paths`.

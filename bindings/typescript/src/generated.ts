@@ -70,6 +70,7 @@ export type Report = components["schemas"]["Report"];
 export type ReportForecast = components["schemas"]["ReportForecast"];
 export type InitialForecast = components["schemas"]["InitialForecast"];
 export type PageClasses = components["schemas"]["PageClasses"];
+export type DiskIndex = components["schemas"]["DiskIndex"];
 export type ClassBytes = components["schemas"]["ClassBytes"];
 export type Gone = components["schemas"]["Gone"];
 export type Trace = components["schemas"]["Trace"];
@@ -205,6 +206,16 @@ export class Operations extends Transport {
   /** Measures the path's throughput for a few seconds, then forecasts a migration: `POST /v1/guests/{guest}/forecast`. */
   probeForecast(guest: string, query: ForecastOptions = {}, options?: CallOptions): Promise<Forecast> {
     return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/forecast`, query }, options);
+  }
+
+  /** The index of a guest's shared disks on the destination of a migration: `GET /v1/guests/{guest}/index`. */
+  getDiskIndex(guest: string, query: ForecastOptions = {}, options?: CallOptions): Promise<DiskIndex> {
+    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/index`, query }, options);
+  }
+
+  /** Starts to build that index, so that the migration can read memory pages from the disks: `POST /v1/guests/{guest}/index`. */
+  buildDiskIndex(guest: string, query: ForecastOptions = {}, options?: CallOptions): Promise<DiskIndex> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/index`, query }, options);
   }
 
   /** The paths between hosts: `GET /v1/paths`. */

@@ -364,7 +364,9 @@ Task<migration::Request> Node::request_for(const Order& order) {
   co_return request;
 }
 
-Task<migration::Precheck> Node::precheck(Order order) {
+Task<migration::Precheck> Node::precheck(Order order) { return precheck(std::move(order), {}); }
+
+Task<migration::Precheck> Node::precheck(Order order, lookup::IndexRequest index) {
   migration::Precheck result;
   // Viewers may ask for a dry run, and must not make this agent connect to arbitrary addresses.
   if (const auto at = platform::parse_endpoint(order.to)) order.to = neighbours_->name_at(*at);
@@ -372,7 +374,7 @@ Task<migration::Precheck> Node::precheck(Order order) {
   if (!is_neighbour(order.to)) co_return result;
   migration::Request request = co_await request_for(order);
   request.movement = agent_.movement_to(NodeId(order.to), request);
-  co_return co_await agent_.check(std::move(request));
+  co_return co_await agent_.check(std::move(request), std::move(index));
 }
 
 void Node::tune(const VmId& vm, const migration::Tuning& tuning) {

@@ -89,6 +89,8 @@ class Node {
   Task<migration::GuestInfo> movable_guest(const Order& order);
   // Runs the checks of both hosts.
   Task<migration::Precheck> precheck(Order order);
+  // The same, with a request for the destination's index of the guest's shared disks.
+  Task<migration::Precheck> precheck(Order order, lookup::IndexRequest index);
   // The whole host's, or one VM's: Error(not_found) when nothing is known of it.
   Task<Status> status();
   Task<Status> status(VmId vm);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/lookup/keys.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_report.hpp"
 #include "engine/node/forecasts/admission.hpp"
@@ -27,6 +28,17 @@ std::optional<migration::GuestWrites> surer(const std::optional<migration::Guest
       migration::writes_by_sample(holds->written * holds->compared, memory / holds->compared, Forecaster::write_look);
   const auto unseen = [](const migration::GuestWrites& writes) { return writes.most - writes.rate; };
   return told && unseen(*told) <= unseen(sampled) ? told : sampled;
+}
+
+// None if the sample or the index is not to be had.
+Task<std::optional<double>> share_in_index(Node& node, Order order) {
+  constexpr Duration sample_time = std::chrono::milliseconds(300);
+  const migration::MemorySample sample = co_await node.hypervisor().sample(order.vm, sample_time);
+  const lookup::IndexRequest request{false, lookup::keys_of_pages(sample.before, lookup::IndexRequest::sample_max)};
+  if (request.sample.empty()) co_return std::nullopt;
+  const migration::Precheck result = co_await node.precheck(std::move(order), request);
+  if (result.index.state != lookup::IndexState::ready) co_return std::nullopt;
+  co_return std::min(1.0, result.index.sample_hits / static_cast<double>(request.sample.size()));
 }
 
 // The known backlog. Writes since the last snapshot have not been counted yet.
@@ -172,8 +184,11 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   };
   co_await platform::in_scope(node_.platform(), std::move(both));
   const std::vector<migration::HeldDisk> disks = co_await node_.hypervisor().disks(order.vm);
+  std::optional<double> in_index;
+  if (said.precheck.index.state == lookup::IndexState::ready) in_index = co_await share_in_index(node_, order);
   look_at_paths();
   GuestSeen seen = seen_[order.vm].guest;
+  seen.in_index = in_index;
   seen.disks = seen_[order.vm].guest.disks = travelling(disks, order.disks);
 
   const Inputs inputs = inputs_of(order, seen, beside);
@@ -189,6 +204,8 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   said.takes = node_.agent().switchover_takes();
   if (!inputs.path)
     said.unknown.push_back("the throughput to " + quoted_name(order.to) + " has not been measured; use --try-path");
+  if (said.precheck.index.state == lookup::IndexState::none && inputs.movement == Movement::pre_copy)
+    said.made_of.push_back({"read from disk", "not counted: the shared disks have no index there; use --index"});
   const Ask ask = [&](const Order& other) {
     const pba::MovingTerms terms = terms_without_time(node_.policy_of(other), node_.config().policy);
     return beside_others(inputs_of(other, seen, beside).forecast(terms), inputs_of(other, seen, 0).forecast(terms),

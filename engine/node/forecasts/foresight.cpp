@@ -53,6 +53,21 @@ std::string take_shrinking(const PastMoves& past, const std::string& name, const
   return std::to_string(static_cast<int>(std::lround(100 * guest.shrinks->first))) + " %, " + from;
 }
 
+// Empty if no disk lookups are expected.
+std::string take_lookups(const PastMoves& past, const Way& way, const GuestSeen& seen, pba::MovingGuest& guest) {
+  constexpr double share_most = 0.98, sampled_off = 1.3, remembered_off = 2;
+  const auto last = past.of(way.vm, seen.info.uuid);
+  const double remembered = last && (seen.disks > Bytes(0) || seen.in_index) ? last->on_disk : 0;
+  // A sample has only the pages that equal a block, and a migration finds shifted ones, too.
+  const double share = std::min(
+      share_most, seen.in_index > 0 ? std::max(*seen.in_index, remembered) : seen.in_index.value_or(remembered));
+  if (way.movement != Movement::pre_copy || !guest.shrinks || share == 0) return {};
+  guest.shrinks->first *= 1 - share;
+  guest.shrinks_off *= seen.in_index ? sampled_off : remembered_off;
+  return std::to_string(std::lround(100 * share)) + " % of its nonzero pages, " +
+         (seen.in_index == share ? "from a sample" : "as in its last migration");
+}
+
 std::string take_writes(const GuestSeen& seen, pba::MovingGuest& guest) {
   if (seen.writes) {
     guest.writes = seen.writes->rate;
@@ -135,6 +150,8 @@ Inputs Foresight::inputs_of(const Way& way, const GuestSeen& seen, TimePoint now
   }
   from("writes", take_writes(seen, in.guest));
   from("memory shrinks to", take_shrinking(*past_, way.vm, seen, in.guest));
+  if (std::string says = take_lookups(*past_, way, seen, in.guest); !says.empty())
+    from("read from disk", std::move(says));
 
   const auto [hypervisors, decision, setup] = way.switchover;
   from("switchover", to_string(hypervisors) + " of hypervisor overhead" +

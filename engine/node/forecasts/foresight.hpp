@@ -19,6 +19,8 @@ struct GuestSeen {
   Bytes disks{0};                                     // that would travel
   std::optional<migration::MemoryHolds> holds = {};   // none: nobody looked
   BitRate writes_at_once{0};                          // pba::MovingGuest::writes_at_once
+  std::optional<double> in_index =
+      {};  // the share of its nonzero pages that the destination's index has; none: no index
 };
 
 struct Way {

@@ -18,11 +18,17 @@ std::optional<PastMove> shown_by(const hde::ClassStats& classes, Bytes memory) {
   Bytes first_read{0}, first_sent{0}, again_read{0}, again_sent{0};
   for (std::size_t i = 0; i < hde::page_class_count; ++i) {
     const auto kind = static_cast<PageClass>(i);
+    if (kind == PageClass::disk) continue;
     const bool again = kind == PageClass::unchanged || kind == PageClass::delta;
     (again ? again_read : first_read) += classes[kind].in;
     (again ? again_sent : first_sent) += classes[kind].out;
   }
-  const Bytes zeros = classes[PageClass::zero].in;
+  const Bytes zeros = classes[PageClass::zero].in, found = classes[PageClass::disk].in, encoded = first_read - zeros;
+  const double on_disk =
+      found > Bytes(0) ? static_cast<double>(found.value) / static_cast<double>((found + encoded).value) : 0;
+  first_read += found;
+  first_sent =
+      on_disk < 1 ? Bytes(static_cast<std::uint64_t>(static_cast<double>(first_sent.value) / (1 - on_disk))) : found;
   // Whole pages beyond all of its memory had been written since, and are taken to shrink as the others did.
   if (memory > zeros && first_read > memory) {
     const Bytes more = first_read - memory;
@@ -39,6 +45,7 @@ std::optional<PastMove> shown_by(const hde::ClassStats& classes, Bytes memory) {
   PastMove move;
   move.shrinks = *shrinks;
   move.blank = static_cast<double>(zeros.value) / static_cast<double>(first_read.value);
+  move.on_disk = on_disk;
   return move;
 }
 
@@ -62,7 +69,7 @@ void PastMoves::learn(PastMove move) {
 
 std::optional<PastMoves::Known> PastMoves::of(const std::string& guest, const std::string& uuid) const {
   if (const auto own = last_.find(uuid); own != last_.end())
-    return Known{own->second.shrinks, own_off, own->second.blank, "as in its last migration"};
+    return Known{own->second.shrinks, own_off, own->second.blank, "as in its last migration", own->second.on_disk};
   const std::string kind = kind_of(guest);
   if (kind.empty()) return {};
   // Shares are compared by their ratios: so are their means.

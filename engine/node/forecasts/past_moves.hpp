@@ -15,6 +15,8 @@ struct PastMove {
   std::string ended_at;  // as calendar.hpp writes times: a later one is greater
   pba::Shrinks shrinks = {};
   double blank = 0;  // the share of its memory that held nothing but zeros
+  // The share of the other pages that the destination read from its disks. `shrinks` is as if they had been sent.
+  double on_disk = 0;
 };
 
 // Of pages that were encoded, by class, of a guest with so much memory (0: not known). None: none were.
@@ -36,7 +38,8 @@ class PastMoves {
     pba::Shrinks shrinks;
     double off = 0;  // factor by which they may be off
     double blank = 0;
-    std::string says;  // from what: "its last move"
+    std::string says;    // from what: "its last move"
+    double on_disk = 0;  // only of the guest itself
   };
   // Of this very guest, or else of those of its kind. None: neither moved.
   std::optional<Known> of(const std::string& guest, const std::string& uuid) const;

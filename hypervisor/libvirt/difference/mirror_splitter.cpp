@@ -10,6 +10,7 @@ namespace dwcp::libvirt::difference {
 bool MirrorSplitter::note_write(std::uint64_t begin, std::uint64_t end) {
   constexpr std::size_t ranges_max = 16384;
   if (end <= begin) return false;
+  if (writes_ == Writes::all) return true;
   auto range = written_.upper_bound(begin);
   if (range != written_.begin() && std::prev(range)->second >= begin) {
     --range;

@@ -15,6 +15,10 @@ struct StreamPiece {
 
 class MirrorSplitter {
  public:
+  // Which writes get an offset.
+  enum class Writes : std::uint8_t { first, all };
+  explicit MirrorSplitter(Writes writes = Writes::first) : writes_(writes) {}
+
   // The pieces of all calls, followed by rest(), are the stream.
   std::vector<StreamPiece> split(Slice bytes);
   const ByteVector& rest() const { return partial_.empty() ? rest_ : partial_; }
@@ -26,6 +30,7 @@ class MirrorSplitter {
   // Cuts at multiples of piece_max within the write, however the bytes arrive. Cached blocks match only if aligned.
   void take_payload(Slice bytes, std::vector<StreamPiece>& pieces);
 
+  Writes writes_;
   NbdRequests requests_;
   ByteVector rest_;                                 // an incomplete header
   ByteVector partial_;                              // an incomplete piece of contents

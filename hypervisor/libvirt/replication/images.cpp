@@ -80,12 +80,11 @@ OpenImage::OpenImage(const Context& context, const Image& image, Mode mode) : pa
   make_directory(context.sockets(), 0700);
   const fs::path socket = fs::absolute(context.sockets()) / random_hex(8);
   std::vector<std::string> passphrases;
-  const std::vector<std::string> command{"qemu-nbd",
-                                         "--socket",
-                                         socket,
-                                         "--cache=writeback",
-                                         mode == Mode::read ? "--read-only" : "--discard=unmap",
-                                         image_argument(image, passphrases, mode == Mode::read)};
+  std::vector<std::string> command{"qemu-nbd", "--socket", socket,
+                                   mode == Mode::read_direct ? "--cache=none" : "--cache=writeback",
+                                   mode == Mode::write ? "--discard=unmap" : "--read-only"};
+  if (mode == Mode::read_direct) command.emplace_back("--aio=native");
+  command.push_back(image_argument(image, passphrases, mode != Mode::write));
   server_ = std::make_unique<Tool>(command, passphrases);
   for (int attempt = 1; !client_; ++attempt) {
     std::this_thread::sleep_for(connect_interval);

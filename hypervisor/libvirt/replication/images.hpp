@@ -22,7 +22,7 @@ void copy_image(const Image& from, const Image& to);
 // A qemu-nbd process and the connection to it. Blocking.
 class OpenImage {
  public:
-  enum class Mode : std::uint8_t { read, write };  // a reader takes no lock
+  enum class Mode : std::uint8_t { read, read_direct, write };  // a reader takes no lock
   OpenImage(const Context& context, const Image& image, Mode mode);
   NbdClient& client() { return *client_; }
   const fs::path& path() const { return path_; }

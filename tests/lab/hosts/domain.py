@@ -12,6 +12,7 @@ class Disk:
     name: str = "vm1"
     mib: int = 1024
     format: str = "qcow2"  # or "raw"
+    shared = False
 
     @property
     def path(self) -> str:
@@ -50,6 +51,8 @@ def domain_xml(guest) -> str:
     machine, devices = (INSTALLED, INSTALLED_DEVICES) if guest.installed else (PLAIN, PLAIN_DEVICES)
     if guest.agent and not guest.installed:
         devices += AGENT_CHANNEL
+    if guest.balloon:
+        devices = devices.replace("<memballoon model='none'/>", "<memballoon model='virtio' autodeflate='on'/>")
     # TCG: see the trap about /dev/kvm in docs/lab.md. A guest that reboots or panics is over: it would come back whole.
     return f"""<domain type='qemu' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
 <name>{guest.name}</name><uuid>{guest.uuid}</uuid><memory unit='MiB'>{guest.memory}</memory>

@@ -49,6 +49,23 @@ TEST_F(DecoderTest, NewerWinsInAnyOrderAndRepetitionDoesNothing) {
   EXPECT_EQ(encoder_.digest(), decoder_.digest());
 }
 
+TEST_F(DecoderTest, AHeldPageIsABaseAndNeverReplacesANewerOne) {
+  const PageVersion held{{0, PageIndex(7)}, Version(1)};
+  const ByteVector content(memory_.page(7).begin(), memory_.page(7).end());
+  EXPECT_TRUE(decoder_.note_held(held, hash128(content)).value());
+  EXPECT_FALSE(decoder_.note_held(held, hash128(content)));
+  destination_.page(held.key, held.version, content);
+  encoder_.note_held(std::vector<HeldPage>{{held, hash128(content), content}});
+  EXPECT_EQ(encoder_.digest(), decoder_.digest());
+
+  memory_.dirty(7);
+  EXPECT_EQ(decode(batch_of(encoder_, memory_, 7, 1, Version(2)))->applied, 1u);
+  EXPECT_TRUE(std::ranges::equal(memory_.page(7), destination_.page(7)));
+  EXPECT_FALSE(decoder_.note_held(held, hash128(content)).value());
+  EXPECT_EQ(encoder_.digest(), decoder_.digest());
+  EXPECT_FALSE(decoder_.note_held({{0, PageIndex(64)}, Version(1)}, hash128(content)));
+}
+
 TEST_F(DecoderTest, ADeltaToADamagedBaseIsRejected) {
   decode(batch_of(encoder_, memory_, 0, 64, Version(1)));
   encoder_.acknowledge(BatchId(1));

@@ -1,0 +1,3 @@
+dwcp_component(lookup
+  SOURCES block_index.cpp disk_index.cpp governor.cpp index_service.cpp keys.cpp messages.cpp resolution.cpp responder.cpp search.cpp sorted_run.cpp
+  PUBLIC dwcp::platform dwcp::hde dwcp::security)

@@ -1,0 +1,57 @@
+// Decides from samples and measured rates whether lookups pay, and at which shift. Pure.
+#pragma once
+
+#include <optional>
+
+#include "engine/base/units.hpp"
+#include "engine/lookup/keys.hpp"
+
+namespace dwcp::lookup {
+
+// While it is not active, pages are sent at once, and only samples of their keys are looked up.
+class Governor {
+ public:
+  bool is_active() const { return active_; }
+  // Why it last became active or inactive.
+  const char* reason() const { return reason_; }
+  // Of the pages that are looked up next, an estimate.
+  double hit_share() const { return recent_hits_; }
+  // Of a batch, from its first query to its last answer.
+  Duration latency() const { return latency_; }
+
+  // The destination has an index, so the first pages need no sample.
+  void expect_hits(TimePoint now);
+  void sampled(std::size_t pages, std::size_t hits, TimePoint now);
+  void resolved(std::size_t pages, std::size_t found, Duration took, TimePoint now);
+  // Called regularly. `blocked`: nothing can be read or sent before an answer comes. `plain`: the rate at which pages
+  // would be read without lookups; 0: unknown.
+  void observe(bool blocked, BitRate plain, TimePoint now);
+  // For a time that doubles with each call.
+  void suspend(const char* reason, TimePoint now);
+
+ private:
+  void activate(const char* reason, TimePoint now);
+
+  bool active_ = false;
+  const char* reason_ = "";
+  double recent_hits_ = 0, lasting_hits_ = 0;
+  Duration latency_{0}, back_off_ = std::chrono::seconds(2);
+  TimePoint resumes_{}, interval_began_{};
+  std::uint64_t interval_pages_ = 0;
+  unsigned looks_ = 0, blocked_looks_ = 0;
+};
+
+// Follows the shift of a guest's buffer pool.
+class ShiftEstimate {
+ public:
+  // None: a search for edges would cost more than it finds.
+  std::optional<std::size_t> best() const;
+  void probed(std::uint64_t hits);
+  void tried(std::size_t pages, std::size_t found);
+
+ private:
+  std::array<double, shift_count> votes_{};
+  double credit_ = 0;
+};
+
+}  // namespace dwcp::lookup

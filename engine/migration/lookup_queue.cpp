@@ -1,0 +1,235 @@
+#include "engine/migration/lookup_queue.hpp"
+
+#include <algorithm>
+#include <cstring>
+
+namespace dwcp::migration {
+namespace {
+
+constexpr Bytes unresolved_max = MiB(64), backlog_least = MiB(4);
+constexpr std::size_t queued_batches_max = 256;
+constexpr Duration backlog_time = std::chrono::milliseconds(300);  // beyond the latency, so that the link stays busy
+// A later round is looked up only while sending its rest would take longer than this, and three latencies.
+constexpr Duration later_round_least = std::chrono::milliseconds(200);
+constexpr Duration silence_least = std::chrono::seconds(1);
+constexpr int silent_round_trips = 8;
+constexpr std::uint64_t sample_interval = 8;  // pages
+constexpr std::size_t sample_size = 32, samples_unanswered_max = 64;
+// Assumed while the link is not measured, so that slow storage is noticed even if it keeps the link idle.
+constexpr BitRate plain_assumed(200'000'000);
+
+}  // namespace
+
+Task<void> LookupQueue::run() {
+  std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
+    scope_ = &scope;
+    client_.start(scope);
+    client_.ask({}, [this](const lookup::Answer& answer) {
+      is_offered_ = true;
+      if (answer.probe_hits != 0) governor_.expect_hits(platform_.now());
+      record_change();
+    });
+    while (!finish_by_) co_await changed_.wait();
+    while (unresolved_ > Bytes(0) && platform_.now() < *finish_by_) co_await changed_.wait_until(*finish_by_);
+    abandon_all();
+    while (!empty()) co_await changed_.wait();
+    scope.cancel();
+  };
+  co_await platform::in_scope(platform_, std::move(body));
+}
+
+void LookupQueue::observe(BitRate plain) {
+  plain_ = plain;
+  if (!is_offered_) return;
+  const bool waits = !empty() && !has_ready();
+  if (waits && client_.silence() > std::max(silence_least, silent_round_trips * session_->stats().rtt))
+    governor_.suspend("the destination does not answer", platform_.now());
+  const bool was_active = governor_.is_active();
+  governor_.observe(waits && !has_room(), plain == BitRate(0) ? plain_assumed : plain, platform_.now());
+  if (waits && !governor_.is_active() && (was_active || client_.silence() > silence_least)) {
+    abandon_all();
+    if (!finish_by_) client_.ask({.step = lookup::Step::sample}, [](const lookup::Answer&) {});  // ends the reads
+  }
+  record_change();
+}
+
+void LookupQueue::record_change() {
+  if (std::exchange(was_active_, governor_.is_active()) == governor_.is_active()) return;
+  platform_.record("migration.lookups", {{"active", governor_.is_active()}, {"reason", governor_.reason()}});
+  changed_.notify_all();
+}
+
+void LookupQueue::set_unread(Bytes unread, bool is_first_round) {
+  unread_ = unread;
+  is_first_round_ = is_first_round;
+}
+
+// An answer that is on its way is awaited as long as sending its pages would take.
+void LookupQueue::finish() {
+  if (finish_by_) return;
+  const Duration sending = transfer_time(unresolved_, plain_ == BitRate(0) ? plain_assumed : plain_);
+  finish_by_ = platform_.now() + std::min(sending, 2 * governor_.latency());
+  changed_.notify_all();
+}
+
+void LookupQueue::abandon_all() {
+  client_.forget_all();
+  for (const ItemPtr& item : items_) item->is_abandoned = true;
+  changed_.notify_all();
+}
+
+bool LookupQueue::is_looking_up() const {
+  if (!governor_.is_active() || finish_by_) return false;
+  return is_first_round_
+             ? unread_ > Bytes(0)
+             : plain_ > BitRate(0) && unread_ > bytes_in(later_round_least + 3 * governor_.latency(), plain_);
+}
+
+bool LookupQueue::has_room() const {
+  if (!is_looking_up()) return empty();
+  const Bytes backlog = std::max(backlog_least, bytes_in(backlog_time + governor_.latency(), plain_));
+  return items_.size() < queued_batches_max && unresolved_ < unresolved_max && to_send() < backlog;
+}
+
+Bytes LookupQueue::expected_of(Bytes content) const {
+  return Bytes(static_cast<std::uint64_t>(static_cast<double>(content.value) * governor_.hit_share()));
+}
+
+void LookupQueue::add(Batch batch) {
+  const auto item = std::make_shared<Item>(Item{std::move(batch)});
+  const Bytes content = item->batch.content();
+  if (is_offered_)
+    for (hde::PageIn& page : item->batch.pages) page.version = Version(2 * page.version.value);
+  items_.push_back(item);
+  if (is_looking_up() && content > Bytes(0)) {
+    item->search.emplace(item->batch.pages, item->batch.pages.front().version - Version(1));
+    unresolved_ += item->unresolved = content;
+    scope_->spawn(search(item));
+  } else {
+    if (is_offered_ && !governor_.is_active() && !finish_by_ && unread_ > Bytes(0)) sample(item->batch);
+    item->is_ready = true;
+    remainders_ += content;
+  }
+  unread_ -= std::min(unread_, item->batch.memory());
+}
+
+void LookupQueue::sample(const Batch& batch) {
+  for (const hde::PageIn& page : batch.pages) {
+    if (page.content.empty() || ++pages_seen_ % sample_interval != 0 || client_.unanswered() >= samples_unanswered_max)
+      continue;
+    sample_.pages.push_back({{}, lookup::key_of(hash128(page.content))});
+    if (sample_.pages.size() < sample_size) continue;
+    const Duration left = plain_ == BitRate(0) ? Duration(0) : transfer_time(unread_, plain_);
+    sample_.time_left_ms =
+        static_cast<std::uint32_t>(std::min<Duration>(left, std::chrono::days(1)) / std::chrono::milliseconds(1));
+    client_.ask(sample_, [this](const lookup::Answer& answer) {
+      const auto hits = static_cast<std::size_t>(std::ranges::count(answer.matches, lookup::Match::candidate));
+      governor_.sampled(answer.matches.size(), hits, platform_.now());
+      record_change();
+    });
+    sample_.pages.clear();
+  }
+}
+
+Task<lookup::Search::Outcome> LookupQueue::exchange(ItemPtr item, MakeQuery make) {
+  const auto query = std::make_shared<lookup::Query>();
+  const auto outcome = std::make_shared<lookup::Search::Outcome>();
+  if (item->is_abandoned || finish_by_) co_return *outcome;
+  security::GmacKey key{};
+  platform_.entropy(key);  // after the guest has written the pages, so it cannot aim at a collision
+  std::function<WorkList()> prepare = [item, query, make, key] {
+    *query = make(key);
+    return WorkList{{WorkKind::hash, 0, page_size * query->pages.size()}};
+  };
+  co_await platform_.compute().run("lookup", std::move(prepare));
+  if (query->pages.empty() || item->is_abandoned || finish_by_) co_return *outcome;
+  client_.ask(std::move(*query), [this, item](lookup::Answer answer) {
+    item->answer = std::move(answer);
+    changed_.notify_all();
+  });
+  while (!item->answer && !item->is_abandoned) co_await changed_.wait();
+  if (!item->answer) co_return *outcome;
+  std::function<WorkList()> verify = [item, outcome] {
+    *outcome = item->search->take(*item->answer);
+    return WorkList{{WorkKind::hash, 0, page_size * outcome->found * 3}};  // GMAC is three times slower
+  };
+  co_await platform_.compute().run("lookup", std::move(verify));
+  item->answer.reset();
+  if (outcome->refuted > 0) platform_.record("migration.lookup_refuted", {{"pages", std::uint64_t{outcome->refuted}}});
+  co_return *outcome;
+}
+
+Task<void> LookupQueue::search(ItemPtr item) {
+  const TimePoint began = platform_.now();
+  lookup::Search& search = *item->search;
+  const MakeQuery exact = std::bind_front(&lookup::Search::exact, &search);
+  const lookup::Search::Outcome first = co_await exchange(item, exact);
+  shift_.probed(first.probe_hits);
+  std::size_t found = first.found;
+  if (const auto shift = shift_.best(); shift && found < first.asked) {
+    const MakeQuery edges = std::bind(&lookup::Search::edges, &search, std::placeholders::_1, *shift);
+    const MakeQuery pieces = std::bind_front(&lookup::Search::pieces, &search);
+    const lookup::Search::Outcome second = co_await exchange(item, edges);
+    lookup::Search::Outcome third;
+    if (second.found < second.asked) third = co_await exchange(item, pieces);
+    shift_.tried(second.asked, second.found + third.found);
+    found += second.found + third.found;
+  }
+  if (first.asked > 0) governor_.resolved(first.asked, found, platform_.now() - began, platform_.now());
+  for (std::size_t index = 0; index < item->batch.pages.size(); ++index) {
+    const auto held = search.held(index);
+    if (held && held->base.empty()) {
+      ++found_.pages;
+      found_.in += page_size;
+    } else {
+      remainders_ += Bytes(item->batch.pages[index].content.size());
+    }
+  }
+  unresolved_ -= item->unresolved;
+  item->is_ready = true;
+  record_change();
+  changed_.notify_all();
+}
+
+Batch LookupQueue::take(Bytes content) {
+  Batch joined;
+  if (!items_.front()->search) {
+    joined = std::move(items_.front()->batch);
+    items_.pop_front();
+    remainders_ -= joined.content();
+    return joined;
+  }
+  std::vector<ItemPtr> sources;  // keep the contents alive until they are copied
+  std::vector<ByteSpan*> parts;
+  std::optional<hde::PageKey> last;
+  Bytes gathered{0};
+  while (has_ready() && items_.front()->search && gathered < content && joined.pages.size() < hde::max_batch_pages) {
+    Item& item = *items_.front();
+    const hde::PageIn& page = item.batch.pages[item.taken];
+    if (std::exchange(last, page.key) >= page.key) break;
+    const auto held = item.search->held(item.taken);
+    if (held) joined.held.push_back(*held);
+    if (!held || !held->base.empty()) {
+      joined.pages.push_back(page);
+      gathered += Bytes(page.content.size());
+    }
+    if (++item.taken < item.batch.pages.size()) continue;
+    sources.push_back(std::move(items_.front()));
+    items_.pop_front();
+  }
+  remainders_ -= gathered;
+  for (hde::PageIn& page : joined.pages)
+    if (!page.content.empty()) parts.push_back(&page.content);
+  for (hde::HeldPage& page : joined.held)
+    if (!page.base.empty()) parts.push_back(&page.base);
+  const std::size_t size = parts.size() * page_size.value;
+  const auto memory = std::make_shared_for_overwrite<std::byte[]>(size);
+  joined.input = Slice(memory, ByteSpan(memory.get(), size));
+  for (std::byte* place = memory.get(); ByteSpan * part : parts) {
+    std::memcpy(place, part->data(), page_size.value);
+    *part = ByteSpan(std::exchange(place, place + page_size.value), page_size.value);
+  }
+  return joined;
+}
+
+}  // namespace dwcp::migration

@@ -1,0 +1,91 @@
+"""A guest's balloon is inflated for its migration. However that ends, the guest gets its memory back."""
+import contextlib
+import re
+import shutil
+import tempfile
+from pathlib import Path
+
+from agents import Agents
+from bare import expect, expect_completed
+from hosts import Guest, Lab, Load, Veth, initramfs, kernel, setup, wait_until
+
+MEMORY_MIB, SIZE_MIB = 640, 600  # an operator has taken the difference
+
+
+def initramfs_with_driver():
+    with kernel.unpacked() as package, tempfile.TemporaryDirectory() as directory:
+        [driver] = package.glob("lib/modules/*/kernel/**/virtio_balloon.ko")
+        (Path(directory) / "modules").mkdir()
+        shutil.copy(driver, Path(directory) / f"modules/{len(kernel.MODULES):02}.ko")
+        return setup.seen_by_hosts(initramfs.initramfs(kernel.kernel(), Path(directory)))
+
+
+def size_mib(host, guest):
+    return int(re.search(r"actual (\d+)", host.virsh("dommemstat", guest.name))[1]) >> 10
+
+
+def expect_restored(guest, host):
+    wait_until(lambda: guest.states() == {host.name: "running", guest.lab.other(host).name: None}, 90, "one guest")
+    wait_until(lambda: size_mib(host, guest) == SIZE_MIB, 60, "the guest to get its memory back")
+    wait_until(lambda: not list(guest.lab.folder.glob("*/agent/disks/balloons/*")), 30, "the records to be removed")
+
+
+@contextlib.contextmanager
+def ballooned():
+    with Lab(Veth("200mbit")) as lab, Agents(lab, "libvirt: {reclaim_free_memory: true}\n") as agents:
+        guest = Guest(lab, memory=MEMORY_MIB, load=Load(fill=96, dirty=1, working_set=4))
+        guest.balloon, guest.initramfs = True, initramfs_with_driver()
+        guest.start(lab.a)
+        guest.wait_filled()
+        lab.a.virsh("setmem", guest.name, f"{SIZE_MIB}M", "--live")
+        expect_restored(guest, lab.a)
+        yield guest, agents
+        health = guest.check()
+        expect(health.whole, f"the guest was damaged: {health}")
+
+
+def begin(guest, agents):
+    source = guest.host()
+    migration = agents[source].begin(guest.name, guest.lab.other(source))
+    wait_until(lambda: size_mib(source, guest) < SIZE_MIB / 2, 30, "the balloon to inflate")
+    return migration
+
+
+def there_and_back(short):
+    with ballooned() as (guest, agents):
+        lab = guest.lab
+        begin(guest, agents).communicate(timeout=120)
+        expect_restored(guest, lab.b)
+        expect_completed(agents[lab.b].migrate(guest.name, lab.a, "--post-copy"))
+        expect_restored(guest, lab.a)
+        return "the size that the operator had set is restored on both hosts"
+
+
+def failures(short):
+    with ballooned() as (guest, agents):
+        lab = guest.lab
+        for victim in (None, lab.a, lab.b):
+            migration = begin(guest, agents)
+            if victim:
+                agents[victim].kill()
+                agents[victim].start()
+            else:
+                agents[lab.a].command("cancel", guest.name).communicate(timeout=60)
+            migration.communicate(timeout=120)
+            expect_restored(guest, lab.a)
+        return "restored after a cancellation, and after a crash of either agent"
+
+
+def destination_dies_as_owner(short):
+    with ballooned() as (guest, agents):
+        lab = guest.lab
+        migration = begin(guest, agents)
+        wait_until(lambda: '"migration.owner"' in agents[lab.b].log(), 60, "the switchover", step=0.001)
+        agents[lab.b].kill()
+        agents[lab.b].start()
+        migration.communicate(timeout=120)
+        expect_restored(guest, lab.b)
+        return "restored by the restarted agent"
+
+
+CASES = [there_and_back, failures, destination_dies_as_owner]
