@@ -74,7 +74,10 @@ void LookupQueue::finish() {
 
 void LookupQueue::abandon_all() {
   client_.forget_all();
-  for (const ItemPtr& item : items_) item->is_abandoned = true;
+  for (const ItemPtr& item : items_) {
+    item->is_abandoned = true;
+    if (item->answered) item->answered->notify_all();
+  }
   changed_.notify_all();
 }
 
@@ -103,6 +106,7 @@ void LookupQueue::add(Batch batch) {
   items_.push_back(item);
   if (is_looking_up() && content > Bytes(0)) {
     item->search.emplace(item->batch.pages, item->batch.pages.front().version - Version(1));
+    item->answered = std::make_unique<platform::Event>(platform_, platform_.control());
     unresolved_ += item->unresolved = content;
     scope_->spawn(search(item));
   } else {
@@ -143,11 +147,11 @@ Task<lookup::Search::Outcome> LookupQueue::exchange(ItemPtr item, MakeQuery make
   };
   co_await platform_.compute().run("lookup", std::move(prepare));
   if (query->pages.empty() || item->is_abandoned || finish_by_) co_return *outcome;
-  client_.ask(std::move(*query), [this, item](lookup::Answer answer) {
+  client_.ask(std::move(*query), [item](lookup::Answer answer) {
     item->answer = std::move(answer);
-    changed_.notify_all();
+    item->answered->notify_all();
   });
-  while (!item->answer && !item->is_abandoned) co_await changed_.wait();
+  while (!item->answer && !item->is_abandoned) co_await item->answered->wait();
   if (!item->answer) co_return *outcome;
   std::function<WorkList()> verify = [item, outcome] {
     *outcome = item->search->take(*item->answer);

@@ -49,6 +49,7 @@ class LookupQueue {
     Batch batch;
     std::optional<lookup::Search> search = {};
     std::optional<lookup::Answer> answer = {};
+    std::unique_ptr<platform::Event> answered = {};  // of a search
     Bytes unresolved{0};
     std::size_t taken = 0;  // pages
     bool is_ready = false, is_abandoned = false;

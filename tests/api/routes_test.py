@@ -87,7 +87,7 @@ class Routes(ReplicationCase):
         self.roll_out()
         self.move_guests()
         for name, (method, path, _) in self.operations.items():
-            if method == "GET" and "{id}" not in path and name not in WITH_DISKS:
+            if method == "GET" and "{id}" not in path and name not in WITH_DISKS | {"getDiskIndex"}:
                 self.use(name)
         self.administer()
         self.change_members()
@@ -116,6 +116,8 @@ class Routes(ReplicationCase):
 
     def move_guests(self):
         self.use("probeForecast", query="?to=host-a")
+        for name in ("buildDiskIndex", "getDiskIndex"):
+            self.assertEqual(self.use(name, query="?to=host-a")["state"], "unusable")
         id = self.use("createMigration", {"guest": "web-2", "to": "host-a", **CRAWL})["id"]
         eventually(lambda: self.use("getMigration", id=id)["progress"])
         self.use("getTrace", id=id)

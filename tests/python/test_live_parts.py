@@ -10,7 +10,7 @@ from typing import Any
 from unittest import mock
 
 import dwcp
-from dwcp import _agents, _evacuation, _events, _heard, _http, _line, _world
+from dwcp import _agents, _disk_index, _evacuation, _events, _heard, _http, _line, _world
 from dwcp.errors import refusal
 from support import FolderCase, needs
 
@@ -251,6 +251,26 @@ class PlannedAgain(unittest.TestCase):
         plan = self.plan(earlier=[self.EARLIER], took_s=12.5)
         self.assertEqual((plan.took_s, plan.earlier["reason"][0], plan.earlier["over_s.most"][0]), (12.5, "a was late", 3))
         self.assertEqual((self.plan().took_s, len(self.plan().earlier)), (None, 0))
+
+
+class DiskIndex(unittest.TestCase):
+    def build(self, *states):
+        methods = []
+
+        async def ask(method):
+            methods.append(method)
+            return {"guest": "db", "to": "b", "state": states[len(methods) - 1], "problem": ""}
+
+        _world.run(_disk_index.build_index(ask, mock.AsyncMock()))
+        return methods
+
+    def test_is_requested_once_and_followed_until_it_is_ready(self):
+        self.assertEqual(self.build("building", "building", "ready"), ["POST", "GET", "GET"])
+
+    def test_any_other_end_is_an_error(self):
+        for state in ("none", "failed", "unusable"):
+            with self.subTest(state), self.assertRaises(dwcp.errors.Conflict):
+                self.build("building", state)
 
 
 class LongMigrations(unittest.TestCase):

@@ -52,7 +52,7 @@ def warm_memory(mib: int) -> None:
             memory[at] = 1
 
 
-def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, shape: Shape):
+def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, shape: Shape, first: bool = True):
     """A dict of figures; `outcome` is completed, stopped or failed. After the last two the lab is to be thrown away."""
     case = {"outcome": "completed", "load": round(os.getloadavg()[0], 1)}
     try:
@@ -83,7 +83,7 @@ def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, 
             case["downtime_s"] = max(guest.gap().seconds for guest in guests)
             for guest in guests:
                 if case.get("whole", True):
-                    look_after(guest, lab, case, isinstance(mover, Dwcp))
+                    look_after(guest, lab, case, first and isinstance(mover, Dwcp))
     except (Failed, causes.NoProfile) as failure:
         case.update(outcome="failed", why=str(failure))
     finally:

@@ -87,7 +87,10 @@ TEST(Hde, SessionsReachEveryClassAndEveryRejection) {
     reached += session.stats();
     rejected += session.rejected();
   }
-  for (std::size_t i = 0; i < page_class_count; ++i) EXPECT_GT(reached.by_class[i].pages, 20u) << i;
+  for (std::size_t i = 0; i < page_class_count; ++i) {
+    if (static_cast<PageClass>(i) == PageClass::disk) continue;  // such pages are in no batch
+    EXPECT_GT(reached.by_class[i].pages, 20u) << i;
+  }
   EXPECT_GT(rejected, 20u);
   EXPECT_GT(reached.matched, MiB(1));
 }
