@@ -65,6 +65,15 @@ def application_image() -> Path:
         return Path(initramfs.initramfs(kernel.kernel(), Path(directory)))
 
 
+def own_kernel() -> Path:
+    """These hosts change owners without counting a file's users, which would break the counts of other labs."""
+    copy = cache.folder() / "aged-vmlinux"
+    with cache.alone(copy.name):
+        if not copy.exists():
+            shutil.copyfile(kernel.kernel() / "vmlinux", copy.with_suffix(".new")).rename(copy)
+    return copy
+
+
 class AgedGuest(Guest):
     """start() restores it, and ages it first if there is no saved state."""
 
@@ -72,10 +81,11 @@ class AgedGuest(Guest):
         super().__init__(lab, name, memory, Load(fill=1, dirty=0, check=0, tick_ms=10), cpu="Westmere")  # it has AES
         self.workload, self.root = workload, root_image()
         self.uuid = "a9ed0000-0000-4000-8000-000000000001"
-        self.initramfs = setup.seen_by_hosts(application_image())
+        self.kernel, self.initramfs = setup.seen_by_hosts(own_kernel()), setup.seen_by_hosts(application_image())
         made_of = repr((name, memory, self.root.name, self.initramfs.name, lab.assets.qemu, self.command_line()))
         self.saved = cache.folder() / f"aged-{workload}-{hashlib.sha256(made_of.encode()).hexdigest()[:16]}"
-        directory = share_storage(lab) if shared else Path("/var/lib/libvirt/images")
+        shared_directory = share_storage(lab)
+        directory = shared_directory if shared else Path("/var/lib/libvirt/images")
         self.disk = Overlay(directory / f"{name}.qcow2", self.saved / "disk.qcow2", shared)
 
     def command_line(self) -> str:

@@ -30,7 +30,7 @@ class Disk:
 
 # The least that a guest of the lab needs: it boots soonest, and leaves the processors to others.
 PLAIN = """<vcpu>1</vcpu>
-<os><type arch='x86_64' machine={machine}>hvm</type><kernel>{assets.kernel}</kernel>"""
+<os><type arch='x86_64' machine={machine}>hvm</type><kernel>{kernel}</kernel>"""
 PLAIN_DEVICES = "<controller type='usb' model='none'/><memballoon model='none'/>"
 AGENT_CHANNEL = "<channel type='unix'><target type='virtio' name='org.qemu.guest_agent.0'/></channel>"
 
@@ -56,7 +56,7 @@ def domain_xml(guest) -> str:
     # TCG: see the trap about /dev/kvm in docs/lab.md. A guest that reboots or panics is over: it would come back whole.
     return f"""<domain type='qemu' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
 <name>{guest.name}</name><uuid>{guest.uuid}</uuid><memory unit='MiB'>{guest.memory}</memory>
-{machine.format(assets=assets, machine=quoteattr(guest.machine))}
+{machine.format(assets=assets, kernel=guest.kernel or assets.kernel, machine=quoteattr(guest.machine))}
 <initrd>{guest.initramfs or assets.initramfs}</initrd><cmdline>{guest.command_line()}</cmdline></os>
 <cpu mode='custom' match='exact' check='none'><model fallback='allow'>{guest.cpu}</model></cpu>
 <features><acpi/><apic/></features><on_reboot>destroy</on_reboot><on_crash>destroy</on_crash>

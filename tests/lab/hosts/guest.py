@@ -69,7 +69,7 @@ class Guest:
         if self.load.disk and not disk:
             raise Failed("a load with disk= needs a disk")
         self.cpu, self.machine, self.qemu_arguments, self.installed = cpu, machine, qemu_arguments, installed
-        self.agent, self.initramfs = agent, None  # None: the lab's usual one
+        self.agent, self.kernel, self.initramfs = agent, None, None  # None: the lab's usual one
         self.balloon = False  # its driver must be in the initramfs
         self.uuid = str(uuid.uuid5(uuid.NAMESPACE_DNS, f"{name}.{lab.name}.dwcp"))
         self.log = f"/var/lib/libvirt/serial/{name}.log"  # of each host

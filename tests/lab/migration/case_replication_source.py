@@ -167,7 +167,7 @@ def lost_by_libvirt(short: bool) -> str:
         for after in "the restart of libvirtd", "a failed start":
             expect("shut off" in host.virsh("domstate", VM), f"libvirt has not lost the guest after {after}")
             must_refuse(b, "is active on host", "failover", VM, "--point", "0s")
-            must_refuse(b, "is active on host", "failover", VM, "--point", "0s", "--confirm-lost")
+            must_refuse(b, "is not lost", "failover", VM, "--point", "0s", "--confirm-lost")
             host.run(["virsh", "start", VM], check=False)
             restart_libvirtd(host)
         expect(VM not in b.host.virsh("list", "--all"), "the guest has a second copy")
