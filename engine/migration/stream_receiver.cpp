@@ -109,9 +109,15 @@ struct StreamReceiver::State : std::enable_shared_from_this<State> {
 Task<void> StreamReceiver::State::receive(IncomingGuest& guest, platform::Scope& scope) {
   const unsigned decodings_max = decodings_per_core * platform.compute().cores();
   for (;;) {
-    while (arrived.empty()) co_await changed.wait();
-    amst::Delivery delivery = std::move(arrived.front());
-    arrived.pop_front();
+    // Pages that have overtaken the prefix wait for it, so it must not wait behind them.
+    const auto next =
+        takes_pages ? arrived.begin() : std::ranges::find(arrived, opaque_channel, &amst::Delivery::channel);
+    if (next == arrived.end()) {
+      co_await changed.wait();
+      continue;
+    }
+    amst::Delivery delivery = std::move(*next);
+    arrived.erase(next);
     if (delivery.channel == opaque_channel) {
       co_await take_opaque(guest, std::move(delivery));
     } else {

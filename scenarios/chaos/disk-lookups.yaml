@@ -43,3 +43,4 @@ expect:
   - vms.lost == 0
   - vms.doubled == 0
   - memory.wrong_pages == 0
+  - requests.refused >= 0  # the index, if a read fails or an agent is down
