@@ -26,7 +26,7 @@ Task<void> LookupClient::send_queries() {
   const amst::ChunkOptions options{.channel = lookup_channel, .priority = amst::Priority::requested};
   for (;;) {
     while (outbox_.empty()) co_await queued_.wait();
-    std::vector<Slice> payload(1, std::move(outbox_.front()));
+    std::vector<Slice> payload(1, outbox_.front());
     outbox_.pop_front();
     sent_ += Bytes(payload.front().size());
     co_await session_->send(options, std::move(payload));

@@ -102,7 +102,10 @@ std::optional<GuestProcess> parse_qemu_arguments(pid_t id, std::string_view argu
     if (option == "-uuid") process.uuid = value;
     if (option == "-name" && value.starts_with(name_prefix))
       for (std::size_t at = name_prefix.size(); at < value.size(); ++at) {
-        if (value[at] == ',' && (++at == value.size() || value[at] != ',')) break;  // a name's commas are doubled
+        if (value[at] == ',') {  // a name's commas are doubled
+          ++at;
+          if (at == value.size() || value[at] != ',') break;
+        }
         process.vm.text += value[at];
       }
     option = value;

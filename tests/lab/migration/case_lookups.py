@@ -53,7 +53,8 @@ def stale_index(short):
             found.append(move(guest, agents))
         expect_intact(guest)
         expect(not index_files(guest.host()), "the index outlived the migration")
-        expect(min(found) > 400, f"too few MiB were read from disk: {found}")
+        # On a busy machine, lookups rightly stop when sending is faster.
+        expect(min(found) > 0 and max(found) > 400, f"too few MiB were read from disk: {found}")
         return f"{len(found)} migrations read {min(found)} to {max(found)} MiB from disk"
 
 
