@@ -10,6 +10,7 @@ constexpr double hits_to_start = 0.08, hits_to_go_on = 0.02, hits_expected = 0.5
 constexpr double sample_memory = 128, recent_memory = 2048, lasting_memory = 8192;  // pages
 constexpr double latency_weight = 0.125;
 constexpr Duration interval_least = std::chrono::milliseconds(600), back_off_max = std::chrono::minutes(5);
+constexpr Duration plain_interval = std::chrono::milliseconds(400);
 constexpr int interval_latencies = 3;
 // Of the plain rate, which is an upper bound: compression may not keep up with the link.
 constexpr double rate_to_go_on = 0.7;
@@ -29,6 +30,7 @@ void Governor::activate(const char* reason, TimePoint now) {
   active_ = true;
   reason_ = reason;
   lasting_hits_ = recent_hits_;
+  abandoned_rate_ = BitRate(0);
   interval_began_ = now;
   interval_pages_ = looks_ = blocked_looks_ = 0;
 }
@@ -55,8 +57,19 @@ void Governor::resolved(std::size_t pages, std::size_t found, Duration took, Tim
   resumes_ = now;
 }
 
+// The plain rate was an estimate. Where processors limit it, lookups may have been faster after all.
+void Governor::check_plain_rate(TimePoint now) {
+  if (abandoned_rate_ == BitRate(0) || now - interval_began_ < plain_interval) return;
+  const BitRate rate =
+      rate_of(page_size * std::exchange(interval_pages_, 0), now - std::exchange(interval_began_, now));
+  if (rate == BitRate(0) || rate >= abandoned_rate_) return;
+  plain_measured_ = rate;
+  activate("sending is slower than lookups were", now);
+}
+
 void Governor::observe(bool blocked, BitRate plain, TimePoint now) {
-  if (!active_) return;
+  if (!active_) return check_plain_rate(now);
+  if (plain_measured_ > BitRate(0)) plain = std::min(plain, plain_measured_);
   if (!blocked && looks_ == 0) {  // an interval begins with a wait
     interval_began_ = now;
     interval_pages_ = 0;
@@ -67,8 +80,11 @@ void Governor::observe(bool blocked, BitRate plain, TimePoint now) {
   const Duration interval = now - interval_began_;
   if (interval < std::max(interval_least, std::min(interval_latencies * latency_, 2 * interval_least))) return;
   const BitRate rate = rate_of(page_size * interval_pages_, interval);
-  if (2 * blocked_looks_ > looks_ && static_cast<double>(rate.value) < rate_to_go_on * static_cast<double>(plain.value))
+  if (2 * blocked_looks_ > looks_ &&
+      static_cast<double>(rate.value) < rate_to_go_on * static_cast<double>(plain.value)) {
     suspend("sending is faster than the destination's storage", now);
+    abandoned_rate_ = rate;
+  }
   interval_began_ = now;
   interval_pages_ = looks_ = blocked_looks_ = 0;
 }

@@ -23,6 +23,8 @@ class Governor {
   void expect_hits(TimePoint now);
   void sampled(std::size_t pages, std::size_t hits, TimePoint now);
   void resolved(std::size_t pages, std::size_t found, Duration took, TimePoint now);
+  // The pages were sent without a lookup.
+  void sent(std::size_t pages) { interval_pages_ += active_ ? 0 : pages; }
   // Called regularly. `blocked`: nothing can be read or sent before an answer comes. `plain`: the rate at which pages
   // would be read without lookups; 0: unknown.
   void observe(bool blocked, BitRate plain, TimePoint now);
@@ -31,12 +33,14 @@ class Governor {
 
  private:
   void activate(const char* reason, TimePoint now);
+  void check_plain_rate(TimePoint now);
 
   bool active_ = false;
   const char* reason_ = "";
   double recent_hits_ = 0, lasting_hits_ = 0;
   Duration latency_{0}, back_off_ = std::chrono::seconds(2);
   TimePoint resumes_{}, interval_began_{};
+  BitRate abandoned_rate_{0}, plain_measured_{0};  // of lookups that seemed too slow; of sending afterwards
   std::uint64_t interval_pages_ = 0;
   unsigned looks_ = 0, blocked_looks_ = 0;
 };

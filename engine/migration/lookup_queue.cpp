@@ -113,6 +113,7 @@ void LookupQueue::add(Batch batch) {
     if (is_offered_ && !governor_.is_active() && !finish_by_ && unread_ > Bytes(0)) sample(item->batch);
     item->is_ready = true;
     remainders_ += content;
+    governor_.sent(content.value / page_size.value);
   }
   unread_ -= std::min(unread_, item->batch.memory());
 }
@@ -179,7 +180,8 @@ Task<void> LookupQueue::search(ItemPtr item) {
     shift_.tried(second.asked, second.found + third.found);
     found += second.found + third.found;
   }
-  if (first.asked > 0) governor_.resolved(first.asked, found, platform_.now() - began, platform_.now());
+  if (first.asked > 0 && !item->is_abandoned)
+    governor_.resolved(first.asked, found, platform_.now() - began, platform_.now());
   for (std::size_t index = 0; index < item->batch.pages.size(); ++index) {
     const auto held = search.held(index);
     if (held && held->base.empty()) {
@@ -222,6 +224,7 @@ Batch LookupQueue::take(Bytes content) {
     items_.pop_front();
   }
   remainders_ -= gathered;
+  governor_.sent(gathered.value / page_size.value);
   for (hde::PageIn& page : joined.pages)
     if (!page.content.empty()) parts.push_back(&page.content);
   for (hde::HeldPage& page : joined.held)

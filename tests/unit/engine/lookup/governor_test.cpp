@@ -51,6 +51,20 @@ TEST(LookupGovernor, WaitsForStorageOnlyIfItIsFasterThanTheLink) {
   EXPECT_TRUE(slow.is_active());
 }
 
+TEST(LookupGovernor, ResumesIfSendingTurnsOutToBeSlower) {
+  for (const std::size_t sent : {30u, 120u}) {
+    Governor governor;
+    governor.expect_hits({});
+    TimePoint now = wait_for_storage(governor, 60);
+    for (const TimePoint end = now + 3s; now < end; now += 10ms) {
+      if (governor.is_active()) governor.resolved(60, 60, 50ms, now);
+      governor.sent(sent);
+      governor.observe(governor.is_active(), gigabit, now);
+    }
+    EXPECT_EQ(governor.is_active(), sent < 60);
+  }
+}
+
 TEST(LookupGovernor, FollowsAShiftWhileItFindsPages) {
   ShiftEstimate shift;
   shift.probed(0);
