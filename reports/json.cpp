@@ -49,6 +49,10 @@ Json to_json_object(const MigrationResult& m) {
       {"path_capacity_bps", m.path_capacity.value},
       {"forecast", {{"downtime_s", seconds(m.downtime_predicted)}, {"downtime_max_s", seconds(m.downtime_wanted)}}}};
   if (m.foretold) json["forecast"]["before"] = before_json(m);
+  if (m.staged)
+    json["staging"] = {{"first_pass_s", seconds(m.staged->first_pass)},
+                       {"bytes_wire", m.staged->wire.value},
+                       {"switchover_s", seconds(m.staged->switchover)}};
   Json classes = Json::object();
   for (const ClassBytes& c : m.classes) classes[c.name] = {{"bytes_in", c.in.value}, {"bytes_out", c.out.value}};
   json["classes"] = std::move(classes);
@@ -86,6 +90,9 @@ MigrationResult migration_of(const Json& json) {
   for (const auto& [name, bytes] : json.at("classes").items())
     m.classes.push_back(
         {name, Bytes(bytes.at("bytes_in").get<std::uint64_t>()), Bytes(bytes.at("bytes_out").get<std::uint64_t>())});
+  if (const Json staging = json.value("staging", Json()); staging.is_object())
+    m.staged = {from_seconds(staging.at("first_pass_s")), Bytes(staging.at("bytes_wire").get<std::uint64_t>()),
+                from_seconds(staging.at("switchover_s"))};
   if (json.contains("transfer")) {  // results of old have none
     const Json& transfer = json.at("transfer");
     m.transfer_began = from_seconds(transfer.at("began_s"));

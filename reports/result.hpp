@@ -84,6 +84,12 @@ struct MigrationResult {
   std::string movement = {};  // "pre-copy", "carried" or "post-copy"; empty: not told
   std::string path;  // what it was taken for, and why: "datacenter: 200 us, 9.40 Gbit/s, no loss"; empty: unknown
   std::optional<Foretold> foretold = {};  // none: too little was known
+  struct Staged {
+    Duration first_pass{0};
+    Bytes wire{0};           // before the switchover was due
+    Duration switchover{0};  // from then until the guest ran at the destination
+  };
+  std::optional<Staged> staged = {};
 
   double utilisation() const;  // 0 when the capacity is unknown
 };

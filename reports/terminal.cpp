@@ -140,6 +140,7 @@ class ResultView {
     if (!m.reason.empty()) line(cut(m.reason, width_));
     row("total time", m.total_time > Duration::zero() ? to_string(m.total_time) : "–", "downtime",
         completed || m.downtime > Duration(0) ? to_string(m.downtime) : "–", downtime_note(m));
+    if (m.staged) row("staged in", to_string(m.staged->first_pass), "switchover", to_string(m.staged->switchover));
     row("rounds", std::to_string(m.rounds), "throttled", std::to_string(m.throttle_percent) + " %",
         m.forced_stop ? "guest stopped by policy" : "");
     if (m.path_capacity.value > 0)

@@ -88,4 +88,8 @@ std::string local_time_text(const std::string& timestamp) {
   return {text.data(), std::strftime(text.data(), text.size(), "%F %T", &local)};
 }
 
+Result<Duration> delay_until(const std::string& text, std::time_t now) {
+  return text.find(':') == std::string::npos ? parse_duration(text) : time_until(text, now);
+}
+
 }  // namespace dwcp::cli

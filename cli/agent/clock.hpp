@@ -13,6 +13,8 @@ namespace dwcp::cli {
 // From `now` until "22:30", the next one by this machine's clock, or "2026-12-21 22:30" (also with a T between them).
 // Errors: bad_value, also for a time that is over.
 Result<Duration> time_until(const std::string& text, std::time_t now);
+// The same, or a duration such as "10min".
+Result<Duration> delay_until(const std::string& text, std::time_t now);
 
 // A time before `now`: "22:30[:15]" (the most recent one) or "2026-12-21 22:30[:15]" in this machine's time zone,
 // "10min ago", or RFC 3339. Errors: bad_value.

@@ -146,6 +146,9 @@ class ClusterView {
                                                                      : progress_line(job_of(migration), style_));
     if (lines.empty()) return lines;
     lines = shortened(std::move(lines), most, "migration");
+    for (const OrderedJson& migration : part_of(s_, "migrations"))
+      for (const std::string& remark : staging_remarks(migration))
+        if (lines.size() < most) lines.push_back("  " + dim(text_of(migration, "guest") + ": " + remark));
     lines.insert(lines.begin(), "");
     return lines;
   }

@@ -12,6 +12,7 @@
 #include "cli/agent/clock.hpp"
 #include "cli/agent/plan_scenario.hpp"
 #include "cli/agent/plan_view.hpp"
+#include "cli/agent/staging.hpp"
 #include "cli/agent_names.hpp"
 #include "engine/base/printable.hpp"
 
@@ -106,14 +107,17 @@ void keep_scenario(ApiClient& client, const PlanOrder& o, const OrderedJson& pla
   throw Error(Errc::internal, std::string("cannot start 'dwcp run': ") + std::strerror(errno));
 }
 
-ExitCode follow(ApiClient& client, const PlanOrder& o, OrderedJson plan) {
+}  // namespace
+
+ExitCode follow_plan(ApiClient& client, OrderedJson plan, bool json, bool until_staged) {
   const std::string at = "/v1/plans/" + segment(plan.value("id", std::string()));
   const reports::Style style = reports::style_of(STDOUT_FILENO);
   PlanNews news;
   bool interrupted = false;
   while (!interrupted) {
-    if (!o.json) std::cout << news.of(plan, style) << std::flush;
+    if (!json) std::cout << news.of(plan, style) << std::flush;
     if (plan.value("state", std::string()) != "running") break;
+    if (until_staged && is_fully_staged(plan)) return tell_staged(plan, json);
     std::optional<OrderedJson> now;
     if (client.sleep(look_interval)) now = look(client, at, plan);
     interrupted = !now;
@@ -124,14 +128,12 @@ ExitCode follow(ApiClient& client, const PlanOrder& o, OrderedJson plan) {
               << std::endl;
     return ExitCode::aborted;
   }
-  if (o.json)
+  if (json)
     print_plan(plan);
   else
     std::cout << render_end(plan) << std::flush;
   return all_went(plan) ? ExitCode::passed : ExitCode::failed;
 }
-
-}  // namespace
 
 void require_new_scenario_file(const PlanOrder& o) {
   if (!o.keep.empty() && std::filesystem::exists(o.keep))
@@ -164,8 +166,11 @@ ExitCode carry_out(const PlanOrder& o) {
     return plan.value("keeps", OrderedJson()) == "no" ? ExitCode::failed : ExitCode::passed;
   }
   plan = client.ask("POST", "/v1/plans/" + segment(plan.value("id", std::string())) + "/run");
-  if (!o.detach) return follow(client, o, std::move(plan));
+  if (!o.detach) return follow_plan(client, std::move(plan), o.json, true);
   if (o.json) print_plan(plan);
+  if (!o.json && plan.value("staged", false))
+    std::cout << "dwcp switchover --plan " << printable(plan.value("id", std::string())) << " moves the guests"
+              << std::endl;
   return ExitCode::passed;
 }
 

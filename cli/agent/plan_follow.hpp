@@ -19,6 +19,8 @@ struct PlanOrder {
 
 // Passed when all that were to go have arrived; of a dry run, when it is not known that they would be late.
 ExitCode carry_out(const PlanOrder& order);
+// Prints the news of a running plan until it has ended, or with `until_staged` until it awaits its switchover.
+ExitCode follow_plan(ApiClient& client, OrderedJson plan, bool json, bool until_staged);
 
 // Throws Error(already_exists) if `order.keep` names an existing file.
 void require_new_scenario_file(const PlanOrder& order);

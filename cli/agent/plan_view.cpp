@@ -173,12 +173,19 @@ std::string PlanNews::of(const PlanJson& plan, const reports::Style& style) {
     const std::string state = text_of(move, "state");
     if (state == "planned") continue;
     std::string& told = told_[text_of(move, "uuid")];
-    if (std::string news = state + text_of(move, "to"); told == news)
+    const std::string staging = text_of(move, "staging");
+    const bool is_staged = staging == "ready" || staging == "not_ready" || staging == "deferred";
+    if (state == "running" && plan.value("staged", false) && !is_staged && (!told.empty() || staging.empty())) continue;
+    if (std::string news = state + text_of(move, "to") + staging; told == news)
       continue;
     else
       told = std::move(news);
     text += name_cell(move, width) + way(plan, move) + "  ";
-    if (state == "running") text += paint(style, Ink::dim, "migrating");
+    if (state == "running" && !is_staged) text += paint(style, Ink::dim, staging.empty() ? "migrating" : "staging");
+    if (staging == "ready") text += paint(style, Ink::good, "staged");
+    if (staging == "not_ready")
+      text += paint(style, Ink::bad, "not ready") + "  it writes faster than the link carries";
+    if (staging == "deferred") text += paint(style, Ink::bad, "not staged") + "  dwcp status says why";
     if (state == "completed") text += paint(style, Ink::good, "✓ migrated");
     if (state == "cancelled") text += "cancelled, still on the source";
     if (state == "failed") text += paint(style, Ink::bad, "✗ still on the source") + "  " + text_of(move, "reason");

@@ -42,6 +42,13 @@ std::string phase_words(const OrderedJson& job) {
   if (exact_text(job, "state") == "waiting") return "queued";
   const OrderedJson& progress = part_of(job, "progress");
   const std::string phase = exact_text(progress, "phase");
+  const std::string staging = exact_text(part_of(progress, "staging"), "state");
+  if (staging == "copying") return "staging";
+  if (staging == "catching_up") return "staged, catching up";
+  if (staging == "ready") return "staged, ready";
+  if (staging == "not_ready") return "staged, not ready";
+  if (staging == "interrupted") return "staging interrupted";
+  if (!staging.empty()) return "waiting for its switchover";
   if (phase == "copying") return "round " + std::to_string(whole_of(progress, "round"));
   if (phase == "switching_over") return "switching over";
   if (phase == "fetching") return "post-copy, fetching pages";
@@ -54,11 +61,18 @@ std::vector<std::string> figures(const OrderedJson& job) {
   std::vector<std::string> list;
   if (const auto silent = seconds(p, "silent_for_s"); silent > Duration(0))
     list.push_back(harmless(exact_text(job, "to")) + " has not answered for " + to_string(silent));
-  if (const auto rate = whole_of(p, "goodput_bps"); rate > 0) list.push_back(to_string(BitRate(rate)));
+  const OrderedJson& staging = part_of(p, "staging");
+  const std::string state = exact_text(staging, "state");
+  const bool rests = !state.empty() && state != "copying";
+  if (rests && whole_of(p, "bytes_sent") > 0)
+    list.push_back(to_string(Bytes(whole_of(p, "bytes_remaining"))) + " left");
+  if (const auto rate = whole_of(p, "goodput_bps"); rate > 0 && !rests) list.push_back(to_string(BitRate(rate)));
   if (const auto eta = seconds(p, "eta_s"); eta > Duration(0)) list.push_back(to_string(eta) + " left");
   const bool decides = exact_text(p, "phase") == "copying";
   if (const auto downtime = seconds(p, "downtime_predicted_s"); decides && downtime > Duration(0))
     list.push_back("downtime " + to_string(downtime) + " predicted");
+  if (const auto in = seconds(staging, "switchover_in_s"); in > Duration(0))
+    list.push_back("switchover in " + to_string(std::chrono::ceil<std::chrono::seconds>(in)));
   if (const auto dirty = whole_of(p, "dirty_rate_bps"); decides && dirty > 0)
     list.push_back("dirty rate " + to_string(BitRate(dirty)));
   if (const auto throttle = whole_of(p, "throttle_percent"); throttle > 0)
@@ -74,6 +88,14 @@ std::string title(const OrderedJson& job) {
 }
 
 }  // namespace
+
+std::vector<std::string> staging_remarks(const OrderedJson& job) {
+  const OrderedJson& progress = part_of(job, "progress");
+  const OrderedJson& staging = part_of(progress, "staging");
+  std::vector<std::string> remarks{harmless(exact_text(progress, "note")), harmless(exact_text(staging, "warning"))};
+  std::erase_if(remarks, [&](const std::string& remark) { return remark.empty() || staging.empty(); });
+  return remarks;
+}
 
 double share_done(const OrderedJson& job) {
   if (exact_text(job, "state") == "ended") return 1;
@@ -125,6 +147,9 @@ reports::MigrationResult migration_result(const OrderedJson& report) {
   m.bytes_wire = Bytes(whole_of(report, "bytes_wire"));
   m.bytes_resent = Bytes(whole_of(report, "bytes_resent"));
   m.goodput = BitRate(whole_of(report, "goodput_bps"));
+  if (const OrderedJson& staging = part_of(report, "staging"); !staging.empty())
+    m.staged = {seconds(staging, "first_pass_s"), Bytes(whole_of(staging, "bytes_wire")),
+                seconds(staging, "switchover_s")};
   for (const auto& [name, bytes] : part_of(report, "classes").items())
     if (bytes.is_object())
       m.classes.push_back({harmless(name), Bytes(whole_of(bytes, "bytes_in")), Bytes(whole_of(bytes, "bytes_out"))});
@@ -221,6 +246,7 @@ class StatusView {
     for (const OrderedJson& job : jobs) {
       if (exact_text(job, "state") != "ended") {
         text_ += progress_line(job, style_) + "\n";
+        for (const std::string& remark : staging_remarks(job)) line("    " + dim(remark));
         continue;
       }
       const reports::MigrationResult m = migration_result(part_of(job, "report"));

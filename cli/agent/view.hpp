@@ -18,6 +18,8 @@ using OrderedJson = nlohmann::ordered_json;
 std::string progress_line(const OrderedJson& job, const reports::Style& style);
 // The same in words, for a log.
 std::string progress_words(const OrderedJson& job);
+// The note and the warning of a staged migration.
+std::vector<std::string> staging_remarks(const OrderedJson& job);
 // Share of the way, 0..1.
 double share_done(const OrderedJson& job);
 

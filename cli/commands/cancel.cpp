@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "cli/agent/elsewhere.hpp"
+#include "cli/agent/staging.hpp"
 #include "cli/agent/view.hpp"
 #include "cli/command.hpp"
 #include "engine/base/printable.hpp"
@@ -11,7 +12,7 @@ namespace dwcp::cli {
 namespace {
 
 struct CancelCommand {
-  std::string vm, socket = default_control_socket;
+  std::string vm, plan, socket = default_control_socket;
   bool json = false;
 };
 
@@ -44,6 +45,8 @@ Ended cancel_wherever(const CancelCommand& o) {
 }
 
 ExitCode cancel(const CancelCommand& o) {
+  if (o.vm.empty() == o.plan.empty()) throw Error(Errc::bad_value, "expected either VM or --plan ID");
+  if (!o.plan.empty()) return cancel_plan(o.socket, o.plan, o.json);
   const auto [report, stays] = cancel_wherever(o);
   const reports::MigrationResult result = migration_result(report);
   if (o.json) std::cout << report.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
@@ -58,7 +61,8 @@ ExitCode cancel(const CancelCommand& o) {
 
 Run setup_cancel(CLI::App& app) {
   auto options = std::make_shared<CancelCommand>();
-  app.add_option("VM", options->vm, "the guest whose migration to cancel")->required();
+  app.add_option("VM", options->vm, "the guest whose migration to cancel");
+  app.add_option("--plan", options->plan, "instead of a VM: the ID of a plan, such as a staged evacuation");
   app.add_flag("--json", options->json, "print the migration's result as JSON");
   app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options] { return cancel(*options); };

@@ -11,6 +11,7 @@
 #include "cli/agent/elsewhere.hpp"
 #include "cli/agent/follow.hpp"
 #include "cli/agent/forecast_view.hpp"
+#include "cli/agent/staging.hpp"
 #include "cli/agent_names.hpp"
 #include "cli/command.hpp"
 #include "cli/commands/migration_options.hpp"
@@ -30,7 +31,7 @@ std::string destination(const std::string& to) {
 }
 
 OrderedJson request_of(const MigrateCommand& o) {
-  OrderedJson request{{"do", "migrate"}, {"vm", o.vm}, {"to", destination(o.to)}, {"follow", !o.detach}};
+  OrderedJson request{{"do", "migrate"}, {"vm", o.vm}, {"to", destination(o.to)}, {"follow", !o.detach && !o.stage}};
   request.update(migration_options_of(o));
   if (!o.within.empty()) request["within_s"] = to_seconds(parse_duration(o.within).value());
   return request;
@@ -149,6 +150,8 @@ ExitCode migrate(MigrateCommand o) {
     if (o.json) print_refusal(o.vm, o.to, Failure(error.code(), error.detail()));
     throw;
   }
+  if (!o.detach && o.stage)
+    return follow_staging(o.socket, is_elsewhere ? job : local_migration(o.socket, job), {o.json, o.quiet});
   if (!o.detach && is_elsewhere) return follow_elsewhere(o.socket, std::move(job), {o.json, o.quiet});
   if (!o.detach) return follow_to_the_end(*client, std::move(job), {o.json, o.quiet});
   if (o.json)

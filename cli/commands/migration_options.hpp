@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/agent/api_client.hpp"
+#include "cli/agent/clock.hpp"
 #include "cli/command.hpp"
 
 namespace dwcp::cli {
@@ -11,7 +12,8 @@ struct MigrationOptions {
   std::vector<std::string> copy_disks, keep_disks;
   bool post_copy = false, carry = false, encode = false, copy_storage = false, overwrite = false, eject = false;
   bool sync_writes = false, allow_post_copy = false, offline = false;
-  std::string escalate, bandwidth;
+  std::string escalate, bandwidth, stage_limit, at;
+  bool stage = false;
   std::vector<std::string> map;
   std::optional<unsigned> throttle_max, priority, rounds_max;
 };
@@ -53,6 +55,9 @@ inline OrderedJson migration_options_of(const MigrationOptions& o) {
   if (o.allow_post_copy) request["allow_post_copy"] = true;
   if (o.offline) request["offline"] = true;
   if (!o.map.empty()) request["map"] = o.map;
+  if (o.stage) request["stage"] = true;
+  if (!o.stage_limit.empty()) request["stage_limit_s"] = to_seconds(parse_duration(o.stage_limit).value());
+  if (!o.at.empty()) request["switchover_in_s"] = to_seconds(delay_until(o.at, std::time(nullptr)).value());
   return request;
 }
 
@@ -101,6 +106,16 @@ inline void add_migration_options(CLI::App& app, MigrationOptions& options) {
       ->excludes(post_copy)
       ->excludes(carry)
       ->excludes("--encode");
+  const auto stage =
+      app.add_flag("--stage", options.stage, "copy ahead of time and keep the copy current, until dwcp switchover")
+          ->excludes(post_copy)
+          ->excludes(carry)
+          ->excludes("--allow-post-copy");
+  app.add_option("--at", options.at, "switch over at a time of day, such as 22:30, or after a delay, such as 10min")
+      ->needs(stage);
+  app.add_option("--stage-limit", options.stage_limit,
+                 "cancel if no switchover is requested within this time; default: 24h")
+      ->needs(stage);
   app.add_option("--bandwidth", options.bandwidth, "bandwidth limit of each migration, such as 500Mbit/s");
   app.add_flag("--offline", options.offline, "also move guests that are shut off; they stay shut off");
   app.add_option(

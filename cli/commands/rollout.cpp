@@ -49,6 +49,8 @@ CLI::Option* add_rollout_start_options(CLI::App& app, RolloutCommand& o) {
   app.add_flag("--simulate", o.simulate, "run the saved scenario and show its report")->needs(keep);
   add_migration_options(app, o.migration);
   app.remove_option(app.get_option("--offline"));
+  app.remove_option(app.get_option("--at"));
+  app.get_option("--stage")->description("stage the next host's guests while the current host is patched");
   const std::vector<CLI::Option*> options = app.get_options();
   for (std::size_t i = first; i < options.size(); ++i) options[i]->needs(hook);
   return hook;

@@ -11,5 +11,7 @@ constexpr std::uint64_t feature_packed_pieces = 4;
 constexpr std::uint64_t feature_large_pieces = 16;
 // Migrations may look pages up on the destination's disks (docs/disk-lookup-format.md).
 constexpr std::uint64_t feature_disk_lookups = 32;
+// A migration may stay staged (docs/staging.md).
+constexpr std::uint64_t feature_staging = 64;
 
 }  // namespace dwcp::amst

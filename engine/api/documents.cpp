@@ -117,7 +117,8 @@ std::string text_of(const node::ClusterGuest& guest) {
                   {"protected", guest.restarts},
                   {"tie", guest.tie},
                   {"duplicates", guest.duplicates},
-                  {"cpu_forecast", range_json(guest.cpu_forecast)}});
+                  {"cpu_forecast", range_json(guest.cpu_forecast)},
+                  {"indexed_on", guest.indexed_on}});
 }
 
 std::string text_of(const node::ClusterPath& path) {
@@ -179,7 +180,8 @@ std::string text_of(const node::Plan& plan) {
                              {"over_s", range_json(move.over)},
                              {"arrives", fits(move.arrives)},
                              {"doubt", move.doubt},
-                             {"took_s", or_null(move.took)}});
+                             {"took_s", or_null(move.took)},
+                             {"staging", or_null(move.staging)}});
   json["stay"] = Json::array();
   for (const node::StayingGuest& guest : plan.stay)
     json["stay"].push_back(
@@ -194,6 +196,8 @@ std::string text_of(const node::Plan& plan) {
   json["outlives"] = plan.outlives;
   json["instead_of"] = or_null(plan.instead_of);
   json["consolidate"] = plan.consolidate;
+  json["staged"] = plan.staged;
+  json["switchover_at"] = or_null(plan.switchover_at);
   json["idle_hosts"] = plan.idle_hosts;
   json["summary"] = plan.summary;
   json["cost"] = nullptr;

@@ -175,6 +175,15 @@ Task<Response> tune_migration(Service& service, const Call& call) {
   co_return migration_response(service.cluster.tune_here(id, tuning));
 }
 
+Task<Response> switch_over_migration(Service& service, const Call& call) {
+  const std::string& id = call.names.at("id");
+  const Duration delay = node::parse_switchover(call.request.body);
+  if (const std::string host = node::host_in(id); !host.empty() && !is_here(service, call, host))
+    co_return co_await pass_on(service, call, host);
+  const node::ClusterMigration migration = co_await service.cluster.switch_over_here(id, delay);
+  co_return migration_response(migration);
+}
+
 Task<Response> get_events(Service&, const Call&) {
   Response response;
   response.type = "text/event-stream";

@@ -278,6 +278,14 @@ Task<node::ClusterMigration> HttpPeers::cancel(std::string host, std::string id,
   co_return read_migration(answer.body);
 }
 
+Task<node::ClusterMigration> HttpPeers::switch_over(std::string host, std::string id, Duration delay,
+                                                    std::string asked_by) {
+  Question question{"POST", "/v1/migrations/" + percent_encoded(id) + "/switchover?here",
+                    "{\"in_s\":" + std::to_string(to_seconds(delay)) + "}", asked_by_header(asked_by)};
+  const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
+  co_return read_migration(answer.body);
+}
+
 Task<void> HttpPeers::take_guests(std::string host, bool yes, std::string asked_by) {
   const std::string target = "/v1/hosts/" + percent_encoded(host) + (yes ? "/release" : "/close");
   Question question{"POST", target, "", asked_by_header(asked_by)};

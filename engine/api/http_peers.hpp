@@ -30,6 +30,8 @@ class HttpPeers final : public node::Others {
   Task<node::ClusterMigration> migrate(std::string host, node::Order order) override;
   Task<node::Foretold> forecast(std::string host, node::Order order, unsigned beside) override;
   Task<void> take_guests(std::string host, bool yes, std::string asked_by) override;
+  Task<node::ClusterMigration> switch_over(std::string host, std::string id, Duration delay,
+                                           std::string asked_by) override;
   Task<node::ClusterMigration> cancel(std::string host, std::string id, std::string asked_by) override;
   void add_edge_parts(std::vector<node::HostPart>& parts) override;
   // Before an order is passed on to `host`: see EdgeView::authorize().

@@ -7,6 +7,7 @@
 #include "engine/api/plan_request.hpp"
 #include "engine/api/reading.hpp"
 #include "engine/base/percent.hpp"
+#include "engine/node/control/control_request.hpp"
 #include "engine/node/plans/plans.hpp"
 
 namespace dwcp::api {
@@ -56,13 +57,13 @@ Task<Response> handle_on_chosen_host(Service& service, const Call& call, Handler
 namespace {
 
 // What is asked of a plan that another agent goes on with, because its own died, is asked of that one.
-Task<Response> of_heir(Service& service, const Call& call, Handler handler) {
+Task<Response> of_heir(Service& service, const Call& call, Handler handler, std::string_view action = {}) {
   const std::string& id = call.names.at("id");
   const node::ClusterStatePtr state = co_await service.cluster.whole();
   const auto heir = std::ranges::find(*state->plans, id, &node::Plan::instead_of);
   if (call.here || heir == state->plans->end()) co_return co_await handler(service, call);
   Request request = call.request;
-  request.target = "/v1/plans/" + percent_encoded(heir->id);
+  request.target = "/v1/plans/" + percent_encoded(heir->id) + std::string(action);
   request.query.clear();
   const Call other{request, call.caller, {{"id", heir->id}}};
   co_return co_await handler(service, other);
@@ -87,8 +88,20 @@ Task<Response> call_off(Service& service, const Call& call) {
   co_return plan_response(*service.plans.cancel(id), 202);
 }
 
+Task<Response> schedule_switchover(Service& service, const Call& call) {
+  const std::string& id = call.names.at("id");
+  const Duration delay = node::parse_switchover(call.request.body);
+  if (const std::string host = node::host_in(id); !is_here(service, call, host))
+    co_return co_await pass_on(service, call, host);
+  const node::PlanPtr plan = co_await service.plans.switch_over(id, delay);
+  co_return plan_response(*plan, 202);
+}
+
 }  // namespace
 
+Task<Response> switch_over_plan(Service& service, const Call& call) {
+  return of_heir(service, call, schedule_switchover, "/switchover");
+}
 Task<Response> get_plan(Service& service, const Call& call) { return of_heir(service, call, look_at_plan); }
 Task<Response> delete_plan(Service& service, const Call& call) { return of_heir(service, call, call_off); }
 

@@ -120,7 +120,8 @@ node::ClusterGuest guest_in(const Json& json) {
           .restarts = value_in<bool>(json, "protected").value_or(false),
           .tie = text_in(json, "tie"),
           .duplicates = texts_in(json, "duplicates"),
-          .cpu_forecast = range_in<double>(json, "cpu_forecast", cpus_in)};
+          .cpu_forecast = range_in<double>(json, "cpu_forecast", cpus_in),
+          .indexed_on = texts_in(json, "indexed_on")};
 }
 
 node::ClusterPath path_in(const Json& json) {
@@ -178,7 +179,8 @@ node::PlannedMove move_in(const Json& json) {
           .over = range_in<Duration>(json, "over_s", seconds_in),
           .arrives = fits_in(json, "arrives"),
           .doubt = text_in(json, "doubt"),
-          .took = known_seconds_in(json, "took_s")};
+          .took = known_seconds_in(json, "took_s"),
+          .staging = text_in(json, "staging")};
 }
 
 node::EarlierPlan earlier_in(const Json& json) {
@@ -217,6 +219,8 @@ node::Plan plan_in(const Json& json) {
   plan.outlives = value_in<bool>(json, "outlives").value_or(false);
   plan.instead_of = text_in(json, "instead_of");
   plan.consolidate = value_in<bool>(json, "consolidate").value_or(false);
+  plan.staged = value_in<bool>(json, "staged").value_or(false);
+  plan.switchover_at = text_in(json, "switchover_at");
   plan.idle_hosts = texts_in(json, "idle_hosts");
   plan.summary = text_in(json, "summary");
   if (has(json, "cost")) {

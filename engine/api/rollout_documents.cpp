@@ -153,6 +153,8 @@ node::RolloutRequest read_rollout_request(const Json& body) {
   const Json migration = body.value("migration", Json::object());
   if (migration.contains("offline"))
     throw Error(Errc::bad_value, "a rollout leaves guests that are shut off on their hosts; remove 'offline'");
+  if (migration.contains("switchover_in_s"))
+    throw Error(Errc::bad_value, "a rollout switches guests over when it drains their host; remove 'switchover_in_s'");
   spec.migration = parse_plan_request(to_text({{"rebalance", true}, {"migration", migration}})).wish.options.migration;
   return request;
 }

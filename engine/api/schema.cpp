@@ -87,7 +87,8 @@ Schema guest() {
        {"protected", Kind::flag, "Whether the guest restarts on another host if its host is lost."},
        {"tie", Kind::text, "Why this protected guest cannot fail over now; empty if it can."},
        {"duplicates", Kind::texts, "Split brain: hosts with a second copy, running or paused by dwcp."},
-       {"cpu_forecast", Kind::object, "Mean busy CPUs over the next 30 minutes; null until measured.", "Range", null}}};
+       {"cpu_forecast", Kind::object, "Mean busy CPUs over the next 30 minutes; null until measured.", "Range", null},
+       {"indexed_on", Kind::texts, "Hosts that had an index of its shared disks at the last dry run."}}};
 }
 
 Schema path() {
@@ -151,6 +152,8 @@ Schema plan() {
        {"outlives", Kind::flag, "Whether another agent resumes the running plan if its agent fails."},
        {"instead_of", Kind::text, "ID of the failed agent's plan that this plan resumes.", "", null},
        {"consolidate", Kind::flag, "Whether a rebalancing packs the guests onto few hosts."},
+       {"staged", Kind::flag, "Whether the migrations wait for the plan's switchover."},
+       {"switchover_at", Kind::time, "Null until a switchover is requested.", "", null},
        {"idle_hosts", Kind::texts, "Hosts that a consolidation leaves without running or paused guests."},
        {"summary", Kind::text, "Human-readable notes: the effect of a rebalancing, or hosts of unknown location."},
        {"cost", Kind::object, "As first planned; null if no host has a price.", "PlanCost", null},
@@ -194,7 +197,9 @@ Schema planned_move() {
        {"over_s", Kind::object, "Forecast completion time from the start of the plan; null if unknown.", "Range", null},
        {"arrives", Kind::text, "Whether the migration completes in time; null if unknown.", "yes|perhaps|no", null},
        {"doubt", Kind::text, "Why completion is uncertain, with remedies."},
-       {"took_s", Kind::number, "Actual completion time from the start of the plan; null until then.", "", null}}};
+       {"took_s", Kind::number, "Actual completion time from the start of the plan; null until then.", "", null},
+       {"staging", Kind::text, "Null unless the migration awaits its switchover.",
+        "copying|catching_up|ready|not_ready|interrupted|deferred", null}}};
 }
 
 Schema staying_guest() {

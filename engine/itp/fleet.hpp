@@ -1,6 +1,7 @@
 // Hosts, their guests and what operators want to hold between them: what plans are made from. Plain values.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -46,7 +47,9 @@ struct FleetGuest {
   std::optional<double> cpu_load = {};   // expected busy CPUs, from 0 to `vcpus`; none: not measured
   std::optional<Index> replica = {};     // the host to which it is replicated
   bool replica_seeded = false;           // a migration there sends only the difference of its disks
+  std::vector<Index> indexed_on = {};    // a migration there reads most of its memory from its shared disks
 
+  bool has_index_on(Index other) const { return std::ranges::count(indexed_on, other) > 0; }
   bool has_replica_on(Index other) const { return replica_seeded && replica == other; }
 };
 

@@ -63,8 +63,10 @@ Placing::Distance Placing::distance(Index guest, Index host) const {
   const bool far = is_far(guest, host);
   if (fleet_.guests[guest].has_replica_on(host) && !now_.is_crowded_with(guest, host))
     return far ? Distance::far_replica : Distance::near_replica;
-  if (!far) return Distance::near;
-  return joins_site_of_replica(fleet_, guest, host) ? Distance::site_of_replica : Distance::far;
+  const bool indexed = fleet_.guests[guest].has_index_on(host) && !now_.is_crowded_with(guest, host);
+  if (!far) return indexed ? Distance::near_index : Distance::near;
+  if (joins_site_of_replica(fleet_, guest, host)) return Distance::site_of_replica;
+  return indexed ? Distance::far_index : Distance::far;
 }
 
 Placing::Choice Placing::if_in_time(Index guest, Index host) const {
@@ -95,7 +97,8 @@ bool Placing::place_alone(Index guest) {
   for (Index host = 0; host < fleet_.hosts.size(); ++host) {
     if (host == from || obstacles.at(host)) continue;
     if (best && best->distance <= Distance::near && !best->crowded && best->delay == 0 &&
-        best->fullness <= now_.fullness_with(guest, host) && fleet_.guests[guest].replica != host)
+        best->fullness <= now_.fullness_with(guest, host) && fleet_.guests[guest].replica != host &&
+        !fleet_.guests[guest].has_index_on(host))
       continue;  // most are left out here
     if (!may_be_at(guest, host)) continue;
     Choice one = if_in_time(guest, host);

@@ -44,7 +44,7 @@ class Placing {
 
  private:
   // In order of preference. On the last, one site would have both the guest and its replica.
-  enum class Distance : std::uint8_t { near_replica, near, far_replica, far, site_of_replica };
+  enum class Distance : std::uint8_t { near_replica, near_index, near, far_replica, far_index, far, site_of_replica };
   struct Choice {
     Distance distance;
     bool crowded;  // no time that is saved is worth that

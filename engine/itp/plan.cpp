@@ -78,6 +78,7 @@ FleetPlan in_waves(const Fleet& fleet, const std::vector<Hop>& found, const Plac
       plan.moves.push_back({hop.guest, now.at(hop.guest), hop.to, wave, why_there(fleet, now, hop.to),
                             why_not_elsewhere(fleet, now, hop)});
       if (fleet.guests[hop.guest].has_replica_on(hop.to)) plan.moves.back().why += "; has its replica";
+      if (fleet.guests[hop.guest].has_index_on(hop.to)) plan.moves.back().why += "; has an index of its disks";
       if (joins_site_of_replica(fleet, hop.guest, hop.to))
         plan.moves.back().why += "; loses site redundancy, because its replica is in this site";
       now.enter(hop.guest, hop.to);

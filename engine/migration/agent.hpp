@@ -105,6 +105,8 @@ struct Report {
   Duration downtime_limit{0};              // at the end, after tuning and escalation
   bool direct = false;                     // memory went from hypervisor to hypervisor
   std::string direct_obstacle = {};        // why a configured direct path was not used
+  std::optional<StagingTotals> staged = {};
+  Interruption interruption = Interruption::none;
 };
 
 enum class Phase { starting, copying, switching_over, fetching };
@@ -129,6 +131,7 @@ struct Progress {
   std::vector<amst::StreamInfo> streams = {};
   Duration silent_for{0};  // since the destination could not be reached any more; 0: it can
   std::string note = {};   // what was decided last for the guest's sake, and why: throttling, a longer downtime
+  std::optional<StagingStatus> staging = {};  // until the switchover request
 };
 
 // For traces: the previous phase of this host's side of a migration ends, and `phase` begins.
@@ -214,6 +217,8 @@ class Agent {
   SwitchoverTakes switchover_takes() const;
   // How a guest would go to `node` as things are now, where `request` leaves that to the engine.
   Movement movement_to(const NodeId& node, const Request& request) const;
+  // The hosts that had an index of the guest's disks at its last dry run to them.
+  std::vector<std::string> indexed_on(const VmId& vm) const;
   const NodeId& node() const;
   // For other transfers that share links with migrations.
   LinkShares& link_shares();

@@ -26,6 +26,9 @@ enum class Settlement { destination_runs, destination_cannot, destination_dead, 
 // Ends the reason of a CannotRun when the journal lacks the hand-over. It is part of the protocol.
 constexpr std::string_view hand_over_unknown = "; its journal has no record of it";
 
+// Ends the reason of a Refuse when the destination has too many incoming migrations. It is part of the protocol.
+constexpr std::string_view too_many_incoming = " incoming migrations at once";
+
 // What a destination has of one session.
 struct Arrival {
   Arrival(platform::Platform& platform, std::shared_ptr<amst::Session> s)
@@ -195,6 +198,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
 
   std::map<VmId, std::function<bool()>> outgoing;  // how to cancel each
   std::map<VmId, std::function<void(const Tuning&)>> tuners;
+  std::set<VmId> resting;        // of those, the staged ones after their first pass
   std::multiset<VmId> deferred;  // guests for which at_once_or_later() is still retrying
   struct Coming {
     VmId vm;
@@ -203,6 +207,8 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
     friend auto operator<=>(const Coming&, const Coming&) = default;
   };
   std::map<Coming, std::function<void()>> incoming;           // how to cancel each, until it is prepared or gone
+  std::set<Coming> staged;                                    // of those; they do not count against incoming_max
+  std::map<VmId, std::set<NodeId>> indexed;                   // Agent::indexed_on()
   std::map<std::pair<VmId, Epoch>, TimePoint> cluster_asked;  // that has not answered yet: since when
   Duration cluster_takes{0};                                  // to decide, as measured; 0: it was not asked yet
   platform::Event incoming_changed;

@@ -31,14 +31,15 @@ Duration Attempt::fixed_cost() const {
 MoveOptions Attempt::options() const {
   return {.movement = movement,
           .copy_disks = request.copy_disks,
-          .throttle_max = request.policy.throttle_max,
+          .throttle_max = began_staged ? 0 : request.policy.throttle_max,
           .disks = request.disks,
           .agreed = agreed,
           .downtime = time_for_pages(),
           .offline = request.offline,
           .map = request.map,
           .direct = report.direct_obstacle.empty(),
-          .dscp = agent->config.session.dscp};
+          .dscp = agent->config.session.dscp,
+          .staged = staged};
 }
 
 Duration Attempt::time_for_pages() const {

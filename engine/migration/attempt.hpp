@@ -14,6 +14,7 @@ struct Attempt {
         movement(request.movement),
         changed(agent->platform, agent->platform.control()) {
     report.vm = entry.vm = request.vm;
+    staged = began_staged = request.policy.staging && !request.policy.staging->is_due(agent->platform.now());
     watched->may_stand = request.policy.switchover_timeout;
   }
 
@@ -48,8 +49,10 @@ struct Attempt {
   Bytes memory{0};
   std::string agreed;  // IncomingGuest::agreed()
   const std::shared_ptr<Watched> watched = std::make_shared<Watched>();
-  std::string note;  // the last one
-  Progress told;     // the last one
+  std::string note;           // the last one
+  Progress told;              // the last one
+  bool staged = false;        // the guest must not be paused or handed over
+  bool began_staged = false;  // it is never throttled: QEMU would have to be told at the start
   bool all_sent = false, prepared = false, cancelled = false;
 };
 

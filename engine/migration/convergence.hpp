@@ -57,6 +57,12 @@ class Convergence {
   Decision decide(const Measurement& now);
   // A new limit gets a new allowance of rounds.
   void set_downtime(Duration limit);
+  // Likewise.
+  void set_policy(const Policy& policy) {
+    policy_ = policy;
+    remaining_to_beat_ = Bytes(0);
+    set_downtime(policy.downtime_max);
+  }
   // Divides the switchover limit, after an attempt that overran.
   void set_caution(unsigned divisor) { caution_ = divisor; }
 

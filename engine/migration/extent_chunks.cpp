@@ -9,6 +9,10 @@
 namespace dwcp::migration {
 namespace {
 
+// Of one page that is looked up: its key and address, and its key's and proof's cost in plain hashes.
+constexpr Bytes lookup_query_size{12};
+constexpr std::uint64_t lookup_hashes = 4;
+
 Bytes scaled(Bytes of_sample, const ExtentPart& part) { return of_sample * part.pages / part.sample->pages(); }
 
 void add_scaled(WorkList& sum, const WorkList& of_sample, const ExtentPart& part) {
@@ -60,6 +64,12 @@ hde::Encoded encode_extents(const Batch& batch, hde::Codec codec, bool windowed)
     result.whole_in += scaled(sample.encoded.whole_in, part);
     result.whole_out += scaled(sample.encoded.whole_out, part);
     given += scaled(Bytes(sample.encoded.whole.size()), part);
+  }
+  if (const Bytes on_disk = page_size * batch.extents_on_disk; on_disk > Bytes(0)) {
+    result.stats[hde::PageClass::disk] = {batch.extents_on_disk, on_disk, lookup_query_size * batch.extents_on_disk};
+    result.work.push_back({WorkKind::hash, 0, on_disk * lookup_hashes});
+    there.unpack.push_back({WorkKind::hash, 0, on_disk * lookup_hashes});
+    there.apply.push_back({WorkKind::copy, 0, on_disk});
   }
   result.work = in_batches(std::move(result.work), batch.memory());
   there.unpack = in_batches(std::move(there.unpack), batch.memory());

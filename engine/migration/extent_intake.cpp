@@ -7,8 +7,11 @@ namespace dwcp::migration {
 
 void ExtentIntake::add(const MemoryExtent& extent) {
   if (extent.first_pass_pages > 0) {
-    first_pass_content_ += source_.sample(0).content_of(extent.first_pass_pages);
-    add_part(source_.sample(0), false, extent.first_pass_pages);
+    const std::uint64_t others = extent.first_pass_pages - extent.cached_pages - extent.on_disk_pages;
+    first_pass_content_ += source_.sample(0).content_of(others) + page_size * extent.cached_pages;
+    open_.extents_on_disk += extent.on_disk_pages;
+    add_part(source_.sample(0), false, others);
+    if (extent.cached_pages > 0) add_part(source_.cached_sample(), false, extent.cached_pages);
   }
   constexpr std::array<std::byte, 1> not_empty{};
   for (const auto& [page, writes] : extent.rewritten) {
@@ -46,6 +49,7 @@ void ExtentIntake::close_batch() {
   content_in_flight_ += open_.content();
   closed_.push_back(open_);
   open_.extents.clear();
+  open_.extents_on_disk = 0;
   ++open_.id;
 }
 

@@ -17,6 +17,8 @@ struct MemoryExtent {
   };
   std::uint64_t first_pass_pages = 0;
   std::vector<Rewritten> rewritten;  // in ascending order
+  // Of the first pass, the copies of disk blocks: those that are sent, and those that the destination reads.
+  std::uint64_t cached_pages = 0, on_disk_pages = 0;
 
   std::uint64_t pages() const { return first_pass_pages + rewritten.size(); }
 };
@@ -29,6 +31,10 @@ class ExtentSource {
   virtual Task<std::optional<MemoryExtent>> next_extent(Bytes content) = 0;
   // The class of pages after that many writes; 0: of the first pass. It outlives the migration.
   virtual PageSample& sample(unsigned writes) = 0;
+  // The class of MemoryExtent::cached_pages.
+  virtual PageSample& cached_sample() { return sample(0); }
+  // Extents may have on_disk_pages from now on.
+  virtual void allow_lookups() {}
 };
 
 // Implemented by a Pipe that can compress filler.

@@ -94,6 +94,9 @@ struct MoveOptions {
   BitRate link{0};                    // the path's rate; 0: unknown
   bool direct = false;                // the hypervisors may connect to each other, if both are configured to
   unsigned dscp = 0;                  // of those connections
+  // Of pre_copy: the guest is never paused before allow_switchover(). start_outgoing() throws Error(version_mismatch)
+  // if the hypervisors cannot promise that.
+  bool staged = false;
 };
 
 // What the destination needs to know to judge whether it can take the guest.
@@ -122,6 +125,8 @@ struct OutgoingStatus {
   // Memory bypasses the pipes (MoveOptions::direct), and this much has been sent that way.
   bool direct = false;
   Bytes sent_directly{0};
+  // The hypervisor has turned out to pause the guest by itself once little is left.
+  bool switches_by_itself = false;
 };
 
 // One ordered byte stream between the two hypervisors of one migration. It is carried by the migration's session and,
@@ -196,6 +201,8 @@ class OutgoingGuest {
   virtual std::string direct_obstacle() const { return {}; }
   // Whether its memory may hold copies of disk blocks.
   virtual bool caches_disks() const { return false; }
+  // While set, status() may be a second old.
+  virtual void poll_slowly(bool /*slowly*/) {}
 };
 
 // One guest on its way in. Destroying it before finish() returned discards it.

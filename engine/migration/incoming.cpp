@@ -11,6 +11,7 @@
 namespace dwcp::migration {
 namespace {
 
+constexpr std::size_t staged_max = 256;  // more count as incoming migrations
 constexpr Duration look_for_dead_every = std::chrono::seconds(1);
 constexpr Duration rare_delay = std::chrono::seconds(12);  // longer than the source waits for an answer
 
@@ -57,11 +58,13 @@ Task<void> answer(Agent::State& agent, amst::Session& session, const Message& me
 }
 
 // While the guest is loaded the source says when its stream ends, or that it gives up.
-Task<void> listen_while_loading(std::shared_ptr<Arrival> arrival) {
+Task<void> listen_while_loading(std::shared_ptr<Arrival> arrival, std::function<void()> on_staged) {
   for (;;) {
     const Message message = co_await receive(*arrival->session);
     if (const auto* end = std::get_if<StreamEnd>(&message); end && arrival->receiver)
       arrival->receiver->stream_ends(*end);
+    else if (std::holds_alternative<Staged>(message))
+      on_staged();
     else if (std::holds_alternative<Abort>(message))
       throw Error(Errc::cancelled, "the source aborted the migration");
     else
@@ -173,9 +176,9 @@ Task<void> Agent::State::admit(const Offer& offer, const NodeId& from) {
   const std::string who = "VM '" + offer.vm.text + "'";
   check_access(from);
   const auto check_room = [this] {
-    if (incoming.size() >= config.incoming_max)
+    if (incoming.size() - std::min(staged.size(), staged_max) >= config.incoming_max)
       throw Error(Errc::refused, "node '" + config.node.text + "' has reached its limit of " +
-                                     std::to_string(config.incoming_max) + " incoming migrations at once");
+                                     std::to_string(config.incoming_max) + std::string(too_many_incoming));
   };
   check_room();
   if (offer.guest.guest.memory.value == 0 || offer.delta_cache > delta_cache_max ||
@@ -249,7 +252,7 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& loading) -> Task<void> {
     if (arrival->called_off) co_return;
     incoming[key] = [&loading] { loading.cancel(); };
-    loading.spawn(listen_while_loading(arrival));
+    loading.spawn(listen_while_loading(arrival, [this, key] { staged.insert(key); }));
     if (arrival->receiver) {
       loading.spawn(guest->watch());
       co_await arrival->receiver->run(*guest);
@@ -307,6 +310,7 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
     co_await asio::this_coro::reset_cancellation_state(asio::enable_terminal_cancellation());
   }
   if (admitted) incoming.erase(key);
+  if (admitted) staged.erase(key);
   incoming_changed.notify_all();
   // A Refuse would say that it is recorded; without one the source asks until it is settled.
   if (unwritten) std::rethrow_exception(unwritten);

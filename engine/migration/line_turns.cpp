@@ -84,6 +84,7 @@ bool LineTurns::takes_few_streams(const VmId& vm, BitRate rate, Duration rtt) co
 }
 
 bool LineTurns::comes_before(const Member& a, const Member& b) {
+  if (a.wish.background != b.wish.background) return b.wish.background;
   if (a.wish.due != b.wish.due) return a.wish.due && (!b.wish.due || *a.wish.due < *b.wish.due);
   if (a.wish.priority != b.wish.priority) return a.wish.priority > b.wish.priority;
   return a.number < b.number;
@@ -119,7 +120,7 @@ bool LineTurns::is_held_up(const Member& member, std::optional<BitRate> known, D
   return std::ranges::any_of(members_, [&](const auto& entry) {
     const Member& other = entry.second;
     return &other != &member && other.goes && other.wish.to == member.wish.to &&
-           holds_up(other, member, known, rtt, now);
+           (!other.wish.background || member.wish.background) && holds_up(other, member, known, rtt, now);
   });
 }
 

@@ -37,6 +37,7 @@ class LineTurns {
     Bytes size{0};        // memory and disks
     std::optional<TimePoint> due = {};
     unsigned priority = 0;
+    bool background = false;  // holds up only its like
   };
   // How the line does for one who is on it.
   struct Look {

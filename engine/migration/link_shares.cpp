@@ -17,6 +17,8 @@ constexpr double memory = 0.6;  // of what was carried before, which comes in bu
 // However late others are: a migration that gets next to nothing would be given up, or have its guest throttled.
 constexpr std::uint64_t least_part = 20;  // of an equal share
 
+constexpr double background_weight = 0.05, background_slack_most = 2;
+
 BitRate times(BitRate rate, double factor) {
   const double product = static_cast<double>(rate.value) * factor;
   return product >= static_cast<double>(any.value) ? any : BitRate(static_cast<std::uint64_t>(product));
@@ -108,6 +110,11 @@ std::vector<pba::SharedLink> LinkShares::lines(std::vector<pba::Transfer>& trans
   return lines;
 }
 
+bool LinkShares::goes_before_background(const Member& member) const {
+  return !member.wish.background &&
+         std::ranges::any_of(members_, [](const auto& entry) { return entry.second.wish.background; });
+}
+
 bool LinkShares::is_named(const std::string& host) const {
   return std::ranges::any_of(links_, [&](const auto& link) { return serves(link.second, host); });
 }
@@ -119,7 +126,8 @@ const LinkShares::Member* LinkShares::first_to(const std::string& host) const {
     return a.wish.due.has_value() || (!b.wish.due && a.wish.priority > b.wish.priority);
   };
   for (const auto& [vm, member] : members_) {
-    const bool preferred = (member.wish.due && member.in_time) || member.wish.priority > 0;
+    const bool preferred = (member.wish.due && member.in_time) ||
+                           (member.wish.priority > 0 && !member.wish.background) || goes_before_background(member);
     if (member.wish.to == host && preferred && (!first || comes_before(member, *first))) first = &member;
   }
   return first;
@@ -142,7 +150,7 @@ void LinkShares::divide(TimePoint at) {
   for (const auto& [vm, member] : members_) {
     pba::Transfer transfer;
     transfer.left = std::max(member.now.left, Bytes(1));
-    transfer.weight = 1 + member.wish.priority;
+    transfer.weight = (1 + member.wish.priority) * (member.wish.background ? background_weight : 1);
     transfer.priority = member.wish.priority;
     transfer.late = !member.in_time;
     if (member.wish.due) {
@@ -168,14 +176,17 @@ BitRate LinkShares::limit(const Member& member, BitRate share, const std::vector
   if (links.empty()) return BitRate(0);
   if (is_named(member.wish.to)) {
     const bool reserved = std::ranges::any_of(links, [&](std::size_t line) { return shared[line].floor > BitRate(0); });
-    const auto is_preferred = [](const auto& entry) { return entry.second.wish.due || entry.second.wish.priority > 0; };
+    const auto is_preferred = [this](const auto& entry) {
+      return entry.second.wish.due || entry.second.wish.priority > 0 || goes_before_background(entry.second);
+    };
     if (!reserved && (members_.size() < 2 || std::ranges::none_of(members_, is_preferred))) return BitRate(0);
   } else if (const Member* first = first_to(member.wish.to); !first || first == &member) {
     return BitRate(0);
   }
   BitRate equal = any;
   for (const std::size_t line : links) equal = std::min(equal, BitRate(shared[line].rate.value / members_.size()));
-  return std::max({times(share, slack_), equal / least_part, BitRate(1)});
+  const double slack = member.wish.background ? std::min(slack_, background_slack_most) : slack_;
+  return std::max({times(share, slack), equal / least_part, BitRate(1)});
 }
 
 }  // namespace dwcp::migration

@@ -24,6 +24,7 @@ class LinkShares {
     std::string to = {};  // the host
     std::optional<TimePoint> due = {};
     unsigned priority = 0;
+    bool background = false;  // gives way to all others
   };
   struct Standing {
     Bytes left{0};       // that is still to travel, encoded
@@ -53,6 +54,7 @@ class LinkShares {
   void measure(Duration passed);
   void divide(TimePoint at);
   std::vector<pba::SharedLink> lines(std::vector<pba::Transfer>& transfers) const;
+  bool goes_before_background(const Member& member) const;
   bool is_named(const std::string& host) const;  // a line to it
   // Whom the shares of a path that is not named serve: its rate is not known well enough to hold him back.
   const Member* first_to(const std::string& host) const;

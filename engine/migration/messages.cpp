@@ -10,7 +10,7 @@ constexpr std::size_t text_max = 4096;
 // The kind on the wire is the index in Message plus one: the order of the alternatives is part of the format.
 constexpr std::array<std::string_view, std::variant_size_v<Message>> names{
     "Offer",   "Accept",    "Refuse", "Missing", "StreamEnd", "Prepared", "Commit",
-    "Running", "CannotRun", "Abort",  "Aborted", "Asking",    "Check"};
+    "Running", "CannotRun", "Abort",  "Aborted", "Asking",    "Check",    "Staged"};
 
 std::string_view clipped(const std::string& text) { return std::string_view(text).substr(0, text_max); }
 
@@ -46,6 +46,7 @@ struct Put {
     (*this)(m.offer);
     if (!m.index.empty()) out.put_text(m.index);
   }
+  void operator()(const Staged&) const {}
   void operator()(const Asking& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
 };
 
@@ -171,6 +172,8 @@ Result<Message> get(std::size_t index, FieldReader& in) {
       return Message(Aborted{epoch(in)});
     case 11:
       return Message(with_vm<Asking>(in));
+    case 13:
+      return Message(Staged{});
     default: {
       auto offer = get_offer(in);
       if (!offer) return offer;

@@ -109,8 +109,12 @@ struct Check {
   std::string index = {};
 };
 
+// Source → destination, with amst::feature_staging: the first pass is complete, and the switchover may be hours away.
+// It is repeated every minute.
+struct Staged {};
+
 using Message = std::variant<Offer, Accept, Refuse, Missing, StreamEnd, Prepared, Commit, Running, CannotRun, Abort,
-                             Aborted, Asking, Check>;
+                             Aborted, Asking, Check, Staged>;
 
 ByteVector encode(const Message&);
 Result<Message> decode(ByteSpan);

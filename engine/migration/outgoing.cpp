@@ -21,7 +21,7 @@ bool Outgoing::cancel() {
 Task<Report> Outgoing::run() {
   const auto self = shared_from_this();
   platform::Platform& platform = attempt_.agent->platform;
-  attempt_.started = platform.now();
+  const TimePoint began = attempt_.started = platform.now();
   attempt_.owner = self;
   attempt_.agent->enter_phase(attempt_.entry, "prepare");
   attempt_.watched->on_rescue = [weak = weak_from_this()] {
@@ -48,14 +48,16 @@ Task<Report> Outgoing::run() {
     attempt_.agent->scope.spawn(attempt_.agent->settle_and_conclude(attempt_.entry));
   } else if (failed) {
     failure_ = failed->code;
+    attempt_.report.interruption = stager_.interruption(*failed);
     // A rollback is not cut short: the guest must run when this task ends.
     co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
     co_await roll_back(*failed);
+    if (attempt_.report.interruption == Interruption::unsupported) attempt_.report.reason = failed->detail;
     co_await asio::this_coro::reset_cancellation_state(asio::enable_terminal_cancellation());
   } else {
     co_await hand_over();
   }
-  attempt_.report.total_time = platform.now() - attempt_.started;
+  attempt_.report.total_time = platform.now() - began;
   data_.fill_report();
   platform.record("migration.ended", {{"vm", attempt_.report.vm.text},
                                       {"completed", attempt_.report.outcome == Outcome::completed},
@@ -115,6 +117,7 @@ Task<void> Outgoing::begin() {
 
 Task<void> Outgoing::reach() {
   co_await handshake_.connect();
+  stager_.check_destination();
   co_await strategy_.choose();
 }
 
@@ -138,12 +141,15 @@ Task<void> Outgoing::move() {
   };
   co_await platform::in_scope(platform, std::move(body));
   if (!attempt_.prepared) throw Error(Errc::cancelled, "requested by the user");
+  stager_.check_guest();
+  attempt_.staged = false;
 }
 
 Task<void> Outgoing::carry_stream() {
   std::function<Task<void>(StreamEnd)> on_end = [this](StreamEnd end) {
     data_.watch_transfer(data_.measure());
     switchover_.notice_stop();
+    stager_.check_guest();
     attempt_.all_sent = true;
     return send(*attempt_.session, end);
   };
@@ -177,6 +183,8 @@ Task<void> Outgoing::listen() {
 // journal that cannot be written decides nothing: the destination has not been told, and never will be.
 Task<void> Outgoing::decide() {
   DWCP_ASSERT(attempt_.entry.step == Step::intent, attempt_.request.vm, attempt_.entry.epoch, attempt_.entry.step);
+  const std::optional<Staging>& staging = attempt_.request.policy.staging;
+  DWCP_ASSERT(!staging || staging->is_due(attempt_.agent->platform.now()), attempt_.request.vm, attempt_.entry.epoch);
   attempt_.heed_user();  // who called it off a moment ago, and was told that it is
   decided_ = true;
   attempt_.agent->enter_phase(attempt_.entry, attempt_.entry.by_cluster ? "consensus.commit" : "commit");
@@ -213,6 +221,10 @@ Task<void> Outgoing::hand_over() {
   if (attempt_.entry.by_cluster) co_await vote_.write_verdict();
   if (!answered) settlement = co_await attempt_.agent->settle(attempt_.entry);
   if (!attempt_.watched->held) attempt_.report.downtime = platform.now() - *attempt_.stopped;
+  if (const auto& staging = attempt_.request.policy.staging) {
+    if (!attempt_.report.staged) attempt_.report.staged.emplace();
+    attempt_.report.staged->switchover = platform.now() - *staging->switchover_at;
+  }
   if (settlement == Settlement::destination_runs && data_.sender())
     attempt_.agent->keep_window(attempt_.entry.partner, {attempt_.request.vm, attempt_.entry.epoch},
                                 data_.sender()->kept_window());
@@ -336,13 +348,21 @@ void Outgoing::tune(const Tuning& tuning) {
   if (tuning.bandwidth_max) attempt_.request.policy.bandwidth_max = *tuning.bandwidth_max;
   if (tuning.downtime_max) switchover_.set_downtime(*tuning.downtime_max);
   if (tuning.post_copy) switchover_.demand_post_copy();
+  if (std::optional<Staging>& staging = attempt_.request.policy.staging;
+      tuning.switchover_at && staging && !staging->is_due(attempt_.agent->platform.now())) {
+    staging->switchover_at = tuning.switchover_at;
+    attempt_.changed.notify_all();
+  }
 }
 
 Retry Outgoing::retry() const {
+  if (attempt_.staged) return Retry::none;  // Report::interruption is for the caller
   if (strategy_.direct_path_failed(failure_)) return Retry::relayed;
   if (strategy_.begins_anew(failure_)) return Retry::encoded;
   if (strategy_.compression_failed(failure_)) return Retry::uncompressed;
   const bool resumed = !attempt_.cancelled && attempt_.report.outcome == Outcome::rolled_back;
+  if (resumed && attempt_.began_staged && failure_ == Errc::not_converging && policy().throttle_max > 0)
+    return Retry::throttled;
   return resumed && switchover_.overran() ? Retry::overrun : Retry::none;
 }
 

@@ -6,7 +6,7 @@
 namespace dwcp::migration {
 
 // Whether and why a failed attempt is repeated.
-enum class Retry { none, encoded, uncompressed, overrun, relayed };
+enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled };
 
 class Outgoing : public std::enable_shared_from_this<Outgoing> {
  public:
@@ -44,7 +44,8 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   ClusterVote vote_{attempt_};
   DataPath data_{attempt_, strategy_};
   Switchover switchover_{attempt_, data_, vote_};
-  Monitor monitor_{attempt_, strategy_, share_, data_, switchover_};
+  Stager stager_{attempt_, data_};
+  Monitor monitor_{attempt_, strategy_, share_, data_, switchover_, stager_};
   bool decided_ = false;
   Duration expected_deciding_{0};  // of the downtime that is forecast: the cluster's part
   ErrorCode failure_;              // what ended it

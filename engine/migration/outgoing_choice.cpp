@@ -15,6 +15,7 @@ constexpr unsigned compressing_cores_max = 4;  // more would take too much from 
 // Of a path that encoded memory keeps full, for each core. One guest's pages are planned in turn: further cores are
 // for further guests.
 constexpr BitRate encoded_per_core(600'000'000);
+constexpr BitRate looked_up_per_core(1'200'000'000);  // most pages are hashed, and not compressed
 constexpr std::size_t encoding_cores_max = 2;
 
 bool is_left_open(const Agent::State& agent, const Request& request) {
@@ -38,8 +39,14 @@ bool is_outrun(const Agent::State& agent, const mode::Detector* path) {
 // A gigabit line is a datacenter's, and yet fewer bytes are there sooner. Who names a mode is taken at their word.
 bool encoding_keeps_up(const Agent::State& agent, const Request& request, const mode::Detector* path) {
   if (request.mode || !path || path->insisted()) return false;
-  const std::size_t guests = agent.outgoing.size() + (agent.outgoing.contains(request.vm) ? 0 : 1);
-  return path->rate() < encoded_per_core * std::min(agent.platform.compute().cores() / guests, encoding_cores_max);
+  const std::size_t guests =
+      agent.outgoing.size() - agent.resting.size() + (agent.outgoing.contains(request.vm) ? 0 : 1);
+  const auto indexed = agent.indexed.find(request.vm);
+  const bool has_index =
+      indexed != agent.indexed.end() && request.destination_node && indexed->second.contains(*request.destination_node);
+  const BitRate per_core = has_index ? looked_up_per_core : encoded_per_core;
+  return path->rate() <
+         per_core * std::min(agent.platform.compute().cores() / std::max<std::size_t>(guests, 1), encoding_cores_max);
 }
 
 // Of a path that was tried for a datacenter's, and is one: its mode follows a dwell time later.

@@ -82,6 +82,9 @@ void LinkShare::tell_of_turn(BitRate line) {
                 ", and concurrent migrations would have more downtime");
   attempt_.told.vm = attempt_.request.vm;
   attempt_.told.note = attempt_.note;
+  if (attempt_.staged)
+    attempt_.told.staging =
+        status_of(*attempt_.request.policy.staging, StagingState::copying, attempt_.agent->platform.now());
   if (attempt_.agent->on_progress) attempt_.agent->on_progress(attempt_.told);
 }
 
@@ -92,7 +95,8 @@ Task<void> LinkShare::take_turn() {
   const Policy& policy = attempt_.request.policy;
   const TimePoint asked = platform.now();
   LineTurns::Wish wish{.to = attempt_.entry.partner.text, .size = attempt_.memory, .priority = policy.priority};
-  if (policy.within > Duration(0)) wish.due = attempt_.started + policy.within;
+  wish.background = attempt_.staged;
+  if (policy.within > Duration(0) && !attempt_.staged) wish.due = attempt_.started + policy.within;
   line.ask(attempt_.request.vm, std::move(wish), asked);
   const Duration rtt = (co_await attempt_.session->look_at_path()).rtt_min;
   const auto known = [this]() -> std::optional<BitRate> {
@@ -141,7 +145,8 @@ void LinkShare::claim_share() {
   LinkShares::Wish wish;
   wish.to = attempt_.entry.partner.text;
   wish.priority = policy.priority;
-  if (policy.within > Duration(0)) wish.due = attempt_.started + policy.within;
+  wish.background = attempt_.staged;
+  if (policy.within > Duration(0) && !attempt_.staged) wish.due = attempt_.started + policy.within;
   attempt_.agent->shares.join(attempt_.request.vm, std::move(wish));
 }
 

@@ -86,7 +86,7 @@ Task<void> Switchover::act(const Decision& decision) {
   Bytes limit = attempt_.report.forced_stop ? Bytes(~std::uint64_t{0}) : decision.switchover_limit;
   // A guest that had to wait may have nothing left to send, by which the path could be judged.
   if (limit == Bytes(0)) limit = held_limit_;
-  held_limit_ = limit > Bytes(0) && !vote_.may_stop_guest() ? limit : Bytes(0);
+  held_limit_ = limit > Bytes(0) && (attempt_.staged || !vote_.may_stop_guest()) ? limit : Bytes(0);
   if (held_limit_ > Bytes(0)) limit = Bytes(0);
   if (data_.sender()) {
     data_.sender()->let_hot_pages_wait(decision.room_for_hot);
@@ -162,8 +162,21 @@ Task<void> Switchover::wait_until_prepared() {
   }
 }
 
+Policy Switchover::policy_in_force() const {
+  Policy policy = attempt_.request.policy;
+  // A guest that needs throttling starts again as an ordinary migration.
+  if (attempt_.began_staged && std::exchange(policy.throttle_max, 0U) > 0) {
+    policy.when_not_converging = WhenNotConverging::cancel;
+    policy.downtime_cap = Duration(0);
+  }
+  if (!attempt_.staged) return policy;
+  policy.when_not_converging = WhenNotConverging::go_on;
+  policy.downtime_cap = Duration(0);
+  return policy;
+}
+
 void Switchover::begin() {
-  convergence_.emplace(attempt_.request.policy, attempt_.fixed_cost(),
+  convergence_.emplace(policy_in_force(), attempt_.fixed_cost(),
                        attempt_.movement == Movement::pre_copy ? attempt_.encoding.hot_pages : Bytes(0));
   convergence_->set_caution(attempt_.caution);
 }

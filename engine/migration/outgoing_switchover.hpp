@@ -12,6 +12,7 @@ class Switchover {
   Switchover(Attempt& attempt, DataPath& data, ClusterVote& vote) : attempt_(attempt), data_(data), vote_(vote) {}
 
   void begin();
+  void end_staging() { convergence_->set_policy(policy_in_force()); }
   Decision judge(const Measurement& now);
   Task<void> keep_time(const Decision& decision);
   Task<void> act(const Decision& decision);
@@ -26,6 +27,7 @@ class Switchover {
   bool overran() const { return overran_; }
 
  private:
+  Policy policy_in_force() const;
   bool post_copy_on_timeout() const;
   void give_up_waiting(const Decision& decision);
   Duration downtime_if_stopped(const Decision& decision) const;

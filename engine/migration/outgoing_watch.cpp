@@ -9,6 +9,7 @@ constexpr Duration look_every = std::chrono::milliseconds(50);
 constexpr Duration glance_every = std::chrono::milliseconds(5);  // in between, whether the guest waits for a look
 constexpr Duration far_from_end = std::chrono::seconds(2);       // no glances then: each wakes a processor
 constexpr unsigned looks_per_record = 10;                        // of the progress, in the event log
+constexpr unsigned looks_per_staged_record = 240;
 
 // Nothing remains before the first round either: while the destination's hypervisor starts, or disks are copied.
 bool has_sent_all(const OutgoingStatus& guest) { return guest.rounds > 0 && guest.remaining == Bytes(0); }
@@ -22,29 +23,44 @@ Task<void> Monitor::steer() {
       std::shared_ptr<void>(nullptr, [pipes = attempt_.pipes](void*) { pipes->let_disks_go_first(false); });
   if (!attempt_.stopped) share_.claim_share();
   for (unsigned look = 0;; ++look) {
-    path_watch_->set_mostly_idle(data_.skips_disks());
+    path_watch_->set_mostly_idle(data_.skips_disks() || stager_.is_past_first_pass());
     path_watch_->look(data_.pipes_are_busy());
     data_.poll();
-    const Measurement now = data_.measure();
+    Measurement now = data_.measure();
+    if (now.link == BitRate(0)) now.link = stager_.link();
     data_.watch_transfer(now);
     switchover_.notice_stop();
+    stager_.check_guest();
     share_.take_share(now);
     attempt_.guest->limit_rate(attempt_.session->rate());
     notice_standstill();
     strategy_.leave_slow_path(now);
     const Decision decision = switchover_.judge(now);
-    if (!attempt_.stopped) co_await switchover_.keep_time(decision);
+    if (attempt_.staged) co_await keep_staged(decision, now);
+    if (!attempt_.stopped && !attempt_.staged) co_await switchover_.keep_time(decision);
     if (!attempt_.stopped) co_await switchover_.act(decision);
-    if (!attempt_.stopped) switchover_.watch_disks(decision, now, !silent_since_);
+    if (!attempt_.stopped && !attempt_.staged) switchover_.watch_disks(decision, now, !silent_since_);
     data_.size_pipeline(decision, now, switchover_.disks_go_first(decision, now));
     tell_progress(decision, now);
-    if (look % looks_per_record == 0) record_progress(decision, now);
+    if (look % (stager_.is_past_first_pass() ? looks_per_staged_record : looks_per_record) == 0)
+      record_progress(decision, now);
     co_await until_next_look(decision);
   }
 }
 
+Task<void> Monitor::keep_staged(const Decision& decision, const Measurement& now) {
+  co_await stager_.look(decision, now);
+  if (attempt_.staged) co_return;
+  switchover_.end_staging();
+  if (!attempt_.stopped) share_.claim_share();
+}
+
 // Before the first look that allows the switchover, a small guest in a datacenter may have sent everything.
 Task<void> Monitor::until_next_look(const Decision& last) {
+  if (attempt_.staged) {
+    co_await attempt_.changed.wait_until(attempt_.agent->platform.now() + stager_.look_interval());
+    co_return;
+  }
   const TimePoint next = attempt_.agent->platform.now() + look_every;
   if (last.switchover_limit > Bytes(0) || last.eta > far_from_end)
     co_return co_await platform::sleep_for(attempt_.agent->platform, look_every);
@@ -92,6 +108,7 @@ void Monitor::tell_progress(const Decision& decision, const Measurement& now) {
                    .streams = attempt_.session->stats().streams,
                    .silent_for = silent_since_ ? attempt_.agent->platform.now() - *silent_since_ : Duration(0),
                    .note = attempt_.note};
+  stager_.describe(decision, attempt_.told);
   attempt_.agent->on_progress(attempt_.told);
 }
 

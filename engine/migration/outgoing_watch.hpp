@@ -2,6 +2,7 @@
 #pragma once
 
 #include "engine/migration/outgoing_share.hpp"
+#include "engine/migration/outgoing_staging.hpp"
 #include "engine/migration/outgoing_switchover.hpp"
 #include "engine/migration/path_watch.hpp"
 #include "engine/migration/standstill.hpp"
@@ -10,8 +11,9 @@ namespace dwcp::migration {
 
 class Monitor {
  public:
-  Monitor(Attempt& attempt, Strategy& strategy, LinkShare& share, DataPath& data, Switchover& switchover)
-      : attempt_(attempt), strategy_(strategy), share_(share), data_(data), switchover_(switchover) {}
+  Monitor(Attempt& attempt, Strategy& strategy, LinkShare& share, DataPath& data, Switchover& switchover,
+          Stager& stager)
+      : attempt_(attempt), strategy_(strategy), share_(share), data_(data), switchover_(switchover), stager_(stager) {}
 
   // Runs until it is cancelled. Throws if the migration must be aborted.
   Task<void> steer();
@@ -20,6 +22,7 @@ class Monitor {
 
  private:
   Task<void> until_next_look(const Decision& last);
+  Task<void> keep_staged(const Decision& decision, const Measurement& now);
   void notice_standstill();
   Phase phase() const;
   void tell_progress(const Decision& decision, const Measurement& now);
@@ -30,6 +33,7 @@ class Monitor {
   LinkShare& share_;
   DataPath& data_;
   Switchover& switchover_;
+  Stager& stager_;
   std::optional<PathWatch> path_watch_;
   std::optional<Standstill> standstill_;
   std::optional<TimePoint> silent_since_;

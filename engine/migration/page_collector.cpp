@@ -6,7 +6,7 @@
 namespace dwcp::migration {
 
 Bytes Batch::memory() const {
-  Bytes all = page_size * pages.size();
+  Bytes all = page_size * (pages.size() + extents_on_disk);
   for (const ExtentPart& part : extents) all += page_size * part.pages;
   return all;
 }
@@ -88,6 +88,7 @@ void PageCollector::on_page(qemu_stream::BlockIndex block, PageIndex page, qemu_
 
 void PageCollector::add(qemu_stream::BlockIndex block, PageIndex page, ByteSpan content) {
   const hde::PageKey key{static_cast<std::uint32_t>(block.value), page};
+  section_has_pages_ = true;
   if (std::exchange(last_, key) >= key) ++turns_;
   if (key.block < is_main_.size() && is_main_[key.block]) main_unread_ -= std::min(main_unread_, page_size);
   if (turns_ > 0 && hot_.keeps(key, content)) return;

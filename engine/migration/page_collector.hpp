@@ -20,6 +20,7 @@ struct Batch {
   hde::BatchId id{0};
   // The destination has these from its disks. They precede `pages`, which may then be empty; bases lie within `input`.
   std::vector<hde::HeldPage> held = {};
+  std::uint64_t extents_on_disk = 0;  // the same in fleet simulations, as a number of pages
 
   Bytes memory() const;
   Bytes content() const;  // of those that are not zero
@@ -70,6 +71,8 @@ class PageCollector final : public qemu_stream::Visitor {
   std::vector<Batch> take_batches();
   // How often the order of pages has turned back.
   unsigned turns() const { return turns_; }
+  // A hypervisor that may not switch over sends these when no page is dirty.
+  unsigned empty_sections() const { return empty_sections_; }
   // Of the first round, without the firmware and video memory at its end.
   Bytes main_memory_unread() const { return main_unread_; }
   void set_room_for_hot(Bytes room) { hot_.set_room(ram_ended_ ? Bytes(0) : room); }
@@ -83,7 +86,7 @@ class PageCollector final : public qemu_stream::Visitor {
   void on_ram_layout(const qemu_stream::RamLayout& layout) override;
   void on_page(qemu_stream::BlockIndex block, PageIndex page, qemu_stream::PageSpan bytes) override;
   void on_zero_page(qemu_stream::BlockIndex block, PageIndex page) override { add(block, page, {}); }
-  void on_section_end() override {}
+  void on_section_end() override { empty_sections_ += std::exchange(section_has_pages_, false) ? 0 : 1; }
   void on_ram_end() override;
   void on_unreadable(std::string_view section) override { unreadable_ = section; }
 
@@ -101,7 +104,8 @@ class PageCollector final : public qemu_stream::Visitor {
   HotPages hot_;
   Version next_version_{1};  // one for all pages of a batch
   std::optional<hde::PageKey> last_;
-  unsigned turns_ = 0;
+  unsigned turns_ = 0, empty_sections_ = 0;
+  bool section_has_pages_ = false;
   std::vector<bool> is_main_;  // by block
   Bytes main_unread_{0};
   bool ram_ended_ = false;

@@ -36,6 +36,14 @@ class PathEstimate {
   // Takes it. The bytes that were acknowledged since the last one.
   Bytes sample(TimePoint now, bool destination_limits);
 
+  // Drops what was acknowledged since the last sample, because the sender was idle by choice.
+  void skip(TimePoint now) {
+    sampled_ = now;
+    acked_ = Bytes(0);
+    acknowledgements_ = batches_ = 0;
+    full_ = false;
+  }
+
   BitRate carries() const { return carries_; }      // while it was the bottleneck; 0: not known yet
   BitRate may_carry() const { return may_carry_; }  // for the choice of codecs
   // What arrives at present, as long as that is much more than was known before; else 0.

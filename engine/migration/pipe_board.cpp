@@ -242,6 +242,10 @@ Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
     Packed packed{};
   };
   chooser_.observe_link(side_->link > BitRate(0) ? side_->link : side_->session->path().delivery_rate);
+  if (traits_.disk) {
+    const amst::Stats session = side_->session->stats();
+    chooser_.observe_line(session.window - std::min(session.window, session.held_by_peer), side_->bulk_limit);
+  }
   compresses_ = ignores_rate_ || chooser_.best() != hde::Codec::none;
   auto job = std::make_shared<Job>(Job{std::move(bytes), ignores_rate_ ? hde::Codec::zstd3 : chooser_.choose()});
   if (job->codec == hde::Codec::none) co_return Packed{};

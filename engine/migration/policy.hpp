@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "engine/base/units.hpp"
+#include "engine/migration/staging.hpp"
 
 namespace dwcp::migration {
 
@@ -41,6 +42,8 @@ struct Policy {
   // switch.
   bool post_copy_on_demand = false;
   BitRate bandwidth_max{0};  // while the guest runs at the source; 0: no limit
+  // Needs Encoding::engine. `timeout` and `within` count from the switchover request.
+  std::optional<Staging> staging = {};
 };
 
 // What a host wants of migrations whose order says nothing else. Nobody's guest stands still for longer than its owner
@@ -56,7 +59,8 @@ struct UsualPolicy : Policy {
 struct Tuning {
   std::optional<BitRate> bandwidth_max = {};
   std::optional<Duration> downtime_max = {};
-  bool post_copy = false;  // switch now; needs Movement::post_copy
+  bool post_copy = false;                       // switch now; needs Movement::post_copy
+  std::optional<TimePoint> switchover_at = {};  // of a staged migration
 };
 
 }  // namespace dwcp::migration

@@ -22,6 +22,16 @@ Task<Message> ask_destination(std::shared_ptr<Agent::State> agent, Request reque
   co_return co_await receive(*session);
 }
 
+void remember_index(Agent::State& agent, const VmId& vm, const NodeId& host, const lookup::IndexStatus& index) {
+  constexpr std::size_t guests_max = 1024;
+  if (index.state == lookup::IndexState::ready) {
+    if (agent.indexed.size() >= guests_max && !agent.indexed.contains(vm)) agent.indexed.erase(agent.indexed.begin());
+    agent.indexed[vm].insert(host);
+  } else if (const auto known = agent.indexed.find(vm); known != agent.indexed.end()) {
+    known->second.erase(host);
+  }
+}
+
 }  // namespace
 
 void Agent::State::check_access(const NodeId& from) const {
@@ -90,7 +100,15 @@ Task<Precheck> Agent::check(Request request, lookup::IndexRequest index) {
     if (error.code() == asio::error::operation_aborted) throw;
     result.skipped = std::string("it is unreachable, or its agent is older (") + error.what() + ")";
   }
+  if (request.destination_node) remember_index(*state, request.vm, *request.destination_node, result.index);
   co_return result;
+}
+
+std::vector<std::string> Agent::indexed_on(const VmId& vm) const {
+  std::vector<std::string> hosts;
+  if (const auto known = state_->indexed.find(vm); known != state_->indexed.end())
+    for (const NodeId& host : known->second) hosts.push_back(host.text);
+  return hosts;
 }
 
 }  // namespace dwcp::migration

@@ -27,6 +27,7 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
   const auto leave = std::shared_ptr<void>(nullptr, [agent, vm](void*) {
     agent->outgoing.erase(vm);
     agent->tuners.erase(vm);
+    agent->resting.erase(vm);
     agent->shares.leave(vm);
     agent->leave_line(vm);
   });
@@ -48,9 +49,12 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     report.bytes_resent += former.bytes_resent;
     report.downtime = std::max(report.downtime, former.downtime);
     report.switchovers_abandoned = former.switchovers_abandoned + (retry == Retry::overrun ? 1 : 0);
-    const bool late = timeout > Duration(0) && report.total_time >= timeout;
+    if (report.outcome == Outcome::completed) agent->indexed.erase(vm);
+    const auto& staging = request.policy.staging;
+    const Duration spent = platform.now() - std::max(began, staging ? staging->switchover_at.value_or(began) : began);
+    const bool late = timeout > Duration(0) && spent >= timeout;
     if (retry == Retry::none || late || report.switchovers_abandoned >= switchovers_max) co_return report;
-    if (retry == Retry::overrun || retry == Retry::relayed) {
+    if (retry == Retry::overrun || retry == Retry::relayed || retry == Retry::throttled) {
       const bool resumed = co_await is_running(*agent, vm);
       if (!resumed || outgoing->retry() == Retry::none) co_return report;  // or cancelled meanwhile
     }
@@ -66,12 +70,12 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
           request.policy.post_copy_on_demand && request.policy.downtime_cap == Duration(0);
       agent->shares.leave(vm);
       agent->leave_line(vm);
-    } else {
+    } else if (retry != Retry::throttled) {
       may_compress = false;
     }
     platform.record("migration.begins_anew", {{"vm", vm.text}, {"reason", report.reason}});
-    if (timeout > Duration(0)) request.policy.timeout = timeout - report.total_time;
-    if (within > Duration(0)) request.policy.within = std::max(within - report.total_time, Duration(1));
+    if (timeout > Duration(0)) request.policy.timeout = timeout - spent;
+    if (within > Duration(0)) request.policy.within = std::max(within - spent, Duration(1));
     if (retry == Retry::encoded) request.encoding = Encoding::engine;
     former = std::move(report);
   }

@@ -40,6 +40,13 @@ Task<void> StreamSender::State::wait_to_read() {
   }
 }
 
+Task<void> StreamSender::State::rest_if_drained() {
+  if (!drain->is_complete(rounds_read() + collector.empty_sections(), platform.now())) co_return;
+  line_up();
+  co_await send_opaque();
+  for (resting = drain && !collector.ram_ended(); resting;) co_await changed.wait();
+}
+
 Bytes StreamSender::State::dirty_that_fits() const {
   if (!lookups.empty()) return Bytes(0);
   const Bytes taken = ahead.content_of(under_way() - std::min(under_way(), fits_beside));
@@ -49,6 +56,7 @@ Bytes StreamSender::State::dirty_that_fits() const {
 Task<void> StreamSender::State::read_stream(OutgoingGuest& guest) {
   unsigned turns_seen = 0;
   for (bool first = true;; first = false) {
+    if (drain) co_await rest_if_drained();
     co_await wait_to_read();
     if (extents) {
       const bool read = co_await read_extent(guest);

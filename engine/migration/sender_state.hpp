@@ -7,6 +7,7 @@
 
 #include "engine/hde/codec_chooser.hpp"
 #include "engine/migration/batch_planner.hpp"
+#include "engine/migration/drain.hpp"
 #include "engine/migration/extent_intake.hpp"
 #include "engine/migration/lookup_queue.hpp"
 #include "engine/migration/opaque_cutter.hpp"
@@ -47,6 +48,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   Task<void> send_opaque();
   Task<void> wait_for_room(Bytes size);
   Task<void> wait_to_read();
+  Task<void> rest_if_drained();
   Bytes dirty_that_fits() const;
 
   void line_up();
@@ -93,6 +95,8 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   ReadAhead ahead;
   Bytes fits{0}, fits_beside{0};  // dirty_within(), and what was under way then
   bool in_bulk = true, held_back = false;
+  std::optional<Drain> drain;  // while rounds are paced
+  bool resting = false;
   Bytes line_limit = bulk_line_least;  // of what may wait in the session for a stream
   PathEstimate path_estimate;
   Duration rtt = session->path().rtt_min;

@@ -167,6 +167,9 @@ void StreamSender::State::on_acknowledged(Bytes size) {
 }
 
 void StreamSender::State::observe_link() {
+  // A short drain ends before it has filled the path.
+  if (drain && (resting || platform.now() - drain->began() < drain_measured_after))
+    return path_estimate.skip(platform.now());
   const amst::Stats stats = session->stats();
   if (!path_estimate.due(platform.now(), stats.rtt)) return;
   const Bytes acked = path_estimate.sample(platform.now(), stats.held_by_peer > stats.unreleased / 2);
@@ -207,9 +210,10 @@ Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(Stre
         std::make_unique<ExtentIntake>(dynamic_cast<ExtentSource&>(guest), state->config, state->batch_max());
   std::function<Task<void>(platform::Scope&)> body = [state, &guest, &on_end](platform::Scope& scope) -> Task<void> {
     scope.spawn(state->flush_stale());
-    if (state->config.disk_lookups && guest.caches_disks() &&
-        (state->session->peer().features & amst::feature_disk_lookups) != 0)
-      scope.spawn(state->lookups.run());
+    const bool looks_up = state->config.disk_lookups && guest.caches_disks() &&
+                          (state->session->peer().features & amst::feature_disk_lookups) != 0;
+    if (looks_up && state->extents) state->extents->source().allow_lookups();
+    if (looks_up && !state->extents) scope.spawn(state->lookups.run());
     scope.spawn(state->plan_batches(scope));
     co_await state->read_stream(guest);
     while (!state->idle()) co_await state->changed.wait();
@@ -248,6 +252,16 @@ void StreamSender::hold_back(bool held) {
   if (std::exchange(state_->held_back, held) && !held) state_->changed.notify_all();
 }
 
+void StreamSender::read_on(bool then_rest) {
+  if (state_->drain) state_->path_estimate.skip(state_->platform.now());
+  state_->resting = false;
+  state_->drain.reset();
+  if (then_rest) state_->drain.emplace(state_->platform.now());
+  state_->changed.notify_all();
+}
+
+bool StreamSender::is_resting() const { return state_->resting; }
+
 void StreamSender::let_hot_pages_wait(Bytes room) {
   state_->collector.set_room_for_hot(room);
   if (state_->extents) state_->extents->hot().set_room(room);
@@ -273,7 +287,7 @@ SenderCounters StreamSender::counters() const {
   SenderCounters counters = state_->counters;
   counters.wire_made += state_->to_come();
   counters.zero_read += state_->lookups.saved();
-  counters.classes[hde::PageClass::disk] = state_->lookups.totals();
+  if (!state_->extents) counters.classes[hde::PageClass::disk] = state_->lookups.totals();
   counters.hot = state_->hot();
   return counters;
 }

@@ -53,6 +53,9 @@ class StreamSender {
   void read_ahead(Bytes line, Bytes more);
   // While this holds the guest's stream is not read.
   void hold_back(bool held);
+  // Ends a rest. With `then_rest`, reading stops again when a round has been read whole.
+  void read_on(bool then_rest);
+  bool is_resting() const;
   // So much of the pages that the guest writes most often may wait for the stream's end.
   void let_hot_pages_wait(Bytes room);
   // Several times a second. `path`: what the link is known to carry at least, within any limit; 0: unknown.

@@ -13,6 +13,7 @@ namespace {
 
 constexpr unsigned long libvirt_least = 9'000'000;  // that the relayed calls were tried with
 constexpr unsigned long libvirt_with_zstd = 9'004'000;
+constexpr unsigned long libvirt_with_ack = 10'005'000, qemu_with_ack = 8'001'000;
 constexpr unsigned long qemu_least = 7'002'000;           // whose stream engine/qemu_stream reads
 constexpr unsigned long qemu_emulated_least = 9'000'000;  // without KVM: older ones lose the guest's writes on the way
 
@@ -116,6 +117,20 @@ bool knows_zstd(virConnectPtr connection) {
   if (virConnectGetLibVersion(connection, &daemon) < 0 || virGetVersion(&library, nullptr, nullptr) < 0)
     throw_last(Errc::hypervisor_failed, "reading libvirt's version");
   return std::min(daemon, library) >= libvirt_with_zstd;
+}
+
+bool acknowledges_switchover(virConnectPtr connection) {
+  unsigned long daemon = 0;
+  if (virConnectGetLibVersion(connection, &daemon) < 0)
+    throw_last(Errc::hypervisor_failed, "reading libvirt's version");
+  return daemon >= libvirt_with_ack && qemu_version(connection) >= qemu_with_ack;
+}
+
+void check_staging(const DomainFacts& facts, bool acknowledged) {
+  if (!acknowledged)
+    throw Error(Errc::version_mismatch, "staging needs libvirt " + version_text(libvirt_with_ack) + " and QEMU " +
+                                            version_text(qemu_with_ack) + " or newer on both hosts");
+  if (!facts.vfio.empty()) throw Error(Errc::version_mismatch, "a guest with a VFIO device cannot be staged");
 }
 
 void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, unsigned long qemu) {

@@ -12,6 +12,11 @@ void check_versions(virConnectPtr connection);
 // Whether the daemon, and the library here, know zstd for parallel migrations. Of QEMU libvirt does not tell.
 bool knows_zstd(virConnectPtr connection);
 
+// Whether this host's libvirt and QEMU use the capability `switchover-ack`.
+bool acknowledges_switchover(virConnectPtr connection);
+// Throws Error(version_mismatch) if the guest cannot be staged. `acknowledged`: by both hosts.
+void check_staging(const DomainFacts& facts, bool acknowledged);
+
 // At the source. Throws Error(hypervisor_failed) naming what keeps the guest here. `qemu`: its version.
 void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, unsigned long qemu);
 

@@ -129,6 +129,7 @@ std::string to_text(const Agreement& a) {
   if (a.keeps_state) json["map"] = a.map;
   if (a.marks) json["marks"] = marks_format;
   if (a.deflates) json["deflates"] = true;
+  if (a.acknowledges) json["acknowledges"] = true;
   if (a.difference) json["difference"] = difference_format;
   return json.dump();
 }
@@ -153,6 +154,7 @@ Result<Agreement> parse_agreement(const std::string& text) {
     a.direct_obstacle = json.value("direct_obstacle", "");
     a.marks = json.value("marks", Json()) == marks_format;
     a.deflates = json.value("deflates", false);
+    a.acknowledges = json.value("acknowledges", false);
     a.difference = json.value("difference", Json()) == difference_format;
     a.keeps_state = json.contains("map");
     a.map = json.value("map", a.map);

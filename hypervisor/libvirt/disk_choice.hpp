@@ -40,9 +40,10 @@ struct Agreement {
   std::vector<std::string> map = {};  // the rules of the request, then the destination's own
   // If the direct path was offered: the endpoint where QEMU will listen, or why it will not.
   std::string direct = {}, direct_obstacle = {};
-  bool difference = false;  // it has a replica, and accepts Purpose::disk_difference
-  bool marks = false;       // it accepts Purpose::marks
-  bool deflates = false;    // it has recorded Description::balloon_size
+  bool difference = false;    // it has a replica, and accepts Purpose::disk_difference
+  bool marks = false;         // it accepts Purpose::marks
+  bool deflates = false;      // it has recorded Description::balloon_size
+  bool acknowledges = false;  // its QEMU sends the switchover acknowledgement
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

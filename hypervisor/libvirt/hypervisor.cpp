@@ -182,6 +182,8 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
       throw Error(Errc::refused, "the destination's agent is too old for --sync-writes; upgrade it, or omit the flag");
     if (!agreed.keeps_state && (!options.map.empty() || held().of(vm) != Hold::none))
       refuse("the destination's agent is too old for --map, and for guests that are paused or shut off; upgrade it");
+    agreed.acknowledges = agreed.acknowledges && acknowledges_switchover(connection);
+    if (options.staged) check_staging(read_domain(leaving.description.xml).value(), agreed.acknowledges);
     if (held().is_off(vm)) held().set(vm, Hold::off);
     disks_.leaves(connection, vm, leaving.description.disks, agreed);
     host_start_.suspend(connection, vm);  // while it moves libvirt changes nothing of it
@@ -205,11 +207,12 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
                                                described.mapped().qemu, held(), direct);
   if (agreed.difference) departure->send_disk_differences();
   if (agreed.marks) departure->carry_marks(mark_carrier());
+  const DomainFacts facts = read_domain(described.mapped().description.xml).value();
+  if (agreed.acknowledges) departure->expect_acknowledgement(!facts.vfio.empty());
   departure->start(scope_, pipes, definitions);
   departures_[vm] = departure;
   history().set_migrating(vm, true);
-  const bool whole =
-      !options.recover && all_written_are_copied(read_domain(described.mapped().description.xml).value(), agreed);
+  const bool whole = !options.recover && all_written_are_copied(facts, agreed);
   co_return std::make_unique<Outgoing>(std::move(departure), scope_, whole,
                                        !described.mapped().description.disks.empty());
 }
@@ -229,6 +232,7 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
       agreed = disks_.take_in(connection, vm, description, offer.options.copy_disks);
       agreed.zstd = zstd;
       agreed.keeps_state = true;
+      agreed.acknowledges = acknowledges_switchover(connection);
       agreed.map = description.map;
       checkpoints_.expect(vm, read_domain(description.xml).value().uuid, description.checkpoints);
       host_start_.expect(vm, read_domain(description.xml).value().uuid, description.autostart);

@@ -171,7 +171,14 @@ Task<void> Departure::accept_stream() {
   co_await announce(*pipe);
   stream_ = socket;
   changed_.notify_all();
-  scope_->spawn(alone(platform_, "return path", pipe_to_socket(pipe, socket)));
+  scope_->spawn(
+      alone(platform_, "return path", gate_ ? carry_return_path(pipe, socket) : pipe_to_socket(pipe, socket)));
+}
+
+Task<void> Departure::carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
+  const auto self = shared_from_this();
+  const std::function<ByteVector(ByteSpan)> filter = [this](ByteSpan bytes) { return gate_->filter(bytes); };
+  co_await pipe_to_socket(std::move(pipe), std::move(socket), filter);
 }
 
 Task<void> Departure::accept_disks() {
@@ -256,6 +263,13 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
   co_return 0;
 }
 
+// A gated QEMU waits for a look that finds little left.
+Duration Departure::look_interval() const {
+  constexpr Duration slow = std::chrono::seconds(1), near_end = std::chrono::milliseconds(20);
+  if (polls_slowly_) return slow;
+  return is_gated() && has_stats_ && !in_bulk_ && !stop_.is_asked() ? near_end : look_every;
+}
+
 Task<void> Departure::watch() {
   const auto self = shared_from_this();
   while (!call_.ended() && !called_off_) {
@@ -264,7 +278,7 @@ Task<void> Departure::watch() {
     } catch (const Error& error) {
       platform_.record("libvirt.look_failed", {{"vm", vm_.text}, {"reason", error.what()}});
     }
-    co_await changed_.wait_until(platform_.now() + look_every);
+    co_await changed_.wait_until(platform_.now() + look_interval());
   }
 }
 
@@ -273,11 +287,12 @@ Task<void> Departure::watch_state() {
   const auto self = shared_from_this();
   const auto ask = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).state; };
   while (!call_.ended() && !called_off_ && !stop_.when()) {
-    co_await changed_.wait_until(platform_.now() + look_every);
+    co_await changed_.wait_until(platform_.now() + look_interval());
     const TimePoint begun = platform_.now();
-    if (!has_stats_ || status_.held || begun - looked_ < 3 * look_every) continue;
+    if (!has_stats_ || status_.held || begun - looked_ < 3 * look_interval()) continue;
     const migration::GuestState state = co_await calls_.insist(platform_, ask);
     if (state == migration::GuestState::running) stop_.seen_running(begun);
+    if (state == migration::GuestState::paused && is_gated() && !stop_.is_asked() && !called_off_) set_held(true);
     if (state == migration::GuestState::paused && !status_.held) stop_.seen_stopped(begun);
   }
 }

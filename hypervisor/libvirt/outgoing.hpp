@@ -13,6 +13,7 @@
 #include "hypervisor/libvirt/replication/mark_carrier.hpp"
 #include "hypervisor/libvirt/rounds.hpp"
 #include "hypervisor/libvirt/stop.hpp"
+#include "hypervisor/libvirt/switchover_gate.hpp"
 #include "hypervisor/libvirt/write_behind_pipe.hpp"
 
 namespace dwcp::libvirt {
@@ -28,6 +29,12 @@ class Departure : public std::enable_shared_from_this<Departure> {
   // `carrier` outlives the departure; null: none.
   void carry_marks(MarkCarrier* carrier) { carrier_ = carrier; }
   void send_disk_differences() { disk_purpose_ = Purpose::disk_difference; }
+  // Both QEMUs use `switchover-ack`. `of_device`: it means that a VFIO device is ready, and is awaited and passed on.
+  void expect_acknowledgement(bool of_device) {
+    if (!read_here()) return;
+    gate_.emplace(!of_device);
+    awaits_device_ = of_device;
+  }
   // Begins the migration. `scope` carries what runs beside it.
   void start(platform::Scope& scope, migration::Pipes& pipes,
              const std::vector<std::pair<std::string, std::string>>& parameters);
@@ -41,6 +48,9 @@ class Departure : public std::enable_shared_from_this<Departure> {
   void set_downtime(Duration time) { options_.downtime = time; }
   void limit_rate(BitRate rate) {
     if (direct_) direct_->configure(rate);
+  }
+  void poll_slowly(bool slowly) {
+    if (std::exchange(polls_slowly_, slowly) && !slowly) changed_.notify_all();
   }
   const std::string& direct_obstacle() const { return direct_obstacle_; }
   bool is_held() const { return status_.held; }
@@ -67,6 +77,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<std::shared_ptr<Socket>> next_stream();
   Task<void> accept_streams();
   Task<void> accept_stream();
+  Task<void> carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
   Task<void> carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe);
   Task<void> accept_disks();
   Task<void> write_behind(std::shared_ptr<WriteBehindPipe> disk);
@@ -81,6 +92,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   void close_sockets();
   void check_ended();
   bool stops_by_itself() const;
+  bool is_gated() const { return gate_ && gate_->holds(); }
+  Duration look_interval() const;
 
   platform::Platform& platform_;
   Calls& calls_;
@@ -110,6 +123,9 @@ class Departure : public std::enable_shared_from_this<Departure> {
   migration::OutgoingStatus status_;  // but for when the guest stopped
   Stop stop_;
   Rounds rounds_;
+  unsigned syncs_ = 0;  // of the dirty bitmap
+  std::optional<SwitchoverGate> gate_;
+  bool awaits_device_ = false, polls_slowly_ = false;
   std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
   bool has_stats_ = false;
   InBulk in_bulk_ = true;
@@ -140,6 +156,7 @@ class Outgoing final : public migration::OutgoingGuest {
   std::string direct_obstacle() const override { return departure_->direct_obstacle(); }
   bool shares_no_disk() const override { return shares_no_disk_; }
   bool caches_disks() const override { return has_disks_; }
+  void poll_slowly(bool slowly) override { departure_->poll_slowly(slowly); }
 
  private:
   std::shared_ptr<Departure> departure_;

@@ -97,6 +97,7 @@ JobSight see(virConnectPtr connection, const VmId& vm, const std::vector<std::st
 migration::OutgoingStatus Departure::status() const {
   migration::OutgoingStatus status = status_;
   status.compresses = options_.compress;
+  status.switches_by_itself = !gate_ || awaits_device_ || gate_->lacks_acknowledgement();
   status.guest_stopped = stop_.when().has_value();
   if (stop_.when()) status.stopped_at = *stop_.when();
   return status;
@@ -133,7 +134,7 @@ Task<bool> Departure::look() {
   const bool before_stream =
       direct_ ? sight.starting && !has_stats_ && !direct_->were_opened() && !stop_.when() : streams_.empty();
   if (sight.stopped && !stop_.is_asked() && !at_rest_ && !called_off_ &&
-      (before_stream || is_too_early_for_qemu(sight, downtime_set_ms_)))
+      (before_stream || is_gated() || is_too_early_for_qemu(sight, downtime_set_ms_)))
     set_held(true);
   if (sight.running && !called_off_ && !has_stats_) set_held(false);  // resumed before libvirt's job began
   status_.disk_total = sight.status.disk_total;
@@ -142,7 +143,11 @@ Task<bool> Departure::look() {
     downtime_set_ms_ = downtime_ms;
     has_stats_ = true;
     in_bulk_ = sight.status.rounds == 1 && sight.status.remaining > bytes_in(bulk_ends_within, sight.rate);
-    status_.rounds = sight.status.rounds;
+    // A gated QEMU synchronises its bitmap thousands of times a second while nothing is dirty.
+    const unsigned synced =
+        sight.status.rounds - std::min(sight.status.rounds, std::exchange(syncs_, sight.status.rounds));
+    status_.rounds =
+        is_gated() ? status_.rounds + std::min(synced, status_.rounds == 0 ? 2U : 1U) : sight.status.rounds;
     status_.sent = sight.sent;
     status_.remaining = sight.status.remaining;
     status_.dirty_rate = sight.status.dirty_rate;
@@ -168,7 +173,9 @@ void Departure::allow_switchover(Bytes limit) {
   // Whoever has it stopped whatever is left need not wait until its disks are copied, and its memory is counted.
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
   const bool ours = !stops_by_itself() || (options_.compress && status_.rounds > compressed_rounds_left_to_qemu);
-  const bool fits = ours && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
+  const bool device_is_ready = !awaits_device_ || gate_->is_acknowledged();
+  const bool fits =
+      ours && device_is_ready && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
   if (status_.held || stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   stop_.asked(platform_.now());
   scope_->spawn(alone(platform_, "stop", suspend()));

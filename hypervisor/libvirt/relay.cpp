@@ -85,12 +85,14 @@ Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> 
   co_await pipe->end();
 }
 
-Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
+Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket,
+                          std::function<ByteVector(ByteSpan)> filter) {
   bool broken = false;
   for (;;) {
-    const Slice bytes = co_await pipe->take();
+    Slice bytes = co_await pipe->take();
     if (bytes.empty()) break;
-    if (broken) continue;
+    if (filter) bytes = Slice::adopt(filter(bytes.bytes()));
+    if (broken || bytes.empty()) continue;
     try {
       co_await write_all(*socket, bytes.bytes());
     } catch (const boost::system::system_error& error) {

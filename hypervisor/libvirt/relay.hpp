@@ -38,6 +38,11 @@ Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, s
 // One direction of it.
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,
                           std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk = nullptr);
-Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
+// `filter` replaces each piece; null: none does.
+Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket,
+                          std::function<ByteVector(ByteSpan)> filter);
+inline Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
+  return pipe_to_socket(std::move(pipe), std::move(socket), nullptr);
+}
 
 }  // namespace dwcp::libvirt

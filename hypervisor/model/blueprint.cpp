@@ -36,10 +36,9 @@ std::string cache_obstacle(const GuestConfig& config) {
       config.cached.page_cache + config.cached.buffer_pool > 1)
     return "expected shares that sum to at most 100%";
   if (!config.image.empty()) return "remove the memory image, which sets all pages";
-  if (config.samples) return "fleet fidelity has no disk lookups; use flow or packet fidelity";
   if (config.disks.empty() || filled_pages(config.disks.front()) < Content::cached_run)
     return "add a disk with at least 32 KiB filled";
-  if (page_size * filled_pages(config.disks.front()) > cached_disk_max)
+  if (!config.samples && page_size * filled_pages(config.disks.front()) > cached_disk_max)
     return "disk '" + config.disks.front().name + "' may have at most " + to_string(cached_disk_max) + " filled";
   return {};
 }

@@ -42,6 +42,7 @@ Task<Slice> CachedDisk::read(std::size_t /*disk*/, std::vector<lookup::Range> ra
 
 Task<lookup::Allocation> CachedDisk::allocated(std::size_t /*disk*/, std::uint64_t offset) {
   lookup::Allocation allocation{{}, list_.front().size.value};
+  if (guest_->uses_extents()) co_return allocation;  // it has no contents
   const std::uint64_t size = config().block().value;
   for (std::uint64_t block = offset / size; block < image_->holds().size(); ++block) {
     if (image_->holds()[block] == 0) continue;

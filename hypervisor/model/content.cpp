@@ -184,7 +184,7 @@ void Content::generate_cached(Frame frame, PageBytes into) const {
 }
 
 ContentClass Content::class_of(Frame frame) const {
-  if (disk_pages_ > 0 && run_hash(frame) < cached_up_to_[1]) return ContentClass::low_entropy;
+  if (is_cached(frame)) return ContentClass::low_entropy;
   if (image_.size() > 0)
     return frame.value * page_size.value < image_.size() ? ContentClass::low_entropy : ContentClass::zero;
   const std::uint64_t hash = mix(seed_ ^ mix(frame.value * golden));
@@ -195,7 +195,7 @@ ContentClass Content::class_of(Frame frame) const {
 
 void Content::generate_first(Frame frame, PageBytes into) const {
   const ContentClass kind = class_of(frame);
-  if (disk_pages_ > 0 && run_hash(frame) < cached_up_to_[1]) {
+  if (is_cached(frame)) {
     generate_cached(frame, into);
   } else if (kind == ContentClass::zero) {
     std::ranges::fill(into, std::byte{0});

@@ -66,6 +66,8 @@ class Content {
   void cache_disk(const CacheProfile& shares, std::uint64_t disk_seed, std::uint64_t disk_pages);
   static constexpr std::uint64_t cached_run = 8;  // pages that are adjacent in memory and on the disk
 
+  bool is_cached(Frame frame) const { return disk_pages_ > 0 && run_hash(frame) < cached_up_to_[1]; }
+
   // Of version 0. Pages of an image count as low_entropy.
   ContentClass class_of(Frame frame) const;
   void generate(Frame frame, std::uint32_t version, PageBytes into) const;

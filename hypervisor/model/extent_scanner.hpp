@@ -16,11 +16,15 @@ class ExtentScanner {
   // The first pass has reached this frame.
   Frame first_pass_end() const { return first_pass_; }
   migration::PageSample& sample(unsigned writes);
+  migration::PageSample& cached_sample() const;
+  // The destination finds the pages that are copies of disk blocks.
+  void look_up() { looks_up_ = true; }
 
  private:
   Guest& guest_;
   const Duration uptime_;
   Frame first_pass_{0}, scan_{0};
+  bool looks_up_ = false;
   std::array<migration::PageSample*, 129> samples_{};  // more writes change nothing
 };
 

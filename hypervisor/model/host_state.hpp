@@ -53,6 +53,7 @@ struct GuestHost::State {
     bool disks_here = false;                         // those that travel
     bool uses_cache = false;
     Hold hold = Hold::none;
+    bool is_indexed = false;  // in fleet simulations
   };
 
   // One that was ended here, by somebody or for want of power.

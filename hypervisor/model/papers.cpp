@@ -64,7 +64,8 @@ std::set<std::size_t> parse_agreement(const std::string& text, const std::vector
   if (word != agreement_head)
     throw Error(Errc::hypervisor_failed, "'" + text + "' is not a valid disk agreement between modelled hosts");
   std::set<std::size_t> travelling;
-  while (words >> word && word != replica_word && word != cache_word) travelling.insert(disk_named(word, disks));
+  while (words >> word && word != replica_word && word != cache_word && word != index_word)
+    travelling.insert(disk_named(word, disks));
   return travelling;
 }
 

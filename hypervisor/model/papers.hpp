@@ -34,6 +34,8 @@ std::string agreement(const std::set<std::size_t>& travelling, const std::vector
 constexpr std::string_view replica_word = "replica=1";
 // The same if it has a content cache instead.
 constexpr std::string_view cache_word = "cache=1";
+// The same in fleet simulations, if it has an index of the disk that the guest caches.
+constexpr std::string_view index_word = "index=1";
 std::set<std::size_t> parse_agreement(const std::string& text, const std::vector<DiskConfig>& disks);
 
 }  // namespace dwcp::model

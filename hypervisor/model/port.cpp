@@ -1,5 +1,6 @@
 #include "hypervisor/model/port.hpp"
 
+#include "engine/lookup/disk_index.hpp"
 #include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/model/cached_copy.hpp"
@@ -154,7 +155,9 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
     co_return std::make_unique<Given>(std::move(giver), all_travel);
   }
   resident.outgoing = std::make_shared<OutgoingStream>(resident.guest, state_->now());
-  co_return std::make_unique<Outgoing>(state_, platform_, vm, resident.outgoing, std::move(mirror), all_travel);
+  auto outgoing = std::make_unique<Outgoing>(state_, platform_, vm, resident.outgoing, std::move(mirror), all_travel);
+  outgoing->set_indexed(options.agreed.ends_with(index_word));
+  co_return outgoing;
 }
 
 // What both hosts reach stays where it is; all else travels, if it may.
@@ -252,7 +255,13 @@ Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(
   state_->incoming[vm] = arrival;
   const unsigned expected = (taker ? 2 : 0) + (arrival->travelling.empty() ? 0 : 1);
   if (expected > 0) spawn(vm, take_pipes(vm, arrival, taker, expected, pipes));
-  const auto disk = taker ? nullptr : cached_disk_of(*arrival);
+  auto disk = taker ? nullptr : cached_disk_of(*arrival);
+  if (disk && blueprint->uses_extents()) {
+    const std::string index = lookup::stored_index_name(state_->uuid(arrival->listed), *disk);
+    arrival->is_indexed = index.empty();  // the disk is copied
+    if (!index.empty()) arrival->is_indexed = co_await disk->index_storage().exists(index);
+    disk.reset();
+  }
   if (disk && disk->list().front().is_copied) spawn(vm, CachedDisk::report_copy(disk));
   co_return std::make_unique<Incoming>(state_, platform_, vm, std::move(arrival), std::move(taker), disk);
 }

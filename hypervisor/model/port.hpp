@@ -117,6 +117,11 @@ class GuestHost::Outgoing final : public migration::OutgoingGuest, public migrat
   Task<void> emptied() override;
   bool shares_no_disk() const override { return all_travel_; }
   bool caches_disks() const override;
+  migration::PageSample& cached_sample() override { return stream_->extents().cached_sample(); }
+  void allow_lookups() override {
+    if (is_indexed_) stream_->extents().look_up();
+  }
+  void set_indexed(bool indexed) { is_indexed_ = indexed; }
 
  private:
   const bool all_travel_;
@@ -138,6 +143,7 @@ class GuestHost::Outgoing final : public migration::OutgoingGuest, public migrat
     migration::OutgoingStatus status;
   };
   mutable std::optional<Seen> seen_;
+  bool is_indexed_ = false;
 };
 
 class GuestHost::Incoming final : public migration::IncomingGuest {

@@ -112,6 +112,7 @@ void GuestHost::Incoming::check_under_way() const {
 std::string GuestHost::Incoming::agreed() const {
   const auto& disks = state_->blueprint(arrival_->listed)->config().disks;
   if (disks.empty()) return {};
+  if (arrival_->is_indexed) return agreement(arrival_->travelling, disks) + " " + std::string(index_word);
   if (arrival_->uses_cache) return agreement(arrival_->travelling, disks) + " " + std::string(cache_word);
   const bool has_replica = state_->replicas.contains(state_->uuid(arrival_->listed));
   return agreement(arrival_->travelling, disks) + (has_replica ? " " + std::string(replica_word) : "");

@@ -50,7 +50,8 @@ Frame sample_frame(const Blueprint& guest, std::size_t index, std::size_t count,
   const auto wanted = static_cast<ContentClass>((place >= shares.zero) + (place >= shares.zero + shares.repetitive) +
                                                 (place >= shares.zero + shares.repetitive + shares.low_entropy));
   Frame frame = previous + Frame(1);
-  for (int tries = 0; tries < 10'000 && guest.content().class_of(frame) != wanted; ++tries) ++frame;
+  const auto fits = [&] { return guest.content().class_of(frame) == wanted && !guest.content().is_cached(frame); };
+  for (int tries = 0; tries < 10'000 && !fits(); ++tries) ++frame;
   return frame;
 }
 
@@ -70,6 +71,17 @@ migration::PageSample make_sample(const Blueprint& guest, const WriteHistory& hi
 }
 
 }  // namespace
+
+migration::PageSample& SampleLibrary::find_cached(const Blueprint& guest) {
+  if (cached_) return *cached_;
+  ByteVector pages(rewritten_sample * page_size.value);
+  Frame frame(0);
+  for (std::size_t at = 0; at < pages.size(); at += page_size.value, ++frame) {
+    for (int tries = 0; tries < 10'000 && !guest.content().is_cached(frame); ++tries) ++frame;
+    guest.content().generate(frame, 0, PageBytes(&pages[at], page_size.value));
+  }
+  return cached_.emplace(std::move(pages), ByteVector());
+}
 
 migration::PageSample& SampleLibrary::find(const Blueprint& guest, Duration uptime, unsigned writes) {
   const GuestConfig& config = guest.config();

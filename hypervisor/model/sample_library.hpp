@@ -11,8 +11,11 @@ class SampleLibrary {
  public:
   // Pages of a guest that has run for `uptime`: all of them if `writes` is 0, else those written that often since.
   migration::PageSample& find(const Blueprint& guest, Duration uptime, unsigned writes);
+  // Its copies of disk blocks, which find() leaves out.
+  migration::PageSample& find_cached(const Blueprint& guest);
 
  private:
+  std::optional<migration::PageSample> cached_;
   // The image's address, and the numbers that determine the contents.
   std::map<std::pair<const void*, std::vector<double>>, migration::PageSample> samples_;
 };

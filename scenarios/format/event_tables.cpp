@@ -46,6 +46,9 @@ ObjectTable<T> with_migration_keys(ObjectTable<T> table) {
       .optional("eject", &T::eject, "Eject media that the destination lacks.")
       .optional("sync_writes", &T::sync_writes, "Writes to copied disks wait for the destination.")
       .optional("offline", &T::offline, "For `evacuate`: also move VMs that are shut off.")
+      .optional("stage", &T::stage, "Copy ahead of time, and wait for a `switchover` event (`--stage`).")
+      .optional("stage_limit", &T::stage_limit, "With `stage`: cancel if no switchover is requested within this time.")
+      .optional("switchover_in", &T::switchover_in, "With `stage`: switch over after this time (`--at`).")
       .optional("mode", &T::mode, "Overrides the detected kind of path.");
 }
 
@@ -129,6 +132,17 @@ DWCP_TABLE(CancelEvent) {
   static const auto table =
       ObjectTable<CancelEvent>("cancel", "Asks a running migration to roll back.")
           .required("vm", &CancelEvent::vm, "The VM whose migration is cancelled.", StandsFor{a_vm})
+          .shorthand("vm");
+  return table;
+}
+
+DWCP_TABLE(SwitchoverEvent) {
+  static const auto table =
+      ObjectTable<SwitchoverEvent>(
+          "switchover",
+          "Completes staged migrations, as `dwcp switchover` does. The event ends when the request is accepted.")
+          .optional("vm", &SwitchoverEvent::vm, "The staged VM; by default all staged plans.", StandsFor{a_vm})
+          .optional("in", &SwitchoverEvent::in, "Schedules the switchover after this time.")
           .shorthand("vm");
   return table;
 }
@@ -320,6 +334,7 @@ DWCP_TABLE(Event) {
               Case<BackupEvent>{"backup", "`dwcp cluster backup` on the host."},
               Case<RestoreEvent>{"restore", "`dwcp cluster restore` of the last backup, on the host."},
               Case<DoctorEvent>{"doctor", "`dwcp doctor` on the host. Each finding is logged as `scenario.finding`."},
+              Case<SwitchoverEvent>{"switchover", "Completes a staged migration, or staged plans."},
               Case<TuneEvent>{"tune", "Changes a running migration."},
               Case<ReplicateEvent>{"replicate", "`dwcp replicate`: starts replication, or changes its settings."},
               Case<UnreplicateEvent>{"unreplicate",

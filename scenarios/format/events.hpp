@@ -34,6 +34,8 @@ struct MigrationKeys {
   bool overwrite = false, eject = false, sync_writes = false;
   Mode mode = Mode::automatic;
   bool offline = false;
+  bool stage = false;
+  std::optional<Duration> stage_limit = {}, switchover_in = {};
 };
 
 struct MigrateEvent : MigrationKeys {
@@ -41,6 +43,10 @@ struct MigrateEvent : MigrationKeys {
 };
 struct CancelEvent {
   std::string vm;
+};
+struct SwitchoverEvent {
+  std::string vm;  // empty: all staged plans
+  Duration in{0};
 };
 struct TuneEvent {
   std::string vm;
@@ -144,7 +150,7 @@ struct Event {
                ProtectEvent, UnprotectEvent, RulesEvent, StatusEvent, RemoveEvent, RevokeEvent, RotateCaEvent,
                BackupEvent, RestoreEvent, DoctorEvent, TuneEvent, ReplicateEvent, UnreplicateEvent, VerifyEvent,
                DiscardEvent, FailoverEvent, DrillEvent, WarmCacheEvent, ClearCacheEvent, RolloutEvent,
-               RolloutActionEvent, SyncEvent, ScrubEvent, CommitEvent, IndexEvent>
+               RolloutActionEvent, SyncEvent, ScrubEvent, CommitEvent, IndexEvent, SwitchoverEvent>
       what;
   std::string name = {}, after = {};
   Duration delay{0};     // from the end of `after`

@@ -111,6 +111,10 @@ struct Choices<scenarios::DirtyPattern> {
   static constexpr std::array<std::string_view, 6> names{"none", "constant", "bursty", "sinusoidal", "zipf", "trace"};
 };
 template <>
+struct Choices<scenarios::Aged> {
+  static constexpr std::array<std::string_view, 5> names{"none", "nginx", "mariadb", "postgresql", "python"};
+};
+template <>
 struct Choices<scenarios::StorageScope> {
   static constexpr std::array<std::string_view, 3> names{"everywhere", "site", "rack"};
 };

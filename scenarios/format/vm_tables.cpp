@@ -107,9 +107,12 @@ DWCP_TABLE(Vm) {
           .optional(
               "page_cache", &Vm::page_cache,
               "Share of the memory that begins as copies of blocks of the first disk by name, which may have up to "
-              "16 GiB filled. `content` divides the rest. Requires packet or flow fidelity.")
+              "16 GiB filled at packet or flow fidelity. `content` divides the rest.")
           .optional("buffer_pool", &Vm::buffer_pool,
                     "The same for a database's buffers that are not aligned to pages, as in PostgreSQL before 16.")
+          .optional("aged", &Vm::aged,
+                    "Sets `page_cache` and `buffer_pool` as measured in a guest with this workload, unless one of them "
+                    "is given.")
           .optional("dirty", &Vm::dirty, "How the guest dirties its memory.")
           .optional("name", &Vm::name,
                     "The VM's name on its host; its key by default. VMs on different hosts may share a name, since "

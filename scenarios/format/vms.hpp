@@ -51,6 +51,8 @@ struct GuestDisk {
   std::string image = {};
 };
 
+enum class Aged { none, nginx, mariadb, postgresql, python };
+
 struct Vm {
   std::string host;
   Bytes memory = MiB(256);
@@ -67,6 +69,7 @@ struct Vm {
   std::string entry = {};              // the key in `vms` that this VM was generated from
   std::optional<ReplicationKeys> replicate = {};
   Fraction page_cache{0}, buffer_pool{0};
+  Aged aged = Aged::none;
 };
 
 }  // namespace dwcp::scenarios

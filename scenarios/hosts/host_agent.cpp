@@ -108,7 +108,7 @@ void HostAgent::observe(const node::Job& job) {
     open_jobs_.erase(known);
     update.step = Step::ended;
     if (job.report) {
-      update.forecast = forecaster_->ended(*job.report);
+      if (!job.order.stage) update.forecast = forecaster_->ended(*job.report);
       update.report = *job.report;
     } else {
       forecaster_->forget(job.order.vm);
@@ -116,10 +116,10 @@ void HostAgent::observe(const node::Job& job) {
     }
   } else if (std::exchange(known->second, job.state) != job.state) {
     update.step = Step::started;
-    forecaster_->begins(update.vm, request_of(job));
+    if (!job.order.stage) forecaster_->begins(update.vm, request_of(job));
   } else if (job.state == node::JobState::running) {
     update.step = Step::progressed;
-    forecaster_->goes_on(job.progress);
+    if (!job.order.stage) forecaster_->goes_on(job.progress);
     update.progress = job.progress;
   } else if (!is_new) {
     return;

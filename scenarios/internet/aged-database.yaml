@@ -3,7 +3,7 @@ about: The destination finds a buffer pool on the shared disk although it is not
 include: ../common/aged-guest.yaml
 
 vms:
-  server: {page_cache: 55%, buffer_pool: 25%}
+  server: {aged: postgresql}
 
 events:
   - {name: indexed, at: 100ms, index: {vm: server, to: b}}

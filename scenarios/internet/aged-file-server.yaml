@@ -3,7 +3,7 @@ about: Most of a file server's memory is page cache, which the destination reads
 include: ../common/aged-guest.yaml
 
 vms:
-  server: {page_cache: 82%}
+  server: {aged: nginx}
 
 events:
   - {name: indexed, at: 100ms, index: {vm: server, to: b}}

@@ -75,17 +75,47 @@ void MigrationEvents::play(const TuneEvent& event, const std::string& via, const
   Json changes{{"post_copy", event.post_copy}};
   if (event.bandwidth) changes["bandwidth_max_bps"] = event.bandwidth->value;
   if (event.downtime) changes["downtime_max_s"] = to_seconds(*event.downtime);
-  const auto refused = [this, done, vm = event.vm](const std::string& why) {
-    stage_.experiment.requests().refused(stage_.world.now(), "tune " + vm + ": " + why);
+  change("tune", event.vm, changes, via, done);
+}
+
+void MigrationEvents::play(const SwitchoverEvent& event, const std::string& via, const Done& done) {
+  const Json body{{"in_s", to_seconds(event.in)}};
+  if (event.vm.empty()) return switch_plans_over(body, via, done);
+  change("switchover", event.vm, body, via, done);
+}
+
+void MigrationEvents::switch_plans_over(const Json& body, const std::string& via, const Done& done) {
+  client_.send(client_.any_host(via), {"GET", "/v1/plans"}, Client::Retry::transient, [=, this](const Reply& reply) {
+    std::vector<Json> plans;
+    for (const Json& plan : reply.body.value("plans", Json::array()))
+      if (plan["staged"] == true && plan["state"] == "running" && stage_.world.is_ready(plan["host"]))
+        plans.push_back(plan);
+    if (plans.empty()) {
+      stage_.experiment.requests().refused(stage_.world.now(), "switchover: no staged plan is running");
+      return done();
+    }
+    const Done one_done = after_all(plans.size(), done);
+    for (const Json& plan : plans)
+      client_.require(
+          Client::host(plan["host"]),
+          {"POST", "/v1/plans/" + percent_encoded(plan["id"].get<std::string>()) + "/switchover", body.dump()},
+          Client::Retry::transient, one_done);
+  });
+}
+
+void MigrationEvents::change(const std::string& action, const std::string& vm, const Json& body, const std::string& via,
+                             const Done& done) {
+  const auto refused = [this, done, vm, action](const std::string& why) {
+    stage_.experiment.requests().refused(stage_.world.now(), action + " " + vm + ": " + why);
     done();
   };
-  const Client::Target target = client_.host_of(via, event.vm);
+  const Client::Target target = client_.host_of(via, vm);
   client_.send(
-      target, {"GET", "/v1/guests/" + stage_.ids.uuid.at(event.vm) + (via.empty() ? "?here" : "")},
-      Client::Retry::never, [=, this](const Reply& guest) {
+      target, {"GET", "/v1/guests/" + stage_.ids.uuid.at(vm) + (via.empty() ? "?here" : "")}, Client::Retry::never,
+      [=, this](const Reply& guest) {
         const Json id = guest.body.value("migration", Json());
         if (!id.is_string()) return refused("it has no migration in progress");
-        const Call call{"POST", "/v1/migrations/" + percent_encoded(id.get<std::string>()) + "/tune", changes.dump()};
+        const Call call{"POST", "/v1/migrations/" + percent_encoded(id.get<std::string>()) + "/" + action, body.dump()};
         client_.send(target, call, Client::Retry::never, [done, refused](const Reply& reply) {
           if (!reply.ok()) return refused(reply.body.value("detail", "the agent ended"));
           done();

@@ -15,6 +15,7 @@ class MigrationEvents {
   void play(const RecallEvent& event, const std::string& via, const Done& done);
   void play(const CancelEvent& event, const std::string& via, const Done& done);
   void play(const TuneEvent& event, const std::string& via, const Done& done);
+  void play(const SwitchoverEvent& event, const std::string& via, const Done& done);
   void play(const ChurnEvent& event, const std::string& via, const Done& done) { churn(event, via, done, false); }
   void play(const TryPathEvent& event, const std::string& via, const Done& done);
   void play(const IndexEvent& event, const std::string& via, const Done& done);
@@ -23,6 +24,10 @@ class MigrationEvents {
   void conclude();
 
  private:
+  // Posts `body` to the VM's migration in progress.
+  void change(const std::string& action, const std::string& vm, const Json& body, const std::string& via,
+              const Done& done);
+  void switch_plans_over(const Json& body, const std::string& via, const Done& done);
   void follow_index(const std::string& method, const IndexEvent& event, const std::string& via, const Done& done);
   void churn(const ChurnEvent& event, const std::string& via, const Done& done, bool has_moved);
   std::optional<MigrateEvent> draw(const ChurnEvent& event);

@@ -34,6 +34,9 @@ Json migration_options(const MigrationKeys& keys) {
   order.bandwidth_max = if_given("bandwidth", policy.bandwidth_max);
   order.allow_post_copy = policy.post_copy_on_demand;
   order.offline = keys.offline;
+  order.stage = keys.stage;
+  order.stage_limit = keys.stage_limit;
+  order.switchover_in = keys.switchover_in;
   // The scenario format defines these two differently from the agent's defaults.
   order.not_converging = policy.when_not_converging;
   if (order.on_timeout == migration::OnTimeout::post_copy && !keys.post_copy)

@@ -121,6 +121,9 @@ std::size_t Experiment::begin_attempt(const MigrateEvent& event, std::string fro
   attempt.from = std::move(from);
   attempt.asked = now;
   attempt.under_way = true;
+  const auto [last, is_first] = last_attempts_.try_emplace(event.vm);
+  if (!is_first && attempts_[last->second].from == attempt.from) attempts_[last->second].superseded = true;
+  last->second = attempts_.size();
   attempts_.push_back(std::move(attempt));
   ++open_;
   throughput_.begins();

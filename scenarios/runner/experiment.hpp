@@ -38,8 +38,9 @@ struct Attempt {
   std::string from;
   Duration asked{0};
   bool under_way = false, over = false;
-  bool decided = false;  // its source has given the guest away
-  bool begun = true;     // it was asked of an agent
+  bool decided = false;     // its source has given the guest away
+  bool superseded = false;  // the guest's next migration started on the same host
+  bool begun = true;        // it was asked of an agent
   std::optional<migration::Report> report;
   std::string failure;  // why there is no report
   migration::Progress progress;
@@ -170,7 +171,8 @@ class Experiment {
   ProtectedRuns protected_runs_{scenario_.cluster.value_or(ClusterOfHosts()).recovery_bound};
   std::set<std::string> protected_, lost_hosts_, unregistered_;
   std::vector<Attempt> attempts_;
-  std::size_t open_ = 0;  // attempts that are not over
+  std::map<std::string, std::size_t> last_attempts_;  // by VM
+  std::size_t open_ = 0;                              // attempts that are not over
   std::vector<reports::Violation> found_;
   std::set<std::string> liars_;
   std::vector<reports::Unjudged> unjudged_;

@@ -24,6 +24,12 @@ static_assert(static_cast<int>(DirtyPattern::trace) == static_cast<int>(model::D
               static_cast<int>(DirtyPattern::constant) == static_cast<int>(model::DirtyPattern::constant) &&
               static_cast<int>(DirtyPattern::bursty) == static_cast<int>(model::DirtyPattern::bursty));
 
+// By Aged; docs/disk-lookups.md has the measurements.
+model::CacheProfile cache_profile(Aged workload) {
+  constexpr std::array<model::CacheProfile, 5> profiles{{{0, 0}, {0.82, 0}, {0.76, 0}, {0.55, 0.25}, {0.28, 0}}};
+  return profiles.at(static_cast<std::size_t>(workload));
+}
+
 template <class T>
 T value_for(const std::string& vm, Result<T> result) {
   if (!result) throw Error(Errc::bad_scenario, "VM '" + vm + "': " + result.error().message());
@@ -55,6 +61,7 @@ model::Catalogue make_catalogue(const Scenario& scenario, std::uint64_t seed) {
     }
     config.samples = samples;
     config.cached = {vm.page_cache.value, vm.buffer_pool.value};
+    if (!config.cached.exists()) config.cached = cache_profile(vm.aged);
     config.seed = Random(seed, "guest." + name)();
     config.name = vm.name.value_or("");
     config.disks = modelled_disks(vm);

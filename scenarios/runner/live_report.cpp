@@ -56,6 +56,7 @@ Json to_json(const migration::Report& r) {
             {"overhead", r.classes.overhead.value},
             {"classes", Json::array()}};
   for (const hde::ClassTotals& c : r.classes.by_class) json["classes"].push_back({c.pages, c.in.value, c.out.value});
+  if (r.staged) json["staged"] = {ns(r.staged->first_pass), r.staged->wire.value, ns(r.staged->switchover)};
   return json;
 }
 
@@ -80,6 +81,8 @@ migration::Report report_from(const Json& json) {
   r.window_peak = bytes(json.at("window_peak"));
   r.downtime_predicted = duration(json.at("downtime_predicted"));
   r.classes.overhead = bytes(json.at("overhead"));
+  if (const Json staged = json.value("staged", Json()); staged.is_array())
+    r.staged = {duration(staged.at(0)), bytes(staged.at(1)), duration(staged.at(2))};
   for (std::size_t i = 0; i < hde::page_class_count; ++i) {
     const Json& c = json.at("classes").at(i);
     r.classes.by_class[i] = {c.at(0).get<std::uint64_t>(), bytes(c.at(1)), bytes(c.at(2))};

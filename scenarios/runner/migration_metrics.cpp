@@ -13,6 +13,7 @@ std::string outcome_of(const Attempt& attempt, const std::string& host_now) {
   if (attempt.report && attempt.report->outcome == migration::Outcome::completed) return "completed";
   if (attempt.report && attempt.report->outcome == migration::Outcome::rolled_back) return "rolled_back";
   // Decided without the source's agent: where the VM is tells.
+  if (attempt.superseded && !attempt.decided) return "rolled_back";
   if (host_now == attempt.event->to) return "completed";
   return host_now.empty() ? "undecided" : "rolled_back";
 }
@@ -57,6 +58,7 @@ reports::MigrationResult migration_result(const Attempt& attempt, const std::str
   m.bytes_resent = r.bytes_resent;
   m.goodput = rate_of(r.bytes_acknowledged, r.transfer_time);
   m.transfer_time = r.transfer_time;
+  if (r.staged) m.staged = {r.staged->first_pass, r.staged->wire, r.staged->switchover};
   m.bytes_acknowledged = r.bytes_acknowledged;
   // It ended when the guest stopped; where nobody saw that, it began with the migration.
   m.transfer_began = attempt.stopped ? std::max(attempt.asked, *attempt.stopped - r.transfer_time) : attempt.asked;
@@ -86,6 +88,11 @@ void add_migration_metrics(reports::Result& result) {
     most("migration.total_time_s", to_seconds(m.total_time));
     most("migration.downtime_s", to_seconds(m.downtime));
     most("migration.rounds", m.rounds);
+    if (m.staged && m.outcome == "completed") {
+      most("staging.switchover_s", to_seconds(m.staged->switchover));
+      most("staging.first_pass_s", to_seconds(m.staged->first_pass));
+      number("staging.bytes_wire") += static_cast<double>(m.staged->wire.value);
+    }
     most("migration.throttle_percent", m.throttle_percent);
     number("migration.bytes_guest") += static_cast<double>(m.bytes_guest.value);
     number("migration.bytes_wire") += static_cast<double>(m.bytes_wire.value);

@@ -128,6 +128,13 @@ class Routes(ReplicationCase):
         self.use("runPlan", id=id)
         self.use("cancelPlan", id=id)
         eventually(lambda: self.use("getPlan", id=id)["took_s"] is not None)
+        id = self.use("createPlan", {"evacuate": "host-b", "migration": {"stage": True}})["id"]
+        self.use("runPlan", id=id)
+        staged = eventually(lambda: [move for move in self.use("getPlan", id=id)["moves"] if move["staging"]])
+        self.use("switchOverMigration", {"in_s": 3600}, id=staged[0]["migration"])
+        self.use("switchOverPlan", {"in_s": 3600}, id=id)
+        self.use("cancelPlan", id=id)
+        eventually(lambda: self.use("getPlan", id=id)["took_s"] is not None)
 
     def administer(self):
         for name, is_open in (("releaseHost", True), ("closeHost", False)):

@@ -71,6 +71,16 @@ class RunningMigrations(TrialCase):
         self.assertEqual(self.host_of(cluster, guest), to)
         self.assertRaises(dwcp.ClusterError, migration.tune, downtime_max_s=1)
 
+    def test_a_staged_guest_moves_at_its_switchover(self):
+        cluster = self.cluster()
+        guest, to = self.guest(cluster)
+        migration = cluster.migrate(guest, to=to, stage=True, downtime_max_s=5)
+        self.assertTrue(migration.wait_staged(timeout=120))
+        self.assertNotEqual(self.host_of(cluster, guest), to)
+        migration.switchover()
+        migration.wait(timeout=120)
+        self.assertEqual(self.host_of(cluster, guest), to)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -106,7 +106,10 @@ def typical(runs):
         return bad[0]
     middle = sorted(runs, key=lambda run: run["total_s"])[len(runs) // 2]
     keys = ("total_s", "downtime_s")
-    return {**middle, **{key: median(run[key] for run in runs) for key in keys}, "runs": [{key: run[key] for key in keys} for run in runs]}
+    typical = {**middle, **{key: median(run[key] for run in runs) for key in keys}, "runs": [{key: run[key] for key in keys} for run in runs]}
+    if "staging" in middle["told"] and middle["told"]["staging"]:
+        typical["switchover_s"] = median(run["told"]["staging"]["switchover_s"] for run in runs)
+    return typical
 
 
 def look_after(guest, lab, case, thorough: bool):

@@ -42,9 +42,12 @@ class Libvirt:
         if copies_disk(guest):
             guest.disk.create_empty(lab.b)
 
+    def command(self, guest, lab):
+        return ["virsh", "-q", "-c", "qemu:///system", "migrate", guest.name, "--live", "--persistent", "--undefinesource",
+                *self.flags, *(["--copy-storage-all"] if copies_disk(guest) else []), lab.b.peer_uri]
+
     def carry(self, guest, lab, seconds: float):
-        command = ["virsh", "-q", "-c", "qemu:///system", "migrate", guest.name, "--live", "--persistent", "--undefinesource",
-                   *self.flags, *(["--copy-storage-all"] if copies_disk(guest) else []), lab.b.peer_uri]
+        command = self.command(guest, lab)
         finish(lab.a.popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True), seconds, "virsh migrate")
         return {}
 

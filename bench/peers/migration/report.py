@@ -163,7 +163,20 @@ def whole_table(result):
         yield from after(link)
 
 
+def staging(case, unstaged_s) -> str:
+    told = case["told"]
+    runs_after = f", runs at B {span(case['switchover_s'])} after the order" if "switchover_s" in case else ""
+    ratio = f"; {unstaged_s / case['total_s']:.1f} × the best unstaged peer's speed" if unstaged_s else ""
+    return (f"staged in {span(told['staging_s'])} and {size(told['staging_bytes'])}, held for "
+            f"{told['hold_bytes_per_s'] * 3600 / 1e9:.1f} GB an hour and {told['hold_cpus']:.2f} CPUs{runs_after}{ratio}")
+
+
 def after(link):
+    done = {name: case for name, case in link["cases"].items() if case["outcome"] == "completed"}
+    unstaged_s = min((case["total_s"] for case in done.values() if not case["told"]), default=None)
+    for name, case in done.items():
+        if "staging_s" in case["told"]:
+            yield f"  {link['names'][name]}: {staging(case, unstaged_s)}"
     for name, case in link["cases"].items():
         if case.get("stages"):
             yield f"  {link['names'][name]}:"

@@ -215,7 +215,8 @@ class Cluster:
         within_s: float | None = None, priority: int | None = None, sync_writes: bool | None = None,
         rounds_max: int | None = None, not_converging: str | None = None, switchover_timeout_s: float | None = None,
         escalate_s: float | None = None, allow_post_copy: bool | None = None, bandwidth_max_bps: float | None = None,
-        offline: bool | None = None, map: Iterable[str] | None = None,
+        offline: bool | None = None, map: Iterable[str] | None = None, stage: bool | None = None,
+        stage_limit_s: float | None = None, switchover_in_s: float | None = None,
     ) -> Migration:
         """Starts a live migration and returns immediately: `cluster.migrate("web-1", to="host-b").wait()`.
 
@@ -245,6 +246,9 @@ class Cluster:
         :param bandwidth_max_bps: the bandwidth limit while the guest runs at the source.
         :param offline: whether a guest that is shut off moves, too.
         :param map: names at the destination, such as ["bridge:br0=br1", "path:/data=/srv"].
+        :param stage: whether to copy the guest ahead of time, and wait for :meth:`Migration.switchover`.
+        :param stage_limit_s: a staged migration is cancelled if no switchover is requested by then.
+        :param switchover_in_s: a staged migration switches over after this time.
 
         Defaults come from the source agent's configuration. Raises NotFound, Conflict if the guest is already migrating or its name is
         ambiguous, NotAllowed for a viewer.

@@ -51,6 +51,8 @@ class Progress:
     """How long the destination has not answered."""
     note: str
     """Policy decisions made for the guest, with their reasons."""
+    staging: str = ""
+    """Until a staged migration switches over: "copying", "catching_up", "ready", "not_ready", "interrupted" or "deferred"."""
 
     def __str__(self) -> str:
         return printable(f"{self.guest} → {self.to}: " + ", ".join(self.words()))
@@ -60,7 +62,10 @@ class Progress:
         if self.state != "running":
             return [self.outcome.replace("_", " ") if self.state == "ended" else "queued"]
         words = [f"{100 * self.share:.0f} %"]
-        words.append(f"round {self.round}" if self.phase == "copying" else _PHASES.get(self.phase, self.phase))
+        if self.staging:
+            words.append("staging: " + self.staging.replace("_", " "))
+        else:
+            words.append(f"round {self.round}" if self.phase == "copying" else _PHASES.get(self.phase, self.phase))
         if self.silent_for_s > 0:
             words.append(f"{self.to} has not answered for {_html.seconds(self.silent_for_s)}")
         if self.goodput_bps > 0:
@@ -87,6 +92,7 @@ def progress_of(migration: Mapping[str, Any]) -> Progress:
         bytes_sent=number("bytes_sent"), bytes_remaining=number("bytes_remaining"), goodput_bps=number("goodput_bps"),
         dirty_rate_bps=number("dirty_rate_bps"), downtime_predicted_s=number("downtime_predicted_s"), eta_s=told.get("eta_s"),
         throttle_percent=number("throttle_percent"), silent_for_s=number("silent_for_s"), note=str(told.get("note") or ""),
+        staging=str((told.get("staging") or {}).get("state") or ""),
     )  # fmt: skip
 
 
@@ -132,6 +138,9 @@ class Migration(UnderWay[Progress]):
             self._take(await line.ask("POST", self._target() + "/tune", {k: v for k, v in changes.items() if v is not None}))
         finally:
             line.close()
+
+    def _staging(self) -> list[str]:
+        return [self.progress.staging]
 
     def _target(self) -> str:
         return "/v1/migrations/" + urllib.parse.quote(self.id, safe="")

@@ -163,6 +163,46 @@ class UnderWay(abc.ABC, Generic[Step]):
         finally:
             line.close()
 
+    def wait_staged(self, *, timeout: float | None = None) -> bool:
+        """With `stage=True`: waits until staging has settled. True if a switchover would be quick."""
+        return run(self._wait_staged(BLOCKING, timeout))
+
+    async def wait_staged_async(self, *, timeout: float | None = None) -> bool:
+        """:meth:`wait_staged` for asyncio."""
+        return await self._wait_staged(LOOP, timeout)
+
+    async def _wait_staged(self, world: World, timeout: float | None) -> bool:
+        deadline = None if timeout is None else _process.monotonic() + timeout
+        line = Line(self._agents, world)
+        try:
+            while not self.ended and not set(self._staging()) <= {"ready", "not_ready", "deferred"}:
+                if deadline is not None and _process.monotonic() > deadline:
+                    raise TimedOut(f"timed out: {self._left_alone()}")
+                await world.sleep(ASK_LEAST_S * 4)
+                await self._look(line)
+        finally:
+            line.close()
+        return not self.ended and set(self._staging()) == {"ready"}
+
+    def switchover(self, *, in_s: float = 0) -> None:
+        """With `stage=True`: requests the switchover, now or after a delay. :meth:`wait` follows it."""
+        run(self._switchover(BLOCKING, in_s))
+
+    async def switchover_async(self, *, in_s: float = 0) -> None:
+        """:meth:`switchover` for asyncio."""
+        await self._switchover(LOOP, in_s)
+
+    async def _switchover(self, world: World, in_s: float) -> None:
+        line = Line(self._agents, world)
+        try:
+            self._take(await line.ask("POST", self._target() + "/switchover", {"in_s": in_s}))
+        finally:
+            line.close()
+
+    @abc.abstractmethod
+    def _staging(self) -> list[str]:
+        """The staging state of each migration that has not ended; empty where there is none yet."""
+
     @abc.abstractmethod
     def _target(self) -> str:
         """Its path in the API."""

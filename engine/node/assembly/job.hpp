@@ -37,6 +37,9 @@ struct Order {
   bool allow_post_copy = false, offline = false;
   std::vector<std::string> map = {};
   std::string traceparent = {};  // W3C Trace Context of the requester; empty: none
+  bool stage = false;
+  // Of a staged migration, both from the request.
+  std::optional<Duration> stage_limit = {}, switchover_in = {};
 };
 
 enum class JobState { waiting, running, ended };
@@ -56,6 +59,10 @@ struct Job {
   std::optional<pba::MigrationForecast> foretold = {};  // at its begin; none: too little was known
   Duration foretold_after{0};                           // so long after that: the path had to be seen first
 };
+// A staged job before its switchover.
+inline bool is_staged(const Job& job) { return job.state != JobState::ended && job.progress.staging; }
+// A staged job whose guest no hypervisor is migrating at present.
+inline bool is_dormant(const Job& job) { return is_staged(job) && !job.progress.staging->is_active; }
 using JobPtr = std::shared_ptr<const Job>;
 
 }  // namespace dwcp::node

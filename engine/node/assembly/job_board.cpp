@@ -43,6 +43,10 @@ Result<JobPtr> JobBoard::add(Order order, migration::Policy policy, TimePoint no
   added->order = std::move(order);
   added->policy = policy;
   added->asked = now;
+  if (policy.staging && !policy.staging->is_due(now)) {
+    added->progress.staging = status_of(*policy.staging, migration::StagingState::copying, now);
+    added->progress.staging->is_active = false;
+  }
   jobs_.emplace(added->id, added);
   tell(*added);
   return JobPtr(added);
@@ -89,6 +93,7 @@ void JobBoard::tune(JobId id, const migration::Tuning& tuning) {
   Job& tuned = job(id);
   if (tuning.bandwidth_max) tuned.policy.bandwidth_max = *tuning.bandwidth_max;
   if (tuning.downtime_max) tuned.policy.downtime_max = *tuning.downtime_max;
+  if (tuning.switchover_at && tuned.policy.staging) tuned.policy.staging->switchover_at = tuning.switchover_at;
   if (tuning.post_copy) tuned.policy.post_copy_on_demand = false;
   tell(tuned);
 }
@@ -149,6 +154,15 @@ std::vector<JobPtr> JobBoard::all() const {
 std::size_t JobBoard::running() const {
   return static_cast<std::size_t>(
       std::ranges::count_if(jobs_, [](const auto& entry) { return entry.second->state == JobState::running; }));
+}
+
+std::size_t JobBoard::slots_taken(const Job& job) const {
+  return static_cast<std::size_t>(std::ranges::count_if(jobs_, [&](const auto& entry) {
+    const Job& other = *entry.second;
+    if (other.id == job.id || other.state != JobState::running) return false;
+    if (!is_staged(other)) return true;
+    return is_staged(job) && !is_dormant(other) && other.progress.staging->state == migration::StagingState::copying;
+  }));
 }
 
 JobBoard::Watch JobBoard::watch(std::function<void(const Job&)> observer) {

@@ -36,6 +36,8 @@ class JobBoard {
   JobPtr find(JobId id) const;             // empty: unknown or forgotten
   std::vector<JobPtr> all() const;         // by id
   std::size_t running() const;
+  // Those that use one of the slots for outgoing migrations, as `job` sees it: only staged jobs wait for staged ones.
+  std::size_t slots_taken(const Job& job) const;
 
   // `observer` is called after every change of a job, until stop_watching().
   using Watch = Quantity<struct WatchTag>;

@@ -9,6 +9,7 @@
 #include "engine/node/forecasts/forecast.hpp"
 #include "engine/node/ha/lease_relay.hpp"
 #include "engine/node/replication/service.hpp"
+#include "engine/node/staging/staged_jobs.hpp"
 #include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::node {
@@ -67,6 +68,7 @@ Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, Node
       config_(with(std::move(config), door_, neighbours_, registry_.get())),
       forecaster_(std::make_unique<Forecaster>(*this)),
       agent_(platform, hypervisor, config_.agent),
+      staged_(std::make_unique<StagedJobs>(*this)),
       changed_(platform, platform.control()),
       job_scope_(platform, platform.control()),
       agent_scope_(platform, platform.control(), [this](std::exception_ptr failure) {
@@ -79,7 +81,10 @@ Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, Node
   if (registry_) {
     replication_ = std::make_unique<ReplicationService>(*this);
     Restarts::Here here = Restarts::here(agent_, config_.agent.closed, config_.place);
-    here.is_migrating = [jobs = jobs_](const VmId& vm) { return jobs->under_way(vm) != nullptr; };
+    here.is_migrating = [jobs = jobs_](const VmId& vm) {
+      const JobPtr job = jobs->under_way(vm);
+      return job && !is_dormant(*job);
+    };
     here.is_promoting = [this](const std::string& guest) { return replication_->is_failing_over(guest); };
     registry_->restarts().know(std::move(here));
     if (!registry_->is_byzantine())
@@ -95,14 +100,21 @@ Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, Node
       registry_->accept(std::move(session), std::move(first));
     });
   }
-  agent_.on_progress([this](const migration::Progress& progress) {
-    const JobPtr job = jobs_->under_way(progress.vm);
-    if (!job || job->state != JobState::running) return;
-    if (job->cancel_asked) agent_.cancel(progress.vm);
-    jobs_->progress(job->id, progress);
-    forecaster_->look_at(*job);
-    foretell(*job, platform_.now());
-  });
+  agent_.on_progress([this](const migration::Progress& progress) { on_progress(progress); });
+}
+
+void Node::on_progress(migration::Progress progress) {
+  const JobPtr job = jobs_->under_way(progress.vm);
+  if (!job || job->state != JobState::running) return;
+  if (job->cancel_asked) agent_.cancel(progress.vm);
+  staged_->observe(*job, progress);
+  const bool changes_state =
+      is_staged(*job) && progress.staging && job->progress.staging->state != progress.staging->state;
+  jobs_->progress(job->id, progress);
+  if (changes_state) free_slot();
+  if (job->order.stage) return;  // its pace says nothing about the path
+  forecaster_->look_at(*job);
+  foretell(*job, platform_.now());
 }
 
 Node::~Node() = default;
@@ -118,6 +130,7 @@ Task<void> Node::run() {
   if (registry_) agent_scope_.spawn(run_registry());
   agent_scope_.spawn(agent_.run());
   if (replication_) agent_scope_.spawn(replication_->run());
+  job_scope_.spawn(staged_->resume());
   std::exception_ptr ended;
   try {
     while (!agent_failure_) co_await changed_.wait();
@@ -237,6 +250,8 @@ migration::Policy Node::policy_of(const Order& order) const {
   if (order.downtime_cap) policy.downtime_cap = *order.downtime_cap;
   if (order.bandwidth_max) policy.bandwidth_max = *order.bandwidth_max;
   policy.post_copy_on_demand = order.allow_post_copy;
+  if (order.stage) policy.staging = {platform_.now() + order.stage_limit.value_or(StagedJobs::default_limit)};
+  if (order.stage && order.switchover_in) policy.staging->switchover_at = platform_.now() + *order.switchover_in;
   // The node's own default, on a migration that cannot do it.
   if (policy.on_timeout == migration::OnTimeout::post_copy && order.movement != migration::Movement::post_copy)
     policy.on_timeout = migration::OnTimeout::cancel;
@@ -278,19 +293,32 @@ Task<void> Node::run_job(JobId id) {
   changed_.notify_all();
 }
 
-Task<void> Node::move(JobId id) {
-  const JobPtr job = jobs_->find(id);
-  while (jobs_->running() >= config_.outgoing_max && !job->cancel_asked) co_await changed_.wait();
+Task<migration::Report> Node::attempt(JobPtr job) {
+  while (jobs_->slots_taken(*job) >= config_.outgoing_max && !job->cancel_asked) co_await changed_.wait();
   if (job->cancel_asked) throw Error(Errc::cancelled, "the migration had not started");
-  jobs_->begin(id, platform_.now());
-  foretell(*job, job->began);
+  if (job->state == JobState::waiting) jobs_->begin(job->id, platform_.now());
+  if (const auto& staging = job->policy.staging) {
+    migration::Progress progress{.vm = job->order.vm};
+    if (!staging->is_due(platform_.now()))
+      progress.staging = migration::status_of(*staging, migration::StagingState::copying, platform_.now());
+    on_progress(std::move(progress));
+  } else {
+    foretell(*job, job->began);
+  }
 
   if (replication_) co_await replication_->yield_to_migration(job->order.uuid);
   migration::Request request = co_await request_for(job->order);
   request.policy = job->policy;
-  migration::Report report = co_await agent_.migrate(std::move(request));
+  co_return co_await agent_.migrate(std::move(request));
+}
+
+Task<void> Node::move(JobId id) {
+  const JobPtr job = jobs_->find(id);
+  StagedJobs::Attempt once = [this, job] { return attempt(job); };
+  Task<migration::Report> run = job->order.stage ? staged_->run(job, std::move(once)) : attempt(job);
+  migration::Report report = co_await std::move(run);
   jobs_->end(id, std::move(report), platform_.now());
-  forecaster_->learn(*job);
+  if (!job->order.stage) forecaster_->learn(*job);
 }
 
 void Node::foretell(const Job& job, TimePoint now) {
@@ -313,6 +341,7 @@ void Node::cancel(const VmId& vm) {
     throw Error(Errc::ownership_conflict,
                 in_quotes(vm) + " is being handed over to '" + job->order.to + "': too late to cancel");
   jobs_->ask_cancel(job->id);
+  staged_->wake();
   changed_.notify_all();
 }
 
@@ -354,7 +383,7 @@ Task<migration::Request> Node::request_for(const Order& order) {
   }
 
   request.movement = order.movement;
-  request.encoding = order.encoding;
+  request.encoding = order.stage ? migration::Encoding::engine : order.encoding;
   request.copy_disks = order.copy_disks;
   request.disks = order.disks;
   request.mode = order.mode;
@@ -383,7 +412,7 @@ void Node::tune(const VmId& vm, const migration::Tuning& tuning) {
   if (tuning.post_copy && job->order.movement != migration::Movement::post_copy)
     throw Error(Errc::refused, "QEMU must be prepared for post-copy; cancel the migration of " + in_quotes(vm) +
                                    " and start it with --allow-post-copy");
-  if (job->state == JobState::running) agent_.tune(vm, tuning);
+  if (job->state == JobState::running && !is_dormant(*job)) agent_.tune(vm, tuning);
   jobs_->tune(job->id, tuning);
   platform_.record("node.job_tuned", {{"vm", vm.text},
                                       {"bandwidth_max_bps", job->policy.bandwidth_max},

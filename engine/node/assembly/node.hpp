@@ -17,6 +17,7 @@ class Forecaster;
 class Registry;
 class ReplicationService;
 class RevocationList;
+class StagedJobs;
 
 struct GuestStatus {
   VmId vm;
@@ -85,6 +86,10 @@ class Node {
   void cancel(const VmId& vm);
   // Changes a queued or running migration. Throws Error: not_found, refused, ownership_conflict.
   void tune(const VmId& vm, const migration::Tuning& tuning);
+  StagedJobs& staged() { return *staged_; }
+  bool is_ending() const { return ending_; }
+  // A job has stopped using its slot, or no longer needs one.
+  void free_slot() { changed_.notify_all(); }
   // The guest of `order`. Throws Error unless its state allows the migration.
   Task<migration::GuestInfo> movable_guest(const Order& order);
   // Runs the checks of both hosts.
@@ -125,6 +130,8 @@ class Node {
   void foretell(const Job& job, TimePoint now);
   Task<void> run_job(JobId id);
   Task<void> move(JobId id);
+  Task<migration::Report> attempt(JobPtr job);
+  void on_progress(migration::Progress progress);
   Task<migration::Request> request_for(const Order& order);
   Task<void> run_registry();
   bool is_decided(const VmId& vm) const;
@@ -144,7 +151,8 @@ class Node {
   const std::unique_ptr<Forecaster> forecaster_;
   migration::Agent agent_;
   std::unique_ptr<ReplicationService> replication_;  // null without a registry
-  platform::Event changed_;                          // a place became free, a waiting job is unwanted, the agent failed
+  const std::unique_ptr<StagedJobs> staged_;
+  platform::Event changed_;  // a place became free, a waiting job is unwanted, the agent failed
   std::exception_ptr agent_failure_;
   bool ending_ = false;
   platform::Scope job_scope_, agent_scope_;  // last: they end first

@@ -50,6 +50,22 @@ std::string_view name_of(migration::GuestState state) {
   return "absent";
 }
 
+OrderedJson staging_json(const std::optional<migration::StagingStatus>& staging) {
+  if (!staging) return {};
+  const auto& in = staging->switchover_in;
+  return {{"state", name_of(staging->state)},
+          {"switchover_in_s", in ? OrderedJson(to_seconds(*in)) : OrderedJson()},
+          {"expires_in_s", in ? OrderedJson() : OrderedJson(to_seconds(staging->expires_in))},
+          {"warning", staging->warning}};
+}
+
+OrderedJson staging_json(const std::optional<migration::StagingTotals>& totals) {
+  if (!totals) return {};
+  return {{"first_pass_s", to_seconds(totals->first_pass)},
+          {"bytes_wire", totals->wire.value},
+          {"switchover_s", to_seconds(totals->switchover)}};
+}
+
 OrderedJson progress_json(const migration::Progress& p) {
   return {{"phase", name_of(p.phase)},
           {"round", p.round},
@@ -64,7 +80,8 @@ OrderedJson progress_json(const migration::Progress& p) {
           {"eta_s", p.eta > Duration(0) ? OrderedJson(to_seconds(p.eta)) : OrderedJson()},
           {"throttle_percent", p.throttle_percent},
           {"silent_for_s", to_seconds(p.silent_for)},
-          {"note", p.note}};
+          {"note", p.note},
+          {"staging", staging_json(p.staging)}};
 }
 
 OrderedJson classes_json(const hde::ClassStats& stats) {
@@ -132,7 +149,8 @@ OrderedJson report_json(const Job& job, const std::string& node) {
            {{"downtime_s", to_seconds(r.downtime_predicted)},
             {"downtime_max_s", to_seconds(job.policy.downtime_max)},
             {"before", before_json(job)}}},
-          {"classes", classes_json(r.classes)}};
+          {"classes", classes_json(r.classes)},
+          {"staging", staging_json(r.staged)}};
 }
 
 OrderedJson job_json(const Job& job, const std::string& node, TimePoint now) {

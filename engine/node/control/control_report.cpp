@@ -7,6 +7,7 @@ namespace dwcp::node {
 std::optional<PastMove> past_move_in(const ClusterMigration& migration) {
   const auto json = nlohmann::json::parse(migration.report, nullptr, false);
   if (!json.is_object() || !json.contains("classes") || !json["classes"].is_object()) return {};
+  if (json.contains("staging") && json["staging"].is_object()) return {};  // hours of rewritten pages are not typical
   hde::ClassStats classes;
   for (std::size_t i = 0; i < hde::page_class_count; ++i) {
     const auto page_class = static_cast<hde::PageClass>(i);
@@ -28,6 +29,12 @@ std::optional<PastMove> past_move_in(const ClusterMigration& migration) {
   shown->uuid = migration.uuid;
   shown->ended_at = migration.ended_at;
   return shown;
+}
+
+std::string staging_of(const ClusterMigration& migration) {
+  const auto json = nlohmann::json::parse(migration.progress, nullptr, false);
+  const nlohmann::json::json_pointer state("/staging/state");
+  return json.is_object() && json.contains(state) && json[state].is_string() ? json[state].get<std::string>() : "";
 }
 
 MoveLeft left_of(const ClusterMigration& migration) {

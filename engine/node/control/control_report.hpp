@@ -16,5 +16,7 @@ struct MoveLeft {
   Bytes sent{0};                      // on the wire
 };
 MoveLeft left_of(const ClusterMigration& migration);
+// The name of its migration::StagingState; empty unless it runs and awaits its switchover.
+std::string staging_of(const ClusterMigration& migration);
 
 }  // namespace dwcp::node

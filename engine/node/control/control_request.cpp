@@ -131,6 +131,18 @@ std::optional<mode::Mode> path_mode(Fields& fields) {
   return named;
 }
 
+void read_staging(Fields& fields, Order& order) {
+  order.stage = fields.flag("stage");
+  order.stage_limit = fields.seconds("stage_limit_s");
+  order.switchover_in = fields.seconds("switchover_in_s");
+  if (order.stage_limit == Duration(0)) object_to("stage_limit_s", 0, "more than 0");
+  if (!order.stage && (order.stage_limit || order.switchover_in))
+    throw Error(Errc::bad_value, "'stage_limit_s' and 'switchover_in_s' need 'stage'");
+  if (order.stage && (order.movement != migration::Movement::pre_copy || order.allow_post_copy ||
+                      order.on_timeout == migration::OnTimeout::post_copy))
+    object_to("stage", true, "it without 'carry' and post-copy");
+}
+
 void read_options(Fields& fields, Order& order) {
   if (fields.flag("post_copy")) order.movement = migration::Movement::post_copy;
   if (fields.flag("carry")) order.movement = migration::Movement::carried;
@@ -158,6 +170,7 @@ void read_options(Fields& fields, Order& order) {
   if (order.allow_post_copy &&
       (order.movement == migration::Movement::carried || order.encoding == migration::Encoding::engine))
     object_to("allow_post_copy", true, "it without 'carry' and 'encode'");
+  read_staging(fields, order);
   order.offline = fields.flag("offline");
   order.map = fields.names("map");
   static_cast<void>(migration::NameMap(order.map));  // throws
@@ -269,6 +282,9 @@ std::string order_text(const Order& order) {
   say("allow_post_copy", order.allow_post_copy);
   say("offline", order.offline);
   say("map", order.map);
+  say("stage", order.stage);
+  if (order.stage_limit) json["stage_limit_s"] = to_seconds(*order.stage_limit);
+  if (order.switchover_in) json["switchover_in_s"] = to_seconds(*order.switchover_in);
   if (order.mode) json["mode"] = mode::name_of(*order.mode);
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
@@ -283,6 +299,15 @@ Result<Order> parse_order(std::string_view text) {
   } catch (const Error& error) {
     return Failure(error.code(), error.detail());
   }
+}
+
+Duration parse_switchover(std::string_view text) {
+  const Json json = text.empty() ? Json::object() : Json::parse(text, nullptr, false);
+  if (!json.is_object()) throw Error(Errc::bad_value, "expected a JSON object");
+  Fields fields(json);
+  const Duration delay = fields.seconds("in_s").value_or(Duration(0));
+  fields.expect_no_other();
+  return delay;
 }
 
 migration::Tuning parse_tuning(std::string_view text) {

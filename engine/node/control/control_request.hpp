@@ -41,6 +41,8 @@ Result<Order> parse_order(std::string_view text);
 // The same order as a text that another agent reads.
 std::string order_text(const Order& order);
 
+// The delay in the body of a switchover request. Throws Error(bad_value).
+Duration parse_switchover(std::string_view text);
 // The body of POST /v1/migrations/{id}/tune. Throws Error(bad_value).
 migration::Tuning parse_tuning(std::string_view text);
 

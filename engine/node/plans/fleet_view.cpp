@@ -4,6 +4,7 @@
 #include <unordered_map>
 
 #include "engine/itp/rule_words.hpp"
+#include "engine/node/control/control_report.hpp"
 #include "engine/node/view/edge_hosts.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/pba/load_forecast.hpp"
@@ -65,7 +66,7 @@ struct Ways {
       };
       if (from_edge && std::ranges::none_of(*cluster.guests, is_its_guest)) continue;
       by_guest[migration.uuid.empty() ? migration.guest : migration.uuid] = {
-          migration.to, from_edge || migration.state == JobState::running};
+          migration.to, from_edge || (migration.state == JobState::running && staging_of(migration) != "deferred")};
     }
   }
 
@@ -141,6 +142,8 @@ FleetView fleet_view(const ClusterState& cluster, const GuestRules& rules, const
       one.replica = hosts.at(copy->to);
       one.replica_seeded = copy->replica.point_count > 0;
     }
+    for (const std::string& host : guest.indexed_on)
+      if (hosts.contains(host)) one.indexed_on.push_back(hosts.at(host));
     if (const auto way = ways.by_guest.find(guest.uuid); way != ways.by_guest.end()) {
       one.may_move = false;
       const auto to = hosts.find(way->second.to);

@@ -5,7 +5,8 @@
 namespace dwcp::node {
 namespace {
 
-constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2, plan_layout_consolidate = 3, plan_layout_cost = 4;
+constexpr std::uint8_t plan_layout = 1, plan_layout_with_options = 2, plan_layout_consolidate = 3, plan_layout_cost = 4,
+                       plan_layout_staged = 5;
 
 std::string key_of_plan(unsigned number) { return "plans/" + std::to_string(number); }
 
@@ -56,10 +57,13 @@ Result<ByteVector> write(const KeptPlan& plan) {
   const bool has_options = plan.wish.options != PlanOptions();
   std::uint8_t layout = plan.wish.options.consolidate ? plan_layout_consolidate : plan_layout_with_options;
   if (plan.wish.options.minimize_cost) layout = plan_layout_cost;
+  if (plan.staged) layout = plan_layout_staged;
   writer.put(has_options ? layout : plan_layout).put(static_cast<std::uint8_t>(plan.wish.what));
   for (const std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
     writer.put_text(*text);
   if (has_options) put_options(writer, plan.wish.options);
+  if (has_options && plan.staged)
+    writer.put(plan.wish.options.consolidate).put(plan.wish.options.minimize_cost).put_text(plan.switchover_at);
   if (writer.size() > acp::value_size_max)
     return Failure(Errc::bad_value, "plan '" + plan.id + "' has names of " + std::to_string(writer.size()) +
                                         " bytes; the registry's limit is " + std::to_string(acp::value_size_max));
@@ -69,7 +73,7 @@ Result<ByteVector> write(const KeptPlan& plan) {
 Result<KeptPlan> parse_plan(ByteSpan bytes) {
   FieldReader reader(bytes);
   const auto layout = reader.get<std::uint8_t>();
-  if (layout < plan_layout || layout > plan_layout_cost) return bad_plan("has a newer version");
+  if (layout < plan_layout || layout > plan_layout_staged) return bad_plan("has a newer version");
   KeptPlan plan;
   const auto what = reader.get<std::uint8_t>();
   for (std::string* text : {&plan.wish.name, &plan.id, &plan.host, &plan.by, &plan.asked_by, &plan.asked_at})
@@ -77,6 +81,12 @@ Result<KeptPlan> parse_plan(ByteSpan bytes) {
   if (layout != plan_layout) plan.wish.options = get_options(reader);
   plan.wish.options.consolidate = layout == plan_layout_consolidate;
   plan.wish.options.minimize_cost = layout == plan_layout_cost;
+  plan.staged = layout == plan_layout_staged;
+  if (plan.staged) {
+    plan.wish.options.consolidate = reader.get<std::uint8_t>() != 0;
+    plan.wish.options.minimize_cost = reader.get<std::uint8_t>() != 0;
+    plan.switchover_at = reader.get_text();
+  }
   if (!reader.ok() || !reader.at_end() || plan.id.empty() || plan.host.empty() ||
       what > static_cast<std::uint8_t>(layout == plan_layout ? PlanWish::What::cluster : PlanWish::What::hosts))
     return bad_plan("cannot be read");

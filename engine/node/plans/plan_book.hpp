@@ -6,6 +6,7 @@
 //   Layout 2, for plans with options, adds the lists hosts, to and first (u32 count, texts), at_once u32,
 //   at_once_per_host u32 and the text migration. An agent that knows only layout 1 does not resume such a plan.
 //   Layout 3 has the same fields and marks a consolidation, which older agents must not resume as a rebalancing.
+//   Layout 5, for staged plans, adds to layout 2: consolidate u8, minimize_cost u8 and the text switchover_at.
 #pragma once
 
 #include <optional>
@@ -22,6 +23,8 @@ struct KeptPlan {
   std::string host;  // whose agent carries it out
   PlanWish wish;
   std::string by = {}, asked_by = {}, asked_at = {};  // as Plan has them
+  bool staged = false;
+  std::string switchover_at = {};
   friend bool operator==(const KeptPlan&, const KeptPlan&) = default;
 };
 

@@ -18,7 +18,8 @@ constexpr int pace_changes_by = 2;  // when one beside it begins or ends
 Turns Plans::turns(const PlanOptions& options) const {
   return {.outgoing_max = options.at_once_per_host > 0 ? options.at_once_per_host : node_.config().outgoing_max,
           .incoming_max = node_.config().agent.incoming_max,
-          .total_max = options.at_once};
+          .total_max = options.at_once,
+          .first = options.first};
 }
 
 Plans::Within Plans::left(const Plan& plan) const {
@@ -46,7 +47,7 @@ Task<Foretold> Plans::foretell_rest(std::string migration) {
 
 Task<Foretold> Plans::foretell_move(PlannedMove move, const PlanOptions& options, Look look, unsigned beside) {
   if (move.state == MoveState::running) co_return co_await foretell_rest(move.migration);
-  Order order = order_for(move, options);
+  Order order = without_staging(order_for(move, options));
   Foretold said;
   try {
     co_return co_await cluster_.forecast(move.from, std::move(order), look, beside);

@@ -36,14 +36,17 @@ bool must_watch(const Neighbours& neighbours, const std::vector<std::string>& na
 
 }  // namespace
 
+KeptPlan Plans::record_of(const Plan& plan) const {
+  return {kept_id(plan), plan.host,     wishes_.at(plan.id), plan.by,
+          plan.asked_by, plan.asked_at, plan.staged,         plan.switchover_at};
+}
+
 // One guest's way is its host's own matter, and goes on without a plan.
 bool Plans::can_keep(const Plan& plan) const {
   // Explicit moves cannot be planned again, and long lists of names may not fit into the registry.
   const PlanWish& wish = wishes_.at(plan.id);
   if (wish.what == PlanWish::What::moves) return false;
-  if (wish.options != PlanOptions() &&
-      !write(KeptPlan{plan.id, plan.host, wish, plan.by, plan.asked_by, plan.asked_at}))
-    return false;
+  if (wish.options != PlanOptions() && !write(record_of(plan))) return false;
   return plan.kind != PlanKind::place && node_.has_registry() && node_.registry().status().part != acp::Part::none;
 }
 
@@ -51,7 +54,7 @@ Task<void> Plans::keep(PlanPtr plan) {
   Registry& registry = node_.registry();
   // Whoever sees the record looks for a plan like that.
   change(plan->id, [](Plan& its) { its.outlives = true; });
-  const KeptPlan kept{plan->id, plan->host, wishes_.at(plan->id), plan->by, plan->asked_by, plan->asked_at};
+  const KeptPlan kept = record_of(*plan);
   // Plans that start together compete for the same free slot; one wins each round.
   for (unsigned round = 1;; ++round) {
     co_await registry.refresh();
@@ -158,6 +161,7 @@ Task<void> Plans::go_on(KeptPlan plan) {
   made->asked_by = plan.asked_by;
   made->asked_at = plan.asked_at;
   made->by = plan.by;
+  made->switchover_at = plan.switchover_at;
   made->instead_of = plan.id;
   made->outlives = true;
   co_await foretell(made, plan.wish.options);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/node/control/control_reply.hpp"
+#include "engine/node/control/control_report.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/platform/deadline.hpp"
@@ -95,6 +96,8 @@ Task<Plans::Arrival> Plans::try_move(RunPtr run, std::string guest) {
   const PlanPtr plan = find(run->id);
   const PlannedMove move = move_of(*run, guest);
   Order order = order_for(move, wishes_.at(run->id).options);
+  if (order.stage) order.switchover_in = until_switchover(*run, guest);
+  if (order.switchover_in == Duration(0)) order = without_staging(std::move(order));
   order.asked_by = plan->asked_by;
   if (tracing_) order.traceparent = tracing_->traceparent(*plan);
   if (const Within deadline = left(*plan)) order.within = deadline;
@@ -121,6 +124,7 @@ Task<Plans::Arrival> Plans::try_move(RunPtr run, std::string guest) {
 void Plans::end_move(const Run& run, const std::string& guest, MoveState state, std::string reason) {
   change_move(run, guest, [&](PlannedMove& its) {
     its.state = state;
+    its.staging.clear();
     its.reason = std::move(reason);
     its.took = node_.platform().now() - run.began;
   });
@@ -150,10 +154,50 @@ Task<Plans::Arrival> Plans::follow(RunPtr run, std::string guest) {
   co_return is_settled&& never_left(ended.report) ? Arrival::elsewhere_maybe : Arrival::stays;
 }
 
+std::optional<Duration> Plans::until_switchover(const Run& run, const std::string& guest) const {
+  const auto at = switchover_time(*find(run.id), move_of(run, guest), run.ranks);
+  if (!at) return std::nullopt;
+  constexpr std::chrono::milliseconds delay_max = std::chrono::weeks(1);
+  return std::clamp(*at - cluster_.time_of_day(), std::chrono::milliseconds(0), delay_max);
+}
+
+Task<void> Plans::pass_on_switchover(RunPtr run, std::string guest, std::optional<CalendarTime>& passed_on) {
+  const PlanPtr plan = find(run->id);
+  const PlannedMove move = move_of(*run, guest);
+  const auto at = switchover_time(*plan, move, run->ranks);
+  if (at == passed_on || plan->state != PlanState::running) co_return;
+  try {
+    co_await cluster_.switch_over(move.migration, *until_switchover(*run, guest), plan->asked_by);
+    passed_on = at;
+  } catch (const Error& error) {
+    if (error.code() == Errc::refused) passed_on = at;  // it is not staged; other errors are retried
+  }
+}
+
+// After a restart, the source's agent stages the guest again under a new ID.
+void Plans::follow_staging(const Run& run, const std::string& guest, const ClusterState& state) {
+  const PlannedMove move = move_of(run, guest);
+  const auto found = std::ranges::find_if(*state.migrations, [&](const ClusterMigration& one) {
+    return one.uuid == move.uuid && one.from == move.from && one.to == move.to && one.state != JobState::ended;
+  });
+  if (found == state.migrations->end()) return;
+  const std::string staging = staging_of(*found);
+  if (found->id == move.migration && staging == move.staging) return;
+  change_move(run, guest, [&](PlannedMove& its) {
+    its.migration = found->id;
+    its.staging = staging;
+  });
+  changed_.notify_all();
+}
+
 Task<ClusterMigration> Plans::until_ended(RunPtr run, std::string guest) {
-  const std::string migration = move_of(*run, guest).migration, host = host_in(migration);
+  std::string migration = move_of(*run, guest).migration;
+  const std::string host = host_in(migration);
+  const bool staged = find(run->id)->staged;
   TimePoint told = node_.platform().now();
+  std::optional<CalendarTime> switchover;
   for (bool called_off = false;;) {
+    if (staged) co_await pass_on_switchover(run, guest, switchover);
     if (!called_off && (find(run->id)->state == PlanState::cancelled || run->turned.contains(guest))) {
       called_off = true;
       try {
@@ -169,6 +213,12 @@ Task<ClusterMigration> Plans::until_ended(RunPtr run, std::string guest) {
       state = co_await cluster_.here();
     else
       state = co_await cluster_.whole();
+    if (staged) follow_staging(*run, guest, *state);
+    if (std::string id = move_of(*run, guest).migration; id != migration) {
+      migration = std::move(id);
+      switchover.reset();
+      called_off = false;
+    }
     const auto found = std::ranges::find(*state->migrations, migration, &ClusterMigration::id);
     const bool is_there = found != state->migrations->end();
     if (is_there && found->state == JobState::ended) co_return *found;

@@ -88,6 +88,13 @@ Order order_for(const PlannedMove& move, const PlanOptions& options) {
   return order;
 }
 
+Order without_staging(Order order) {
+  order.stage = false;
+  order.stage_limit.reset();
+  order.switchover_in.reset();
+  return order;
+}
+
 ClusterState with_offline_guests(ClusterState cluster, const PlanOptions& options,
                                  const std::vector<std::string>& hosts) {
   if (!order_for({}, options).offline) return cluster;

@@ -21,6 +21,9 @@ Plan plan_given_moves(const ClusterState& cluster, const PlanWish& wish);
 // The request that carries out `move`.
 Order order_for(const PlannedMove& move, const PlanOptions& options);
 
+// The same request as an ordinary migration.
+Order without_staging(Order order);
+
 // With the option `offline`, the shut-off guests of `hosts` are planned like paused ones that need no memory.
 ClusterState with_offline_guests(ClusterState cluster, const PlanOptions& options,
                                  const std::vector<std::string>& hosts);

@@ -22,20 +22,9 @@ class Waiting {
   bool is_over() const { return by_wave_.empty(); }
   // Those that begin now, and are then among `going`.
   std::vector<std::size_t> begin(std::set<std::size_t>& going) {
-    std::vector<std::size_t> begun;
     while (!by_wave_.empty() && by_wave_.begin()->second.empty() && going.empty()) by_wave_.erase(by_wave_.begin());
-    if (by_wave_.empty()) return begun;
-    std::set<std::size_t>& wave = by_wave_.begin()->second;
-    for (auto next = wave.begin(); next != wave.end();) {
-      if (!has_turn(plan_, plan_.moves[*next], going, turns_)) {
-        ++next;
-        continue;
-      }
-      going.insert(*next);
-      begun.push_back(*next);
-      next = wave.erase(next);
-    }
-    return begun;
+    if (by_wave_.empty()) return {};
+    return take_turns(plan_, by_wave_.begin()->second, going, turns_);
   }
 
  private:

@@ -12,10 +12,14 @@ namespace dwcp::node {
 // How many guests one host gives away at once, and takes; more wait for their turn.
 struct Turns {
   unsigned outgoing_max = 4, incoming_max = 8;
-  unsigned total_max = 0;  // of the whole plan; 0: no limit
+  unsigned total_max = 0;               // of the whole plan; 0: no limit
+  std::vector<std::string> first = {};  // PlanOptions::first
 };
 // `going`: moves that are under way, by their number in the plan.
 bool has_turn(const Plan& plan, const PlannedMove& move, const std::set<std::size_t>& going, Turns turns);
+// Moves those that start now from `waiting` to `going`, and returns them. They are spread over the hosts' ports.
+std::vector<std::size_t> take_turns(const Plan& plan, std::set<std::size_t>& waiting, std::set<std::size_t>& going,
+                                    const Turns& turns);
 
 // By move, how many others leave its host or go to where it goes meanwhile.
 std::vector<unsigned> moves_beside(const Plan& plan, Turns turns);

@@ -32,6 +32,10 @@ Task<void> Plans::carry_out(std::string id) {
 Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
   // The first moves then use current data.
   co_await cluster_.refresh();
+  if (find(run->id)->staged) {
+    const ClusterStatePtr state = co_await cluster_.whole();
+    run->ranks = switchover_ranks(*state, *find(run->id), wishes_.at(run->id).options);
+  }
   for (unsigned before = 0;;) {
     if (std::string reason = co_await why_again(run); !reason.empty()) co_await plan_again(run, std::move(reason));
     const PlanPtr plan = find(run->id);
@@ -67,7 +71,7 @@ Task<bool> Plans::include_late_arrivals(RunPtr run) {
 Task<std::string> Plans::why_again(RunPtr run) {
   PlanPtr plan = find(run->id);
   // One guest's way has its own time limit, and nothing waits for it.
-  if (plan->kind == PlanKind::place || plan->earlier.size() >= planned_again_max) co_return "";
+  if (plan->kind == PlanKind::place || plan->staged || plan->earlier.size() >= planned_again_max) co_return "";
   const PlanWish& wish = wishes_.at(run->id);
   if (wish.what == PlanWish::What::moves) co_return "";
   const TimePoint now = node_.platform().now();
@@ -97,17 +101,30 @@ void Plans::begin_moves(const RunPtr& run, unsigned wave, platform::Scope& scope
     self.changed_.notify_all();
   };
   const PlanPtr plan = find(run->id);
-  std::set<std::size_t> going;
-  for (const auto& [guest, index] : run->going) going.insert(index);
+  std::set<std::size_t> going, waiting;
+  for (const auto& [guest, index] : run->going)
+    if (needs_turn(plan->moves[index])) going.insert(index);
+  std::set<std::string_view> seen;  // a guest's later moves wait for its first
   for (std::size_t i = 0; i < plan->moves.size(); ++i) {
     const PlannedMove& move = plan->moves[i];
-    if (move.wave != wave || is_over(move) || run->going.contains(move.uuid)) continue;
-    if (!has_turn(*plan, move, going, turns(wishes_.at(run->id).options)))
-      continue;  // no place on its host's board yet
-    going.insert(i);
-    run->going[move.uuid] = i;
-    scope.spawn(go(*this, run, move.uuid));
+    if (move.wave != wave || is_over(move) || run->going.contains(move.uuid) || !seen.insert(move.uuid).second)
+      continue;
+    waiting.insert(i);
   }
+  const auto start = [&](std::size_t index) {
+    run->going[plan->moves[index].uuid] = index;
+    scope.spawn(go(*this, run, plan->moves[index].uuid));
+  };
+  // Those that a failed agent had staged use no turn.
+  for (auto next = waiting.begin(); plan->staged && next != waiting.end();) {
+    if (plan->moves[*next].state == MoveState::running) {
+      start(*next);
+      next = waiting.erase(next);
+    } else {
+      ++next;
+    }
+  }
+  std::ranges::for_each(take_turns(*plan, waiting, going, turns(wishes_.at(run->id).options)), start);
 }
 
 void Plans::ask_anew(const Plan& plan) {

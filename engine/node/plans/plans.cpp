@@ -47,6 +47,7 @@ Task<std::shared_ptr<Plan>> Plans::plan_now(PlanWish wish, bool goes_on) {
     *plan = plan_for(*state, wish, rules);
     if (goes_on) adopt_moving(*plan, *state);
     plan->cost = cost_of(*state, *plan);
+    plan->staged = order_for({}, wish.options).stage;
     if (wish.options.minimize_cost && !plan->cost && !goes_on)
       throw Error(Errc::bad_value,
                   "no host has a price; set place.price_per_hour in the configuration of rented hosts");
@@ -61,6 +62,8 @@ Task<PlanPtr> Plans::make(PlanWish wish, std::string asked_by, Within within) {
   plan->asked_by = std::move(asked_by);
   plan->asked_at = to_text(cluster_.time_of_day());
   if (within) plan->by = to_text(cluster_.time_of_day() + std::chrono::ceil<std::chrono::milliseconds>(*within));
+  if (const auto delay = order_for({}, wish.options).switchover_in)
+    plan->switchover_at = to_text(cluster_.time_of_day() + std::chrono::floor<std::chrono::milliseconds>(*delay));
   co_await foretell(plan, wish.options);
   const PlanPtr added = add(std::move(*plan));
   wishes_[added->id] = std::move(wish);
@@ -188,6 +191,21 @@ Task<void> Plans::close_hosts(std::vector<std::string> hosts, std::string asked_
     }
   }
   std::rethrow_exception(failure);
+}
+
+Task<PlanPtr> Plans::switch_over(std::string id, Duration delay) {
+  const PlanPtr plan = find(id);
+  if (!plan->staged) throw Error(Errc::refused, "plan '" + id + "' is not staged, and switches over by itself");
+  if (plan->state != PlanState::running)
+    throw Error(Errc::ownership_conflict,
+                "plan '" + id + "' is not running: it is " + std::string(name_of(plan->state)));
+  if (const auto at = calendar_time(plan->switchover_at); at && *at <= cluster_.time_of_day()) co_return plan;
+  const auto scheduled = std::make_shared<Plan>(*plan);
+  scheduled->switchover_at = to_text(cluster_.time_of_day() + std::chrono::floor<std::chrono::milliseconds>(delay));
+  if (plan->outlives) co_await keep(scheduled);
+  change(id, [&](Plan& its) { its.switchover_at = scheduled->switchover_at; });
+  changed_.notify_all();
+  co_return find(id);
 }
 
 PlanPtr Plans::cancel(const std::string& id) {

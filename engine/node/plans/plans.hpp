@@ -13,6 +13,7 @@
 #include "engine/node/plans/plan.hpp"
 #include "engine/node/plans/plan_again.hpp"
 #include "engine/node/plans/plan_book.hpp"
+#include "engine/node/plans/plan_staging.hpp"
 #include "engine/node/plans/plan_times.hpp"
 #include "engine/node/plans/rule_book.hpp"
 #include "engine/node/view/cluster.hpp"
@@ -53,6 +54,8 @@ class Plans {
   // not_found, ownership_conflict when it is not to be begun any more, and as Cluster::take_guests(). Where hosts
   // decide together it is written to their registry, and needs a majority: another agent goes on when this one dies.
   Task<PlanPtr> begin(std::string id);
+  // Schedules the switchover of a running, staged plan. Throws Error: not_found, refused, and as the registry.
+  Task<PlanPtr> switch_over(std::string id, Duration delay);
   // What moves is asked to roll back, what has arrived stays there. Throws Error as above.
   PlanPtr cancel(const std::string& id);
   // Throws Error(not_found).
@@ -90,6 +93,7 @@ class Plans {
     TimePoint looked{};  // at whether guests are sooner elsewhere
     Going going = {};
     std::set<std::string> turned = {};  // of those: who is called off, to go elsewhere
+    SwitchoverRanks ranks = {};
   };
   using RunPtr = std::shared_ptr<Run>;
 
@@ -113,10 +117,15 @@ class Plans {
   void end_move(const Run& run, const std::string& guest, MoveState state, std::string reason);
   Task<Arrival> follow(RunPtr run, std::string guest);
   Task<ClusterMigration> until_ended(RunPtr run, std::string guest);
+  // None: the plan has no switchover yet.
+  std::optional<Duration> until_switchover(const Run& run, const std::string& guest) const;
+  Task<void> pass_on_switchover(RunPtr run, std::string guest, std::optional<CalendarTime>& passed_on);
+  void follow_staging(const Run& run, const std::string& guest, const ClusterState& state);
 
   // ---- plan_heirs.cpp
   bool can_keep(const Plan& plan) const;
   Task<void> keep(PlanPtr plan);
+  KeptPlan record_of(const Plan& plan) const;
   // Whether no other agent went on with it.
   bool is_ours(const Plan& plan);
   void leave_to_heir(const std::string& id);

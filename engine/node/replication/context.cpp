@@ -62,7 +62,8 @@ bool ReplicationContext::owns(const std::string& guest) const {
 
 bool ReplicationContext::is_migrating(const VmId& vm) const {
   const JobPtr job = node.jobs()->under_way(vm);
-  return (job && job->state == JobState::running) || std::ranges::count(node.moving_in(), vm) > 0 ||
+  return (job && job->state == JobState::running && !is_dormant(*job)) ||
+         std::ranges::count(node.moving_in(), vm) > 0 ||
          std::ranges::any_of(node.agent().unsettled(),
                              [&](const migration::HandOver& over) { return over.vm == vm && over.decided; });
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/node/rollout/gate.hpp"
+#include "engine/node/rollout/staging.hpp"
 #include "engine/node/rollout/trial.hpp"
 #include "engine/node/rollout/window.hpp"
 
@@ -66,7 +67,9 @@ Task<void> wait_for_window(StepContext& context) {
 Task<void> begin_batch(StepContext& context) {
   co_await wait_for_window(context);
   const RolloutView view = co_await view_for_rollout(context.cluster);
-  std::function<Drain()> plan = [view, rollout = context.rollout] { return next_batch(view, rollout); };
+  std::function<Drain()> plan = [view, rollout = context.rollout] {
+    return next_batch(after_switchovers(view, rollout), rollout);
+  };
   const Drain drain = co_await compute_drain(context, std::move(plan));
   if (!drain.obstacle.empty()) throw Error(Errc::refused, drain.obstacle);
   RolloutEdit begin = [&](Rollout& rollout) {
@@ -81,7 +84,7 @@ Task<void> begin_batch(StepContext& context) {
 
 // Returns the moves with their outcomes.
 Task<std::vector<PlannedMove>> run_moves(StepContext& context, std::vector<PlannedMove> moves) {
-  PlanWish wish{PlanWish::What::moves, "", {.migration = context.rollout.spec.migration}};
+  PlanWish wish{PlanWish::What::moves, "", {.migration = unstaged_options(context.rollout.spec)}};
   for (const PlannedMove& move : moves) wish.options.moves.push_back({move.uuid, move.to, move.wave});
   PlanPtr plan = co_await context.plans.make(std::move(wish), context.rollout.asked_by, std::nullopt);
   context.reload();
@@ -145,6 +148,7 @@ Task<void> drain_batch(StepContext& context) {
     if (error) throw Error(Errc::refused, doctor_text(*error));
   }
   for (const std::string& host : hosts) co_await context.set_open(host, false);
+  co_await release_staged(context);
   co_await wait_for_migrations(context);
   co_await empty_batch(context);
   if (is_untouched) {
@@ -178,6 +182,7 @@ bool is_unchecked(const BatchHost& member) { return member.hook != BatchHost::Ho
 bool is_in_hook(const BatchHost& member) { return member.may_reboot(); }
 
 Task<void> await_hooks(StepContext& context) {
+  co_await stage_next_batch(context);
   const bool returned = co_await wait_for_hosts(context, is_unchecked);
   if (returned) co_await context.advance(Step::doctor);
 }
@@ -269,6 +274,14 @@ Task<void> end_stage(StepContext& context) {
   co_await context.commit(std::move(decide));
 }
 
+Task<void> end_rollout(StepContext& context) {
+  co_await release_staged(context);
+  RolloutEdit end = [](Rollout& stored) {
+    stored.enter(stored.reverts() ? Rollout::State::rolled_back : Rollout::State::completed);
+  };
+  co_await context.commit(std::move(end));
+}
+
 Task<void> continue_batch(StepContext& context) {
   const Rollout& rollout = context.rollout;
   const bool turns = rollout.reverts() && !rollout.batch_reverts;
@@ -288,9 +301,7 @@ Task<void> run_rollout_step(StepContext& context) {
   if (!rollout.batch.empty()) return continue_batch(context);
   if (!hosts_due(rollout).empty()) return begin_batch(context);
   if (!rollout.reverts() && rollout.stage < rollout.stages()) return end_stage(context);
-  return context.commit([](Rollout& stored) {
-    stored.enter(stored.reverts() ? Rollout::State::rolled_back : Rollout::State::completed);
-  });
+  return end_rollout(context);
 }
 
 }  // namespace dwcp::node

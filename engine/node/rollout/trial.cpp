@@ -74,7 +74,7 @@ class HostTrial {
   }
 
   Order order_to(const std::string& host) const {
-    Order order = order_for({}, {.migration = context_.rollout.spec.migration});
+    Order order = without_staging(order_for({}, {.migration = context_.rollout.spec.migration}));
     order.vm = VmId(guest_.uuid);
     order.to = host;
     order.asked_by = context_.rollout.asked_by;

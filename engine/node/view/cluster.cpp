@@ -238,6 +238,14 @@ Task<ClusterMigration> Cluster::cancel(std::string id, std::string asked_by) {
   co_return migration;
 }
 
+Task<ClusterMigration> Cluster::switch_over(std::string id, Duration delay, std::string asked_by) {
+  const std::string host = host_in(id);
+  if (!others_ || host == name()) co_return co_await own_.switch_over(std::move(id), delay);
+  const ClusterMigration migration = co_await others_->switch_over(host, std::move(id), delay, std::move(asked_by));
+  has_moved(host);
+  co_return migration;
+}
+
 Task<void> Cluster::take_guests(std::string host, bool yes, std::string asked_by) {
   if (host == name() && yes) co_return co_await node_.door().open();
   if (host == name()) co_return co_await node_.door().close();

@@ -47,11 +47,16 @@ class Cluster {
   Task<Foretold> forecast(std::string host, Order order, Look look, unsigned beside);
   // Asks a migration to roll back. Throws Error: not_found, ownership_conflict when it is too late.
   Task<ClusterMigration> cancel(std::string id, std::string asked_by);
+  // Schedules the switchover of a staged migration. Throws Error as StagedJobs::schedule_switchover().
+  Task<ClusterMigration> switch_over(std::string id, Duration delay, std::string asked_by);
   // Whether a host takes guests from now on, through its agent's restarts. Throws Error as it says.
   Task<void> take_guests(std::string host, bool yes, std::string asked_by);
   // As the first two, for what is on this host.
   Task<ClusterMigration> migrate_here(Order order) { return own_.migrate(std::move(order)); }
   Task<ClusterMigration> cancel_here(std::string id) { return own_.cancel(std::move(id)); }
+  Task<ClusterMigration> switch_over_here(std::string id, Duration delay) {
+    return own_.switch_over(std::move(id), delay);
+  }
   ClusterMigration tune_here(const std::string& id, const migration::Tuning& tuning) { return own_.tune(id, tuning); }
 
   // What is known of that host is old: something was asked of it.

@@ -59,6 +59,7 @@ struct ClusterGuest {
   std::string tie = {};                                 // why it could not, at present; empty: it could
   std::vector<std::string> duplicates = {};             // hosts with a second copy, running or quarantined
   std::optional<pba::Range<double>> cpu_forecast = {};  // busy CPUs; none: not measured
+  std::vector<std::string> indexed_on = {};             // hosts with an index of its shared disks
   friend bool operator==(const ClusterGuest&, const ClusterGuest&) = default;
 };
 
@@ -140,6 +141,7 @@ struct PlannedMove {
   std::optional<Fits> arrives = {};   // by the plan's deadline, if it has one; none: not known
   std::string doubt = {};             // why it does not surely arrive, or what is not known; what would help
   std::optional<Duration> took = {};  // from the plan's beginning until it was over
+  std::string staging = {};           // as staging_of() of its migration
   friend bool operator==(const PlannedMove&, const PlannedMove&) = default;
 };
 
@@ -195,6 +197,8 @@ struct Plan {
   std::vector<std::string> idle_hosts = {};  // that a consolidation leaves without active guests
   std::string summary = {};                  // of a rebalancing: its effect, and the load that it assumed
   std::optional<PlanCost> cost = {};         // as first planned; none: no host has a price
+  bool staged = false;
+  std::string switchover_at = {};  // empty: not scheduled
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 // Lists are shared, and never change: one that is the same object says the same.

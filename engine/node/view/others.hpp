@@ -32,6 +32,10 @@ class Others {
     throw Error(Errc::refused, "host '" + host + "' cannot be " + (yes ? "released" : "put in maintenance mode") +
                                    " from here" + (asked_by.empty() ? "" : " by " + asked_by));
   }
+  virtual Task<ClusterMigration> switch_over(std::string host, std::string /*id*/, Duration /*delay*/,
+                                             std::string /*asked_by*/) {
+    throw Error(Errc::refused, "host '" + host + "' cannot be asked for a switchover from here");
+  }
   // Appends the edge hosts. They report by themselves, and are not among names().
   virtual void add_edge_parts(std::vector<HostPart>& /*parts*/) {}
 };

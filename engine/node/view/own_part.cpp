@@ -6,6 +6,7 @@
 #include "engine/base/hex.hpp"
 #include "engine/node/assembly/registry.hpp"
 #include "engine/node/control/control_reply.hpp"
+#include "engine/node/staging/staged_jobs.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {
@@ -166,6 +167,7 @@ std::vector<ClusterGuest> OwnPart::guests_of(const Status& status) const {
                       .state = Running::off});
   for (ClusterGuest& guest : guests) {
     note_protection(guest);
+    guest.indexed_on = node_.agent().indexed_on(VmId(guest.name));
     guest.cpu_forecast = loads_.forecast(guest.uuid, guest.vcpus);
   }
   std::ranges::sort(guests, {}, &ClusterGuest::name);
@@ -252,6 +254,12 @@ ClusterMigration OwnPart::tune(const std::string& id, const migration::Tuning& t
   const JobPtr job = open_job(id);
   node_.tune(job->order.vm, tuning);
   return migration_of(*job);
+}
+
+Task<ClusterMigration> OwnPart::switch_over(std::string id, Duration delay) {
+  const JobPtr job = open_job(id);
+  co_await node_.staged().schedule_switchover(job->order.vm, delay);
+  co_return migration_of(*job);
 }
 
 Task<ClusterMigration> OwnPart::cancel(std::string id) {

@@ -13,17 +13,17 @@ class Stage:
     """`with Stage(...) as stage`: both hosts up, agents ready, guest filled and running on host A."""
 
     def __init__(self, link=None, load=None, memory=256, disk=None, settings="", congestion=None, cpu="qemu64",
-                 installed=False, programs=None, agent="", libvirt=None):
+                 installed=False, programs=None, agent="", libvirt=None, limit=1800):
         self.link = link or Veth()
         self.load = load or Load(fill=128, dirty=20, working_set=16)
         self.memory, self.disk, self.settings, self.cpu = memory, disk, settings, cpu
         self.congestion, self.installed, self.programs, self.agent = congestion, installed, programs, agent
-        self.libvirt = libvirt
+        self.libvirt, self.limit = libvirt, limit
 
     def __enter__(self):
         with contextlib.ExitStack() as stack:
             options = {"congestion": self.congestion} if self.congestion else {}
-            self.lab = stack.enter_context(Lab(self.link, libvirt=self.libvirt, **options))
+            self.lab = stack.enter_context(Lab(self.link, libvirt=self.libvirt, limit=self.limit, **options))
             self.agents = stack.enter_context(Agents(self.lab, self.settings, self.programs, LANES))
             self.guest = Guest(self.lab, memory=self.memory, load=self.load, disk=self.disk, cpu=self.cpu,
                                installed=self.installed, agent=self.agent)

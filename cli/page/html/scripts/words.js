@@ -22,6 +22,7 @@
     const p = move.progress || {};
     if (move.cancel_asked) return 'cancelling';
     if (move.state === 'waiting') return 'queued';
+    if (p.staging) return p.staging.state === 'copying' ? 'staging' : `staged: ${p.staging.state.replace('_', ' ')}`;
     if (p.phase === 'copying') return `round ${p.round}`;
     if (p.phase === 'switching_over') return 'paused for switchover';
     if (p.phase === 'fetching') return 'post-copy, fetching pages';

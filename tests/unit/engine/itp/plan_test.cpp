@@ -42,6 +42,14 @@ Fleet with_an_empty_host() {
                   {guest_on(0, "a"), guest_on(0, "b"), guest_on(0, "c"), guest_on(0, "d")});
 }
 
+TEST(FleetPlan, PrefersAHostThatHasIndexedTheGuestsDisks) {
+  Fleet fleet = fleet_of({host_in("", GiB(60), "home"), host_in("", GiB(64), "home"), host_in("", GiB(16), "home")},
+                         {guest_on(0, "a")});
+  EXPECT_EQ(empty(fleet, {0}).moves.at(0).to, 1U);
+  fleet.guests[0].indexed_on = {2};
+  EXPECT_EQ(empty(fleet, {0}).moves.at(0).to, 2U);
+}
+
 TEST(FleetPlan, PrefersTheReplicaAndKeepsSiteRedundancy) {
   Fleet fleet = fleet_of({host_in("", GiB(60), "home"), host_in("", GiB(16), "home"), host_in("", GiB(24), "backup"),
                           host_in("", GiB(32), "third"), host_in("", GiB(64), "backup")},

@@ -67,6 +67,22 @@ TEST(Convergence, DisksThatAreBehindCountAsDowntimeAndGoFirstOnceTheBulkIsOver) 
   EXPECT_NEAR(static_cast<double>(near.switchover_limit.value), 0.2 * 100e6, 1e3);
 }
 
+TEST(Convergence, AQuietGuestIsNotPausedWhileItsLastChunksAreStalled) {
+  Convergence c(Policy{.downtime_max = 300ms}, 10ms);
+  Measurement now{.time = TimePoint{},
+                  .rounds = 1,
+                  .guest_bytes_read = MiB(100),
+                  .wire_bytes_made = MiB(100),
+                  .wire_bytes_acked = MiB(98),
+                  .link = BitRate(220'000'000),
+                  .rtt_min = 30ms};
+  for (int look = 0; look < 10; ++look, now.time += 50ms) c.decide(now);
+  now.wire_bytes_acked = MiB(100) - KiB(500);  // 19 ms at the link's rate
+  EXPECT_EQ(c.decide(now).switchover_limit, Bytes(0));
+  now.wire_bytes_acked = MiB(100);
+  EXPECT_GT(c.decide(now).switchover_limit, Bytes(0));
+}
+
 TEST(DiskLag, DisksThatStandStillAreNotWaitedFor) {
   DiskLag lag;
   const TimePoint begin = TimePoint{} + 10s;

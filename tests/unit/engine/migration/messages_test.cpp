@@ -24,6 +24,7 @@ Message every_kind(std::size_t index) {
       Aborted{Epoch(7)},
       Asking{VmId("web-1"), Epoch(7)},
   };
+  if (index == all.size() + 1) return Staged{};
   return index == all.size() ? Check{std::get<Offer>(all.front())} : all.at(index);
 }
 

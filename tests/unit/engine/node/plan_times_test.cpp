@@ -38,6 +38,18 @@ Plan three() {
   return plan;
 }
 
+TEST(PlanTurns, SpreadOverThePortsUnlessAGuestGoesFirst) {
+  Plan plan;
+  plan.moves = {moving("1", "a", "x"), moving("2", "a", "y"), moving("3", "b", "x"), moving("4", "b", "y")};
+  const auto started = [&](const Turns& turns) {
+    std::set<std::size_t> waiting{0, 1, 2, 3};
+    std::set<std::size_t> going;
+    return take_turns(plan, waiting, going, turns);
+  };
+  EXPECT_THAT(started({.total_max = 2}), ElementsAre(0, 3));
+  EXPECT_THAT(started({.total_max = 2, .first = {"1", "2"}}), ElementsAre(0, 1));
+}
+
 TEST(PlanTimes, EachWaitsForItsTurnAndWavesForOneAnother) {
   Plan plan = three();
   plan.moves.push_back(moving("last", "d", "b", 2));

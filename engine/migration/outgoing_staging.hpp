@@ -1,0 +1,45 @@
+// Keeps a staged migration current until its switchover is due.
+#pragma once
+
+#include "engine/migration/outgoing_data.hpp"
+#include "engine/migration/stage_pacer.hpp"
+
+namespace dwcp::migration {
+
+class Stager {
+ public:
+  Stager(Attempt& attempt, DataPath& data) : attempt_(attempt), data_(data) {}
+
+  // These two throw if the attempt cannot stay staged.
+  void check_destination();
+  void check_guest();
+  // Called at each look while Attempt::staged. Clears that when the last drain before the switchover is over.
+  Task<void> look(const Decision& decision, const Measurement& now);
+  // For a guest that has sent too little to measure the path; 0 if it was never staged.
+  BitRate link() const { return link_; }
+  bool is_past_first_pass() const { return attempt_.staged && first_pass_ > Duration(0); }
+  // Replaces what is left now by what a switchover would find.
+  void describe(const Decision& decision, Progress& progress) const;
+  Duration look_interval() const;
+  Interruption interruption(const Failure& failure) const;
+
+ private:
+  bool is_due() const { return attempt_.request.policy.staging->is_due(attempt_.agent->platform.now()); }
+  [[noreturn]] void interrupt(Interruption why, const std::string& reason);
+  void end_first_pass();
+  void prepare_switchover(const Measurement& now, bool is_drained);
+  void tell_of_change();
+
+  Attempt& attempt_;
+  DataPath& data_;
+  StagePacer pacer_;
+  StagingState told_ = StagingState::catching_up;
+  Interruption interruption_ = Interruption::none;
+  Duration first_pass_{0};
+  BitRate link_{0};
+  TimePoint keepalive_due_{};
+  std::optional<TimePoint> last_drain_began_;
+  bool disks_lag_ = false;
+};
+
+}  // namespace dwcp::migration
