@@ -151,6 +151,18 @@ const (
 	PlannedMoveArrivesNo      PlannedMoveArrives = "no"
 )
 
+// PlannedMoveStaging is an enumeration. Newer agents may send other values.
+type PlannedMoveStaging string
+
+const (
+	PlannedMoveStagingCopying     PlannedMoveStaging = "copying"
+	PlannedMoveStagingCatchingUp  PlannedMoveStaging = "catching_up"
+	PlannedMoveStagingReady       PlannedMoveStaging = "ready"
+	PlannedMoveStagingNotReady    PlannedMoveStaging = "not_ready"
+	PlannedMoveStagingInterrupted PlannedMoveStaging = "interrupted"
+	PlannedMoveStagingDeferred    PlannedMoveStaging = "deferred"
+)
+
 // RegistryPart is an enumeration. Newer agents may send other values.
 type RegistryPart string
 
@@ -259,6 +271,18 @@ const (
 	ReportMovementPreCopy  ReportMovement = "pre-copy"
 	ReportMovementPostCopy ReportMovement = "post-copy"
 	ReportMovementCarried  ReportMovement = "carried"
+)
+
+// StagingStatusState is an enumeration. Newer agents may send other values.
+type StagingStatusState string
+
+const (
+	StagingStatusStateCopying     StagingStatusState = "copying"
+	StagingStatusStateCatchingUp  StagingStatusState = "catching_up"
+	StagingStatusStateReady       StagingStatusState = "ready"
+	StagingStatusStateNotReady    StagingStatusState = "not_ready"
+	StagingStatusStateInterrupted StagingStatusState = "interrupted"
+	StagingStatusStateDeferred    StagingStatusState = "deferred"
 )
 
 // DiskIndexState is an enumeration. Newer agents may send other values.
@@ -630,6 +654,8 @@ type Guest struct {
 	Duplicates []string `json:"duplicates"`
 	// Mean busy CPUs over the next 30 minutes; null until measured.
 	CPUForecast *Range `json:"cpu_forecast"`
+	// Hosts that had an index of its shared disks at the last dry run.
+	IndexedOn []string `json:"indexed_on"`
 }
 
 // Path: One host's measurements of its path to another.
@@ -746,6 +772,12 @@ type MigrationOrder struct {
 	AllowPostCopy *bool `json:"allow_post_copy,omitempty"`
 	// A guest that is shut off moves, too, and stays shut off.
 	Offline *bool `json:"offline,omitempty"`
+	// Copy the guest and keep the copy current, until a switchover is requested.
+	Stage *bool `json:"stage,omitempty"`
+	// With stage: cancel if no switchover is requested by then; a day by default.
+	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
+	// With stage: switch over after this time.
+	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
 	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
 	Map []string `json:"map,omitempty"`
 }
@@ -788,6 +820,10 @@ type Plan struct {
 	InsteadOf string `json:"instead_of"`
 	// Whether a rebalancing packs the guests onto few hosts.
 	Consolidate bool `json:"consolidate"`
+	// Whether the migrations wait for the plan's switchover.
+	Staged bool `json:"staged"`
+	// Null until a switchover is requested.
+	SwitchoverAt *time.Time `json:"switchover_at"`
 	// Hosts that a consolidation leaves without running or paused guests.
 	IdleHosts []string `json:"idle_hosts"`
 	// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
@@ -832,6 +868,8 @@ type PlannedMove struct {
 	Doubt string `json:"doubt"`
 	// Actual completion time from the start of the plan; null until then.
 	TookS *float64 `json:"took_s"`
+	// Null unless the migration awaits its switchover.
+	Staging PlannedMoveStaging `json:"staging"`
 }
 
 // EarlierPlan: A plan version that was replaced because a migration took longer than forecast.
@@ -962,6 +1000,12 @@ type MigrationOptions struct {
 	AllowPostCopy *bool `json:"allow_post_copy,omitempty"`
 	// A guest that is shut off moves, too, and stays shut off.
 	Offline *bool `json:"offline,omitempty"`
+	// Copy the guest and keep the copy current, until a switchover is requested.
+	Stage *bool `json:"stage,omitempty"`
+	// With stage: cancel if no switchover is requested by then; a day by default.
+	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
+	// With stage: switch over after this time.
+	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
 	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
 	Map []string `json:"map,omitempty"`
 }
@@ -1168,6 +1212,12 @@ type ForecastOptions struct {
 	AllowPostCopy *bool `json:"allow_post_copy,omitempty"`
 	// A guest that is shut off moves, too, and stays shut off.
 	Offline *bool `json:"offline,omitempty"`
+	// Copy the guest and keep the copy current, until a switchover is requested.
+	Stage *bool `json:"stage,omitempty"`
+	// With stage: cancel if no switchover is requested by then; a day by default.
+	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
+	// With stage: switch over after this time.
+	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
 	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
 	Map []string `json:"map,omitempty"`
 	// Deprecated: leave it out, and use POST to measure the path first.
@@ -1506,6 +1556,12 @@ type Tuning struct {
 	PostCopy *bool `json:"post_copy,omitempty"`
 }
 
+// SwitchoverRequest: When a staged migration or plan switches over. It replaces an earlier schedule.
+type SwitchoverRequest struct {
+	// Delay in seconds, up to 604800; 0 by default.
+	InS *float64 `json:"in_s,omitempty"`
+}
+
 // CPUBaseline: The best CPU model that all hosts can run.
 type CPUBaseline struct {
 	// Its name; empty if no host reports a CPU.
@@ -1556,6 +1612,8 @@ type Progress struct {
 	SilentForS float64 `json:"silent_for_s"`
 	// The latest decision or obstacle, for people.
 	Note string `json:"note"`
+	// Null unless the migration awaits its switchover.
+	Staging *StagingStatus `json:"staging"`
 }
 
 // Report: The result of a migration.
@@ -1614,6 +1672,30 @@ type Report struct {
 	Forecast ReportForecast `json:"forecast"`
 	// Memory by encoding.
 	Classes PageClasses `json:"classes"`
+	// Null unless a staged migration was switched over.
+	Staging *StagingTotals `json:"staging"`
+}
+
+// StagingStatus: A staged migration. Its progress has the remainder and the expected downtime.
+type StagingStatus struct {
+	// Only `ready` promises a quick switchover.
+	State StagingStatusState `json:"state"`
+	// Null if no switchover is scheduled.
+	SwitchoverInS *float64 `json:"switchover_in_s"`
+	// Until it is cancelled; null if a switchover is scheduled.
+	ExpiresInS *float64 `json:"expires_in_s"`
+	// What the guest cannot do while it is staged, for people.
+	Warning string `json:"warning"`
+}
+
+// StagingTotals: The two parts of a staged migration.
+type StagingTotals struct {
+	// Duration of the first copy; 0 if the switchover was requested before its end.
+	FirstPassS float64 `json:"first_pass_s"`
+	// Bytes sent before the switchover was due.
+	BytesWire int64 `json:"bytes_wire"`
+	// From then until the guest ran at the destination.
+	SwitchoverS float64 `json:"switchover_s"`
 }
 
 // ReportForecast: Predictions, for comparison with a migration's result.
@@ -2890,6 +2972,11 @@ func (c *Client) TuneMigration(ctx context.Context, id string, body Tuning, opti
 	return call[Migration](ctx, c, request{method: "POST", path: "/v1/migrations/" + escape(id) + "/tune", body: body}, options)
 }
 
+// SwitchOverMigration sends POST /v1/migrations/{id}/switchover. Completes a staged migration.
+func (c *Client) SwitchOverMigration(ctx context.Context, id string, body SwitchoverRequest, options ...CallOption) (*Migration, error) {
+	return call[Migration](ctx, c, request{method: "POST", path: "/v1/migrations/" + escape(id) + "/switchover", body: body}, options)
+}
+
 // GetCPUBaseline sends GET /v1/cpu-baseline. The CPU model that all hosts can run.
 func (c *Client) GetCPUBaseline(ctx context.Context, options ...CallOption) (*CPUBaseline, error) {
 	return call[CPUBaseline](ctx, c, request{method: "GET", path: "/v1/cpu-baseline"}, options)
@@ -2933,6 +3020,11 @@ func (c *Client) CancelPlan(ctx context.Context, id string, options ...CallOptio
 // RunPlan sends POST /v1/plans/{id}/run. Runs a plan; evacuated hosts enter maintenance mode.
 func (c *Client) RunPlan(ctx context.Context, id string, options ...CallOption) (*Plan, error) {
 	return call[Plan](ctx, c, request{method: "POST", path: "/v1/plans/" + escape(id) + "/run"}, options)
+}
+
+// SwitchOverPlan sends POST /v1/plans/{id}/switchover. Completes the migrations of a staged plan.
+func (c *Client) SwitchOverPlan(ctx context.Context, id string, body SwitchoverRequest, options ...CallOption) (*Plan, error) {
+	return call[Plan](ctx, c, request{method: "POST", path: "/v1/plans/" + escape(id) + "/switchover", body: body}, options)
 }
 
 // GetRollout sends GET /v1/rollout. The current or most recent rollout.

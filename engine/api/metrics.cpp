@@ -115,7 +115,13 @@ void add_running(Page& page, const node::Status& status) {
     page.add(static_cast<double>(job->progress.remaining.value), "guest=" + label(job->order.vm.text));
   page.begin("dwcp_migration_goodput_bits_per_second", "gauge", "Goodput of encoded guest memory.");
   for (const node::JobPtr& job : running)
-    page.add(static_cast<double>(job->progress.goodput.value), "guest=" + label(job->order.vm.text));
+    if (!node::is_staged(*job) || job->progress.staging->state == migration::StagingState::copying)
+      page.add(static_cast<double>(job->progress.goodput.value), "guest=" + label(job->order.vm.text));
+  page.begin("dwcp_migration_staged_ready", "gauge", "1 if a staged guest is ready for its switchover, else 0.");
+  for (const node::JobPtr& job : running)
+    if (node::is_staged(*job))
+      page.add(job->progress.staging->state == migration::StagingState::ready ? 1 : 0,
+               "guest=" + label(job->order.vm.text));
 }
 
 void add_paths(Page& page, const node::Status& status) {
@@ -226,7 +232,8 @@ Metrics::~Metrics() { jobs_->stop_watching(watch_); }
 void Metrics::add(const node::Job& ended) {
   ++outcomes_[node::outcome_of(ended)];
   if (!ended.report) return;
-  durations_.add(to_seconds(ended.report->total_time));
+  if (ended.report->staged) durations_.add(to_seconds(ended.report->staged->switchover));
+  if (!ended.order.stage) durations_.add(to_seconds(ended.report->total_time));
   if (ended.report->outcome == migration::Outcome::completed) downtimes_.add(to_seconds(ended.report->downtime));
   wire_bytes_ += ended.report->bytes_wire.value;
   guest_bytes_ += ended.report->bytes_guest.value;

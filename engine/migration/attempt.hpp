@@ -47,6 +47,7 @@ struct Attempt {
   EncodingConfig encoding;  // reduced to the available memory
   std::unique_ptr<OutgoingGuest> guest;
   Bytes memory{0};
+  GuestInfo described;
   std::string agreed;  // IncomingGuest::agreed()
   const std::shared_ptr<Watched> watched = std::make_shared<Watched>();
   std::string note;           // the last one

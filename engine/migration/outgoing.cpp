@@ -78,6 +78,7 @@ Task<void> Outgoing::begin() {
   GuestOffer guest = co_await attempt_.agent->hypervisor.describe(attempt_.request.vm, std::move(wanted));
   attempt_.setup = platform.now() - attempt_.started;
   attempt_.watched->held = guest.guest.state == GuestState::paused;
+  attempt_.described = guest.guest;
   const std::string uuid = guest.guest.uuid;
   attempt_.report.memory = attempt_.memory = guest.guest.memory;
   const Epoch highest = co_await vote_.highest_epoch(uuid);

@@ -37,7 +37,8 @@ bool is_outrun(const Agent::State& agent, const mode::Detector* path) {
 }
 
 // A gigabit line is a datacenter's, and yet fewer bytes are there sooner. Who names a mode is taken at their word.
-bool encoding_keeps_up(const Agent::State& agent, const Request& request, const mode::Detector* path) {
+bool encoding_keeps_up(const Agent::State& agent, const Request& request, const mode::Detector* path,
+                       unsigned busy_cores = 0) {
   if (request.mode || !path || path->insisted()) return false;
   const std::size_t guests =
       agent.outgoing.size() - agent.resting.size() + (agent.outgoing.contains(request.vm) ? 0 : 1);
@@ -45,8 +46,8 @@ bool encoding_keeps_up(const Agent::State& agent, const Request& request, const 
   const bool has_index =
       indexed != agent.indexed.end() && request.destination_node && indexed->second.contains(*request.destination_node);
   const BitRate per_core = has_index ? looked_up_per_core : encoded_per_core;
-  return path->rate() <
-         per_core * std::min(agent.platform.compute().cores() / std::max<std::size_t>(guests, 1), encoding_cores_max);
+  const unsigned cores = agent.platform.compute().cores() - std::min(busy_cores, agent.platform.compute().cores() - 1);
+  return path->rate() < per_core * std::min(cores / std::max<std::size_t>(guests, 1), encoding_cores_max);
 }
 
 // Of a path that was tried for a datacenter's, and is one: its mode follows a dwell time later.
@@ -73,6 +74,25 @@ std::optional<BitRate> Strategy::rate_worth_compressing() const {
   return path->rate();
 }
 
+// One thread relays all streams of a host without lanes, while hypervisors compress in threads of their own.
+bool Strategy::relay_limits() const {
+  const Agent::State& agent = *attempt_.agent;
+  return agent.platform.lane(0) == agent.platform.control() && path_is_fast() &&
+         agent.outgoing.size() - agent.resting.size() > agent.platform.compute().cores() &&
+         is_outrun(agent, agent.paths.find(attempt_.entry.partner));
+}
+
+// Since the guest was described. 0 on a host that has CPUs to spare for encoding anyway.
+Task<unsigned> Strategy::cores_of_guest() {
+  constexpr double busy_from = 0.6;
+  const GuestInfo before = attempt_.described;
+  if (!before.cpu_time || attempt_.agent->platform.compute().cores() >= before.vcpus + encoding_cores_max) co_return 0;
+  const GuestInfo now = co_await attempt_.agent->hypervisor.find(attempt_.request.vm);
+  const Duration passed = attempt_.agent->platform.now() - attempt_.started;
+  if (now.cpu_time <= before.cpu_time || passed == Duration(0)) co_return 0;
+  co_return static_cast<unsigned>(to_seconds(*now.cpu_time - *before.cpu_time) / to_seconds(passed) + 1 - busy_from);
+}
+
 Task<void> Strategy::choose() {
   check_index_memory();
   if (!may_choose() && attempt_.movement != Movement::carried) co_return;
@@ -80,8 +100,15 @@ Task<void> Strategy::choose() {
   const bool in_doubt = path_is_fast() && is_outrun(*attempt_.agent, path) && path->rate_is_least();
   if (!attempt_.request.mode && (in_doubt || !attempt_.agent->paths.mode(attempt_.entry.partner)))
     probe_filled_line_ = co_await probe_path(*attempt_.agent, *attempt_.session, attempt_.memory / probe_share);
-  const bool encoding_pays = line_limits() && encoding_keeps_up(*attempt_.agent, attempt_.request,
-                                                                attempt_.agent->paths.find(attempt_.entry.partner));
+  const auto keeps_up = [this](unsigned busy_cores) {
+    return encoding_keeps_up(*attempt_.agent, attempt_.request, attempt_.agent->paths.find(attempt_.entry.partner),
+                             busy_cores);
+  };
+  bool encoding_pays = line_limits() && keeps_up(0);
+  if (encoding_pays && path_is_fast() && may_choose()) {
+    const unsigned busy_cores = co_await cores_of_guest();
+    encoding_pays = keeps_up(busy_cores);
+  }
   if (path_is_fast() && !encoding_pays) attempt_.movement = Movement::carried;
 }
 

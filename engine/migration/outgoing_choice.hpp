@@ -14,6 +14,8 @@ class Strategy {
   bool path_is_fast() const;
   // The path's rate, if it is low enough for compression to speed up pass-through.
   std::optional<BitRate> rate_worth_compressing() const;
+  // The same if the relay is slower than compression.
+  bool relay_limits() const;
   bool may_compress() const { return may_compress_; }
   void note_compression() { compressed_ = true; }
   // Throws if a new, encoded attempt would finish sooner.
@@ -26,6 +28,7 @@ class Strategy {
  private:
   bool may_choose() const;
   bool line_limits() const;  // the measured rate is the link's, not a CPU's
+  Task<unsigned> cores_of_guest();
   void check_index_memory();
 
   Attempt& attempt_;

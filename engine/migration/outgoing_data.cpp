@@ -198,7 +198,8 @@ Task<void> DataPath::start(hde::KeptWindow window) {
     agreed.link = path->rate();
   if (attempt_.movement == Movement::carried) {
     const std::optional<BitRate> rate = strategy_.rate_worth_compressing();
-    agreed.compress = attempt_.encoding.compress && strategy_.may_compress() && rate.has_value();
+    agreed.compress =
+        attempt_.encoding.compress && strategy_.may_compress() && (rate.has_value() || strategy_.relay_limits());
     pipe_link_ = rate.value_or(path_unlimited);  // until more is known
     attempt_.pipes->set_link(pipe_link_);
   }

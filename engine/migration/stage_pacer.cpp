@@ -21,7 +21,7 @@ Duration StagePacer::cost(const Look& now) const {
 }
 
 void StagePacer::end_drain(const Look& now) {
-  drain_time_ = cost(now);
+  const Duration before = std::exchange(drain_time_, cost(now));
   remainder_ = now.read - began_->read;
   const Duration aim = std::min(drain_aim, now.downtime_max);
   if (drain_time_ <= aim / 2) rest_ = std::clamp(2 * rest_, rest_least, rest_max);
@@ -33,6 +33,9 @@ void StagePacer::end_drain(const Look& now) {
     slow_time_ = Duration(0);
     return;
   }
+  rest_ = Duration(0);
+  rest_until_ = now.time;
+  if (drain_time_ < before * 4 / 5) return;  // it is catching up
   slow_time_ += drain_time_;
   if (++slow_drains_ % slow_drains_max != 0) return;
   state_ = StagingState::not_ready;

@@ -267,7 +267,7 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
 Duration Departure::look_interval() const {
   constexpr Duration slow = std::chrono::seconds(1), near_end = std::chrono::milliseconds(20);
   if (polls_slowly_) return slow;
-  return is_gated() && has_stats_ && !in_bulk_ && !stop_.is_asked() ? near_end : look_every;
+  return is_gated() && round_ends_soon_ && !stop_.is_asked() ? near_end : look_every;
 }
 
 Task<void> Departure::watch() {

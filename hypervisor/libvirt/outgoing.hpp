@@ -125,7 +125,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Rounds rounds_;
   unsigned syncs_ = 0;  // of the dirty bitmap
   std::optional<SwitchoverGate> gate_;
-  bool awaits_device_ = false, polls_slowly_ = false;
+  bool awaits_device_ = false, polls_slowly_ = false, round_ends_soon_ = false;
   std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
   bool has_stats_ = false;
   InBulk in_bulk_ = true;

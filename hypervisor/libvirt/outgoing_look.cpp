@@ -142,7 +142,8 @@ Task<bool> Departure::look() {
   if (sight.copying) {
     downtime_set_ms_ = downtime_ms;
     has_stats_ = true;
-    in_bulk_ = sight.status.rounds == 1 && sight.status.remaining > bytes_in(bulk_ends_within, sight.rate);
+    round_ends_soon_ = sight.status.remaining <= bytes_in(bulk_ends_within, sight.rate);
+    in_bulk_ = sight.status.rounds == 1 && !round_ends_soon_;
     // A gated QEMU synchronises its bitmap thousands of times a second while nothing is dirty.
     const unsigned synced =
         sight.status.rounds - std::min(sight.status.rounds, std::exchange(syncs_, sight.status.rounds));

@@ -96,6 +96,7 @@ void read_opaque_guest(const json& report, double sent, bool has_disk, PastMigra
 
 std::string obstacle_of(const json& report, const PastMigration& migration) {
   if (text_field(report, "outcome") != "completed") return "did not complete";
+  if (field(report, "staging").is_object()) return "was staged";
   if (field(report, "direct") == true) return "used the direct path";
   if (number_field(report, "bandwidth_max_bps") > 0) return "had a bandwidth limit";
   if (field(report, "forced_stop") == true || number_field(report, "switchovers_abandoned") > 0)

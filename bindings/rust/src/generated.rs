@@ -250,6 +250,27 @@ pub enum PlannedMoveArrives {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub enum PlannedMoveStaging {
+    #[serde(rename = "copying")]
+    Copying,
+    #[serde(rename = "catching_up")]
+    CatchingUp,
+    #[serde(rename = "ready")]
+    Ready,
+    #[serde(rename = "not_ready")]
+    NotReady,
+    #[serde(rename = "interrupted")]
+    Interrupted,
+    #[serde(rename = "deferred")]
+    Deferred,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum RegistryPart {
     #[serde(rename = "none")]
     None,
@@ -426,6 +447,27 @@ pub enum ReportMovement {
     PostCopy,
     #[serde(rename = "carried")]
     Carried,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum StagingStatusState {
+    #[serde(rename = "copying")]
+    Copying,
+    #[serde(rename = "catching_up")]
+    CatchingUp,
+    #[serde(rename = "ready")]
+    Ready,
+    #[serde(rename = "not_ready")]
+    NotReady,
+    #[serde(rename = "interrupted")]
+    Interrupted,
+    #[serde(rename = "deferred")]
+    Deferred,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -967,6 +1009,8 @@ pub struct Guest {
     pub duplicates: Vec<String>,
     /// Mean busy CPUs over the next 30 minutes; null until measured.
     pub cpu_forecast: Option<Range>,
+    /// Hosts that had an index of its shared disks at the last dry run.
+    pub indexed_on: Vec<String>,
 }
 
 /// One host's measurements of its path to another.
@@ -1113,6 +1157,15 @@ pub struct MigrationOrder {
     /// A guest that is shut off moves, too, and stays shut off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub offline: Option<bool>,
+    /// Copy the guest and keep the copy current, until a switchover is requested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage: Option<bool>,
+    /// With stage: cancel if no switchover is requested by then; a day by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage_limit_s: Option<f64>,
+    /// With stage: switch over after this time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_in_s: Option<f64>,
     /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<String>>,
@@ -1158,6 +1211,10 @@ pub struct Plan {
     pub instead_of: Option<String>,
     /// Whether a rebalancing packs the guests onto few hosts.
     pub consolidate: bool,
+    /// Whether the migrations wait for the plan's switchover.
+    pub staged: bool,
+    /// Null until a switchover is requested.
+    pub switchover_at: Option<String>,
     /// Hosts that a consolidation leaves without running or paused guests.
     pub idle_hosts: Vec<String>,
     /// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
@@ -1204,6 +1261,8 @@ pub struct PlannedMove {
     pub doubt: String,
     /// Actual completion time from the start of the plan; null until then.
     pub took_s: Option<f64>,
+    /// Null unless the migration awaits its switchover.
+    pub staging: Option<PlannedMoveStaging>,
 }
 
 /// A plan version that was replaced because a migration took longer than forecast.
@@ -1385,6 +1444,15 @@ pub struct MigrationOptions {
     /// A guest that is shut off moves, too, and stays shut off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub offline: Option<bool>,
+    /// Copy the guest and keep the copy current, until a switchover is requested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage: Option<bool>,
+    /// With stage: cancel if no switchover is requested by then; a day by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage_limit_s: Option<f64>,
+    /// With stage: switch over after this time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_in_s: Option<f64>,
     /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<String>>,
@@ -1632,6 +1700,15 @@ pub struct ForecastOptions {
     /// A guest that is shut off moves, too, and stays shut off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub offline: Option<bool>,
+    /// Copy the guest and keep the copy current, until a switchover is requested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage: Option<bool>,
+    /// With stage: cancel if no switchover is requested by then; a day by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage_limit_s: Option<f64>,
+    /// With stage: switch over after this time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_in_s: Option<f64>,
     /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<String>>,
@@ -2039,6 +2116,15 @@ pub struct Tuning {
     pub post_copy: Option<bool>,
 }
 
+/// When a staged migration or plan switches over. It replaces an earlier schedule.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SwitchoverRequest {
+    /// Delay in seconds, up to 604800; 0 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub in_s: Option<f64>,
+}
+
 /// The best CPU model that all hosts can run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -2095,6 +2181,8 @@ pub struct Progress {
     pub silent_for_s: f64,
     /// The latest decision or obstacle, for people.
     pub note: String,
+    /// Null unless the migration awaits its switchover.
+    pub staging: Option<StagingStatus>,
 }
 
 /// The result of a migration.
@@ -2155,6 +2243,34 @@ pub struct Report {
     pub forecast: ReportForecast,
     /// Memory by encoding.
     pub classes: PageClasses,
+    /// Null unless a staged migration was switched over.
+    pub staging: Option<StagingTotals>,
+}
+
+/// A staged migration. Its progress has the remainder and the expected downtime.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StagingStatus {
+    /// Only `ready` promises a quick switchover.
+    pub state: StagingStatusState,
+    /// Null if no switchover is scheduled.
+    pub switchover_in_s: Option<f64>,
+    /// Until it is cancelled; null if a switchover is scheduled.
+    pub expires_in_s: Option<f64>,
+    /// What the guest cannot do while it is staged, for people.
+    pub warning: String,
+}
+
+/// The two parts of a staged migration.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StagingTotals {
+    /// Duration of the first copy; 0 if the switchover was requested before its end.
+    pub first_pass_s: f64,
+    /// Bytes sent before the switchover was due.
+    pub bytes_wire: u64,
+    /// From then until the guest ran at the destination.
+    pub switchover_s: f64,
 }
 
 /// Predictions, for comparison with a migration's result.
@@ -3672,6 +3788,11 @@ impl Client {
         self.call("POST", &format!("/v1/migrations/{}/tune", escape(id)), &(), body)
     }
 
+    /// Completes a staged migration: `POST /v1/migrations/{id}/switchover`.
+    pub fn switch_over_migration(&self, id: &str, body: &SwitchoverRequest) -> Result<Migration> {
+        self.call("POST", &format!("/v1/migrations/{}/switchover", escape(id)), &(), body)
+    }
+
     /// The CPU model that all hosts can run: `GET /v1/cpu-baseline`.
     pub fn get_cpu_baseline(&self) -> Result<CpuBaseline> {
         self.call("GET", "/v1/cpu-baseline", &(), &())
@@ -3713,6 +3834,11 @@ impl Client {
     /// Runs a plan; evacuated hosts enter maintenance mode: `POST /v1/plans/{id}/run`.
     pub fn run_plan(&self, id: &str) -> Result<Plan> {
         self.call("POST", &format!("/v1/plans/{}/run", escape(id)), &(), &())
+    }
+
+    /// Completes the migrations of a staged plan: `POST /v1/plans/{id}/switchover`.
+    pub fn switch_over_plan(&self, id: &str, body: &SwitchoverRequest) -> Result<Plan> {
+        self.call("POST", &format!("/v1/plans/{}/switchover", escape(id)), &(), body)
     }
 
     /// The current or most recent rollout: `GET /v1/rollout`.

@@ -63,10 +63,13 @@ export type CacheWarming = components["schemas"]["CacheWarming"];
 export type WarmCacheRequest = components["schemas"]["WarmCacheRequest"];
 export type ClearCacheRequest = components["schemas"]["ClearCacheRequest"];
 export type Tuning = components["schemas"]["Tuning"];
+export type SwitchoverRequest = components["schemas"]["SwitchoverRequest"];
 export type CpuBaseline = components["schemas"]["CpuBaseline"];
 export type HostCpu = components["schemas"]["HostCpu"];
 export type Progress = components["schemas"]["Progress"];
 export type Report = components["schemas"]["Report"];
+export type StagingStatus = components["schemas"]["StagingStatus"];
+export type StagingTotals = components["schemas"]["StagingTotals"];
 export type ReportForecast = components["schemas"]["ReportForecast"];
 export type InitialForecast = components["schemas"]["InitialForecast"];
 export type PageClasses = components["schemas"]["PageClasses"];
@@ -266,6 +269,11 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/migrations/${encodeURIComponent(id)}/tune`, body }, options);
   }
 
+  /** Completes a staged migration: `POST /v1/migrations/{id}/switchover`. */
+  switchOverMigration(id: string, body: SwitchoverRequest, options?: CallOptions): Promise<Migration> {
+    return this.call({ method: "POST", path: `/v1/migrations/${encodeURIComponent(id)}/switchover`, body }, options);
+  }
+
   /** The CPU model that all hosts can run: `GET /v1/cpu-baseline`. */
   getCpuBaseline(options?: CallOptions): Promise<CpuBaseline> {
     return this.call({ method: "GET", path: `/v1/cpu-baseline` }, options);
@@ -303,6 +311,11 @@ export class Operations extends Transport {
   /** Runs a plan; evacuated hosts enter maintenance mode: `POST /v1/plans/{id}/run`. */
   runPlan(id: string, options?: CallOptions): Promise<Plan> {
     return this.call({ method: "POST", path: `/v1/plans/${encodeURIComponent(id)}/run` }, options);
+  }
+
+  /** Completes the migrations of a staged plan: `POST /v1/plans/{id}/switchover`. */
+  switchOverPlan(id: string, body: SwitchoverRequest, options?: CallOptions): Promise<Plan> {
+    return this.call({ method: "POST", path: `/v1/plans/${encodeURIComponent(id)}/switchover`, body }, options);
   }
 
   /** The current or most recent rollout: `GET /v1/rollout`. */

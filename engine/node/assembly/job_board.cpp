@@ -8,6 +8,9 @@ namespace {
 bool is_under_way(const Job& job) { return job.state != JobState::ended; }
 
 std::string describe(const Job& job) {
+  if (is_staged(job))
+    return "VM '" + job.order.vm.text + "' is staged for '" + job.order.to +
+           "'; dwcp switchover completes that, and dwcp cancel drops it";
   const std::string stands = job.state == JobState::waiting ? "is queued for migration" : "is being migrated";
   return "VM '" + job.order.vm.text + "' " + stands + " to '" + job.order.to + "' already (job " +
          std::to_string(job.id.value) + ")";

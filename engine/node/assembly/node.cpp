@@ -322,7 +322,12 @@ Task<void> Node::move(JobId id) {
 }
 
 void Node::foretell(const Job& job, TimePoint now) {
-  const auto said = job.foretold ? std::optional(job.foretold_after) : std::nullopt;
+  // A real hypervisor takes a second to start, so the first sample of a new path may be of a few messages.
+  constexpr Bytes shows_path = MiB(4);
+  const mode::Detector* path = agent_.paths().find(NodeId(job.order.to));
+  const bool is_guess =
+      job.foretold_after > Duration(0) && path && path->rate_is_least() && job.progress.wire < shows_path;
+  const auto said = job.foretold && !is_guess ? std::optional(job.foretold_after) : std::nullopt;
   if (!is_time_to_foretell(said, now - job.began)) return;
   if (const auto forecast = forecaster_->at_begin(job)) jobs_->foretell(job.id, *forecast, now);
 }

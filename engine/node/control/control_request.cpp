@@ -170,8 +170,8 @@ void read_options(Fields& fields, Order& order) {
   if (order.allow_post_copy &&
       (order.movement == migration::Movement::carried || order.encoding == migration::Encoding::engine))
     object_to("allow_post_copy", true, "it without 'carry' and 'encode'");
-  read_staging(fields, order);
   order.offline = fields.flag("offline");
+  read_staging(fields, order);
   order.map = fields.names("map");
   static_cast<void>(migration::NameMap(order.map));  // throws
 }

@@ -6,6 +6,7 @@ from aged import AgedGuest
 from agents import Agents
 from bare import expect, expect_completed
 from hosts import Lab, Veth
+from replicated_pair import replicated_pair
 
 MIB = 1 << 20
 
@@ -66,14 +67,28 @@ def copied_disk(short):
         return f"{found} MiB read from the copied disk"
 
 
+def onto_replica(short):
+    with replicated_pair(Veth(), libvirt="11") as pair:
+        guest = AgedGuest(pair.lab, "files", shared=False)
+        guest.start(pair.lab.a)
+        guest.wait_filled()
+        pair.replicate(guest.name, "--to", "B", "--wait")
+        before = pair.link_bytes()
+        found = move(guest, pair.agents, "--bandwidth", "100Mbit/s")
+        sent = (pair.link_bytes() - before) // MIB
+        expect_intact(guest)
+        expect(found > 400 and sent < 200, f"{found} MiB were read from the replica, and {sent} MiB sent")
+        return f"{found} MiB read from the replica, {sent} MiB sent"
+
+
 def released_agent(short):
-    with aged("files", programs={"A": released.program(commit=released.LATEST)}) as (guest, agents):
+    with aged("files", programs={"A": released.program(commit=released.BEFORE_LOOKUPS)}) as (guest, agents):
         found = [move(guest, agents), move(guest, agents)]
         expect_intact(guest)
         expect(found == [0, 0], f"an agent without lookups read {found} MiB from disk")
         return "both ways without lookups"
 
 
-stale_index.limit_s = copied_disk.limit_s = 3600  # the first use ages the guest
+stale_index.limit_s = copied_disk.limit_s = onto_replica.limit_s = 3600  # the first use ages the guest
 released_agent.limit_s = 3600 + released.LIMIT_S
-CASES = [stale_index, copied_disk, released_agent]
+CASES = [stale_index, copied_disk, onto_replica, released_agent]

@@ -2,6 +2,7 @@
 import os
 import time
 
+import released
 from agents import Agents
 from bare import define, expect, expect_completed
 from hosts import Disk, Lab, Load, Veth, Wan, wait_until
@@ -121,6 +122,15 @@ def old_libvirt(short):
         return note
 
 
+def released_agent(short):
+    with Stage(Veth(), LIGHT, libvirt="11", programs={"B": released.program(commit=released.BEFORE_LOOKUPS)}) as stage:
+        agent = stage_guest(stage, state="deferred")
+        note = progress(agent)["note"]
+        switch_over(stage, agent)
+        stage.move("--encode")
+        return note
+
+
 def idle_guest(short):
     with Lab(libvirt="11") as lab, Agents(lab) as agents:
         define(lab, lab.a, "bare")
@@ -149,5 +159,6 @@ def for_an_hour(short):
         return f"{HOLD_S} s, {sent >> 20} MiB, {summary(switch_over(stage, agent))}"
 
 
+released_agent.limit_s = released.LIMIT_S
 for_an_hour.limit_s = HOLD_S + 900
-CASES = [there_and_back, with_disk, interruptions, virsh_beside, fast_writer, old_libvirt, idle_guest, for_an_hour]
+CASES = [there_and_back, with_disk, interruptions, virsh_beside, fast_writer, old_libvirt, released_agent, idle_guest, for_an_hour]

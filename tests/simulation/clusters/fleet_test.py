@@ -27,6 +27,21 @@ class Fleet(ScenarioTest):
                 for figure in "total_time_s", "bytes_wire":
                     self.assertAlmostEqual(fleet[figure] / flow[figure], 1, delta=0.1)
 
+    def test_disk_lookups_agree_with_flow(self):
+        index = at(1, index={"vm": "db", "to": "b"})
+        for shared, events in ((True, [index, *move()]), (False, move(copy_disks=True))):
+            vms = {"db": vm("a", "48MiB", aged="nginx", disks={"vda": {"size": "48MiB", "filled": "100%", "shared": shared}})}
+            flow, fleet = (self.play(fidelity=fidelity, vms=vms, events=events, cluster=None).result["migrations"][0]
+                           for fidelity in ("flow", "fleet"))
+            # Without a stored index, the real lookups begin only when a sample was found.
+            self.assertAlmostEqual(fleet["classes"]["disk"]["bytes_in"], flow["classes"]["disk"]["bytes_in"],
+                                   delta=(2 if shared else 8) << 20)
+            self.assertAlmostEqual(fleet["bytes_wire"] / flow["bytes_wire"], 1, delta=0.2)
+
+    def test_without_an_index_a_shared_disk_is_not_looked_up(self):
+        vms = {"db": vm("a", "48MiB", aged="nginx", disks={"vda": {"size": "1TiB", "filled": "50%", "shared": True}})}
+        self.assertEqual(self.play(vms=vms).result["migrations"][0]["classes"]["disk"]["bytes_in"], 0)
+
     def test_a_fast_link_agrees_with_flow(self):
         world = {"topology": star("ab", "25Gbit/s", a={"cores": 32}, b={"cores": 32}), "cluster": None,
                  "vms": {"db": vm("a", "256MiB")}}

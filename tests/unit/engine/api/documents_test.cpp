@@ -111,7 +111,11 @@ TEST(Documents, AreReadAsTheyWereWritten) {
 TEST(MigrationOrder, TakesWhatItsSchemaSaysAndNothingElse) {
   Ordered all = Ordered::object();
   for (const Key& key : schema_named("MigrationOrder").keys) all[std::string(key.name)] = sample(key);
-  all.update({{"bandwidth_max_bps", 1e6}, {"allow_post_copy", false}, {"map", {"bridge:a=b"}}});
+  all.update({{"bandwidth_max_bps", 1e6},
+              {"allow_post_copy", false},
+              {"post_copy", false},
+              {"carry", false},
+              {"map", {"bridge:a=b"}}});
   const auto order = node::parse_order(all.dump());
   ASSERT_TRUE(order) << order.error().detail;
   EXPECT_EQ(order->vm.text, "web-1");

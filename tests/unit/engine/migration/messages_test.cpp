@@ -122,6 +122,7 @@ TEST(Messages, StandOnTheWireFieldByField) {
       {"Aborted", kind(11).put<U64>(7).take()},
       {"Asking", kind(12).put_text("web-1").put<U64>(7).take()}};
   wire.emplace_back("Check", wire.front().second).second.front() = std::byte{13};
+  wire.emplace_back("Staged", kind(14).take());
   ASSERT_EQ(wire.size(), std::variant_size_v<Message>);
   for (std::size_t index = 0; index < wire.size(); ++index) {
     EXPECT_EQ(name_of(every_kind(index)), wire[index].first);
@@ -171,7 +172,7 @@ TEST(Messages, WhatIsCutShortIsToldAsThatAndNotByWhatItLacks) {
   EXPECT_EQ(objection_to_bytes(offer), "protocol error: Offer has a wrong length of 20 bytes");
   EXPECT_EQ(objection_to_bytes(accept), "protocol error: Accept has a wrong length of 5 bytes");
   EXPECT_EQ(objection_to_bytes({}), "protocol error: unknown migration message of kind 0");
-  EXPECT_EQ(objection_to_bytes({std::byte{14}}), "protocol error: unknown migration message of kind 14");
+  EXPECT_EQ(objection_to_bytes({std::byte{15}}), "protocol error: unknown migration message of kind 15");
 }
 
 TEST(Messages, AnAcceptIsWrittenInOneWayOnly) {

@@ -54,9 +54,9 @@ TEST(PlanTimes, EachWaitsForItsTurnAndWavesForOneAnother) {
   Plan plan = three();
   plan.moves.push_back(moving("last", "d", "b", 2));
   const Turns turns{.outgoing_max = 2, .incoming_max = 8};
-  EXPECT_THAT(moves_beside(plan, turns), ElementsAre(1, 1, 0, 0));
+  EXPECT_THAT(moves_beside(plan, turns), ElementsAre(1, 0, 1, 0));
   tell_times(plan, {takes(60s), takes(20s), takes(30s), takes(10s)}, turns, {});
-  EXPECT_THAT(likely(plan), ElementsAre(60s, 20s, 50s, 70s));
+  EXPECT_THAT(likely(plan), ElementsAre(60s, 50s, 30s, 70s));
   ASSERT_TRUE(plan.over);
   EXPECT_EQ(plan.over->least, 35s);
   EXPECT_EQ(plan.over->most, 140s);
@@ -110,7 +110,7 @@ TEST(PlanTimes, WhatIsNotKnownIsNotTold) {
   Foretold unknown;
   unknown.unknown = {"what the path to 'b' carries: nothing was sent there"};
   tell_times(plan, {takes(10s), unknown, takes(10s), takes(10s)}, {.outgoing_max = 2, .incoming_max = 8}, 60s);
-  EXPECT_THAT(likely(plan), ElementsAre(10s, Duration(-1), 20s, Duration(-1)));
+  EXPECT_THAT(likely(plan), ElementsAre(10s, Duration(-1), 10s, Duration(-1)));
   EXPECT_FALSE(plan.over);
   EXPECT_FALSE(plan.moves[1].arrives);
   EXPECT_FALSE(plan.keeps);
