@@ -119,12 +119,12 @@ bool Convergence::bulk_is_under_way(const Measurement& now, double bytes_per_sec
   if (remaining > pages_that_fit || !bulk_ends_) bulk_ends_ = made + remaining * wire_per_guest;
   if (!writes_little(now, bytes_per_second, wire_per_guest)) return false;
   const double left = std::min(*bulk_ends_, made) - static_cast<double>(now.wire_bytes_acked.value);
-  // The last chunks may be on a stream that has stalled.
+  // The last chunks may be on a stream that has stalled. A guest that writes nothing loses nothing by waiting for them.
   const Measurement& old = before(line_looked_at_over);
   const BitRate lately = rate_of(now.wire_bytes_acked - old.wire_bytes_acked, now.time - old.time);
   const double pace = static_cast<double>(lately.value) / 8;
   const bool has_stalled = now.time - old.time >= line_looked_at_over && pace < bytes_per_second / 4;
-  return left > line_worth_waiting_for * (has_stalled ? pace : bytes_per_second);
+  return left > line_worth_waiting_for * (has_stalled && now.dirty_rate == BitRate(0) ? pace : bytes_per_second);
 }
 
 Decision Convergence::decide(const Measurement& now) {
