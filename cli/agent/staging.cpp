@@ -15,7 +15,7 @@ constexpr Duration staging_poll = std::chrono::milliseconds(200), switchover_pol
 constexpr unsigned quick_polls = 100;
 
 void print_document(const OrderedJson& document) {
-  std::cout << document.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
+  std::cout << document.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << '\n';
 }
 
 const OrderedJson& staging_part(const OrderedJson& migration) {
@@ -36,7 +36,7 @@ OrderedJson watch_migration(ApiClient& client, OrderedJson migration, bool quiet
     if (const std::string warning = text_of(staging_part(migration), "warning");
         !warning.empty() && warning != warned) {
       progress.clear();
-      std::cerr << "dwcp: " << (warned = warning) << std::endl;
+      std::cerr << "dwcp: " << (warned = warning) << '\n';
     }
     if (is_enough(migration)) break;
     migration["vm"] = exact_text(migration, "guest");
@@ -69,7 +69,7 @@ ExitCode switch_plan_over(ApiClient& client, const SwitchoverCommand& o, const O
   if (o.json)
     print_document(plan);
   else
-    std::cout << "the plan switches over at " << local_time_text(exact_text(plan, "switchover_at")) << std::endl;
+    std::cout << "the plan switches over at " << local_time_text(exact_text(plan, "switchover_at")) << '\n';
   return ExitCode::passed;
 }
 
@@ -102,7 +102,7 @@ ExitCode follow_staging(const std::string& socket, OrderedJson migration, const 
                 << to_string(from_seconds(number_of(progress, "downtime_predicted_s"))) << '\n';
     else
       std::cout << vm << " is not ready for a quick switchover: " << text_of(progress, "note") << '\n';
-    std::cout << next_step(staging_part(migration), vm) << std::endl;
+    std::cout << next_step(staging_part(migration), vm) << '\n';
   }
   return is_ready ? ExitCode::passed : ExitCode::failed;
 }
@@ -131,7 +131,7 @@ ExitCode tell_staged(const OrderedJson& plan, bool json) {
               << (at.empty() ? "dwcp switchover --plan " + id + " moves them"
                              : "they switch over at " + local_time_text(at))
               << ", dwcp cancel --plan " << id << " drops them\n"
-              << "replication of staged guests pauses, and libvirt refuses their backups and snapshots" << std::endl;
+              << "replication of staged guests pauses, and libvirt refuses their backups and snapshots" << '\n';
   }
   return ready == moves.size() && part_of(plan, "stay").empty() ? ExitCode::passed : ExitCode::failed;
 }
@@ -151,7 +151,7 @@ ExitCode switch_over(const SwitchoverCommand& o) {
       print_document(migration);
     else
       std::cout << printable(o.vm) << " switches over to " << text_of(migration, "to")
-                << (o.at.empty() ? " now" : " in " + to_string(delay)) << std::endl;
+                << (o.at.empty() ? " now" : " in " + to_string(delay)) << '\n';
     return ExitCode::passed;
   }
   migration["progress"] = nullptr;  // it describes the staging
@@ -172,11 +172,11 @@ ExitCode cancel_plan(const std::string& socket, const std::string& id, bool json
     print_document(plan);
     return ExitCode::passed;
   }
-  std::cout << "the plan is cancelled" << std::endl;
+  std::cout << "the plan is cancelled" << '\n';
   for (const OrderedJson& host : part_of(plan, "emptied"))
     if (host.is_string() && !exact_text(plan, "began_at").empty())
       std::cout << "dwcp release " << printable(host.get<std::string>()) << " lets that host accept guests again"
-                << std::endl;
+                << '\n';
   return ExitCode::passed;
 }
 

@@ -55,6 +55,12 @@ std::string phase_words(const OrderedJson& job) {
   return "starting";
 }
 
+// A staged guest after its first pass, whose share copied says nothing.
+bool awaits_switchover(const OrderedJson& job) {
+  const std::string state = exact_text(part_of(part_of(job, "progress"), "staging"), "state");
+  return !state.empty() && state != "copying";
+}
+
 // What is told besides the phase, most important first.
 std::vector<std::string> figures(const OrderedJson& job) {
   const OrderedJson& p = part_of(job, "progress");
@@ -62,8 +68,7 @@ std::vector<std::string> figures(const OrderedJson& job) {
   if (const auto silent = seconds(p, "silent_for_s"); silent > Duration(0))
     list.push_back(harmless(exact_text(job, "to")) + " has not answered for " + to_string(silent));
   const OrderedJson& staging = part_of(p, "staging");
-  const std::string state = exact_text(staging, "state");
-  const bool rests = !state.empty() && state != "copying";
+  const bool rests = awaits_switchover(job);
   if (rests && whole_of(p, "bytes_sent") > 0)
     list.push_back(to_string(Bytes(whole_of(p, "bytes_remaining"))) + " left");
   if (const auto rate = whole_of(p, "goodput_bps"); rate > 0 && !rests) list.push_back(to_string(BitRate(rate)));
@@ -109,18 +114,22 @@ double share_done(const OrderedJson& job) {
 }
 
 std::string progress_line(const OrderedJson& job, const Style& style) {
-  std::string words = " " + reports::pad_left(reports::percent_text(share_done(job)), 6) + "  " + phase_words(job);
+  const bool with_bar = !awaits_switchover(job);
+  std::string words = with_bar ? " " + reports::pad_left(reports::percent_text(share_done(job)), 6) + "  " : "";
+  words += phase_words(job);
   for (const std::string& figure : figures(job)) words += " · " + figure;
   const std::string head = reports::cut(title(job), title_max);
-  const std::size_t used = reports::columns(head) + bar_width + 5;
+  const std::size_t used = reports::columns(head) + (with_bar ? bar_width : 0) + 5;
   const std::size_t room = style.width > used ? style.width - used : 0;
-  return "  " + reports::paint(style, Ink::bold, head) + "  " + reports::bar(style, share_done(job), bar_width) +
+  return "  " + reports::paint(style, Ink::bold, head) + "  " +
+         (with_bar ? reports::bar(style, share_done(job), bar_width) : "") +
          reports::paint(style, Ink::dim, reports::cut(words, room));
 }
 
 std::string progress_words(const OrderedJson& job) {
   std::string words = title(job) + ": " + phase_words(job);
-  if (exact_text(job, "state") == "running") words += ", " + reports::percent_text(share_done(job));
+  if (exact_text(job, "state") == "running" && !awaits_switchover(job))
+    words += ", " + reports::percent_text(share_done(job));
   for (const std::string& figure : figures(job)) words += ", " + figure;
   return words;
 }

@@ -11,21 +11,24 @@ from processors import GUEST, Processors
 HOLD_S = 10  # between the end of the first pass and the order
 
 
-def hold(lab: Lab) -> dict[str, float]:
-    """Waits, and returns what that costs per second."""
-    before = lab.a.bytes_sent()
+def hold(lab: Lab, began: float, sent_before: int) -> dict[str, float]:
+    """Waits after a first pass. Returns the cost of that pass, and of the wait per second."""
+    staging_s, before = time.monotonic() - began, lab.a.bytes_sent()
     with Processors(lab.a) as source, Processors(lab.b) as destination:
         time.sleep(HOLD_S)
     cpu_s = source.total + destination.total - source.by_program.get(GUEST, 0.0)
-    return {"hold_bytes_per_s": (lab.a.bytes_sent() - before) / HOLD_S, "hold_cpus": cpu_s / HOLD_S}
+    return {"staging_s": staging_s, "staging_bytes": before - sent_before,
+            "hold_bytes_per_s": (lab.a.bytes_sent() - before) / HOLD_S, "hold_cpus": cpu_s / HOLD_S}
 
 
 class Staged(Dwcp):
+    _agents: Any
+
     def ready(self, guest: Guest, lab: Lab) -> None:
         super().ready(guest, lab)
         began, before = time.monotonic(), lab.a.bytes_sent()
         finish(self._agents[lab.a].begin(guest.name, lab.b, "--stage"), 1200, "dwcp migrate --stage")
-        self._prepared = {"staging_s": time.monotonic() - began, "staging_bytes": lab.a.bytes_sent() - before, **hold(lab)}
+        self._prepared = hold(lab, began, before)
 
     def carry(self, guest: Guest, lab: Lab, seconds: float) -> dict[str, Any]:
         command = self._agents[lab.a].command("switchover", guest.name, "--json")
@@ -47,7 +50,7 @@ class Iterating(Libvirt):
         wait_until(lambda: iteration() > 0 or self._process.poll() is not None, 60, "the migration", step=0.05)
         lab.a.virsh("migrate-setmaxdowntime", guest.name, "1", check=False)
         wait_until(lambda: iteration() > 1 or self._process.poll() is not None, 1200, "the first pass", step=0.2)
-        self._prepared = {"staging_s": time.monotonic() - began, "staging_bytes": lab.a.bytes_sent() - before, **hold(lab)}
+        self._prepared = hold(lab, began, before)
         if self._process.poll() is not None:
             raise Failed("QEMU switched over before the order")
 

@@ -18,13 +18,16 @@ def progress(agent):
 
 
 def wait_for_state(agent, state, seconds=120):
-    wait_until(lambda: (progress(agent).get("staging") or {}).get("state") == state, seconds, f"the state {state}", step=0.3)
+    wait_until(lambda: (progress(agent).get("staging") or {}).get("state") == state, seconds,
+               f"the state {state}", step=0.3)
 
 
 def stage_guest(stage, *options, state="ready"):
     agent = stage.agents[stage.here()]
-    migration = agent.ask("migrate", "vm1", "--to", stage.lab.other(stage.here()).name, "--stage", "--json", *options, limit=240)
-    expect(((migration.get("progress") or {}).get("staging") or {}).get("state") == state, f"{migration}\n{stage.logs()}")
+    to = stage.lab.other(stage.here()).name
+    migration = agent.ask("migrate", "vm1", "--to", to, "--stage", "--json", *options, limit=240)
+    staging = (migration.get("progress") or {}).get("staging") or {}
+    expect(staging.get("state") == state, f"{migration}\n{stage.logs()}")
     return agent
 
 
@@ -161,4 +164,5 @@ def for_an_hour(short):
 
 released_agent.limit_s = released.LIMIT_S
 for_an_hour.limit_s = HOLD_S + 900
-CASES = [there_and_back, with_disk, interruptions, virsh_beside, fast_writer, old_libvirt, released_agent, idle_guest, for_an_hour]
+CASES = [there_and_back, with_disk, interruptions, virsh_beside, fast_writer, old_libvirt, released_agent,
+         idle_guest, for_an_hour]

@@ -35,7 +35,8 @@ class ReplicatedPair:
 
 
 @contextlib.contextmanager
-def replicated_pair(link: Any, settings: dict[str, str] | None = None, libvirt: str | None = None) -> Iterator[ReplicatedPair]:
+def replicated_pair(link: Any, settings: dict[str, str] | None = None,
+                    libvirt: str | None = None) -> Iterator[ReplicatedPair]:
     with Lab(link, libvirt=libvirt) as lab:
         pair = ReplicatedPair(lab, settings)
         try:

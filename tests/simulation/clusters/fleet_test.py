@@ -30,7 +30,8 @@ class Fleet(ScenarioTest):
     def test_disk_lookups_agree_with_flow(self):
         index = at(1, index={"vm": "db", "to": "b"})
         for shared, events in ((True, [index, *move()]), (False, move(copy_disks=True))):
-            vms = {"db": vm("a", "48MiB", aged="nginx", disks={"vda": {"size": "48MiB", "filled": "100%", "shared": shared}})}
+            disk = {"size": "48MiB", "filled": "100%", "shared": shared}
+            vms = {"db": vm("a", "48MiB", aged="nginx", disks={"vda": disk})}
             flow, fleet = (self.play(fidelity=fidelity, vms=vms, events=events, cluster=None).result["migrations"][0]
                            for fidelity in ("flow", "fleet"))
             # Without a stored index, the real lookups begin only when a sample was found.

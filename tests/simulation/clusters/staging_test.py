@@ -75,7 +75,8 @@ class OneGuest(Staging):
         other = at(12, migrate={"vm": "other", "to": "b"})
         alone = self.play(vms=guests, events=[other]).result["migrations"][0]["total_time_s"]
         run = self.play(vms=guests, events=[stage(), other, at(120, switchover="g")], agent={"limits": {"outgoing": 1}})
-        self.assertLess(next(one for one in run.result["migrations"] if one["vm"] == "other")["total_time_s"], 1.3 * alone)
+        other = next(one for one in run.result["migrations"] if one["vm"] == "other")
+        self.assertLess(other["total_time_s"], 1.3 * alone)
 
     def test_it_takes_the_destinations_memory(self):
         run = self.play(topology=star("abc", b={"memory": "24MiB"}), vms={"g": writer(), "late": writer(host="c")},
@@ -94,7 +95,8 @@ class Faults(Staging):
 
     def test_it_starts_again_after_either_agent_is_killed_and_keeps_its_schedule(self):
         for host in "ab":
-            run = self.play(events=[stage(switchover_in="115s"), at(150, status={})], faults=[outage(30, "kill", host, 5)],
+            run = self.play(events=[stage(switchover_in="115s"), at(150, status={})],
+                            faults=[outage(30, "kill", host, 5)],
                             expect=["migrations.completed == 1", "migrations.unfinished >= 0"])
             self.assertEqual(run.copies("g"), {"b": "running"})
             self.assertAlmostEqual(pauses(run)[0], 120, delta=2)
@@ -105,11 +107,13 @@ class Faults(Staging):
 
     def test_a_protected_guest_fails_over_from_its_lost_host(self):
         run = self.play(vms={"g": protected("a")}, agent=FENCED, events=[stage(20), at(200, status={})],
-                        faults=[at(40, crash={"host": "a"})], expect=["restarts.completed == 1", "migrations.unfinished >= 0"])
+                        faults=[at(40, crash={"host": "a"})],
+                        expect=["restarts.completed == 1", "migrations.unfinished >= 0"])
         self.assertEqual(list(run.copies("g").values()), ["running"])
 
     def test_a_paused_guest_is_not_staged_and_moves_at_the_order(self):
-        run = self.play(events=[stage(10), at(40, switchover="g")], faults=[at(5, virsh={"do": "suspend", "vm": "g", "for": "100s"})])
+        run = self.play(events=[stage(10), at(40, switchover="g")],
+                        faults=[at(5, virsh={"do": "suspend", "vm": "g", "for": "100s"})])
         self.assertGreaterEqual(seconds(run.events("migration.started"))[0], 40)
         self.assertEqual(run.moves, [("g", "a", "b")])
 
@@ -134,10 +138,12 @@ class Plans(Staging):
         self.assertTrue(min(times) >= 149 and max(times) < 154, times)
 
     def test_a_rollout_stages_the_next_host_while_it_patches(self):
-        run = self.play(topology=star("abcd", "20Mbit/s"), vms={host: writer(memory="8MiB", host=host) for host in "abcd"},
+        run = self.play(topology=star("abcd", "20Mbit/s"),
+                        vms={host: writer(memory="8MiB", host=host) for host in "abcd"},
                         events=[at(10, rollout={"soak": "1s", "release": {"reboot": "30s"}, "stage": True})],
                         expect=["rollout.completed == 1", "migrations.unfinished == 0"])
-        staged = [one["staging"] for one in run.result["migrations"] if "staging" in one and one["outcome"] == "completed"]
+        staged = [one["staging"] for one in run.result["migrations"]
+                  if "staging" in one and one["outcome"] == "completed"]
         self.assertGreaterEqual(len(staged), 3)
         self.assertLess(max(one["switchover_s"] for one in staged), 1)
 

@@ -21,6 +21,15 @@ TEST(View, AProgressLineFitsTheTerminal) {
     EXPECT_LE(reports::columns(progress_line(job, {.colour = false, .width = width})), width);
 }
 
+TEST(View, AStagedGuestsRemainderAndDowntimeFitEightyColumns) {
+  OrderedJson staged = job;
+  staged["progress"].merge_patch({{"staging", {{"state", "ready"}}}, {"bytes_remaining", 524288}, {"eta_s", 0}});
+  const std::string line = progress_line(staged, {.colour = false, .width = 80});
+  EXPECT_THAT(line, HasSubstr("512 KiB"));
+  EXPECT_THAT(line, HasSubstr("84 ms"));
+  EXPECT_THAT(line, Not(HasSubstr("%")));
+}
+
 TEST(View, TheSameInWords) {
   EXPECT_EQ(progress_words(job),
             "web-1 → host-b: round 2, 50.0 %, 412 Mbit/s, 12 s left, downtime 84 ms predicted, dirty rate 40 Mbit/s");
