@@ -178,7 +178,7 @@ def after(link):
         if "staging_s" in case["told"]:
             yield f"  {link['names'][name]}: {staging(case, unstaged_s)}"
     for name, case in link["cases"].items():
-        if case.get("stages"):
+        if case.get("stages") and "staging_s" not in case["told"]:  # its stages include the untimed first pass
             yield f"  {link['names'][name]}:"
             yield from stages(case, link["content"]["memory"])
     yield from comparison(link)
