@@ -32,6 +32,8 @@ nav:
           - Cluster: docs/cluster.md
           - Edge sites: docs/edge.md
           - High availability: docs/high-availability.md
+          - Staged migration: docs/staging.md
+          - Disk lookups: docs/disk-lookups.md
           - Content cache: docs/content-cache.md
           - Rollouts: docs/rollouts.md
           - Upgrades and mixed versions: docs/upgrades.md
@@ -85,6 +87,7 @@ nav:
           - SDKs: docs/sdks.md
           - AMST on the wire: docs/wire.md
           - Page batches (HDE): docs/hde-format.md
+          - Disk lookup messages and index: docs/disk-lookup-format.md
           - File transfer: docs/transfer.md
       - The engine: [engine/*README.md]
       - The agent: [agent/README.md, agent/*README.md]
@@ -98,6 +101,7 @@ nav:
       - Python bindings: [bindings/*README.md]
       - Benches: [bench/*README.md]
       - Tests: [tests/README.md, tests/*README.md]
+      - The build: [cmake/*README.md]
       - This site: [docs/site/README.md]
   - Decisions:
       - docs/decisions/README.md
