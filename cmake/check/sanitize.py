@@ -107,7 +107,7 @@ class Runner:
 
     def __init__(self, build: Instrumented) -> None:
         self.build, self.graph = build, build.graph
-        self.reports = build.directory / "reports"
+        self.reports = build.directory / ".reports"  # the other names there mirror the source tree
         self.reports.mkdir(parents=True)
         self.ran: set[str] = set()
         self.failed: list[str] = []

@@ -1,4 +1,4 @@
-"""cmake/check on a project of three libraries, in which faults are planted. The argument is the directory cmake."""
+"""cmake/check on a project of four libraries, in which faults are planted. The argument is the directory cmake."""
 
 import os
 import shutil
@@ -18,7 +18,8 @@ FILES = {
         add_library(dwcp_native STATIC low.cpp)
         add_library(dwcp_high STATIC high.cpp)
         add_library(dwcp_apart STATIC apart.cpp)
-        target_link_libraries(dwcp_high PUBLIC dwcp_native)
+        add_subdirectory(reports)
+        target_link_libraries(dwcp_high PUBLIC dwcp_native dwcp_reports)
         add_executable(dwcp_program main.cpp)
         add_executable(other other.cpp)
         target_link_libraries(dwcp_program PRIVATE dwcp_high)
@@ -27,6 +28,8 @@ FILES = {
         include(cmake/Graph.cmake)
     """,
     "tests/CMakeLists.txt": "add_test(NAME dependent COMMAND dwcp_program)\nadd_test(NAME unrelated COMMAND other)\n",
+    "reports/CMakeLists.txt": "add_library(dwcp_reports STATIC table.cpp)\n",
+    "reports/table.cpp": "int table() { return 0; }\n",
     "low.hpp": "inline int one() { return 1; }\n",
     "low.cpp": '#include "low.hpp"\nint low() { return one(); }\n',
     "high.cpp": "int low();\nint high() { return low() + 1; }\n",
@@ -41,8 +44,8 @@ class Planted(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         shutil.copytree(CMAKE, self.root / "cmake")
-        (self.root / "tests").mkdir()
         for name, text in FILES.items():
+            (self.root / name).parent.mkdir(exist_ok=True)
             (self.root / name).write_text(text)
         (self.root / "dwcp").chmod(0o755)
         self.call("git", "init", "-q")
@@ -83,6 +86,10 @@ class Planted(unittest.TestCase):
         self.assertEqual(status, 1, output)
         self.assertIn("heap-use-after-free", output)
         status, output = self.tool("sanitize", {"low.cpp": FILES["low.cpp"]})
+        self.assertEqual(status, 0, output)
+
+    def test_a_source_directory_is_not_taken_for_a_report(self):
+        status, output = self.tool("sanitize", {"reports/table.cpp": "int table() { return {}; }\n"})
         self.assertEqual(status, 0, output)
 
     def test_undefined_behaviour_is_reported(self):
