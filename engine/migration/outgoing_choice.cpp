@@ -17,6 +17,7 @@ constexpr unsigned compressing_cores_max = 4;  // more would take too much from 
 constexpr BitRate encoded_per_core(600'000'000);
 constexpr BitRate looked_up_per_core(1'200'000'000);  // most pages are hashed, and not compressed
 constexpr std::size_t encoding_cores_max = 2;
+constexpr unsigned transport_cores = 1;  // for the hypervisor's migration thread, TLS and the sockets
 
 bool is_left_open(const Agent::State& agent, const Request& request) {
   return request.movement == Movement::pre_copy && request.encoding == Encoding::by_path && agent.hypervisor.carries();
@@ -46,7 +47,7 @@ bool encoding_keeps_up(const Agent::State& agent, const Request& request, const 
   const bool has_index =
       indexed != agent.indexed.end() && request.destination_node && indexed->second.contains(*request.destination_node);
   const BitRate per_core = has_index ? looked_up_per_core : encoded_per_core;
-  const unsigned cores = agent.platform.compute().cores() - std::min(busy_cores, agent.platform.compute().cores() - 1);
+  const unsigned all = agent.platform.compute().cores(), cores = all - std::min(busy_cores + transport_cores, all - 1);
   return path->rate() < per_core * std::min(cores / std::max<std::size_t>(guests, 1), encoding_cores_max);
 }
 
@@ -86,7 +87,8 @@ bool Strategy::relay_limits() const {
 Task<unsigned> Strategy::cores_of_guest() {
   constexpr double busy_from = 0.6;
   const GuestInfo before = attempt_.described;
-  if (!before.cpu_time || attempt_.agent->platform.compute().cores() >= before.vcpus + encoding_cores_max) co_return 0;
+  const std::size_t wanted = before.vcpus + encoding_cores_max + transport_cores;
+  if (!before.cpu_time || attempt_.agent->platform.compute().cores() >= wanted) co_return 0;
   const GuestInfo now = co_await attempt_.agent->hypervisor.find(attempt_.request.vm);
   const Duration passed = attempt_.agent->platform.now() - attempt_.started;
   if (now.cpu_time <= before.cpu_time || passed == Duration(0)) co_return 0;

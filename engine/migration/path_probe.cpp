@@ -18,6 +18,7 @@ constexpr Bytes backlog_tells = KiB(256);
 constexpr Bytes burst_most = MiB(8);  // that a shaped line takes as fast as processors give it
 constexpr Duration look_at_backlog_every = std::chrono::milliseconds(3);
 constexpr BitRate line_filled(10'000'000'000);
+constexpr unsigned starved_periods_max = 10;
 constexpr unsigned above_mean_most = 8;  // the rate of streams that double it with each round trip, at the probe's end
 
 // What was acknowledged of a probe, and when.
@@ -98,14 +99,32 @@ class Backlog {
   unsigned behind_line_ = 0;  // looks in a row
 };
 
+enum class ProbeLimit { unknown, link, cpu };
+
+// A slow link has a queue in the transport. If there is none and the rate is low, an agent has waited for a CPU.
+Task<bool> is_starved(amst::Session& session, const Arrivals& arrivals, Bytes sent) {
+  if (session.rate() > BitRate(0) || arrivals.rate() >= worth_trying) co_return false;
+  const Bytes in_flight = sent - arrivals.sum();
+  const platform::PathSample path = co_await session.look_at_path();
+  co_return path.unsent + path.unacknowledged <= in_flight / 8;
+}
+
 // The guest waits until all of it has arrived. So no more is under way than has arrived, and than fills the fastest
 // line that matters to the choice.
-Task<bool> fill(platform::Platform& platform, amst::Session& session, Arrivals& arrivals, Bytes most, Duration rtt) {
-  const TimePoint usually = platform.now() + probe_time + probe_round_trips * rtt;
+Task<ProbeLimit> fill(platform::Platform& platform, amst::Session& session, Arrivals& arrivals, Bytes most,
+                      Duration rtt) {
+  TimePoint usually = platform.now() + probe_time + probe_round_trips * rtt;
   const Bytes under_way_most = under_way_least + bytes_in(rtt, line_filled);
   Backlog backlog;
   const auto until = [&] { return backlog.is_in_doubt(arrivals.sum()) ? usually + probe_time : usually; };
-  for (Bytes sent{0}; sent < most && platform.now() < until();) {
+  unsigned starved_periods = 0;
+  for (Bytes sent{0}; sent < most;) {
+    if (platform.now() >= until()) {
+      const bool starved = co_await is_starved(session, arrivals, sent);
+      if (!starved) break;
+      if (++starved_periods > starved_periods_max) co_return ProbeLimit::cpu;
+      usually = platform.now() + probe_time;
+    }
     if (sent - arrivals.sum() <= std::clamp(arrivals.sum(), chunk_first, under_way_most)) {
       const Bytes chunk = std::clamp(arrivals.sum() / 32, chunk_first, chunk_most);
       co_await arrivals.send(chunk);
@@ -115,7 +134,7 @@ Task<bool> fill(platform::Platform& platform, amst::Session& session, Arrivals& 
       co_await backlog.look(session, sent - arrivals.sum(), platform.now());
     }
   }
-  co_return backlog.waits_for_line();
+  co_return backlog.waits_for_line() ? ProbeLimit::link : ProbeLimit::unknown;
 }
 
 }  // namespace
@@ -138,13 +157,14 @@ Task<bool> probe_path(Agent::State& agent, amst::Session& session, Bytes most) {
   sample.rtt = sample.rtt_least = path.rtt_min;
   if (path.rtt_min == Duration(0) || path.rtt_min >= mode::Detector::near_rtt) co_return false;
   Arrivals arrivals(platform, session);
-  const bool filled = co_await fill(platform, session, arrivals, most, path.rtt_min);
+  const ProbeLimit limit = co_await fill(platform, session, arrivals, most, path.rtt_min);
+  const bool filled = limit == ProbeLimit::link;
   co_await session.drained();  // what comes after an offer is the guest's
   sample.rate = arrivals.rate();
   // A rate that the operator has limited is as real as a slow link.
   if (!filled && sample.rate < worth_trying && session.rate() == BitRate(0)) {
     co_await session.look_at_path();
-    if (bursts_were_fast(session.stats())) sample.rate = worth_trying;
+    if (limit == ProbeLimit::cpu || bursts_were_fast(session.stats())) sample.rate = worth_trying;
   }
   sample.time = platform.now();
   sample.decides = true;

@@ -5,6 +5,7 @@
 #include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/difference/pipes.hpp"
+#include "hypervisor/libvirt/gated_pipe.hpp"
 #include "hypervisor/libvirt/guests.hpp"
 #include "hypervisor/libvirt/lanes.hpp"
 #include "hypervisor/libvirt/rpc_frames.hpp"
@@ -152,6 +153,7 @@ Task<void> Departure::accept_streams() {
     if (auto tells = std::dynamic_pointer_cast<migration::Compressing>(pipe)) stream_pipes_.push_back(std::move(tells));
     co_await announce(*pipe);
     if (order) pipe = first ? order->following(pipe) : order->leading(socket, pipe);
+    if (first && gate_) pipe = gated(pipe, gate_);
     scope_->spawn(alone(platform_, "stream", carry_stream(std::move(socket), pipe)));
   }
 }
@@ -171,14 +173,7 @@ Task<void> Departure::accept_stream() {
   co_await announce(*pipe);
   stream_ = socket;
   changed_.notify_all();
-  scope_->spawn(
-      alone(platform_, "return path", gate_ ? carry_return_path(pipe, socket) : pipe_to_socket(pipe, socket)));
-}
-
-Task<void> Departure::carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
-  const auto self = shared_from_this();
-  const std::function<ByteVector(ByteSpan)> filter = [this](ByteSpan bytes) { return gate_->filter(bytes); };
-  co_await pipe_to_socket(std::move(pipe), std::move(socket), filter);
+  scope_->spawn(alone(platform_, "return path", pipe_to_socket(gate_ ? gated(pipe, gate_) : pipe, socket)));
 }
 
 Task<void> Departure::accept_disks() {

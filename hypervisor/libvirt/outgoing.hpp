@@ -31,8 +31,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   void send_disk_differences() { disk_purpose_ = Purpose::disk_difference; }
   // Both QEMUs use `switchover-ack`. `of_device`: it means that a VFIO device is ready, and is awaited and passed on.
   void expect_acknowledgement(bool of_device) {
-    if (!read_here()) return;
-    gate_.emplace(!of_device);
+    if (options_.movement == migration::Movement::post_copy || direct_) return;
+    gate_ = std::make_shared<SwitchoverGate>(!of_device);
     awaits_device_ = of_device;
   }
   // Begins the migration. `scope` carries what runs beside it.
@@ -77,7 +77,6 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<std::shared_ptr<Socket>> next_stream();
   Task<void> accept_streams();
   Task<void> accept_stream();
-  Task<void> carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
   Task<void> carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe);
   Task<void> accept_disks();
   Task<void> write_behind(std::shared_ptr<WriteBehindPipe> disk);
@@ -124,7 +123,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Stop stop_;
   Rounds rounds_;
   unsigned syncs_ = 0;  // of the dirty bitmap
-  std::optional<SwitchoverGate> gate_;
+  std::shared_ptr<SwitchoverGate> gate_;
   bool awaits_device_ = false, polls_slowly_ = false, round_ends_soon_ = false;
   std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
   bool has_stats_ = false;

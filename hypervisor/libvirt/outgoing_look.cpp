@@ -107,7 +107,7 @@ migration::OutgoingStatus Departure::status() const {
 // the last round began it counts before it does. But it does not count what the copy of a disk lacks. And it reckons
 // with what its sockets took in the last 100 ms, which may be thirty times the line where pipes compress.
 bool Departure::stops_by_itself() const {
-  return options_.movement == migration::Movement::carried && disks_.empty() &&
+  return options_.movement == migration::Movement::carried && !is_gated() && disks_.empty() &&
          std::ranges::none_of(stream_pipes_, &migration::Compressing::compresses);
 }
 
@@ -175,8 +175,9 @@ void Departure::allow_switchover(Bytes limit) {
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
   const bool ours = !stops_by_itself() || (options_.compress && status_.rounds > compressed_rounds_left_to_qemu);
   const bool device_is_ready = !awaits_device_ || gate_->is_acknowledged();
-  const bool fits =
-      ours && device_is_ready && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= limit;
+  const bool aims_lower = is_gated() && !options_.staged && aims_low(options_.downtime, status_.rounds);
+  const Bytes aim = aims_lower ? limit / low_aim_divisor : limit;
+  const bool fits = ours && device_is_ready && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= aim;
   if (status_.held || stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   stop_.asked(platform_.now());
   scope_->spawn(alone(platform_, "stop", suspend()));

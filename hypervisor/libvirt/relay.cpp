@@ -85,14 +85,12 @@ Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> 
   co_await pipe->end();
 }
 
-Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket,
-                          std::function<ByteVector(ByteSpan)> filter) {
+Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
   bool broken = false;
   for (;;) {
-    Slice bytes = co_await pipe->take();
+    const Slice bytes = co_await pipe->take();
     if (bytes.empty()) break;
-    if (filter) bytes = Slice::adopt(filter(bytes.bytes()));
-    if (broken || bytes.empty()) continue;
+    if (broken) continue;
     try {
       co_await write_all(*socket, bytes.bytes());
     } catch (const boost::system::system_error& error) {

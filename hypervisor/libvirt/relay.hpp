@@ -38,11 +38,6 @@ Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, s
 // One direction of it.
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,
                           std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk = nullptr);
-// `filter` replaces each piece; null: none does.
-Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket,
-                          std::function<ByteVector(ByteSpan)> filter);
-inline Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
-  return pipe_to_socket(std::move(pipe), std::move(socket), nullptr);
-}
+Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
 
 }  // namespace dwcp::libvirt

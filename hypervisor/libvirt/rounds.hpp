@@ -9,11 +9,17 @@
 
 namespace dwcp::libvirt {
 
-// The downtime limit to give QEMU, which pauses the guest as soon as the rest fits. A further round takes about as long
-// as the downtime that it saves, so the first rounds aim lower. A limit of seconds asks for an early end instead.
-inline Duration downtime_aim(Duration limit, unsigned round) {
+// A further round takes about as long as the downtime that it saves, so the first rounds aim at a fraction of the
+// limit. A limit of seconds asks for an early end instead.
+constexpr unsigned low_aim_divisor = 8;
+inline bool aims_low(Duration limit, unsigned round) {
   constexpr unsigned ambitious_rounds = 3;
-  return round <= ambitious_rounds && limit < std::chrono::seconds(1) ? limit / 8 : limit;
+  return round <= ambitious_rounds && limit < std::chrono::seconds(1);
+}
+
+// The downtime limit to give QEMU, which pauses the guest as soon as the rest fits.
+inline Duration downtime_aim(Duration limit, unsigned round) {
+  return aims_low(limit, round) ? limit / low_aim_divisor : limit;
 }
 
 class Rounds {

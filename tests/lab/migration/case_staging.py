@@ -1,11 +1,13 @@
 """Staged migrations with real QEMU: the order, outages, restarts, virsh beside dwcp, and old libvirt."""
 import os
 import time
+from statistics import median
 
 import released
 from agents import Agents
 from bare import define, expect, expect_completed
-from hosts import Disk, Lab, Load, Veth, Wan, wait_until
+from hosts import Disk, Failed, Lab, Load, Veth, Wan, wait_until
+from shapes import Shape, serial
 from stage import Stage
 
 LIGHT = Load(fill=96, dirty=1, working_set=8, check=5, beat_ms=20, tick_ms=20)
@@ -146,6 +148,57 @@ def idle_guest(short):
         return summary(report)
 
 
+def hourly_cost(agents, seconds):
+    """Waits, and returns what the link and both agents would spend in an hour."""
+    def totals():
+        cpu_s = sum(sum(agent.status()["processor_time_s"].values()) for agent in agents.of.values())
+        return agents.lab.a.bytes_sent(), cpu_s
+    before = totals()
+    time.sleep(seconds)
+    sent, cpu_s = ((now - then) * 3600 / seconds for now, then in zip(totals(), before))
+    return f"{sent / 1e9:.2f} GB and {cpu_s:.0f} agent CPU s per hour"
+
+
+def guest_speed(short):
+    """The guest writes to 2 MiB as fast as it can, alternately unstaged and staged."""
+    def speed():
+        before, began = stage.guest.listener.report["written"], stage.guest.listener.report_time
+        time.sleep(3 if short else 6)
+        return (stage.guest.listener.report["written"] - before) / (stage.guest.listener.report_time - began)
+    with Stage(Veth("1gbit"), Load(fill=64, dirty=-1, working_set=2, write="word"), libvirt="11") as stage:
+        shares = []
+        for _ in range(1 if short else 3):
+            unstaged, agent = speed(), stage_guest(stage)
+            shares.append(speed() / unstaged)
+            expect("throttle" not in stage.lab.a.virsh("domjobinfo", "vm1").lower(), "it is throttled")
+            agent.ask("cancel", "vm1", "--json")
+        stage.must_be_whole()
+        return f"{median(shares):.0%} of its unstaged write rate"
+
+
+def under_kvm(short):
+    """The guest is a firmware that writes to 128 pages 18 times a second."""
+    if not os.path.exists("/dev/kvm"):
+        return "SKIPPED: no /dev/kvm"
+    lab = Lab(qemu_user="root", libvirt="11")
+    shape = Shape("KVM", kind="kvm", both="mknod -m 600 /dev/kvm c 10 232")
+    lab._keep_capabilities = lambda host: None  # later labs have no KVM
+    with lab, Agents(lab) as agents:
+        try:
+            shape.start(lab)
+        except Failed as failure:
+            return f"SKIPPED: KVM does not work here: {failure}"
+        agents[lab.a].ask("migrate", "vm", "--to", "B", "--stage", "--json")
+        wait_for_state(agents[lab.a], "ready")
+        ticks, began = len(serial(lab.a)), time.monotonic()
+        cost = hourly_cost(agents, 5 if short else 20)
+        tick_rate = (len(serial(lab.a)) - ticks) / (time.monotonic() - began)
+        report = agents[lab.a].ask("switchover", "vm", "--json")
+        expect_completed(report)
+        shape.verify(lab, lab.b)
+        return f"{cost}, {tick_rate:.1f} of 18.2 ticks a second, {summary(report)}"
+
+
 def for_an_hour(short):
     with Stage(Wan("delay=25ms,rate=100Mbit/s"), LIGHT, congestion="bbr", libvirt="11", limit=HOLD_S + 900) as stage:
         agent = stage_guest(stage)
@@ -165,4 +218,4 @@ def for_an_hour(short):
 released_agent.limit_s = released.LIMIT_S
 for_an_hour.limit_s = HOLD_S + 900
 CASES = [there_and_back, with_disk, interruptions, virsh_beside, fast_writer, old_libvirt, released_agent,
-         idle_guest, for_an_hour]
+         idle_guest, guest_speed, under_kvm, for_an_hour]

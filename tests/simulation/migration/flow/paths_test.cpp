@@ -188,6 +188,37 @@ TEST(AProbe, BelievesTheBurstsOfMostStreams) {
   EXPECT_FALSE(fast({9000, 4000, 95, 90})) << "a shaper's first burst";
 }
 
+Task<void> release_late(platform::Platform& platform, amst::Session& session, Duration first, Duration each) {
+  co_await platform::sleep_for(platform, first);
+  for (;;) {
+    const amst::Delivery delivery = co_await session.receive();
+    if (each > 0s) co_await platform::sleep_for(platform, each);
+    session.release(delivery.sequence);
+  }
+}
+
+// The probed rate of a link whose destination gets a CPU only after `first`, and then once in `each`.
+BitRate rate_with_starved_destination(BitRate link, Duration first, Duration each) {
+  Moves ends({.rate = link, .delay = 50us, .queue = MiB(4)});
+  std::vector<platform::Endpoint> address = ends.address_of_b();
+  ++address.front().port;
+  ends.acceptor.emplace(ends.at(Ends::b), address, amst::Identity(node_b, "test"), amst::SessionConfig{});
+  ends.start(Ends::b, store(ends.acceptor->accept(), ends.sessions[Ends::b]));
+  const amst::Identity self(NodeId("a"), "test");
+  EXPECT_EQ(ends.run(Ends::a, store(amst::connect(ends.at(Ends::a), address, self, {}), ends.sessions[Ends::a])), "");
+  ends.pass(500ms);
+  ends.start(Ends::b, release_late(ends.at(Ends::b), *ends.sessions[Ends::b], first, each));
+  std::optional<bool> filled;
+  EXPECT_EQ(ends.run(Ends::a, store(probe_path(*ends.source, *ends.sessions[Ends::a], MiB(16)), filled)), "");
+  return ends.source->paths.rate(node_b);
+}
+
+TEST(AProbe, TellsAStarvedCpuFromASlowLink) {
+  EXPECT_GT(rate_with_starved_destination(Mbit(10'000), 120ms, 0s), Mbit(900));
+  EXPECT_GE(rate_with_starved_destination(Mbit(10'000), 0s, 5ms), worth_trying);
+  EXPECT_LT(rate_with_starved_destination(Mbit(100), 120ms, 0s), Mbit(150));
+}
+
 TEST(AProbe, EndsSoonOnASlowLine) {
   Dialed ends({.rate = Mbit(20), .delay = 1ms, .queue = MiB(1)});
   const TimePoint began = ends.world.now();
