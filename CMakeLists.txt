@@ -13,7 +13,7 @@ include(BuildInfo)
 
 # The order is the order of dependence: a folder may use only those above it.
 foreach(folder IN ITEMS
-    engine/base engine/platform engine/platform/native engine/platform/links engine/security engine/cache engine/ass
+    engine/base engine/fields engine/platform engine/platform/native engine/platform/links engine/security engine/cache engine/ass
     engine/acp/core engine/acp/raft engine/acp/simplex engine/acp/succession
     engine/amst engine/hde engine/lookup engine/qemu_stream engine/mode engine/pba engine/itp engine/acp/service engine/acp/council engine/acp/realm engine/acp/domain engine/migration engine/transfer engine/replication engine/archive engine/edge engine/node engine/history engine/evidence engine/api
     engine/acp/etcd

@@ -4,7 +4,7 @@
 #include "engine/edge/gateway.hpp"
 #include "engine/edge/network.hpp"
 #include "engine/edge/uplink.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/security/edge_certificate.hpp"
 
 namespace dwcp::agent {

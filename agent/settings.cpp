@@ -13,7 +13,7 @@
 #include "engine/base/build_info.hpp"
 #include "engine/cache/status.hpp"
 #include "engine/migration/name_map.hpp"
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 
 namespace dwcp::agent {
 namespace {

@@ -8,7 +8,7 @@
 #include "agent/config.hpp"
 #include "agent/credentials/credential_files.hpp"
 #include "engine/edge/config.hpp"
-#include "engine/node/assembly/config.hpp"
+#include "engine/node/state/config.hpp"
 
 namespace dwcp::agent {
 

@@ -5,6 +5,7 @@
 #include <boost/asio/write.hpp>
 #include <charconv>
 
+#include "engine/base/backoff.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -157,7 +158,7 @@ Task<void> SpanExporter::deliver(std::vector<api::Span> batch) {
   const std::string body = collector_->format == TraceFormat::otlp ? api::otlp_json(batch) : api::zipkin_json(batch);
   const std::string request =
       collector_->request_head + "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
-  for (Duration pause = export_retry_least;; pause = std::min(2 * pause, export_retry_max)) {
+  for (Backoff backoff(export_retry_least, export_retry_max);; backoff.grow()) {
     std::string failure;
     bool retry = true;
     try {
@@ -172,7 +173,7 @@ Task<void> SpanExporter::deliver(std::vector<api::Span> batch) {
     }
     platform_.record("trace.export_failed", {{"collector", collector_->address}, {"reason", failure}});
     if (!retry) break;
-    co_await platform::sleep_for(platform_, pause);
+    co_await platform::sleep_for(platform_, backoff.pause());
   }
   dropped_ += batch.size();
 }

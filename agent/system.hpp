@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "engine/api/software.hpp"
-#include "engine/node/assembly/config.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
+#include "engine/node/state/config.hpp"
 #include "engine/security/authority.hpp"
 
 namespace dwcp::archive {

@@ -21,6 +21,7 @@ using Run = std::function<ExitCode()>;
 
 struct Command {
   std::string_view name;
+  std::string_view group;  // of the overview
   std::string_view about;  // one line for the overview
   // Declares options and positionals on `app`. What they are parsed into must live in the returned Run, usually through
   // a std::shared_ptr<Options> that both capture.

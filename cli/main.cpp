@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "cli/command.hpp"
+#include "cli/actions.hpp"
 #include "engine/base/build_info.hpp"
 #include "engine/base/printable.hpp"
 #include "reports/output.hpp"
@@ -59,6 +59,8 @@ int main(int argc, char** argv) {
   for (const Command& command : all_commands()) {
     CLI::App* sub = app.add_subcommand(std::string(command.name), std::string(command.about));
     entries.emplace_back(sub, command.setup(*sub));
+    sub->group(std::string(command.group) + " commands");  // after the setup, or its subcommands would inherit it
+    if (argc > 1 && command.name == argv[1]) disable_ambiguous_actions(*sub, {argv + 2, argv + argc});
   }
   try {
     app.parse(argc, argv);

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 
+#include "engine/base/base64.hpp"
 #include "engine/base/printable.hpp"
 #include "reports/html_text.hpp"
 
@@ -59,20 +60,10 @@ std::string json_for_script(std::string_view json) {
 }
 
 std::string base64_of_hex(std::string_view hex) {
-  constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  std::uint32_t bits = 0;
-  unsigned count = 0;
-  for (const char c : hex) {
-    bits = bits << 4 | digit(c);
-    count += 4;
-    if (count < 6) continue;
-    count -= 6;
-    out += alphabet[bits >> count & 63];
-  }
-  if (count > 0) out += alphabet[bits << (6 - count) & 63];
-  while (out.size() % 4 != 0) out += '=';
-  return out;
+  ByteVector bytes;
+  for (std::size_t i = 0; i + 1 < hex.size(); i += 2)
+    bytes.push_back(static_cast<std::byte>(digit(hex[i]) << 4 | digit(hex[i + 1])));
+  return base64::encode(bytes);
 }
 
 std::string html_page(std::string_view title, std::string_view json) {

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "engine/archive/cipher.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/security/digest.hpp"
 
@@ -21,18 +22,11 @@ std::string query_text(const Fields& query) {
   return text;
 }
 
-std::string base64(ByteSpan bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4, '\0');
-  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), reinterpret_cast<const unsigned char*>(bytes.data()),
-                  static_cast<int>(bytes.size()));
-  return text;
-}
-
 // Empty if OpenSSL has no MD5, as in FIPS mode.
 std::string content_md5(ByteSpan body) {
   std::array<unsigned char, 16> digest{};
   if (EVP_Digest(body.data(), body.size(), digest.data(), nullptr, EVP_md5(), nullptr) != 1) return {};
-  return base64(std::as_bytes(std::span(digest)));
+  return base64::encode(std::as_bytes(std::span(digest)));
 }
 
 // Object Lock accepts no upload without a checksum. Content-MD5 is the one that every compatible server knows.
@@ -45,7 +39,7 @@ void add_s3_checksum(HttpRequest& request) {
   std::array<unsigned char, 32> digest{};
   if (EVP_Digest(body.data(), body.size(), digest.data(), nullptr, EVP_sha256(), nullptr) != 1)
     throw Error(Errc::internal, "OpenSSL provides neither MD5 nor SHA-256");
-  request.headers["x-amz-checksum-sha256"] = base64(std::as_bytes(std::span(digest)));
+  request.headers["x-amz-checksum-sha256"] = base64::encode(std::as_bytes(std::span(digest)));
 }
 
 // The DNS suffix of the region's partition.
@@ -102,14 +96,9 @@ void complete_for_s3(HttpRequest& request, const Location& location, const Crede
 }
 
 ByteVector azure_key(const Credentials& credentials) {
-  const std::string text = credentials.require("AZURE_STORAGE_KEY");
-  ByteVector key(text.size());
-  const auto size =
-      EVP_DecodeBlock(reinterpret_cast<unsigned char*>(key.data()), reinterpret_cast<const unsigned char*>(text.data()),
-                      static_cast<int>(text.size())) -
-      std::ranges::count(text, '=');
-  if (size <= 0) throw Error(Errc::bad_configuration, "AZURE_STORAGE_KEY in " + credentials.origin + " is not Base64");
-  key.resize(static_cast<std::size_t>(size));
+  ByteVector key = base64::decode(credentials.require("AZURE_STORAGE_KEY")).value_or(ByteVector());
+  if (key.empty())
+    throw Error(Errc::bad_configuration, "AZURE_STORAGE_KEY in " + credentials.origin + " is not Base64");
   return key;
 }
 
@@ -161,7 +150,7 @@ void complete_for_azure(HttpRequest& request, const Location& location, const Cr
   }
   const auto signature =
       archive::hmac_sha256(azure_key(credentials), as_bytes(shared_key_text(request, account, query)));
-  request.headers["authorization"] = "SharedKey " + account + ":" + base64(signature);
+  request.headers["authorization"] = "SharedKey " + account + ":" + base64::encode(signature);
   request.url += query_text(query);
 }
 

@@ -45,7 +45,7 @@ class PastStore final : public archive::Store {
   }
 
  private:
-  static Error read_only() { return {Errc::refused, "a bucket is read-only with --as-of"}; }
+  static Error read_only() { return {ErrorKind::not_permitted, "a bucket is read-only with --as-of"}; }
 
   Task<void> load(std::string prefix) {
     Operation listing{.method = "GET", .key = prefix, .page = ""};

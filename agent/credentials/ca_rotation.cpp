@@ -3,7 +3,7 @@
 #include "engine/edge/gateway.hpp"
 #include "engine/edge/network.hpp"
 #include "engine/edge/uplink.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/security/authority.hpp"
 
 namespace dwcp::agent {

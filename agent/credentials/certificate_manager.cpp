@@ -1,14 +1,14 @@
 #include "agent/credentials/certificate_manager.hpp"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "agent/credentials/ca_rotation.hpp"
 #include "agent/native/written_files.hpp"
+#include "engine/api/messages/security.hpp"
 #include "engine/edge/network.hpp"
 #include "engine/edge/uplink.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::agent {
@@ -105,23 +105,22 @@ Task<void> CertificateManager::renew_from(std::string issuers) {
   const bool is_due = current->lifetime_left(system_.wall_time()) < renewal_share;
   const bool keeps_ca = security::is_issued_by(old, issuers);
   if (!is_due && !with_role && keeps_ca) co_return;
-  const std::string request = nlohmann::json{{"addresses", wanted_addresses()}, {"with_role", with_role}}.dump();
+  const auto request = api::v1::renew_certificate().with({wanted_addresses(), with_role});
   for (const node::ClusterHost& host : *cluster->hosts) {
     std::string certificate;
     try {
       if (host.name == api_.cluster().name()) {
         certificate = reissue(old, with_role ? security::Role::host : security::Role::unsaid, wanted_addresses());
       } else if (is_alive(host) && !node::is_edge(host)) {
-        const std::string response = co_await api_.ask_peer(host.name, "POST", "/v1/pki/renewals", request);
-        const auto body = nlohmann::json::parse(response, nullptr, false);
-        if (body.contains("certificate") && body["certificate"].is_string()) certificate = body["certificate"];
+        const std::string response = co_await api_.ask_peer(host.name, request.method, request.target, request.body);
+        certificate = fields::decode_response<api::v1::Renewal>(response).certificate;
       }
     } catch (const Error&) {
       continue;  // most hosts have no CA key
     }
     if (!security::is_issued_by(certificate, issuers)) continue;
     if (is_due && keeps_ca && security::describe(certificate).value().valid_until <= current->valid_until())
-      throw Error(Errc::refused, "the CA expires too soon; replace it with 'dwcp pki rotate'");
+      throw Error(ErrorKind::precondition, "the CA expires too soon; replace it with 'dwcp pki rotate'");
     co_return install(files_.certificate, certificate);
   }
   throw Error(Errc::unreachable, "no reachable host has the key of the CA");
@@ -172,10 +171,10 @@ std::string CertificateManager::reissue(const std::string& certificate, security
   const security::Issued ca = ca_.load().value();
   const bool is_rotating = rotation.ca() == ca.certificate && !rotation.is_retiring();
   if (!is_rotating && !security::is_issued_by(certificate, ca.certificate))
-    throw Error(Errc::refused, "another CA has issued this certificate; renew it there");
+    throw Error(ErrorKind::not_permitted, "another CA has issued this certificate; renew it there");
   const security::CertificateFacts facts = security::describe(certificate).value();
   if (facts.valid_until < system_.wall_time() && facts.serial != store_.current()->id().serial)
-    throw Error(Errc::refused, "the certificate has expired; 'dwcp pki issue' makes a new one");
+    throw Error(ErrorKind::precondition, "the certificate has expired; 'dwcp pki issue' makes a new one");
   return security::Authority::load(ca)
       .value()
       .renew(certificate, system_.certificate_validity(host_days), system_.entropy(), role, addresses)
@@ -192,7 +191,7 @@ api::Admit CertificateManager::guard(api::Admit admit) {
 Task<void> CertificateManager::start_rotation() {
   if (node_.registry().is_byzantine() || !renews_)
     throw Error(
-        Errc::refused,
+        ErrorKind::not_supported,
         "with registry.domains or 'security.renew: false', replace the certificate files on each host yourself");
   co_await node_.registry().refresh();
   CaRotation rotation(node_);
@@ -202,9 +201,10 @@ Task<void> CertificateManager::start_rotation() {
 Task<void> CertificateManager::finish_rotation() {
   co_await node_.registry().refresh();
   CaRotation rotation(node_);
-  if (rotation.ca().empty()) throw Error(Errc::refused, "no rotation has begun; 'dwcp pki rotate' begins one");
+  if (rotation.ca().empty())
+    throw Error(ErrorKind::precondition, "no rotation has begun; 'dwcp pki rotate' begins one");
   if (const std::vector<std::string> late = rotation.hosts_before(Stage::reissued); !late.empty())
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::precondition,
                 "host '" + late.front() +
                     "' has no certificate of the new CA yet; 'dwcp doctor' shows what the rotation waits for");
   co_await rotation.announce(rotation.ca(), true);

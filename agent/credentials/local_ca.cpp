@@ -9,7 +9,7 @@ Result<security::Issued> LocalCa::load() const {
   const auto trusted = system_.read(trusted_);
   if (certificate && key && trusted && security::is_issued_by(*certificate, *trusted))
     return security::Issued{*certificate, *key};
-  return Failure(Errc::refused,
+  return Failure(ErrorKind::not_enabled,
                  "this host has no CA key in " + directory_.string() +
                      " (security.authority); use the host where 'dwcp cluster init' or 'dwcp pki rotate' ran last");
 }

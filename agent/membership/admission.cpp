@@ -10,15 +10,16 @@ api::Admit admission(std::filesystem::path folder, Invitations invitations, std:
           &system](const api::Newcomer& who) {
     const auto certificate = system.read(folder / "ca.pem"), key = system.read(folder / "ca.key");
     if (!certificate || !key)
-      throw Error(Errc::refused, "this host has no CA key in " + folder.string() +
-                                     " (security.authority); join through the host where 'dwcp cluster init' ran");
+      throw Error(ErrorKind::not_enabled,
+                  "this host has no CA key in " + folder.string() +
+                      " (security.authority); join through the host where 'dwcp cluster init' ran");
     const auto authority = security::Authority::load({*certificate, *key}).value();
     const security::PeerName name(cluster, NodeId(who.node));
     constexpr const char* used_up = "the invitation has just been used; create another with 'dwcp cluster invite'";
     const auto terms = invitations.terms_of(who.invitation, system.wall_time());
-    if (!terms) throw Error(Errc::refused, used_up);
+    if (!terms) throw Error(ErrorKind::not_permitted, used_up);
     if (terms->edge != who.edge)
-      throw Error(Errc::refused,
+      throw Error(ErrorKind::not_permitted,
                   terms->edge ? "the invitation is for edge hosts; add --edge"
                               : "the invitation is for a core host; create one with 'dwcp cluster invite --edge'");
     // With addresses of its own choice, an edge host could pose as a core host to API clients.
@@ -28,7 +29,7 @@ api::Admit admission(std::filesystem::path folder, Invitations invitations, std:
                                    .certify(who.request, name, system.certificate_validity(host_days), system.entropy(),
                                             who.edge ? security::Role::edge : security::Role::host, addresses)
                                    .value();
-    if (!invitations.use_up(who.invitation)) throw Error(Errc::refused, used_up);
+    if (!invitations.use_up(who.invitation)) throw Error(ErrorKind::not_permitted, used_up);
     return api::Admitted{issued, *certificate};
   };
 }

@@ -1,12 +1,11 @@
 #include "agent/membership/enrollment.hpp"
 
-#include <nlohmann/json.hpp>
-
 #include "agent/membership/admission.hpp"
 #include "agent/membership/join_connection.hpp"
 #include "agent/native/written_files.hpp"
-#include "engine/api/reading.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/api/messages/security.hpp"
+#include "engine/api/problem.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::agent {
 namespace {
@@ -37,17 +36,13 @@ void store_membership(const NewHost& host, const api::Admitted& admitted, const 
   write_membership(host.folder, membership, system);
 }
 
-nlohmann::json parse_join_response(const std::string& text, const std::string& sponsor) {
+api::v1::Membership parse_join_response(const std::string& text, const std::string& sponsor) {
   api::ResponseReader reader;
   if (text.empty() || !reader.feed(text))
     throw Error(Errc::session_closed, "the agent at " + sponsor + " closed the connection before its response ended");
   const api::Answer answer = reader.take();
   if (answer.status >= 400) throw Error(api::failure_in(answer, sponsor));
-  auto body = nlohmann::json::parse(answer.body, nullptr, false);
-  for (const char* field : {"cluster", "host", "certificate", "authorities"})
-    if (!body.contains(field) || !body[field].is_string())
-      throw Error(Errc::protocol_error, "the response of the agent at " + sponsor + " has no '" + field + "'");
-  return body;
+  return fields::decode_response<api::v1::Membership>(answer.body);
 }
 
 }  // namespace
@@ -78,15 +73,15 @@ Task<Joined> join_cluster(platform::Platform& platform, NewHost host, platform::
     if (host.listen.empty() && host.edge)
       host.listen = (local.is_v4() ? "0.0.0.0:" : "[::]:") + std::to_string(default_port);
     if (host.listen.empty()) host.listen = to_string(platform::Endpoint{local, default_port});
-    nlohmann::json body{{"node", host.node}, {"request", signing.request}, {"addresses", certificate_addresses(host)}};
-    if (host.edge) body["edge"] = true;  // older agents refuse the field
-    return api::request_text("POST", "/v1/join", body.dump());
+    const auto call =
+        api::v1::join_cluster().with({host.node, signing.request, certificate_addresses(host), host.edge});
+    return api::request_text(call.method, call.target, call.body);
   };
   const std::string response = co_await ask_to_join(platform, sponsor, std::move(invitation), request);
-  const nlohmann::json granted = parse_join_response(response, to_string(sponsor));
-  store_membership(host, {granted.at("certificate"), granted.at("authorities")}, signing.key, granted.at("host"),
-                   to_string(sponsor), system);
-  Joined joined{granted.at("cluster"), host.listen};
+  const api::v1::Membership granted = parse_join_response(response, to_string(sponsor));
+  store_membership(host, {granted.certificate, granted.authorities}, signing.key, granted.host, to_string(sponsor),
+                   system);
+  Joined joined{granted.cluster, host.listen};
   co_return joined;
 }
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/config.hpp"
-#include "engine/node/assembly/config.hpp"
+#include "engine/node/state/config.hpp"
 
 namespace dwcp::agent {
 

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,26 +14,13 @@
 
 #include "agent/native/descriptor.hpp"
 #include "engine/base/printable.hpp"
+#include "engine/platform/native/child_process.hpp"
 
 namespace dwcp::agent {
 namespace {
 
 constexpr std::size_t words_kept = 512;  // bytes of output
 constexpr int look_every_ms = 100;
-
-std::vector<std::string> environment_with(const std::map<std::string, std::string>& variables) {
-  std::vector<std::string> entries;
-  for (char** entry = environ; *entry; ++entry)
-    if (!variables.contains(std::string(*entry, std::strcspn(*entry, "=")))) entries.emplace_back(*entry);
-  for (const auto& [name, value] : variables) entries.push_back(name + "=" + value);
-  return entries;
-}
-
-std::vector<char*> pointers_to(std::vector<std::string>& words) {
-  std::vector<char*> pointers(words.size() + 1);
-  for (std::size_t i = 0; i < words.size(); ++i) pointers[i] = words[i].data();
-  return pointers;
-}
 
 struct Pipe {
   static std::array<int, 2> make() {
@@ -47,34 +33,15 @@ struct Pipe {
   Descriptor out, in;
 };
 
-// In a process group of its own, so that what it starts can be ended with it; and with signals as programs expect them.
 pid_t start(const Program& run, Pipe& input, Pipe& output) {
-  const std::string& program = run.path;
-  std::vector<std::string> words{program};
-  words.insert(words.end(), run.arguments.begin(), run.arguments.end());
-  std::vector<std::string> environment = environment_with(run.variables);
-  const std::vector<char*> argv = pointers_to(words), envp = pointers_to(environment);
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, input.out.get(), STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, output.in.get(), STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, output.in.get(), STDERR_FILENO);
-  posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);  // Asio's sockets lack CLOEXEC
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  sigset_t all, none;
-  sigfillset(&all);
-  sigemptyset(&none);
-  posix_spawnattr_setsigdefault(&attributes, &all);
-  posix_spawnattr_setsigmask(&attributes, &none);
-  posix_spawnattr_setpgroup(&attributes, 0);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
-  pid_t pid = -1;
-  const int error = ::posix_spawn(&pid, program.c_str(), &actions, &attributes, argv.data(), envp.data());
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) throw Error(Errc::not_found, "'" + program + "' cannot be run: " + std::strerror(error));
-  return pid;
+  std::vector<std::string> command{run.path};
+  command.insert(command.end(), run.arguments.begin(), run.arguments.end());
+  return platform::native::start_program({.command = std::move(command),
+                                          .descriptors = {{STDIN_FILENO, input.out.get()},
+                                                          {STDOUT_FILENO, output.in.get()},
+                                                          {STDERR_FILENO, output.in.get()}},
+                                          .variables = run.variables,
+                                          .own_group = true});
 }
 
 // Takes what there is to read within a moment; the last of it is kept.
@@ -138,7 +105,7 @@ void supervise(const Program& run, const std::weak_ptr<void>& caller) {
   while (!words.empty() && std::isspace(static_cast<unsigned char>(words.back()))) words.pop_back();
   const std::string end = WIFEXITED(status) ? "exited with status " + std::to_string(WEXITSTATUS(status))
                                             : "was killed by signal " + std::to_string(WTERMSIG(status));
-  throw Error(Errc::refused, program + end + (words.empty() ? "" : ": " + printable(words)));
+  throw Error(ErrorKind::program_failed, program + end + (words.empty() ? "" : ": " + printable(words)));
 }
 
 }  // namespace

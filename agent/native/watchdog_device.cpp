@@ -25,9 +25,10 @@ class WatchdogDevice final : public node::Watchdog {
   Duration start(Duration wanted) override {
     if (device_ < 0) device_ = ::open(path_.c_str(), O_WRONLY | O_CLOEXEC);
     if (device_ < 0 && errno == EBUSY)
-      throw Error(Errc::refused, path_ +
-                                     " is in use by another program, such as systemd (RuntimeWatchdogSec), sanlock or "
-                                     "sbd; configure a dedicated device, or none");
+      throw Error(ErrorKind::precondition,
+                  path_ +
+                      " is in use by another program, such as systemd (RuntimeWatchdogSec), sanlock or "
+                      "sbd; configure a dedicated device, or none");
     if (device_ < 0) fail("cannot be opened");
     int on = WDIOS_ENABLECARD;  // one that was stopped; drivers without it count since they were opened
     ::ioctl(device_, WDIOC_SETOPTIONS, &on);

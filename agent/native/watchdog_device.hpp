@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/config.hpp"
-#include "engine/node/ha/watchdog.hpp"
+#include "engine/node/state/watchdog.hpp"
 
 namespace dwcp::agent {
 

@@ -6,6 +6,7 @@
 
 #include "agent/credentials/credential_files.hpp"
 #include "engine/platform/native/native_platform.hpp"
+#include "engine/platform/native/replace_file.hpp"
 
 namespace dwcp::agent {
 
@@ -16,19 +17,7 @@ security::Entropy system_entropy() {
 }
 
 void write_file(const fs::path& file, const std::string& text, bool secret) {
-  std::error_code error;
-  const fs::path fresh = file.string() + ".new";
-  const mode_t before = ::umask(secret ? 077 : 022);
-  {
-    fs::remove(fresh, error);
-    std::ofstream out(fresh, std::ios::binary);
-    out << text;
-    out.close();
-    ::umask(before);
-    if (!out) throw Error(Errc::storage_failed, fresh.string() + " cannot be written");
-  }
-  fs::rename(fresh, file, error);
-  if (error) throw Error(Errc::storage_failed, file.string() + ": " + error.message());
+  platform::native::replace_file(file, text, secret ? 0600 : 0644);
 }
 
 void make_folder(const fs::path& folder) {

@@ -7,42 +7,22 @@ import (
 	"time"
 )
 
-// YouRole is an enumeration. Newer agents may send other values.
-type YouRole string
+// BucketMaintenanceRequestAction is an enumeration. Newer agents may send other values.
+type BucketMaintenanceRequestAction string
 
 const (
-	YouRoleViewer   YouRole = "viewer"
-	YouRoleOperator YouRole = "operator"
-	YouRoleAdmin    YouRole = "admin"
-	YouRoleHost     YouRole = "host"
+	BucketMaintenanceRequestActionCheck BucketMaintenanceRequestAction = "check"
+	BucketMaintenanceRequestActionPrune BucketMaintenanceRequestAction = "prune"
 )
 
-// HostState is an enumeration. Newer agents may send other values.
-type HostState string
+// BucketRecoveryRequestAction is an enumeration. Newer agents may send other values.
+type BucketRecoveryRequestAction string
 
 const (
-	HostStateAlive   HostState = "alive"
-	HostStateSuspect HostState = "suspect"
-	HostStateDead    HostState = "dead"
-	HostStateUnknown HostState = "unknown"
-)
-
-// GuestState is an enumeration. Newer agents may send other values.
-type GuestState string
-
-const (
-	GuestStateRunning GuestState = "running"
-	GuestStatePaused  GuestState = "paused"
-	GuestStateOff     GuestState = "off"
-)
-
-// PathMode is an enumeration. Newer agents may send other values.
-type PathMode string
-
-const (
-	PathModeDatacenter PathMode = "datacenter"
-	PathModeHybrid     PathMode = "hybrid"
-	PathModeInternet   PathMode = "internet"
+	BucketRecoveryRequestActionRestore BucketRecoveryRequestAction = "restore"
+	BucketRecoveryRequestActionDrill   BucketRecoveryRequestAction = "drill"
+	BucketRecoveryRequestActionVerify  BucketRecoveryRequestAction = "verify"
+	BucketRecoveryRequestActionDiscard BucketRecoveryRequestAction = "discard"
 )
 
 // MigrationState is an enumeration. Newer agents may send other values.
@@ -101,6 +81,162 @@ const (
 	MigrationOrderNotConvergingStopGuest MigrationOrderNotConverging = "stop-guest"
 	MigrationOrderNotConvergingCancel    MigrationOrderNotConverging = "cancel"
 	MigrationOrderNotConvergingGoOn      MigrationOrderNotConverging = "go-on"
+)
+
+// ArchiveState is an enumeration. Newer agents may send other values.
+type ArchiveState string
+
+const (
+	ArchiveStateSyncing           ArchiveState = "syncing"
+	ArchiveStateReplicating       ArchiveState = "replicating"
+	ArchiveStatePaused            ArchiveState = "paused"
+	ArchiveStateGuestOff          ArchiveState = "guest_off"
+	ArchiveStateFailing           ArchiveState = "failing"
+	ArchiveStateSourceUnreachable ArchiveState = "source_unreachable"
+	ArchiveStateStopped           ArchiveState = "stopped"
+)
+
+// AvailabilityAlert is an enumeration. Newer agents may send other values.
+type AvailabilityAlert string
+
+const (
+	AvailabilityAlertNone     AvailabilityAlert = "none"
+	AvailabilityAlertWarning  AvailabilityAlert = "warning"
+	AvailabilityAlertCritical AvailabilityAlert = "critical"
+)
+
+// BucketMaintenanceState is an enumeration. Newer agents may send other values.
+type BucketMaintenanceState string
+
+const (
+	BucketMaintenanceStateRunning   BucketMaintenanceState = "running"
+	BucketMaintenanceStateSucceeded BucketMaintenanceState = "succeeded"
+	BucketMaintenanceStateFailed    BucketMaintenanceState = "failed"
+)
+
+// BucketRecoveryState is an enumeration. Newer agents may send other values.
+type BucketRecoveryState string
+
+const (
+	BucketRecoveryStateDownloading BucketRecoveryState = "downloading"
+	BucketRecoveryStateChecking    BucketRecoveryState = "checking"
+	BucketRecoveryStateSucceeded   BucketRecoveryState = "succeeded"
+	BucketRecoveryStateFailed      BucketRecoveryState = "failed"
+)
+
+// CacheWarmingState is an enumeration. Newer agents may send other values.
+type CacheWarmingState string
+
+const (
+	CacheWarmingStateRunning   CacheWarmingState = "running"
+	CacheWarmingStateCompleted CacheWarmingState = "completed"
+	CacheWarmingStateFailed    CacheWarmingState = "failed"
+)
+
+// DiskIndexState is an enumeration. Newer agents may send other values.
+type DiskIndexState string
+
+const (
+	DiskIndexStateUnusable DiskIndexState = "unusable"
+	DiskIndexStateNone     DiskIndexState = "none"
+	DiskIndexStateBuilding DiskIndexState = "building"
+	DiskIndexStateReady    DiskIndexState = "ready"
+	DiskIndexStateFailed   DiskIndexState = "failed"
+)
+
+// DrillState is an enumeration. Newer agents may send other values.
+type DrillState string
+
+const (
+	DrillStateRunning DrillState = "running"
+	DrillStatePassed  DrillState = "passed"
+	DrillStateFailed  DrillState = "failed"
+)
+
+// EdgeStatusRole is an enumeration. Newer agents may send other values.
+type EdgeStatusRole string
+
+const (
+	EdgeStatusRoleCore EdgeStatusRole = "core"
+	EdgeStatusRoleEdge EdgeStatusRole = "edge"
+)
+
+// FindingSeverity is an enumeration. Newer agents may send other values.
+type FindingSeverity string
+
+const (
+	FindingSeverityWarning FindingSeverity = "warning"
+	FindingSeverityError   FindingSeverity = "error"
+)
+
+// ForecastEnds is an enumeration. Newer agents may send other values.
+type ForecastEnds string
+
+const (
+	ForecastEndsYes     ForecastEnds = "yes"
+	ForecastEndsNo      ForecastEnds = "no"
+	ForecastEndsPerhaps ForecastEnds = "perhaps"
+)
+
+// ForecastFits is an enumeration. Newer agents may send other values.
+type ForecastFits string
+
+const (
+	ForecastFitsYes     ForecastFits = "yes"
+	ForecastFitsNo      ForecastFits = "no"
+	ForecastFitsPerhaps ForecastFits = "perhaps"
+)
+
+// GoneKind is an enumeration. Newer agents may send other values.
+type GoneKind string
+
+const (
+	GoneKindHost        GoneKind = "host"
+	GoneKindGuest       GoneKind = "guest"
+	GoneKindPath        GoneKind = "path"
+	GoneKindMigration   GoneKind = "migration"
+	GoneKindPlan        GoneKind = "plan"
+	GoneKindReplication GoneKind = "replication"
+)
+
+// GuestState is an enumeration. Newer agents may send other values.
+type GuestState string
+
+const (
+	GuestStateRunning GuestState = "running"
+	GuestStatePaused  GuestState = "paused"
+	GuestStateOff     GuestState = "off"
+)
+
+// HostState is an enumeration. Newer agents may send other values.
+type HostState string
+
+const (
+	HostStateAlive   HostState = "alive"
+	HostStateSuspect HostState = "suspect"
+	HostStateDead    HostState = "dead"
+	HostStateUnknown HostState = "unknown"
+)
+
+// PathMode is an enumeration. Newer agents may send other values.
+type PathMode string
+
+const (
+	PathModeDatacenter PathMode = "datacenter"
+	PathModeHybrid     PathMode = "hybrid"
+	PathModeInternet   PathMode = "internet"
+)
+
+// PKIRotation is an enumeration. Newer agents may send other values.
+type PKIRotation string
+
+const (
+	PKIRotationNone      PKIRotation = "none"
+	PKIRotationTrusting  PKIRotation = "trusting"
+	PKIRotationReissuing PKIRotation = "reissuing"
+	PKIRotationReissued  PKIRotation = "reissued"
+	PKIRotationRetiring  PKIRotation = "retiring"
+	PKIRotationDone      PKIRotation = "done"
 )
 
 // PlanKind is an enumeration. Newer agents may send other values.
@@ -163,6 +299,16 @@ const (
 	PlannedMoveStagingDeferred    PlannedMoveStaging = "deferred"
 )
 
+// ProgressPhase is an enumeration. Newer agents may send other values.
+type ProgressPhase string
+
+const (
+	ProgressPhaseStarting      ProgressPhase = "starting"
+	ProgressPhaseCopying       ProgressPhase = "copying"
+	ProgressPhaseSwitchingOver ProgressPhase = "switching_over"
+	ProgressPhaseFetching      ProgressPhase = "fetching"
+)
+
 // RegistryPart is an enumeration. Newer agents may send other values.
 type RegistryPart string
 
@@ -191,121 +337,12 @@ const (
 	RegistryHostPartVotes  RegistryHostPart = "votes"
 )
 
-// ForecastEnds is an enumeration. Newer agents may send other values.
-type ForecastEnds string
-
-const (
-	ForecastEndsYes     ForecastEnds = "yes"
-	ForecastEndsNo      ForecastEnds = "no"
-	ForecastEndsPerhaps ForecastEnds = "perhaps"
-)
-
-// ForecastFits is an enumeration. Newer agents may send other values.
-type ForecastFits string
-
-const (
-	ForecastFitsYes     ForecastFits = "yes"
-	ForecastFitsNo      ForecastFits = "no"
-	ForecastFitsPerhaps ForecastFits = "perhaps"
-)
-
 // RemedyFits is an enumeration. Newer agents may send other values.
 type RemedyFits string
 
 const (
 	RemedyFitsYes     RemedyFits = "yes"
 	RemedyFitsPerhaps RemedyFits = "perhaps"
-)
-
-// FindingSeverity is an enumeration. Newer agents may send other values.
-type FindingSeverity string
-
-const (
-	FindingSeverityWarning FindingSeverity = "warning"
-	FindingSeverityError   FindingSeverity = "error"
-)
-
-// EdgeStatusRole is an enumeration. Newer agents may send other values.
-type EdgeStatusRole string
-
-const (
-	EdgeStatusRoleCore EdgeStatusRole = "core"
-	EdgeStatusRoleEdge EdgeStatusRole = "edge"
-)
-
-// PKIRotation is an enumeration. Newer agents may send other values.
-type PKIRotation string
-
-const (
-	PKIRotationNone      PKIRotation = "none"
-	PKIRotationTrusting  PKIRotation = "trusting"
-	PKIRotationReissuing PKIRotation = "reissuing"
-	PKIRotationReissued  PKIRotation = "reissued"
-	PKIRotationRetiring  PKIRotation = "retiring"
-	PKIRotationDone      PKIRotation = "done"
-)
-
-// CacheWarmingState is an enumeration. Newer agents may send other values.
-type CacheWarmingState string
-
-const (
-	CacheWarmingStateRunning   CacheWarmingState = "running"
-	CacheWarmingStateCompleted CacheWarmingState = "completed"
-	CacheWarmingStateFailed    CacheWarmingState = "failed"
-)
-
-// ProgressPhase is an enumeration. Newer agents may send other values.
-type ProgressPhase string
-
-const (
-	ProgressPhaseStarting      ProgressPhase = "starting"
-	ProgressPhaseCopying       ProgressPhase = "copying"
-	ProgressPhaseSwitchingOver ProgressPhase = "switching_over"
-	ProgressPhaseFetching      ProgressPhase = "fetching"
-)
-
-// ReportMovement is an enumeration. Newer agents may send other values.
-type ReportMovement string
-
-const (
-	ReportMovementPreCopy  ReportMovement = "pre-copy"
-	ReportMovementPostCopy ReportMovement = "post-copy"
-	ReportMovementCarried  ReportMovement = "carried"
-)
-
-// StagingStatusState is an enumeration. Newer agents may send other values.
-type StagingStatusState string
-
-const (
-	StagingStatusStateCopying     StagingStatusState = "copying"
-	StagingStatusStateCatchingUp  StagingStatusState = "catching_up"
-	StagingStatusStateReady       StagingStatusState = "ready"
-	StagingStatusStateNotReady    StagingStatusState = "not_ready"
-	StagingStatusStateInterrupted StagingStatusState = "interrupted"
-	StagingStatusStateDeferred    StagingStatusState = "deferred"
-)
-
-// DiskIndexState is an enumeration. Newer agents may send other values.
-type DiskIndexState string
-
-const (
-	DiskIndexStateUnusable DiskIndexState = "unusable"
-	DiskIndexStateNone     DiskIndexState = "none"
-	DiskIndexStateBuilding DiskIndexState = "building"
-	DiskIndexStateReady    DiskIndexState = "ready"
-	DiskIndexStateFailed   DiskIndexState = "failed"
-)
-
-// GoneKind is an enumeration. Newer agents may send other values.
-type GoneKind string
-
-const (
-	GoneKindHost        GoneKind = "host"
-	GoneKindGuest       GoneKind = "guest"
-	GoneKindPath        GoneKind = "path"
-	GoneKindMigration   GoneKind = "migration"
-	GoneKindPlan        GoneKind = "plan"
-	GoneKindReplication GoneKind = "replication"
 )
 
 // ReplicationState is an enumeration. Newer agents may send other values.
@@ -322,103 +359,13 @@ const (
 	ReplicationStateStopped           ReplicationState = "stopped"
 )
 
-// DrillState is an enumeration. Newer agents may send other values.
-type DrillState string
+// ReportMovement is an enumeration. Newer agents may send other values.
+type ReportMovement string
 
 const (
-	DrillStateRunning DrillState = "running"
-	DrillStatePassed  DrillState = "passed"
-	DrillStateFailed  DrillState = "failed"
-)
-
-// ArchiveState is an enumeration. Newer agents may send other values.
-type ArchiveState string
-
-const (
-	ArchiveStateSyncing           ArchiveState = "syncing"
-	ArchiveStateReplicating       ArchiveState = "replicating"
-	ArchiveStatePaused            ArchiveState = "paused"
-	ArchiveStateGuestOff          ArchiveState = "guest_off"
-	ArchiveStateFailing           ArchiveState = "failing"
-	ArchiveStateSourceUnreachable ArchiveState = "source_unreachable"
-	ArchiveStateStopped           ArchiveState = "stopped"
-)
-
-// BucketRecoveryRequestAction is an enumeration. Newer agents may send other values.
-type BucketRecoveryRequestAction string
-
-const (
-	BucketRecoveryRequestActionRestore BucketRecoveryRequestAction = "restore"
-	BucketRecoveryRequestActionDrill   BucketRecoveryRequestAction = "drill"
-	BucketRecoveryRequestActionVerify  BucketRecoveryRequestAction = "verify"
-	BucketRecoveryRequestActionDiscard BucketRecoveryRequestAction = "discard"
-)
-
-// BucketRecoveryState is an enumeration. Newer agents may send other values.
-type BucketRecoveryState string
-
-const (
-	BucketRecoveryStateDownloading BucketRecoveryState = "downloading"
-	BucketRecoveryStateChecking    BucketRecoveryState = "checking"
-	BucketRecoveryStateSucceeded   BucketRecoveryState = "succeeded"
-	BucketRecoveryStateFailed      BucketRecoveryState = "failed"
-)
-
-// BucketMaintenanceRequestAction is an enumeration. Newer agents may send other values.
-type BucketMaintenanceRequestAction string
-
-const (
-	BucketMaintenanceRequestActionCheck BucketMaintenanceRequestAction = "check"
-	BucketMaintenanceRequestActionPrune BucketMaintenanceRequestAction = "prune"
-)
-
-// BucketMaintenanceState is an enumeration. Newer agents may send other values.
-type BucketMaintenanceState string
-
-const (
-	BucketMaintenanceStateRunning   BucketMaintenanceState = "running"
-	BucketMaintenanceStateSucceeded BucketMaintenanceState = "succeeded"
-	BucketMaintenanceStateFailed    BucketMaintenanceState = "failed"
-)
-
-// AvailabilityAlert is an enumeration. Newer agents may send other values.
-type AvailabilityAlert string
-
-const (
-	AvailabilityAlertNone     AvailabilityAlert = "none"
-	AvailabilityAlertWarning  AvailabilityAlert = "warning"
-	AvailabilityAlertCritical AvailabilityAlert = "critical"
-)
-
-// ServicePeriodState is an enumeration. Newer agents may send other values.
-type ServicePeriodState string
-
-const (
-	ServicePeriodStateUp      ServicePeriodState = "up"
-	ServicePeriodStatePause   ServicePeriodState = "pause"
-	ServicePeriodStateOutage  ServicePeriodState = "outage"
-	ServicePeriodStateUnknown ServicePeriodState = "unknown"
-	ServicePeriodStateStopped ServicePeriodState = "stopped"
-)
-
-// RolloutRequestWaitFor is an enumeration. Newer agents may send other values.
-type RolloutRequestWaitFor string
-
-const (
-	RolloutRequestWaitForReboot  RolloutRequestWaitFor = "reboot"
-	RolloutRequestWaitForRestart RolloutRequestWaitFor = "restart"
-	RolloutRequestWaitForExit    RolloutRequestWaitFor = "exit"
-)
-
-// RolloutActionAction is an enumeration. Newer agents may send other values.
-type RolloutActionAction string
-
-const (
-	RolloutActionActionPause    RolloutActionAction = "pause"
-	RolloutActionActionResume   RolloutActionAction = "resume"
-	RolloutActionActionRollBack RolloutActionAction = "roll_back"
-	RolloutActionActionCancel   RolloutActionAction = "cancel"
-	RolloutActionActionFinalize RolloutActionAction = "finalize"
+	ReportMovementPreCopy  ReportMovement = "pre-copy"
+	ReportMovementPostCopy ReportMovement = "post-copy"
+	ReportMovementCarried  ReportMovement = "carried"
 )
 
 // RolloutState is an enumeration. Newer agents may send other values.
@@ -433,6 +380,17 @@ const (
 	RolloutStateFinalized   RolloutState = "finalized"
 	RolloutStateRolledBack  RolloutState = "rolled_back"
 	RolloutStateCancelled   RolloutState = "cancelled"
+)
+
+// RolloutActionAction is an enumeration. Newer agents may send other values.
+type RolloutActionAction string
+
+const (
+	RolloutActionActionPause    RolloutActionAction = "pause"
+	RolloutActionActionResume   RolloutActionAction = "resume"
+	RolloutActionActionRollBack RolloutActionAction = "roll_back"
+	RolloutActionActionCancel   RolloutActionAction = "cancel"
+	RolloutActionActionFinalize RolloutActionAction = "finalize"
 )
 
 // RolloutHostState is an enumeration. Newer agents may send other values.
@@ -470,216 +428,90 @@ const (
 	RolloutHostTrialInconclusive RolloutHostTrial = "inconclusive"
 )
 
-// HostList: All hosts
-type HostList struct {
-	// The items.
-	Hosts []Host `json:"hosts"`
-	// The next page's cursor; absent on the last.
-	Next string `json:"next,omitempty"`
+// RolloutRequestWaitFor is an enumeration. Newer agents may send other values.
+type RolloutRequestWaitFor string
+
+const (
+	RolloutRequestWaitForReboot  RolloutRequestWaitFor = "reboot"
+	RolloutRequestWaitForRestart RolloutRequestWaitFor = "restart"
+	RolloutRequestWaitForExit    RolloutRequestWaitFor = "exit"
+)
+
+// ServicePeriodState is an enumeration. Newer agents may send other values.
+type ServicePeriodState string
+
+const (
+	ServicePeriodStateUp      ServicePeriodState = "up"
+	ServicePeriodStatePause   ServicePeriodState = "pause"
+	ServicePeriodStateOutage  ServicePeriodState = "outage"
+	ServicePeriodStateUnknown ServicePeriodState = "unknown"
+	ServicePeriodStateStopped ServicePeriodState = "stopped"
+)
+
+// StagingStatusState is an enumeration. Newer agents may send other values.
+type StagingStatusState string
+
+const (
+	StagingStatusStateCopying     StagingStatusState = "copying"
+	StagingStatusStateCatchingUp  StagingStatusState = "catching_up"
+	StagingStatusStateReady       StagingStatusState = "ready"
+	StagingStatusStateNotReady    StagingStatusState = "not_ready"
+	StagingStatusStateInterrupted StagingStatusState = "interrupted"
+	StagingStatusStateDeferred    StagingStatusState = "deferred"
+)
+
+// YouRole is an enumeration. Newer agents may send other values.
+type YouRole string
+
+const (
+	YouRoleViewer   YouRole = "viewer"
+	YouRoleOperator YouRole = "operator"
+	YouRoleAdmin    YouRole = "admin"
+	YouRoleHost     YouRole = "host"
+)
+
+// BucketMaintenanceRequest: Checks or prunes the archives in a bucket.
+type BucketMaintenanceRequest struct {
+	// A bucket in the host's configuration.
+	Url string `json:"url"`
+	// Name or UUID; by default all guests.
+	Guest string `json:"guest,omitempty"`
+	// Where the job runs; by default the host that receives the request.
+	Host string `json:"host,omitempty"`
+	// A check, the default, reads every point. A pruning deletes, and needs the role admin.
+	Action BucketMaintenanceRequestAction `json:"action,omitempty"`
+	// A check only finds missing and truncated data, and downloads none.
+	Quick *bool `json:"quick,omitempty"`
+	// Deletes points that are this much older than the newest; by default none.
+	KeepS *float64 `json:"keep_s,omitempty"`
+	// Also deletes points that cannot be read, and the data kept for them.
+	DeleteUnreadable *bool `json:"delete_unreadable,omitempty"`
+	// Only counts what would be deleted.
+	DryRun *bool `json:"dry_run,omitempty"`
 }
 
-// GuestList: All guests
-type GuestList struct {
-	// The items.
-	Guests []Guest `json:"guests"`
-	// The next page's cursor; absent on the last.
-	Next string `json:"next,omitempty"`
-}
-
-// PathList: The paths between hosts
-type PathList struct {
-	// The items.
-	Paths []Path `json:"paths"`
-	// The next page's cursor; absent on the last.
-	Next string `json:"next,omitempty"`
-}
-
-// MigrationList: Migrations, the newest first
-type MigrationList struct {
-	// The items.
-	Migrations []Migration `json:"migrations"`
-	// The next page's cursor; absent on the last.
-	Next string `json:"next,omitempty"`
-}
-
-// PlanList: Plans, the newest first
-type PlanList struct {
-	// The items.
-	Plans []Plan `json:"plans"`
-	// The next page's cursor; absent on the last.
-	Next string `json:"next,omitempty"`
-}
-
-// ReplicationList: All replicated guests
-type ReplicationList struct {
-	// The items.
-	Replications []Replication `json:"replications"`
-	// The next page's cursor; absent on the last.
-	Next string `json:"next,omitempty"`
-}
-
-// ArchiveList: All guests that are replicated to buckets
-type ArchiveList struct {
-	// The items.
-	Archives []Archive `json:"archives"`
-}
-
-// RuleList: Placement rules (affinity and anti-affinity)
-type RuleList struct {
-	// The items.
-	Rules []Rule `json:"rules"`
-}
-
-// Cluster: Cluster summary.
-type Cluster struct {
-	// The cluster's name.
-	Cluster string `json:"cluster"`
-	// The responding host.
-	AnsweredBy string `json:"answered_by"`
-	// The responding agent's version.
-	Version string `json:"version"`
-	// The caller; null on the local socket.
-	You *You `json:"you"`
-	// Current time.
-	Time time.Time `json:"time"`
-	// Number of known hosts.
-	Hosts int64 `json:"hosts"`
-	// Number of reachable hosts.
-	HostsAlive int64 `json:"hosts_alive"`
-	// Number of guests on all hosts.
-	Guests int64 `json:"guests"`
-	// Number of migrations in progress on all hosts.
-	MigrationsRunning int64 `json:"migrations_running"`
-}
-
-// State: A snapshot of the cluster state.
-type State struct {
-	// Cluster summary.
-	Cluster Cluster `json:"cluster"`
-	// All hosts.
-	Hosts []Host `json:"hosts"`
-	// All guests.
-	Guests []Guest `json:"guests"`
-	// The paths between hosts.
-	Paths []Path `json:"paths"`
-	// The newest first.
-	Migrations []Migration `json:"migrations"`
-	// The newest first.
-	Plans []Plan `json:"plans"`
-	// Replicated guests.
-	Replications []Replication `json:"replications"`
-}
-
-// You: The caller, as identified by its certificate.
-type You struct {
-	// User or host name.
-	Name string `json:"name"`
-	// The caller's role.
-	Role YouRole `json:"role"`
-}
-
-// Host: One host. An unreachable host shows its last known values; unknown values are null.
-type Host struct {
-	// Unique in the cluster.
-	Name string `json:"name"`
-	// Reachability.
-	State HostState `json:"state"`
-	// Age of these values.
-	KnownSAgo *float64 `json:"known_s_ago"`
-	// The host's problem; empty if none.
-	Text string `json:"text"`
-	// Agent version.
-	Version string `json:"version"`
-	// Whether the host accepts migrations.
-	Ready *bool `json:"ready"`
-	// Agent uptime.
-	UptimeS *float64 `json:"uptime_s"`
-	// ADDRESS:PORTs where its agent listens.
-	Endpoints []string `json:"endpoints"`
-	// False during evacuation and in maintenance mode.
-	TakesGuests *bool `json:"takes_guests"`
-	// Number of CPUs.
-	Processors *int64 `json:"processors"`
-	// Number of busy CPUs.
-	ProcessorsUsed *float64 `json:"processors_used"`
-	// Total memory.
-	MemoryBytes *int64 `json:"memory_bytes"`
-	// Memory available for more guests.
-	MemoryFreeBytes *int64 `json:"memory_free_bytes"`
-	// Number of guests.
-	Guests *int64 `json:"guests"`
-	// Number of incoming migrations.
-	Incoming *int64 `json:"incoming"`
-	// Number of outgoing migrations.
-	Outgoing *int64 `json:"outgoing"`
-	// Hand-overs that await another host's response.
-	HandOversUnsettled *int64 `json:"hand_overs_unsettled"`
-	// The host's site; empty if not configured.
-	Site string `json:"site"`
-	// The rack within the site; empty if not configured.
-	Rack string `json:"rack"`
-	// Labels that placement rules can require, such as gpu.
-	Has []string `json:"has"`
-	// The host's link speed; null if not configured.
-	PortBps *int64 `json:"port_bps"`
-	// The rack's uplink speed; null if not configured.
-	UplinkBps *int64 `json:"uplink_bps"`
-	// Null if not configured.
-	Price *HostPrice `json:"price"`
-}
-
-// Guest: One virtual machine, listed once, at the host that owns it.
-type Guest struct {
-	// Unique in the cluster.
-	UUID string `json:"uuid"`
-	// The guest's name, which need not be unique across hosts.
-	Name string `json:"name"`
-	// The owning host.
-	Host string `json:"host"`
-	// Run state.
-	State GuestState `json:"state"`
-	// Memory size.
-	MemoryBytes int64 `json:"memory_bytes"`
-	// Number of vCPUs.
-	Vcpus int64 `json:"vcpus"`
-	// What is pending while ownership is unresolved.
-	Note string `json:"note"`
-	// ID of the migration in progress.
-	Migration string `json:"migration"`
-	// Whether the guest restarts on another host if its host is lost.
-	Protected bool `json:"protected"`
-	// Why this protected guest cannot fail over now; empty if it can.
-	Tie string `json:"tie"`
-	// Split brain: hosts with a second copy, running or paused by dwcp.
-	Duplicates []string `json:"duplicates"`
-	// Mean busy CPUs over the next 30 minutes; null until measured.
-	CPUForecast *Range `json:"cpu_forecast"`
-	// Hosts that had an index of its shared disks at the last dry run.
-	IndexedOn []string `json:"indexed_on"`
-}
-
-// Path: One host's measurements of its path to another.
-type Path struct {
-	// Source host.
-	From string `json:"from"`
-	// Destination host.
-	To string `json:"to"`
-	// The path's mode; null if not yet known.
-	Mode PathMode `json:"mode"`
-	// Whether the configuration fixes the mode, regardless of measurements.
-	Insisted bool `json:"insisted"`
-	// Increases with each mode change.
-	Epoch int64 `json:"epoch"`
-	// Round-trip time, excluding self-induced queueing.
-	RTTS float64 `json:"rtt_s"`
-	// Payload throughput; 0 if unknown.
-	RateBps int64 `json:"rate_bps"`
-	// Whether rate_bps is only a lower bound.
-	RateIsLeast bool `json:"rate_is_least"`
-	// Recent segment loss ratio.
-	Loss float64 `json:"loss"`
-	// Human-readable summary.
-	Text string `json:"text"`
+// BucketRecoveryRequest: Reads a recovery point from a bucket.
+type BucketRecoveryRequest struct {
+	// A bucket in the host's configuration.
+	Url string `json:"url"`
+	// Name or UUID. Optional if the bucket has one guest.
+	Guest string `json:"guest,omitempty"`
+	// Where the job runs; by default the host that receives the request.
+	Host string `json:"host,omitempty"`
+	// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+	Action BucketRecoveryRequestAction `json:"action,omitempty"`
+	// Use the newest recovery point at or before this time; by default the newest.
+	Point *time.Time `json:"point,omitempty"`
+	// Use the recovery point with this number instead.
+	Sequence *int64 `json:"sequence,omitempty"`
+	// Also start the restored guest. Needs confirm_lost.
+	Start *bool `json:"start,omitempty"`
+	// Confirms that the original guest is off. Needs the role admin.
+	ConfirmLost *bool `json:"confirm_lost,omitempty"`
+	// For a drill: a hook of the host; by default the hypervisor's check.
+	Check string `json:"check,omitempty"`
+	// For that check, from 1 to 3600; by default 300.
+	TimeoutS *float64 `json:"timeout_s,omitempty"`
 }
 
 // Migration: A live migration of one guest.
@@ -782,94 +614,526 @@ type MigrationOrder struct {
 	Map []string `json:"map,omitempty"`
 }
 
-// Plan: A set of migrations, with the reason for each destination. A plan does not change unless it is run.
-type Plan struct {
-	// Unique in the cluster.
-	ID string `json:"id"`
-	// Evacuate hosts, place one guest, or rebalance the cluster.
-	Kind PlanKind `json:"kind"`
-	// The host that runs the plan: the source host, unless there are several.
-	Host string `json:"host"`
-	// Current state.
-	State PlanState `json:"state"`
-	// The requester, if known.
-	AskedBy string `json:"asked_by"`
-	// Request time.
-	AskedAt time.Time `json:"asked_at"`
-	// Planned migrations.
-	Moves []PlannedMove `json:"moves"`
-	// Guests that are not migrated.
-	Stay []StayingGuest `json:"stay"`
-	// Human-readable scope: a host, a guest, 'rack r1', 'the cluster'.
-	Subject string `json:"subject"`
-	// Hosts that enter maintenance mode when the plan starts.
-	Emptied []string `json:"emptied"`
-	// Deadline; null if none.
-	By *time.Time `json:"by"`
-	// Start time; null until the plan starts.
-	BeganAt *time.Time `json:"began_at"`
-	// Forecast total duration; null if unknown.
-	OverS *Range `json:"over_s"`
-	// Whether the plan meets its deadline; null if unknown or without `by`.
-	Keeps PlanKeeps `json:"keeps"`
-	// Human-readable forecast, with remedies.
-	Forecast string `json:"forecast"`
-	// Whether another agent resumes the running plan if its agent fails.
-	Outlives bool `json:"outlives"`
-	// ID of the failed agent's plan that this plan resumes.
-	InsteadOf string `json:"instead_of"`
-	// Whether a rebalancing packs the guests onto few hosts.
-	Consolidate bool `json:"consolidate"`
-	// Whether the migrations wait for the plan's switchover.
-	Staged bool `json:"staged"`
-	// Null until a switchover is requested.
-	SwitchoverAt *time.Time `json:"switchover_at"`
-	// Hosts that a consolidation leaves without running or paused guests.
-	IdleHosts []string `json:"idle_hosts"`
-	// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
-	Summary string `json:"summary"`
-	// As first planned; null if no host has a price.
-	Cost *PlanCost `json:"cost"`
-	// Versions before replanning, oldest first.
-	Earlier []EarlierPlan `json:"earlier"`
-	// Actual duration; null until the plan ends.
-	TookS *float64 `json:"took_s"`
+// ArchiveList: All guests that are replicated to buckets
+type ArchiveList struct {
+	// The items.
+	Archives []Archive `json:"archives"`
 }
 
-// PlannedMove: One guest of a plan.
-type PlannedMove struct {
-	// Guest name.
-	Guest string `json:"guest"`
+// GuestList: All guests
+type GuestList struct {
+	// The items.
+	Guests []Guest `json:"guests"`
+	// The next page's cursor; absent on the last.
+	Next string `json:"next,omitempty"`
+}
+
+// HostList: All hosts
+type HostList struct {
+	// The items.
+	Hosts []Host `json:"hosts"`
+	// The next page's cursor; absent on the last.
+	Next string `json:"next,omitempty"`
+}
+
+// MigrationList: Migrations, the newest first
+type MigrationList struct {
+	// The items.
+	Migrations []Migration `json:"migrations"`
+	// The next page's cursor; absent on the last.
+	Next string `json:"next,omitempty"`
+}
+
+// PathList: The paths between hosts
+type PathList struct {
+	// The items.
+	Paths []Path `json:"paths"`
+	// The next page's cursor; absent on the last.
+	Next string `json:"next,omitempty"`
+}
+
+// PlanList: Plans, the newest first
+type PlanList struct {
+	// The items.
+	Plans []Plan `json:"plans"`
+	// The next page's cursor; absent on the last.
+	Next string `json:"next,omitempty"`
+}
+
+// ReplicationList: All replicated guests
+type ReplicationList struct {
+	// The items.
+	Replications []Replication `json:"replications"`
+	// The next page's cursor; absent on the last.
+	Next string `json:"next,omitempty"`
+}
+
+// RuleList: Placement rules (affinity and anti-affinity)
+type RuleList struct {
+	// The items.
+	Rules []Rule `json:"rules"`
+}
+
+// AgentChoice: Selects the host that a request is about.
+type AgentChoice struct {
+	// By default the host that receives the request.
+	Host string `json:"host,omitempty"`
+}
+
+// Archive: A guest that is replicated to a bucket.
+type Archive struct {
 	// Guest UUID.
 	UUID string `json:"uuid"`
-	// Source host.
-	From string `json:"from"`
-	// Destination host. It is replaced if it rejects the guest.
+	// Guest name.
+	Guest string `json:"guest"`
+	// The URL of a bucket in the configuration of the guest's host.
 	To string `json:"to"`
-	// The guest's memory size.
+	// The largest acceptable lag. Initially 900.
+	RpoS float64 `json:"rpo_s"`
+	// How long earlier recovery points are kept. Initially a week.
+	KeepS float64 `json:"keep_s"`
+	// Whether the guest's file systems are frozen for each point.
+	Quiesce bool `json:"quiesce"`
+	// The guest's host; empty if no host has it.
+	From string `json:"from"`
+	// Syncing reads all of the disks. Migrations and backups pause it.
+	State ArchiveState `json:"state"`
+	// Why it makes no progress.
+	Problem string `json:"problem"`
+	// A problem that does not stop new points, such as denied deletions.
+	Warning string `json:"warning"`
+	// Another host or cluster has taken over the archive, so this one writes nothing.
+	Stale bool `json:"stale"`
+	// Age of the newest recovery point; null if none is known.
+	LagS *float64 `json:"lag_s"`
+	// Whether the guest's host reports that the RPO is missed now.
+	RpoMissed bool `json:"rpo_missed"`
+	// Uploaded since the host's agent started.
+	SentBytes int64 `json:"sent_bytes"`
+	// What the current round has not read yet.
+	BacklogBytes int64 `json:"backlog_bytes"`
+	// The size of all its data in the bucket.
+	StoredBytes int64 `json:"stored_bytes"`
+	// Recovery points.
+	PointCount int64 `json:"point_count"`
+	// Null if none is known.
+	NewestPoint *time.Time `json:"newest_point"`
+	// Oldest first. Empty unless the request names the guest.
+	Points []RecoveryPoint `json:"points"`
+}
+
+// ArchiveRequest: Settings that are omitted keep their values.
+type ArchiveRequest struct {
+	// The URL of a bucket in the configuration of the guest's host.
+	To string `json:"to,omitempty"`
+	// The largest acceptable lag. Initially 900.
+	RpoS *float64 `json:"rpo_s,omitempty"`
+	// How long earlier recovery points are kept. Initially a week.
+	KeepS *float64 `json:"keep_s,omitempty"`
+	// Whether the guest's file systems are frozen for each point.
+	Quiesce *bool `json:"quiesce,omitempty"`
+}
+
+// AuditEntry: A line of the audit log.
+type AuditEntry struct {
+	// Its number.
+	Entry int64 `json:"entry"`
+	// When.
+	Time time.Time `json:"time"`
+	// The user.
+	Who string `json:"who"`
+	// Empty on the control socket.
+	Role string `json:"role"`
+	// The client's address.
+	From string `json:"from"`
+	// The request or event.
+	What string `json:"what"`
+	// Its details.
+	About string `json:"about"`
+	// The HTTP status; 0 for an event.
+	Status int64 `json:"status"`
+	// Its link in the hash chain.
+	Digest string `json:"digest"`
+}
+
+// Availability: Service time and error budget.
+type Availability struct {
+	// up / (up + pause + outage).
+	Availability *float64 `json:"availability"`
+	// The same if all unknown time was an outage.
+	AvailabilityMin *float64 `json:"availability_min"`
+	// Observed running.
+	UpS float64 `json:"up_s"`
+	// Paused for migrations.
+	PauseS float64 `json:"pause_s"`
+	// Down for any other reason.
+	OutageS float64 `json:"outage_s"`
+	// Not observed.
+	UnknownS float64 `json:"unknown_s"`
+	// Shut down or deleted on purpose.
+	StoppedS float64 `json:"stopped_s"`
+	// The part of outage_s before a failure was confirmed.
+	PresumedS float64 `json:"presumed_s"`
+	// The downtime that the objective allows for the observed time.
+	BudgetS float64 `json:"budget_s"`
+	// The unspent share; negative if the objective is missed.
+	BudgetLeft *float64 `json:"budget_left"`
+	// The most severe burn-rate alert.
+	Alert AvailabilityAlert `json:"alert"`
+	// At the end of the period.
+	BurnRates []BurnRate `json:"burn_rates"`
+}
+
+// Backup: What operators have configured in the registry. It holds no ownership.
+type Backup struct {
+	// 2. A restore also reads 1, which lacks `replicated`.
+	Format int64 `json:"format"`
+	// The cluster's name.
+	Cluster string `json:"cluster"`
+	// When it was taken.
+	Time time.Time `json:"time"`
+	// Placement rules.
+	Rules []string `json:"rules"`
+	// Guests that are protected on shared storage.
+	Protected []BackupGuest `json:"protected"`
+	// Replicated guests.
+	Replicated []BackupReplication `json:"replicated"`
+	// In hexadecimal.
+	RevokedSerials []string `json:"revoked_serials"`
+	// Hosts and users.
+	RevokedNames []RevokedName `json:"revoked_names"`
+}
+
+// BackupGuest: A protected guest.
+type BackupGuest struct {
+	// Identifies it in a restore.
+	UUID string `json:"uuid"`
+	// Its name.
+	Name string `json:"name"`
+	// Its libvirt XML, with display passwords. A restore ignores it.
+	Definition string `json:"definition"`
+}
+
+// BackupReplication: A guest's replication settings.
+type BackupReplication struct {
+	// Identifies the guest in a restore.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Name string `json:"name"`
+	// The guest's host. It becomes the replica's if the guest runs on `to` by then.
+	From string `json:"from"`
+	// The replica's host, or a bucket's URL.
+	To string `json:"to"`
+	// Recovery point objective: the largest acceptable lag. Initially 10.
+	RpoS float64 `json:"rpo_s"`
+	// How long earlier recovery points are kept. Initially 3600.
+	KeepS float64 `json:"keep_s"`
+	// Disk space for earlier recovery points. Initially 1 GiB.
+	KeepSpaceBytes int64 `json:"keep_space_bytes"`
+	// Whether the guest's file systems are frozen for each recovery point.
+	Quiesce bool `json:"quiesce"`
+	// Above 0, the guest fails over automatically if it loses no more than this.
+	MaxDataLossS float64 `json:"max_data_loss_s"`
+	// In a failover, guests with lower numbers start first.
+	StartOrder int64 `json:"start_order"`
+	// A hook of the replica's host that runs after a failover; empty: none.
+	Hook string `json:"hook"`
+}
+
+// Bucket: What a bucket holds, from any cluster.
+type Bucket struct {
+	// By name.
+	Guests []BucketGuest `json:"guests"`
+}
+
+// BucketGuest: A guest in a bucket.
+type BucketGuest struct {
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Why its newest recovery point cannot be read.
+	Problem string `json:"problem"`
+	// The host that wrote its newest point; empty for dwcp 0.3.0.
+	Writer string `json:"writer"`
+	// That writer's epoch, which rises with each new writer.
+	Epoch int64 `json:"epoch"`
+	// The size of its disks.
+	DiskBytes int64 `json:"disk_bytes"`
+	// The size of all its data in the bucket.
+	StoredBytes int64 `json:"stored_bytes"`
+	// Recovery points.
+	PointCount int64 `json:"point_count"`
+	// Null if none is known.
+	NewestPoint *time.Time `json:"newest_point"`
+	// Oldest first. Empty unless the request names the guest.
+	Points []RecoveryPoint `json:"points"`
+}
+
+// BucketMaintenance: A job that checks or prunes a bucket. Its agent forgets it in a restart.
+type BucketMaintenance struct {
+	// Job ID.
+	ID string `json:"id"`
+	// Where it runs.
+	Host string `json:"host"`
+	// A check, the default, reads every point. A pruning deletes, and needs the role admin.
+	Action BucketMaintenanceRequestAction `json:"action"`
+	// The bucket.
+	Url string `json:"url"`
+	// As requested.
+	Quick bool `json:"quick"`
+	// As requested.
+	DryRun bool `json:"dry_run"`
+	// It fails if any guest has a damaged point or a problem.
+	State BucketMaintenanceState `json:"state"`
+	// Progress through the recovery points.
+	DonePoints int64 `json:"done_points"`
+	// The recovery points at the start.
+	TotalPoints int64 `json:"total_points"`
+	// Disk data read from the bucket.
+	DownloadedBytes int64 `json:"downloaded_bytes"`
+	// 0 until it has ended.
+	TookS float64 `json:"took_s"`
+	// Those that are done, by name.
+	Guests []GuestMaintenance `json:"guests"`
+	// What was repaired in the bucket as a whole.
+	Notes []string `json:"notes"`
+	// Why the job could not read the bucket.
+	Detail string `json:"detail"`
+}
+
+// BucketQuery: Selects a bucket.
+type BucketQuery struct {
+	// A bucket in the host's configuration.
+	Url string `json:"url"`
+	// Only guests with this name or UUID, with their recovery points.
+	Guest string `json:"guest,omitempty"`
+	// The host that reads it; by default the one that receives the request.
+	Host string `json:"host,omitempty"`
+}
+
+// BucketRecovery: A job that reads a recovery point. Its agent forgets it in a restart.
+type BucketRecovery struct {
+	// Job ID.
+	ID string `json:"id"`
+	// Where it runs.
+	Host string `json:"host"`
+	// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+	Action BucketRecoveryRequestAction `json:"action"`
+	// The bucket.
+	Url string `json:"url"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Null for a discard.
+	Point *time.Time `json:"point"`
+	// The point's number; 0 for a discard.
+	Sequence int64 `json:"sequence"`
+	// A drill checks its guest, and a restore that the original is off.
+	State BucketRecoveryState `json:"state"`
+	// Progress through the disks.
+	DoneBytes int64 `json:"done_bytes"`
+	// The size of the disks.
+	TotalBytes int64 `json:"total_bytes"`
+	// Disk data read from the bucket.
+	DownloadedBytes int64 `json:"downloaded_bytes"`
+	// 0 until it has ended.
+	TookS float64 `json:"took_s"`
+	// The recovery point's age at the start.
+	DataAgeS float64 `json:"data_age_s"`
+	// What a drill has checked, or why the job failed.
+	Detail string `json:"detail"`
+	// A problem that did not end the job.
+	Warning string `json:"warning"`
+}
+
+// BurnRate: How fast the error budget is spent.
+type BurnRate struct {
+	// The window.
+	WindowS float64 `json:"window_s"`
+	// 1 spends exactly the budget.
+	Rate float64 `json:"rate"`
+	// Of its alert.
+	Threshold float64 `json:"threshold"`
+	// The window and its last twelfth both exceed the threshold.
+	Firing bool `json:"firing"`
+}
+
+// Cache: A host's content cache. Counters start with the agent, and exclude blocks of zeros.
+type Cache struct {
+	// The host.
+	Host string `json:"host"`
+	// The configured `cache.size`; 0 if the cache is off.
+	CapacityBytes int64 `json:"capacity_bytes"`
+	// Blocks in the cache.
+	StoredBytes int64 `json:"stored_bytes"`
+	// Memory of the index.
 	MemoryBytes int64 `json:"memory_bytes"`
-	// Why this destination was chosen: its free capacity.
-	Why string `json:"why"`
+	// Blocks that transfers found.
+	HitBytes int64 `json:"hit_bytes"`
+	// Blocks that transfers did not find.
+	MissBytes int64 `json:"miss_bytes"`
+	// Blocks that failed verification and were dropped.
+	DamagedBytes int64 `json:"damaged_bytes"`
+	// Blocks that were dropped for new ones.
+	EvictedBytes int64 `json:"evicted_bytes"`
+	// The last storage error, until a write succeeds.
+	Problem string `json:"problem"`
+	// The trust domains that have blocks.
+	Domains []CacheDomain `json:"domains"`
+	// The latest warming since the agent started.
+	Warming *CacheWarming `json:"warming"`
+}
+
+// CacheDomain: The part of a content cache that one trust domain uses.
+type CacheDomain struct {
+	// The trust domain.
+	Name string `json:"name"`
+	// Its blocks.
+	StoredBytes int64 `json:"stored_bytes"`
+}
+
+// CacheWarming: An image whose blocks are added to a content cache.
+type CacheWarming struct {
+	// Distinguishes requests.
+	ID int64 `json:"id"`
+	// As requested.
+	Image string `json:"image"`
+	// The trust domain that gets the blocks.
+	Domain string `json:"domain"`
 	// Current state.
-	State PlannedMoveState `json:"state"`
-	// Migration ID; null until the migration starts.
-	Migration string `json:"migration"`
-	// Why the migration did not complete.
-	Reason string `json:"reason"`
-	// Wave number, from 1. A wave starts when the previous one has ended.
-	Wave int64 `json:"wave"`
-	// Why other hosts were not chosen.
-	Elsewhere string `json:"elsewhere"`
-	// Forecast completion time from the start of the plan; null if unknown.
+	State CacheWarmingState `json:"state"`
+	// The image's virtual size.
+	SizeBytes int64 `json:"size_bytes"`
+	// Progress within that size.
+	ReadBytes int64 `json:"read_bytes"`
+	// Blocks that were new to the cache.
+	AddedBytes int64 `json:"added_bytes"`
+	// Why it failed.
+	Error string `json:"error"`
+}
+
+// ClassBytes: The size of one class of pages.
+type ClassBytes struct {
+	// Before encoding.
+	BytesIn int64 `json:"bytes_in"`
+	// After encoding.
+	BytesOut int64 `json:"bytes_out"`
+}
+
+// ClearCacheRequest: Deletes cached blocks.
+type ClearCacheRequest struct {
+	// Only those of this trust domain.
+	Domain string `json:"domain,omitempty"`
+}
+
+// Cluster: Cluster summary.
+type Cluster struct {
+	// The cluster's name.
+	Cluster string `json:"cluster"`
+	// The responding host.
+	AnsweredBy string `json:"answered_by"`
+	// The responding agent's version.
+	Version string `json:"version"`
+	// The caller; null on the local socket.
+	You *You `json:"you"`
+	// Current time.
+	Time time.Time `json:"time"`
+	// Number of known hosts.
+	Hosts int64 `json:"hosts"`
+	// Number of reachable hosts.
+	HostsAlive int64 `json:"hosts_alive"`
+	// Number of guests on all hosts.
+	Guests int64 `json:"guests"`
+	// Number of migrations in progress on all hosts.
+	MigrationsRunning int64 `json:"migrations_running"`
+}
+
+// CPUBaseline: The best CPU model that all hosts can run.
+type CPUBaseline struct {
+	// Its name; empty if no host reports a CPU.
+	Model string `json:"model"`
+	// A <cpu> element for the domain XML.
+	Definition string `json:"definition"`
+	// The hosts that can run it.
+	Hosts []HostCPU `json:"hosts"`
+	// Hosts that did not answer, with the reason.
+	Missing []string `json:"missing"`
+}
+
+// DamagedPoint: A recovery point that cannot be restored.
+type DamagedPoint struct {
+	// Its number.
+	Sequence int64 `json:"sequence"`
+	// Null if it is unknown.
+	Time *time.Time `json:"time"`
+	// The first defect that was found.
+	Problem string `json:"problem"`
+}
+
+// DiskIndex: An index of a guest's shared disks on another host.
+type DiskIndex struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// The host.
+	To string `json:"to"`
+	// Its state.
+	State DiskIndexState `json:"state"`
+	// The data on the disks.
+	BytesAllocated int64 `json:"bytes_allocated"`
+	// Of that.
+	BytesIndexed int64 `json:"bytes_indexed"`
+	// Why it is unusable or has failed; otherwise empty.
+	Problem string `json:"problem"`
+}
+
+// Drill: A test boot of a replica.
+type Drill struct {
+	// Ascending for each replica.
+	ID int64 `json:"id"`
+	// Current state.
+	State DrillState `json:"state"`
+	// When it started.
+	StartedAt time.Time `json:"started_at"`
+	// From the start until the check ended.
+	RecoveryTimeS float64 `json:"recovery_time_s"`
+	// The recovery point's age at the start.
+	DataAgeS float64 `json:"data_age_s"`
+	// What was checked, or why it failed.
+	Detail string `json:"detail"`
+}
+
+// DrillRequest: Boots replicas without a network, and checks them.
+type DrillRequest struct {
+	// Guest name or UUID.
+	Guest string `json:"guest,omitempty"`
+	// Instead of a guest: all guests that are replicated from this site.
+	Site string `json:"site,omitempty"`
+	// Use the newest recovery point at or before this time; by default the newest.
+	Point *time.Time `json:"point,omitempty"`
+	// Instead of `point`: the number of one guest's recovery point.
+	Sequence *int64 `json:"sequence,omitempty"`
+	// A hook of the replica's host; by default the hypervisor's check.
+	Check string `json:"check,omitempty"`
+	// For the check, from 1 to 3600; by default 300.
+	TimeoutS *float64 `json:"timeout_s,omitempty"`
+}
+
+// Drills: The drills of one request.
+type Drills struct {
+	// In start order.
+	Guests []GuestDrill `json:"guests"`
+}
+
+// EarlierMove: One guest of an earlier plan.
+type EarlierMove struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Planned destination.
+	To string `json:"to"`
+	// Forecast completion time; null if unknown.
 	OverS *Range `json:"over_s"`
-	// Whether the migration completes in time; null if unknown.
-	Arrives PlannedMoveArrives `json:"arrives"`
-	// Why completion is uncertain, with remedies.
-	Doubt string `json:"doubt"`
-	// Actual completion time from the start of the plan; null until then.
-	TookS *float64 `json:"took_s"`
-	// Null unless the migration awaits its switchover.
-	Staging PlannedMoveStaging `json:"staging"`
 }
 
 // EarlierPlan: A plan version that was replaced because a migration took longer than forecast.
@@ -886,228 +1150,122 @@ type EarlierPlan struct {
 	Moves []EarlierMove `json:"moves"`
 }
 
-// EarlierMove: One guest of an earlier plan.
-type EarlierMove struct {
-	// Guest name.
-	Guest string `json:"guest"`
-	// Planned destination.
-	To string `json:"to"`
-	// Forecast completion time; null if unknown.
-	OverS *Range `json:"over_s"`
-}
-
-// StayingGuest: A guest that the plan does not migrate.
-type StayingGuest struct {
-	// Guest name.
-	Guest string `json:"guest"`
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// Why the guest cannot be migrated.
-	Reason string `json:"reason"`
-	// The guest's current host.
-	Host string `json:"host"`
-}
-
-// PlanOrder: Exactly one of evacuate, evacuate_hosts, evacuate_rack, evacuate_site, place, moves and rebalance, with options.
-type PlanOrder struct {
-	// The host to evacuate (drain).
-	Evacuate string `json:"evacuate,omitempty"`
-	// The name or UUID of a guest to place on another host.
-	Place string `json:"place,omitempty"`
-	// The rack to evacuate: RACK or SITE/RACK.
-	EvacuateRack string `json:"evacuate_rack,omitempty"`
-	// The site to evacuate.
-	EvacuateSite string `json:"evacuate_site,omitempty"`
-	// Fix placement rule violations and balance the load across hosts.
-	Rebalance *bool `json:"rebalance,omitempty"`
-	// With rebalance: pack the guests onto few hosts instead of balancing.
-	Consolidate *bool `json:"consolidate,omitempty"`
-	// Choose the cheapest hosts. With rebalance: free rented hosts instead of balancing.
-	MinimizeCost *bool `json:"minimize_cost,omitempty"`
-	// Deadline for all migrations, in seconds from now.
-	WithinS *float64 `json:"within_s,omitempty"`
-	// Hosts to evacuate in one plan.
-	EvacuateHosts []string `json:"evacuate_hosts,omitempty"`
-	// Explicit migrations.
-	Moves []RequestedMove `json:"moves,omitempty"`
-	// Allowed destination hosts; all by default.
-	To []string `json:"to,omitempty"`
-	// Guests that get capacity and start before the others, in this order.
-	First []string `json:"first,omitempty"`
-	// Maximum number of concurrent migrations.
-	AtOnce *int64 `json:"at_once,omitempty"`
-	// Maximum number of concurrent migrations per source host.
-	AtOncePerHost *int64 `json:"at_once_per_host,omitempty"`
-	// Options for every migration.
-	Migration *MigrationOptions `json:"migration,omitempty"`
-}
-
-// RequestedMove: One migration of an explicit plan.
-type RequestedMove struct {
-	// Name or UUID.
-	Guest string `json:"guest"`
-	// The destination host.
-	To string `json:"to"`
-	// The migration starts when all earlier waves have ended; 1 by default.
-	Wave *int64 `json:"wave,omitempty"`
-}
-
-// MigrationOptions: Options for every migration of a plan.
-type MigrationOptions struct {
-	// Resume the guest at the destination first, then fetch its memory.
-	PostCopy *bool `json:"post_copy,omitempty"`
-	// Pass-through: tunnel the hypervisor's own streams.
-	Carry *bool `json:"carry,omitempty"`
-	// Encode memory even on fast paths.
-	Encode *bool `json:"encode,omitempty"`
-	// Also copy disks that are not on shared storage.
-	CopyStorage *bool `json:"copy_storage,omitempty"`
-	// Maximum downtime.
-	DowntimeMaxS *float64 `json:"downtime_max_s,omitempty"`
-	// Time limit; 0 for none.
-	TimeoutS *float64 `json:"timeout_s,omitempty"`
-	// The action on timeout.
-	OnTimeout MigrationOrderOnTimeout `json:"on_timeout,omitempty"`
-	// Maximum CPU throttling (auto-converge), at most 99.
-	ThrottleMaxPercent *int64 `json:"throttle_max_percent,omitempty"`
-	// Deadline. The migration gets the share of link bandwidth needed to meet it.
-	WithinS *float64 `json:"within_s,omitempty"`
-	// Bandwidth priority on shared links, from 0 to 9.
-	Priority *int64 `json:"priority,omitempty"`
-	// Names of disks to copy.
-	CopyDisks []string `json:"copy_disks,omitempty"`
-	// Names of disks not to copy.
-	KeepDisks []string `json:"keep_disks,omitempty"`
-	// Overwrite existing disk images at the destination.
-	Overwrite *bool `json:"overwrite,omitempty"`
-	// Eject media that the destination lacks.
-	Eject *bool `json:"eject,omitempty"`
-	// Mirror disk writes synchronously, so that the copy converges.
-	SyncWrites *bool `json:"sync_writes,omitempty"`
-	// The transport mode of the path.
-	Mode MigrationOrderMode `json:"mode,omitempty"`
-	// Pre-copy rounds before not_converging applies, from 2 to 1000.
-	RoundsMax *int64 `json:"rounds_max,omitempty"`
-	// The action if pre-copy does not converge.
-	NotConverging MigrationOrderNotConverging `json:"not_converging,omitempty"`
-	// A paused guest resumes at the source if the destination is not ready by then.
-	SwitchoverTimeoutS *float64 `json:"switchover_timeout_s,omitempty"`
-	// If throttling is not enough, the downtime limit rises up to this cap.
-	EscalateS *float64 `json:"escalate_s,omitempty"`
-	// Bandwidth limit while the guest runs at the source; 0: none.
-	BandwidthMaxBps *float64 `json:"bandwidth_max_bps,omitempty"`
-	// Escalation or a tune request may switch to post-copy.
-	AllowPostCopy *bool `json:"allow_post_copy,omitempty"`
-	// A guest that is shut off moves, too, and stays shut off.
-	Offline *bool `json:"offline,omitempty"`
-	// Copy the guest and keep the copy current, until a switchover is requested.
-	Stage *bool `json:"stage,omitempty"`
-	// With stage: cancel if no switchover is requested by then; a day by default.
-	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
-	// With stage: switch over after this time.
-	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
-	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
-	Map []string `json:"map,omitempty"`
-}
-
-// Registry: Status of the registry, which resolves guest ownership when a host is unreachable.
-type Registry struct {
-	// The responding host's role: none, client, learner or voter.
-	Part RegistryPart `json:"part"`
-	// The current leader.
-	Leader string `json:"leader"`
-	// Increases with each election.
-	Term int64 `json:"term"`
-	// Number of committed entries.
-	Decided int64 `json:"decided"`
-	// Commit latency; null before this host's first request.
-	CommitS *float64 `json:"commit_s"`
-	// Time without quorum; null if there is a quorum.
-	NoMajorityS *float64 `json:"no_majority_s"`
-	// The error that keeps this host from participating; empty if none.
-	Trouble string `json:"trouble"`
-	// Number of guests with a recorded owner.
-	Guests int64 `json:"guests"`
-	// Number of guests that restart elsewhere when their host is confirmed dead.
-	Protected int64 `json:"protected"`
-	// The fence agent that powers off lost hosts and confirms them dead; null if fencing is manual.
-	Fence string `json:"fence"`
-	// Why fencing a host failed; empty if it did not.
-	FenceTrouble string `json:"fence_trouble"`
-	// The consensus protocol; simplex with several trust domains.
-	Protocol RegistryProtocol `json:"protocol"`
-	// Number of Byzantine voters tolerated, even if they collude.
-	MayLie int64 `json:"may_lie"`
-	// The pending reconfiguration and what it waits for; empty if none.
-	PassesOn string `json:"passes_on"`
-	// Trust domains with a consensus group for their own guests.
-	Groups []RegistryGroup `json:"groups"`
-	// Hosts that are confirmed dead.
-	Lost []string `json:"lost"`
-	// All registry members.
-	Hosts []RegistryHost `json:"hosts"`
-	// Plans in progress.
-	Plans []KeptPlan `json:"plans"`
-	// Protected guests that are down.
-	Waiting []WaitingGuest `json:"waiting"`
-	// In the response to a recovery: what it has discarded.
-	Discarded []string `json:"discarded"`
-}
-
-// RegistryHost: A registry member.
-type RegistryHost struct {
+// EdgeHost: An enrolled edge host.
+type EdgeHost struct {
 	// Host name.
 	Name string `json:"name"`
-	// The host's role: client, learner or voter.
-	Part RegistryHostPart `json:"part"`
-	// Whether the host is a voter without guests.
-	Witness bool `json:"witness"`
-	// The last log entry on the disk of a voter or learner.
-	Durable int64 `json:"durable"`
-	// Time since the leader last heard from the host.
-	SilentS float64 `json:"silent_s"`
-	// The host's trust domain, if there are several.
-	Domain string `json:"domain"`
+	// The site in its certificate.
+	Site string `json:"site"`
+	// It has at least one gateway.
+	Connected bool `json:"connected"`
+	// The core hosts that it is connected to.
+	Gateways []string `json:"gateways"`
+	// Its last address outside the NAT; empty if it has never connected.
+	PublicAddress string `json:"public_address"`
+	// Null if it is connected, or has never been.
+	OfflineSince *time.Time `json:"offline_since"`
+	// Guests in its last report.
+	Guests int64 `json:"guests"`
 }
 
-// WaitingGuest: A protected guest that awaits a restart because its host is confirmed dead or could not start it.
-type WaitingGuest struct {
-	// Guest name.
-	Name string `json:"name"`
-	// Unique in the cluster.
+// EdgePermit: Allows an edge host to send one guest out of its site.
+type EdgePermit struct {
+	// The edge host.
+	From string `json:"from"`
+	// The destination.
+	To string `json:"to"`
+	// The guest's name.
+	Guest string `json:"guest"`
+	// The guest's UUID.
 	UUID string `json:"uuid"`
-	// The guest's last host.
-	Host string `json:"host"`
-	// The host that will start the guest.
-	Next string `json:"next"`
-	// Which hosts failed to start the guest, why, and the remedy.
+}
+
+// EdgeStatus: The edge network, as this host sees it.
+type EdgeStatus struct {
+	// This host's role.
+	Role EdgeStatusRole `json:"role"`
+	// This host's site.
+	Site string `json:"site"`
+	// On an edge host: the core hosts that it is connected to.
+	Gateways []string `json:"gateways"`
+	// On an edge host: why it is offline; otherwise empty.
+	UplinkError string `json:"uplink_error"`
+	// On a core host: traffic between edge hosts since the agent started.
+	RelayedBytes int64 `json:"relayed_bytes"`
+	// On a core host: all edge hosts.
+	Hosts []EdgeHost `json:"hosts"`
+}
+
+// Evidence: An evidence bundle. Save its files in one directory, unchanged.
+type Evidence struct {
+	// The host that signed it; empty if that has no certificate.
+	Signer string `json:"signer"`
+	// The cluster's name.
+	Cluster string `json:"cluster"`
+	// The start of the period.
+	From time.Time `json:"from"`
+	// Its end.
+	To time.Time `json:"to"`
+	// What the records show to be wrong.
+	Findings []EvidenceNote `json:"findings"`
+	// What they cannot show.
+	Gaps []EvidenceNote `json:"gaps"`
+	// The bundle.
+	Files []EvidenceFile `json:"files"`
+}
+
+// EvidenceFile: A file of a bundle.
+type EvidenceFile struct {
+	// Its name.
+	Name string `json:"name"`
+	// UTF-8.
+	Content string `json:"content"`
+}
+
+// EvidenceNote: A finding or a gap.
+type EvidenceNote struct {
+	// Its topic, such as residency.
+	Item string `json:"item"`
+	// Its description.
 	Text string `json:"text"`
 }
 
-// JoinRequest: A request to join the cluster.
-type JoinRequest struct {
-	// The new host's name.
-	Node string `json:"node"`
-	// Certificate signing request: PKCS #10 in PEM, signed by an Ed25519 key.
-	Request string `json:"request"`
-	// DNS names and IP addresses for its certificate.
-	Addresses []string `json:"addresses,omitempty"`
-	// Join as an edge host; it must match the invitation.
-	Edge *bool `json:"edge,omitempty"`
+// FailoverRequest: Starts guests from their replicas.
+type FailoverRequest struct {
+	// Guest name or UUID.
+	Guest string `json:"guest,omitempty"`
+	// Instead of a guest: all guests that are replicated from this site.
+	Site string `json:"site,omitempty"`
+	// Use the newest recovery point at or before this time; by default the newest.
+	Point *time.Time `json:"point,omitempty"`
+	// Instead of `point`: the number of one guest's recovery point.
+	Sequence *int64 `json:"sequence,omitempty"`
+	// Confirms that their hosts are powered off. Needs the role admin.
+	ConfirmLost *bool `json:"confirm_lost,omitempty"`
+	// Start the guest even if its replica is damaged.
+	AcceptDamage *bool `json:"accept_damage,omitempty"`
+	// Do not keep the other recovery points. That saves a copy of the images.
+	NoUndo *bool `json:"no_undo,omitempty"`
 }
 
-// Membership: Credentials and settings for a new member.
-type Membership struct {
-	// The cluster's name.
-	Cluster string `json:"cluster"`
-	// The new host's name.
-	Node string `json:"node"`
-	// The responding host, which is the new host's first peer.
+// Failovers: The failovers of one request.
+type Failovers struct {
+	// In start order.
+	Guests []GuestFailover `json:"guests"`
+}
+
+// Finding: One problem.
+type Finding struct {
+	// The check that found it, such as quorum or fence.
+	Check string `json:"check"`
+	// An error needs action now.
+	Severity FindingSeverity `json:"severity"`
+	// The affected host; empty for the whole cluster.
 	Host string `json:"host"`
-	// PEM.
-	Certificate string `json:"certificate"`
-	// Trusted CA certificates, in PEM.
-	Authorities string `json:"authorities"`
+	// What is wrong.
+	Message string `json:"message"`
+	// What to do.
+	Remedy string `json:"remedy"`
 }
 
 // Forecast: A migration forecast, in seconds and bytes on the wire.
@@ -1226,66 +1384,322 @@ type ForecastOptions struct {
 	Beside *int64 `json:"beside,omitempty"`
 }
 
-// Range: A 90% prediction interval.
-type Range struct {
-	// Lower bound.
-	Least float64 `json:"least"`
-	// Point estimate.
-	Likely float64 `json:"likely"`
-	// Upper bound.
-	Most float64 `json:"most"`
+// Gone: An object that no longer exists.
+type Gone struct {
+	// Its type.
+	Kind GoneKind `json:"kind"`
+	// A host's name, a guest's or replication's UUID, a path's `from>to`, or the ID.
+	Key string `json:"key"`
 }
 
-// Remedy: The same migration with another option.
-type Remedy struct {
-	// The option for `dwcp migrate`.
-	Option string `json:"option"`
-	// Whether the migration meets the limits with this option.
-	Fits RemedyFits `json:"fits"`
-	// Time until the guest runs at the destination.
+// Guest: One virtual machine, listed once, at the host that owns it.
+type Guest struct {
+	// Unique in the cluster.
+	UUID string `json:"uuid"`
+	// The guest's name, which need not be unique across hosts.
+	Name string `json:"name"`
+	// The owning host.
+	Host string `json:"host"`
+	// Run state.
+	State GuestState `json:"state"`
+	// Memory size.
+	MemoryBytes int64 `json:"memory_bytes"`
+	// Number of vCPUs.
+	Vcpus int64 `json:"vcpus"`
+	// What is pending while ownership is unresolved.
+	Note string `json:"note"`
+	// ID of the migration in progress.
+	Migration string `json:"migration"`
+	// Whether the guest restarts on another host if its host is lost.
+	Protected bool `json:"protected"`
+	// Why this protected guest cannot fail over now; empty if it can.
+	Tie string `json:"tie"`
+	// Split brain: hosts with a second copy, running or paused by dwcp.
+	Duplicates []string `json:"duplicates"`
+	// Mean busy CPUs over the next 30 minutes; null until measured.
+	CPUForecast *Range `json:"cpu_forecast"`
+	// Hosts that had an index of its shared disks at the last dry run.
+	IndexedOn []string `json:"indexed_on"`
+}
+
+// GuestDrill: The drill's result appears in the guest's replication.
+type GuestDrill struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// The guest's host before the request.
+	From string `json:"from"`
+	// The replica's host.
+	To string `json:"to"`
+	// Null after an error.
+	Drill *Drill `json:"drill"`
+	// Why it did not start; empty on success.
+	Error string `json:"error"`
+}
+
+// GuestFailover: The guest runs once its replication's `from` equals this `to`.
+type GuestFailover struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// The guest's host before the request.
+	From string `json:"from"`
+	// The replica's host.
+	To string `json:"to"`
+	// Null after an error, or if the guest had failed over already.
+	Point *time.Time `json:"point"`
+	// Why it did not start; empty on success.
+	Error string `json:"error"`
+}
+
+// GuestMaintenance: What a check or pruning did with one guest's archive.
+type GuestMaintenance struct {
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Recovery points that passed the check, or that remain after pruning.
+	PointCount int64 `json:"point_count"`
+	// What a check has found, oldest first.
+	Damaged []DamagedPoint `json:"damaged"`
+	// By a pruning.
+	DeletedPoints int64 `json:"deleted_points"`
+	// By a pruning. A pack holds up to about 16 MiB of disk data.
+	DeletedPacks int64 `json:"deleted_packs"`
+	// Repairs, and other remarks.
+	Notes []string `json:"notes"`
+	// Why the work on this guest is incomplete.
+	Problem string `json:"problem"`
+}
+
+// GuestQuery: Filters, which must all match, and paging.
+type GuestQuery struct {
+	// Guest name.
+	Name string `json:"name,omitempty"`
+	// The owning host.
+	Host string `json:"host,omitempty"`
+	// Run state.
+	State GuestState `json:"state,omitempty"`
+	// Whether the guest fails over.
+	Protected *bool `json:"protected,omitempty"`
+	// Page size, from 1 to 10000; by default the whole list.
+	Limit *int64 `json:"limit,omitempty"`
+	// The `next` value of the previous page.
+	Cursor string `json:"cursor,omitempty"`
+}
+
+// GuestSlo: One guest's availability.
+type GuestSlo struct {
+	// Its name.
+	Guest string `json:"guest"`
+	// Its UUID.
+	UUID string `json:"uuid"`
+	// Its figures.
+	Service Availability `json:"service"`
+	// Empty without the parameter timeline.
+	Periods []ServicePeriod `json:"periods"`
+}
+
+// Health: Problems, with their remedies.
+type Health struct {
+	// No finding is an error.
+	Healthy bool `json:"healthy"`
+	// Reachable hosts that have the CA's key.
+	CAHosts []string `json:"ca_hosts"`
+	// Errors first.
+	Findings []Finding `json:"findings"`
+}
+
+// HistoryIndex: The history segments that one host stores.
+type HistoryIndex struct {
+	// The host's clock.
+	Time time.Time `json:"time"`
+	// Including copies.
+	Segments []HistorySegment `json:"segments"`
+}
+
+// HistorySegment: What one agent observed without interruption.
+type HistorySegment struct {
+	// Unique in the cluster.
+	ID string `json:"id"`
+	// The observer.
+	Host string `json:"host"`
+	// Its first observation.
+	Start time.Time `json:"start"`
+	// Its last one so far.
+	Until time.Time `json:"until"`
+	// Of its text.
+	SizeBytes int64 `json:"size_bytes"`
+}
+
+// HistoryText: The lines of a segment.
+type HistoryText struct {
+	// The segment.
+	Segment HistorySegment `json:"segment"`
+	// From the offset on.
+	Text string `json:"text"`
+}
+
+// HistoryTextQuery: A part of a segment.
+type HistoryTextQuery struct {
+	// Bytes to skip.
+	Offset *int64 `json:"offset,omitempty"`
+}
+
+// Hooks: The hooks in a host's configuration.
+type Hooks struct {
+	// Their names.
+	Hooks []string `json:"hooks"`
+}
+
+// Host: One host. An unreachable host shows its last known values; unknown values are null.
+type Host struct {
+	// Unique in the cluster.
+	Name string `json:"name"`
+	// Reachability.
+	State HostState `json:"state"`
+	// Age of these values.
+	KnownSAgo *float64 `json:"known_s_ago"`
+	// The host's problem; empty if none.
+	Text string `json:"text"`
+	// Agent version.
+	Version string `json:"version"`
+	// Whether the host accepts migrations.
+	Ready *bool `json:"ready"`
+	// Agent uptime.
+	UptimeS *float64 `json:"uptime_s"`
+	// ADDRESS:PORTs where its agent listens.
+	Endpoints []string `json:"endpoints"`
+	// False during evacuation and in maintenance mode.
+	TakesGuests *bool `json:"takes_guests"`
+	// Number of CPUs.
+	Processors *int64 `json:"processors"`
+	// Number of busy CPUs.
+	ProcessorsUsed *float64 `json:"processors_used"`
+	// Total memory.
+	MemoryBytes *int64 `json:"memory_bytes"`
+	// Memory available for more guests.
+	MemoryFreeBytes *int64 `json:"memory_free_bytes"`
+	// Number of guests.
+	Guests *int64 `json:"guests"`
+	// Number of incoming migrations.
+	Incoming *int64 `json:"incoming"`
+	// Number of outgoing migrations.
+	Outgoing *int64 `json:"outgoing"`
+	// Hand-overs that await another host's response.
+	HandOversUnsettled *int64 `json:"hand_overs_unsettled"`
+	// The host's site; empty if not configured.
+	Site string `json:"site"`
+	// The rack within the site; empty if not configured.
+	Rack string `json:"rack"`
+	// Labels that placement rules can require, such as gpu.
+	Has []string `json:"has"`
+	// The host's link speed; null if not configured.
+	PortBps *int64 `json:"port_bps"`
+	// The rack's uplink speed; null if not configured.
+	UplinkBps *int64 `json:"uplink_bps"`
+	// Null if not configured.
+	Price *HostPrice `json:"price"`
+}
+
+// HostCPU: A host's own best CPU model.
+type HostCPU struct {
+	// Host name.
+	Host string `json:"host"`
+	// Model name.
+	Model string `json:"model"`
+}
+
+// HostEvidence: One host's audit log and software.
+type HostEvidence struct {
+	// Where the log's hash chain is broken; empty if it is intact.
+	Damage string `json:"damage"`
+	// Rotation has deleted the entries before this time; empty if none.
+	RotatedUntil string `json:"rotated_until"`
+	// Those of the period, up to 50001.
+	Entries []AuditEntry `json:"entries"`
+	// The agent's libraries, and the hypervisor.
+	Software []Software `json:"software"`
+}
+
+// HostPrice: What a rented host costs, in the operator's currency.
+type HostPrice struct {
+	// Who rents it out.
+	Provider string `json:"provider"`
+	// Its rent.
+	PerHour float64 `json:"per_hour"`
+	// For data that leaves its site.
+	EgressPerGib float64 `json:"egress_per_gib"`
+}
+
+// HostQuery: Filters, which must all match, and paging.
+type HostQuery struct {
+	// Reachability.
+	State HostState `json:"state,omitempty"`
+	// Site name.
+	Site string `json:"site,omitempty"`
+	// Rack name.
+	Rack string `json:"rack,omitempty"`
+	// Page size, from 1 to 10000; by default the whole list.
+	Limit *int64 `json:"limit,omitempty"`
+	// The `next` value of the previous page.
+	Cursor string `json:"cursor,omitempty"`
+}
+
+// Incident: An outage, or a fault of a host.
+type Incident struct {
+	// host, guest, unreachable, or a health check such as quorum.
+	Kind string `json:"kind"`
+	// Affected hosts.
+	Hosts []string `json:"hosts"`
+	// Guests that were down.
+	Guests []string `json:"guests"`
+	// Its start, or the last good observation.
+	StartedAt time.Time `json:"started_at"`
+	// Null while it lasts.
+	EndedAt *time.Time `json:"ended_at"`
+	// From its start until an agent noticed it.
+	DetectS float64 `json:"detect_s"`
+	// From its start to its end.
+	RecoverS *float64 `json:"recover_s"`
+	// Oldest first.
+	Timeline []IncidentStep `json:"timeline"`
+}
+
+// IncidentStep: One step of an incident.
+type IncidentStep struct {
+	// When.
+	Time time.Time `json:"time"`
+	// What happened.
+	Text string `json:"text"`
+}
+
+// InitialForecast: The forecast at the start of a migration.
+type InitialForecast struct {
+	// Whether the migration converges.
+	Ends ForecastEnds `json:"ends"`
+	// When it was made, from the start of the migration.
+	AfterS float64 `json:"after_s"`
+	// Duration.
 	TotalTimeS Range `json:"total_time_s"`
 	// Downtime.
 	DowntimeS Range `json:"downtime_s"`
+	// Bytes sent.
+	BytesWire Range `json:"bytes_wire"`
 }
 
-// Source: One input of a forecast.
-type Source struct {
-	// The input's name, such as memory or path.
-	What string `json:"what"`
-	// The input's value, as text.
-	Says string `json:"says"`
-}
-
-// Problem: Error details (RFC 9457).
-type Problem struct {
-	// Always about:blank; the status identifies the kind of error.
-	Type string `json:"type"`
-	// HTTP reason phrase.
-	Title string `json:"title"`
-	// HTTP status code.
-	Status int64 `json:"status"`
-	// The error, the offending value and the remedy.
-	Detail string `json:"detail"`
-	// The control protocol's error code; 0 if none.
-	Code int64 `json:"code"`
-}
-
-// Rule: A placement rule (docs/placement.md).
-type Rule struct {
-	// The ID, used to remove the rule.
-	ID int64 `json:"id"`
-	// Rule text.
-	Rule string `json:"rule"`
-	// The current violation; empty if none.
-	Broken string `json:"broken"`
-	// In the response to a new rule that may be a mistake.
-	Warning string `json:"warning"`
-}
-
-// RuleOrder: A placement rule to add.
-type RuleOrder struct {
-	// Rule text, such as 'apart db-1 db-2'.
-	Rule string `json:"rule"`
+// JoinRequest: A request to join the cluster.
+type JoinRequest struct {
+	// The new host's name.
+	Node string `json:"node"`
+	// Certificate signing request: PKCS #10 in PEM, signed by an Ed25519 key.
+	Request string `json:"request"`
+	// DNS names and IP addresses for its certificate.
+	Addresses []string `json:"addresses,omitempty"`
+	// Join as an edge host; it must match the invitation.
+	Edge *bool `json:"edge,omitempty"`
 }
 
 // KeptPlan: A plan that another agent resumes if its agent fails.
@@ -1304,92 +1718,158 @@ type KeptPlan struct {
 	AskedAt time.Time `json:"asked_at"`
 }
 
-// RegistryGroup: The consensus group that records guest ownership within one trust domain.
-type RegistryGroup struct {
-	// The name in registry.domains.
-	Domain string `json:"domain"`
-	// Group members.
-	Hosts []string `json:"hosts"`
-	// Number of guests that the group manages.
-	Guests int64 `json:"guests"`
-	// Whether the responding host is a member. Only members know the remaining fields.
-	Here bool `json:"here"`
-	// The group's leader.
-	Leader string `json:"leader"`
-	// Time without quorum; null if there is a quorum.
-	NoMajorityS *float64 `json:"no_majority_s"`
-	// The error that keeps this host from participating; empty if none.
-	Trouble string `json:"trouble"`
-}
-
-// Health: Problems, with their remedies.
-type Health struct {
-	// No finding is an error.
-	Healthy bool `json:"healthy"`
-	// Reachable hosts that have the CA's key.
-	CAHosts []string `json:"ca_hosts"`
-	// Errors first.
-	Findings []Finding `json:"findings"`
-}
-
-// Finding: One problem.
-type Finding struct {
-	// The check that found it, such as quorum or fence.
-	Check string `json:"check"`
-	// An error needs action now.
-	Severity FindingSeverity `json:"severity"`
-	// The affected host; empty for the whole cluster.
+// Membership: Credentials and settings for a new member.
+type Membership struct {
+	// The cluster's name.
+	Cluster string `json:"cluster"`
+	// The new host's name.
+	Node string `json:"node"`
+	// The responding host, which is the new host's first peer.
 	Host string `json:"host"`
-	// What is wrong.
-	Message string `json:"message"`
-	// What to do.
-	Remedy string `json:"remedy"`
+	// PEM.
+	Certificate string `json:"certificate"`
+	// Trusted CA certificates, in PEM.
+	Authorities string `json:"authorities"`
 }
 
-// EdgeStatus: The edge network, as this host sees it.
-type EdgeStatus struct {
-	// This host's role.
-	Role EdgeStatusRole `json:"role"`
-	// This host's site.
-	Site string `json:"site"`
-	// On an edge host: the core hosts that it is connected to.
-	Gateways []string `json:"gateways"`
-	// On an edge host: why it is offline; otherwise empty.
-	UplinkError string `json:"uplink_error"`
-	// On a core host: traffic between edge hosts since the agent started.
-	RelayedBytes int64 `json:"relayed_bytes"`
-	// On a core host: all edge hosts.
-	Hosts []EdgeHost `json:"hosts"`
+// MigrationOptions: Options for every migration of a plan.
+type MigrationOptions struct {
+	// Resume the guest at the destination first, then fetch its memory.
+	PostCopy *bool `json:"post_copy,omitempty"`
+	// Pass-through: tunnel the hypervisor's own streams.
+	Carry *bool `json:"carry,omitempty"`
+	// Encode memory even on fast paths.
+	Encode *bool `json:"encode,omitempty"`
+	// Also copy disks that are not on shared storage.
+	CopyStorage *bool `json:"copy_storage,omitempty"`
+	// Maximum downtime.
+	DowntimeMaxS *float64 `json:"downtime_max_s,omitempty"`
+	// Time limit; 0 for none.
+	TimeoutS *float64 `json:"timeout_s,omitempty"`
+	// The action on timeout.
+	OnTimeout MigrationOrderOnTimeout `json:"on_timeout,omitempty"`
+	// Maximum CPU throttling (auto-converge), at most 99.
+	ThrottleMaxPercent *int64 `json:"throttle_max_percent,omitempty"`
+	// Deadline. The migration gets the share of link bandwidth needed to meet it.
+	WithinS *float64 `json:"within_s,omitempty"`
+	// Bandwidth priority on shared links, from 0 to 9.
+	Priority *int64 `json:"priority,omitempty"`
+	// Names of disks to copy.
+	CopyDisks []string `json:"copy_disks,omitempty"`
+	// Names of disks not to copy.
+	KeepDisks []string `json:"keep_disks,omitempty"`
+	// Overwrite existing disk images at the destination.
+	Overwrite *bool `json:"overwrite,omitempty"`
+	// Eject media that the destination lacks.
+	Eject *bool `json:"eject,omitempty"`
+	// Mirror disk writes synchronously, so that the copy converges.
+	SyncWrites *bool `json:"sync_writes,omitempty"`
+	// The transport mode of the path.
+	Mode MigrationOrderMode `json:"mode,omitempty"`
+	// Pre-copy rounds before not_converging applies, from 2 to 1000.
+	RoundsMax *int64 `json:"rounds_max,omitempty"`
+	// The action if pre-copy does not converge.
+	NotConverging MigrationOrderNotConverging `json:"not_converging,omitempty"`
+	// A paused guest resumes at the source if the destination is not ready by then.
+	SwitchoverTimeoutS *float64 `json:"switchover_timeout_s,omitempty"`
+	// If throttling is not enough, the downtime limit rises up to this cap.
+	EscalateS *float64 `json:"escalate_s,omitempty"`
+	// Bandwidth limit while the guest runs at the source; 0: none.
+	BandwidthMaxBps *float64 `json:"bandwidth_max_bps,omitempty"`
+	// Escalation or a tune request may switch to post-copy.
+	AllowPostCopy *bool `json:"allow_post_copy,omitempty"`
+	// A guest that is shut off moves, too, and stays shut off.
+	Offline *bool `json:"offline,omitempty"`
+	// Copy the guest and keep the copy current, until a switchover is requested.
+	Stage *bool `json:"stage,omitempty"`
+	// With stage: cancel if no switchover is requested by then; a day by default.
+	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
+	// With stage: switch over after this time.
+	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
+	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
+	Map []string `json:"map,omitempty"`
 }
 
-// EdgeHost: An enrolled edge host.
-type EdgeHost struct {
-	// Host name.
-	Name string `json:"name"`
-	// The site in its certificate.
-	Site string `json:"site"`
-	// It has at least one gateway.
-	Connected bool `json:"connected"`
-	// The core hosts that it is connected to.
-	Gateways []string `json:"gateways"`
-	// Its last address outside the NAT; empty if it has never connected.
-	PublicAddress string `json:"public_address"`
-	// Null if it is connected, or has never been.
-	OfflineSince *time.Time `json:"offline_since"`
-	// Guests in its last report.
-	Guests int64 `json:"guests"`
+// MigrationQuery: Filters, which must all match, and paging.
+type MigrationQuery struct {
+	// Guest name or UUID.
+	Guest string `json:"guest,omitempty"`
+	// Source host.
+	From string `json:"from,omitempty"`
+	// Destination host.
+	To string `json:"to,omitempty"`
+	// Current state.
+	State MigrationState `json:"state,omitempty"`
+	// The result.
+	Outcome MigrationOutcome `json:"outcome,omitempty"`
+	// Page size, from 1 to 10000; by default the whole list.
+	Limit *int64 `json:"limit,omitempty"`
+	// The `next` value of the previous page.
+	Cursor string `json:"cursor,omitempty"`
 }
 
-// EdgePermit: Allows an edge host to send one guest out of its site.
-type EdgePermit struct {
-	// The edge host.
+// PageClasses: Memory by encoding.
+type PageClasses struct {
+	// Pages of zeros.
+	Zero ClassBytes `json:"zero"`
+	// Pages that the destination already had.
+	Unchanged ClassBytes `json:"unchanged"`
+	// Pages sent as a difference.
+	Delta ClassBytes `json:"delta"`
+	// Pages compressed with LZ4.
+	Lz4 ClassBytes `json:"lz4"`
+	// Pages compressed with Zstandard.
+	Zstd ClassBytes `json:"zstd"`
+	// Pages sent unencoded.
+	Raw ClassBytes `json:"raw"`
+	// Pages that the destination read from the guest's disks.
+	Disk ClassBytes `json:"disk"`
+	// Headers.
+	Overhead ClassBytes `json:"overhead"`
+}
+
+// Path: One host's measurements of its path to another.
+type Path struct {
+	// Source host.
 	From string `json:"from"`
-	// The destination.
+	// Destination host.
 	To string `json:"to"`
-	// The guest's name.
-	Guest string `json:"guest"`
-	// The guest's UUID.
-	UUID string `json:"uuid"`
+	// The path's mode; null if not yet known.
+	Mode PathMode `json:"mode"`
+	// Whether the configuration fixes the mode, regardless of measurements.
+	Insisted bool `json:"insisted"`
+	// Increases with each mode change.
+	Epoch int64 `json:"epoch"`
+	// Round-trip time, excluding self-induced queueing.
+	RTTS float64 `json:"rtt_s"`
+	// Payload throughput; 0 if unknown.
+	RateBps int64 `json:"rate_bps"`
+	// Whether rate_bps is only a lower bound.
+	RateIsLeast bool `json:"rate_is_least"`
+	// Recent segment loss ratio.
+	Loss float64 `json:"loss"`
+	// Human-readable summary.
+	Text string `json:"text"`
+}
+
+// PathQuery: Filters, which must all match, and paging.
+type PathQuery struct {
+	// Source host.
+	From string `json:"from,omitempty"`
+	// Destination host.
+	To string `json:"to,omitempty"`
+	// Page size, from 1 to 10000; by default the whole list.
+	Limit *int64 `json:"limit,omitempty"`
+	// The `next` value of the previous page.
+	Cursor string `json:"cursor,omitempty"`
+}
+
+// PeriodQuery: A period.
+type PeriodQuery struct {
+	// The start of the period.
+	From *time.Time `json:"from,omitempty"`
+	// Its end.
+	To *time.Time `json:"to,omitempty"`
 }
 
 // PKI: Revocations, and the progress of a CA rotation.
@@ -1404,182 +1884,184 @@ type PKI struct {
 	RevokedNames []RevokedName `json:"revoked_names"`
 }
 
-// RevokedName: All certificates of one name, up to a time of issue.
-type RevokedName struct {
-	// A host or user.
-	Name string `json:"name"`
-	// Seconds since 1970.
-	IssuedUntil int64 `json:"issued_until"`
-}
-
-// RevocationRequest: Exactly one of name and serial.
-type RevocationRequest struct {
-	// A host or user: all certificates issued so far.
-	Name string `json:"name,omitempty"`
-	// One certificate, in hexadecimal.
-	Serial string `json:"serial,omitempty"`
-}
-
-// RenewalRequest: A host asks for a successor to the certificate of its connection.
-type RenewalRequest struct {
-	// DNS names and IP addresses.
-	Addresses []string `json:"addresses,omitempty"`
-	// The certificate names the role host.
-	WithRole *bool `json:"with_role,omitempty"`
-}
-
-// Renewal: A renewed certificate.
-type Renewal struct {
-	// PEM, for the same key.
-	Certificate string `json:"certificate"`
-}
-
-// Backup: What operators have configured in the registry. It holds no ownership.
-type Backup struct {
-	// 2. A restore also reads 1, which lacks `replicated`.
-	Format int64 `json:"format"`
-	// The cluster's name.
-	Cluster string `json:"cluster"`
-	// When it was taken.
-	Time time.Time `json:"time"`
-	// Placement rules.
-	Rules []string `json:"rules"`
-	// Guests that are protected on shared storage.
-	Protected []BackupGuest `json:"protected"`
-	// Replicated guests.
-	Replicated []BackupReplication `json:"replicated"`
-	// In hexadecimal.
-	RevokedSerials []string `json:"revoked_serials"`
-	// Hosts and users.
-	RevokedNames []RevokedName `json:"revoked_names"`
-}
-
-// BackupGuest: A protected guest.
-type BackupGuest struct {
-	// Identifies it in a restore.
-	UUID string `json:"uuid"`
-	// Its name.
-	Name string `json:"name"`
-	// Its libvirt XML, with display passwords. A restore ignores it.
-	Definition string `json:"definition"`
-}
-
-// RestoreOptions: Options of a restore.
-type RestoreOptions struct {
-	// Only report what would change.
-	DryRun *bool `json:"dry_run,omitempty"`
-}
-
-// Restore: The result of a restore. What the cluster already has is not listed.
-type Restore struct {
-	// What was added.
-	Restored []string `json:"restored"`
-	// What was not, and why.
-	Skipped []string `json:"skipped"`
-}
-
-// Cache: A host's content cache. Counters start with the agent, and exclude blocks of zeros.
-type Cache struct {
-	// The host.
+// Plan: A set of migrations, with the reason for each destination. A plan does not change unless it is run.
+type Plan struct {
+	// Unique in the cluster.
+	ID string `json:"id"`
+	// Evacuate hosts, place one guest, or rebalance the cluster.
+	Kind PlanKind `json:"kind"`
+	// The host that runs the plan: the source host, unless there are several.
 	Host string `json:"host"`
-	// The configured `cache.size`; 0 if the cache is off.
-	CapacityBytes int64 `json:"capacity_bytes"`
-	// Blocks in the cache.
-	StoredBytes int64 `json:"stored_bytes"`
-	// Memory of the index.
-	MemoryBytes int64 `json:"memory_bytes"`
-	// Blocks that transfers found.
-	HitBytes int64 `json:"hit_bytes"`
-	// Blocks that transfers did not find.
-	MissBytes int64 `json:"miss_bytes"`
-	// Blocks that failed verification and were dropped.
-	DamagedBytes int64 `json:"damaged_bytes"`
-	// Blocks that were dropped for new ones.
-	EvictedBytes int64 `json:"evicted_bytes"`
-	// The last storage error, until a write succeeds.
-	Problem string `json:"problem"`
-	// The trust domains that have blocks.
-	Domains []CacheDomain `json:"domains"`
-	// The latest warming since the agent started.
-	Warming *CacheWarming `json:"warming"`
-}
-
-// CacheDomain: The part of a content cache that one trust domain uses.
-type CacheDomain struct {
-	// The trust domain.
-	Name string `json:"name"`
-	// Its blocks.
-	StoredBytes int64 `json:"stored_bytes"`
-}
-
-// CacheWarming: An image whose blocks are added to a content cache.
-type CacheWarming struct {
-	// Distinguishes requests.
-	ID int64 `json:"id"`
-	// As requested.
-	Image string `json:"image"`
-	// The trust domain that gets the blocks.
-	Domain string `json:"domain"`
 	// Current state.
-	State CacheWarmingState `json:"state"`
-	// The image's virtual size.
-	SizeBytes int64 `json:"size_bytes"`
-	// Progress within that size.
-	ReadBytes int64 `json:"read_bytes"`
-	// Blocks that were new to the cache.
-	AddedBytes int64 `json:"added_bytes"`
-	// Why it failed.
-	Error string `json:"error"`
+	State PlanState `json:"state"`
+	// The requester, if known.
+	AskedBy string `json:"asked_by"`
+	// Request time.
+	AskedAt time.Time `json:"asked_at"`
+	// Planned migrations.
+	Moves []PlannedMove `json:"moves"`
+	// Guests that are not migrated.
+	Stay []StayingGuest `json:"stay"`
+	// Human-readable scope: a host, a guest, 'rack r1', 'the cluster'.
+	Subject string `json:"subject"`
+	// Hosts that enter maintenance mode when the plan starts.
+	Emptied []string `json:"emptied"`
+	// Deadline; null if none.
+	By *time.Time `json:"by"`
+	// Start time; null until the plan starts.
+	BeganAt *time.Time `json:"began_at"`
+	// Forecast total duration; null if unknown.
+	OverS *Range `json:"over_s"`
+	// Whether the plan meets its deadline; null if unknown or without `by`.
+	Keeps PlanKeeps `json:"keeps"`
+	// Human-readable forecast, with remedies.
+	Forecast string `json:"forecast"`
+	// Whether another agent resumes the running plan if its agent fails.
+	Outlives bool `json:"outlives"`
+	// ID of the failed agent's plan that this plan resumes.
+	InsteadOf string `json:"instead_of"`
+	// Whether a rebalancing packs the guests onto few hosts.
+	Consolidate bool `json:"consolidate"`
+	// Whether the migrations wait for the plan's switchover.
+	Staged bool `json:"staged"`
+	// Null until a switchover is requested.
+	SwitchoverAt *time.Time `json:"switchover_at"`
+	// Hosts that a consolidation leaves without running or paused guests.
+	IdleHosts []string `json:"idle_hosts"`
+	// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
+	Summary string `json:"summary"`
+	// As first planned; null if no host has a price.
+	Cost *PlanCost `json:"cost"`
+	// Versions before replanning, oldest first.
+	Earlier []EarlierPlan `json:"earlier"`
+	// Actual duration; null until the plan ends.
+	TookS *float64 `json:"took_s"`
 }
 
-// WarmCacheRequest: Adds an image's blocks to a content cache.
-type WarmCacheRequest struct {
-	// Absolute path of a raw or qcow2 image in the host's `libvirt.disk_folders`.
-	Image string `json:"image"`
-	// A host of the trust domain that gets the blocks; by default the cache's host.
-	Sender string `json:"sender,omitempty"`
+// PlanCost: What a plan costs, in the operator's currency.
+type PlanCost struct {
+	// The rent of the hosts that have running or paused guests.
+	PerHourBefore float64 `json:"per_hour_before"`
+	// The same after the plan.
+	PerHourAfter float64 `json:"per_hour_after"`
+	// The one-time charge for its migrations.
+	Egress float64 `json:"egress"`
+	// The data that is charged.
+	EgressBytes int64 `json:"egress_bytes"`
+	// A migration without a forecast counts with its memory, and no disks.
+	MemoryOnly bool `json:"memory_only"`
 }
 
-// ClearCacheRequest: Deletes cached blocks.
-type ClearCacheRequest struct {
-	// Only those of this trust domain.
-	Domain string `json:"domain,omitempty"`
+// PlanOrder: Exactly one of evacuate, evacuate_hosts, evacuate_rack, evacuate_site, place, moves and rebalance, with options.
+type PlanOrder struct {
+	// The host to evacuate (drain).
+	Evacuate string `json:"evacuate,omitempty"`
+	// The name or UUID of a guest to place on another host.
+	Place string `json:"place,omitempty"`
+	// The rack to evacuate: RACK or SITE/RACK.
+	EvacuateRack string `json:"evacuate_rack,omitempty"`
+	// The site to evacuate.
+	EvacuateSite string `json:"evacuate_site,omitempty"`
+	// Fix placement rule violations and balance the load across hosts.
+	Rebalance *bool `json:"rebalance,omitempty"`
+	// With rebalance: pack the guests onto few hosts instead of balancing.
+	Consolidate *bool `json:"consolidate,omitempty"`
+	// Choose the cheapest hosts. With rebalance: free rented hosts instead of balancing.
+	MinimizeCost *bool `json:"minimize_cost,omitempty"`
+	// Deadline for all migrations, in seconds from now.
+	WithinS *float64 `json:"within_s,omitempty"`
+	// Hosts to evacuate in one plan.
+	EvacuateHosts []string `json:"evacuate_hosts,omitempty"`
+	// Explicit migrations.
+	Moves []RequestedMove `json:"moves,omitempty"`
+	// Allowed destination hosts; all by default.
+	To []string `json:"to,omitempty"`
+	// Guests that get capacity and start before the others, in this order.
+	First []string `json:"first,omitempty"`
+	// Maximum number of concurrent migrations.
+	AtOnce *int64 `json:"at_once,omitempty"`
+	// Maximum number of concurrent migrations per source host.
+	AtOncePerHost *int64 `json:"at_once_per_host,omitempty"`
+	// Options for every migration.
+	Migration *MigrationOptions `json:"migration,omitempty"`
 }
 
-// Tuning: Changes to a queued or running migration.
-type Tuning struct {
-	// Bandwidth limit; 0: none.
-	BandwidthMaxBps *float64 `json:"bandwidth_max_bps,omitempty"`
-	// Downtime limit.
-	DowntimeMaxS *float64 `json:"downtime_max_s,omitempty"`
-	// Switch to post-copy now. The migration must have been started with allow_post_copy.
-	PostCopy *bool `json:"post_copy,omitempty"`
+// PlanQuery: Filters, which must all match, and paging.
+type PlanQuery struct {
+	// The kind of plan.
+	Kind PlanKind `json:"kind,omitempty"`
+	// The host that runs the plan.
+	Host string `json:"host,omitempty"`
+	// Current state.
+	State PlanState `json:"state,omitempty"`
+	// Page size, from 1 to 10000; by default the whole list.
+	Limit *int64 `json:"limit,omitempty"`
+	// The `next` value of the previous page.
+	Cursor string `json:"cursor,omitempty"`
 }
 
-// SwitchoverRequest: When a staged migration or plan switches over. It replaces an earlier schedule.
-type SwitchoverRequest struct {
-	// Delay in seconds, up to 604800; 0 by default.
-	InS *float64 `json:"in_s,omitempty"`
+// PlannedMove: One guest of a plan.
+type PlannedMove struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Source host.
+	From string `json:"from"`
+	// Destination host. It is replaced if it rejects the guest.
+	To string `json:"to"`
+	// The guest's memory size.
+	MemoryBytes int64 `json:"memory_bytes"`
+	// Why this destination was chosen: its free capacity.
+	Why string `json:"why"`
+	// Current state.
+	State PlannedMoveState `json:"state"`
+	// Migration ID; null until the migration starts.
+	Migration string `json:"migration"`
+	// Why the migration did not complete.
+	Reason string `json:"reason"`
+	// Wave number, from 1. A wave starts when the previous one has ended.
+	Wave int64 `json:"wave"`
+	// Why other hosts were not chosen.
+	Elsewhere string `json:"elsewhere"`
+	// Forecast completion time from the start of the plan; null if unknown.
+	OverS *Range `json:"over_s"`
+	// Whether the migration completes in time; null if unknown.
+	Arrives PlannedMoveArrives `json:"arrives"`
+	// Why completion is uncertain, with remedies.
+	Doubt string `json:"doubt"`
+	// Actual completion time from the start of the plan; null until then.
+	TookS *float64 `json:"took_s"`
+	// Null unless the migration awaits its switchover.
+	Staging PlannedMoveStaging `json:"staging"`
 }
 
-// CPUBaseline: The best CPU model that all hosts can run.
-type CPUBaseline struct {
-	// Its name; empty if no host reports a CPU.
-	Model string `json:"model"`
-	// A <cpu> element for the domain XML.
-	Definition string `json:"definition"`
-	// The hosts that can run it.
-	Hosts []HostCPU `json:"hosts"`
-	// Hosts that did not answer, with the reason.
-	Missing []string `json:"missing"`
-}
-
-// HostCPU: A host's own best CPU model.
-type HostCPU struct {
-	// Host name.
+// PreservedDisks: Disks with writes that were never replicated.
+type PreservedDisks struct {
+	// The host that has them.
 	Host string `json:"host"`
-	// Model name.
-	Model string `json:"model"`
+	// When they were set aside.
+	Time time.Time `json:"time"`
+	// The image files.
+	Paths []string `json:"paths"`
+	// Their total size.
+	SizeBytes int64 `json:"size_bytes"`
+}
+
+// Problem: Error details (RFC 9457).
+type Problem struct {
+	// Always about:blank; the status identifies the kind of error.
+	Type string `json:"type"`
+	// HTTP reason phrase.
+	Title string `json:"title"`
+	// HTTP status code.
+	Status int64 `json:"status"`
+	// The error, the offending value and the remedy.
+	Detail string `json:"detail"`
+	// The control protocol's error code; 0 if none.
+	Code int64 `json:"code"`
+	// Refines the code, such as busy or not_enabled; empty if nothing does.
+	Kind string `json:"kind"`
 }
 
 // Progress: The progress of a running migration.
@@ -1616,276 +2098,128 @@ type Progress struct {
 	Staging *StagingStatus `json:"staging"`
 }
 
-// Report: The result of a migration.
-type Report struct {
-	// Guest name.
-	VM string `json:"vm"`
-	// Source host.
-	From string `json:"from"`
-	// Destination host or ADDRESS:PORT.
-	To string `json:"to"`
-	// The result.
-	Outcome MigrationOutcome `json:"outcome"`
-	// Why it was not completed.
-	Reason string `json:"reason"`
-	// Duration.
-	TotalTimeS float64 `json:"total_time_s"`
-	// How long the guest was paused.
-	DowntimeS float64 `json:"downtime_s"`
-	// The method that was used.
-	Movement ReportMovement `json:"movement"`
-	// Pre-copy rounds.
-	Rounds int64 `json:"rounds"`
-	// Highest CPU throttling.
-	ThrottlePercent int64 `json:"throttle_percent"`
-	// Whether the policy paused the guest regardless of the downtime limit.
-	ForcedStop bool `json:"forced_stop"`
-	// Switchovers that took too long, so that the guest resumed.
-	SwitchoversAbandoned int64 `json:"switchovers_abandoned"`
-	// Whether memory went from hypervisor to hypervisor.
-	Direct bool `json:"direct"`
-	// Why a configured direct path was not used.
-	DirectObstacle string `json:"direct_obstacle"`
-	// TLS version, cipher suite and key exchange.
-	Security string `json:"security"`
-	// The path's mode, with the reason.
-	Path string `json:"path"`
-	// The guest's memory size.
-	BytesMemory int64 `json:"bytes_memory"`
-	// Memory read from the hypervisor, in all rounds.
-	BytesGuest int64 `json:"bytes_guest"`
-	// Bytes sent.
-	BytesWire int64 `json:"bytes_wire"`
-	// Bytes sent again after a stream failed.
-	BytesResent int64 `json:"bytes_resent"`
-	// Payload throughput until the guest was paused.
-	GoodputBps int64 `json:"goodput_bps"`
-	// Encoded bytes acknowledged until the guest was paused.
-	BytesAcknowledged int64 `json:"bytes_acknowledged"`
-	// Disk data to copy.
-	DiskBytes int64 `json:"disk_bytes"`
-	// The last measured dirty rate.
-	DirtyRateBps int64 `json:"dirty_rate_bps"`
-	// The bandwidth limit; 0: none.
-	BandwidthMaxBps int64 `json:"bandwidth_max_bps"`
-	// What was predicted.
-	Forecast ReportForecast `json:"forecast"`
-	// Memory by encoding.
-	Classes PageClasses `json:"classes"`
-	// Null unless a staged migration was switched over.
-	Staging *StagingTotals `json:"staging"`
+// Range: A 90% prediction interval.
+type Range struct {
+	// Lower bound.
+	Least float64 `json:"least"`
+	// Point estimate.
+	Likely float64 `json:"likely"`
+	// Upper bound.
+	Most float64 `json:"most"`
 }
 
-// StagingStatus: A staged migration. Its progress has the remainder and the expected downtime.
-type StagingStatus struct {
-	// Only `ready` promises a quick switchover.
-	State StagingStatusState `json:"state"`
-	// Null if no switchover is scheduled.
-	SwitchoverInS *float64 `json:"switchover_in_s"`
-	// Until it is cancelled; null if a switchover is scheduled.
-	ExpiresInS *float64 `json:"expires_in_s"`
-	// What the guest cannot do while it is staged, for people.
-	Warning string `json:"warning"`
+// RecoveryPoint: A guest's disks at one instant.
+type RecoveryPoint struct {
+	// The data is no older than this, by the clock of the replica's host.
+	Time time.Time `json:"time"`
+	// Whether the guest's file systems were frozen.
+	Quiesced bool `json:"quiesced"`
+	// The point's number. Numbers give the order, even if a clock was set back.
+	Sequence int64 `json:"sequence"`
 }
 
-// StagingTotals: The two parts of a staged migration.
-type StagingTotals struct {
-	// Duration of the first copy; 0 if the switchover was requested before its end.
-	FirstPassS float64 `json:"first_pass_s"`
-	// Bytes sent before the switchover was due.
-	BytesWire int64 `json:"bytes_wire"`
-	// From then until the guest ran at the destination.
-	SwitchoverS float64 `json:"switchover_s"`
+// Registry: Status of the registry, which resolves guest ownership when a host is unreachable.
+type Registry struct {
+	// The responding host's role: none, client, learner or voter.
+	Part RegistryPart `json:"part"`
+	// The current leader.
+	Leader string `json:"leader"`
+	// Increases with each election.
+	Term int64 `json:"term"`
+	// Number of committed entries.
+	Decided int64 `json:"decided"`
+	// Commit latency; null before this host's first request.
+	CommitS *float64 `json:"commit_s"`
+	// Time without quorum; null if there is a quorum.
+	NoMajorityS *float64 `json:"no_majority_s"`
+	// The error that keeps this host from participating; empty if none.
+	Trouble string `json:"trouble"`
+	// Number of guests with a recorded owner.
+	Guests int64 `json:"guests"`
+	// Number of guests that restart elsewhere when their host is confirmed dead.
+	Protected int64 `json:"protected"`
+	// The fence agent that powers off lost hosts and confirms them dead; null if fencing is manual.
+	Fence string `json:"fence"`
+	// Why fencing a host failed; empty if it did not.
+	FenceTrouble string `json:"fence_trouble"`
+	// The consensus protocol; simplex with several trust domains.
+	Protocol RegistryProtocol `json:"protocol"`
+	// Number of Byzantine voters tolerated, even if they collude.
+	MayLie int64 `json:"may_lie"`
+	// The pending reconfiguration and what it waits for; empty if none.
+	PassesOn string `json:"passes_on"`
+	// Trust domains with a consensus group for their own guests.
+	Groups []RegistryGroup `json:"groups"`
+	// Hosts that are confirmed dead.
+	Lost []string `json:"lost"`
+	// All registry members.
+	Hosts []RegistryHost `json:"hosts"`
+	// Plans in progress.
+	Plans []KeptPlan `json:"plans"`
+	// Protected guests that are down.
+	Waiting []WaitingGuest `json:"waiting"`
+	// In the response to a recovery: what it has discarded.
+	Discarded []string `json:"discarded"`
 }
 
-// ReportForecast: Predictions, for comparison with a migration's result.
-type ReportForecast struct {
-	// Downtime predicted at the switchover.
-	DowntimeS float64 `json:"downtime_s"`
-	// The final downtime limit.
-	DowntimeMaxS float64 `json:"downtime_max_s"`
-	// Null if too little was known.
-	Before *InitialForecast `json:"before"`
+// RegistryGroup: The consensus group that records guest ownership within one trust domain.
+type RegistryGroup struct {
+	// The name in registry.domains.
+	Domain string `json:"domain"`
+	// Group members.
+	Hosts []string `json:"hosts"`
+	// Number of guests that the group manages.
+	Guests int64 `json:"guests"`
+	// Whether the responding host is a member. Only members know the remaining fields.
+	Here bool `json:"here"`
+	// The group's leader.
+	Leader string `json:"leader"`
+	// Time without quorum; null if there is a quorum.
+	NoMajorityS *float64 `json:"no_majority_s"`
+	// The error that keeps this host from participating; empty if none.
+	Trouble string `json:"trouble"`
 }
 
-// InitialForecast: The forecast at the start of a migration.
-type InitialForecast struct {
-	// Whether the migration converges.
-	Ends ForecastEnds `json:"ends"`
-	// When it was made, from the start of the migration.
-	AfterS float64 `json:"after_s"`
-	// Duration.
+// RegistryHost: A registry member.
+type RegistryHost struct {
+	// Host name.
+	Name string `json:"name"`
+	// The host's role: client, learner or voter.
+	Part RegistryHostPart `json:"part"`
+	// Whether the host is a voter without guests.
+	Witness bool `json:"witness"`
+	// The last log entry on the disk of a voter or learner.
+	Durable int64 `json:"durable"`
+	// Time since the leader last heard from the host.
+	SilentS float64 `json:"silent_s"`
+	// The host's trust domain, if there are several.
+	Domain string `json:"domain"`
+}
+
+// Remedy: The same migration with another option.
+type Remedy struct {
+	// The option for `dwcp migrate`.
+	Option string `json:"option"`
+	// Whether the migration meets the limits with this option.
+	Fits RemedyFits `json:"fits"`
+	// Time until the guest runs at the destination.
 	TotalTimeS Range `json:"total_time_s"`
 	// Downtime.
 	DowntimeS Range `json:"downtime_s"`
-	// Bytes sent.
-	BytesWire Range `json:"bytes_wire"`
 }
 
-// PageClasses: Memory by encoding.
-type PageClasses struct {
-	// Pages of zeros.
-	Zero ClassBytes `json:"zero"`
-	// Pages that the destination already had.
-	Unchanged ClassBytes `json:"unchanged"`
-	// Pages sent as a difference.
-	Delta ClassBytes `json:"delta"`
-	// Pages compressed with LZ4.
-	Lz4 ClassBytes `json:"lz4"`
-	// Pages compressed with Zstandard.
-	Zstd ClassBytes `json:"zstd"`
-	// Pages sent unencoded.
-	Raw ClassBytes `json:"raw"`
-	// Pages that the destination read from the guest's disks.
-	Disk ClassBytes `json:"disk"`
-	// Headers.
-	Overhead ClassBytes `json:"overhead"`
+// Renewal: A renewed certificate.
+type Renewal struct {
+	// PEM, for the same key.
+	Certificate string `json:"certificate"`
 }
 
-// DiskIndex: An index of a guest's shared disks on another host.
-type DiskIndex struct {
-	// Guest name.
-	Guest string `json:"guest"`
-	// The host.
-	To string `json:"to"`
-	// Its state.
-	State DiskIndexState `json:"state"`
-	// The data on the disks.
-	BytesAllocated int64 `json:"bytes_allocated"`
-	// Of that.
-	BytesIndexed int64 `json:"bytes_indexed"`
-	// Why it is unusable or has failed; otherwise empty.
-	Problem string `json:"problem"`
-}
-
-// ClassBytes: The size of one class of pages.
-type ClassBytes struct {
-	// Before encoding.
-	BytesIn int64 `json:"bytes_in"`
-	// After encoding.
-	BytesOut int64 `json:"bytes_out"`
-}
-
-// Gone: An object that no longer exists.
-type Gone struct {
-	// Its type.
-	Kind GoneKind `json:"kind"`
-	// A host's name, a guest's or replication's UUID, a path's `from>to`, or the ID.
-	Key string `json:"key"`
-}
-
-// Trace: Identifies a distributed trace.
-type Trace struct {
-	// The ID to look up in Jaeger or Zipkin.
-	TraceID string `json:"trace_id"`
-	// W3C Trace Context of the migration's or plan's span.
-	Traceparent string `json:"traceparent"`
-}
-
-// StoredRequest: A request with an idempotency key, and its response.
-type StoredRequest struct {
-	// SHA-256 of the request.
-	Digest string `json:"digest"`
-	// HTTP status; null while the request is in progress.
-	Status *int64 `json:"status"`
-	// The Location header.
-	Location string `json:"location"`
-	// The response body.
-	Body string `json:"body"`
-}
-
-// HostQuery: Filters, which must all match, and paging.
-type HostQuery struct {
-	// Reachability.
-	State HostState `json:"state,omitempty"`
-	// Site name.
-	Site string `json:"site,omitempty"`
-	// Rack name.
-	Rack string `json:"rack,omitempty"`
-	// Page size, from 1 to 10000; by default the whole list.
-	Limit *int64 `json:"limit,omitempty"`
-	// The `next` value of the previous page.
-	Cursor string `json:"cursor,omitempty"`
-}
-
-// GuestQuery: Filters, which must all match, and paging.
-type GuestQuery struct {
-	// Guest name.
-	Name string `json:"name,omitempty"`
-	// The owning host.
-	Host string `json:"host,omitempty"`
-	// Run state.
-	State GuestState `json:"state,omitempty"`
-	// Whether the guest fails over.
-	Protected *bool `json:"protected,omitempty"`
-	// Page size, from 1 to 10000; by default the whole list.
-	Limit *int64 `json:"limit,omitempty"`
-	// The `next` value of the previous page.
-	Cursor string `json:"cursor,omitempty"`
-}
-
-// PathQuery: Filters, which must all match, and paging.
-type PathQuery struct {
-	// Source host.
-	From string `json:"from,omitempty"`
-	// Destination host.
-	To string `json:"to,omitempty"`
-	// Page size, from 1 to 10000; by default the whole list.
-	Limit *int64 `json:"limit,omitempty"`
-	// The `next` value of the previous page.
-	Cursor string `json:"cursor,omitempty"`
-}
-
-// MigrationQuery: Filters, which must all match, and paging.
-type MigrationQuery struct {
-	// Guest name or UUID.
-	Guest string `json:"guest,omitempty"`
-	// Source host.
-	From string `json:"from,omitempty"`
-	// Destination host.
-	To string `json:"to,omitempty"`
-	// Current state.
-	State MigrationState `json:"state,omitempty"`
-	// The result.
-	Outcome MigrationOutcome `json:"outcome,omitempty"`
-	// Page size, from 1 to 10000; by default the whole list.
-	Limit *int64 `json:"limit,omitempty"`
-	// The `next` value of the previous page.
-	Cursor string `json:"cursor,omitempty"`
-}
-
-// PlanQuery: Filters, which must all match, and paging.
-type PlanQuery struct {
-	// The kind of plan.
-	Kind PlanKind `json:"kind,omitempty"`
-	// The host that runs the plan.
-	Host string `json:"host,omitempty"`
-	// Current state.
-	State PlanState `json:"state,omitempty"`
-	// Page size, from 1 to 10000; by default the whole list.
-	Limit *int64 `json:"limit,omitempty"`
-	// The `next` value of the previous page.
-	Cursor string `json:"cursor,omitempty"`
-}
-
-// ReplicationQuery: Filters, which must all match, and paging.
-type ReplicationQuery struct {
-	// Source host.
-	From string `json:"from,omitempty"`
-	// Destination host.
-	To string `json:"to,omitempty"`
-	// Whether the RPO is missed now.
-	RpoMissed *bool `json:"rpo_missed,omitempty"`
-	// Page size, from 1 to 10000; by default the whole list.
-	Limit *int64 `json:"limit,omitempty"`
-	// The `next` value of the previous page.
-	Cursor string `json:"cursor,omitempty"`
-}
-
-// AgentChoice: Selects the host that a request is about.
-type AgentChoice struct {
-	// By default the host that receives the request.
-	Host string `json:"host,omitempty"`
+// RenewalRequest: A host asks for a successor to the certificate of its connection.
+type RenewalRequest struct {
+	// DNS names and IP addresses.
+	Addresses []string `json:"addresses,omitempty"`
+	// The certificate names the role host.
+	WithRole *bool `json:"with_role,omitempty"`
 }
 
 // Replication: A replicated guest.
@@ -1972,42 +2306,18 @@ type Replication struct {
 	KeptPoints []RecoveryPoint `json:"kept_points"`
 }
 
-// RecoveryPoint: A guest's disks at one instant.
-type RecoveryPoint struct {
-	// The data is no older than this, by the clock of the replica's host.
-	Time time.Time `json:"time"`
-	// Whether the guest's file systems were frozen.
-	Quiesced bool `json:"quiesced"`
-	// The point's number. Numbers give the order, even if a clock was set back.
-	Sequence int64 `json:"sequence"`
-}
-
-// Drill: A test boot of a replica.
-type Drill struct {
-	// Ascending for each replica.
-	ID int64 `json:"id"`
-	// Current state.
-	State DrillState `json:"state"`
-	// When it started.
-	StartedAt time.Time `json:"started_at"`
-	// From the start until the check ended.
-	RecoveryTimeS float64 `json:"recovery_time_s"`
-	// The recovery point's age at the start.
-	DataAgeS float64 `json:"data_age_s"`
-	// What was checked, or why it failed.
-	Detail string `json:"detail"`
-}
-
-// PreservedDisks: Disks with writes that were never replicated.
-type PreservedDisks struct {
-	// The host that has them.
-	Host string `json:"host"`
-	// When they were set aside.
-	Time time.Time `json:"time"`
-	// The image files.
-	Paths []string `json:"paths"`
-	// Their total size.
-	SizeBytes int64 `json:"size_bytes"`
+// ReplicationQuery: Filters, which must all match, and paging.
+type ReplicationQuery struct {
+	// Source host.
+	From string `json:"from,omitempty"`
+	// Destination host.
+	To string `json:"to,omitempty"`
+	// Whether the RPO is missed now.
+	RpoMissed *bool `json:"rpo_missed,omitempty"`
+	// Page size, from 1 to 10000; by default the whole list.
+	Limit *int64 `json:"limit,omitempty"`
+	// The `next` value of the previous page.
+	Cursor string `json:"cursor,omitempty"`
 }
 
 // ReplicationRequest: Settings that are omitted keep their values.
@@ -2032,704 +2342,114 @@ type ReplicationRequest struct {
 	RemoveHook *bool `json:"remove_hook,omitempty"`
 }
 
-// BackupReplication: A guest's replication settings.
-type BackupReplication struct {
-	// Identifies the guest in a restore.
-	UUID string `json:"uuid"`
+// Report: The result of a migration.
+type Report struct {
 	// Guest name.
-	Name string `json:"name"`
-	// The guest's host. It becomes the replica's if the guest runs on `to` by then.
+	VM string `json:"vm"`
+	// Source host.
 	From string `json:"from"`
-	// The replica's host, or a bucket's URL.
+	// Destination host or ADDRESS:PORT.
 	To string `json:"to"`
-	// Recovery point objective: the largest acceptable lag. Initially 10.
-	RpoS float64 `json:"rpo_s"`
-	// How long earlier recovery points are kept. Initially 3600.
-	KeepS float64 `json:"keep_s"`
-	// Disk space for earlier recovery points. Initially 1 GiB.
-	KeepSpaceBytes int64 `json:"keep_space_bytes"`
-	// Whether the guest's file systems are frozen for each recovery point.
-	Quiesce bool `json:"quiesce"`
-	// Above 0, the guest fails over automatically if it loses no more than this.
-	MaxDataLossS float64 `json:"max_data_loss_s"`
-	// In a failover, guests with lower numbers start first.
-	StartOrder int64 `json:"start_order"`
-	// A hook of the replica's host that runs after a failover; empty: none.
-	Hook string `json:"hook"`
-}
-
-// StopReplicationOptions: Options for stopping replication.
-type StopReplicationOptions struct {
-	// Delete the replica even if the guest's host is unreachable.
-	Force *bool `json:"force,omitempty"`
-}
-
-// FailoverRequest: Starts guests from their replicas.
-type FailoverRequest struct {
-	// Guest name or UUID.
-	Guest string `json:"guest,omitempty"`
-	// Instead of a guest: all guests that are replicated from this site.
-	Site string `json:"site,omitempty"`
-	// Use the newest recovery point at or before this time; by default the newest.
-	Point *time.Time `json:"point,omitempty"`
-	// Instead of `point`: the number of one guest's recovery point.
-	Sequence *int64 `json:"sequence,omitempty"`
-	// Confirms that their hosts are powered off. Needs the role admin.
-	ConfirmLost *bool `json:"confirm_lost,omitempty"`
-	// Start the guest even if its replica is damaged.
-	AcceptDamage *bool `json:"accept_damage,omitempty"`
-	// Do not keep the other recovery points. That saves a copy of the images.
-	NoUndo *bool `json:"no_undo,omitempty"`
-}
-
-// DrillRequest: Boots replicas without a network, and checks them.
-type DrillRequest struct {
-	// Guest name or UUID.
-	Guest string `json:"guest,omitempty"`
-	// Instead of a guest: all guests that are replicated from this site.
-	Site string `json:"site,omitempty"`
-	// Use the newest recovery point at or before this time; by default the newest.
-	Point *time.Time `json:"point,omitempty"`
-	// Instead of `point`: the number of one guest's recovery point.
-	Sequence *int64 `json:"sequence,omitempty"`
-	// A hook of the replica's host; by default the hypervisor's check.
-	Check string `json:"check,omitempty"`
-	// For the check, from 1 to 3600; by default 300.
-	TimeoutS *float64 `json:"timeout_s,omitempty"`
-}
-
-// Failovers: The failovers of one request.
-type Failovers struct {
-	// In start order.
-	Guests []GuestFailover `json:"guests"`
-}
-
-// Drills: The drills of one request.
-type Drills struct {
-	// In start order.
-	Guests []GuestDrill `json:"guests"`
-}
-
-// GuestFailover: The guest runs once its replication's `from` equals this `to`.
-type GuestFailover struct {
-	// Guest name.
-	Guest string `json:"guest"`
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// The guest's host before the request.
-	From string `json:"from"`
-	// The replica's host.
-	To string `json:"to"`
-	// Null after an error, or if the guest had failed over already.
-	Point *time.Time `json:"point"`
-	// Why it did not start; empty on success.
-	Error string `json:"error"`
-}
-
-// GuestDrill: The drill's result appears in the guest's replication.
-type GuestDrill struct {
-	// Guest name.
-	Guest string `json:"guest"`
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// The guest's host before the request.
-	From string `json:"from"`
-	// The replica's host.
-	To string `json:"to"`
-	// Null after an error.
-	Drill *Drill `json:"drill"`
-	// Why it did not start; empty on success.
-	Error string `json:"error"`
-}
-
-// Archive: A guest that is replicated to a bucket.
-type Archive struct {
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// Guest name.
-	Guest string `json:"guest"`
-	// The URL of a bucket in the configuration of the guest's host.
-	To string `json:"to"`
-	// The largest acceptable lag. Initially 900.
-	RpoS float64 `json:"rpo_s"`
-	// How long earlier recovery points are kept. Initially a week.
-	KeepS float64 `json:"keep_s"`
-	// Whether the guest's file systems are frozen for each point.
-	Quiesce bool `json:"quiesce"`
-	// The guest's host; empty if no host has it.
-	From string `json:"from"`
-	// Syncing reads all of the disks. Migrations and backups pause it.
-	State ArchiveState `json:"state"`
-	// Why it makes no progress.
-	Problem string `json:"problem"`
-	// A problem that does not stop new points, such as denied deletions.
-	Warning string `json:"warning"`
-	// Another host or cluster has taken over the archive, so this one writes nothing.
-	Stale bool `json:"stale"`
-	// Age of the newest recovery point; null if none is known.
-	LagS *float64 `json:"lag_s"`
-	// Whether the guest's host reports that the RPO is missed now.
-	RpoMissed bool `json:"rpo_missed"`
-	// Uploaded since the host's agent started.
-	SentBytes int64 `json:"sent_bytes"`
-	// What the current round has not read yet.
-	BacklogBytes int64 `json:"backlog_bytes"`
-	// The size of all its data in the bucket.
-	StoredBytes int64 `json:"stored_bytes"`
-	// Recovery points.
-	PointCount int64 `json:"point_count"`
-	// Null if none is known.
-	NewestPoint *time.Time `json:"newest_point"`
-	// Oldest first. Empty unless the request names the guest.
-	Points []RecoveryPoint `json:"points"`
-}
-
-// ArchiveRequest: Settings that are omitted keep their values.
-type ArchiveRequest struct {
-	// The URL of a bucket in the configuration of the guest's host.
-	To string `json:"to,omitempty"`
-	// The largest acceptable lag. Initially 900.
-	RpoS *float64 `json:"rpo_s,omitempty"`
-	// How long earlier recovery points are kept. Initially a week.
-	KeepS *float64 `json:"keep_s,omitempty"`
-	// Whether the guest's file systems are frozen for each point.
-	Quiesce *bool `json:"quiesce,omitempty"`
-}
-
-// BucketQuery: Selects a bucket.
-type BucketQuery struct {
-	// A bucket in the host's configuration.
-	Url string `json:"url"`
-	// Only guests with this name or UUID, with their recovery points.
-	Guest string `json:"guest,omitempty"`
-	// The host that reads it; by default the one that receives the request.
-	Host string `json:"host,omitempty"`
-}
-
-// Bucket: What a bucket holds, from any cluster.
-type Bucket struct {
-	// By name.
-	Guests []BucketGuest `json:"guests"`
-}
-
-// BucketGuest: A guest in a bucket.
-type BucketGuest struct {
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// Guest name.
-	Guest string `json:"guest"`
-	// Why its newest recovery point cannot be read.
-	Problem string `json:"problem"`
-	// The host that wrote its newest point; empty for dwcp 0.3.0.
-	Writer string `json:"writer"`
-	// That writer's epoch, which rises with each new writer.
-	Epoch int64 `json:"epoch"`
-	// The size of its disks.
+	// The result.
+	Outcome MigrationOutcome `json:"outcome"`
+	// Why it was not completed.
+	Reason string `json:"reason"`
+	// Duration.
+	TotalTimeS float64 `json:"total_time_s"`
+	// How long the guest was paused.
+	DowntimeS float64 `json:"downtime_s"`
+	// The method that was used.
+	Movement ReportMovement `json:"movement"`
+	// Pre-copy rounds.
+	Rounds int64 `json:"rounds"`
+	// Highest CPU throttling.
+	ThrottlePercent int64 `json:"throttle_percent"`
+	// Whether the policy paused the guest regardless of the downtime limit.
+	ForcedStop bool `json:"forced_stop"`
+	// Switchovers that took too long, so that the guest resumed.
+	SwitchoversAbandoned int64 `json:"switchovers_abandoned"`
+	// Whether memory went from hypervisor to hypervisor.
+	Direct bool `json:"direct"`
+	// Why a configured direct path was not used.
+	DirectObstacle string `json:"direct_obstacle"`
+	// TLS version, cipher suite and key exchange.
+	Security string `json:"security"`
+	// The path's mode, with the reason.
+	Path string `json:"path"`
+	// The guest's memory size.
+	BytesMemory int64 `json:"bytes_memory"`
+	// Memory read from the hypervisor, in all rounds.
+	BytesGuest int64 `json:"bytes_guest"`
+	// Bytes sent.
+	BytesWire int64 `json:"bytes_wire"`
+	// Bytes sent again after a stream failed.
+	BytesResent int64 `json:"bytes_resent"`
+	// Payload throughput until the guest was paused.
+	GoodputBps int64 `json:"goodput_bps"`
+	// Encoded bytes acknowledged until the guest was paused.
+	BytesAcknowledged int64 `json:"bytes_acknowledged"`
+	// Disk data to copy.
 	DiskBytes int64 `json:"disk_bytes"`
-	// The size of all its data in the bucket.
-	StoredBytes int64 `json:"stored_bytes"`
-	// Recovery points.
-	PointCount int64 `json:"point_count"`
-	// Null if none is known.
-	NewestPoint *time.Time `json:"newest_point"`
-	// Oldest first. Empty unless the request names the guest.
-	Points []RecoveryPoint `json:"points"`
+	// The last measured dirty rate.
+	DirtyRateBps int64 `json:"dirty_rate_bps"`
+	// The bandwidth limit; 0: none.
+	BandwidthMaxBps int64 `json:"bandwidth_max_bps"`
+	// What was predicted.
+	Forecast ReportForecast `json:"forecast"`
+	// Memory by encoding.
+	Classes PageClasses `json:"classes"`
+	// Null unless a staged migration was switched over.
+	Staging *StagingTotals `json:"staging"`
 }
 
-// BucketRecoveryRequest: Reads a recovery point from a bucket.
-type BucketRecoveryRequest struct {
-	// A bucket in the host's configuration.
-	Url string `json:"url"`
-	// Name or UUID. Optional if the bucket has one guest.
-	Guest string `json:"guest,omitempty"`
-	// Where the job runs; by default the host that receives the request.
-	Host string `json:"host,omitempty"`
-	// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
-	Action BucketRecoveryRequestAction `json:"action,omitempty"`
-	// Use the newest recovery point at or before this time; by default the newest.
-	Point *time.Time `json:"point,omitempty"`
-	// Use the recovery point with this number instead.
-	Sequence *int64 `json:"sequence,omitempty"`
-	// Also start the restored guest. Needs confirm_lost.
-	Start *bool `json:"start,omitempty"`
-	// Confirms that the original guest is off. Needs the role admin.
-	ConfirmLost *bool `json:"confirm_lost,omitempty"`
-	// For a drill: a hook of the host; by default the hypervisor's check.
-	Check string `json:"check,omitempty"`
-	// For that check, from 1 to 3600; by default 300.
-	TimeoutS *float64 `json:"timeout_s,omitempty"`
+// ReportForecast: Predictions, for comparison with a migration's result.
+type ReportForecast struct {
+	// Downtime predicted at the switchover.
+	DowntimeS float64 `json:"downtime_s"`
+	// The final downtime limit.
+	DowntimeMaxS float64 `json:"downtime_max_s"`
+	// Null if too little was known.
+	Before *InitialForecast `json:"before"`
 }
 
-// BucketRecovery: A job that reads a recovery point. Its agent forgets it in a restart.
-type BucketRecovery struct {
-	// Job ID.
-	ID string `json:"id"`
-	// Where it runs.
-	Host string `json:"host"`
-	// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
-	Action BucketRecoveryRequestAction `json:"action"`
-	// The bucket.
-	Url string `json:"url"`
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// Guest name.
+// RequestedMove: One migration of an explicit plan.
+type RequestedMove struct {
+	// Name or UUID.
 	Guest string `json:"guest"`
-	// Null for a discard.
-	Point *time.Time `json:"point"`
-	// The point's number; 0 for a discard.
-	Sequence int64 `json:"sequence"`
-	// A drill checks its guest, and a restore that the original is off.
-	State BucketRecoveryState `json:"state"`
-	// Progress through the disks.
-	DoneBytes int64 `json:"done_bytes"`
-	// The size of the disks.
-	TotalBytes int64 `json:"total_bytes"`
-	// Disk data read from the bucket.
-	DownloadedBytes int64 `json:"downloaded_bytes"`
-	// 0 until it has ended.
-	TookS float64 `json:"took_s"`
-	// The recovery point's age at the start.
-	DataAgeS float64 `json:"data_age_s"`
-	// What a drill has checked, or why the job failed.
-	Detail string `json:"detail"`
-	// A problem that did not end the job.
-	Warning string `json:"warning"`
-}
-
-// BucketMaintenanceRequest: Checks or prunes the archives in a bucket.
-type BucketMaintenanceRequest struct {
-	// A bucket in the host's configuration.
-	Url string `json:"url"`
-	// Name or UUID; by default all guests.
-	Guest string `json:"guest,omitempty"`
-	// Where the job runs; by default the host that receives the request.
-	Host string `json:"host,omitempty"`
-	// A check, the default, reads every point. A pruning deletes, and needs the role admin.
-	Action BucketMaintenanceRequestAction `json:"action,omitempty"`
-	// A check only finds missing and truncated data, and downloads none.
-	Quick *bool `json:"quick,omitempty"`
-	// Deletes points that are this much older than the newest; by default none.
-	KeepS *float64 `json:"keep_s,omitempty"`
-	// Also deletes points that cannot be read, and the data kept for them.
-	DeleteUnreadable *bool `json:"delete_unreadable,omitempty"`
-	// Only counts what would be deleted.
-	DryRun *bool `json:"dry_run,omitempty"`
-}
-
-// BucketMaintenance: A job that checks or prunes a bucket. Its agent forgets it in a restart.
-type BucketMaintenance struct {
-	// Job ID.
-	ID string `json:"id"`
-	// Where it runs.
-	Host string `json:"host"`
-	// A check, the default, reads every point. A pruning deletes, and needs the role admin.
-	Action BucketMaintenanceRequestAction `json:"action"`
-	// The bucket.
-	Url string `json:"url"`
-	// As requested.
-	Quick bool `json:"quick"`
-	// As requested.
-	DryRun bool `json:"dry_run"`
-	// It fails if any guest has a damaged point or a problem.
-	State BucketMaintenanceState `json:"state"`
-	// Progress through the recovery points.
-	DonePoints int64 `json:"done_points"`
-	// The recovery points at the start.
-	TotalPoints int64 `json:"total_points"`
-	// Disk data read from the bucket.
-	DownloadedBytes int64 `json:"downloaded_bytes"`
-	// 0 until it has ended.
-	TookS float64 `json:"took_s"`
-	// Those that are done, by name.
-	Guests []GuestMaintenance `json:"guests"`
-	// What was repaired in the bucket as a whole.
-	Notes []string `json:"notes"`
-	// Why the job could not read the bucket.
-	Detail string `json:"detail"`
-}
-
-// GuestMaintenance: What a check or pruning did with one guest's archive.
-type GuestMaintenance struct {
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// Guest name.
-	Guest string `json:"guest"`
-	// Recovery points that passed the check, or that remain after pruning.
-	PointCount int64 `json:"point_count"`
-	// What a check has found, oldest first.
-	Damaged []DamagedPoint `json:"damaged"`
-	// By a pruning.
-	DeletedPoints int64 `json:"deleted_points"`
-	// By a pruning. A pack holds up to about 16 MiB of disk data.
-	DeletedPacks int64 `json:"deleted_packs"`
-	// Repairs, and other remarks.
-	Notes []string `json:"notes"`
-	// Why the work on this guest is incomplete.
-	Problem string `json:"problem"`
-}
-
-// DamagedPoint: A recovery point that cannot be restored.
-type DamagedPoint struct {
-	// Its number.
-	Sequence int64 `json:"sequence"`
-	// Null if it is unknown.
-	Time *time.Time `json:"time"`
-	// The first defect that was found.
-	Problem string `json:"problem"`
-}
-
-// SyncRequest: Asks for a recovery point that holds every write made before the request.
-type SyncRequest struct {
-	// In the guest's bucket instead of its replica.
-	Bucket *bool `json:"bucket,omitempty"`
-	// Fail unless the guest is shut off, and accept the newest point if nothing has changed since.
-	Last *bool `json:"last,omitempty"`
-}
-
-// Sync: A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.
-type Sync struct {
-	// Identifies the request.
-	ID string `json:"id"`
-	// Guest name.
-	Guest string `json:"guest"`
-	// Guest UUID.
-	UUID string `json:"uuid"`
-	// The replica's host, or the bucket's URL.
+	// The destination host.
 	To string `json:"to"`
-	// It fails after 30 s of failed rounds.
-	State BucketMaintenanceState `json:"state"`
-	// Why it makes no progress, or has failed.
-	Problem string `json:"problem"`
-	// What the current round has not read or compared yet.
-	RemainingBytes int64 `json:"remaining_bytes"`
+	// The migration starts when all earlier waves have ended; 1 by default.
+	Wave *int64 `json:"wave,omitempty"`
 }
 
-// HostPrice: What a rented host costs, in the operator's currency.
-type HostPrice struct {
-	// Who rents it out.
-	Provider string `json:"provider"`
-	// Its rent.
-	PerHour float64 `json:"per_hour"`
-	// For data that leaves its site.
-	EgressPerGib float64 `json:"egress_per_gib"`
+// Restore: The result of a restore. What the cluster already has is not listed.
+type Restore struct {
+	// What was added.
+	Restored []string `json:"restored"`
+	// What was not, and why.
+	Skipped []string `json:"skipped"`
 }
 
-// PlanCost: What a plan costs, in the operator's currency.
-type PlanCost struct {
-	// The rent of the hosts that have running or paused guests.
-	PerHourBefore float64 `json:"per_hour_before"`
-	// The same after the plan.
-	PerHourAfter float64 `json:"per_hour_after"`
-	// The one-time charge for its migrations.
-	Egress float64 `json:"egress"`
-	// The data that is charged.
-	EgressBytes int64 `json:"egress_bytes"`
-	// A migration without a forecast counts with its memory, and no disks.
-	MemoryOnly bool `json:"memory_only"`
-}
-
-// SloQuery: By default, all guests during history.window.
-type SloQuery struct {
-	// The start of the period.
-	From *time.Time `json:"from,omitempty"`
-	// Its end.
-	To *time.Time `json:"to,omitempty"`
-	// A name, a UUID, or a pattern with an asterisk.
-	Guest string `json:"guest,omitempty"`
-	// Overrides history.objective, such as 0.999.
-	Objective *float64 `json:"objective,omitempty"`
-	// Include each guest's periods.
-	Timeline *bool `json:"timeline,omitempty"`
-}
-
-// Slo: Availability and incidents during a period.
-type Slo struct {
-	// The start of the period.
-	From time.Time `json:"from"`
-	// Its end.
-	To time.Time `json:"to"`
-	// The first observation in the period.
-	HistoryFrom *time.Time `json:"history_from"`
-	// The availability objective.
-	Objective float64 `json:"objective"`
-	// The sum over the guests.
-	Total Availability `json:"total"`
-	// Mean time to detect.
-	MttdS *float64 `json:"mttd_s"`
-	// Mean time to recover, over the incidents that have ended.
-	MttrS *float64 `json:"mttr_s"`
-	// By name.
-	Guests []GuestSlo `json:"guests"`
-	// Oldest first.
-	Incidents []Incident `json:"incidents"`
-	// Hosts that did not answer, with the reason. Copies of their history are used.
-	Missing []string `json:"missing"`
-}
-
-// Availability: Service time and error budget.
-type Availability struct {
-	// up / (up + pause + outage).
-	Availability *float64 `json:"availability"`
-	// The same if all unknown time was an outage.
-	AvailabilityMin *float64 `json:"availability_min"`
-	// Observed running.
-	UpS float64 `json:"up_s"`
-	// Paused for migrations.
-	PauseS float64 `json:"pause_s"`
-	// Down for any other reason.
-	OutageS float64 `json:"outage_s"`
-	// Not observed.
-	UnknownS float64 `json:"unknown_s"`
-	// Shut down or deleted on purpose.
-	StoppedS float64 `json:"stopped_s"`
-	// The part of outage_s before a failure was confirmed.
-	PresumedS float64 `json:"presumed_s"`
-	// The downtime that the objective allows for the observed time.
-	BudgetS float64 `json:"budget_s"`
-	// The unspent share; negative if the objective is missed.
-	BudgetLeft *float64 `json:"budget_left"`
-	// The most severe burn-rate alert.
-	Alert AvailabilityAlert `json:"alert"`
-	// At the end of the period.
-	BurnRates []BurnRate `json:"burn_rates"`
-}
-
-// BurnRate: How fast the error budget is spent.
-type BurnRate struct {
-	// The window.
-	WindowS float64 `json:"window_s"`
-	// 1 spends exactly the budget.
-	Rate float64 `json:"rate"`
-	// Of its alert.
-	Threshold float64 `json:"threshold"`
-	// The window and its last twelfth both exceed the threshold.
-	Firing bool `json:"firing"`
-}
-
-// GuestSlo: One guest's availability.
-type GuestSlo struct {
-	// Its name.
-	Guest string `json:"guest"`
-	// Its UUID.
-	UUID string `json:"uuid"`
-	// Its figures.
-	Service Availability `json:"service"`
-	// Empty without the parameter timeline.
-	Periods []ServicePeriod `json:"periods"`
-}
-
-// ServicePeriod: A part of a guest's timeline.
-type ServicePeriod struct {
-	// The start of the period.
-	From time.Time `json:"from"`
-	// Its end.
-	To time.Time `json:"to"`
-	// How it counts.
-	State ServicePeriodState `json:"state"`
-	// Where the guest was last active.
-	Host string `json:"host"`
-	// Of downtime, such as crashed or host_lost.
-	Cause string `json:"cause"`
-	// The guest may have run unobserved for a part of this downtime.
-	Presumed bool `json:"presumed"`
-}
-
-// Incident: An outage, or a fault of a host.
-type Incident struct {
-	// host, guest, unreachable, or a health check such as quorum.
-	Kind string `json:"kind"`
-	// Affected hosts.
-	Hosts []string `json:"hosts"`
-	// Guests that were down.
-	Guests []string `json:"guests"`
-	// Its start, or the last good observation.
-	StartedAt time.Time `json:"started_at"`
-	// Null while it lasts.
-	EndedAt *time.Time `json:"ended_at"`
-	// From its start until an agent noticed it.
-	DetectS float64 `json:"detect_s"`
-	// From its start to its end.
-	RecoverS *float64 `json:"recover_s"`
-	// Oldest first.
-	Timeline []IncidentStep `json:"timeline"`
-}
-
-// IncidentStep: One step of an incident.
-type IncidentStep struct {
-	// When.
-	Time time.Time `json:"time"`
-	// What happened.
-	Text string `json:"text"`
-}
-
-// PeriodQuery: A period.
-type PeriodQuery struct {
-	// The start of the period.
-	From *time.Time `json:"from,omitempty"`
-	// Its end.
-	To *time.Time `json:"to,omitempty"`
-}
-
-// Evidence: An evidence bundle. Save its files in one directory, unchanged.
-type Evidence struct {
-	// The host that signed it; empty if that has no certificate.
-	Signer string `json:"signer"`
-	// The cluster's name.
-	Cluster string `json:"cluster"`
-	// The start of the period.
-	From time.Time `json:"from"`
-	// Its end.
-	To time.Time `json:"to"`
-	// What the records show to be wrong.
-	Findings []EvidenceNote `json:"findings"`
-	// What they cannot show.
-	Gaps []EvidenceNote `json:"gaps"`
-	// The bundle.
-	Files []EvidenceFile `json:"files"`
-}
-
-// EvidenceNote: A finding or a gap.
-type EvidenceNote struct {
-	// Its topic, such as residency.
-	Item string `json:"item"`
-	// Its description.
-	Text string `json:"text"`
-}
-
-// EvidenceFile: A file of a bundle.
-type EvidenceFile struct {
-	// Its name.
-	Name string `json:"name"`
-	// UTF-8.
-	Content string `json:"content"`
-}
-
-// HostEvidence: One host's audit log and software.
-type HostEvidence struct {
-	// Where the log's hash chain is broken; empty if it is intact.
-	Damage string `json:"damage"`
-	// Rotation has deleted the entries before this time; empty if none.
-	RotatedUntil string `json:"rotated_until"`
-	// Those of the period, up to 50001.
-	Entries []AuditEntry `json:"entries"`
-	// The agent's libraries, and the hypervisor.
-	Software []Software `json:"software"`
-}
-
-// AuditEntry: A line of the audit log.
-type AuditEntry struct {
-	// Its number.
-	Entry int64 `json:"entry"`
-	// When.
-	Time time.Time `json:"time"`
-	// The user.
-	Who string `json:"who"`
-	// Empty on the control socket.
-	Role string `json:"role"`
-	// The client's address.
-	From string `json:"from"`
-	// The request or event.
-	What string `json:"what"`
-	// Its details.
-	About string `json:"about"`
-	// The HTTP status; 0 for an event.
-	Status int64 `json:"status"`
-	// Its link in the hash chain.
-	Digest string `json:"digest"`
-}
-
-// Software: A package or library.
-type Software struct {
-	// library or application.
-	Type string `json:"type"`
-	// Its name.
-	Name string `json:"name"`
-	// Empty if unknown.
-	Version string `json:"version"`
-	// Its package URL; empty if unknown.
-	Purl string `json:"purl"`
-}
-
-// HistoryIndex: The history segments that one host stores.
-type HistoryIndex struct {
-	// The host's clock.
-	Time time.Time `json:"time"`
-	// Including copies.
-	Segments []HistorySegment `json:"segments"`
-}
-
-// HistorySegment: What one agent observed without interruption.
-type HistorySegment struct {
-	// Unique in the cluster.
-	ID string `json:"id"`
-	// The observer.
-	Host string `json:"host"`
-	// Its first observation.
-	Start time.Time `json:"start"`
-	// Its last one so far.
-	Until time.Time `json:"until"`
-	// Of its text.
-	SizeBytes int64 `json:"size_bytes"`
-}
-
-// HistoryTextQuery: A part of a segment.
-type HistoryTextQuery struct {
-	// Bytes to skip.
-	Offset *int64 `json:"offset,omitempty"`
-}
-
-// HistoryText: The lines of a segment.
-type HistoryText struct {
-	// The segment.
-	Segment HistorySegment `json:"segment"`
-	// From the offset on.
-	Text string `json:"text"`
-}
-
-// RolloutRequest: A staged rollout. Hooks are names from each host's configuration.
-type RolloutRequest struct {
-	// Upgrades a drained host.
-	Hook string `json:"hook"`
-	// Undoes the upgrade. Without it, a bad release pauses the rollout.
-	RollbackHook string `json:"rollback_hook,omitempty"`
-	// Must succeed after the host's return.
-	Check string `json:"check,omitempty"`
-	// Cumulative percentages of the hosts; 10,50,100 by default.
-	Stages string `json:"stages,omitempty"`
-	// The hosts to upgrade; all by default.
-	Hosts []string `json:"hosts,omitempty"`
-	// The machine's reboot (default), the agent's restart, or the hook's exit.
-	WaitFor RolloutRequestWaitFor `json:"wait_for,omitempty"`
-	// Hosts in maintenance together, up to 16; 1 by default.
-	AtOnce *int64 `json:"at_once,omitempty"`
-	// Time between a stage and its evaluation; 300 by default.
-	SoakS *float64 `json:"soak_s,omitempty"`
-	// Time limit for a host's hook, return and check; 1800 by default.
-	TimeoutS *float64 `json:"timeout_s,omitempty"`
-	// When hosts may enter maintenance, such as 'Sat,Sun 22:00-04:00 +01:00'; UTC without an offset.
-	Window string `json:"window,omitempty"`
-	// The guest for all trial migrations; a small one by default.
-	TrialGuest string `json:"trial_guest,omitempty"`
-	// How much longer a trial migration may take than before; 40 by default.
-	MaxSlowdownPercent *int64 `json:"max_slowdown_percent,omitempty"`
-	// Proceed even if protected guests could not fail over meanwhile.
-	AllowDegraded *bool `json:"allow_degraded,omitempty"`
-	// Options for every migration.
-	Migration *MigrationOptions `json:"migration,omitempty"`
-	// Only plan.
+// RestoreOptions: Options of a restore.
+type RestoreOptions struct {
+	// Only report what would change.
 	DryRun *bool `json:"dry_run,omitempty"`
 }
 
-// RolloutAction: A command for the current rollout.
-type RolloutAction struct {
-	// The command.
-	Action RolloutActionAction `json:"action"`
-	// With resume: hosts to leave as they are.
-	Skip []string `json:"skip,omitempty"`
-	// With resume: proceed without failover capacity.
-	AllowDegraded *bool `json:"allow_degraded,omitempty"`
-	// With roll_back: replaces the rollout's rollback hook.
-	RollbackHook string `json:"rollback_hook,omitempty"`
+// RevocationRequest: Exactly one of name and serial.
+type RevocationRequest struct {
+	// A host or user: all certificates issued so far.
+	Name string `json:"name,omitempty"`
+	// One certificate, in hexadecimal.
+	Serial string `json:"serial,omitempty"`
+}
+
+// RevokedName: All certificates of one name, up to a time of issue.
+type RevokedName struct {
+	// A host or user.
+	Name string `json:"name"`
+	// Seconds since 1970.
+	IssuedUntil int64 `json:"issued_until"`
 }
 
 // Rollout: The current or most recent rollout.
@@ -2766,6 +2486,18 @@ type Rollout struct {
 	Moves []RolloutMove `json:"moves"`
 }
 
+// RolloutAction: A command for the current rollout.
+type RolloutAction struct {
+	// The command.
+	Action RolloutActionAction `json:"action"`
+	// With resume: hosts to leave as they are.
+	Skip []string `json:"skip,omitempty"`
+	// With resume: proceed without failover capacity.
+	AllowDegraded *bool `json:"allow_degraded,omitempty"`
+	// With roll_back: replaces the rollout's rollback hook.
+	RollbackHook string `json:"rollback_hook,omitempty"`
+}
+
 // RolloutHost: One host of a rollout.
 type RolloutHost struct {
 	// Host name.
@@ -2794,10 +2526,280 @@ type RolloutMove struct {
 	To string `json:"to"`
 }
 
-// Hooks: The hooks in a host's configuration.
-type Hooks struct {
-	// Their names.
-	Hooks []string `json:"hooks"`
+// RolloutRequest: A staged rollout. Hooks are names from each host's configuration.
+type RolloutRequest struct {
+	// Upgrades a drained host.
+	Hook string `json:"hook"`
+	// Undoes the upgrade. Without it, a bad release pauses the rollout.
+	RollbackHook string `json:"rollback_hook,omitempty"`
+	// Must succeed after the host's return.
+	Check string `json:"check,omitempty"`
+	// Cumulative percentages of the hosts; 10,50,100 by default.
+	Stages string `json:"stages,omitempty"`
+	// The hosts to upgrade; all by default.
+	Hosts []string `json:"hosts,omitempty"`
+	// The machine's reboot (default), the agent's restart, or the hook's exit.
+	WaitFor RolloutRequestWaitFor `json:"wait_for,omitempty"`
+	// Hosts in maintenance together, up to 16; 1 by default.
+	AtOnce *int64 `json:"at_once,omitempty"`
+	// Time between a stage and its evaluation; 300 by default.
+	SoakS *float64 `json:"soak_s,omitempty"`
+	// Time limit for a host's hook, return and check; 1800 by default.
+	TimeoutS *float64 `json:"timeout_s,omitempty"`
+	// When hosts may enter maintenance, such as 'Sat,Sun 22:00-04:00 +01:00'; UTC without an offset.
+	Window string `json:"window,omitempty"`
+	// The guest for all trial migrations; a small one by default.
+	TrialGuest string `json:"trial_guest,omitempty"`
+	// How much longer a trial migration may take than before; 40 by default.
+	MaxSlowdownPercent *int64 `json:"max_slowdown_percent,omitempty"`
+	// Proceed even if protected guests could not fail over meanwhile.
+	AllowDegraded *bool `json:"allow_degraded,omitempty"`
+	// Options for every migration.
+	Migration *MigrationOptions `json:"migration,omitempty"`
+	// Only plan.
+	DryRun *bool `json:"dry_run,omitempty"`
+}
+
+// Rule: A placement rule (docs/placement.md).
+type Rule struct {
+	// The ID, used to remove the rule.
+	ID int64 `json:"id"`
+	// Rule text.
+	Rule string `json:"rule"`
+	// The current violation; empty if none.
+	Broken string `json:"broken"`
+	// In the response to a new rule that may be a mistake.
+	Warning string `json:"warning"`
+}
+
+// RuleOrder: A placement rule to add.
+type RuleOrder struct {
+	// Rule text, such as 'apart db-1 db-2'.
+	Rule string `json:"rule"`
+}
+
+// ServicePeriod: A part of a guest's timeline.
+type ServicePeriod struct {
+	// The start of the period.
+	From time.Time `json:"from"`
+	// Its end.
+	To time.Time `json:"to"`
+	// How it counts.
+	State ServicePeriodState `json:"state"`
+	// Where the guest was last active.
+	Host string `json:"host"`
+	// Of downtime, such as crashed or host_lost.
+	Cause string `json:"cause"`
+	// The guest may have run unobserved for a part of this downtime.
+	Presumed bool `json:"presumed"`
+}
+
+// Slo: Availability and incidents during a period.
+type Slo struct {
+	// The start of the period.
+	From time.Time `json:"from"`
+	// Its end.
+	To time.Time `json:"to"`
+	// The first observation in the period.
+	HistoryFrom *time.Time `json:"history_from"`
+	// The availability objective.
+	Objective float64 `json:"objective"`
+	// The sum over the guests.
+	Total Availability `json:"total"`
+	// Mean time to detect.
+	MttdS *float64 `json:"mttd_s"`
+	// Mean time to recover, over the incidents that have ended.
+	MttrS *float64 `json:"mttr_s"`
+	// By name.
+	Guests []GuestSlo `json:"guests"`
+	// Oldest first.
+	Incidents []Incident `json:"incidents"`
+	// Hosts that did not answer, with the reason. Copies of their history are used.
+	Missing []string `json:"missing"`
+}
+
+// SloQuery: By default, all guests during history.window.
+type SloQuery struct {
+	// The start of the period.
+	From *time.Time `json:"from,omitempty"`
+	// Its end.
+	To *time.Time `json:"to,omitempty"`
+	// A name, a UUID, or a pattern with an asterisk.
+	Guest string `json:"guest,omitempty"`
+	// Overrides history.objective, such as 0.999.
+	Objective *float64 `json:"objective,omitempty"`
+	// Include each guest's periods.
+	Timeline *bool `json:"timeline,omitempty"`
+}
+
+// Software: A package or library.
+type Software struct {
+	// library or application.
+	Type string `json:"type"`
+	// Its name.
+	Name string `json:"name"`
+	// Empty if unknown.
+	Version string `json:"version"`
+	// Its package URL; empty if unknown.
+	Purl string `json:"purl"`
+}
+
+// Source: One input of a forecast.
+type Source struct {
+	// The input's name, such as memory or path.
+	What string `json:"what"`
+	// The input's value, as text.
+	Says string `json:"says"`
+}
+
+// StagingStatus: A staged migration. Its progress has the remainder and the expected downtime.
+type StagingStatus struct {
+	// Only `ready` promises a quick switchover.
+	State StagingStatusState `json:"state"`
+	// Null if no switchover is scheduled.
+	SwitchoverInS *float64 `json:"switchover_in_s"`
+	// Until it is cancelled; null if a switchover is scheduled.
+	ExpiresInS *float64 `json:"expires_in_s"`
+	// What the guest cannot do while it is staged, for people.
+	Warning string `json:"warning"`
+}
+
+// StagingTotals: The two parts of a staged migration.
+type StagingTotals struct {
+	// Duration of the first copy; 0 if the switchover was requested before its end.
+	FirstPassS float64 `json:"first_pass_s"`
+	// Bytes sent before the switchover was due.
+	BytesWire int64 `json:"bytes_wire"`
+	// From then until the guest ran at the destination.
+	SwitchoverS float64 `json:"switchover_s"`
+}
+
+// State: A snapshot of the cluster state.
+type State struct {
+	// Cluster summary.
+	Cluster Cluster `json:"cluster"`
+	// All hosts.
+	Hosts []Host `json:"hosts"`
+	// All guests.
+	Guests []Guest `json:"guests"`
+	// The paths between hosts.
+	Paths []Path `json:"paths"`
+	// The newest first.
+	Migrations []Migration `json:"migrations"`
+	// The newest first.
+	Plans []Plan `json:"plans"`
+	// Replicated guests.
+	Replications []Replication `json:"replications"`
+}
+
+// StayingGuest: A guest that the plan does not migrate.
+type StayingGuest struct {
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// Why the guest cannot be migrated.
+	Reason string `json:"reason"`
+	// The guest's current host.
+	Host string `json:"host"`
+}
+
+// StopReplicationOptions: Options for stopping replication.
+type StopReplicationOptions struct {
+	// Delete the replica even if the guest's host is unreachable.
+	Force *bool `json:"force,omitempty"`
+}
+
+// StoredRequest: A request with an idempotency key, and its response.
+type StoredRequest struct {
+	// SHA-256 of the request.
+	Digest string `json:"digest"`
+	// HTTP status; null while the request is in progress.
+	Status *int64 `json:"status"`
+	// The Location header.
+	Location string `json:"location"`
+	// The response body.
+	Body string `json:"body"`
+}
+
+// SwitchoverRequest: When a staged migration or plan switches over. It replaces an earlier schedule.
+type SwitchoverRequest struct {
+	// Delay in seconds, up to 604800; 0 by default.
+	InS *float64 `json:"in_s,omitempty"`
+}
+
+// Sync: A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.
+type Sync struct {
+	// Identifies the request.
+	ID string `json:"id"`
+	// Guest name.
+	Guest string `json:"guest"`
+	// Guest UUID.
+	UUID string `json:"uuid"`
+	// The replica's host, or the bucket's URL.
+	To string `json:"to"`
+	// It fails after 30 s of failed rounds.
+	State BucketMaintenanceState `json:"state"`
+	// Why it makes no progress, or has failed.
+	Problem string `json:"problem"`
+	// What the current round has not read or compared yet.
+	RemainingBytes int64 `json:"remaining_bytes"`
+}
+
+// SyncRequest: Asks for a recovery point that holds every write made before the request.
+type SyncRequest struct {
+	// In the guest's bucket instead of its replica.
+	Bucket *bool `json:"bucket,omitempty"`
+	// Fail unless the guest is shut off, and accept the newest point if nothing has changed since.
+	Last *bool `json:"last,omitempty"`
+}
+
+// Trace: Identifies a distributed trace.
+type Trace struct {
+	// The ID to look up in Jaeger or Zipkin.
+	TraceID string `json:"trace_id"`
+	// W3C Trace Context of the migration's or plan's span.
+	Traceparent string `json:"traceparent"`
+}
+
+// Tuning: Changes to a queued or running migration.
+type Tuning struct {
+	// Bandwidth limit; 0: none.
+	BandwidthMaxBps *float64 `json:"bandwidth_max_bps,omitempty"`
+	// Downtime limit.
+	DowntimeMaxS *float64 `json:"downtime_max_s,omitempty"`
+	// Switch to post-copy now. The migration must have been started with allow_post_copy.
+	PostCopy *bool `json:"post_copy,omitempty"`
+}
+
+// WaitingGuest: A protected guest that awaits a restart because its host is confirmed dead or could not start it.
+type WaitingGuest struct {
+	// Guest name.
+	Name string `json:"name"`
+	// Unique in the cluster.
+	UUID string `json:"uuid"`
+	// The guest's last host.
+	Host string `json:"host"`
+	// The host that will start the guest.
+	Next string `json:"next"`
+	// Which hosts failed to start the guest, why, and the remedy.
+	Text string `json:"text"`
+}
+
+// WarmCacheRequest: Adds an image's blocks to a content cache.
+type WarmCacheRequest struct {
+	// Absolute path of a raw or qcow2 image in the host's `libvirt.disk_folders`.
+	Image string `json:"image"`
+	// A host of the trust domain that gets the blocks; by default the cache's host.
+	Sender string `json:"sender,omitempty"`
+}
+
+// You: The caller, as identified by its certificate.
+type You struct {
+	// User or host name.
+	Name string `json:"name"`
+	// The caller's role.
+	Role YouRole `json:"role"`
 }
 
 func newEventData(kind string) any {
@@ -2822,39 +2824,79 @@ func newEventData(kind string) any {
 	return nil
 }
 
+// ListArchives sends GET /v1/archives. All guests that are replicated to buckets.
+func (c *Client) ListArchives(ctx context.Context, options ...CallOption) (*ArchiveList, error) {
+	return call[ArchiveList](ctx, c, request{method: "GET", path: "/v1/archives"}, options)
+}
+
+// GetBackup sends GET /v1/backup. Rules, protected guests and revocations.
+func (c *Client) GetBackup(ctx context.Context, options ...CallOption) (*Backup, error) {
+	return call[Backup](ctx, c, request{method: "GET", path: "/v1/backup"}, options)
+}
+
+// GetBucket sends GET /v1/bucket. The guests and recovery points in a bucket.
+func (c *Client) GetBucket(ctx context.Context, query BucketQuery, options ...CallOption) (*Bucket, error) {
+	return call[Bucket](ctx, c, request{method: "GET", path: "/v1/bucket", query: query}, options)
+}
+
+// CreateBucketMaintenance sends POST /v1/bucket/maintenance. Checks or prunes the archives in a bucket.
+func (c *Client) CreateBucketMaintenance(ctx context.Context, body BucketMaintenanceRequest, options ...CallOption) (*BucketMaintenance, error) {
+	return call[BucketMaintenance](ctx, c, request{method: "POST", path: "/v1/bucket/maintenance", body: body}, options)
+}
+
+// GetBucketMaintenance sends GET /v1/bucket/maintenance/{id}. The progress or result of a check or pruning.
+func (c *Client) GetBucketMaintenance(ctx context.Context, id string, options ...CallOption) (*BucketMaintenance, error) {
+	return call[BucketMaintenance](ctx, c, request{method: "GET", path: "/v1/bucket/maintenance/" + escape(id)}, options)
+}
+
+// GetCache sends GET /v1/cache. A host's content cache.
+func (c *Client) GetCache(ctx context.Context, query AgentChoice, options ...CallOption) (*Cache, error) {
+	return call[Cache](ctx, c, request{method: "GET", path: "/v1/cache", query: query}, options)
+}
+
+// ClearCache sends POST /v1/cache/clear?host={host}. Deletes the blocks in a host's content cache.
+func (c *Client) ClearCache(ctx context.Context, host string, body ClearCacheRequest, options ...CallOption) (*Cache, error) {
+	return call[Cache](ctx, c, request{method: "POST", path: "/v1/cache/clear?host=" + escape(host), body: body}, options)
+}
+
+// WarmCache sends POST /v1/cache/warm?host={host}. Starts adding an image's blocks to a host's content cache.
+func (c *Client) WarmCache(ctx context.Context, host string, body WarmCacheRequest, options ...CallOption) (*Cache, error) {
+	return call[Cache](ctx, c, request{method: "POST", path: "/v1/cache/warm?host=" + escape(host), body: body}, options)
+}
+
 // GetCluster sends GET /v1/cluster. Cluster summary.
 func (c *Client) GetCluster(ctx context.Context, options ...CallOption) (*Cluster, error) {
 	return call[Cluster](ctx, c, request{method: "GET", path: "/v1/cluster"}, options)
 }
 
-// GetState sends GET /v1/state. The full state, as at the start of the event stream.
-func (c *Client) GetState(ctx context.Context, options ...CallOption) (*State, error) {
-	return call[State](ctx, c, request{method: "GET", path: "/v1/state"}, options)
+// GetCPUBaseline sends GET /v1/cpu-baseline. The CPU model that all hosts can run.
+func (c *Client) GetCPUBaseline(ctx context.Context, options ...CallOption) (*CPUBaseline, error) {
+	return call[CPUBaseline](ctx, c, request{method: "GET", path: "/v1/cpu-baseline"}, options)
 }
 
-// ListHosts sends GET /v1/hosts. All hosts.
-func (c *Client) ListHosts(ctx context.Context, query HostQuery, options ...CallOption) (*HostList, error) {
-	return call[HostList](ctx, c, request{method: "GET", path: "/v1/hosts", query: query}, options)
+// CreateDrill sends POST /v1/drills. Boots replicas in isolation, and checks them.
+func (c *Client) CreateDrill(ctx context.Context, body DrillRequest, options ...CallOption) (*Drills, error) {
+	return call[Drills](ctx, c, request{method: "POST", path: "/v1/drills", body: body}, options)
 }
 
-// AllHosts returns the items of all pages of ListHosts.
-func (c *Client) AllHosts(ctx context.Context, query HostQuery, options ...CallOption) ([]Host, error) {
-	var items []Host
-	for {
-		page, err := c.ListHosts(ctx, query, options...)
-		if err != nil {
-			return nil, err
-		}
-		items = append(items, page.Hosts...)
-		if query.Cursor = page.Next; page.Next == "" {
-			return items, nil
-		}
-	}
+// GetEdgeStatus sends GET /v1/edge. The edge hosts, or the uplink of this edge host.
+func (c *Client) GetEdgeStatus(ctx context.Context, options ...CallOption) (*EdgeStatus, error) {
+	return call[EdgeStatus](ctx, c, request{method: "GET", path: "/v1/edge"}, options)
 }
 
-// GetHost sends GET /v1/hosts/{name}. One host.
-func (c *Client) GetHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
-	return call[Host](ctx, c, request{method: "GET", path: "/v1/hosts/" + escape(name)}, options)
+// GetEvidence sends GET /v1/evidence. A signed bundle of audit evidence.
+func (c *Client) GetEvidence(ctx context.Context, query PeriodQuery, options ...CallOption) (*Evidence, error) {
+	return call[Evidence](ctx, c, request{method: "GET", path: "/v1/evidence", query: query}, options)
+}
+
+// GetHostEvidence sends GET /v1/evidence/host. This host's audit log and software.
+func (c *Client) GetHostEvidence(ctx context.Context, query PeriodQuery, options ...CallOption) (*HostEvidence, error) {
+	return call[HostEvidence](ctx, c, request{method: "GET", path: "/v1/evidence/host", query: query}, options)
+}
+
+// CreateFailover sends POST /v1/failovers. Starts guests from their replicas.
+func (c *Client) CreateFailover(ctx context.Context, body FailoverRequest, options ...CallOption) (*Failovers, error) {
+	return call[Failovers](ctx, c, request{method: "POST", path: "/v1/failovers", body: body}, options)
 }
 
 // ListGuests sends GET /v1/guests. All guests.
@@ -2882,14 +2924,19 @@ func (c *Client) GetGuest(ctx context.Context, guest string, options ...CallOpti
 	return call[Guest](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest)}, options)
 }
 
-// ProtectGuest sends POST /v1/guests/{guest}/protection. Protects a guest: it restarts on another host if its host is lost.
-func (c *Client) ProtectGuest(ctx context.Context, guest string, options ...CallOption) (*Guest, error) {
-	return call[Guest](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/protection"}, options)
+// GetArchive sends GET /v1/guests/{guest}/archive. A guest's replication to a bucket.
+func (c *Client) GetArchive(ctx context.Context, guest string, options ...CallOption) (*Archive, error) {
+	return call[Archive](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/archive"}, options)
 }
 
-// UnprotectGuest sends DELETE /v1/guests/{guest}/protection. Removes a guest's protection.
-func (c *Client) UnprotectGuest(ctx context.Context, guest string, options ...CallOption) (*Guest, error) {
-	return call[Guest](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/protection"}, options)
+// ArchiveGuest sends PUT /v1/guests/{guest}/archive. Starts replication to a bucket, or changes its settings.
+func (c *Client) ArchiveGuest(ctx context.Context, guest string, body ArchiveRequest, options ...CallOption) (*Archive, error) {
+	return call[Archive](ctx, c, request{method: "PUT", path: "/v1/guests/" + escape(guest) + "/archive", body: body}, options)
+}
+
+// StopArchive sends DELETE /v1/guests/{guest}/archive. Stops replication to a bucket; its recovery points stay.
+func (c *Client) StopArchive(ctx context.Context, guest string, options ...CallOption) (*Archive, error) {
+	return call[Archive](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/archive"}, options)
 }
 
 // GetForecast sends GET /v1/guests/{guest}/forecast. Forecasts a migration without starting it.
@@ -2912,24 +2959,129 @@ func (c *Client) BuildDiskIndex(ctx context.Context, guest string, query Forecas
 	return call[DiskIndex](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/index", query: query}, options)
 }
 
-// ListPaths sends GET /v1/paths. The paths between hosts.
-func (c *Client) ListPaths(ctx context.Context, query PathQuery, options ...CallOption) (*PathList, error) {
-	return call[PathList](ctx, c, request{method: "GET", path: "/v1/paths", query: query}, options)
+// ProtectGuest sends POST /v1/guests/{guest}/protection. Protects a guest: it restarts on another host if its host is lost.
+func (c *Client) ProtectGuest(ctx context.Context, guest string, options ...CallOption) (*Guest, error) {
+	return call[Guest](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/protection"}, options)
 }
 
-// AllPaths returns the items of all pages of ListPaths.
-func (c *Client) AllPaths(ctx context.Context, query PathQuery, options ...CallOption) ([]Path, error) {
-	var items []Path
+// UnprotectGuest sends DELETE /v1/guests/{guest}/protection. Removes a guest's protection.
+func (c *Client) UnprotectGuest(ctx context.Context, guest string, options ...CallOption) (*Guest, error) {
+	return call[Guest](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/protection"}, options)
+}
+
+// GetReplication sends GET /v1/guests/{guest}/replication. A guest's replication, with its recovery points.
+func (c *Client) GetReplication(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/replication"}, options)
+}
+
+// ReplicateGuest sends PUT /v1/guests/{guest}/replication. Starts replication, or changes its settings.
+func (c *Client) ReplicateGuest(ctx context.Context, guest string, body ReplicationRequest, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "PUT", path: "/v1/guests/" + escape(guest) + "/replication", body: body}, options)
+}
+
+// StopReplication sends DELETE /v1/guests/{guest}/replication. Stops replication, and deletes the replica.
+func (c *Client) StopReplication(ctx context.Context, guest string, query StopReplicationOptions, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/replication", query: query}, options)
+}
+
+// CommitFailover sends POST /v1/guests/{guest}/replication/commit. Deletes the recovery points that were kept after a failover.
+func (c *Client) CommitFailover(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/commit"}, options)
+}
+
+// DiscardPreservedDisks sends POST /v1/guests/{guest}/replication/discard. Deletes the disks that a guest had before a failover.
+func (c *Client) DiscardPreservedDisks(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/discard"}, options)
+}
+
+// ScrubReplica sends POST /v1/guests/{guest}/replication/scrub. Checks the replica against its digests; the next round repairs any damage.
+func (c *Client) ScrubReplica(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/scrub"}, options)
+}
+
+// VerifyReplica sends POST /v1/guests/{guest}/replication/verify. Compares the replica with the guest's disks, and repairs it.
+func (c *Client) VerifyReplica(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
+	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/verify"}, options)
+}
+
+// CreateSync sends POST /v1/guests/{guest}/syncs. Makes a recovery point now.
+func (c *Client) CreateSync(ctx context.Context, guest string, body SyncRequest, options ...CallOption) (*Sync, error) {
+	return call[Sync](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/syncs", body: body}, options)
+}
+
+// GetSync sends GET /v1/guests/{guest}/syncs/{id}. Whether that recovery point exists.
+func (c *Client) GetSync(ctx context.Context, guest string, id string, options ...CallOption) (*Sync, error) {
+	return call[Sync](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/syncs/" + escape(id)}, options)
+}
+
+// GetHealth sends GET /v1/health. Problems of the hosts and the cluster, with remedies.
+func (c *Client) GetHealth(ctx context.Context, options ...CallOption) (*Health, error) {
+	return call[Health](ctx, c, request{method: "GET", path: "/v1/health"}, options)
+}
+
+// GetHistory sends GET /v1/history. The history segments that this host stores.
+func (c *Client) GetHistory(ctx context.Context, query PeriodQuery, options ...CallOption) (*HistoryIndex, error) {
+	return call[HistoryIndex](ctx, c, request{method: "GET", path: "/v1/history", query: query}, options)
+}
+
+// GetHistorySegment sends GET /v1/history/{id}. The lines of a history segment.
+func (c *Client) GetHistorySegment(ctx context.Context, id string, query HistoryTextQuery, options ...CallOption) (*HistoryText, error) {
+	return call[HistoryText](ctx, c, request{method: "GET", path: "/v1/history/" + escape(id), query: query}, options)
+}
+
+// GetHooks sends GET /v1/hooks. The names of a host's hooks.
+func (c *Client) GetHooks(ctx context.Context, query AgentChoice, options ...CallOption) (*Hooks, error) {
+	return call[Hooks](ctx, c, request{method: "GET", path: "/v1/hooks", query: query}, options)
+}
+
+// ListHosts sends GET /v1/hosts. All hosts.
+func (c *Client) ListHosts(ctx context.Context, query HostQuery, options ...CallOption) (*HostList, error) {
+	return call[HostList](ctx, c, request{method: "GET", path: "/v1/hosts", query: query}, options)
+}
+
+// AllHosts returns the items of all pages of ListHosts.
+func (c *Client) AllHosts(ctx context.Context, query HostQuery, options ...CallOption) ([]Host, error) {
+	var items []Host
 	for {
-		page, err := c.ListPaths(ctx, query, options...)
+		page, err := c.ListHosts(ctx, query, options...)
 		if err != nil {
 			return nil, err
 		}
-		items = append(items, page.Paths...)
+		items = append(items, page.Hosts...)
 		if query.Cursor = page.Next; page.Next == "" {
 			return items, nil
 		}
 	}
+}
+
+// GetHost sends GET /v1/hosts/{name}. One host.
+func (c *Client) GetHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
+	return call[Host](ctx, c, request{method: "GET", path: "/v1/hosts/" + escape(name)}, options)
+}
+
+// MarkHostBack sends POST /v1/hosts/{name}/back. Lets a host that was marked as lost rejoin.
+func (c *Client) MarkHostBack(ctx context.Context, name string, options ...CallOption) (*Registry, error) {
+	return call[Registry](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/back"}, options)
+}
+
+// CloseHost sends POST /v1/hosts/{name}/close. Puts a host in maintenance mode: it accepts no guests until released.
+func (c *Client) CloseHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
+	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/close"}, options)
+}
+
+// MarkHostLost sends POST /v1/hosts/{name}/lost. Confirms that a host is powered off; its hand-overs are resolved without it.
+func (c *Client) MarkHostLost(ctx context.Context, name string, options ...CallOption) (*Registry, error) {
+	return call[Registry](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/lost"}, options)
+}
+
+// ReleaseHost sends POST /v1/hosts/{name}/release. Ends a host's maintenance mode.
+func (c *Client) ReleaseHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
+	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/release"}, options)
+}
+
+// RemoveHost sends POST /v1/hosts/{name}/remove. Removes a dead host, and revokes its certificates.
+func (c *Client) RemoveHost(ctx context.Context, name string, options ...CallOption) (*Registry, error) {
+	return call[Registry](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/remove"}, options)
 }
 
 // ListMigrations sends GET /v1/migrations. Migrations, the newest first.
@@ -2967,19 +3119,54 @@ func (c *Client) CancelMigration(ctx context.Context, id string, options ...Call
 	return call[Migration](ctx, c, request{method: "DELETE", path: "/v1/migrations/" + escape(id)}, options)
 }
 
-// TuneMigration sends POST /v1/migrations/{id}/tune. Changes the limits of a running migration.
-func (c *Client) TuneMigration(ctx context.Context, id string, body Tuning, options ...CallOption) (*Migration, error) {
-	return call[Migration](ctx, c, request{method: "POST", path: "/v1/migrations/" + escape(id) + "/tune", body: body}, options)
-}
-
 // SwitchOverMigration sends POST /v1/migrations/{id}/switchover. Completes a staged migration.
 func (c *Client) SwitchOverMigration(ctx context.Context, id string, body SwitchoverRequest, options ...CallOption) (*Migration, error) {
 	return call[Migration](ctx, c, request{method: "POST", path: "/v1/migrations/" + escape(id) + "/switchover", body: body}, options)
 }
 
-// GetCPUBaseline sends GET /v1/cpu-baseline. The CPU model that all hosts can run.
-func (c *Client) GetCPUBaseline(ctx context.Context, options ...CallOption) (*CPUBaseline, error) {
-	return call[CPUBaseline](ctx, c, request{method: "GET", path: "/v1/cpu-baseline"}, options)
+// TuneMigration sends POST /v1/migrations/{id}/tune. Changes the limits of a running migration.
+func (c *Client) TuneMigration(ctx context.Context, id string, body Tuning, options ...CallOption) (*Migration, error) {
+	return call[Migration](ctx, c, request{method: "POST", path: "/v1/migrations/" + escape(id) + "/tune", body: body}, options)
+}
+
+// ListPaths sends GET /v1/paths. The paths between hosts.
+func (c *Client) ListPaths(ctx context.Context, query PathQuery, options ...CallOption) (*PathList, error) {
+	return call[PathList](ctx, c, request{method: "GET", path: "/v1/paths", query: query}, options)
+}
+
+// AllPaths returns the items of all pages of ListPaths.
+func (c *Client) AllPaths(ctx context.Context, query PathQuery, options ...CallOption) ([]Path, error) {
+	var items []Path
+	for {
+		page, err := c.ListPaths(ctx, query, options...)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, page.Paths...)
+		if query.Cursor = page.Next; page.Next == "" {
+			return items, nil
+		}
+	}
+}
+
+// GetPKI sends GET /v1/pki. Revocations, and the progress of a CA rotation.
+func (c *Client) GetPKI(ctx context.Context, options ...CallOption) (*PKI, error) {
+	return call[PKI](ctx, c, request{method: "GET", path: "/v1/pki"}, options)
+}
+
+// RevokeCertificates sends POST /v1/pki/revocations. Revokes certificates on all hosts.
+func (c *Client) RevokeCertificates(ctx context.Context, body RevocationRequest, options ...CallOption) (*PKI, error) {
+	return call[PKI](ctx, c, request{method: "POST", path: "/v1/pki/revocations", body: body}, options)
+}
+
+// StartRotation sends POST /v1/pki/rotation?host={host}. Creates a new CA on this host, and reissues all host certificates.
+func (c *Client) StartRotation(ctx context.Context, host string, options ...CallOption) (*PKI, error) {
+	return call[PKI](ctx, c, request{method: "POST", path: "/v1/pki/rotation?host=" + escape(host)}, options)
+}
+
+// FinishRotation sends POST /v1/pki/rotation/finish. Ends the trust in all other CAs.
+func (c *Client) FinishRotation(ctx context.Context, options ...CallOption) (*PKI, error) {
+	return call[PKI](ctx, c, request{method: "POST", path: "/v1/pki/rotation/finish"}, options)
 }
 
 // ListPlans sends GET /v1/plans. Plans, the newest first.
@@ -3027,151 +3214,6 @@ func (c *Client) SwitchOverPlan(ctx context.Context, id string, body SwitchoverR
 	return call[Plan](ctx, c, request{method: "POST", path: "/v1/plans/" + escape(id) + "/switchover", body: body}, options)
 }
 
-// GetRollout sends GET /v1/rollout. The current or most recent rollout.
-func (c *Client) GetRollout(ctx context.Context, options ...CallOption) (*Rollout, error) {
-	return call[Rollout](ctx, c, request{method: "GET", path: "/v1/rollout"}, options)
-}
-
-// CreateRollout sends POST /v1/rollout. Plans or starts a staged upgrade of the hosts.
-func (c *Client) CreateRollout(ctx context.Context, body RolloutRequest, options ...CallOption) (*Rollout, error) {
-	return call[Rollout](ctx, c, request{method: "POST", path: "/v1/rollout", body: body}, options)
-}
-
-// ControlRollout sends POST /v1/rollout/actions. Pauses, resumes, rolls back, cancels or finalizes the rollout.
-func (c *Client) ControlRollout(ctx context.Context, body RolloutAction, options ...CallOption) (*Rollout, error) {
-	return call[Rollout](ctx, c, request{method: "POST", path: "/v1/rollout/actions", body: body}, options)
-}
-
-// GetHooks sends GET /v1/hooks. The names of a host's hooks.
-func (c *Client) GetHooks(ctx context.Context, query AgentChoice, options ...CallOption) (*Hooks, error) {
-	return call[Hooks](ctx, c, request{method: "GET", path: "/v1/hooks", query: query}, options)
-}
-
-// ReleaseHost sends POST /v1/hosts/{name}/release. Ends a host's maintenance mode.
-func (c *Client) ReleaseHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
-	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/release"}, options)
-}
-
-// CloseHost sends POST /v1/hosts/{name}/close. Puts a host in maintenance mode: it accepts no guests until released.
-func (c *Client) CloseHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
-	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/close"}, options)
-}
-
-// GetCache sends GET /v1/cache. A host's content cache.
-func (c *Client) GetCache(ctx context.Context, query AgentChoice, options ...CallOption) (*Cache, error) {
-	return call[Cache](ctx, c, request{method: "GET", path: "/v1/cache", query: query}, options)
-}
-
-// WarmCache sends POST /v1/cache/warm?host={host}. Starts adding an image's blocks to a host's content cache.
-func (c *Client) WarmCache(ctx context.Context, host string, body WarmCacheRequest, options ...CallOption) (*Cache, error) {
-	return call[Cache](ctx, c, request{method: "POST", path: "/v1/cache/warm?host=" + escape(host), body: body}, options)
-}
-
-// ClearCache sends POST /v1/cache/clear?host={host}. Deletes the blocks in a host's content cache.
-func (c *Client) ClearCache(ctx context.Context, host string, body ClearCacheRequest, options ...CallOption) (*Cache, error) {
-	return call[Cache](ctx, c, request{method: "POST", path: "/v1/cache/clear?host=" + escape(host), body: body}, options)
-}
-
-// ListReplications sends GET /v1/replications. All replicated guests.
-func (c *Client) ListReplications(ctx context.Context, query ReplicationQuery, options ...CallOption) (*ReplicationList, error) {
-	return call[ReplicationList](ctx, c, request{method: "GET", path: "/v1/replications", query: query}, options)
-}
-
-// AllReplications returns the items of all pages of ListReplications.
-func (c *Client) AllReplications(ctx context.Context, query ReplicationQuery, options ...CallOption) ([]Replication, error) {
-	var items []Replication
-	for {
-		page, err := c.ListReplications(ctx, query, options...)
-		if err != nil {
-			return nil, err
-		}
-		items = append(items, page.Replications...)
-		if query.Cursor = page.Next; page.Next == "" {
-			return items, nil
-		}
-	}
-}
-
-// GetReplication sends GET /v1/guests/{guest}/replication. A guest's replication, with its recovery points.
-func (c *Client) GetReplication(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
-	return call[Replication](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/replication"}, options)
-}
-
-// ReplicateGuest sends PUT /v1/guests/{guest}/replication. Starts replication, or changes its settings.
-func (c *Client) ReplicateGuest(ctx context.Context, guest string, body ReplicationRequest, options ...CallOption) (*Replication, error) {
-	return call[Replication](ctx, c, request{method: "PUT", path: "/v1/guests/" + escape(guest) + "/replication", body: body}, options)
-}
-
-// StopReplication sends DELETE /v1/guests/{guest}/replication. Stops replication, and deletes the replica.
-func (c *Client) StopReplication(ctx context.Context, guest string, query StopReplicationOptions, options ...CallOption) (*Replication, error) {
-	return call[Replication](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/replication", query: query}, options)
-}
-
-// VerifyReplica sends POST /v1/guests/{guest}/replication/verify. Compares the replica with the guest's disks, and repairs it.
-func (c *Client) VerifyReplica(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
-	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/verify"}, options)
-}
-
-// ScrubReplica sends POST /v1/guests/{guest}/replication/scrub. Checks the replica against its digests; the next round repairs any damage.
-func (c *Client) ScrubReplica(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
-	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/scrub"}, options)
-}
-
-// CommitFailover sends POST /v1/guests/{guest}/replication/commit. Deletes the recovery points that were kept after a failover.
-func (c *Client) CommitFailover(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
-	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/commit"}, options)
-}
-
-// DiscardPreservedDisks sends POST /v1/guests/{guest}/replication/discard. Deletes the disks that a guest had before a failover.
-func (c *Client) DiscardPreservedDisks(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
-	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/discard"}, options)
-}
-
-// CreateSync sends POST /v1/guests/{guest}/syncs. Makes a recovery point now.
-func (c *Client) CreateSync(ctx context.Context, guest string, body SyncRequest, options ...CallOption) (*Sync, error) {
-	return call[Sync](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/syncs", body: body}, options)
-}
-
-// GetSync sends GET /v1/guests/{guest}/syncs/{id}. Whether that recovery point exists.
-func (c *Client) GetSync(ctx context.Context, guest string, id string, options ...CallOption) (*Sync, error) {
-	return call[Sync](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/syncs/" + escape(id)}, options)
-}
-
-// ListArchives sends GET /v1/archives. All guests that are replicated to buckets.
-func (c *Client) ListArchives(ctx context.Context, options ...CallOption) (*ArchiveList, error) {
-	return call[ArchiveList](ctx, c, request{method: "GET", path: "/v1/archives"}, options)
-}
-
-// GetArchive sends GET /v1/guests/{guest}/archive. A guest's replication to a bucket.
-func (c *Client) GetArchive(ctx context.Context, guest string, options ...CallOption) (*Archive, error) {
-	return call[Archive](ctx, c, request{method: "GET", path: "/v1/guests/" + escape(guest) + "/archive"}, options)
-}
-
-// ArchiveGuest sends PUT /v1/guests/{guest}/archive. Starts replication to a bucket, or changes its settings.
-func (c *Client) ArchiveGuest(ctx context.Context, guest string, body ArchiveRequest, options ...CallOption) (*Archive, error) {
-	return call[Archive](ctx, c, request{method: "PUT", path: "/v1/guests/" + escape(guest) + "/archive", body: body}, options)
-}
-
-// StopArchive sends DELETE /v1/guests/{guest}/archive. Stops replication to a bucket; its recovery points stay.
-func (c *Client) StopArchive(ctx context.Context, guest string, options ...CallOption) (*Archive, error) {
-	return call[Archive](ctx, c, request{method: "DELETE", path: "/v1/guests/" + escape(guest) + "/archive"}, options)
-}
-
-// GetBucket sends GET /v1/bucket. The guests and recovery points in a bucket.
-func (c *Client) GetBucket(ctx context.Context, query BucketQuery, options ...CallOption) (*Bucket, error) {
-	return call[Bucket](ctx, c, request{method: "GET", path: "/v1/bucket", query: query}, options)
-}
-
-// CreateBucketMaintenance sends POST /v1/bucket/maintenance. Checks or prunes the archives in a bucket.
-func (c *Client) CreateBucketMaintenance(ctx context.Context, body BucketMaintenanceRequest, options ...CallOption) (*BucketMaintenance, error) {
-	return call[BucketMaintenance](ctx, c, request{method: "POST", path: "/v1/bucket/maintenance", body: body}, options)
-}
-
-// GetBucketMaintenance sends GET /v1/bucket/maintenance/{id}. The progress or result of a check or pruning.
-func (c *Client) GetBucketMaintenance(ctx context.Context, id string, options ...CallOption) (*BucketMaintenance, error) {
-	return call[BucketMaintenance](ctx, c, request{method: "GET", path: "/v1/bucket/maintenance/" + escape(id)}, options)
-}
-
 // CreateBucketRecovery sends POST /v1/recoveries. Restores, drills or verifies a recovery point in a bucket.
 func (c *Client) CreateBucketRecovery(ctx context.Context, body BucketRecoveryRequest, options ...CallOption) (*BucketRecovery, error) {
 	return call[BucketRecovery](ctx, c, request{method: "POST", path: "/v1/recoveries", body: body}, options)
@@ -3180,31 +3222,6 @@ func (c *Client) CreateBucketRecovery(ctx context.Context, body BucketRecoveryRe
 // GetBucketRecovery sends GET /v1/recoveries/{id}. The progress or result of a recovery from a bucket.
 func (c *Client) GetBucketRecovery(ctx context.Context, id string, options ...CallOption) (*BucketRecovery, error) {
 	return call[BucketRecovery](ctx, c, request{method: "GET", path: "/v1/recoveries/" + escape(id)}, options)
-}
-
-// CreateFailover sends POST /v1/failovers. Starts guests from their replicas.
-func (c *Client) CreateFailover(ctx context.Context, body FailoverRequest, options ...CallOption) (*Failovers, error) {
-	return call[Failovers](ctx, c, request{method: "POST", path: "/v1/failovers", body: body}, options)
-}
-
-// CreateDrill sends POST /v1/drills. Boots replicas in isolation, and checks them.
-func (c *Client) CreateDrill(ctx context.Context, body DrillRequest, options ...CallOption) (*Drills, error) {
-	return call[Drills](ctx, c, request{method: "POST", path: "/v1/drills", body: body}, options)
-}
-
-// ListRules sends GET /v1/rules. Placement rules (affinity and anti-affinity).
-func (c *Client) ListRules(ctx context.Context, options ...CallOption) (*RuleList, error) {
-	return call[RuleList](ctx, c, request{method: "GET", path: "/v1/rules"}, options)
-}
-
-// CreateRule sends POST /v1/rules. Adds a placement rule for future plans.
-func (c *Client) CreateRule(ctx context.Context, body RuleOrder, options ...CallOption) (*Rule, error) {
-	return call[Rule](ctx, c, request{method: "POST", path: "/v1/rules", body: body}, options)
-}
-
-// DeleteRule sends DELETE /v1/rules/{id}. Removes a placement rule.
-func (c *Client) DeleteRule(ctx context.Context, id string, options ...CallOption) (*Rule, error) {
-	return call[Rule](ctx, c, request{method: "DELETE", path: "/v1/rules/" + escape(id)}, options)
 }
 
 // GetRegistry sends GET /v1/registry. Registry status, as seen by this host.
@@ -3227,54 +3244,24 @@ func (c *Client) RecoverRegistry(ctx context.Context, host string, options ...Ca
 	return call[Registry](ctx, c, request{method: "POST", path: "/v1/registry/recover?host=" + escape(host)}, options)
 }
 
-// MarkHostLost sends POST /v1/hosts/{name}/lost. Confirms that a host is powered off; its hand-overs are resolved without it.
-func (c *Client) MarkHostLost(ctx context.Context, name string, options ...CallOption) (*Registry, error) {
-	return call[Registry](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/lost"}, options)
+// ListReplications sends GET /v1/replications. All replicated guests.
+func (c *Client) ListReplications(ctx context.Context, query ReplicationQuery, options ...CallOption) (*ReplicationList, error) {
+	return call[ReplicationList](ctx, c, request{method: "GET", path: "/v1/replications", query: query}, options)
 }
 
-// MarkHostBack sends POST /v1/hosts/{name}/back. Lets a host that was marked as lost rejoin.
-func (c *Client) MarkHostBack(ctx context.Context, name string, options ...CallOption) (*Registry, error) {
-	return call[Registry](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/back"}, options)
-}
-
-// RemoveHost sends POST /v1/hosts/{name}/remove. Removes a dead host, and revokes its certificates.
-func (c *Client) RemoveHost(ctx context.Context, name string, options ...CallOption) (*Registry, error) {
-	return call[Registry](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/remove"}, options)
-}
-
-// GetHealth sends GET /v1/health. Problems of the hosts and the cluster, with remedies.
-func (c *Client) GetHealth(ctx context.Context, options ...CallOption) (*Health, error) {
-	return call[Health](ctx, c, request{method: "GET", path: "/v1/health"}, options)
-}
-
-// GetSlo sends GET /v1/slo. Availability, error budgets and incidents.
-func (c *Client) GetSlo(ctx context.Context, query SloQuery, options ...CallOption) (*Slo, error) {
-	return call[Slo](ctx, c, request{method: "GET", path: "/v1/slo", query: query}, options)
-}
-
-// GetEvidence sends GET /v1/evidence. A signed bundle of audit evidence.
-func (c *Client) GetEvidence(ctx context.Context, query PeriodQuery, options ...CallOption) (*Evidence, error) {
-	return call[Evidence](ctx, c, request{method: "GET", path: "/v1/evidence", query: query}, options)
-}
-
-// GetHostEvidence sends GET /v1/evidence/host. This host's audit log and software.
-func (c *Client) GetHostEvidence(ctx context.Context, query PeriodQuery, options ...CallOption) (*HostEvidence, error) {
-	return call[HostEvidence](ctx, c, request{method: "GET", path: "/v1/evidence/host", query: query}, options)
-}
-
-// GetHistory sends GET /v1/history. The history segments that this host stores.
-func (c *Client) GetHistory(ctx context.Context, query PeriodQuery, options ...CallOption) (*HistoryIndex, error) {
-	return call[HistoryIndex](ctx, c, request{method: "GET", path: "/v1/history", query: query}, options)
-}
-
-// GetHistorySegment sends GET /v1/history/{id}. The lines of a history segment.
-func (c *Client) GetHistorySegment(ctx context.Context, id string, query HistoryTextQuery, options ...CallOption) (*HistoryText, error) {
-	return call[HistoryText](ctx, c, request{method: "GET", path: "/v1/history/" + escape(id), query: query}, options)
-}
-
-// GetBackup sends GET /v1/backup. Rules, protected guests and revocations.
-func (c *Client) GetBackup(ctx context.Context, options ...CallOption) (*Backup, error) {
-	return call[Backup](ctx, c, request{method: "GET", path: "/v1/backup"}, options)
+// AllReplications returns the items of all pages of ListReplications.
+func (c *Client) AllReplications(ctx context.Context, query ReplicationQuery, options ...CallOption) ([]Replication, error) {
+	var items []Replication
+	for {
+		page, err := c.ListReplications(ctx, query, options...)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, page.Replications...)
+		if query.Cursor = page.Next; page.Next == "" {
+			return items, nil
+		}
+	}
 }
 
 // RestoreBackup sends POST /v1/restore. Adds what the cluster lacks of a backup; starts and removes nothing.
@@ -3282,29 +3269,44 @@ func (c *Client) RestoreBackup(ctx context.Context, query RestoreOptions, body B
 	return call[Restore](ctx, c, request{method: "POST", path: "/v1/restore", query: query, body: body}, options)
 }
 
-// GetPKI sends GET /v1/pki. Revocations, and the progress of a CA rotation.
-func (c *Client) GetPKI(ctx context.Context, options ...CallOption) (*PKI, error) {
-	return call[PKI](ctx, c, request{method: "GET", path: "/v1/pki"}, options)
+// GetRollout sends GET /v1/rollout. The current or most recent rollout.
+func (c *Client) GetRollout(ctx context.Context, options ...CallOption) (*Rollout, error) {
+	return call[Rollout](ctx, c, request{method: "GET", path: "/v1/rollout"}, options)
 }
 
-// RevokeCertificates sends POST /v1/pki/revocations. Revokes certificates on all hosts.
-func (c *Client) RevokeCertificates(ctx context.Context, body RevocationRequest, options ...CallOption) (*PKI, error) {
-	return call[PKI](ctx, c, request{method: "POST", path: "/v1/pki/revocations", body: body}, options)
+// CreateRollout sends POST /v1/rollout. Plans or starts a staged upgrade of the hosts.
+func (c *Client) CreateRollout(ctx context.Context, body RolloutRequest, options ...CallOption) (*Rollout, error) {
+	return call[Rollout](ctx, c, request{method: "POST", path: "/v1/rollout", body: body}, options)
 }
 
-// StartRotation sends POST /v1/pki/rotation?host={host}. Creates a new CA on this host, and reissues all host certificates.
-func (c *Client) StartRotation(ctx context.Context, host string, options ...CallOption) (*PKI, error) {
-	return call[PKI](ctx, c, request{method: "POST", path: "/v1/pki/rotation?host=" + escape(host)}, options)
+// ControlRollout sends POST /v1/rollout/actions. Pauses, resumes, rolls back, cancels or finalizes the rollout.
+func (c *Client) ControlRollout(ctx context.Context, body RolloutAction, options ...CallOption) (*Rollout, error) {
+	return call[Rollout](ctx, c, request{method: "POST", path: "/v1/rollout/actions", body: body}, options)
 }
 
-// FinishRotation sends POST /v1/pki/rotation/finish. Ends the trust in all other CAs.
-func (c *Client) FinishRotation(ctx context.Context, options ...CallOption) (*PKI, error) {
-	return call[PKI](ctx, c, request{method: "POST", path: "/v1/pki/rotation/finish"}, options)
+// ListRules sends GET /v1/rules. Placement rules (affinity and anti-affinity).
+func (c *Client) ListRules(ctx context.Context, options ...CallOption) (*RuleList, error) {
+	return call[RuleList](ctx, c, request{method: "GET", path: "/v1/rules"}, options)
 }
 
-// GetEdgeStatus sends GET /v1/edge. The edge hosts, or the uplink of this edge host.
-func (c *Client) GetEdgeStatus(ctx context.Context, options ...CallOption) (*EdgeStatus, error) {
-	return call[EdgeStatus](ctx, c, request{method: "GET", path: "/v1/edge"}, options)
+// CreateRule sends POST /v1/rules. Adds a placement rule for future plans.
+func (c *Client) CreateRule(ctx context.Context, body RuleOrder, options ...CallOption) (*Rule, error) {
+	return call[Rule](ctx, c, request{method: "POST", path: "/v1/rules", body: body}, options)
+}
+
+// DeleteRule sends DELETE /v1/rules/{id}. Removes a placement rule.
+func (c *Client) DeleteRule(ctx context.Context, id string, options ...CallOption) (*Rule, error) {
+	return call[Rule](ctx, c, request{method: "DELETE", path: "/v1/rules/" + escape(id)}, options)
+}
+
+// GetSlo sends GET /v1/slo. Availability, error budgets and incidents.
+func (c *Client) GetSlo(ctx context.Context, query SloQuery, options ...CallOption) (*Slo, error) {
+	return call[Slo](ctx, c, request{method: "GET", path: "/v1/slo", query: query}, options)
+}
+
+// GetState sends GET /v1/state. The full state, as at the start of the event stream.
+func (c *Client) GetState(ctx context.Context, options ...CallOption) (*State, error) {
+	return call[State](ctx, c, request{method: "GET", path: "/v1/state"}, options)
 }
 
 // GetTrace sends GET /v1/traces/{id}. The trace of a migration or plan, by its ID.

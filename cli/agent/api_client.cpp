@@ -1,67 +1,40 @@
 #include "cli/agent/api_client.hpp"
 
-#include <poll.h>
-#include <sys/socket.h>
-#include <unistd.h>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
 
-#include <array>
-#include <cerrno>
-
-#include "cli/agent/http_answer.hpp"
-#include "engine/base/percent.hpp"
+#include "engine/api/message.hpp"
 
 namespace dwcp::cli {
-namespace {
 
-struct Closed {
-  explicit Closed(int d) : descriptor(d) {}
-  ~Closed() { ::close(descriptor); }
-  Closed(const Closed&) = delete;
-  Closed& operator=(const Closed&) = delete;
-  const int descriptor;
-};
+std::string body_of_response(const std::string& response, const std::string& agent) {
+  namespace http = boost::beast::http;
+  if (response.empty()) throw Error(Errc::session_closed, "the agent disconnected");
+  http::response_parser<http::string_body> parser;
+  parser.eager(true);
+  parser.body_limit(answer_size_max);
+  boost::system::error_code error;
+  parser.put(boost::asio::buffer(response), error);
+  if (error || !parser.is_done())
+    throw Error(Errc::protocol_error, "the agent at " + agent + " is older than this program: it does not speak HTTP");
+  const std::string& body = parser.get().body();
+  const auto problem = fields::try_decode<v1::Problem>(body);
+  if (!problem) throw Error(Errc::protocol_error, "the agent at " + agent + " did not return a JSON object");
+  if (parser.get().result_int() >= 400) throw Error(failure_of(problem->code, problem->kind, problem->detail));
+  return compact_json(body);
+}
 
-[[noreturn]] void throw_lost() { throw Error(Errc::session_closed, "the agent disconnected"); }
-
-}  // namespace
-
-std::string segment(const std::string& name) { return percent_encoded(name); }
-
-// The connection ends with the answer.
-std::string ApiClient::exchange(const std::string& request) {
-  const Closed connection(open_control_socket(socket_));
-  for (std::size_t done = 0; done < request.size();) {
-    const ssize_t n = ::send(connection.descriptor, request.data() + done, request.size() - done, MSG_NOSIGNAL);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) throw_lost();
-    done += static_cast<std::size_t>(n);
-  }
-  std::string answer;
-  std::array<char, 16 * 1024> buffer{};
-  for (;;) {
-    std::array<pollfd, 2> waiting{{{connection.descriptor, POLLIN, 0}, {interrupts_.descriptor(), POLLIN, 0}}};
-    if (::poll(waiting.data(), waiting.size(), -1) < 0) continue;
-    if (interrupts_.take()) throw Error(Errc::cancelled, "interrupted");
-    const ssize_t n = ::recv(connection.descriptor, buffer.data(), buffer.size(), 0);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) throw_lost();
-    if (n == 0) return answer;
-    answer.append(buffer.data(), static_cast<std::size_t>(n));
-    if (answer.size() > answer_size_max)
+// The connection ends with the response.
+std::string ApiClient::send(const v1::HttpCall& call) {
+  AgentConnection connection(socket_);
+  connection.send(api::request_text(call.method, call.target, call.body));
+  std::string response;
+  for (std::string part; !(part = connection.receive(interrupts_)).empty();) {
+    response += part;
+    if (response.size() > answer_size_max)
       throw Error(Errc::protocol_error, "the agent's response is longer than " + to_string(Bytes(answer_size_max)));
   }
-}
-
-OrderedJson ApiClient::ask(const std::string& method, const std::string& target, const OrderedJson& body) {
-  const std::string text = body.is_null() ? "" : body.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
-  return object_in(exchange(request_text(method, target, text)), socket_.string());
-}
-
-bool ApiClient::sleep(Duration time) {
-  pollfd waiting{interrupts_.descriptor(), POLLIN, 0};
-  const auto milliseconds = std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
-  ::poll(&waiting, 1, static_cast<int>(milliseconds));
-  return !interrupts_.take();
+  return body_of_response(response, socket_.string());
 }
 
 }  // namespace dwcp::cli

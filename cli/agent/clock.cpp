@@ -78,8 +78,9 @@ Result<node::CalendarTime> past_time(std::string text, std::time_t now) {
                  given + " is not a time; expected one such as 22:30, '2026-12-21 22:30:15' or '10min ago'");
 }
 
-std::string local_time_text(const std::string& timestamp) {
-  const auto time = node::calendar_time(timestamp);
+std::string local_time_text(const std::string& timestamp) { return local_time_text(node::calendar_time(timestamp)); }
+
+std::string local_time_text(const std::optional<node::CalendarTime>& time) {
   if (!time) return "an unknown time";
   const std::time_t seconds = std::chrono::ceil<std::chrono::seconds>(*time).time_since_epoch().count();
   std::tm local{};

@@ -6,7 +6,7 @@
 
 #include "engine/base/error.hpp"
 #include "engine/base/units.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::cli {
 
@@ -21,5 +21,6 @@ Result<Duration> delay_until(const std::string& text, std::time_t now);
 Result<node::CalendarTime> past_time(std::string text, std::time_t now);
 // An API timestamp in this machine's time zone. It is rounded up, so that past_time() of the result is not earlier.
 std::string local_time_text(const std::string& timestamp);
+std::string local_time_text(const std::optional<node::CalendarTime>& time);
 
 }  // namespace dwcp::cli

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "cli/agent/foreign_json.hpp"
 #include "cli/agent/view.hpp"
 #include "cli/replication/view.hpp"
 #include "engine/base/printable.hpp"
@@ -14,6 +13,11 @@
 namespace dwcp::cli {
 namespace {
 
+using api::v1::Host;
+using api::v1::State;
+using node::ClusterGuest;
+using node::ClusterMigration;
+using node::Presence;
 using reports::Ink;
 using reports::Style;
 using Lines = std::vector<std::string>;
@@ -22,51 +26,33 @@ constexpr std::size_t name_width_max = 24;
 constexpr std::size_t ended_max = 5, paths_max = 12, replications_max = 12;  // lines
 constexpr std::size_t all_lines = ~std::size_t{0};
 
-bool is_known(const OrderedJson& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && found->is_number();
-}
-bool is_no(const OrderedJson& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && *found == false;
-}
 std::string counted(std::uint64_t count, const std::string& what) {
   return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
 }
 
-// Seconds between two times of RFC 3339 as the API writes them.
+// Between two timestamps of the API.
 Duration between(const std::string& from, const std::string& to) {
-  const auto at = [](const std::string& text) {
-    int year = 0, month = 0, day = 0, hour = 0, minute = 0;
-    double second = 0;
-    if (std::sscanf(text.c_str(), "%d-%d-%dT%d:%d:%lfZ", &year, &month, &day, &hour, &minute, &second) != 6)
-      return Duration(0);
-    const std::chrono::year_month_day date(std::chrono::year(year), std::chrono::month(static_cast<unsigned>(month)),
-                                           std::chrono::day(static_cast<unsigned>(day)));
-    return Duration(std::chrono::sys_days(date).time_since_epoch()) + std::chrono::hours(hour) +
-           std::chrono::minutes(minute) + from_seconds(second);
-  };
-  return std::max(Duration(0), at(to) - at(from));
+  const auto begin = node::parse_timestamp(from), end = node::parse_timestamp(to);
+  return begin && end ? std::max<Duration>(Duration(0), *end - *begin) : Duration(0);
 }
 
-// As the control protocol tells of it.
-OrderedJson job_of(const OrderedJson& migration) {
-  OrderedJson job = migration;
-  job["vm"] = text_of(migration, "guest") + " " + text_of(migration, "from");
+ControlJob job_with_source(const ClusterMigration& migration) {
+  ControlJob job = job_of(migration);
+  job.vm = printable(migration.guest) + " " + printable(migration.from);
   return job;
 }
 
 class ClusterView {
  public:
-  ClusterView(const OrderedJson& state, const Style& style) : s_(state), style_(style) {
-    for (const OrderedJson& guest : part_of(s_, "guests")) {
-      guests_[text_of(guest, "host")].push_back(&guest);
+  ClusterView(const State& state, const Style& style) : s_(state), style_(style) {
+    for (const ClusterGuest& guest : s_.guests) {
+      guests_[printable(guest.host)].push_back(&guest);
       guest_width_ = std::max(guest_width_, reports::columns(label(guest)));
     }
     guest_width_ = std::min(guest_width_, name_width_max);
-    for (const OrderedJson& host : part_of(s_, "hosts")) {
-      host_width_ = std::max(host_width_, reports::columns(text_of(host, "name")));
-      if (text_of(host, "state") != "alive") silent_.insert(text_of(host, "name"));
+    for (const Host& host : s_.hosts) {
+      host_width_ = std::max(host_width_, reports::columns(printable(host.name)));
+      if (host.state != Presence::alive) silent_.insert(printable(host.name));
     }
     host_width_ = std::min(host_width_, name_width_max);
   }
@@ -75,7 +61,7 @@ class ClusterView {
     add(head());
     add(moving(rows == 0 ? all_lines : rows / 3));
     add(notes(rows == 0 ? all_lines : rows / 4));
-    add(replication_table(part_of(s_, "replications"), style_, rows == 0 ? replications_max : rows / 6));
+    add(replication_table(s_.replications, style_, rows == 0 ? replications_max : rows / 6));
     add({""});
     // Of each host's guests as many lines as there is room for.
     const std::size_t room = rows == 0 ? all_lines : rows - std::min(rows, lines_.size() + 1);
@@ -85,23 +71,24 @@ class ClusterView {
       if (hosts.size() <= room) break;
     }
     add(shortened(std::move(hosts), room, "host"));
-    add_if_room(ended(part_of(s_, "migrations"), true), rows);
+    add_if_room(ended(s_.migrations, true), rows);
     add_if_room(paths(), rows);
     return text();
   }
 
   std::string guests() {
-    for (const OrderedJson& guest : part_of(s_, "guests")) {
-      const std::string state = text_of(guest, "state");
-      lines_.push_back("  " + reports::paint(style_, Ink::bold, text_of(guest, "name")) + "  " +
+    for (const ClusterGuest& guest : s_.guests) {
+      const std::string state = fields::word(guest.state);
+      lines_.push_back("  " + reports::paint(style_, Ink::bold, printable(guest.name)) + "  " +
                        (state == "running" ? state : bad(state)) + place(guest) +
-                       (is_known(guest, "memory_bytes") ? dim("  " + size(guest)) : "") + protection(guest, style_));
-      lines_.push_back("  " + dim(text_of(guest, "uuid")));
-      if (const std::string note = text_of(guest, "note"); !note.empty()) lines_.push_back("  " + bad("! ") + note);
+                       (guest.memory > Bytes(0) ? dim("  " + size(guest)) : "") +
+                       protection(guest.restarts, guest.tie, style_));
+      lines_.push_back("  " + dim(printable(guest.uuid)));
+      if (const std::string note = printable(guest.note); !note.empty()) lines_.push_back("  " + bad("! ") + note);
     }
-    add(replication_table(part_of(s_, "replications"), style_));
+    add(replication_table(s_.replications, style_));
     add(moving(all_lines));
-    add(ended(part_of(s_, "migrations"), false));
+    add(ended(s_.migrations, false));
     return text();
   }
 
@@ -127,66 +114,66 @@ class ClusterView {
   }
 
   Lines head() const {
-    const OrderedJson& cluster = part_of(s_, "cluster");
-    const std::uint64_t hosts = whole_of(cluster, "hosts"), alive = whole_of(cluster, "hosts_alive");
+    const api::v1::ClusterSummary& cluster = s_.cluster;
+    const std::uint64_t hosts = cluster.hosts, alive = cluster.hosts_alive;
     const std::string silent =
         alive < hosts
             ? "  " + bad(std::to_string(hosts - alive) + (hosts - alive == 1 ? " does" : " do") + " not answer")
             : "";
-    return {"  " + reports::paint(style_, Ink::bold, text_of(cluster, "cluster")) + "  " +
-            counted(whole_of(cluster, "guests"), "guest") + " on " + counted(hosts, "host") + silent +
-            dim("  as seen by " + text_of(cluster, "answered_by"))};
+    return {"  " + reports::paint(style_, Ink::bold, printable(cluster.cluster)) + "  " +
+            counted(cluster.guests, "guest") + " on " + counted(hosts, "host") + silent +
+            dim("  as seen by " + printable(cluster.answered_by))};
   }
 
   Lines moving(std::size_t most) const {
     Lines lines;
-    for (const OrderedJson& migration : part_of(s_, "migrations"))
-      if (text_of(migration, "state") != "ended")
-        lines.push_back(silent_.contains(text_of(migration, "from")) ? without_word(migration)
-                                                                     : progress_line(job_of(migration), style_));
+    for (const ClusterMigration& migration : s_.migrations)
+      if (migration.state != node::JobState::ended)
+        lines.push_back(silent_.contains(printable(migration.from))
+                            ? without_word(migration)
+                            : progress_line(job_with_source(migration), style_));
     if (lines.empty()) return lines;
     lines = shortened(std::move(lines), most, "migration");
-    for (const OrderedJson& migration : part_of(s_, "migrations"))
-      for (const std::string& remark : staging_remarks(migration))
-        if (lines.size() < most) lines.push_back("  " + dim(text_of(migration, "guest") + ": " + remark));
+    for (const ClusterMigration& migration : s_.migrations)
+      for (const std::string& remark : staging_remarks(job_of(migration)))
+        if (lines.size() < most) lines.push_back("  " + dim(printable(migration.guest) + ": " + remark));
     lines.insert(lines.begin(), "");
     return lines;
   }
 
   // What its source said last is no news of it.
-  std::string without_word(const OrderedJson& m) const {
-    const std::string from = text_of(m, "from");
+  std::string without_word(const ClusterMigration& m) const {
+    const std::string from = printable(m.from);
     return "  " + bad("! ") +
-           reports::cut(text_of(m, "guest") + "  " + from + " → " + text_of(m, "to") + "  status unknown: " + from +
+           reports::cut(printable(m.guest) + "  " + from + " → " + printable(m.to) + "  status unknown: " + from +
                             " does not answer",
                         style_.width - 4);
   }
 
   Lines notes(std::size_t most) const {
     Lines lines;
-    for (const OrderedJson& guest : part_of(s_, "guests"))
-      if (const std::string note = text_of(guest, "note"); !note.empty())
+    for (const ClusterGuest& guest : s_.guests)
+      if (const std::string note = printable(guest.note); !note.empty())
         lines.push_back("  " + bad("! ") +
-                        reports::cut(text_of(guest, "name") + place(guest) + ": " + note, style_.width - 4));
+                        reports::cut(printable(guest.name) + place(guest) + ": " + note, style_.width - 4));
     if (lines.empty()) return lines;
     lines = shortened(std::move(lines), most, "guest");
-    const auto is_duplicated = [](const OrderedJson& guest) { return !part_of(guest, "duplicates").empty(); };
-    if (const OrderedJson& guests = part_of(s_, "guests"); std::any_of(guests.begin(), guests.end(), is_duplicated))
-      lines.push_back("    " + bad("run dwcp doctor for the remedy"));
+    const auto is_duplicated = [](const ClusterGuest& guest) { return !guest.duplicates.empty(); };
+    if (std::ranges::any_of(s_.guests, is_duplicated)) lines.push_back("    " + bad("run dwcp doctor for the remedy"));
     lines.insert(lines.begin(), "");
     return lines;
   }
 
   // Those that do not answer first when not all are shown.
   Lines host_lines(std::size_t guest_lines) const {
-    std::vector<const OrderedJson*> hosts;
-    for (const OrderedJson& host : part_of(s_, "hosts")) hosts.push_back(&host);
+    std::vector<const Host*> hosts;
+    for (const Host& host : s_.hosts) hosts.push_back(&host);
     if (guest_lines == 0)
-      std::ranges::stable_partition(hosts, [](const OrderedJson* host) { return text_of(*host, "state") != "alive"; });
+      std::ranges::stable_partition(hosts, [](const Host* host) { return host->state != Presence::alive; });
     Lines lines{dim("  " + reports::pad_right("host", host_width_) + "  guests  memory free        CPUs busy")};
-    for (const OrderedJson* host : hosts) {
+    for (const Host* host : hosts) {
       lines.push_back(host_line(*host));
-      const auto mine = guests_.find(text_of(*host, "name"));
+      const auto mine = guests_.find(printable(host->name));
       if (guest_lines > 0 && mine != guests_.end()) {
         const Lines names = in_columns(mine->second, guest_lines);
         lines.insert(lines.end(), names.begin(), names.end());
@@ -195,55 +182,50 @@ class ClusterView {
     return lines;
   }
 
-  std::string host_line(const OrderedJson& host) const {
-    const std::string state = text_of(host, "state");
-    const auto memory = [&](const char* key) {
-      return is_known(host, key) ? to_string(Bytes(whole_of(host, key))) : std::string("-");
-    };
+  std::string host_line(const Host& host) const {
+    const bool is_alive = host.state == Presence::alive;
+    const node::HostFigures& known = host.figures;
     char busy[32] = "-";
-    if (is_known(host, "processors_used") && is_known(host, "processors"))
-      std::snprintf(busy, sizeof busy, "%.1f of %llu", number_of(host, "processors_used"),
-                    static_cast<unsigned long long>(whole_of(host, "processors")));
-    const std::string name = reports::cut(text_of(host, "name"), host_width_);
-    const std::string figures =
-        "  " + reports::pad_left(is_known(host, "guests") ? std::to_string(whole_of(host, "guests")) : "-", 6) + "  " +
-        reports::pad_left(memory("memory_free_bytes"), 11) + "  " + reports::pad_left(busy, 15);
+    if (known.processors_used && known.processors)
+      std::snprintf(busy, sizeof busy, "%.1f of %u", *known.processors_used, *known.processors);
+    const std::string name = reports::cut(printable(host.name), host_width_);
+    const std::string figures = "  " + reports::pad_left(host.has_figures ? std::to_string(known.guests) : "-", 6) +
+                                "  " + reports::pad_left(known.memory_free ? to_string(*known.memory_free) : "-", 11) +
+                                "  " + reports::pad_left(busy, 15);
     std::string remark;
-    if (state != "alive")
+    if (!is_alive)
       remark = silence(host);
-    else if (is_no(host, "ready"))
+    else if (host.has_figures && !known.ready)
       remark = "not ready";
-    else if (is_no(host, "takes_guests"))
+    else if (!known.takes_guests)
       remark = "maintenance";
     const std::size_t used = 2 + host_width_ + reports::columns(figures) + 2;
     const std::size_t room = style_.width > used ? style_.width - used : 0;
     const std::string plain = reports::pad_right(name, host_width_);
-    return "  " + (state == "alive" ? reports::paint(style_, Ink::bold, plain) : bad(plain)) +
-           (state == "alive" ? figures : dim(figures)) + (remark.empty() ? "" : "  " + bad(reports::cut(remark, room)));
+    return "  " + (is_alive ? reports::paint(style_, Ink::bold, plain) : bad(plain)) +
+           (is_alive ? figures : dim(figures)) + (remark.empty() ? "" : "  " + bad(reports::cut(remark, room)));
   }
 
-  static std::string silence(const OrderedJson& host) {
-    const std::string state = text_of(host, "state");
-    if (!is_known(host, "known_s_ago")) return "never seen";
-    return state + " " +
-           to_string(std::chrono::floor<std::chrono::seconds>(from_seconds(number_of(host, "known_s_ago"))));
+  static std::string silence(const Host& host) {
+    if (!host.known_ago) return "never seen";
+    return fields::word(host.state) + " " + to_string(std::chrono::floor<std::chrono::seconds>(*host.known_ago));
   }
 
-  static std::string place(const OrderedJson& guest) {
-    const std::string host = text_of(guest, "host");
+  static std::string place(const ClusterGuest& guest) {
+    const std::string host = printable(guest.host);
     return host.empty() ? "" : " on " + host;
   }
 
-  static std::string size(const OrderedJson& guest) {
-    return to_string(Bytes(whole_of(guest, "memory_bytes"))) + " · " + counted(whole_of(guest, "vcpus"), "vCPU");
+  static std::string size(const ClusterGuest& guest) {
+    return to_string(guest.memory) + " · " + counted(guest.vcpus, "vCPU");
   }
 
-  static std::string label(const OrderedJson& guest) {
-    const std::string state = text_of(guest, "state");
-    return text_of(guest, "name") + (state == "running" ? "" : " (" + state + ")");
+  static std::string label(const ClusterGuest& guest) {
+    const std::string state = fields::word(guest.state);
+    return printable(guest.name) + (state == "running" ? "" : " (" + state + ")");
   }
 
-  Lines in_columns(const std::vector<const OrderedJson*>& guests, std::size_t most) const {
+  Lines in_columns(const std::vector<const ClusterGuest*>& guests, std::size_t most) const {
     const std::size_t columns = std::max<std::size_t>(1, (style_.width - 4) / (guest_width_ + 2));
     const std::size_t room = most == all_lines ? guests.size() : std::min(guests.size(), most * columns);
     // The last place says how many are left out.
@@ -254,25 +236,23 @@ class ClusterView {
       if (i % columns == 0) lines.emplace_back("  ");
       const std::string name = reports::cut(text, guest_width_);
       const std::string gap(guest_width_ - std::min(guest_width_, reports::columns(name)), ' ');
-      lines.back() += "  " + (i < shown && text_of(*guests[i], "state") == "running" ? name : dim(name)) + gap;
+      lines.back() += "  " + (i < shown && guests[i]->state == node::Running::running ? name : dim(name)) + gap;
     }
     return lines;
   }
 
-  Lines ended(const OrderedJson& migrations, bool short_of_reasons) const {
+  Lines ended(const std::vector<ClusterMigration>& migrations, bool short_of_reasons) const {
     Lines lines;
-    const std::string now = text_of(part_of(s_, "cluster"), "time");
-    for (const OrderedJson& m : migrations) {
-      if (text_of(m, "state") != "ended") continue;
+    for (const ClusterMigration& m : migrations) {
+      if (m.state != node::JobState::ended) continue;
       if (lines.size() >= ended_max) break;
-      const std::string outcome = text_of(m, "outcome"), reason = text_of(m, "reason");
+      const std::string outcome = printable(m.outcome), reason = printable(m.reason);
       const bool completed = outcome == "completed";
-      const OrderedJson& report = part_of(m, "report");
-      const std::string how = completed ? "in " + to_string(from_seconds(number_of(report, "total_time_s"))) +
-                                              ", downtime " + to_string(from_seconds(number_of(report, "downtime_s")))
-                                        : outcome;
-      const std::string ago = to_string(std::chrono::floor<std::chrono::seconds>(between(text_of(m, "ended_at"), now)));
-      const std::string line = text_of(m, "guest") + "  " + text_of(m, "from") + " → " + text_of(m, "to") + "  " + how +
+      const reports::MigrationResult report = migration_result(m.report);
+      const std::string how =
+          completed ? "in " + to_string(report.total_time) + ", downtime " + to_string(report.downtime) : outcome;
+      const std::string ago = to_string(std::chrono::floor<std::chrono::seconds>(between(m.ended_at, s_.cluster.time)));
+      const std::string line = printable(m.guest) + "  " + printable(m.from) + " → " + printable(m.to) + "  " + how +
                                ", " + ago + " ago" + (reason.empty() || !short_of_reasons ? "" : ": " + reason);
       lines.push_back("  " + reports::paint(style_, completed ? Ink::good : Ink::bad, completed ? "✓ " : "↺ ") +
                       reports::cut(line, style_.width - 4));
@@ -284,9 +264,9 @@ class ClusterView {
 
   Lines paths() const {
     Lines lines;
-    for (const OrderedJson& path : part_of(s_, "paths"))
+    for (const node::ClusterPath& path : s_.paths)
       lines.push_back("  " +
-                      reports::cut(text_of(path, "from") + " → " + text_of(path, "to") + "  " + text_of(path, "text"),
+                      reports::cut(printable(path.from) + " → " + printable(path.to) + "  " + printable(path.text),
                                    style_.width - 2));
     if (lines.empty()) return lines;
     lines = shortened(std::move(lines), paths_max, "path");
@@ -294,51 +274,46 @@ class ClusterView {
     return lines;
   }
 
-  const OrderedJson& s_;
+  const State& s_;
   const Style& style_;
-  std::map<std::string, std::vector<const OrderedJson*>> guests_;  // by host
-  std::set<std::string> silent_;                                   // hosts
+  std::map<std::string, std::vector<const ClusterGuest*>> guests_;  // by host
+  std::set<std::string> silent_;                                    // hosts
   std::size_t guest_width_ = 8, host_width_ = 4;
   Lines lines_;
 };
 
 }  // namespace
 
-std::string render_cluster(const OrderedJson& state, const Style& style, std::size_t rows) {
+std::string render_cluster(const State& state, const Style& style, std::size_t rows) {
   return ClusterView(state, style).render(rows);
 }
 
-std::string render_guests(const OrderedJson& state, const Style& style) { return ClusterView(state, style).guests(); }
+std::string render_guests(const State& state, const Style& style) { return ClusterView(state, style).guests(); }
 
-OrderedJson only_guest(OrderedJson state, const std::string& guest) {
-  const auto keep = [&](const char* list, const char* name) {
-    OrderedJson kept = OrderedJson::array();
-    for (const OrderedJson& one : part_of(state, list))
-      if (text_of(one, name) == guest || text_of(one, "uuid") == guest) kept.push_back(one);
-    state[list] = std::move(kept);
-  };
-  keep("guests", "name");
-  keep("migrations", "guest");
-  if (state.contains("replications")) keep("replications", "guest");
+State only_guest(State state, const std::string& guest) {
+  std::erase_if(state.guests, [&](const ClusterGuest& one) { return one.name != guest && one.uuid != guest; });
+  const auto is_other = [&](const auto& one) { return one.guest != guest && one.uuid != guest; };
+  std::erase_if(state.migrations, is_other);
+  std::erase_if(state.replications, is_other);
   return state;
 }
 
-OrderedJson with_waiting(OrderedJson state, const OrderedJson& registry) {
-  OrderedJson guests = part_of(state, "guests");
-  for (const OrderedJson& one : part_of(registry, "waiting")) {
-    const auto is_it = [&](const OrderedJson& guest) { return text_of(guest, "uuid") == text_of(one, "uuid"); };
-    const auto known = std::ranges::find_if(guests, is_it);
-    OrderedJson& guest = known == guests.end() ? guests.emplace_back(one) : *known;
-    guest.update({{"host", ""}, {"state", "off"}, {"note", "down: " + text_of(one, "text")}, {"protected", true}});
+State with_waiting(State state, const api::v1::Registry& registry) {
+  for (const api::v1::WaitingGuest& one : registry.waiting) {
+    const auto known = std::ranges::find(state.guests, one.uuid, &ClusterGuest::uuid);
+    ClusterGuest& guest =
+        known == state.guests.end() ? state.guests.emplace_back(ClusterGuest{one.uuid, one.name, ""}) : *known;
+    guest.host.clear();
+    guest.state = node::Running::off;
+    guest.note = "down: " + one.text;
+    guest.restarts = true;
   }
-  state["guests"] = std::move(guests);
   return state;
 }
 
-bool has_others(const OrderedJson& state) {
-  const std::string own = text_of(part_of(state, "cluster"), "answered_by");
-  return std::ranges::any_of(part_of(state, "hosts"), [&](const OrderedJson& host) {
-    return text_of(host, "name") != own && text_of(host, "state") != "unknown";
+bool has_others(const State& state) {
+  return std::ranges::any_of(state.hosts, [&](const Host& host) {
+    return host.name != state.cluster.answered_by && host.state != Presence::unknown;
   });
 }
 

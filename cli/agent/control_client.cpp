@@ -11,8 +11,6 @@
 #include <cerrno>
 #include <cstring>
 
-#include "engine/node/control/control_request.hpp"
-
 namespace dwcp::cli {
 namespace {
 
@@ -37,16 +35,15 @@ sigset_t interrupting() {
 
 }  // namespace
 
-Failure failure_of(const OrderedJson& error) {
-  const int code = error.value("code", 0);
-  const std::string detail = error.value("detail", std::string("the agent refused"));
+Failure failure_of(unsigned code, const std::string& kind, const std::string& detail) {
+  const std::string text = detail.empty() ? "the agent refused" : detail;
   switch (static_cast<Errc>(code)) {
 #define DWCP_ERROR(name, number, text) case Errc::name:
 #include "engine/base/error_table.def"
 #undef DWCP_ERROR
-    return {static_cast<Errc>(code), detail};
+    return {code_of(static_cast<int>(code), kind), text};
   }
-  return {Errc::refused, detail};
+  return {Errc::refused, text};
 }
 
 Interrupts::Interrupts() {
@@ -69,79 +66,81 @@ Interrupts::~Interrupts() {
   ::sigprocmask(SIG_UNBLOCK, &set, nullptr);
 }
 
-int open_control_socket(const std::filesystem::path& path) {
+bool Interrupts::sleep(Duration time) {
+  pollfd waiting{descriptor_, POLLIN, 0};
+  const auto milliseconds = std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
+  ::poll(&waiting, 1, static_cast<int>(milliseconds));
+  return !take();
+}
+
+AgentConnection::AgentConnection(const std::filesystem::path& path)
+    : socket_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+  if (socket_.get() < 0) no_agent(path, errno);
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   const std::string text = path.string();
   if (text.empty() || text.size() >= sizeof address.sun_path) no_agent(path, ENAMETOOLONG);
   std::memcpy(address.sun_path, text.c_str(), text.size() + 1);
-  const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (descriptor < 0) no_agent(path, errno);
-  if (::connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return descriptor;
-  const int error = errno;
-  ::close(descriptor);
-  no_agent(path, error);
+  if (::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) no_agent(path, errno);
 }
 
-ControlClient::ControlClient(const std::filesystem::path& path) : descriptor_(open_control_socket(path)) {}
-
-ControlClient::~ControlClient() { ::close(descriptor_); }
-
-void ControlClient::send(const std::string& line) {
-  for (std::size_t done = 0; done < line.size();) {
-    const ssize_t n = ::send(descriptor_, line.data() + done, line.size() - done, MSG_NOSIGNAL);
+void AgentConnection::send(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t n = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) throw_gone();
-    done += static_cast<std::size_t>(n);
+    bytes.remove_prefix(static_cast<std::size_t>(n));
   }
 }
 
-OrderedJson ControlClient::receive() {
+std::string AgentConnection::receive(Interrupts& interrupts) {
   std::array<char, 16 * 1024> buffer{};
   for (;;) {
-    if (auto line = lines_.next()) return OrderedJson::parse(*line);
-    std::array<pollfd, 2> waiting{{{descriptor_, POLLIN, 0}, {interrupts_.descriptor(), POLLIN, 0}}};
+    std::array<pollfd, 2> waiting{{{socket_.get(), POLLIN, 0}, {interrupts.descriptor(), POLLIN, 0}}};
     if (::poll(waiting.data(), waiting.size(), -1) < 0) continue;
-    if (interrupts_.take()) throw Error(Errc::cancelled, "interrupted");
-    const ssize_t n = ::recv(descriptor_, buffer.data(), buffer.size(), 0);
+    if (interrupts.take()) throw Error(Errc::cancelled, "interrupted");
+    const ssize_t n = ::recv(socket_.get(), buffer.data(), buffer.size(), 0);
     if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) throw_gone();
-    if (!lines_.feed({buffer.data(), static_cast<std::size_t>(n)}))
+    if (n < 0) throw_gone();
+    return {buffer.data(), static_cast<std::size_t>(n)};
+  }
+}
+
+ControlReply ControlClient::receive() {
+  for (;;) {
+    if (auto line = lines_.next()) {
+      if (auto reply = fields::try_decode<ControlReply>(*line)) return std::move(*reply);
+      throw Error(Errc::protocol_error, "invalid response from the agent: it is not a JSON object");
+    }
+    const std::string part = connection_.receive(interrupts_);
+    if (part.empty()) throw_gone();
+    if (!lines_.feed(part))
       throw Error(Errc::protocol_error, "the agent's response is longer than " + to_string(Bytes(answer_size_max)));
   }
 }
 
-OrderedJson ControlClient::ask(OrderedJson request) {
-  request["dwcp"] = node::control_version;
-  request["id"] = ++last_id_;
-  send(request.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n");
-  try {
-    // News of what is followed may come in between; the next one tells the same and more.
-    for (;;) {
-      OrderedJson reply = receive();
-      if (reply.contains("event")) continue;
-      if (reply.value("ok", false)) return reply;
-      throw Error(failure_of(reply.value("error", OrderedJson::object())));
-    }
-  } catch (const OrderedJson::exception& error) {
-    throw Error(Errc::protocol_error, std::string("invalid response from the agent: ") + error.what());
+ControlReply ControlClient::ask(ControlCall call) {
+  call.id = ++last_id_;
+  connection_.send(fields::encode(call) + "\n");
+  // News of what is followed may come in between; the next one tells the same and more.
+  for (;;) {
+    ControlReply reply = receive();
+    if (!reply.event.empty()) continue;
+    if (reply.ok) return reply;
+    const node::messages::ControlError error = reply.error.value_or(node::messages::ControlError());
+    throw Error(failure_of(error.code, error.kind, error.detail));
   }
 }
 
-OrderedJson ControlClient::next_event() {
-  try {
-    for (;;)
-      if (OrderedJson event = receive(); event.contains("event")) return event;
-  } catch (const OrderedJson::exception& error) {
-    throw Error(Errc::protocol_error, std::string("invalid event from the agent: ") + error.what());
-  }
+ControlReply ControlClient::ask(const std::string& verb, const std::string& vm) {
+  ControlCall call{.verb = verb};
+  call.order.vm = VmId(vm);
+  return ask(std::move(call));
 }
 
-bool ControlClient::sleep(Duration time) {
-  pollfd waiting{interrupts_.descriptor(), POLLIN, 0};
-  const auto milliseconds = std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
-  ::poll(&waiting, 1, static_cast<int>(milliseconds));
-  return !interrupts_.take();
+ControlReply ControlClient::next_event() {
+  for (;;)
+    if (ControlReply reply = receive(); !reply.event.empty()) return reply;
 }
 
 }  // namespace dwcp::cli

@@ -16,10 +16,10 @@
 
 #include "cli/agent/claim.hpp"
 #include "cli/agent/http_local.hpp"
-#include "engine/node/control/control_reply.hpp"
-#include "engine/node/control/control_request.hpp"
 #include "engine/node/control/control_session.hpp"
 #include "engine/node/control/line_splitter.hpp"
+#include "engine/node/messages/control_reply.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::cli {

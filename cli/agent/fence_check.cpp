@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "cli/transfer/host.hpp"
+#include "engine/platform/native/child_process.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -14,12 +15,9 @@ namespace {
 constexpr const char* sandbox_variable = "DWCPCHECK_SANDBOXED";
 
 std::string installed_unit() {
-  // NOLINTNEXTLINE(cert-env33-c): the command is a constant
-  const std::unique_ptr<FILE, int (*)(FILE*)> pipe(::popen("systemctl cat dwcp-agent.service 2>/dev/null", "r"),
-                                                   ::pclose);
-  std::string text;
-  for (int c = 0; pipe && (c = std::fgetc(pipe.get())) != EOF;) text += static_cast<char>(c);
-  return text;
+  using platform::native::Launch;
+  const Launch launch{{"systemctl", "cat", "dwcp-agent.service"}, {{STDERR_FILENO, Launch::null_device}}};
+  return platform::native::run_program(launch, STDOUT_FILENO).output;
 }
 
 }  // namespace
@@ -43,11 +41,9 @@ std::vector<std::string> sandbox_properties(const std::string& unit) {
 }
 
 void replace_process(std::vector<std::string> command) {
-  std::vector<char*> arguments(command.size() + 1);
-  std::ranges::transform(command, arguments.begin(), [](std::string& word) { return word.data(); });
   std::cout.flush();
-  ::execvp(arguments.front(), arguments.data());
-  throw Error(Errc::not_found, "'" + command.front() + "' cannot be run: " + std::strerror(errno));
+  const std::string program = command.front();
+  platform::native::exec_program(program, std::move(command));
 }
 
 void reenter_in_sandbox(const std::filesystem::path& config) {

@@ -5,17 +5,36 @@
 #include <iostream>
 
 #include "cli/agent/view.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/base/printable.hpp"
 #include "reports/terminal.hpp"
 
 namespace dwcp::cli {
 namespace {
 
-constexpr int result_schema = 1;  // of the object that --json prints
+constexpr unsigned result_schema = 1;  // of the object that --json prints
 
-void print_object(const OrderedJson& report) {
-  OrderedJson object{{"schema", result_schema}};
-  object.update(report);
-  std::cout << object.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
+void print_result(const std::string& report) { JsonObject().set("schema", result_schema).merge(report).print(); }
+
+// The last state of a host that is gone stays for ever.
+void require_answer(ApiClient& client, const std::string& host) {
+  constexpr Duration silence_max = std::chrono::seconds(10);
+  const v1::Host known = client.ask(v1::get_host(host));
+  if (known.state == node::Presence::alive || !known.known_ago || *known.known_ago < silence_max) return;
+  throw Error(Errc::unreachable, "the agent of " + printable(host) +
+                                     ", which migrates the guest, does not answer. The guest keeps running; the "
+                                     "migration is resolved when the agent is back");
+}
+
+Migration poll_migration(ApiClient& client, const Migration& migration, Duration delay) {
+  try {
+    if (client.sleep(delay)) return client.ask(v1::get_migration(migration.id));
+  } catch (const Error& error) {
+    if (error.code() != Errc::cancelled) throw;
+  }
+  const std::string vm = printable(migration.guest);
+  throw Error(Errc::cancelled, "the migration of " + vm + " continues; dwcp status " + vm +
+                                   " --watch follows it, dwcp cancel " + vm + " cancels it");
 }
 
 ExitCode exit_code_for(const std::string& outcome) {
@@ -25,10 +44,10 @@ ExitCode exit_code_for(const std::string& outcome) {
 
 }  // namespace
 
-ExitCode tell_end(const OrderedJson& report, const FollowOptions& options) {
+ExitCode tell_end(const std::string& report, const FollowOptions& options) {
   const reports::MigrationResult result = migration_result(report);
   if (options.json)
-    print_object(report);
+    print_result(report.empty() ? "{}" : report);
   else
     std::cout << reports::render_migration(result, reports::style_of(STDOUT_FILENO)) << std::flush;
   if (result.outcome != "completed" && !options.json && !result.reason.empty())
@@ -36,21 +55,72 @@ ExitCode tell_end(const OrderedJson& report, const FollowOptions& options) {
   return exit_code_for(result.outcome);
 }
 
-ExitCode follow_to_the_end(ControlClient& client, OrderedJson job, const FollowOptions& options) {
+Migration watch_migration(ApiClient& client, Migration migration, const Watch& watch) {
+  constexpr unsigned quick_polls = 100, polls_without_news = 10;
+  MigrationProgress progress(watch.quiet);
+  std::string warned;
+  for (unsigned polls = 0, unchanged = 0; migration.state != node::JobState::ended; ++polls) {
+    const ControlJob job = job_of(migration);
+    const bool is_staged = job.progress && job.progress->staging;
+    if (const std::string warning = is_staged ? job.progress->staging->warning : "";
+        !warning.empty() && warning != std::exchange(warned, warning)) {
+      progress.clear();
+      std::cerr << "dwcp: " << printable(warning) << '\n';
+    }
+    if (watch.is_enough && watch.is_enough(job)) break;
+    if (job.progress) progress.show(job);
+    Migration now =
+        poll_migration(client, migration, polls < quick_polls ? watch.first_interval : Watch().first_interval);
+    unchanged = now.json == migration.json ? unchanged + 1 : 0;
+    if (unchanged > 0 && unchanged % polls_without_news == 0) require_answer(client, migration.from);
+    migration = std::move(now);
+  }
+  return migration;
+}
+
+ExitCode follow_remote(const std::string& socket, const Migration& migration, const FollowOptions& options) {
+  const bool quiet = options.quiet || options.json;
+  if (!quiet)
+    std::cerr << printable(migration.guest) << " runs on " << printable(migration.from) << ", which migrates it\n";
+  ApiClient client(socket);
+  return tell_end(report_of(watch_migration(client, migration, {.quiet = quiet})), options);
+}
+
+std::string report_of(const node::ClusterMigration& migration) {
+  if (!migration.report.empty()) return migration.report;
+  JsonObject report;
+  report.set("vm", migration.guest).set("from", migration.from).set("to", migration.to);
+  return report.set("outcome", migration.outcome).set("reason", migration.reason).text();
+}
+
+std::optional<std::string> other_host_of(ControlClient& agent, const std::string& socket, const std::string& vm,
+                                         const Error& refusal) {
+  try {
+    const Answer<ControlStatus> status(agent.ask("status", "").status);
+    if (std::ranges::count(status.guests, vm, &ControlStatus::Guest::vm) > 0) return std::nullopt;
+    std::string host = ApiClient(socket).ask(v1::get_guest(vm)).host;
+    if (!host.empty() && host != status.node) return host;
+  } catch (const Error& error) {
+    const bool is_unknown = error.code() == Errc::not_found && refusal.code() == Errc::not_found;
+    if (is_unknown || error.code() == Errc::ownership_conflict) throw;
+  }
+  return std::nullopt;
+}
+
+ExitCode follow_to_the_end(ControlClient& client, const ControlJob& job, const FollowOptions& options) {
   MigrationProgress progress(options.quiet || options.json);
-  const std::string vm = job.value("vm", std::string());
-  const auto id = job.value("id", OrderedJson());
+  const std::string& vm = job.vm;
   try {
     progress.show(job);
     for (;;) {
-      OrderedJson event = client.next_event();
-      const OrderedJson told = event.value("job", OrderedJson::object());
-      if (told.value("id", OrderedJson()) != id) continue;
-      if (event.value("event", std::string()) == "ended") {
+      const ControlReply event = client.next_event();
+      const auto told = fields::try_decode<ControlJob>(event.job);
+      if (!told || told->id != job.id) continue;
+      if (event.event == "ended") {
         progress.clear();
-        return tell_end(told.value("report", OrderedJson::object()), options);
+        return tell_end(told->report, options);
       }
-      progress.show(told);
+      progress.show(*told);
     }
   } catch (const Error& error) {
     progress.clear();
@@ -69,7 +139,9 @@ ExitCode follow_to_the_end(ControlClient& client, OrderedJson job, const FollowO
 }
 
 void print_refusal(const std::string& vm, const std::string& to, const Failure& failure) {
-  print_object({{"vm", vm}, {"to", to}, {"outcome", "failed"}, {"reason", failure.message()}});
+  JsonObject report;
+  report.set("vm", vm).set("to", to).set("outcome", std::string("failed")).set("reason", failure.message());
+  print_result(report.text());
 }
 
 }  // namespace dwcp::cli

@@ -1,13 +1,11 @@
-// What a person sees of a migration's forecast. From the API's JSON, of which unknown fields are passed over.
+// What a person sees of a migration's forecast.
 #pragma once
 
-#include <nlohmann/json.hpp>
-#include <string>
-
+#include "engine/api/messages/migrations.hpp"
 #include "reports/text.hpp"
 
 namespace dwcp::cli {
 
-std::string render_forecast(const nlohmann::ordered_json& forecast, const reports::Style& style);
+std::string render_forecast(const api::v1::Forecast& forecast, const reports::Style& style);
 
 }  // namespace dwcp::cli

@@ -3,12 +3,12 @@
 #pragma once
 
 #include "cli/agent/api_client.hpp"
+#include "cli/agent/plan_scenario.hpp"
 #include "cli/exit_codes.hpp"
 
 namespace dwcp::cli {
 
 struct PlanOrder {
-  OrderedJson wanted = {};  // as POST /v1/plans takes it
   std::string socket = default_control_socket;
   bool dry_run = false, detach = false, json = false;
   std::string within = {}, by = {};  // as people type them; empty: it takes as long as it takes
@@ -18,13 +18,14 @@ struct PlanOrder {
 };
 
 // Passed when all that were to go have arrived; of a dry run, when it is not known that they would be late.
-ExitCode carry_out(const PlanOrder& order);
+ExitCode carry_out(const PlanOrder& order, v1::PlanOrder wanted);
 // Prints the news of a running plan until it has ended, or with `until_staged` until it awaits its switchover.
-ExitCode follow_plan(ApiClient& client, OrderedJson plan, bool json, bool until_staged);
+ExitCode follow_plan(ApiClient& client, Answer<node::Plan> plan, bool json, bool until_staged);
 
 // Throws Error(already_exists) if `order.keep` names an existing file.
 void require_new_scenario_file(const PlanOrder& order);
-// Saves the scenario. With `order.simulate`, `dwcp run` then replaces this process.
-void keep_and_simulate(ApiClient& client, const PlanOrder& order, const OrderedJson& plan, double within_s);
+// Completes `live`, which has the plan, and saves its scenario.
+// With `order.simulate`, `dwcp run` then replaces this process.
+void keep_and_simulate(ApiClient& client, const PlanOrder& order, LiveCluster live);
 
 }  // namespace dwcp::cli

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <sstream>
 #include <vector>
 
 #include "engine/base/units.hpp"
@@ -12,6 +14,8 @@
 namespace dwcp::cli {
 namespace {
 
+using api::v1::Forecast;
+using node::ClusterGuest;
 using LiveJson = nlohmann::ordered_json;
 
 constexpr double assumed_rate_bps = 1e9, assumed_rtt_s = 0.0005;
@@ -26,18 +30,6 @@ constexpr double lasts_s = 24 * 3600;  // at most
 // JSON's texts are YAML's as well.
 std::string quoted_text(const std::string& text) {
   return LiveJson(text).dump(-1, ' ', true, LiveJson::error_handler_t::replace);
-}
-std::string text_at(const LiveJson& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
-}
-std::uint64_t whole_at(const LiveJson& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && found->is_number_integer() && *found >= 0 ? found->get<std::uint64_t>() : 0;
-}
-double number_at(const LiveJson& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && found->is_number() ? found->get<double>() : 0;
 }
 std::string bytes_text(std::uint64_t bytes) {
   constexpr std::uint64_t mebi = 1 << 20;
@@ -67,19 +59,20 @@ struct LastMove {
 };
 
 // None: it sent no pages that were encoded.
-std::optional<LastMove> seen_in(const LiveJson& migration, std::uint64_t memory) {
-  const auto report = migration.find("report");
-  if (report == migration.end() || !report->is_object() || !report->contains("classes")) return {};
-  double zero = 0, all = 0, made = 0;
-  for (const auto& [name, bytes] : report->at("classes").items()) {
-    if (name != "zero" && name != "raw" && name != "lz4" && name != "zstd") continue;
-    if (name == "zero") zero = number_at(bytes, "bytes_in");
-    all += number_at(bytes, "bytes_in");
-    made += number_at(bytes, "bytes_out");
+std::optional<LastMove> seen_in(const node::ClusterMigration& migration, std::uint64_t memory) {
+  using hde::PageClass;
+  const auto report = fields::try_decode<api::v1::Report>(migration.report);
+  if (!report) return {};
+  const hde::ClassStats& pages = report->classes.pages;
+  double all = 0, made = 0;
+  for (const PageClass encoded : {PageClass::zero, PageClass::raw, PageClass::lz4, PageClass::zstd}) {
+    all += static_cast<double>(pages[encoded].in.value);
+    made += static_cast<double>(pages[encoded].out.value);
   }
   if (all <= 0) return {};
-  LastMove move{text_at(migration, "guest"), text_at(migration, "ended_at"), {zero / all, made / all}};
-  const std::uint64_t read = whole_at(*report, "bytes_guest"), rounds = whole_at(*report, "rounds");
+  const auto zero = static_cast<double>(pages[PageClass::zero].in.value);
+  LastMove move{migration.guest, migration.ended_at, {zero / all, made / all}};
+  const std::uint64_t read = report->bytes_guest.value, rounds = report->rounds;
   move.again =
       (read - std::min(read, memory)) / std::max<std::uint64_t>(1, rounds - std::min<std::uint64_t>(rounds, 1));
   return move;
@@ -98,23 +91,41 @@ std::string content_text(const Holds& holds) {
          ", low_entropy: " + share_text(share(1) - text - random) + ", random: " + share_text(random) + "}";
 }
 
+// A rollout as a scenario's event. Virtual time has no relation to the window, so that is left out.
+LiveJson rollout_event(const api::v1::RolloutRequest& request) {
+  LiveJson event{{"release", {{"reboot", "2min"}, {"speed", "100%"}, {"breaks", "nothing"}}}};
+  std::string stages = request.stages.value_or("");
+  std::ranges::replace_if(
+      stages, [](char letter) { return letter < '0' || letter > '9'; }, ' ');
+  std::istringstream numbers(stages);
+  for (unsigned percentage = 0; numbers >> percentage;) event["stages"].push_back(percentage);
+  if (!request.hosts.empty()) event["hosts"] = request.hosts;
+  if (request.max_slowdown_percent) event["max_slowdown_percent"] = *request.max_slowdown_percent;
+  if (request.allow_degraded) event["allow_degraded"] = true;
+  if (request.at_once) event["hosts_at_once"] = *request.at_once;
+  if (!request.trial_guest.empty()) event["trial_vm"] = request.trial_guest;
+  if (request.soak) event["soak"] = std::to_string(to_seconds(*request.soak)) + "s";
+  event["rollback"] = !request.rollback_hook.empty();
+  return event;
+}
+
 class ScenarioText {
  public:
   explicit ScenarioText(const LiveCluster& live) : live_(live) {
-    for (const LiveJson& host : live.state.at("hosts")) {
-      const std::string name = text_at(host, "name");
-      hosts_[name] = &host;
+    for (const api::v1::Host& host : live.state.hosts) {
+      const std::string name = host.name;
+      hosts_[name] = &host.figures;
       guests_on_[name] = 0;
     }
-    for (const LiveJson& guest : live.state.at("guests")) {
-      if (text_at(guest, "state") == "off" || !hosts_.contains(text_at(guest, "host"))) continue;
+    for (const ClusterGuest& guest : live.state.guests) {
+      if (guest.state == node::Running::off || !hosts_.contains(guest.host)) continue;
       guests_.push_back(&guest);
-      sizes_[text_at(guest, "uuid")] = memory_of(guest);
-      guests_on_[text_at(guest, "host")] += memory_of(guest);
-      ++named_[text_at(guest, "name")];
+      sizes_[guest.uuid] = memory_of(guest);
+      guests_on_[guest.host] += memory_of(guest);
+      ++named_[guest.name];
     }
-    for (const LiveJson& migration : live.state.value("migrations", LiveJson::array())) {
-      const auto size = sizes_.find(text_at(migration, "uuid"));
+    for (const node::ClusterMigration& migration : live.state.migrations) {
+      const auto size = sizes_.find(migration.uuid);
       const auto shown = size == sizes_.end() ? std::nullopt : seen_in(migration, size->second);
       if (!shown) continue;
       for (LastMove* last : {&last_moves_[size->first], &last_of_kind_[node::kind_of(shown->guest)]})
@@ -123,10 +134,10 @@ class ScenarioText {
   }
 
   std::string render() {
-    const std::string subject = text_at(live_.plan, "subject"), kind = text_at(live_.plan, "kind");
+    const std::string subject = live_.plan.subject, kind = live_.rollout ? "rollout" : fields::word(live_.plan.kind);
     line("# " + LiveJson(kind + " " + subject).dump(-1, ' ', true, LiveJson::error_handler_t::replace) +
-         " as it was planned at " + text_at(live_.plan, "asked_at") + ". Simulate it with dwcp run.");
-    if (const std::string forecast = text_at(live_.plan, "forecast"); !forecast.empty())
+         " as it was planned at " + live_.plan.asked_at + ". Simulate it with dwcp run.");
+    if (const std::string forecast = live_.plan.forecast; !forecast.empty())
       line("# Forecast: " + quoted_text(forecast));
     std::string name = kind;
     std::erase_if(name, [](char c) { return c < 'a' || c > 'z'; });
@@ -143,14 +154,14 @@ class ScenarioText {
 
  private:
   void line(const std::string& words) { text_ += words + "\n"; }
-  static std::uint64_t memory_of(const LiveJson& guest) {
-    return std::max(guest_page, (whole_at(guest, "memory_bytes") + guest_page - 1) / guest_page * guest_page);
+  static std::uint64_t memory_of(const ClusterGuest& guest) {
+    return std::max(guest_page, (guest.memory.value + guest_page - 1) / guest_page * guest_page);
   }
 
   // Several hosts may have guests of one name.
-  std::string key_of(const LiveJson& guest) const {
-    const std::string name = text_at(guest, "name");
-    return named_.at(name) == 1 ? name : name + "@" + text_at(guest, "host");
+  std::string key_of(const ClusterGuest& guest) const {
+    const std::string name = guest.name;
+    return named_.at(name) == 1 ? name : name + "@" + guest.host;
   }
 
   std::uint64_t total_memory() const {
@@ -161,23 +172,23 @@ class ScenarioText {
 
   void write_rules() {
     std::string rules;
-    for (const LiveJson& rule : live_.rules) rules += (rules.empty() ? "" : ", ") + quoted_text(text_at(rule, "rule"));
-    if (!rules.empty() || live_.plan.contains("rollout")) line("cluster: {rules: [" + rules + "]}");
+    for (const api::v1::Rule& rule : live_.rules) rules += (rules.empty() ? "" : ", ") + quoted_text(rule.rule);
+    if (!rules.empty() || live_.rollout) line("cluster: {rules: [" + rules + "]}");
   }
 
   // Each site has a switch, to which its hosts' lines go.
   std::string switch_of(const std::string& host) const {
-    const std::string site = text_at(*hosts_.at(host), "site");
+    const std::string site = hosts_.at(host)->place.site;
     return site.empty() ? "network" : "network of " + site;
   }
 
   struct Line {
     double rate_bps = 0, rtt_s = 0, loss = 0;
-    void learn(const LiveJson& path) {
-      const double rtt = number_at(path, "rtt_s");
-      rate_bps = std::max(rate_bps, number_at(path, "rate_bps"));
+    void learn(const node::ClusterPath& path) {
+      const double rtt = to_seconds(path.rtt);
+      rate_bps = std::max(rate_bps, static_cast<double>(path.rate.value));
       if (rtt > 0) rtt_s = rtt_s > 0 ? std::min(rtt_s, rtt) : rtt;
-      if (const double lost = number_at(path, "loss"); lost <= lines_lose_most) loss = std::max(loss, lost);
+      if (const double lost = path.loss; lost <= lines_lose_most) loss = std::max(loss, lost);
     }
   };
 
@@ -194,7 +205,7 @@ class ScenarioText {
   void write_topology() {
     std::set<std::string> sites, switches;
     for (const auto& [name, host] : hosts_) {
-      if (const std::string site = text_at(*host, "site"); !site.empty()) sites.insert(site);
+      if (const std::string site = host->place.site; !site.empty()) sites.insert(site);
       switches.insert(switch_of(name));
     }
     const auto list = [](const std::set<std::string>& names) {
@@ -206,27 +217,27 @@ class ScenarioText {
     if (!sites.empty()) line("  sites: " + list(sites));
     line("  hosts:");
     std::string hypervisor;
-    for (const std::string part : {"setup", "switchover"})
-      if (const double takes = hypervisors_take((part + "_s").c_str()); takes > 0)
-        hypervisor += ", " + part + ": " + time_text(takes);
+    for (const auto& [part, member] : {std::pair("setup", &Forecast::setup), {"switchover", &Forecast::switchover}})
+      if (const double takes = hypervisors_take(member); takes > 0)
+        hypervisor += std::string(", ") + part + ": " + time_text(takes);
     for (const auto& [name, host] : hosts_) {
-      std::string words = "    " + quoted_text(name) + ": {memory: " +
-                          bytes_text(std::max(guest_page, whole_at(*host, "memory_free_bytes") + guests_on_.at(name)));
-      if (const auto cores = whole_at(*host, "processors"); cores > 0)
-        words += ", cores: " + std::to_string(std::min<std::uint64_t>(cores, 1024));
-      for (const char* place : {"site", "rack"})
-        if (const std::string its = text_at(*host, place); !its.empty())
-          words += std::string(", ") + place + ": " + quoted_text(its);
-      if (const auto has = host->find("has"); has != host->end() && has->is_array() && !has->empty())
-        words += ", has: " + has->dump(-1, ' ', true, LiveJson::error_handler_t::replace);
+      const node::HostPlace& place = host->place;
+      std::string words =
+          "    " + quoted_text(name) + ": {memory: " +
+          bytes_text(std::max(guest_page, host->memory_free.value_or(Bytes(0)).value + guests_on_.at(name)));
+      if (host->processors > 0U) words += ", cores: " + std::to_string(std::min(*host->processors, 1024U));
+      if (!place.site.empty()) words += ", site: " + quoted_text(place.site);
+      if (!place.rack.empty()) words += ", rack: " + quoted_text(place.rack);
+      if (!place.has.empty())
+        words += ", has: " + LiveJson(place.has).dump(-1, ' ', true, LiveJson::error_handler_t::replace);
       line(words + hypervisor + "}");
     }
     line("  switches: " + list(switches));
     line("  links:");
     std::map<std::string, Line> ports;
     std::map<std::pair<std::string, std::string>, Line> between;
-    for (const LiveJson& path : live_.state.at("paths")) {
-      const std::string from = text_at(path, "from"), to = text_at(path, "to");
+    for (const node::ClusterPath& path : live_.state.paths) {
+      const std::string from = path.from, to = path.to;
       if (!hosts_.contains(from) || !hosts_.contains(to)) continue;
       const std::string a = switch_of(from), b = switch_of(to);
       if (a != b) {
@@ -244,21 +255,21 @@ class ScenarioText {
 
   void write_guests() {
     line("\nvms:");
-    for (const LiveJson* guest : guests_) {
-      const std::string uuid = text_at(*guest, "uuid");
-      std::string words = "  " + quoted_text(key_of(*guest)) + ": {host: " + quoted_text(text_at(*guest, "host")) +
+    for (const ClusterGuest* guest : guests_) {
+      const std::string uuid = guest->uuid;
+      std::string words = "  " + quoted_text(key_of(*guest)) + ": {host: " + quoted_text(guest->host) +
                           ", memory: " + bytes_text(memory_of(*guest)) +
-                          ", vcpus: " + std::to_string(std::clamp<std::uint64_t>(whole_at(*guest, "vcpus"), 1, 1024));
-      if (key_of(*guest) != text_at(*guest, "name")) words += ", name: " + quoted_text(text_at(*guest, "name"));
+                          ", vcpus: " + std::to_string(std::clamp<std::uint64_t>(guest->vcpus, 1, 1024));
+      if (key_of(*guest) != guest->name) words += ", name: " + quoted_text(guest->name);
       const LastMove* const last = last_move_of(*guest);
-      const LiveJson& forecast = forecast_of(uuid);
-      const bool is_foretold = number_at(forecast, "memory_shrinks_to") > 0;
+      const Forecast& forecast = forecast_of(uuid);
+      const bool is_foretold = forecast.memory_shrinks_to.value_or(0) > 0;
       if (is_foretold)
-        words += ", content: " +
-                 content_text({number_at(forecast, "memory_blank"), number_at(forecast, "memory_shrinks_to")});
+        words +=
+            ", content: " + content_text({forecast.memory_blank.value_or(0), forecast.memory_shrinks_to.value_or(0)});
       else if (last)
         words += ", content: " + content_text(last->holds);
-      if (const double writes = number_at(forecast, "writes_bps"); writes >= 1) {
+      if (const auto writes = static_cast<double>(forecast.writes.value_or(BitRate(0)).value); writes >= 1) {
         // Where no move has shown it, that may be anywhere.
         const std::uint64_t again = last ? last->again / guest_page * guest_page : 0;
         words += ", dirty: {pattern: constant, rate: " + rate_text(writes) +
@@ -267,58 +278,58 @@ class ScenarioText {
       }
       std::string assumed;
       if (!is_foretold && !last) assumed = "  # no similar guest has migrated yet: the content is assumed";
-      if (!forecast.value("writes_bps", LiveJson()).is_number()) assumed = "  # the dirty rate was not measured";
+      if (!forecast.writes) assumed = "  # the dirty rate was not measured";
       line(words + "}" + (goes(uuid) ? assumed : ""));
     }
   }
 
   // An empty one where there is none.
-  const LiveJson& forecast_of(const std::string& uuid) const {
-    static const LiveJson none = LiveJson::object();
+  const Forecast& forecast_of(const std::string& uuid) const {
+    static const Forecast none;
     const auto found = live_.forecasts.find(uuid);
-    return found == live_.forecasts.end() || !found->second.is_object() ? none : found->second;
+    return found == live_.forecasts.end() ? none : found->second;
   }
   // Hosts of one cluster are alike in that, as a rule: the middle one of all that are known. 0: none is.
-  double hypervisors_take(const char* key) const {
+  double hypervisors_take(Duration Forecast::*member) const {
     std::vector<double> all;
-    for (const auto& [uuid, forecast] : live_.forecasts) all.push_back(number_at(forecast, key));
+    for (const auto& [uuid, forecast] : live_.forecasts) all.push_back(to_seconds(forecast.*member));
     std::ranges::sort(all);
     return all.empty() ? 0 : all[all.size() / 2];
   }
   // Its own, or that of a guest named alike.
-  const LastMove* last_move_of(const LiveJson& guest) const {
-    if (const auto own = last_moves_.find(text_at(guest, "uuid")); own != last_moves_.end()) return &own->second;
-    const auto other = last_of_kind_.find(node::kind_of(text_at(guest, "name")));
+  const LastMove* last_move_of(const ClusterGuest& guest) const {
+    if (const auto own = last_moves_.find(guest.uuid); own != last_moves_.end()) return &own->second;
+    const auto other = last_of_kind_.find(node::kind_of(guest.name));
     return other == last_of_kind_.end() || other->first.empty() ? nullptr : &other->second;
   }
   bool goes(const std::string& uuid) const {
-    return std::ranges::any_of(live_.plan.at("moves"),
-                               [&](const LiveJson& move) { return text_at(move, "uuid") == uuid; });
+    return std::ranges::any_of(live_.plan.moves, [&](const node::PlannedMove& move) { return move.uuid == uuid; });
   }
 
   void write_plan() {
     std::map<std::string, std::string> keys;
-    for (const LiveJson* guest : guests_) keys[text_at(*guest, "uuid")] = key_of(*guest);
+    for (const ClusterGuest* guest : guests_) keys[guest->uuid] = key_of(*guest);
     line("\nevents:");
     line("  - at: " + time_text(begins_s));
-    if (LiveJson event = live_.plan.value("rollout", LiveJson()); !event.is_null()) {
-      if (const auto key = keys.find(text_at(event, "trial_vm")); key != keys.end()) event["trial_vm"] = key->second;
+    if (auto request = live_.rollout) {
+      if (const auto key = keys.find(request->trial_guest); key != keys.end()) request->trial_guest = key->second;
+      const LiveJson event = rollout_event(*request);
       return line("    rollout: " + event.dump(-1, ' ', true, LiveJson::error_handler_t::replace) +
                   "  # the release is assumed");
     }
     line("    plan:");
     if (live_.within_s > 0) line("      by: " + time_text(live_.within_s + begins_s));
     line("      moves:");
-    for (const LiveJson& move : live_.plan.at("moves"))
-      if (const auto key = keys.find(text_at(move, "uuid")); key != keys.end())
-        line("        - {vm: " + quoted_text(key->second) + ", to: " + quoted_text(text_at(move, "to")) +
-             ", wave: " + std::to_string(std::max<std::uint64_t>(1, whole_at(move, "wave"))) + "}");
+    for (const node::PlannedMove& move : live_.plan.moves)
+      if (const auto key = keys.find(move.uuid); key != keys.end())
+        line("        - {vm: " + quoted_text(key->second) + ", to: " + quoted_text(move.to) +
+             ", wave: " + std::to_string(std::max<std::uint64_t>(1, move.wave)) + "}");
   }
 
   const LiveCluster& live_;
-  std::map<std::string, const LiveJson*> hosts_;
+  std::map<std::string, const node::HostFigures*> hosts_;
   std::map<std::string, std::uint64_t> guests_on_;  // their memory, by host
-  std::vector<const LiveJson*> guests_;
+  std::vector<const ClusterGuest*> guests_;
   std::map<std::string, unsigned> named_;
   std::map<std::string, std::uint64_t> sizes_;  // by UUID
   std::map<std::string, LastMove> last_of_kind_;

@@ -2,15 +2,20 @@
 #pragma once
 
 #include <map>
-#include <nlohmann/json.hpp>
 #include <string>
+
+#include "engine/api/messages/cluster.hpp"
+#include "engine/api/messages/rollouts.hpp"
 
 namespace dwcp::cli {
 
 struct LiveCluster {
-  nlohmann::ordered_json state, plan, rules;                     // as the API has them: /v1/state, a plan, /v1/rules
-  std::map<std::string, nlohmann::ordered_json> forecasts = {};  // of the guests that go, by UUID
-  double within_s = 0;                                           // the plan's deadline, since its beginning; 0: none
+  api::v1::State state = {};
+  node::Plan plan = {};
+  std::vector<api::v1::Rule> rules = {};
+  std::map<std::string, api::v1::Forecast> forecasts = {};  // of the guests that go, by UUID
+  double within_s = 0;                                      // the plan's deadline, since its beginning; 0: none
+  std::optional<api::v1::RolloutRequest> rollout = {};      // runs instead of the plan, which has its moves
 };
 
 // A file that `dwcp run` takes. What is not known is assumed, and said in a comment.

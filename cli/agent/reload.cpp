@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "cli/agent/fence_check.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::cli {

@@ -5,13 +5,17 @@
 #include <algorithm>
 #include <iostream>
 
-#include "cli/agent/foreign_json.hpp"
 #include "cli/replication/view.hpp"
-#include "reports/foretold_json.hpp"
+#include "reports/foretold.hpp"
 
 namespace dwcp::cli {
 namespace {
 
+using migration::Phase;
+using migration::StagingState;
+using node::JobState;
+using node::messages::ControlStatus;
+using node::messages::Progress;
 using reports::Ink;
 using reports::Style;
 
@@ -20,100 +24,93 @@ constexpr std::size_t title_max = 32;
 constexpr auto line_interval_least = std::chrono::seconds(1);
 constexpr auto line_interval_longest = std::chrono::seconds(10);
 
-Duration seconds(const OrderedJson& json, const char* key) {
-  const auto found = json.find(key);
-  constexpr double longest = 1e9;
-  return found != json.end() && found->is_number() ? from_seconds(std::clamp(found->get<double>(), 0.0, longest))
-                                                   : Duration(0);
-}
-bool flag(const OrderedJson& json, const char* key) {
-  const auto found = json.find(key);
-  return found != json.end() && found->is_boolean() && found->get<bool>();
-}
-unsigned small(const OrderedJson& json, const char* key) { return static_cast<unsigned>(whole_of(json, key)); }
-
 // Short names and words of the agent's, and nothing that a terminal would obey.
 std::string harmless(std::string words) {
   std::erase_if(words, [](unsigned char c) { return c < ' ' || c == 0x7f; });
   return words;
 }
 
-std::string phase_words(const OrderedJson& job) {
-  if (exact_text(job, "state") == "waiting") return "queued";
-  const OrderedJson& progress = part_of(job, "progress");
-  const std::string phase = exact_text(progress, "phase");
-  const std::string staging = exact_text(part_of(progress, "staging"), "state");
-  if (staging == "copying") return "staging";
-  if (staging == "catching_up") return "staged, catching up";
-  if (staging == "ready") return "staged, ready";
-  if (staging == "not_ready") return "staged, not ready";
-  if (staging == "interrupted") return "staging interrupted";
-  if (!staging.empty()) return "waiting for its switchover";
-  if (phase == "copying") return "round " + std::to_string(whole_of(progress, "round"));
-  if (phase == "switching_over") return "switching over";
-  if (phase == "fetching") return "post-copy, fetching pages";
-  return "starting";
+const Progress& progress_in(const ControlJob& job) {
+  static const Progress none;
+  return job.progress ? *job.progress : none;
+}
+
+std::string phase_words(const ControlJob& job) {
+  if (job.state == JobState::waiting) return "queued";
+  const Progress& progress = progress_in(job);
+  if (progress.staging) {
+    constexpr std::array words{"staging",           "staged, catching up", "staged, ready",
+                               "staged, not ready", "staging interrupted", "waiting for its switchover"};
+    return words.at(static_cast<std::size_t>(progress.staging->state));
+  }
+  if (progress.phase == Phase::copying) return "round " + std::to_string(progress.round);
+  if (progress.phase == Phase::switching_over) return "switching over";
+  return progress.phase == Phase::fetching ? "post-copy, fetching pages" : "starting";
 }
 
 // A staged guest after its first pass, whose share copied says nothing.
-bool awaits_switchover(const OrderedJson& job) {
-  const std::string state = exact_text(part_of(part_of(job, "progress"), "staging"), "state");
-  return !state.empty() && state != "copying";
+bool awaits_switchover(const ControlJob& job) {
+  const auto& staging = progress_in(job).staging;
+  return staging && staging->state != StagingState::copying;
 }
 
 // What is told besides the phase, most important first.
-std::vector<std::string> figures(const OrderedJson& job) {
-  const OrderedJson& p = part_of(job, "progress");
+std::vector<std::string> figures(const ControlJob& job) {
+  const Progress& p = progress_in(job);
   std::vector<std::string> list;
-  if (const auto silent = seconds(p, "silent_for_s"); silent > Duration(0))
-    list.push_back(harmless(exact_text(job, "to")) + " has not answered for " + to_string(silent));
-  const OrderedJson& staging = part_of(p, "staging");
-  const bool rests = awaits_switchover(job);
-  if (rests && whole_of(p, "bytes_sent") > 0)
-    list.push_back(to_string(Bytes(whole_of(p, "bytes_remaining"))) + " left");
-  if (const auto rate = whole_of(p, "goodput_bps"); rate > 0 && !rests) list.push_back(to_string(BitRate(rate)));
-  if (const auto eta = seconds(p, "eta_s"); eta > Duration(0)) list.push_back(to_string(eta) + " left");
-  const bool decides = exact_text(p, "phase") == "copying";
-  if (const auto downtime = seconds(p, "downtime_predicted_s"); decides && downtime > Duration(0))
-    list.push_back("downtime " + to_string(downtime) + " predicted");
-  if (const auto in = seconds(staging, "switchover_in_s"); in > Duration(0))
-    list.push_back("switchover in " + to_string(std::chrono::ceil<std::chrono::seconds>(in)));
-  if (const auto dirty = whole_of(p, "dirty_rate_bps"); decides && dirty > 0)
-    list.push_back("dirty rate " + to_string(BitRate(dirty)));
-  if (const auto throttle = whole_of(p, "throttle_percent"); throttle > 0)
-    list.push_back("throttled " + std::to_string(throttle) + " %");
-  if (const auto total = whole_of(p, "disk_bytes_total"); total > 0)
-    list.push_back("disks " + to_string(Bytes(whole_of(p, "disk_bytes_copied"))) + " of " + to_string(Bytes(total)));
-  if (flag(job, "cancel_asked")) list.insert(list.begin(), "cancelling");
+  if (job.cancel_asked) list.emplace_back("cancelling");
+  if (p.silent_for > Duration(0)) list.push_back(harmless(job.to) + " has not answered for " + to_string(p.silent_for));
+  const bool rests = awaits_switchover(job), decides = p.phase == Phase::copying;
+  if (rests && p.bytes_sent > Bytes(0)) list.push_back(to_string(p.bytes_remaining) + " left");
+  if (p.goodput > BitRate(0) && !rests) list.push_back(to_string(p.goodput));
+  if (p.eta > Duration(0)) list.push_back(to_string(*p.eta) + " left");
+  if (decides && p.downtime_predicted > Duration(0))
+    list.push_back("downtime " + to_string(p.downtime_predicted) + " predicted");
+  if (p.staging && p.staging->switchover_in > Duration(0))
+    list.push_back("switchover in " + to_string(std::chrono::ceil<std::chrono::seconds>(*p.staging->switchover_in)));
+  if (decides && p.dirty_rate > BitRate(0)) list.push_back("dirty rate " + to_string(p.dirty_rate));
+  if (p.throttle_percent > 0) list.push_back("throttled " + std::to_string(p.throttle_percent) + " %");
+  if (p.disk_bytes_total > Bytes(0))
+    list.push_back("disks " + to_string(p.disk_bytes_copied) + " of " + to_string(p.disk_bytes_total));
   return list;
 }
 
-std::string title(const OrderedJson& job) {
-  return harmless(exact_text(job, "vm")) + " → " + harmless(exact_text(job, "to"));
+std::string title(const ControlJob& job) { return harmless(job.vm) + " → " + harmless(job.to); }
+
+template <class T>
+reports::Interval<T> interval_of(const pba::Range<T>& range) {
+  return {range.least, range.likely, range.most};
 }
 
 }  // namespace
 
-std::vector<std::string> staging_remarks(const OrderedJson& job) {
-  const OrderedJson& progress = part_of(job, "progress");
-  const OrderedJson& staging = part_of(progress, "staging");
-  std::vector<std::string> remarks{harmless(exact_text(progress, "note")), harmless(exact_text(staging, "warning"))};
-  std::erase_if(remarks, [&](const std::string& remark) { return remark.empty() || staging.empty(); });
+ControlJob job_of(const node::ClusterMigration& migration) {
+  return {.vm = migration.guest,
+          .to = migration.to,
+          .state = migration.state,
+          .cancel_asked = migration.cancel_asked,
+          .progress = fields::try_decode<Progress>(migration.progress),
+          .report = migration.report};
+}
+
+std::vector<std::string> staging_remarks(const ControlJob& job) {
+  const Progress& progress = progress_in(job);
+  if (!progress.staging) return {};
+  std::vector<std::string> remarks{harmless(progress.note), harmless(progress.staging->warning)};
+  std::erase(remarks, "");
   return remarks;
 }
 
-double share_done(const OrderedJson& job) {
-  if (exact_text(job, "state") == "ended") return 1;
-  const OrderedJson& p = part_of(job, "progress");
-  const double done =
-      static_cast<double>(whole_of(p, "bytes_sent")) + static_cast<double>(whole_of(p, "disk_bytes_copied"));
-  const double all = static_cast<double>(whole_of(p, "bytes_sent")) +
-                     static_cast<double>(whole_of(p, "bytes_remaining")) +
-                     static_cast<double>(whole_of(p, "disk_bytes_total"));
+double share_done(const ControlJob& job) {
+  if (job.state == JobState::ended) return 1;
+  const Progress& p = progress_in(job);
+  const auto size = [](Bytes bytes) { return static_cast<double>(bytes.value); };
+  const double done = size(p.bytes_sent) + size(p.disk_bytes_copied);
+  const double all = size(p.bytes_sent) + size(p.bytes_remaining) + size(p.disk_bytes_total);
   return all > 0 ? std::clamp(done / all, 0.0, 1.0) : 0;
 }
 
-std::string progress_line(const OrderedJson& job, const Style& style) {
+std::string progress_line(const ControlJob& job, const Style& style) {
   const bool with_bar = !awaits_switchover(job);
   std::string words = with_bar ? " " + reports::pad_left(reports::percent_text(share_done(job)), 6) + "  " : "";
   words += phase_words(job);
@@ -126,54 +123,55 @@ std::string progress_line(const OrderedJson& job, const Style& style) {
          reports::paint(style, Ink::dim, reports::cut(words, room));
 }
 
-std::string progress_words(const OrderedJson& job) {
+std::string progress_words(const ControlJob& job) {
   std::string words = title(job) + ": " + phase_words(job);
-  if (exact_text(job, "state") == "running" && !awaits_switchover(job))
-    words += ", " + reports::percent_text(share_done(job));
+  if (job.state == JobState::running && !awaits_switchover(job)) words += ", " + reports::percent_text(share_done(job));
   for (const std::string& figure : figures(job)) words += ", " + figure;
   return words;
 }
 
-reports::MigrationResult migration_result(const OrderedJson& report) {
+reports::MigrationResult migration_result(std::string_view report) {
+  auto r = fields::try_decode<node::messages::Report>(report).value_or(node::messages::Report());
   reports::MigrationResult m;
-  m.vm = harmless(exact_text(report, "vm"));
-  m.from = harmless(exact_text(report, "from"));
-  m.to = harmless(exact_text(report, "to"));
-  m.outcome = harmless(exact_text(report, "outcome"));
-  m.reason = harmless(exact_text(report, "reason"));
-  m.total_time = seconds(report, "total_time_s");
-  m.downtime = seconds(report, "downtime_s");
-  m.downtime_predicted = seconds(part_of(report, "forecast"), "downtime_s");
-  m.downtime_wanted = seconds(part_of(report, "forecast"), "downtime_max_s");
-  m.foretold = reports::foretold_in(part_of(part_of(report, "forecast"), "before"));
-  m.rounds = small(report, "rounds");
-  m.throttle_percent = small(report, "throttle_percent");
-  m.forced_stop = flag(report, "forced_stop");
-  m.security = harmless(exact_text(report, "security"));
-  m.movement = harmless(exact_text(report, "movement"));
-  m.path = harmless(exact_text(report, "path"));
-  m.bytes_guest = Bytes(whole_of(report, "bytes_guest"));
-  m.bytes_wire = Bytes(whole_of(report, "bytes_wire"));
-  m.bytes_resent = Bytes(whole_of(report, "bytes_resent"));
-  m.goodput = BitRate(whole_of(report, "goodput_bps"));
-  if (const OrderedJson& staging = part_of(report, "staging"); !staging.empty())
-    m.staged = {seconds(staging, "first_pass_s"), Bytes(whole_of(staging, "bytes_wire")),
-                seconds(staging, "switchover_s")};
-  for (const auto& [name, bytes] : part_of(report, "classes").items())
-    if (bytes.is_object())
-      m.classes.push_back({harmless(name), Bytes(whole_of(bytes, "bytes_in")), Bytes(whole_of(bytes, "bytes_out"))});
+  m.vm = harmless(r.vm);
+  m.from = harmless(r.from);
+  m.to = harmless(r.to);
+  m.outcome = harmless(r.outcome);
+  m.reason = harmless(r.reason);
+  m.total_time = r.total_time;
+  m.downtime = r.downtime;
+  m.downtime_predicted = r.forecast.downtime;
+  m.downtime_wanted = r.forecast.downtime_max;
+  if (const auto& before = r.forecast.before; before && before->total_time.most > Duration(0))
+    m.foretold = reports::Foretold{fields::word(before->ends), interval_of(before->total_time),
+                                   interval_of(before->downtime), interval_of(before->bytes_wire), before->after};
+  m.rounds = r.rounds;
+  m.throttle_percent = r.throttle_percent;
+  m.forced_stop = r.forced_stop;
+  m.security = harmless(r.security);
+  m.movement = harmless(r.movement);
+  m.path = harmless(r.path);
+  m.bytes_guest = r.bytes_guest;
+  m.bytes_wire = r.bytes_wire;
+  m.bytes_resent = r.bytes_resent;
+  m.goodput = r.goodput;
+  if (r.staging) m.staged = {r.staging->first_pass, r.staging->bytes_wire, r.staging->switchover};
+  const fields::Table classes(fields::type_of<node::messages::PageClasses>(), &r.classes);
+  for (const fields::Field& field : classes.fields())
+    if (const auto& bytes = *static_cast<const hde::ClassTotals*>(field.value); bytes.in + bytes.out > Bytes(0))
+      m.classes.push_back({std::string(field.name), bytes.in, bytes.out});
   return m;
 }
 
 MigrationProgress::MigrationProgress(bool quiet)
     : quiet_(quiet), terminal_(reports::is_terminal(STDERR_FILENO)), style_(reports::style_of(STDERR_FILENO)) {}
 
-void MigrationProgress::show(const OrderedJson& job) {
+void MigrationProgress::show(const ControlJob& job) {
   if (quiet_) return;
   // What is decided for the guest's sake is told once, and stays to be read.
-  if (const std::string note = harmless(exact_text(part_of(job, "progress"), "note")); !note.empty() && note != note_) {
+  if (const std::string note = harmless(progress_in(job).note); !note.empty() && note != note_) {
     clear();
-    std::cerr << "dwcp: " << harmless(exact_text(job, "vm")) << ": " << note << std::endl;
+    std::cerr << "dwcp: " << harmless(job.vm) << ": " << note << std::endl;
     note_ = note;
   }
   if (terminal_) {
@@ -183,7 +181,7 @@ void MigrationProgress::show(const OrderedJson& job) {
   }
   // A change of phase is told at once; the way, and that there is news at all, now and then.
   const auto now = std::chrono::steady_clock::now();
-  const std::string phase = exact_text(job, "state") + exact_text(part_of(job, "progress"), "phase");
+  const std::string phase = fields::word(job.state) + fields::word(progress_in(job).phase);
   const int tenth = static_cast<int>(share_done(job) * 10);
   const bool due = now - last_line_ >= (tenth == tenth_ ? line_interval_longest : line_interval_least);
   if (phase == phase_ && !due) return;
@@ -203,17 +201,16 @@ namespace {
 
 class StatusView {
  public:
-  StatusView(const OrderedJson& status, const Style& style) : s_(status), style_(style) {}
+  StatusView(const ControlStatus& status, const Style& style) : s_(status), style_(style) {}
 
   std::string render() {
-    line(reports::paint(style_, Ink::bold, harmless(exact_text(s_, "node"))) +
-         dim("  cluster " + harmless(exact_text(s_, "cluster")) + " · up " + to_string(seconds(s_, "uptime_s")) +
-             " · dwcp " + harmless(exact_text(s_, "version"))));
-    if (!flag(s_, "ready")) line(bad("not ready: recovering from the previous run"));
+    line(
+        reports::paint(style_, Ink::bold, harmless(s_.node)) +
+        dim("  cluster " + harmless(s_.cluster) + " · up " + to_string(s_.uptime) + " · dwcp " + harmless(s_.version)));
+    if (!s_.ready) line(bad("not ready: recovering from the previous run"));
     guests();
-    for (const OrderedJson& over : part_of(s_, "unsettled")) unsettled(over);
-    for (const OrderedJson& guest : part_of(s_, "incoming"))
-      line("↓ " + harmless(exact_text(guest, "vm")) + dim("  incoming"));
+    for (const ControlStatus::HandOver& over : s_.unsettled) unsettled(over);
+    for (const auto& guest : s_.incoming) line("↓ " + harmless(guest.vm) + dim("  incoming"));
     migrations();
     paths();
     return text_;
@@ -226,72 +223,70 @@ class StatusView {
 
   void guests() {
     line();
-    const OrderedJson& list = part_of(s_, "guests");
-    if (const std::string why = harmless(exact_text(s_, "guests_unknown")); !why.empty())
-      return line(bad("guests unknown: " + why));
+    const auto& list = s_.guests;
+    if (const std::string why = harmless(s_.guests_unknown); !why.empty()) return line(bad("guests unknown: " + why));
     if (list.empty()) return line(dim("no guest here"));
     line(dim(reports::pad_right("guest", 24) + reports::pad_right("state", 10) + reports::pad_left("memory", 10) +
              reports::pad_left("vCPUs", 8)));
-    for (const OrderedJson& guest : list) {
-      const std::string note = harmless(exact_text(guest, "note"));
-      line(reports::pad_right(reports::cut(harmless(exact_text(guest, "vm")), 23), 24) +
-           reports::pad_right(harmless(exact_text(guest, "state")), 10) +
-           reports::pad_left(to_string(Bytes(whole_of(guest, "memory_bytes"))), 10) +
-           reports::pad_left(std::to_string(whole_of(guest, "vcpus")), 8) + protection(guest, style_) +
+    for (const auto& guest : list) {
+      const std::string note = harmless(guest.note);
+      line(reports::pad_right(reports::cut(harmless(guest.vm), 23), 24) +
+           reports::pad_right(harmless(guest.state), 10) + reports::pad_left(to_string(guest.memory), 10) +
+           reports::pad_left(std::to_string(guest.vcpus), 8) + protection(guest.is_protected, guest.tie, style_) +
            (note.empty() ? "" : "  " + bad(note)));
     }
-    if (const auto more = whole_of(s_, "guests_left_off"); more > 0) line(dim("and " + std::to_string(more) + " more"));
+    if (const auto more = s_.guests_left_off; more > 0) line(dim("and " + std::to_string(more) + " more"));
   }
 
-  void unsettled(const OrderedJson& over) {
-    line(bad("! ") + harmless(exact_text(over, "vm")) + "  " + harmless(exact_text(over, "text")) +
-         dim("  epoch " + std::to_string(whole_of(over, "epoch"))));
+  void unsettled(const ControlStatus::HandOver& over) {
+    line(bad("! ") + harmless(over.vm) + "  " + harmless(over.text) +
+         dim("  epoch " + std::to_string(over.epoch.value)));
   }
 
   void migrations() {
-    const OrderedJson& jobs = part_of(s_, "migrations");
+    const std::vector<ControlJob>& jobs = s_.migrations;
     if (jobs.empty()) return;
     line();
-    for (const OrderedJson& job : jobs) {
-      if (exact_text(job, "state") != "ended") {
+    for (const ControlJob& job : jobs) {
+      if (job.state != JobState::ended) {
         text_ += progress_line(job, style_) + "\n";
         for (const std::string& remark : staging_remarks(job)) line("    " + dim(remark));
         continue;
       }
-      const reports::MigrationResult m = migration_result(part_of(job, "report"));
+      const reports::MigrationResult m = migration_result(job.report);
       const bool completed = m.outcome == "completed";
       line(reports::paint(style_, completed ? Ink::good : Ink::bad, completed ? "✓ " : "↺ ") + m.vm + " → " + m.to +
            "  " + m.outcome +
            dim((completed ? "  in " + to_string(m.total_time) + ", downtime " + to_string(m.downtime) : "") + ", " +
-               to_string(seconds(job, "ended_s_ago")) + " ago"));
+               to_string(job.ended_ago.value_or(Duration(0))) + " ago"));
       if (!m.reason.empty()) line("    " + reports::cut(m.reason, style_.width - 6));
     }
   }
 
   void paths() {
-    const OrderedJson& list = part_of(s_, "paths");
+    const auto& list = s_.paths;
     if (!list.empty()) line();
-    for (const OrderedJson& path : list)
-      line(dim("path to ") + harmless(exact_text(path, "peer")) + "  " + harmless(exact_text(path, "text")));
+    for (const auto& path : list) line(dim("path to ") + harmless(path.peer) + "  " + harmless(path.text));
   }
 
-  const OrderedJson& s_;
+  const ControlStatus& s_;
   const Style& style_;
   std::string text_;
 };
 
 }  // namespace
 
-std::string protection(const OrderedJson& guest, const Style& style) {
-  if (!flag(guest, "protected")) return {};
-  const std::string tie = harmless(exact_text(guest, "tie"));
+std::string protection(bool is_protected, const std::string& tie, const Style& style) {
+  if (!is_protected) return {};
   if (tie.empty()) return reports::paint(style, Ink::dim, "  protected");
-  return "  " + reports::paint(style, Ink::bad, "protected, but cannot fail over: " + tie);
+  return "  " + reports::paint(style, Ink::bad, "protected, but cannot fail over: " + harmless(tie));
 }
 
-std::string render_status(const OrderedJson& status, const Style& style) {
+std::string render_status(const ControlStatus& status, const Style& style) {
   std::string text = StatusView(status, style).render();
-  for (const std::string& line : replication_table(part_of(status, "replications"), style)) text += line + "\n";
+  std::vector<node::ClusterReplication> rows;
+  for (const ControlStatus::Replication& one : status.replications) rows.push_back(replication_of(one));
+  for (const std::string& line : replication_table(rows, style)) text += line + "\n";
   return text;
 }
 

@@ -3,6 +3,7 @@
 
 #include "cli/agent/api_client.hpp"
 #include "cli/exit_codes.hpp"
+#include "engine/api/messages/hosts.hpp"
 
 namespace dwcp::cli {
 
@@ -10,6 +11,6 @@ namespace dwcp::cli {
 ExitCode show_edges(const std::string& socket, bool as_json, bool only_offline);
 
 // Removes the edge hosts from a list of hosts, and returns a line about them; empty if there are none.
-std::string fold_edge_hosts(OrderedJson& hosts);
+std::string fold_edge_hosts(std::vector<v1::Host>& hosts);
 
 }  // namespace dwcp::cli

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "cli/agent/foreign_json.hpp"
+#include "engine/base/printable.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -23,33 +23,24 @@ std::string wrapped_finding(const std::string& text, std::size_t width) {
 
 }  // namespace
 
-OrderedJson ask_health(ApiClient& client) {
-  try {
-    return client.ask("GET", "/v1/health");
-  } catch (const Error& error) {
-    if (error.code() != Errc::not_found) throw;
-    return {};
-  }
-}
-
-std::string render_findings(const OrderedJson& findings, const reports::Style& style) {
-  std::vector<std::pair<const OrderedJson*, std::string>> groups;  // with their hosts
-  for (const OrderedJson& finding : findings) {
-    const auto same = std::ranges::find(groups, text_of(finding, "message"),
-                                        [](const auto& group) { return text_of(*group.first, "message"); });
+std::string render_findings(const std::vector<v1::Finding>& findings, const reports::Style& style) {
+  std::vector<std::pair<const v1::Finding*, std::string>> groups;  // with their hosts
+  for (const v1::Finding& finding : findings) {
+    const auto same =
+        std::ranges::find(groups, finding.message, [](const auto& group) { return group.first->message; });
     if (same == groups.end())
-      groups.emplace_back(&finding, text_of(finding, "host"));
+      groups.emplace_back(&finding, printable(finding.host));
     else
-      same->second += ", " + text_of(finding, "host");
+      same->second += ", " + printable(finding.host);
   }
   std::string text;
   for (const auto& [finding, hosts] : groups) {
-    const bool is_error = text_of(*finding, "severity") == "error";
+    const bool is_error = finding->severity == v1::Severity::error;
     text += "\n  " +
             paint(style, is_error ? reports::Ink::bad : reports::Ink::bold,
-                  (is_error ? "✗ " : "! ") + text_of(*finding, "check")) +
-            "  " + (hosts.empty() ? "cluster" : hosts) + wrapped_finding(text_of(*finding, "message"), style.width) +
-            wrapped_finding("→ " + text_of(*finding, "remedy"), style.width) + "\n";
+                  (is_error ? "✗ " : "! ") + printable(finding->check)) +
+            "  " + (hosts.empty() ? "cluster" : hosts) + wrapped_finding(printable(finding->message), style.width) +
+            wrapped_finding("→ " + printable(finding->remedy), style.width) + "\n";
   }
   return text;
 }

@@ -2,13 +2,12 @@
 #pragma once
 
 #include "cli/agent/api_client.hpp"
+#include "engine/api/messages/hosts.hpp"
 #include "reports/text.hpp"
 
 namespace dwcp::cli {
 
-// Null if the agent is too old to report its health.
-OrderedJson ask_health(ApiClient& client);
 // Equal findings of several hosts are shown once.
-std::string render_findings(const OrderedJson& findings, const reports::Style& style);
+std::string render_findings(const std::vector<v1::Finding>& findings, const reports::Style& style);
 
 }  // namespace dwcp::cli

@@ -6,25 +6,23 @@
 #include <iostream>
 
 #include "cli/agent/api_client.hpp"
-#include "cli/agent/foreign_json.hpp"
+#include "engine/api/messages/hosts.hpp"
 #include "engine/base/printable.hpp"
 
 namespace dwcp::cli {
 namespace {
 
-bool has_majority(const OrderedJson& registry) {
-  return registry.value("no_majority_s", OrderedJson()).is_null() && text_of(registry, "part") != "none";
-}
+bool has_majority(const v1::Registry& registry) { return !registry.no_majority && registry.part != "none"; }
 
-std::string fence_line(const OrderedJson& registry) {
-  const std::string program = text_of(registry, "fence");
+std::string fence_line(const v1::Registry& registry) {
+  const std::string program = printable(registry.fence);
   return program.empty() ? "no fence is configured: only 'dwcp cluster lost' confirms that a host is dead"
                          : "unreachable hosts are fenced by " + program;
 }
 
 // By which protocol, and what it bears besides hosts that are off.
-std::string trust_line(const OrderedJson& registry) {
-  const std::string protocol = text_of(registry, "protocol");
+std::string trust_line(const v1::Registry& registry) {
+  const std::string protocol = printable(registry.protocol);
   if (protocol == "etcd") return "consensus: etcd";
   if (protocol == "simplex")
     return "consensus: Simplex; the voters belong to several parties, and Byzantine faults are tolerated";
@@ -32,32 +30,18 @@ std::string trust_line(const OrderedJson& registry) {
 }
 
 // Who decides about its own guests, and how that goes where it is known.
-std::string group_line(const OrderedJson& group) {
-  const OrderedJson hosts = group.value("hosts", OrderedJson::array());
-  const std::string guests = group.value("guests", OrderedJson(0)).dump();
-  std::string line = text_of(group, "domain") + " manages " + (guests == "1" ? "1 guest" : guests + " guests") +
-                     " of its own, with " + std::to_string(hosts.size()) + " hosts";
-  if (!group.value("here", false)) return line;
-  if (const std::string trouble = text_of(group, "trouble"); !trouble.empty()) return line + "; " + trouble;
-  if (!group.value("no_majority_s", OrderedJson()).is_null())
-    return line + "; no quorum, so these guests cannot migrate";
-  return line + "; " + (text_of(group, "leader").empty() ? "starting" : "leader " + text_of(group, "leader"));
+std::string group_line(const v1::RegistryGroup& group) {
+  const std::string guests = std::to_string(group.guests);
+  std::string line = printable(group.domain) + " manages " + (guests == "1" ? "1 guest" : guests + " guests") +
+                     " of its own, with " + std::to_string(group.hosts.size()) + " hosts";
+  if (!group.here) return line;
+  if (const std::string trouble = printable(group.trouble); !trouble.empty()) return line + "; " + trouble;
+  if (group.no_majority) return line + "; no quorum, so these guests cannot migrate";
+  return line + "; " + (group.leader.empty() ? "starting" : "leader " + printable(group.leader));
 }
 
 std::string role_name(const std::string& part) {
   return part == "votes" ? "voter" : part == "learns" ? "learner" : part == "asks" ? "client" : part;
-}
-
-std::string duration_text(const OrderedJson& seconds) { return to_string(from_seconds(seconds.get<double>())); }
-
-std::size_t voters_of(const OrderedJson& registry) {
-  const OrderedJson hosts = registry.value("hosts", OrderedJson::array());
-  return static_cast<std::size_t>(std::ranges::count_if(
-      hosts, [](const OrderedJson& host) { return host.value("part", std::string()) == "votes"; }));
-}
-
-void print(const OrderedJson& object) {
-  std::cout << object.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
 }
 
 ExitCode ask_for_yes(const std::string& risk) {
@@ -65,9 +49,9 @@ ExitCode ask_for_yes(const std::string& risk) {
   return ExitCode::failed;
 }
 
-ExitCode answer(const RegistryOrder& order, const OrderedJson& registry, const std::string& said) {
+ExitCode answer(const RegistryOrder& order, const Answer<v1::Registry>& registry, const std::string& said) {
   if (order.json)
-    print(registry);
+    print_json(registry.json);
   else
     std::cout << said << std::endl;
   return ExitCode::passed;
@@ -75,86 +59,86 @@ ExitCode answer(const RegistryOrder& order, const OrderedJson& registry, const s
 
 }  // namespace
 
-std::string registry_line(const OrderedJson& registry) {
-  if (text_of(registry, "part") == "none") return "no registry yet: run 'dwcp cluster begin' on one host to create it";
+std::optional<Answer<v1::Registry>> find_registry(ApiClient& client) {
+  try {
+    return client.find(v1::get_registry());
+  } catch (const Error& error) {
+    if (error.code() != Errc::refused) throw;
+    return std::nullopt;
+  }
+}
+
+std::string registry_line(const v1::Registry& registry) {
+  if (registry.part == "none") return "no registry yet: run 'dwcp cluster begin' on one host to create it";
   if (!has_majority(registry)) {
     std::string moves = "and none can migrate";
-    for (const OrderedJson& group : registry.value("groups", OrderedJson::array()))
-      if (group.value("here", false) && group.value("no_majority_s", OrderedJson()).is_null())
-        moves = "and migrate within " + text_of(group, "domain") + " only";
-    return "no quorum for " + duration_text(registry.at("no_majority_s")) +
-           (text_of(registry, "fence").empty() ? ": guests keep running, "
-                                               : ": only unprotected guests keep running, ") +
-           moves + ", until enough voters are back";
+    for (const v1::RegistryGroup& group : registry.groups)
+      if (group.here && !group.no_majority) moves = "and migrate within " + printable(group.domain) + " only";
+    return "no quorum for " + to_string(registry.no_majority.value_or(Duration(0))) +
+           (registry.fence.empty() ? ": guests keep running, " : ": only unprotected guests keep running, ") + moves +
+           ", until enough voters are back";
   }
-  const std::size_t voters = voters_of(registry);
+  const auto voters = std::ranges::count(registry.hosts, "votes", &v1::RegistryHost::part);
   std::string line = std::to_string(voters) + (voters == 1 ? " voter" : " voters");
-  if (text_of(registry, "protocol") == "simplex")
-    line += " (Simplex); " + registry.value("may_lie", OrderedJson(0)).dump() + " of them may be Byzantine";
+  if (registry.protocol == "simplex")
+    line += " (Simplex); " + std::to_string(registry.may_lie) + " of them may be Byzantine";
   else
-    line += (text_of(registry, "protocol") == "raft" ? " (Raft), leader " : ", leader ") + text_of(registry, "leader");
-  if (const OrderedJson took = registry.value("commit_s", OrderedJson()); !took.is_null())
-    line += "; a commit takes " + duration_text(took);
-  for (const OrderedJson& plan : registry.value("plans", OrderedJson::array()))
-    line += "\n  " + text_of(plan, "host") + " runs a plan for " + text_of(plan, "subject") +
+    line += (registry.protocol == "raft" ? " (Raft), leader " : ", leader ") + printable(registry.leader);
+  if (registry.commit) line += "; a commit takes " + to_string(*registry.commit);
+  for (const v1::KeptPlan& plan : registry.plans)
+    line += "\n  " + printable(plan.host) + " runs a plan for " + printable(plan.subject) +
             "; another host resumes it if that agent fails";
   return line;
 }
 
-std::string waiting_lines(const OrderedJson& registry, const reports::Style& style) {
-  if (!registry.is_object()) return {};
+std::string waiting_lines(const v1::Registry& registry, const reports::Style& style) {
   std::string lines;
-  for (const OrderedJson& guest : registry.value("waiting", OrderedJson::array()))
-    lines += "  " + paint(style, reports::Ink::bad, text_of(guest, "name") + " is down") + ": " +
-             text_of(guest, "text") + "\n";
+  for (const v1::WaitingGuest& guest : registry.waiting)
+    lines += "  " + paint(style, reports::Ink::bad, printable(guest.name) + " is down") + ": " + printable(guest.text) +
+             "\n";
   return lines;
 }
 
 ExitCode show_registry(const RegistryOrder& order) {
-  const OrderedJson registry = ApiClient(order.socket).ask("GET", "/v1/registry");
+  const auto registry = ApiClient(order.socket).ask(v1::get_registry());
   // An etcd with an alarm has a quorum, but rejects writes.
-  const bool etcd_fails = text_of(registry, "protocol") == "etcd" && !text_of(registry, "trouble").empty();
+  const bool etcd_fails = registry.protocol == "etcd" && !registry.trouble.empty();
   const ExitCode code = has_majority(registry) && !etcd_fails ? ExitCode::passed : ExitCode::failed;
   if (order.json) {
-    print(registry);
+    print_json(registry.json);
     return code;
   }
   const reports::Style style = reports::style_of(STDOUT_FILENO);
   std::cout << "\n  "
             << paint(style, has_majority(registry) ? reports::Ink::good : reports::Ink::bad, registry_line(registry))
             << "\n";
-  if (const std::string trouble = text_of(registry, "trouble"); !trouble.empty()) std::cout << "  " << trouble << "\n";
-  if (const std::string next = text_of(registry, "passes_on"); !next.empty()) std::cout << "  " << next << "\n";
-  std::cout << "  " << trust_line(registry) << "\n  " << registry.value("guests", 0) << " guests, "
-            << registry.value("protected", 0) << " of them protected; " << registry.value("decided", 0)
-            << " committed entries\n  " << fence_line(registry) << "\n";
-  for (const OrderedJson& group : registry.value("groups", OrderedJson::array()))
-    std::cout << "  " << group_line(group) << "\n";
-  if (const std::string trouble = text_of(registry, "fence_trouble"); !trouble.empty())
+  if (const std::string trouble = printable(registry.trouble); !trouble.empty()) std::cout << "  " << trouble << "\n";
+  if (const std::string next = printable(registry.passes_on); !next.empty()) std::cout << "  " << next << "\n";
+  std::cout << "  " << trust_line(registry) << "\n  " << registry.guests << " guests, " << registry.protected_guests
+            << " of them protected; " << registry.decided << " committed entries\n  " << fence_line(registry) << "\n";
+  for (const v1::RegistryGroup& group : registry.groups) std::cout << "  " << group_line(group) << "\n";
+  if (const std::string trouble = printable(registry.fence_trouble); !trouble.empty())
     std::cout << "  " << paint(style, reports::Ink::bad, trouble) << "\n";
   std::cout << "\n";
-  const OrderedJson hosts = registry.value("hosts", OrderedJson::array());
+  const auto& hosts = registry.hosts;
   std::size_t width = 4;
-  for (const OrderedJson& host : hosts) width = std::max(width, reports::columns(text_of(host, "name")));
+  for (const v1::RegistryHost& host : hosts) width = std::max(width, reports::columns(printable(host.name)));
   if (!hosts.empty()) std::cout << "  " << reports::pad_right("host", width) << "  role     log on disk\n";
-  for (const OrderedJson& host : hosts) {
-    const std::string part = text_of(host, "part");
-    const double silent = host.value("silent_s", 0.0);
-    std::cout << "  " << reports::pad_right(text_of(host, "name"), width) << "  "
+  for (const v1::RegistryHost& host : hosts) {
+    const std::string part = printable(host.part);
+    std::cout << "  " << reports::pad_right(printable(host.name), width) << "  "
               << reports::pad_right(role_name(part), 7) << "  "
-              << reports::pad_left(part == "asks" ? "-" : host.value("durable", OrderedJson(0)).dump(), 11)
-              << (host.value("witness", false) ? "  witness" : "")
-              << (text_of(host, "domain").empty() ? "" : "  of " + text_of(host, "domain"))
-              << (silent > 5 ? "  silent for " + duration_text(OrderedJson(silent)) : "") << "\n";
+              << reports::pad_left(part == "asks" ? "-" : std::to_string(host.durable), 11)
+              << (host.witness ? "  witness" : "") << (host.domain.empty() ? "" : "  of " + printable(host.domain))
+              << (host.silent > std::chrono::seconds(5) ? "  silent for " + to_string(host.silent) : "") << "\n";
   }
-  for (const OrderedJson& lost : registry.value("lost", OrderedJson::array()))
-    std::cout << "  " << printable(lost.get<std::string>()) << " is confirmed dead\n";
+  for (const std::string& lost : registry.lost) std::cout << "  " << printable(lost) << " is confirmed dead\n";
   std::cout << waiting_lines(registry, style) << std::endl;
   return code;
 }
 
 ExitCode begin_registry(const RegistryOrder& order) {
-  const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/registry/begin");
+  const auto registry = ApiClient(order.socket).ask(v1::begin_registry());
   return answer(order, registry, "Created the registry on this host. The other hosts discover it automatically.");
 }
 
@@ -163,24 +147,24 @@ ExitCode recover_registry(const RegistryOrder& order) {
     return ask_for_yes(
         "recovery uses only this host's state. Entries that only the lost hosts stored are discarded, so a recently "
         "migrated guest may run twice (split brain). Check where each guest runs and that the lost hosts are powered "
-        "off, then confirm with --yes");
-  const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/registry/recover");
+        "off, then confirm with --confirm-lost");
+  const auto registry = ApiClient(order.socket).ask(v1::recover_registry());
   std::string text = "Recovered the registry on this host; other hosts rejoin as they return.";
-  for (const OrderedJson& line : part_of(registry, "discarded"))
-    text += "\n  discarded: " + printable(line.get<std::string>());
+  for (const std::string& line : registry.discarded) text += "\n  discarded: " + printable(line);
   return answer(order, registry, text);
 }
 
 ExitCode leave_cluster(const RegistryOrder& order) {
   ApiClient client(order.socket);
-  const OrderedJson here = client.ask("GET", "/v1/guests?here");
+  const auto here = client.ask(v1::list_guests().here());
   std::size_t running = 0;
-  for (const OrderedJson& guest : here.at("guests")) running += guest.value("state", std::string()) != "off";
-  const std::string self = client.ask("GET", "/v1/cluster").value("answered_by", std::string());
+  for (const node::ClusterGuest& guest : here.items) running += guest.state != node::Running::off;
+  const std::string self = client.ask(v1::get_cluster()).answered_by;
   if (running > 0)
-    throw Error(Errc::refused, "this host has " + std::to_string(running) + (running == 1 ? " guest" : " guests") +
-                                   " running; 'dwcp evacuate " + printable(self) + "' drains it");
-  const OrderedJson registry = client.ask("POST", "/v1/registry/leave");
+    throw Error(ErrorKind::precondition, "this host has " + std::to_string(running) +
+                                             (running == 1 ? " guest" : " guests") + " running; 'dwcp evacuate " +
+                                             printable(self) + "' drains it");
+  const auto registry = client.ask(v1::leave_registry());
   return answer(order, registry,
                 printable(self) + " has left the cluster. Now stop its agent:\n  systemctl disable --now dwcp-agent");
 }
@@ -191,8 +175,8 @@ ExitCode lose_host(const RegistryOrder& order) {
     return ask_for_yes(
         "is '" + name +
         "' powered off? Its hand-overs are resolved without it and its protected guests fail over, so a guest still "
-        "running there would run twice (split brain). Power it off, then confirm with --yes");
-  const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/lost");
+        "running there would run twice (split brain). Power it off, then confirm with --confirm-lost");
+  const auto registry = ApiClient(order.socket).ask(v1::mark_host_lost(order.host));
   return answer(order, registry, name + " is marked dead; hand-overs no longer wait for it");
 }
 
@@ -201,8 +185,8 @@ ExitCode remove_host(const RegistryOrder& order) {
   if (!order.yes)
     return ask_for_yes("is '" + name +
                        "' permanently powered off? Its protected guests fail over, and its certificates are revoked. "
-                       "Confirm with --yes");
-  const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/remove");
+                       "Confirm with --confirm-lost");
+  const auto registry = ApiClient(order.socket).ask(v1::remove_host(order.host));
   return answer(order, registry,
                 name +
                     " is removed. It can only return by 'dwcp cluster join'. Run 'dwcp doctor': with fewer than three "
@@ -210,7 +194,7 @@ ExitCode remove_host(const RegistryOrder& order) {
 }
 
 ExitCode return_host(const RegistryOrder& order) {
-  const OrderedJson registry = ApiClient(order.socket).ask("POST", "/v1/hosts/" + segment(order.host) + "/back");
+  const auto registry = ApiClient(order.socket).ask(v1::mark_host_back(order.host));
   return answer(order, registry, printable(order.host) + " is no longer marked dead");
 }
 

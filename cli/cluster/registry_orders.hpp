@@ -4,8 +4,9 @@
 #include <filesystem>
 #include <string>
 
-#include "cli/agent/http_answer.hpp"
+#include "cli/agent/api_client.hpp"
 #include "cli/command.hpp"
+#include "engine/api/messages/registry.hpp"
 #include "reports/text.hpp"
 
 namespace dwcp::cli {
@@ -24,9 +25,12 @@ ExitCode lose_host(const RegistryOrder& order);
 ExitCode remove_host(const RegistryOrder& order);
 ExitCode return_host(const RegistryOrder& order);
 
+// Nothing if the cluster has none.
+std::optional<Answer<v1::Registry>> find_registry(ApiClient& client);
+
 // In one line: who decides, and how fast.
-std::string registry_line(const OrderedJson& registry);
+std::string registry_line(const v1::Registry& registry);
 // Of each protected guest that runs nowhere a line: why, and what helps.
-std::string waiting_lines(const OrderedJson& registry, const reports::Style& style);
+std::string waiting_lines(const v1::Registry& registry, const reports::Style& style);
 
 }  // namespace dwcp::cli

@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "cli/agent/api_client.hpp"
+#include "engine/api/messages/plans.hpp"
 #include "engine/base/printable.hpp"
 #include "reports/text.hpp"
 
@@ -16,32 +17,30 @@ constexpr const char* examples =
     "  dwcp cluster rules spread 'web-*' over racks\n"
     "  dwcp cluster rules keep 'eu-*' in paris\n";
 
-std::string rule_line(const OrderedJson& rule) {
-  std::string line =
-      reports::pad_left(std::to_string(rule.value("id", 0)), 4) + "  " + printable(rule.value("rule", std::string()));
-  if (const std::string broken = printable(rule.value("broken", std::string())); !broken.empty())
+std::string rule_line(const v1::Rule& rule) {
+  std::string line = reports::pad_left(std::to_string(rule.id), 4) + "  " + printable(rule.rule);
+  if (const std::string broken = printable(rule.broken); !broken.empty())
     line += "  " + paint(reports::style_of(STDOUT_FILENO), reports::Ink::bad, "violated: " + broken);
-  if (rule.value("warning", OrderedJson()).is_string())
-    line += "  warning: " + printable(rule.value("warning", std::string()));
+  if (!rule.warning.empty()) line += "  warning: " + printable(rule.warning);
   return line + "\n";
 }
 
-ExitCode answer_with(const OrderedJson& said, bool json, const std::string& text) {
-  std::cout << (json ? said.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n" : text) << std::flush;
+ExitCode answer_with(const std::string& answer, bool json, const std::string& text) {
+  std::cout << (json ? answer + "\n" : text) << std::flush;
   return ExitCode::passed;
 }
 
 ExitCode list(ApiClient& client, bool json) {
-  const OrderedJson said = client.ask("GET", "/v1/rules");
+  const auto said = client.ask(v1::list_rules());
   std::string text;
   bool is_broken = false;
-  for (const OrderedJson& rule : said.at("rules")) {
+  for (const v1::Rule& rule : said.items) {
     text += rule_line(rule);
-    is_broken = is_broken || !rule.value("broken", std::string()).empty();
+    is_broken = is_broken || !rule.broken.empty();
   }
   if (text.empty()) text = std::string("there are no rules; add one, for example:\n") + examples;
   if (is_broken) text += "run dwcp rebalance to fix the violations\n";
-  return answer_with(said, json, text);
+  return answer_with(said.json, json, text);
 }
 
 }  // namespace
@@ -53,13 +52,13 @@ ExitCode rules(const RuleRequest& request) {
   if (words.front() == "remove") {
     if (words.size() != 2)
       throw Error(Errc::bad_value, "'remove' takes the number of one rule, as 'dwcp cluster rules' shows it");
-    const OrderedJson said = client.ask("DELETE", "/v1/rules/" + segment(words[1]));
-    return answer_with(said, request.json, "removed: " + printable(said.value("rule", std::string())) + "\n");
+    const auto said = client.ask(v1::delete_rule(words[1]));
+    return answer_with(said.json, request.json, "removed: " + printable(said.rule) + "\n");
   }
   std::string text;
   for (const std::string& word : words) text += (text.empty() ? "" : " ") + word;
-  const OrderedJson said = client.ask("POST", "/v1/rules", {{"rule", text}});
-  return answer_with(said, request.json, rule_line(said));
+  const auto said = client.ask(v1::create_rule().with({text}));
+  return answer_with(said.json, request.json, rule_line(said));
 }
 
 }  // namespace dwcp::cli

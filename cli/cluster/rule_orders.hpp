@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "cli/agent/http_answer.hpp"
 #include "cli/exit_codes.hpp"
 
 namespace dwcp::cli {

@@ -1,7 +1,8 @@
 // dwcp cache: shows, warms and clears a host's content cache.
-#include "cli/agent/foreign_json.hpp"
+#include "engine/api/messages/cache.hpp"
 #include "cli/command.hpp"
 #include "cli/replication/progress.hpp"
+#include "engine/base/printable.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -11,73 +12,61 @@ struct CacheCommand {
   std::optional<std::string> host, sender, domain;
   bool detach = false, json = false;
 
-  std::string target(const std::string& action) const {
-    return "/v1/cache" + action + (host ? "?host=" + segment(*host) : "");
-  }
+  v1::AgentChoice agent() const { return {host.value_or("")}; }
 };
 
-std::string cache_bytes(const OrderedJson& object, const char* key) { return to_string(Bytes(whole_of(object, key))); }
-
-std::string warming_text(const OrderedJson& job) {
-  const std::string image = text_of(job, "image") + ": ", state = exact_text(job, "state");
-  if (state == "failed") return image + "failed: " + text_of(job, "error");
-  const std::string progress = cache_bytes(job, "read_bytes") + " of " + cache_bytes(job, "size_bytes") + " read, ";
-  return image + (state == "running" ? progress : "") + cache_bytes(job, "added_bytes") + " added";
+std::string warming_text(const v1::CacheWarming& job) {
+  const std::string image = printable(job.image) + ": ";
+  if (job.state == "failed") return image + "failed: " + printable(job.error);
+  const std::string progress = to_string(job.read) + " of " + to_string(job.size) + " read, ";
+  return image + (job.state == "running" ? progress : "") + to_string(job.added) + " added";
 }
 
-std::string cache_text(const OrderedJson& status) {
+std::string cache_text(const v1::Cache& cache) {
   constexpr std::size_t label_width = 10;
-  std::string text = "content cache of " + text_of(status, "host") + ": ";
-  if (whole_of(status, "capacity_bytes") == 0)
-    return text + "off; set 'cache: {size: 10GiB}' in the host's configuration\n";
-  text += cache_bytes(status, "stored_bytes") + " of " + cache_bytes(status, "capacity_bytes") + " used\n";
+  std::string text = "content cache of " + printable(cache.host) + ": ";
+  if (cache.capacity == Bytes(0)) return text + "off; set 'cache: {size: 10GiB}' in the host's configuration\n";
+  text += to_string(cache.stored) + " of " + to_string(cache.capacity) + " used\n";
   const auto row = [&text](const char* label, const std::string& value) {
     text += "  " + reports::pad_right(label, label_width) + value + "\n";
   };
-  const double hits = number_of(status, "hit_bytes"), lookups = hits + number_of(status, "miss_bytes");
+  const auto hits = static_cast<double>(cache.hit.value), lookups = hits + static_cast<double>(cache.miss.value);
   row("hit rate", lookups == 0 ? "no lookups since the agent started"
-                               : reports::percent_text(hits / lookups) + " (" + cache_bytes(status, "hit_bytes") +
-                                     " found, " + cache_bytes(status, "miss_bytes") + " missing)");
-  row("memory", cache_bytes(status, "memory_bytes"));
-  if (whole_of(status, "evicted_bytes") > 0) row("evicted", cache_bytes(status, "evicted_bytes"));
-  if (whole_of(status, "damaged_bytes") > 0)
-    row("damaged", cache_bytes(status, "damaged_bytes") + " dropped; no guest was affected");
-  for (const OrderedJson& domain : part_of(status, "domains"))
-    row("domain", text_of(domain, "name") + ", " + cache_bytes(domain, "stored_bytes"));
-  if (!part_of(status, "warming").empty()) row("image", warming_text(part_of(status, "warming")));
-  if (!exact_text(status, "problem").empty()) row("problem", text_of(status, "problem"));
+                               : reports::percent_text(hits / lookups) + " (" + to_string(cache.hit) + " found, " +
+                                     to_string(cache.miss) + " missing)");
+  row("memory", to_string(cache.memory));
+  if (cache.evicted > Bytes(0)) row("evicted", to_string(cache.evicted));
+  if (cache.damaged > Bytes(0)) row("damaged", to_string(cache.damaged) + " dropped; no guest was affected");
+  for (const v1::CacheDomain& domain : cache.domains)
+    row("domain", printable(domain.name) + ", " + to_string(domain.stored));
+  if (cache.warming) row("image", warming_text(*cache.warming));
+  if (!cache.problem.empty()) row("problem", printable(cache.problem));
   return text;
 }
 
-OrderedJson request_warming(ApiClient& client, const CacheCommand& options) {
+Answer<v1::Cache> request_warming(ApiClient& client, const CacheCommand& options) {
   std::error_code ignored;
   const bool is_local_file = !options.host && std::filesystem::exists(options.image, ignored);
-  OrderedJson body{{"image", is_local_file ? std::filesystem::absolute(options.image).string() : options.image}};
-  if (options.sender) body["sender"] = *options.sender;
-  OrderedJson status = client.ask("POST", options.target("/warm"), body);
-  const std::uint64_t id = whole_of(part_of(status, "warming"), "id");
+  const std::string image = is_local_file ? std::filesystem::absolute(options.image).string() : options.image;
+  auto cache = client.ask(v1::warm_cache().with({image, options.sender}).where(options.agent()));
   WaitProgress progress(client, options.json, "dwcp cache status");
-  while (!options.detach && exact_text(part_of(status, "warming"), "state") == "running") {
-    progress.pause(warming_text(part_of(status, "warming")));
-    status = client.ask("GET", options.target(""));
-    if (whole_of(part_of(status, "warming"), "id") != id)
+  while (!options.detach && cache.warming && cache.warming->state == "running") {
+    const std::uint64_t id = cache.warming->id;
+    progress.pause(warming_text(*cache.warming));
+    cache = client.ask(v1::get_cache().where(options.agent()));
+    if (!cache.warming || cache.warming->id != id)
       throw Error(Errc::session_lost, "an agent restart or another request replaced the result; run the command again");
   }
-  return status;
+  return cache;
 }
 
 ExitCode run_cache(const std::string& action, const CacheCommand& options) {
   ApiClient client(options.socket);
-  OrderedJson status;
-  if (action == "warm")
-    status = request_warming(client, options);
-  else if (action == "clear")
-    status = client.ask("POST", options.target("/clear"),
-                        options.domain ? OrderedJson{{"domain", *options.domain}} : OrderedJson::object());
-  else
-    status = client.ask("GET", options.target(""));
-  std::cout << (options.json ? status.dump() + "\n" : cache_text(status));
-  const bool failed = action == "warm" && exact_text(part_of(status, "warming"), "state") == "failed";
+  const auto cache = action == "warm"    ? request_warming(client, options)
+                     : action == "clear" ? client.ask(v1::clear_cache().with({options.domain}).where(options.agent()))
+                                         : client.ask(v1::get_cache().where(options.agent()));
+  std::cout << (options.json ? cache.json + "\n" : cache_text(cache));
+  const bool failed = action == "warm" && cache.warming && cache.warming->state == "failed";
   return failed ? ExitCode::failed : ExitCode::passed;
 }
 

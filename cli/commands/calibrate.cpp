@@ -8,6 +8,7 @@
 #include "cli/command.hpp"
 #include "cli/import/files.hpp"
 #include "config/yaml.hpp"
+#include "engine/api/messages/cluster.hpp"
 #include "engine/base/printable.hpp"
 #include "reports/text.hpp"
 #include "scenarios/calibrate/profile_text.hpp"
@@ -26,7 +27,7 @@ struct CalibrateCommand {
 };
 
 std::vector<calibration::HistoryFile> history_files(const CalibrateCommand& command) {
-  if (command.files.empty()) return {{"the cluster", ApiClient(command.socket).ask("GET", "/v1/state").dump()}};
+  if (command.files.empty()) return {{"the cluster", ApiClient(command.socket).send(v1::get_state())}};
   std::vector<calibration::HistoryFile> files;
   for (const auto& file : command.files) {
     check_not_output(file, command.out);

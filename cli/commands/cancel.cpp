@@ -2,7 +2,6 @@
 #include <iostream>
 #include <memory>
 
-#include "cli/agent/elsewhere.hpp"
 #include "cli/agent/staging.hpp"
 #include "cli/agent/view.hpp"
 #include "cli/command.hpp"
@@ -17,17 +16,27 @@ struct CancelCommand {
 };
 
 struct Ended {
-  OrderedJson report;
+  std::string report;
   std::string stays;  // in words: where the guest is, if it was called off
 };
 
 Ended cancel_here(ControlClient& client, const CancelCommand& o) {
-  client.ask({{"do", "cancel"}, {"vm", o.vm}});
-  client.ask({{"do", "follow"}, {"vm", o.vm}});
-  OrderedJson event;
+  client.ask("cancel", o.vm);
+  client.ask("follow", o.vm);
+  ControlReply event;
   do event = client.next_event();
-  while (event.value("event", std::string()) != "ended");
-  return {event.value("job", OrderedJson::object()).value("report", OrderedJson::object()), " keeps running here"};
+  while (event.event != "ended");
+  return {Answer<ControlJob>(event.job).report, " keeps running here"};
+}
+
+Ended cancel_on(const std::string& host, const CancelCommand& o) {
+  ApiClient client(o.socket);
+  const auto known = client.ask(v1::list_migrations());
+  for (const node::ClusterMigration& migration : known.items)
+    if (migration.state != node::JobState::ended && (migration.guest == o.vm || migration.uuid == o.vm))
+      return {report_of(watch_migration(client, client.ask(v1::cancel_migration(migration.id)), {.quiet = true})),
+              " stays on " + printable(host)};
+  throw Error(Errc::not_found, "VM '" + o.vm + "' runs on node '" + host + "', and has no migration");
 }
 
 Ended cancel_wherever(const CancelCommand& o) {
@@ -36,11 +45,9 @@ Ended cancel_wherever(const CancelCommand& o) {
     return cancel_here(client, o);
   } catch (const Error& error) {
     if (error.code() != make_error_code(Errc::not_found)) throw;
-    const std::optional<std::string> host = host_elsewhere(client, o.socket, o.vm);
+    const std::optional<std::string> host = other_host_of(client, o.socket, o.vm, error);
     if (!host) throw;
-    std::optional<OrderedJson> report = cancel_elsewhere(o.socket, o.vm);
-    if (!report) throw Error(Errc::not_found, "VM '" + o.vm + "' runs on node '" + *host + "', and has no migration");
-    return {std::move(*report), " stays on " + printable(*host)};
+    return cancel_on(*host, o);
   }
 }
 
@@ -49,7 +56,7 @@ ExitCode cancel(const CancelCommand& o) {
   if (!o.plan.empty()) return cancel_plan(o.socket, o.plan, o.json);
   const auto [report, stays] = cancel_wherever(o);
   const reports::MigrationResult result = migration_result(report);
-  if (o.json) std::cout << report.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
+  if (o.json) print_json(report);
   // It may have been decided, or have failed by itself, before it was looked at again.
   const bool runs_here = result.outcome == "cancelled" || result.outcome == "rolled_back";
   if (!o.json && runs_here) std::cout << o.vm << stays << std::endl;

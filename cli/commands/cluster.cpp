@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 #include <memory>
+#include <nlohmann/json.hpp>
 
 #include "agent/credentials/voter_secret.hpp"
 #include "agent/membership/enrollment.hpp"
@@ -16,15 +17,15 @@
 #include "cli/agent_names.hpp"
 #include "cli/cluster/backup.hpp"
 #include "cli/cluster/cloud_init.hpp"
+#include "cli/cluster/cluster_status.hpp"
 #include "cli/cluster/cpu_baseline.hpp"
 #include "cli/cluster/edge_status.hpp"
-#include "cli/cluster/health_view.hpp"
 #include "cli/cluster/registry_orders.hpp"
 #include "cli/cluster/rule_orders.hpp"
 #include "cli/command.hpp"
 #include "cli/transfer/host.hpp"
 #include "engine/base/printable.hpp"
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "reports/text.hpp"
 
 namespace dwcp::cli {
@@ -44,8 +45,8 @@ struct ClusterCommand {
   CloudInit user_data = {};
 };
 
-void print(const OrderedJson& object) {
-  std::cout << object.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
+void print(const nlohmann::ordered_json& object) {
+  print_json(object.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace));
 }
 
 std::string with_port(std::string host) {
@@ -106,7 +107,7 @@ ExitCode print_user_data(const ClusterCommand& o, const Settings& settings, Invi
 ExitCode invite(const ClusterCommand& o) {
   const Settings settings = load_settings(o.configuration, process_environment()).value();
   if (!settings.edge.site.empty())
-    throw Error(Errc::refused, "an edge host cannot invite; use the core host with the CA");
+    throw Error(ErrorKind::not_supported, "an edge host cannot invite; use the core host with the CA");
   InvitationTerms terms = o.terms;
   terms.lifetime = parse_duration(o.valid_for).value();
   if (terms.site.find_first_of(" \t\r\n*/") != std::string::npos || terms.site.size() > node::name_size_max)
@@ -188,27 +189,6 @@ ExitCode join(const ClusterCommand& o) {
   return ExitCode::passed;
 }
 
-std::string cell(const OrderedJson& host, const char* key) {
-  const OrderedJson value = host.value(key, OrderedJson());
-  return value.is_null() ? "-" : to_string(Bytes(value.get<std::uint64_t>()));
-}
-
-// Empty where the hosts of a hand-over settle it between themselves.
-std::string who_decides(ApiClient& client, OrderedJson& all) {
-  try {
-    all["registry"] = client.ask("GET", "/v1/registry");
-    std::string lines = registry_line(all["registry"]);
-    for (const char* const more : {"trouble", "passes_on"})
-      if (const std::string text = all["registry"].value(more, std::string()); !text.empty())
-        lines += "\n  " + printable(text);
-    return lines;
-  } catch (const Error& error) {
-    if (error.code() != Errc::refused && error.code() != Errc::not_found) throw;
-    all["registry"] = nullptr;
-    return {};
-  }
-}
-
 // Orders to the registry take what is common to them.
 template <ExitCode (*order)(const RegistryOrder&)>
 ExitCode to_registry(const ClusterCommand& o) {
@@ -220,57 +200,9 @@ ExitCode with_backup(const ClusterCommand& o) {
   return command({o.socket, o.at, o.json, o.yes});
 }
 
-// Warnings are left to `dwcp doctor`, and unreachable hosts to the table.
-OrderedJson errors_in(const OrderedJson& health) {
-  OrderedJson errors = OrderedJson::array();
-  if (!health.contains("findings")) return errors;
-  for (const OrderedJson& finding : health.at("findings"))
-    if (finding.value("severity", "") == "error" && finding.value("check", "") != "hosts") errors.push_back(finding);
-  return errors;
-}
-
 ExitCode to_rules(const ClusterCommand& o) { return rules({.socket = o.socket, .words = o.words, .json = o.json}); }
 
-ExitCode show(const ClusterCommand& o) {
-  ApiClient client(o.socket);
-  const OrderedJson cluster = client.ask("GET", "/v1/cluster");
-  const OrderedJson health = ask_health(client), errors = errors_in(health);
-  OrderedJson all = cluster;
-  all["hosts"] = client.ask("GET", "/v1/hosts").at("hosts");
-  const std::string decides = who_decides(client, all);
-  OrderedJson hosts = all["hosts"];
-  const std::string edge_line = fold_edge_hosts(hosts);
-  const bool all_alive =
-      std::ranges::all_of(hosts, [](const OrderedJson& host) { return host.value("state", std::string()) == "alive"; });
-  if (health.contains("findings")) all["problems"] = errors;
-  const ExitCode code = all_alive && errors.empty() ? ExitCode::passed : ExitCode::failed;
-  if (o.json) {
-    print(all);
-    return code;
-  }
-  const reports::Style style = reports::style_of(STDOUT_FILENO);
-  std::size_t width = 4;
-  for (const OrderedJson& host : hosts)
-    width = std::max(width, reports::columns(printable(host.value("name", std::string()))));
-  std::cout << "\n  " << paint(style, reports::Ink::bold, printable(cluster.value("cluster", std::string()))) << "  "
-            << cluster.value("guests", 0) << " guests on " << cluster.value("hosts", 0) << " hosts\n\n  "
-            << reports::pad_right("host", width) << "  state      guests  memory free\n";
-  for (const OrderedJson& host : hosts) {
-    const std::string state = host.value("state", std::string());
-    const OrderedJson guests = host.value("guests", OrderedJson());
-    std::string text = printable(host.value("text", std::string()));
-    if (text.empty() && host.value("takes_guests", OrderedJson(true)) == false) text = "maintenance";
-    std::cout << "  " << reports::pad_right(printable(host.value("name", std::string())), width) << "  "
-              << paint(style, state == "alive" ? reports::Ink::good : reports::Ink::bad, reports::pad_right(state, 9))
-              << "  " << reports::pad_left(guests.is_null() ? "-" : guests.dump(), 6) << "  "
-              << reports::pad_left(cell(host, "memory_free_bytes"), 11) << (text.empty() ? "" : "  " + text) << "\n";
-  }
-  std::cout << edge_line;
-  if (!decides.empty())
-    std::cout << "\n  " << decides << "\n" << (errors.empty() ? waiting_lines(all["registry"], style) : "");
-  std::cout << render_findings(errors, style) << std::endl;
-  return code;
-}
+ExitCode show(const ClusterCommand& o) { return show_cluster_status(o.socket, o.json); }
 
 }  // namespace
 
@@ -349,7 +281,7 @@ Run setup_cluster(CLI::App& app) {
   load->add_flag("--yes", options->yes, "apply the changes; without it they are only shown");
   for (CLI::App* sub : {lost, back, remove}) sub->add_option("HOST", options->at, "host name")->required();
   for (CLI::App* sub : {lost, recover, remove})
-    sub->add_flag("--yes", options->yes, "confirm that the lost hosts are powered off");
+    sub->add_flag("--confirm-lost,--yes", options->yes, "confirm that the lost hosts are powered off");
   for (CLI::App* sub : {status, edges, registry, begin, lost, back, leave, recover, rule, remove, save, load, cpu})
     sub->add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options, chosen] { return (*chosen)(*options); };

@@ -13,32 +13,29 @@ struct DoctorCommand {
   bool json = false, here = false, strict = false;
 };
 
-OrderedJson examine(const DoctorCommand& options) {
+Answer<v1::Health> examine(const DoctorCommand& options) {
   try {
-    return ApiClient(options.socket).ask("GET", options.here ? "/v1/health?here" : "/v1/health");
+    return ApiClient(options.socket).ask(v1::get_health().here(options.here));
   } catch (const Error& error) {
-    const OrderedJson finding{
-        {"check", "hosts"},
-        {"severity", "error"},
-        {"host", "this host"},
-        {"message", error.detail()},
-        {"remedy", "run 'dwcp agent --config /etc/dwcp/agent.yaml --check', then 'systemctl restart dwcp-agent'"}};
-    return {{"healthy", false}, {"ca_hosts", OrderedJson::array()}, {"findings", OrderedJson::array({finding})}};
+    const v1::Finding finding{
+        "hosts", v1::Severity::error, "this host", error.detail(),
+        "run 'dwcp agent --config /etc/dwcp/agent.yaml --check', then 'systemctl restart dwcp-agent'"};
+    return Answer<v1::Health>(fields::encode(v1::Health{.findings = {finding}}));
   }
 }
 
 ExitCode doctor(const DoctorCommand& options) {
-  const OrderedJson health = examine(options);
-  const OrderedJson& findings = health.at("findings");
+  const auto health = examine(options);
+  const std::vector<v1::Finding>& findings = health.findings;
   const reports::Style style = reports::style_of(STDOUT_FILENO);
   if (options.json)
-    std::cout << health.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << '\n';
+    std::cout << health.json << '\n';
   else if (findings.empty())
     std::cout << paint(style, reports::Ink::good, "✓ no problems found")
               << (options.here ? "\n" : "; the cluster can absorb the loss of any one host\n");
   else
     std::cout << render_findings(findings, style) << '\n';
-  return (options.strict ? findings.empty() : health.value("healthy", false)) ? ExitCode::passed : ExitCode::failed;
+  return (options.strict ? findings.empty() : health.healthy) ? ExitCode::passed : ExitCode::failed;
 }
 
 }  // namespace

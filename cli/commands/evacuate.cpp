@@ -17,10 +17,10 @@ ExitCode evacuate(EvacuateCommand o) {
   if (named != 1)
     throw Error(Errc::bad_value, std::string(named == 0 ? "nothing to evacuate" : "conflicting targets") +
                                      ": expected one of HOST, --rack RACK or --site SITE");
-  if (!o.rack.empty()) o.order.wanted = {{"evacuate_rack", o.rack}};
-  if (!o.site.empty()) o.order.wanted = {{"evacuate_site", o.site}};
-  if (o.hosts.size() == 1) o.order.wanted = {{"evacuate", o.hosts.front()}};
-  if (o.hosts.size() > 1) o.order.wanted = {{"evacuate_hosts", o.hosts}};
+  if (!o.rack.empty()) o.order.wanted.evacuate_rack = o.rack;
+  if (!o.site.empty()) o.order.wanted.evacuate_site = o.site;
+  if (o.hosts.size() == 1) o.order.wanted.evacuate = o.hosts.front();
+  if (o.hosts.size() > 1) o.order.wanted.evacuate_hosts = o.hosts;
   return run_plan_command(o.order);
 }
 

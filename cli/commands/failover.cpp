@@ -1,4 +1,5 @@
 // dwcp failover: starts guests from their replicas.
+#include "cli/actions.hpp"
 #include "cli/commands/recovery_options.hpp"
 
 namespace dwcp::cli {
@@ -9,7 +10,8 @@ Run setup_failover(CLI::App& app) {
                "confirm that the guests' hosts are powered off; if one is not, its guests run twice");
   app.add_flag("--accept-damage", options->accept_damage, "start the guest even if its replica is damaged");
   app.add_flag("--no-undo", options->no_undo, "do not keep the other recovery points; saves a copy of the images");
-  app.add_flag("--commit", options->commit, "delete the recovery points that an earlier failover has kept");
+  add_action(app, "commit",
+             app.add_flag("--commit", options->commit, "delete the recovery points that an earlier failover has kept"));
   app.add_option("--timeout", options->timeout, "how long to wait for the guests to start")->capture_default_str();
   app.footer(
       "Writes after the recovery point are lost. If the guest's host is up, use dwcp migrate instead.\n"

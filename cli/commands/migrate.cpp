@@ -8,13 +8,13 @@
 #include "agent/native/addresses.hpp"
 #include "cli/agent/api_client.hpp"
 #include "cli/agent/clock.hpp"
-#include "cli/agent/elsewhere.hpp"
 #include "cli/agent/follow.hpp"
 #include "cli/agent/forecast_view.hpp"
 #include "cli/agent/staging.hpp"
 #include "cli/agent_names.hpp"
 #include "cli/command.hpp"
 #include "cli/commands/migration_options.hpp"
+#include "engine/api/messages/hosts.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -30,94 +30,74 @@ std::string destination(const std::string& to) {
   return to_string(first_that_answers(resolve(to).value()));
 }
 
-OrderedJson request_of(const MigrateCommand& o) {
-  OrderedJson request{{"do", "migrate"}, {"vm", o.vm}, {"to", destination(o.to)}, {"follow", !o.detach && !o.stage}};
-  request.update(migration_options_of(o));
-  if (!o.within.empty()) request["within_s"] = to_seconds(parse_duration(o.within).value());
-  return request;
+node::Order order_of(const MigrateCommand& o) {
+  node::Order order = migration_options_of(o);
+  order.vm = VmId(o.vm);
+  order.to = destination(o.to);
+  order.within = optional_duration(o.within);
+  return order;
 }
 
 // The place that the agent would choose.
 std::string best_place(const MigrateCommand& o) {
-  OrderedJson wanted{{"place", o.vm}};
-  if (o.offline || !o.map.empty()) wanted["migration"] = migration_options_of(o);
-  const OrderedJson plan = ApiClient(o.socket).ask("POST", "/v1/plans", wanted);
-  for (const OrderedJson& guest : plan.value("stay", OrderedJson::array()))
-    throw Error(Errc::refused,
-                "VM '" + o.vm + "' has no eligible destination: " + guest.value("reason", std::string()));
-  if (plan.at("moves").size() > 1)
-    throw Error(Errc::refused, "VM '" + o.vm + "' can only migrate together with other guests: " +
-                                   std::to_string(plan["moves"].size() - 1) +
-                                   " more; use --to HOST to migrate it alone");
-  const OrderedJson move = plan.at("moves").at(0);
-  const std::string to = move.value("to", std::string());
-  if (!o.quiet && !o.json)
-    std::cerr << o.vm << " will migrate to " << to << ": " << move.value("why", std::string()) << std::endl;
-  return to;
-}
-
-// An order's options as a query has them.
-std::string query_of(const OrderedJson& order) {
-  std::string query;
-  for (const auto& [key, value] : order.items()) {
-    std::string text;
-    if (value.is_array())
-      for (const OrderedJson& one : value) text += (text.empty() ? "" : ",") + segment(one.get<std::string>());
-    else
-      text = value.is_string() ? segment(value.get<std::string>()) : value.dump();
-    query += (query.empty() ? "?" : "&") + key + "=" + text;
-  }
-  return query;
+  v1::PlanOrder wanted{.place = o.vm};
+  if (o.offline || !o.map.empty()) wanted.migration = migration_options_of(o);
+  const node::Plan plan = ApiClient(o.socket).ask(v1::create_plan().with(wanted));
+  if (!plan.stay.empty())
+    throw Error(ErrorKind::no_destination, "VM '" + o.vm + "' has no eligible destination: " + plan.stay[0].reason);
+  if (plan.moves.size() > 1)
+    throw Error(ErrorKind::no_destination, "VM '" + o.vm + "' can only migrate together with other guests: " +
+                                               std::to_string(plan.moves.size() - 1) +
+                                               " more; use --to HOST to migrate it alone");
+  const node::PlannedMove& move = plan.moves.at(0);
+  if (!o.quiet && !o.json) std::cerr << o.vm << " will migrate to " << move.to << ": " << move.why << std::endl;
+  return move.to;
 }
 
 bool has_guest(const MigrateCommand& o) {
-  const OrderedJson guests = ApiClient(o.socket).ask("GET", "/v1/guests?here").at("guests");
-  return std::any_of(guests.begin(), guests.end(), [&](const OrderedJson& one) { return one.at("name") == o.vm; });
+  const auto guests = ApiClient(o.socket).ask(v1::list_guests().here());
+  return std::ranges::count(guests.items, o.vm, &node::ClusterGuest::name) > 0;
 }
 
 // Returns when the destination has the index. An interrupted command leaves the build running.
-void index_disks(const MigrateCommand& o, const OrderedJson& order) {
-  const std::string target = "/v1/guests/" + segment(o.vm) + "/index" + query_of(order);
+void index_disks(const MigrateCommand& o, const v1::ForecastOptions& options, bool here) {
   const bool shows_progress = !o.quiet && !o.json && ::isatty(STDERR_FILENO) == 1;
-  OrderedJson index = ApiClient(o.socket).ask("POST", target);
-  const auto size = [&index](const char* key) { return to_string(Bytes(index.value(key, std::uint64_t{0}))); };
-  for (; index.value("state", "") == "building"; index = ApiClient(o.socket).ask("GET", target)) {
+  v1::DiskIndex index = ApiClient(o.socket).ask(v1::build_disk_index(o.vm).where(options).here(here));
+  while (index.state == lookup::IndexState::building) {
     if (shows_progress)
-      std::cerr << "indexing: " << size("bytes_indexed") << " of " << size("bytes_allocated") << "\033[K\r";
+      std::cerr << "indexing: " << to_string(index.bytes_indexed) << " of " << to_string(index.bytes_allocated)
+                << "\033[K\r";
     std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    index = ApiClient(o.socket).ask(v1::get_disk_index(o.vm).where(options).here(here));
   }
   if (shows_progress) std::cerr << "\033[K";
-  if (index.value("state", "") == "none")
+  if (index.state == lookup::IndexState::none)
     throw Error(Errc::cancelled, "host '" + o.to + "' has stopped indexing, as after a restart of its agent; retry");
-  if (index.value("state", "") != "ready")
-    throw Error(Errc::refused, "the disks of '" + o.vm + "' were not indexed: " + index.value("problem", ""));
+  if (index.state != lookup::IndexState::ready)
+    throw Error(ErrorKind::precondition, "the disks of '" + o.vm + "' were not indexed: " + index.problem);
 }
 
 // Any host's guest: the agent passes it on.
 ExitCode look_ahead(const MigrateCommand& o) {
-  OrderedJson order = request_of(o);
-  for (const char* key : {"do", "vm", "follow"}) order.erase(key);
-  if (o.to.empty()) order.erase("to");
-  const auto ask = [&] {
-    if (o.index) index_disks(o, order);
-    return ApiClient(o.socket).ask(o.try_path ? "POST" : "GET",
-                                   "/v1/guests/" + segment(o.vm) + "/forecast" + query_of(order));
+  const v1::ForecastOptions options{.order = order_of(o)};
+  const auto ask = [&](bool here) {
+    if (o.index) index_disks(o, options, here);
+    return ApiClient(o.socket).ask(
+        (o.try_path ? v1::probe_forecast : v1::get_forecast)(o.vm).where(options).here(here));
   };
-  OrderedJson forecast;
+  Answer<v1::Forecast> forecast;
   try {
-    forecast = ask();
+    forecast = ask(false);
   } catch (const Error& error) {
     // Of several guests with this name, the migration itself would take this host's.
     if (error.code() != Errc::ownership_conflict || !has_guest(o)) throw;
-    order["here"] = "";
-    forecast = ask();
+    forecast = ask(true);
   }
   if (o.json)
-    std::cout << forecast.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
+    print_json(forecast.json);
   else
     std::cout << render_forecast(forecast, reports::style_of(STDOUT_FILENO)) << std::flush;
-  const OrderedJson fits = forecast.value("fits", OrderedJson());
-  return fits == "yes" || fits == "perhaps" ? ExitCode::passed : ExitCode::failed;
+  return forecast.fits && forecast.fits != node::Fits::no ? ExitCode::passed : ExitCode::failed;
 }
 
 // A guest of another host is refused by this one because it is not here, or because here is where it shall go.
@@ -133,29 +113,29 @@ ExitCode migrate(MigrateCommand o) {
   check_migration_options(o);
   if (o.dry_run) return look_ahead(o);
   std::optional<ControlClient> client;
-  OrderedJson job;
-  bool is_elsewhere = false;
+  Answer<ControlJob> job;
+  std::optional<Migration> remote;
   try {
     if (o.to.empty()) o.to = best_place(o);
-    const OrderedJson request = request_of(o);
+    const node::Order order = order_of(o);
     client.emplace(o.socket);
     try {
-      job = client->ask(request).value("job", OrderedJson::object());
+      job = Answer<ControlJob>(client->ask({.verb = "migrate", .order = order, .follow = !o.detach && !o.stage}).job);
     } catch (const Error& error) {
-      is_elsewhere = may_be_elsewhere(error) && host_elsewhere(*client, o.socket, o.vm);
-      if (!is_elsewhere) throw;
-      job = begin_elsewhere(o.socket, request);
+      if (!may_be_elsewhere(error) || !other_host_of(*client, o.socket, o.vm, error)) throw;
+      remote = ApiClient(o.socket).ask(v1::create_migration().with({order}));
     }
   } catch (const Error& error) {
     if (o.json) print_refusal(o.vm, o.to, Failure(error.code(), error.detail()));
     throw;
   }
   if (!o.detach && o.stage)
-    return follow_staging(o.socket, is_elsewhere ? job : local_migration(o.socket, job), {o.json, o.quiet});
-  if (!o.detach && is_elsewhere) return follow_elsewhere(o.socket, std::move(job), {o.json, o.quiet});
-  if (!o.detach) return follow_to_the_end(*client, std::move(job), {o.json, o.quiet});
+    return follow_staging(o.socket, remote ? *remote : local_migration(o.socket, job), {o.json, o.quiet});
+  if (!o.detach)
+    return remote ? follow_remote(o.socket, *remote, {o.json, o.quiet})
+                  : follow_to_the_end(*client, job, {o.json, o.quiet});
   if (o.json)
-    std::cout << job.dump() << std::endl;
+    print_json(remote ? JsonObject(remote->json).set("vm", remote->guest).text() : job.json);
   else
     std::cout << o.vm << " is migrating to " << o.to << "; dwcp status " << o.vm << " --watch follows it, dwcp cancel "
               << o.vm << " cancels it" << std::endl;

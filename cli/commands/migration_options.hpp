@@ -4,6 +4,7 @@
 #include "cli/agent/api_client.hpp"
 #include "cli/agent/clock.hpp"
 #include "cli/command.hpp"
+#include "engine/api/messages/migrations.hpp"
 
 namespace dwcp::cli {
 
@@ -18,46 +19,51 @@ struct MigrationOptions {
   std::optional<unsigned> throttle_max, priority, rounds_max;
 };
 
-inline std::uint64_t bandwidth_limit(const std::string& text) {
-  return text == "0" ? 0 : parse_bit_rate(text).value().value;
+inline BitRate bandwidth_limit(const std::string& text) {
+  return text == "0" ? BitRate(0) : parse_bit_rate(text).value();
+}
+
+// Nothing for an empty text.
+inline std::optional<Duration> optional_duration(const std::string& text) {
+  return text.empty() ? std::nullopt : std::optional(parse_duration(text).value());
 }
 
 inline void check_migration_options(const MigrationOptions& o) {
   if (o.on_timeout == "post-copy" && !o.post_copy && o.timeout.empty())
     throw Error(Errc::bad_value, "--on-timeout post-copy needs --timeout: how long to try pre-copy first");
+  if (o.on_timeout == "post-copy" && o.carry) throw Error(Errc::bad_value, "--on-timeout post-copy excludes --carry");
 }
 
 // As the API takes them.
-inline OrderedJson migration_options_of(const MigrationOptions& o) {
-  OrderedJson request = OrderedJson::object();
+inline v1::MigrationOptions migration_options_of(const MigrationOptions& o) {
+  v1::MigrationOptions request;
   // A guest that may go by post-copy is set up for it before it moves.
-  if (o.post_copy || o.on_timeout == "post-copy") request["post_copy"] = true;
-  if (o.carry) request["carry"] = true;
-  if (o.encode) request["encode"] = true;
-  if (o.copy_storage) request["copy_storage"] = true;
-  if (!o.copy_disks.empty()) request["copy_disks"] = o.copy_disks;
-  if (!o.keep_disks.empty()) request["keep_disks"] = o.keep_disks;
-  if (o.overwrite) request["overwrite"] = true;
-  if (o.eject) request["eject"] = true;
-  if (o.sync_writes) request["sync_writes"] = true;
-  if (!o.max_downtime.empty()) request["downtime_max_s"] = to_seconds(parse_duration(o.max_downtime).value());
-  if (!o.timeout.empty()) request["timeout_s"] = to_seconds(parse_duration(o.timeout).value());
-  if (!o.on_timeout.empty()) request["on_timeout"] = o.on_timeout;
-  if (!o.mode.empty()) request["mode"] = o.mode;
-  if (o.priority) request["priority"] = *o.priority;
-  if (o.throttle_max) request["throttle_max_percent"] = *o.throttle_max;
-  if (o.rounds_max) request["rounds_max"] = *o.rounds_max;
-  if (!o.not_converging.empty()) request["not_converging"] = o.not_converging;
-  if (!o.switchover_timeout.empty())
-    request["switchover_timeout_s"] = to_seconds(parse_duration(o.switchover_timeout).value());
-  if (!o.escalate.empty()) request["escalate_s"] = to_seconds(parse_duration(o.escalate).value());
-  if (!o.bandwidth.empty()) request["bandwidth_max_bps"] = bandwidth_limit(o.bandwidth);
-  if (o.allow_post_copy) request["allow_post_copy"] = true;
-  if (o.offline) request["offline"] = true;
-  if (!o.map.empty()) request["map"] = o.map;
-  if (o.stage) request["stage"] = true;
-  if (!o.stage_limit.empty()) request["stage_limit_s"] = to_seconds(parse_duration(o.stage_limit).value());
-  if (!o.at.empty()) request["switchover_in_s"] = to_seconds(delay_until(o.at, std::time(nullptr)).value());
+  if (o.post_copy || o.on_timeout == "post-copy") request.movement = migration::Movement::post_copy;
+  if (o.carry) request.movement = migration::Movement::carried;
+  if (o.encode) request.encoding = migration::Encoding::engine;
+  request.copy_disks = o.copy_storage;
+  request.disks.copy = o.copy_disks;
+  request.disks.keep = o.keep_disks;
+  request.disks.overwrite = o.overwrite;
+  request.disks.eject = o.eject;
+  request.disks.sync_writes = o.sync_writes;
+  request.downtime_max = optional_duration(o.max_downtime);
+  request.timeout = optional_duration(o.timeout);
+  request.on_timeout = fields::enum_named<migration::OnTimeout>(o.on_timeout);
+  request.mode = fields::enum_named<mode::Mode>(o.mode);
+  request.priority = o.priority;
+  request.throttle_max = o.throttle_max;
+  request.rounds_max = o.rounds_max;
+  request.not_converging = fields::enum_named<migration::WhenNotConverging>(o.not_converging);
+  request.switchover_timeout = optional_duration(o.switchover_timeout);
+  request.downtime_cap = optional_duration(o.escalate);
+  if (!o.bandwidth.empty()) request.bandwidth_max = bandwidth_limit(o.bandwidth);
+  request.allow_post_copy = o.allow_post_copy;
+  request.offline = o.offline;
+  request.map = o.map;
+  request.stage = o.stage;
+  request.stage_limit = optional_duration(o.stage_limit);
+  if (!o.at.empty()) request.switchover_in = delay_until(o.at, std::time(nullptr)).value();
   return request;
 }
 

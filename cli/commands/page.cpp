@@ -89,7 +89,7 @@ Run setup_page(CLI::App& app) {
                  "your client certificate for HOST: a file, or a directory with node.pem, node.key and ca.pem; "
                  "default: DWCP_PKI, ~/.config/dwcp/pki or /etc/dwcp/pki");
   app.add_option("--key", options->key, "private key; default: node.key next to the certificate");
-  app.add_option("--authorities", options->authorities,
+  app.add_option("--ca,--authorities", options->authorities,
                  "trusted CA certificates; default: ca.pem next to the certificate");
   return [options] { return serve_page(*options); };
 }

@@ -9,37 +9,32 @@ namespace dwcp::cli {
 
 struct PlanCommand : PlanOrder {
   MigrationOptions migration;
-  std::vector<std::string> to, first;
-  std::optional<unsigned> at_once, at_once_per_host;
-  bool minimize_cost = false;
+  v1::PlanOrder wanted;
 };
 
 inline ExitCode run_plan_command(PlanCommand o) {
   check_migration_options(o.migration);
-  if (OrderedJson options = migration_options_of(o.migration); !options.empty())
-    o.wanted["migration"] = std::move(options);
-  if (!o.to.empty()) o.wanted["to"] = o.to;
-  if (!o.first.empty()) o.wanted["first"] = o.first;
-  if (o.minimize_cost) o.wanted["minimize_cost"] = true;
-  if (o.at_once) o.wanted["at_once"] = *o.at_once;
-  if (o.at_once_per_host) o.wanted["at_once_per_host"] = *o.at_once_per_host;
-  return carry_out(o);
+  if (const auto options = migration_options_of(o.migration); fields::encode(options) != "{}")
+    o.wanted.migration = options;
+  return carry_out(o, o.wanted);
 }
 
 inline void add_plan_options(CLI::App& app, PlanCommand& order) {
-  app.add_option("--to", order.to, "an allowed destination host; repeatable; all by default")->allow_extra_args(false);
-  app.add_option("--first", order.first, "a guest that gets capacity and starts before the others; repeatable")
+  app.add_option("--to", order.wanted.to, "an allowed destination host; repeatable; all by default")
       ->allow_extra_args(false);
-  app.add_option("--at-once", order.at_once, "maximum number of concurrent migrations")->check(CLI::Range(1, 10000));
-  app.add_option("--at-once-per-host", order.at_once_per_host,
+  app.add_option("--first", order.wanted.first, "a guest that gets capacity and starts before the others; repeatable")
+      ->allow_extra_args(false);
+  app.add_option("--at-once", order.wanted.at_once, "maximum number of concurrent migrations")
+      ->check(CLI::Range(1, 10000));
+  app.add_option("--at-once-per-host", order.wanted.at_once_per_host,
                  "maximum number of concurrent migrations per source host")
       ->check(CLI::Range(1, 10000));
-  app.add_flag("--minimize-cost", order.minimize_cost, "minimise the rent of the hosts in use, plus egress");
+  app.add_flag("--minimize-cost", order.wanted.minimize_cost, "minimise the rent of the hosts in use, plus egress");
   add_migration_options(app, order.migration);
   const auto dry_run =
       app.add_flag("--dry-run", order.dry_run, "show the plan and its forecast duration; do not migrate");
   const auto keep =
-      app.add_option("--keep", order.keep, "save the cluster and the plan to a new scenario file for 'dwcp run'")
+      app.add_option("--save,--keep", order.keep, "save the cluster and the plan to a new scenario file for 'dwcp run'")
           ->needs(dry_run);
   app.add_flag("--simulate", order.simulate,
                "run the saved scenario and show its report; --json then prints its result instead of the plan")

@@ -2,8 +2,9 @@
 #include <iostream>
 #include <memory>
 
+#include "cli/actions.hpp"
 #include "cli/agent/api_client.hpp"
-#include "cli/command.hpp"
+#include "engine/api/messages/hosts.hpp"
 #include "engine/base/printable.hpp"
 
 namespace dwcp::cli {
@@ -15,14 +16,14 @@ struct ProtectCommand {
 };
 
 ExitCode protect(const ProtectCommand& o) {
-  const char* method = o.off ? "DELETE" : "POST";
-  const OrderedJson guest = ApiClient(o.socket).ask(method, "/v1/guests/" + segment(o.vm) + "/protection");
-  const std::string state = guest.value("state", std::string()), note = guest.value("note", std::string());
+  const auto guest = ApiClient(o.socket).ask((o.off ? v1::unprotect_guest : v1::protect_guest)(o.vm));
   if (o.json)
-    std::cout << guest.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
-  else if (!o.off && state == "off" && !note.empty())  // its host is lost, or could not start it
+    std::cout << guest.json << std::endl;
+  else if (!o.off && guest.state == node::Running::off &&
+           !guest.note.empty())  // its host is lost, or could not start it
     std::cout << printable(o.vm)
-              << " is down; all hosts may now retry starting it. Previous status: " << printable(note) << std::endl;
+              << " is down; all hosts may now retry starting it. Previous status: " << printable(guest.note)
+              << std::endl;
   else
     std::cout << printable(o.vm)
               << (o.off ? " is unprotected: it stays off if its host fails"
@@ -36,7 +37,7 @@ ExitCode protect(const ProtectCommand& o) {
 Run setup_protect(CLI::App& app) {
   auto options = std::make_shared<ProtectCommand>();
   app.add_option("VM", options->vm, "name or UUID of a running guest on any host")->required();
-  app.add_flag("--off", options->off, "disable failover for the guest");
+  add_action(app, "off", app.add_flag("--off", options->off, "disable failover for the guest"));
   app.add_flag("--json", options->json, "print the guest as JSON");
   app.add_option("--socket", options->socket, "control socket of this host's agent")->capture_default_str();
   return [options] { return protect(*options); };

@@ -7,10 +7,9 @@ namespace dwcp::cli {
 
 Run setup_rebalance(CLI::App& app) {
   auto order = std::make_shared<PlanCommand>();
-  order->wanted = {{"rebalance", true}};
-  app.add_flag_callback(
-      "--consolidate", [order] { order->wanted["consolidate"] = true; },
-      "pack the guests onto as few hosts as possible instead of balancing");
+  order->wanted.rebalance = true;
+  app.add_flag("--consolidate", order->wanted.consolidate,
+               "pack the guests onto as few hosts as possible instead of balancing");
   add_plan_options(app, *order);
   return [order] { return run_plan_command(*order); };
 }

@@ -4,6 +4,7 @@
 
 #include "cli/agent/api_client.hpp"
 #include "cli/command.hpp"
+#include "engine/api/messages/hosts.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -16,9 +17,9 @@ struct ReleaseCommand {
 
 ExitCode release(const ReleaseCommand& o) {
   for (const std::string& name : o.hosts) {
-    const OrderedJson host = ApiClient(o.socket).ask("POST", "/v1/hosts/" + segment(name) + "/release");
+    const auto host = ApiClient(o.socket).ask(v1::release_host(name));
     if (o.json)
-      std::cout << host.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
+      std::cout << host.json << std::endl;
     else
       std::cout << name << " accepts guests again" << std::endl;
   }

@@ -1,5 +1,5 @@
 // dwcp replicate: keeps a replica of a guest's disks on another host.
-#include "cli/command.hpp"
+#include "cli/actions.hpp"
 #include "cli/replication/requests.hpp"
 
 namespace dwcp::cli {
@@ -23,11 +23,16 @@ Run setup_replicate(CLI::App& app) {
           "a hook of the replica's host to run after a failover; '' for none"),
       app.add_flag("--wait", o->wait, "wait until the replica is in sync")};
   const std::vector<CLI::Option*> actions{
-      app.add_flag("--sync", o->sync, "make a recovery point now, and wait for it"),
-      app.add_flag("--verify", o->verify, "compare the replica with the guest's disks, and repair it"),
-      app.add_flag("--scrub", o->scrub, "check the replica against its digests now, without reading the guest's disks"),
-      app.add_flag("--discard", o->discard, "delete the disks that were preserved after a failover"),
-      app.add_flag("--off", o->off, "stop replication, and delete the replica; a bucket keeps its points")};
+      add_action(app, "sync", app.add_flag("--sync", o->sync, "make a recovery point now, and wait for it")),
+      add_action(app, "verify",
+                 app.add_flag("--verify", o->verify, "compare the replica with the guest's disks, and repair it")),
+      add_action(app, "scrub",
+                 app.add_flag("--scrub", o->scrub,
+                              "check the replica against its digests now, without reading the guest's disks")),
+      add_action(app, "discard",
+                 app.add_flag("--discard", o->discard, "delete the disks that were preserved after a failover")),
+      add_action(app, "off",
+                 app.add_flag("--off", o->off, "stop replication, and delete the replica; a bucket keeps its points"))};
   app.add_flag("--bucket", o->bucket, "act on the bucket of a guest that also has a replica");
   app.add_flag("--force", o->force, "even if the replica may be the only copy")->needs("--off");
   app.get_option("--quiesce")->excludes("--no-quiesce");

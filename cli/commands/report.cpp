@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "cli/command.hpp"
+#include "engine/platform/native/child_process.hpp"
 #include "reports/compare/comparison_html.hpp"
 
 namespace dwcp::cli {
@@ -22,15 +23,13 @@ struct ReportCommand {
 // The desktop's own choice of a browser. It may take its time: nobody waits for more than the hand-over.
 void open_in_browser(const std::filesystem::path& file) {
   const std::string path = std::filesystem::absolute(file).string();
-  const int pid = fork();
-  if (pid < 0) throw Error(Errc::out_of_budget, "cannot start a process to open '" + path + "'");
-  if (pid == 0) {
-    execlp("xdg-open", "xdg-open", path.c_str(), nullptr);
-    _exit(127);
+  int status = -1;
+  try {
+    waitpid(platform::native::start_program({{"xdg-open", path}}), &status, 0);
+  } catch (const Error&) {
+    status = -1;
   }
-  int status = 0;
-  waitpid(pid, &status, 0);
-  if (!WIFEXITED(status) || WEXITSTATUS(status) != 0)
+  if (status != 0)
     throw Error(Errc::not_found, "xdg-open could not open '" + path + "'; the report was written, open it manually");
 }
 

@@ -1,5 +1,6 @@
 // dwcp restore: reads recovery points from object storage.
 #include "cli/replication/restore.hpp"
+#include "cli/actions.hpp"
 #include "cli/replication/bucket_flags.hpp"
 
 namespace dwcp::cli {
@@ -15,19 +16,20 @@ Run setup_restore(CLI::App& app) {
   app.add_flag("--start", o->start, "start the guest after defining it; needs --confirm-lost");
   app.add_flag("--confirm-lost", o->confirm_lost, "confirm that the original is off; marks its host as dead");
   app.add_option("--host", o->host, "the host to restore to; default: this one");
-  app.add_flag("--list", o->list, "only list the guests, or the recovery points of VM");
-  app.add_flag("--verify", o->verify, "only download and authenticate the point");
-  app.add_flag("--discard", o->discard, "cancel a restore or drill, and delete its downloads");
+  add_action(app, "list", app.add_flag("--list", o->list, "only list the guests, or the recovery points of VM"));
+  add_action(app, "verify", app.add_flag("--verify", o->verify, "only download and authenticate the point"));
+  add_action(app, "discard",
+             app.add_flag("--discard", o->discard, "cancel a restore or drill, and delete its downloads"));
   app.add_flag("--detach", o->detach, "do not wait for the result");
   app.add_flag("--json", o->json, "print the result as JSON");
   app.add_option("--socket", o->socket, "control socket of this host's agent")->capture_default_str();
-  const std::string direct = "Without an agent (--list, --verify or --image)";
+  const std::string direct = "Without an agent (list, verify or --image)";
   CLI::Option* key = add_bucket_access(app, o->bucket, direct);
   app.add_option("--image", o->image, "write the disks as raw images into this directory")->group(direct)->needs(key);
   app.add_option("--as-of", o->as_of, "read a versioned S3 bucket as it was at this time")->group(direct)->needs(key);
   app.footer(
       "Examples:\n"
-      "  dwcp restore s3://backups/dwcp --list\n"
+      "  dwcp restore list s3://backups/dwcp\n"
       "  dwcp restore s3://backups/dwcp db-1 --start --confirm-lost\n"
       "  dwcp restore s3://backups/dwcp db-1 --key-file archive.key --image .\n\n"
       "Repeat an interrupted command to resume it.");

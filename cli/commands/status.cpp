@@ -8,6 +8,7 @@
 #include "cli/agent/api_client.hpp"
 #include "cli/agent/cluster_view.hpp"
 #include "cli/agent/view.hpp"
+#include "cli/cluster/registry_orders.hpp"
 #include "cli/command.hpp"
 
 namespace dwcp::cli {
@@ -19,10 +20,6 @@ struct StatusCommand {
   std::string vm, socket = default_control_socket;
   bool json = false, watch = false, here = false, cluster = false;
 };
-
-void print_status(const OrderedJson& object) {
-  std::cout << object.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << std::endl;
-}
 
 bool draws_over(const StatusCommand& o) { return o.watch && !o.json && reports::is_terminal(STDOUT_FILENO); }
 
@@ -44,20 +41,14 @@ void repeat(const StatusCommand& o, Client& client, const Look& look) {
   }
 }
 
-// How the program was built has no room on a screen's first line.
-void shorten_version(OrderedJson& status) {
-  const std::string version = status.value("version", std::string());
-  status["version"] = version.substr(0, version.find(" ("));
-}
-
 ExitCode show_host(const StatusCommand& o) {
   ControlClient client(o.socket);
   const auto look = [&] {
-    OrderedJson request{{"do", "status"}};
-    if (!o.vm.empty()) request["vm"] = o.vm;
-    OrderedJson status = client.ask(std::move(request)).value("status", OrderedJson::object());
-    if (!o.json && reports::is_terminal(STDOUT_FILENO)) shorten_version(status);
-    o.json ? print_status(status) : print_status(o, render_status(status, reports::style_of(STDOUT_FILENO)));
+    Answer<ControlStatus> status(client.ask("status", o.vm).status);
+    if (o.json) return print_json(status.json);
+    // How the program was built has no room on a screen's first line.
+    if (reports::is_terminal(STDOUT_FILENO)) status.version = status.version.substr(0, status.version.find(" ("));
+    print_status(o, render_status(status, reports::style_of(STDOUT_FILENO)));
   };
   look();
   repeat(o, client, look);
@@ -69,39 +60,39 @@ std::size_t rows_of_screen(const StatusCommand& o) {
   return draws_over(o) && ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size.ws_row : 0;
 }
 
-void show_state(const StatusCommand& o, const OrderedJson& state) {
-  const reports::Style style = reports::style_of(STDOUT_FILENO);
-  if (o.json) return print_status(state);
-  print_status(o, o.vm.empty() ? render_cluster(state, style, rows_of_screen(o)) : render_guests(state, style));
+std::string only_guest_json(const std::string& state, const std::string& vm) {
+  const auto is_about = [&vm](const auto& one) { return one.guest == vm || one.uuid == vm; };
+  return JsonObject(state)
+      .filter<node::ClusterGuest>("guests", [&vm](const auto& one) { return one.name == vm || one.uuid == vm; })
+      .filter<node::ClusterMigration>("migrations", is_about)
+      .filter<node::ClusterReplication>("replications", is_about)
+      .text();
 }
 
-// Nothing where there is none.
-OrderedJson registry_of(ApiClient& client) {
-  try {
-    return client.ask("GET", "/v1/registry");
-  } catch (const Error& error) {
-    if (error.code() != Errc::refused && error.code() != Errc::not_found) throw;
-    return OrderedJson::object();
+// Returns what it has shown.
+v1::State show_state(const StatusCommand& o, ApiClient& client) {
+  const auto answer = client.ask(v1::get_state());
+  v1::State state = answer;
+  if (const auto registry = o.json ? std::nullopt : find_registry(client)) state = with_waiting(state, *registry);
+  if (!o.vm.empty()) {
+    state = only_guest(std::move(state), o.vm);
+    if (state.guests.empty() && state.migrations.empty() && state.replications.empty())
+      throw Error(Errc::not_found, "no host of the cluster has a guest '" + o.vm + "'");
   }
-}
-
-OrderedJson ask_for_state(const StatusCommand& o, ApiClient& client) {
-  OrderedJson state = client.ask("GET", "/v1/state");
-  if (!o.json) state = with_waiting(std::move(state), registry_of(client));
-  if (o.vm.empty()) return state;
-  state = only_guest(std::move(state), o.vm);
-  if (state["guests"].empty() && state["migrations"].empty() && state["replications"].empty())
-    throw Error(Errc::not_found, "no host of the cluster has a guest '" + o.vm + "'");
+  const reports::Style style = reports::style_of(STDOUT_FILENO);
+  if (o.json)
+    print_json(o.vm.empty() ? answer.json : only_guest_json(answer.json, o.vm));
+  else
+    print_status(o, o.vm.empty() ? render_cluster(state, style, rows_of_screen(o)) : render_guests(state, style));
   return state;
 }
 
 ExitCode show_cluster(const StatusCommand& o) {
   ApiClient client(o.socket);
-  OrderedJson state = ask_for_state(o, client);
-  show_state(o, state);
-  repeat(o, client, [&] { show_state(o, state = ask_for_state(o, client)); });
-  for (const OrderedJson& guest : state["guests"])
-    if (!guest.value("duplicates", OrderedJson()).empty()) return ExitCode::failed;
+  v1::State state = show_state(o, client);
+  repeat(o, client, [&] { state = show_state(o, client); });
+  for (const node::ClusterGuest& guest : state.guests)
+    if (!guest.duplicates.empty()) return ExitCode::failed;
   return ExitCode::passed;
 }
 
@@ -112,11 +103,10 @@ bool wants_cluster(const StatusCommand& o) {
   if (o.json || !reports::is_terminal(STDOUT_FILENO)) return false;
   try {
     ApiClient client(o.socket);
-    const OrderedJson state = client.ask("GET", "/v1/state");
-    if (!has_others(state)) return false;
+    if (!has_others(client.ask(v1::get_state()))) return false;
     // This host's own status says more of its guests.
-    const OrderedJson own = client.ask("GET", "/v1/guests?here");
-    return o.vm.empty() || only_guest(own, o.vm)["guests"].empty();
+    const v1::State own{.guests = client.ask(v1::list_guests().here()).items};
+    return o.vm.empty() || only_guest(own, o.vm).guests.empty();
   } catch (const Error& error) {
     if (error.code() == make_error_code(Errc::protocol_error)) return false;  // an agent that knows of no cluster
     throw;

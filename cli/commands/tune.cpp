@@ -1,5 +1,6 @@
 #include <iostream>
 #include "cli/commands/migration_options.hpp"
+#include "engine/api/messages/hosts.hpp"
 #include "engine/base/printable.hpp"
 
 namespace dwcp::cli {
@@ -11,19 +12,18 @@ struct TuneCommand {
 };
 
 ExitCode tune(const TuneCommand& o) {
-  OrderedJson changes = OrderedJson::object();
-  if (!o.bandwidth.empty()) changes["bandwidth_max_bps"] = bandwidth_limit(o.bandwidth);
-  if (!o.max_downtime.empty()) changes["downtime_max_s"] = to_seconds(parse_duration(o.max_downtime).value());
-  if (o.post_copy) changes["post_copy"] = true;
-  if (changes.empty())
+  v1::Tuning changes;
+  if (!o.bandwidth.empty()) changes.bandwidth_max = bandwidth_limit(o.bandwidth);
+  changes.downtime_max = optional_duration(o.max_downtime);
+  changes.post_copy = o.post_copy;
+  if (!changes.bandwidth_max && !changes.downtime_max && !changes.post_copy)
     throw Error(Errc::bad_value, "nothing to change; expected --bandwidth, --max-downtime or --post-copy");
   ApiClient client(o.socket);
-  const OrderedJson id = client.ask("GET", "/v1/guests/" + segment(o.vm)).value("migration", OrderedJson());
-  if (!id.is_string()) throw Error(Errc::not_found, "VM '" + o.vm + "' has no migration in progress");
-  const OrderedJson migration =
-      client.ask("POST", "/v1/migrations/" + segment(id.get<std::string>()) + "/tune", changes);
+  const std::string id = client.ask(v1::get_guest(o.vm)).migration;
+  if (id.empty()) throw Error(Errc::not_found, "VM '" + o.vm + "' has no migration in progress");
+  const auto migration = client.ask(v1::tune_migration(id).with(changes));
   if (o.json)
-    std::cout << migration.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << '\n';
+    std::cout << migration.json << '\n';
   else
     std::cout << printable(o.vm) << ": migration updated; dwcp status " << printable(o.vm) << " --watch follows it\n";
   return ExitCode::passed;

@@ -1,7 +1,6 @@
 #include "cli/gate/child_run.hpp"
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -11,6 +10,7 @@
 #include <ctime>
 
 #include "cli/exit_codes.hpp"
+#include "engine/platform/native/child_process.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -37,17 +37,8 @@ ChildRun run_as_child(const std::filesystem::path& program, const std::vector<st
   std::vector<std::string> words{program.string(), "run"};
   words.insert(words.end(), arguments.begin(), arguments.end());
   words.insert(words.end(), {"--out", folder.string()});
-  std::vector<char*> argv;
-  for (std::string& word : words) argv.push_back(word.data());
-  argv.push_back(nullptr);
-
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-  pid_t pid = -1;
-  const int error = posix_spawn(&pid, program.c_str(), &actions, nullptr, argv.data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) throw Error(Errc::not_found, "'" + program.string() + "' cannot be run: " + std::strerror(error));
+  using platform::native::Launch;
+  const pid_t pid = platform::native::start_program({std::move(words), {{STDOUT_FILENO, Launch::null_device}}});
   rusage usage{};
   const int status = wait_for(pid, usage);
   const auto is = [&](ExitCode code) { return status == static_cast<int>(code); };

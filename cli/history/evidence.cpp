@@ -35,17 +35,17 @@ evidence::Files read_bundle(const fs::path& directory) {
   return files;
 }
 
-void print_evidence(const OrderedJson& summary, const fs::path& directory) {
+void print_evidence(const evidence::Evidence& summary, const fs::path& directory) {
   constexpr std::size_t findings_shown = 20;
   const reports::Style style = reports::style_of(STDOUT_FILENO);
-  const std::string signer = text_of(summary, "signer");
-  const OrderedJson& findings = summary.at("findings");
-  std::cout << "cluster " << text_of(summary, "cluster") << ", " << period_text(summary) << ", "
+  const std::string signer = printable(summary.signer);
+  const auto& findings = summary.findings;
+  std::cout << "cluster " << printable(summary.cluster) << ", " << period_text(summary) << ", "
             << (signer.empty() ? "not signed" : "signed by " + signer) << '\n';
   for (std::size_t i = 0; i < std::min(findings.size(), findings_shown); ++i)
-    std::cout << paint(style, reports::Ink::bad, "  ✗ " + text_of(findings[i], "item") + ": ")
-              << text_of(findings[i], "text") << '\n';
-  std::cout << findings.size() << (findings.size() == 1 ? " finding, " : " findings, ") << summary.at("gaps").size()
+    std::cout << paint(style, reports::Ink::bad, "  ✗ " + printable(findings[i].item) + ": ")
+              << printable(findings[i].text) << '\n';
+  std::cout << findings.size() << (findings.size() == 1 ? " finding, " : " findings, ") << summary.gaps.size()
             << " gaps: " << printable((directory / "report.html").string()) << '\n';
 }
 
@@ -54,22 +54,24 @@ ExitCode verify_evidence(const fs::path& directory, const EvidenceOptions& optio
   if (!authorities || !security::describe(*authorities))
     throw Error(Errc::bad_value,
                 "--ca " + options.ca + " is not a readable certificate; expected the cluster's ca.pem");
-  OrderedJson result{{"valid", false}};
+  evidence::Evidence summary;
   try {
-    result.update(evidence::verify_bundle(read_bundle(directory), *authorities));
-    result["valid"] = true;
+    summary = evidence::verify_bundle(read_bundle(directory), *authorities);
   } catch (const Error& error) {
     if (error.code() != Errc::untrusted) throw;
-    result["reason"] = error.detail();
+    if (options.json)
+      JsonObject().set("valid", false).set("reason", error.detail()).print();
+    else
+      std::cout << "✗ not valid: " << printable(error.detail()) << '\n';
+    return ExitCode::failed;
   }
-  const bool valid = result["valid"];
-  if (options.json)
-    std::cout << result.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) << '\n';
-  else
-    std::cout << (valid ? "✓ the signature and all files are valid" : "✗ not valid: " + text_of(result, "reason"))
-              << '\n';
-  if (valid && !options.json) print_evidence(result, directory);
-  return valid ? ExitCode::passed : ExitCode::failed;
+  if (options.json) {
+    JsonObject().set("valid", true).merge(fields::encode(summary)).erase("files").print();
+  } else {
+    std::cout << "✓ the signature and all files are valid\n";
+    print_evidence(summary, directory);
+  }
+  return ExitCode::passed;
 }
 
 }  // namespace
@@ -81,20 +83,19 @@ ExitCode run_evidence(const EvidenceOptions& options) {
   if (directory.empty() ||
       (fs::exists(directory, error) && !(fs::is_directory(directory, error) && fs::is_empty(directory, error))))
     throw Error(Errc::bad_value, "--out '" + options.out + "' is not a new or empty directory; choose another one");
-  OrderedJson bundle = ask_for_period(options, "/v1/evidence");
-  if (exact_text(bundle, "signer").empty() && !options.allow_unsigned)
-    throw Error(Errc::refused,
+  const auto bundle = ApiClient(options.socket).ask(v1::get_evidence().where(period_of(options)));
+  if (bundle.signer.empty() && !options.allow_unsigned)
+    throw Error(ErrorKind::not_enabled,
                 "this host has no certificate to sign with; remove security.plain_text, or pass --allow-unsigned");
   agent::System& system = agent::native_system();
   system.make_private_directory(directory);
-  for (const OrderedJson& file : bundle.at("files"))
-    system.write(directory / fs::path(exact_text(file, "name")).filename(), exact_text(file, "content"), false);
-  bundle.erase("files");
+  for (const evidence::EvidenceFile& file : bundle.files)
+    system.write(directory / fs::path(file.name).filename(), file.content, false);
   if (options.json)
-    std::cout << bundle.dump() << '\n';
+    JsonObject(bundle.json).erase("files").print();
   else
     print_evidence(bundle, directory);
-  return bundle.at("findings").empty() ? ExitCode::passed : ExitCode::failed;
+  return bundle.findings.empty() ? ExitCode::passed : ExitCode::failed;
 }
 
 }  // namespace dwcp::cli

@@ -4,8 +4,9 @@
 #include <optional>
 
 #include "cli/agent/api_client.hpp"
-#include "cli/agent/foreign_json.hpp"
+#include "cli/agent/clock.hpp"
 #include "cli/exit_codes.hpp"
+#include "engine/api/messages/history.hpp"
 
 namespace dwcp::cli {
 
@@ -30,9 +31,11 @@ struct EvidenceOptions : PeriodOptions {
 ExitCode run_slo(const SloOptions& options);
 ExitCode run_evidence(const EvidenceOptions& options);
 
-// Sends a GET request for the period. `query`: more parameters, each after an ampersand.
-OrderedJson ask_for_period(const PeriodOptions& options, const std::string& path, std::string query = {});
-// An object's `from` and `to`, in this machine's time zone.
-std::string period_text(const OrderedJson& object);
+v1::PeriodQuery period_of(const PeriodOptions& options);
+// In this machine's time zone.
+template <class Message>
+std::string period_text(const Message& message) {
+  return local_time_text(message.from) + " to " + local_time_text(message.to);
+}
 
 }  // namespace dwcp::cli

@@ -1,6 +1,7 @@
 #include "cli/import/import_command.hpp"
 
 #include <iostream>
+#include <nlohmann/json.hpp>
 
 #include "cli/agent/control_client.hpp"
 #include "cli/import/files.hpp"
@@ -61,9 +62,9 @@ std::vector<importer::Source> import_sources(const ImportCommand& command) {
 
 void print_import(const ImportCommand& command, const importer::Imported& imported) {
   if (command.json) {
-    std::cout << OrderedJson{{"hosts", imported.hosts}, {"vms", imported.vms},
-                             {"links", imported.links}, {"memory_bytes", imported.memory.value},
-                             {"notes", imported.notes}, {"yaml", imported.yaml}}
+    std::cout << nlohmann::ordered_json{{"hosts", imported.hosts}, {"vms", imported.vms},
+                                        {"links", imported.links}, {"memory_bytes", imported.memory.value},
+                                        {"notes", imported.notes}, {"yaml", imported.yaml}}
                      .dump(2)
               << '\n';
   } else if (command.out.empty()) {

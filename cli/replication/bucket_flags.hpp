@@ -17,7 +17,7 @@ inline CLI::Option* add_bucket_access(CLI::App& app, agent::BucketSection& bucke
        {app.add_option("--credentials-file", bucket.credentials_file, "NAME=VALUE lines; default: the environment"),
         app.add_option("--endpoint", bucket.endpoint, "the server's URL; default: the provider's"),
         app.add_option("--region", bucket.region, "the bucket's region; default for S3: AWS_REGION, or us-east-1"),
-        app.add_option("--authorities", bucket.authorities, "PEM file of the server's CA; default: the system's")})
+        app.add_option("--ca,--authorities", bucket.authorities, "PEM file of the server's CA; default: the system's")})
     option->group(group)->needs(key);
   return key;
 }

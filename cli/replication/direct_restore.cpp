@@ -4,7 +4,7 @@
 #include "cli/replication/restore.hpp"
 #include "cli/replication/view.hpp"
 #include "cli/transfer/host.hpp"
-#include "engine/api/archive_documents.hpp"
+#include "engine/api/messages/bucket_jobs.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::cli {
@@ -18,19 +18,17 @@ class DirectReader {
         bucket_(open_directly(options)),
         interactive_(platform_, bucket_, archive::Client::interactive_attempts) {}
 
-  OrderedJson list() {
+  v1::Bucket list() {
     std::vector<archive::Summary> guests;
     const auto read = [&]() -> Task<void> { guests = co_await archive::list_guests(interactive_, options_.vm); };
     run_on(platform_, read());
-    return api::bucket_json(guests, !options_.vm.empty());
+    return v1::bucket_message(guests, !options_.vm.empty());
   }
 
-  OrderedJson recover(const OrderedJson& request) {
-    job_.request = api::read_bucket_recovery(request);
+  DirectRecovery recover(const v1::BucketRecoveryRequest& request) {
+    job_.request = v1::recovery_of(request);
     run_on(platform_, platform::in_scope(platform_, std::bind_front(&DirectReader::run_job, this)));
-    OrderedJson result = api::bucket_recovery_json(job_, "");
-    result["images"] = images_;
-    return result;
+    return {v1::recovery_message(job_, ""), images_};
   }
 
  private:
@@ -62,7 +60,7 @@ class DirectReader {
   Task<void> show_progress() {
     for (WaitDisplay line(options_.json);;) {
       co_await platform::sleep_for(platform_, WaitDisplay::interval);
-      line.show(bucket_recovery_progress(api::bucket_recovery_json(job_, "")));
+      line.show(bucket_recovery_progress(v1::recovery_message(job_, "")));
     }
   }
 
@@ -76,9 +74,9 @@ class DirectReader {
 
 }  // namespace
 
-OrderedJson list_bucket_directly(const RestoreOptions& options) { return DirectReader(options).list(); }
+v1::Bucket list_bucket_directly(const RestoreOptions& options) { return DirectReader(options).list(); }
 
-OrderedJson recover_directly(const RestoreOptions& options, const OrderedJson& request) {
+DirectRecovery recover_directly(const RestoreOptions& options, const v1::BucketRecoveryRequest& request) {
   return DirectReader(options).recover(request);
 }
 

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <charconv>
+#include <map>
 
 #include "cli/agent/clock.hpp"
 #include "cli/replication/progress.hpp"
@@ -7,105 +8,115 @@
 #include "cli/replication/restore.hpp"
 #include "cli/replication/sync.hpp"
 #include "cli/replication/view.hpp"
+#include "engine/base/printable.hpp"
 
 namespace dwcp::cli {
 namespace {
 
-// Updates a guest's entry in the response from its replication. Returns true once the entry is final.
-using UpdateEntry = bool (*)(OrderedJson& entry, const OrderedJson& replication);
+// One guest of a failover or a drill. update() takes its replication's news, and returns true once it is final.
+struct FailoverEntry : v1::GuestFailover {
+  std::optional<std::uint64_t> kept_point_count = {};
 
-bool update_failover(OrderedJson& entry, const OrderedJson& replication) {
-  if (exact_text(replication, "from") == exact_text(entry, "to") &&
-      exact_text(replication, "state") != "failing_over") {
-    entry["kept_point_count"] = whole_of(replication, "kept_point_count");
-    if (const std::string error = exact_text(replication, "hook_error"); !error.empty())
-      entry["error"] = "it runs on " + exact_text(entry, "to") + ", but " + error;
-    return true;
+  bool has_recovered() const { return error.empty(); }
+
+  bool update(const node::ClusterReplication& replication) {
+    const bool is_failing_over = replication.state == node::ClusterReplication::State::failing_over;
+    if (replication.from == to && !is_failing_over) {
+      kept_point_count = replication.kept.point_count;
+      if (!replication.hook_error.empty()) error = "it runs on " + to + ", but " + replication.hook_error;
+      return true;
+    }
+    if (is_failing_over) error = replication.replica.obstacle;
+    return !error.empty();
   }
-  if (exact_text(replication, "state") != "failing_over" || exact_text(replication, "obstacle").empty()) return false;
-  entry["error"] = exact_text(replication, "obstacle");
-  return true;
-}
 
-bool update_drill(OrderedJson& entry, const OrderedJson& replication) {
-  for (const OrderedJson& drill : part_of(replication, "drills"))
-    if (whole_of(drill, "id") == whole_of(entry["drill"], "id")) entry["drill"] = drill;
-  return exact_text(entry["drill"], "state") != "running";
-}
+  std::string outcome(bool detached) const {
+    return (detached ? "is starting on " : "runs on ") + to +
+           (point ? ", with its data of " + local_time_text(point) : "");
+  }
 
-bool has_recovered(const OrderedJson& entry) {
-  return exact_text(entry, "error").empty() && exact_text(part_of(entry, "drill"), "state") != "failed";
-}
+  std::string hint() const {
+    if (!kept_point_count) return {};
+    if (*kept_point_count == 0) return "no other recovery point is kept, so this failover cannot be undone";
+    return std::to_string(*kept_point_count) + " recovery points are kept until --keep ends, or until 'dwcp failover " +
+           guest + " --commit'";
+  }
 
-std::string undo_hint(const OrderedJson& entry) {
-  const std::uint64_t count = whole_of(entry, "kept_point_count");
-  if (count == 0) return "no other recovery point is kept, so this failover cannot be undone";
-  return std::to_string(count) + " recovery points are kept until --keep ends, or until 'dwcp failover " +
-         text_of(entry, "guest") + " --commit'";
-}
+  void describe(fields::Table& field) {
+    GuestFailover::describe(field);
+    field("kept_point_count", kept_point_count).omit_if_empty();
+  }
+};
 
-void print_recovery(const OrderedJson& entry, bool detached) {
+struct DrillEntry : v1::GuestDrill {
+  bool has_recovered() const { return error.empty() && drill && drill->state != "failed"; }
+
+  bool update(const node::ClusterReplication& replication) {
+    for (const node::ClusterDrill& known : replication.replica.drills)
+      if (known.id == drill.value().id) drill = known;
+    return drill.value().state != "running";
+  }
+
+  std::string outcome(bool /*detached*/) const { return "drill on " + to + " " + drill_summary(drill.value()); }
+  static std::string hint() { return {}; }
+};
+
+void print_recovery(const auto& entry, bool detached) {
   const reports::Style style = reports::style_of(STDOUT_FILENO);
-  const std::string host = text_of(entry, "to"), point = exact_text(entry, "point");
-  std::string text = text_of(entry, "error");
-  if (text.empty() && entry.contains("drill"))
-    text = "drill on " + host + " " + drill_summary(entry["drill"]);
-  else if (text.empty())
-    text = (detached ? "is starting on " : "runs on ") + host +
-           (point.empty() ? "" : ", with its data of " + local_time_text(point));
   std::cout << "  "
-            << (has_recovered(entry) ? paint(style, reports::Ink::good, "✓ ") : paint(style, reports::Ink::bad, "✗ "))
-            << paint(style, reports::Ink::bold, text_of(entry, "guest")) << "  " << text << '\n';
-  if (entry.contains("kept_point_count")) std::cout << "    " << undo_hint(entry) << '\n';
+            << (entry.has_recovered() ? paint(style, reports::Ink::good, "✓ ") : paint(style, reports::Ink::bad, "✗ "))
+            << paint(style, reports::Ink::bold, printable(entry.guest)) << "  "
+            << printable(entry.error.empty() ? entry.outcome(detached) : entry.error) << '\n';
+  if (const std::string hint = entry.hint(); !hint.empty()) std::cout << "    " << printable(hint) << '\n';
   std::cout << std::flush;
 }
 
 // By UUID. The list is cheaper for many guests, but up to a few seconds old.
-OrderedJson poll_replications(ApiClient& client, const std::vector<OrderedJson*>& entries) {
-  OrderedJson found = OrderedJson::object();
-  if (entries.size() == 1) {
-    const std::string uuid = exact_text(*entries.front(), "uuid");
-    found[uuid] = client.ask("GET", "/v1/guests/" + segment(uuid) + "/replication");
-    return found;
-  }
-  const OrderedJson list = client.ask("GET", "/v1/replications");
-  for (const OrderedJson& one : part_of(list, "replications")) found[exact_text(one, "uuid")] = one;
+std::map<std::string, node::ClusterReplication> poll_replications(ApiClient& client, std::size_t count,
+                                                                  const std::string& first) {
+  if (count == 1) return {{first, client.ask(v1::get_replication(first))}};
+  std::map<std::string, node::ClusterReplication> found;
+  const auto list = client.ask(v1::list_replications());
+  for (const node::ClusterReplication& one : list.items) found[one.uuid] = one;
   return found;
 }
 
-ExitCode recover_guests(const RecoveryOptions& options, const char* target, OrderedJson body, UpdateEntry update,
-                        Duration limit) {
+v1::RecoveryTarget recovery_target(const RecoveryOptions& options) {
   if (options.vm.empty() == options.site.empty()) throw Error(Errc::bad_value, "name either a guest or --site SITE");
-  body[options.vm.empty() ? "site" : "guest"] = options.vm + options.site;
-  if (options.point) select_point(body, *options.point);
-  ApiClient client(options.socket);
-  OrderedJson result = update == update_failover ? request_failover(client, body, options.json, limit)
-                                                 : client.ask("POST", target, body);
-  OrderedJson& entries = result.at("guests");
-  std::vector<OrderedJson*> waiting;
-  for (OrderedJson& entry : entries) waiting.push_back(&entry);
+  v1::RecoveryTarget target = selected_point(options.point);
+  (options.vm.empty() ? target.site : target.guest) = options.vm + options.site;
+  return target;
+}
+
+template <class Entry>
+ExitCode await_recoveries(ApiClient& client, const RecoveryOptions& options, const auto& started, Duration limit) {
+  std::vector<Entry> entries;
+  std::vector<Entry*> waiting;
+  entries.reserve(started.size());
+  waiting.reserve(started.size());
+  for (const auto& one : started) waiting.push_back(&entries.emplace_back(Entry{one}));
   WaitProgress progress(client, options.json);
-  for (OrderedJson replications;; replications = poll_replications(client, waiting)) {
-    for (OrderedJson* entry : std::exchange(waiting, {})) {
-      const bool is_final =
-          options.detach || !has_recovered(*entry) || update(*entry, replications[exact_text(*entry, "uuid")]);
+  for (std::map<std::string, node::ClusterReplication> replications;;
+       replications = poll_replications(client, waiting.size(), waiting.front()->uuid)) {
+    for (Entry* entry : std::exchange(waiting, {})) {
+      const bool is_final = options.detach || !entry->has_recovered() || entry->update(replications[entry->uuid]);
       if (!is_final && progress.elapsed() < limit) {
         waiting.push_back(entry);
         continue;
       }
       if (!is_final)
-        (*entry)["error"] = "no result within " + to_string(limit) + "; 'dwcp replicate " +
-                            exact_text(*entry, "guest") + "' shows its state";
+        entry->error =
+            "no result within " + to_string(limit) + "; 'dwcp replicate " + entry->guest + "' shows its state";
       progress.clear();
       if (!options.json) print_recovery(*entry, options.detach);
     }
     if (waiting.empty()) break;
-    progress.pause("waiting for " + text_of(*waiting.front(), "guest") +
+    progress.pause("waiting for " + printable(waiting.front()->guest) +
                    (waiting.size() > 1 ? " and " + std::to_string(waiting.size() - 1) + " more" : ""));
   }
-  const auto recovered = std::count_if(entries.begin(), entries.end(), has_recovered);
+  const auto recovered = std::ranges::count_if(entries, &Entry::has_recovered);
   if (options.json)
-    std::cout << result.dump() << '\n';
+    JsonObject().set("guests", entries).print();
   else if (!options.site.empty())
     std::cout << "\n  " << recovered << " of " << entries.size() << " replicated guests "
               << (options.detach ? "starting\n" : "recovered\n");
@@ -116,49 +127,51 @@ ExitCode commit_failover(const RecoveryOptions& options) {
   if (options.vm.empty() || !options.site.empty() || options.point || options.confirm_lost || options.accept_damage ||
       options.no_undo)
     throw Error(Errc::bad_value, "--commit takes one guest and starts nothing: dwcp failover VM --commit");
-  const OrderedJson result =
-      ApiClient(options.socket).ask("POST", "/v1/guests/" + segment(options.vm) + "/replication/commit");
-  std::cout << (options.json ? result.dump()
-                             : text_of(result, "guest") + " has no recovery points from before a failover now")
+  const auto result = ApiClient(options.socket).ask(v1::commit_failover(options.vm));
+  std::cout << (options.json ? result.json
+                             : printable(result.guest) + " has no recovery points from before a failover now")
             << '\n';
   return ExitCode::passed;
 }
 
 }  // namespace
 
-void select_point(OrderedJson& body, const std::string& text) {
-  const std::string_view digits = std::string_view(text).substr(text.starts_with('#') ? 1 : 0);
+v1::RecoveryTarget selected_point(const std::optional<std::string>& text) {
+  if (!text) return {};
+  const std::string_view digits = std::string_view(*text).substr(text->starts_with('#') ? 1 : 0);
   std::uint64_t sequence = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), sequence);
-  if (error == std::errc() && end == digits.data() + digits.size())
-    body["sequence"] = sequence;
-  else
-    body["point"] = node::to_text(flag_value("--point", past_time(text, std::time(nullptr))));
+  if (error == std::errc() && end == digits.data() + digits.size()) return {.sequence = sequence};
+  return {.point = flag_value("--point", past_time(*text, std::time(nullptr)))};
 }
 
 ExitCode run_failover(const RecoveryOptions& options) {
   if (options.commit) return commit_failover(options);
-  if (const std::string url = exact_text(sole_archive(options.socket, options.vm), "to"); !url.empty())
-    throw Error(Errc::not_found, "guest '" + options.vm + "' has no replica on a host; run 'dwcp restore " + url + " " +
-                                     options.vm + " --start --confirm-lost'");
-  OrderedJson body{{"confirm_lost", options.confirm_lost}};
-  if (options.accept_damage) body["accept_damage"] = true;  // agents of 0.3.0 reject these two
-  if (options.no_undo) body["no_undo"] = true;
-  return recover_guests(options, "/v1/failovers", std::move(body), update_failover,
-                        flag_value("--timeout", parse_duration(options.timeout)));
+  if (const auto archive = sole_archive(options.socket, options.vm))
+    throw Error(Errc::not_found, "guest '" + options.vm + "' has no replica on a host; run 'dwcp restore " +
+                                     archive->to + " " + options.vm + " --start --confirm-lost'");
+  const Duration limit = flag_value("--timeout", parse_duration(options.timeout));
+  const v1::FailoverRequest request{recovery_target(options), options.confirm_lost, options.accept_damage,
+                                    options.no_undo};
+  ApiClient client(options.socket);
+  const v1::Failovers started = request_failover(client, request, options.json, limit);
+  return await_recoveries<FailoverEntry>(client, options, started.guests, limit);
 }
 
 ExitCode run_drill(const RecoveryOptions& options) {
   constexpr Duration setup_max = std::chrono::minutes(5);  // overlays and boot, before the check
   const Duration timeout = flag_value("--timeout", parse_duration(options.timeout));
-  OrderedJson body{{"check", options.check.value_or("")}, {"timeout_s", to_seconds(timeout)}};
+  const std::string check = options.check.value_or("");
   std::string bucket = options.from;
-  if (bucket.empty() && options.site.empty()) bucket = exact_text(sole_archive(options.socket, options.vm), "to");
-  if (!bucket.empty()) {
-    body.update({{"action", "drill"}, {"url", bucket}});
-    return run_bucket_recovery(options, std::move(body));
-  }
-  return recover_guests(options, "/v1/drills", std::move(body), update_drill, timeout + setup_max);
+  if (bucket.empty() && options.site.empty())
+    bucket = sole_archive(options.socket, options.vm).value_or(v1::Archive()).to;
+  if (!bucket.empty())
+    return run_bucket_recovery(
+        options, {.url = bucket, .action = v1::RecoveryAction::drill, .check = check, .timeout = timeout});
+  const v1::DrillRequest request{recovery_target(options), check, timeout};
+  ApiClient client(options.socket);
+  const v1::Drills started = client.ask(v1::create_drill().with(request));
+  return await_recoveries<DrillEntry>(client, options, started.guests, timeout + setup_max);
 }
 
 }  // namespace dwcp::cli

@@ -5,6 +5,7 @@
 
 #include "cli/agent/api_client.hpp"
 #include "cli/exit_codes.hpp"
+#include "engine/api/messages/archives.hpp"
 
 namespace dwcp::cli {
 
@@ -29,11 +30,11 @@ ExitCode run_replicate(const ReplicateOptions& options);
 ExitCode run_failover(const RecoveryOptions& options);
 ExitCode run_drill(const RecoveryOptions& options);
 
-// Adds the value of --point to a request: a number as `sequence`, a time as `point`.
-void select_point(OrderedJson& body, const std::string& text);
+// The value of --point: a number as `sequence`, a time as `point`.
+v1::RecoveryTarget selected_point(const std::optional<std::string>& text);
 
-// A guest's Archive if it has one and no replica, otherwise null.
-OrderedJson sole_archive(const std::string& socket, const std::string& vm);
+// A guest's archive if it has one and no replica, otherwise nothing.
+std::optional<v1::Archive> sole_archive(const std::string& socket, const std::string& vm);
 
 // The parsed value of a flag. An error names the flag.
 template <class T>
@@ -41,5 +42,8 @@ T flag_value(const std::string& flag, const Result<T>& parsed) {
   if (!parsed) throw Error(Errc::bad_value, flag + ": " + parsed.error().detail);
   return *parsed;
 }
+
+// A duration, or "0" or "off" for none.
+std::optional<Duration> period_flag(const std::string& flag, const std::optional<std::string>& text);
 
 }  // namespace dwcp::cli

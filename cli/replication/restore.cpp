@@ -8,15 +8,16 @@
 namespace dwcp::cli {
 namespace {
 
-void add_selection(OrderedJson& request, const RecoveryOptions& options) {
-  if (!options.vm.empty()) request["guest"] = options.vm;
-  if (!options.host.empty()) request["host"] = options.host;
-  if (options.point) select_point(request, *options.point);
+void add_selection(v1::BucketRecoveryRequest& request, const RecoveryOptions& options) {
+  const v1::RecoveryTarget target = selected_point(options.point);
+  request.guest = options.vm;
+  request.host = options.host;
+  request.point = target.point;
+  request.sequence = target.sequence;
 }
 
-ExitCode show_bucket_recovery(const OrderedJson& job, bool started, bool json) {
-  std::cout << (json ? json_line(job) : render_bucket_recovery(job, started, reports::style_of(STDOUT_FILENO)));
-  return exact_text(job, "state") == "failed" ? ExitCode::failed : ExitCode::passed;
+ExitCode exit_code_of_job(const v1::BucketRecovery& job) {
+  return job.state == v1::RecoveryState::failed ? ExitCode::failed : ExitCode::passed;
 }
 
 void check_restore_options(const RestoreOptions& o) {
@@ -31,20 +32,15 @@ void check_restore_options(const RestoreOptions& o) {
 }
 
 ExitCode list_bucket(const RestoreOptions& o) {
-  const std::string target =
-      "/v1/bucket?url=" + segment(o.bucket.url) + "&guest=" + segment(o.vm) + "&host=" + segment(o.host);
-  const OrderedJson bucket = o.direct ? list_bucket_directly(o) : ApiClient(o.socket).ask("GET", target);
-  std::cout << (o.json ? json_line(bucket) : render_bucket(bucket, reports::style_of(STDOUT_FILENO)));
-  for (const OrderedJson& guest : part_of(bucket, "guests"))
-    if (!exact_text(guest, "problem").empty()) return ExitCode::failed;
+  const auto bucket = o.direct ? Answer<v1::Bucket>(fields::encode(list_bucket_directly(o)))
+                               : ApiClient(o.socket).ask(v1::get_bucket().where({o.bucket.url, o.vm, o.host}));
+  std::cout << (o.json ? bucket.json + "\n" : render_bucket(bucket, reports::style_of(STDOUT_FILENO)));
+  for (const v1::BucketGuest& guest : bucket.guests)
+    if (!guest.problem.empty()) return ExitCode::failed;
   return ExitCode::passed;
 }
 
 }  // namespace
-
-std::string json_line(const OrderedJson& json) {
-  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace) + "\n";
-}
 
 archive::BucketPtr open_directly(const RestoreOptions& options) {
   archive::BucketPtr bucket = agent::open_bucket(options.bucket, agent::native_system());
@@ -54,28 +50,37 @@ archive::BucketPtr open_directly(const RestoreOptions& options) {
   return bucket;
 }
 
-ExitCode run_bucket_recovery(const RecoveryOptions& options, OrderedJson request) {
+ExitCode run_bucket_recovery(const RecoveryOptions& options, v1::BucketRecoveryRequest request) {
   add_selection(request, options);
   ApiClient client(options.socket);
-  OrderedJson job = client.ask("POST", "/v1/recoveries", request);
+  auto job = client.ask(v1::create_bucket_recovery().with(request));
   WaitProgress progress(client, options.json);
-  while (!options.detach && job["state"] != "succeeded" && job["state"] != "failed") {
+  while (!options.detach && job.state != v1::RecoveryState::succeeded && job.state != v1::RecoveryState::failed) {
     progress.pause(bucket_recovery_progress(job),
                    "the agent continues; repeat the command to follow it, or cancel with 'dwcp restore --discard'");
-    job = client.ask("GET", "/v1/recoveries/" + segment(exact_text(job, "id")));
+    job = client.ask(v1::get_bucket_recovery(job.id));
   }
   progress.clear();
-  return show_bucket_recovery(job, request.value("start", false), options.json);
+  std::cout << (options.json ? job.json + "\n"
+                             : render_bucket_recovery(job, request.start, {}, reports::style_of(STDOUT_FILENO)));
+  return exit_code_of_job(job);
 }
 
 ExitCode run_restore(const RestoreOptions& options) {
   check_restore_options(options);
   if (options.list) return list_bucket(options);
-  OrderedJson request{{"url", options.bucket.url}, {"start", options.start}, {"confirm_lost", options.confirm_lost}};
-  if (options.verify || options.discard) request["action"] = options.verify ? "verify" : "discard";
+  v1::BucketRecoveryRequest request{
+      .url = options.bucket.url, .start = options.start, .confirm_lost = options.confirm_lost};
+  if (options.verify || options.discard)
+    request.action = options.verify ? v1::RecoveryAction::verify : v1::RecoveryAction::discard;
   if (!options.direct) return run_bucket_recovery(options, std::move(request));
   add_selection(request, options);
-  return show_bucket_recovery(recover_directly(options, request), false, options.json);
+  const auto [job, images] = recover_directly(options, request);
+  if (options.json)
+    JsonObject(fields::encode(job)).set("images", images).print();
+  else
+    std::cout << render_bucket_recovery(job, false, images, reports::style_of(STDOUT_FILENO));
+  return exit_code_of_job(job);
 }
 
 }  // namespace dwcp::cli

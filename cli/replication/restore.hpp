@@ -15,14 +15,16 @@ struct RestoreOptions : RecoveryOptions {
 
 ExitCode run_restore(const RestoreOptions& options);
 // Has an agent run a BucketRecoveryRequest, which `options` complete, and shows its result.
-ExitCode run_bucket_recovery(const RecoveryOptions& options, OrderedJson request);
-
-std::string json_line(const OrderedJson& json);
+ExitCode run_bucket_recovery(const RecoveryOptions& options, v1::BucketRecoveryRequest request);
 
 // The bucket of `options`, as it is or as it was `--as-of`.
 archive::BucketPtr open_directly(const RestoreOptions& options);
-// Without an agent. They return what the API would: a Bucket, and a BucketRecovery with `images`.
-OrderedJson list_bucket_directly(const RestoreOptions& options);
-OrderedJson recover_directly(const RestoreOptions& options, const OrderedJson& request);
+// Without an agent.
+v1::Bucket list_bucket_directly(const RestoreOptions& options);
+struct DirectRecovery {
+  v1::BucketRecovery job;
+  std::vector<std::string> images;
+};
+DirectRecovery recover_directly(const RestoreOptions& options, const v1::BucketRecoveryRequest& request);
 
 }  // namespace dwcp::cli

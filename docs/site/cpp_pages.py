@@ -22,10 +22,11 @@ def public_headers(root: Path, folder: str) -> list[str]:
 
 def header_text(root: Path, path: str) -> str:
     """The header's source, or that of its target if it is a forwarding header."""
-    text = (root / path).read_text(encoding="utf-8")
+    file = root / path if (root / path).exists() else root / "cmake/forwarding" / path
+    text = file.read_text(encoding="utf-8")
     targets = FORWARDED.findall(text)
-    forwards = len(targets) == 1 and all(line.startswith(("#", "//")) for line in text.splitlines() if line)
-    return header_text(root, targets[0]) if forwards else text
+    forwards = targets and all(line.startswith(("#", "//")) for line in text.splitlines() if line)
+    return "\n".join(header_text(root, target) for target in targets) if forwards else text
 
 
 def linked_readme(readme: str, headers: list[str]) -> str:

@@ -1,8 +1,8 @@
 // The first contact with a peer, from which a session is made.
-#include "engine/amst/backoff.hpp"
 #include "engine/amst/edge_gate.hpp"
 #include "engine/amst/handshake.hpp"
 #include "engine/amst/session_core.hpp"
+#include "engine/base/backoff.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::amst {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "engine/amst/backoff.hpp"
 #include "engine/amst/handshake.hpp"
 #include "engine/amst/rdma_joining.hpp"
+#include "engine/base/backoff.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::amst {

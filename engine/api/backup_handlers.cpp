@@ -3,63 +3,53 @@
 #include <algorithm>
 
 #include "engine/api/handlers.hpp"
-#include "engine/api/operation_schemas.hpp"
-#include "engine/api/reading.hpp"
-#include "engine/api/replication_documents.hpp"
-#include "engine/api/revocation_json.hpp"
-#include "engine/base/percent.hpp"
+#include "engine/api/messages/archives.hpp"
+#include "engine/api/messages/cluster.hpp"
 #include "engine/itp/rule_words.hpp"
 #include "engine/node/archives/uploads.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/assembly/revocation_list.hpp"
 #include "engine/node/plans/rule_book.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/registry/revocation_list.hpp"
 
 namespace dwcp::api {
 namespace {
 
-constexpr unsigned backup_format = 2;
-
-Json parse_backup(const std::string& body) {
-  Json backup = parse_shallow(body);
-  if (backup.contains("format")) {
-    if (backup["format"] == 1)
-      backup["replicated"] = Json::array();
-    else if (backup["format"] != backup_format)
-      throw Error(Errc::bad_value,
-                  "the backup has format " + backup["format"].dump() + ", and this agent reads 1 and 2; upgrade it");
-  }
-  return parse_body(to_text(backup), "Backup");
+v1::HttpCall replication_call(const std::string& uuid, const std::string& to,
+                              const node::ReplicationSettings& settings) {
+  if (archive::is_url(to))
+    return v1::archive_guest(uuid).with({to, settings.rpo, settings.keep, settings.quiesce}).here();
+  return v1::replicate_guest(uuid)
+      .with({to, settings.rpo, settings.keep, settings.keep_space, settings.quiesce, settings.max_data_loss,
+             settings.start_order, settings.hook})
+      .here();
 }
 
 class Restoration {
  public:
   Restoration(Service& service, bool dry_run) : service_(service), node_(service.cluster.node()), dry_run_(dry_run) {}
 
-  Task<Json> run(const Json& backup) {
+  Task<v1::Restore> run(const v1::Backup& backup) {
     co_await node_.registry().refresh();
-    for (const Json& serial : backup["revoked_serials"]) {
+    for (const std::string& serial : backup.revoked_serials) {
       security::Revocations one;
-      one.serials.insert(serial.get<std::string>());
-      co_await attempt("revocation of serial " + *one.serials.begin(), revoke(one));
+      one.serials.insert(serial);
+      co_await attempt("revocation of serial " + serial, revoke(one));
     }
-    for (const Json& entry : backup["revoked_names"]) {
+    for (const v1::RevokedName& entry : backup.revoked_names) {
       security::Revocations one;
-      const platform::WallTime until(std::chrono::seconds(entry["issued_until"].get<std::int64_t>()));
-      one.names[entry["name"]] = std::min(until, node_.platform().wall_time());
-      co_await attempt("revocation of " + one.names.begin()->first, revoke(one));
+      const platform::WallTime until{std::chrono::seconds(entry.issued_until)};
+      one.names[entry.name] = std::min(until, node_.platform().wall_time());
+      co_await attempt("revocation of " + entry.name, revoke(one));
     }
-    for (const Json& rule : backup["rules"])
-      co_await attempt("rule '" + rule.get<std::string>() + "'", add_rule(rule.get<std::string>()));
-    for (const Json& guest : backup["protected"])
-      co_await attempt("protection of " + guest["name"].get<std::string>(), protect(guest["uuid"].get<std::string>()));
-    for (const Json& entry : backup["replicated"]) {
-      const auto to = entry["to"].get<std::string>();
-      const std::string what = entry["name"].get<std::string>() + (archive::is_url(to) ? " to " + to : "");
+    for (const std::string& rule : backup.rules) co_await attempt("rule '" + rule + "'", add_rule(rule));
+    for (const v1::BackupGuest& guest : backup.protected_guests)
+      co_await attempt("protection of " + guest.name, protect(guest.uuid));
+    for (const v1::BackupReplication& entry : backup.replicated) {
+      const std::string what = entry.name + (archive::is_url(entry.to) ? " to " + entry.to : "");
       co_await attempt("replication of " + what, replicate(entry));
     }
-    Json result{{"restored", restored_}, {"skipped", skipped_}};
-    co_return result;
+    co_return result_;
   }
 
  private:
@@ -67,10 +57,10 @@ class Restoration {
   Task<void> attempt(std::string what, Task<bool> step) {
     try {
       const bool added = co_await std::move(step);
-      if (added) restored_.push_back(what);
+      if (added) result_.restored.push_back(what);
     } catch (const Error& error) {
       if (!node_.registry().arbiter().can_decide()) throw;
-      skipped_.push_back(what + ": " + error.detail());
+      result_.skipped.push_back(what + ": " + error.detail());
     }
   }
 
@@ -105,29 +95,23 @@ class Restoration {
     if (guest.host == service_.cluster.name())
       co_await node_.registry().restarts().protect(VmId(guest.name));
     else
-      co_await service_.peers.request(guest.host, "POST", "/v1/guests/" + percent_encoded(uuid) + "/protection?here");
+      co_await send_to(service_.peers, guest.host, v1::protect_guest(uuid).here());
     co_return true;
   }
 
   // The direction is reversed if the guest has moved to its replica since the backup.
-  Task<bool> replicate(const Json& entry) {
-    const auto uuid = entry["uuid"].get<std::string>();
+  Task<bool> replicate(const v1::BackupReplication& entry) {
     node::ReplicationService& replication = node_.replication();
-    const bool to_bucket = archive::is_url(entry["to"].get<std::string>());
-    if ((to_bucket ? replication.archives().policies() : replication.policies()).active(uuid)) co_return false;
-    node::ReplicationSettings settings;
-    read_settings(entry, settings);
+    const bool to_bucket = archive::is_url(entry.to);
+    if ((to_bucket ? replication.archives().policies() : replication.policies()).active(entry.uuid)) co_return false;
+    const node::ReplicationSettings& settings = entry.settings;
     check(settings).value();
-    const node::ClusterGuest guest = co_await running_guest(uuid);
+    const node::ClusterGuest guest = co_await running_guest(entry.uuid);
     if (dry_run_) co_return true;
-    const auto to = entry[entry["to"] == guest.host ? "from" : "to"].get<std::string>();
-    Json request = settings_json(settings);
-    if (to_bucket)
-      request = {{"rpo_s", request["rpo_s"]}, {"keep_s", request["keep_s"]}, {"quiesce", settings.quiesce}};
-    request["to"] = to;
-    const std::string route = "/v1/guests/" + percent_encoded(uuid) + (to_bucket ? "/archive" : "/replication");
+    const std::string& to = entry.to == guest.host ? entry.from : entry.to;
+    const v1::HttpCall request = replication_call(entry.uuid, to, settings);
     if (guest.host != service_.cluster.name())
-      co_await service_.peers.request(guest.host, "PUT", route + "?here", to_text(request));
+      co_await send_to(service_.peers, guest.host, request);
     else if (to_bucket)
       co_await replication.replicate_to_bucket(VmId(guest.name), to, settings);
     else
@@ -138,28 +122,19 @@ class Restoration {
   Service& service_;
   node::Node& node_;
   bool dry_run_;
-  std::vector<std::string> restored_, skipped_;
+  v1::Restore result_;
 };
 
-}  // namespace
-
-Task<Response> get_backup(Service& service, const Call&) {
+Task<Response> get_backup(Service& service, CallTo<v1::get_backup> call) {
   node::Node& node = service.cluster.node();
   co_await node.registry().refresh();
-  Json backup{{"format", backup_format},
-              {"cluster", node.config().agent.cluster},
-              {"time", node::to_text(service.cluster.time_of_day())},
-              {"rules", Json::array()},
-              {"protected", Json::array()},
-              {"replicated", Json::array()}};
-  for (const node::GuestRule& rule : node::rules_in(node.registry().known())) backup["rules"].push_back(rule.text);
+  v1::Backup backup{.cluster = node.config().agent.cluster, .time = node::to_text(service.cluster.time_of_day())};
+  for (const node::GuestRule& rule : node::rules_in(node.registry().known())) backup.rules.push_back(rule.text);
   const node::PolicyTable& policies = node.replication().policies();
   for (const node::PolicyTable* table : {&policies, &node.replication().archives().policies()}) {
     for (const auto& [uuid, policy] : table->all()) {
       if (policy.stopped) continue;
-      Json entry{{"uuid", uuid}, {"name", policy.vm.text}, {"from", policy.primary.text}, {"to", policy.replica.text}};
-      entry.update(settings_json(policy.settings));
-      backup["replicated"].push_back(std::move(entry));
+      backup.replicated.push_back({uuid, policy.vm.text, policy.primary.text, policy.replica.text, policy.settings});
     }
   }
   node::RestartBook book;
@@ -168,22 +143,24 @@ Task<Response> get_backup(Service& service, const Call&) {
     // Restored without its replication, a guest would be restarted as if its disks were shared.
     if (!node.registry().restarts().is_protected(uuid) || policies.active(uuid)) continue;
     const auto definition = node::unpack_definition(record.packed);
-    backup["protected"].push_back(
-        {{"uuid", uuid}, {"name", record.vm.text}, {"definition", definition ? *definition : ""}});
+    backup.protected_guests.push_back({uuid, record.vm.text, definition ? *definition : ""});
   }
-  co_return text_response(to_text(with_revocations(std::move(backup), revocations_of(node))));
+  add_revocations(backup, revocations_of(node));
+  co_return call.reply(backup);
 }
 
-Task<Response> post_restore(Service& service, const Call& call) {
-  const Json backup = parse_backup(call.request.body);
+Task<Response> post_restore(Service& service, CallTo<v1::restore_backup> call) {
   const std::string& cluster = service.cluster.node().config().agent.cluster;
-  if (backup["cluster"] != cluster)
-    throw Error(Errc::bad_value, "the backup is of cluster " + to_text(backup["cluster"]) + ", and this is '" +
+  if (call.body.cluster != cluster)
+    throw Error(Errc::bad_value, "the backup is of cluster " + fields::encode(call.body.cluster) + ", and this is '" +
                                      cluster + "'; if that is intended, edit its field 'cluster'");
-  const auto dry_run = call.request.query.find("dry_run");
-  Restoration restoration(service, dry_run != call.request.query.end() && dry_run->second != "false");
-  const Json result = co_await restoration.run(backup);
-  co_return text_response(to_text(result));
+  Restoration restoration(service, call.query.dry_run);
+  const v1::Restore result = co_await restoration.run(call.body);
+  co_return call.reply(result);
 }
+
+}  // namespace
+
+std::vector<Route> backup_routes() { return {route<get_backup>(), route<post_restore>()}; }
 
 }  // namespace dwcp::api

@@ -1,7 +1,7 @@
 // What the API needs from the code that has the CA's files.
 #pragma once
 
-#include "engine/node/health/finding.hpp"
+#include "engine/node/state/finding.hpp"
 #include "engine/platform/task.hpp"
 #include "engine/security/role.hpp"
 

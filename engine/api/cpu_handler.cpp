@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <set>
 #include "engine/api/handlers.hpp"
-#include "engine/api/json_text.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::api {
@@ -16,20 +16,16 @@ struct HostCpus {
 Task<void> add_cpu_of(Service& service, const Call& call, std::string host, HostCpus& all) {
   try {
     const Response response = co_await pass_on(service, call, host);
-    const Json json = parse_shallow(*response.body);
-    if (response.status != 200) throw Error(Errc::refused, json.at("detail").get<std::string>());
-    const migration::CpuModel model{json.at("model").get<std::string>(), json.at("definition").get<std::string>()};
+    if (response.status != 200) throw Error(Errc::refused, fields::decode_response<v1::Problem>(*response.body).detail);
+    const auto theirs = fields::decode_response<v1::CpuBaseline>(*response.body);
+    const migration::CpuModel model{theirs.model, theirs.definition};
     if (!model.definition.empty()) all.models[host] = model;
   } catch (const Error& error) {
     all.missing.insert(host + ": " + error.detail());
-  } catch (const Json::exception&) {
-    all.missing.insert(host + ": invalid response");
   }
 }
 
-}  // namespace
-
-Task<Response> get_cpu_baseline(Service& service, const Call& call) {
+Task<Response> get_cpu_baseline(Service& service, CallTo<v1::get_cpu_baseline> call) {
   node::Node& node = service.cluster.node();
   std::vector<std::string> definitions;
   std::optional<migration::CpuModel> common = co_await node.hypervisor().cpu_baseline(definitions);
@@ -44,18 +40,20 @@ Task<Response> get_cpu_baseline(Service& service, const Call& call) {
   };
   co_await platform::in_scope(node.platform(), std::move(ask_all));
   if (!common && !all.models.empty())
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::not_supported,
                 "this host has no hypervisor that can compare CPUs; ask host '" + all.models.begin()->first + "'");
-  Json hosts = Json::array();
+  std::vector<v1::HostCpu> hosts;
   for (const auto& [host, model] : all.models) {
-    hosts.push_back({{"host", host}, {"model", model.name}});
+    hosts.push_back({host, model.name});
     if (std::ranges::count(definitions, model.definition) == 0) definitions.push_back(model.definition);
   }
   if (definitions.size() > 1) common = co_await node.hypervisor().cpu_baseline(definitions);
   const migration::CpuModel model = common.value_or(migration::CpuModel());
-  const Json result{
-      {"model", model.name}, {"definition", model.definition}, {"hosts", hosts}, {"missing", all.missing}};
-  co_return text_response(to_text(result));
+  co_return call.reply({model.name, model.definition, hosts, {all.missing.begin(), all.missing.end()}});
 }
+
+}  // namespace
+
+std::vector<Route> cpu_routes() { return {route<get_cpu_baseline>()}; }
 
 }  // namespace dwcp::api

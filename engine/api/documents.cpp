@@ -3,63 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
-#include "engine/api/json_text.hpp"
-#include "engine/api/replication_documents.hpp"
+#include "engine/api/messages/cluster.hpp"
 
 namespace dwcp::api {
-
-using node::Presence;
-using node::Running;
-
-std::string_view name_of(Presence presence) {
-  switch (presence) {
-    case Presence::alive:
-      return "alive";
-    case Presence::suspect:
-      return "suspect";
-    case Presence::dead:
-      return "dead";
-    case Presence::unknown:
-      break;
-  }
-  return "unknown";
-}
-
-std::string_view name_of(Running state) {
-  switch (state) {
-    case Running::running:
-      return "running";
-    case Running::paused:
-      return "paused";
-    case Running::off:
-      break;
-  }
-  return "off";
-}
-
 namespace {
-
-Json or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
-
-Json or_null(const std::optional<Bytes>& size) { return size ? Json(size->value) : Json(); }
-Json or_null(const std::optional<BitRate>& rate) { return rate ? Json(rate->value) : Json(); }
-Json or_null(const std::optional<Duration>& time) { return time ? Json(to_seconds(*time)) : Json(); }
-
-template <class T>
-Json or_null(const std::optional<T>& value) {
-  return value ? Json(*value) : Json();
-}
-
-Json json_of(const node::EarlierPlan& plan) {
-  Json moves = Json::array();
-  for (const node::EarlierPlan::Move& move : plan.moves)
-    moves.push_back({{"guest", move.guest}, {"to", move.to}, {"over_s", range_json(move.over)}});
-  return {{"until_s", to_seconds(plan.until)},
-          {"reason", plan.reason},
-          {"over_s", range_json(plan.over)},
-          {"forecast", plan.forecast},
-          {"moves", std::move(moves)}};
-}
 
 template <class T, class Write>
 SharedText list_text(std::string_view key, const std::vector<T>& list, const Write& write) {
@@ -70,147 +17,24 @@ SharedText list_text(std::string_view key, const std::vector<T>& list, const Wri
 
 }  // namespace
 
+std::string_view name_of(node::Presence presence) {
+  return fields::word_at(fields::words_of<node::Presence>, static_cast<std::size_t>(presence));
+}
+
+std::string_view name_of(node::Running state) {
+  return fields::word_at(fields::words_of<node::Running>, static_cast<std::size_t>(state));
+}
+
 std::string text_of(const node::ClusterHost& host, TimePoint now) {
-  Json json{{"name", host.name}, {"state", name_of(host.presence)}};
-  json["known_s_ago"] = host.known ? Json(to_seconds(now - *host.known)) : Json();
-  json["text"] = host.text;
-  if (const auto& f = host.figures) {
-    json["version"] = f->version;
-    json["ready"] = f->ready;
-    json["uptime_s"] = to_seconds(f->uptime);
-    json["endpoints"] = f->endpoints;
-    json["takes_guests"] = f->takes_guests;
-    json["processors"] = or_null(f->processors);
-    json["processors_used"] = or_null(f->processors_used);
-    json["memory_bytes"] = or_null(f->memory);
-    json["memory_free_bytes"] = or_null(f->memory_free);
-    json["guests"] = f->guests;
-    json["incoming"] = f->incoming;
-    json["outgoing"] = f->outgoing;
-    json["hand_overs_unsettled"] = f->unsettled;
-    json["site"] = f->place.site;
-    json["rack"] = f->place.rack;
-    json["has"] = f->place.has;
-    json["port_bps"] = or_null(f->wires.port);
-    json["uplink_bps"] = or_null(f->wires.uplink);
-    json["price"] = nullptr;
-    if (f->price != node::HostPrice())
-      json["price"] = {{"provider", f->price.provider},
-                       {"per_hour", f->price.per_hour},
-                       {"egress_per_gib", f->price.egress_per_gib}};
-  } else {
-    for (const Key& key : schema_named("Host").keys)
-      if (const std::string name(key.name); !json.contains(name)) json[name] = nullptr;
-  }
-  return to_text(json);
+  return fields::encode(v1::host_message(host, now));
 }
+std::string text_of(const node::ClusterGuest& guest) { return fields::encode(guest); }
+std::string text_of(const node::ClusterPath& path) { return fields::encode(path); }
+std::string text_of(const node::ClusterMigration& migration) { return fields::encode(migration); }
+std::string text_of(const node::Plan& plan) { return fields::encode(plan); }
 
-std::string text_of(const node::ClusterGuest& guest) {
-  return to_text({{"uuid", guest.uuid},
-                  {"name", guest.name},
-                  {"host", guest.host},
-                  {"state", name_of(guest.state)},
-                  {"memory_bytes", guest.memory.value},
-                  {"vcpus", guest.vcpus},
-                  {"note", guest.note},
-                  {"migration", or_null(guest.migration)},
-                  {"protected", guest.restarts},
-                  {"tie", guest.tie},
-                  {"duplicates", guest.duplicates},
-                  {"cpu_forecast", range_json(guest.cpu_forecast)},
-                  {"indexed_on", guest.indexed_on}});
-}
-
-std::string text_of(const node::ClusterPath& path) {
-  return to_text({{"from", path.from},
-                  {"to", path.to},
-                  {"mode", path.mode ? Json(mode::name_of(*path.mode)) : Json()},
-                  {"insisted", path.insisted},
-                  {"epoch", path.epoch},
-                  {"rtt_s", to_seconds(path.rtt)},
-                  {"rate_bps", path.rate.value},
-                  {"rate_is_least", path.rate_is_least},
-                  {"loss", path.loss},
-                  {"text", path.text}});
-}
-
-std::string text_of(const node::ClusterMigration& m) {
-  std::string text = to_text({{"id", m.id},
-                              {"guest", m.guest},
-                              {"uuid", m.uuid},
-                              {"from", m.from},
-                              {"to", m.to},
-                              {"state", name_of(m.state)},
-                              {"outcome", or_null(m.outcome)},
-                              {"reason", m.reason},
-                              {"asked_by", m.asked_by},
-                              {"asked_at", m.asked_at},
-                              {"began_at", or_null(m.began_at)},
-                              {"ended_at", or_null(m.ended_at)},
-                              {"movement", m.movement},
-                              {"copy_storage", m.copy_storage},
-                              {"cancel_asked", m.cancel_asked}});
-  text.pop_back();
-  text += ",\"progress\":" + (m.progress.empty() ? "null" : m.progress);
-  text += ",\"report\":" + (m.report.empty() ? "null" : m.report);
-  return text + "}";
-}
-
-std::string text_of(const node::Plan& plan) {
-  Json json{{"id", plan.id},
-            {"kind", node::name_of(plan.kind)},
-            {"host", plan.host},
-            {"state", node::name_of(plan.state)},
-            {"asked_by", plan.asked_by},
-            {"asked_at", plan.asked_at}};
-  json["moves"] = Json::array();
-  const auto fits = [](const std::optional<node::Fits>& its) { return its ? Json(node::name_of(*its)) : Json(); };
-  for (const node::PlannedMove& move : plan.moves)
-    json["moves"].push_back({{"guest", move.guest},
-                             {"uuid", move.uuid},
-                             {"from", move.from},
-                             {"to", move.to},
-                             {"memory_bytes", move.memory.value},
-                             {"why", move.why},
-                             {"state", node::name_of(move.state)},
-                             {"migration", or_null(move.migration)},
-                             {"reason", move.reason},
-                             {"wave", move.wave},
-                             {"elsewhere", move.elsewhere},
-                             {"over_s", range_json(move.over)},
-                             {"arrives", fits(move.arrives)},
-                             {"doubt", move.doubt},
-                             {"took_s", or_null(move.took)},
-                             {"staging", or_null(move.staging)}});
-  json["stay"] = Json::array();
-  for (const node::StayingGuest& guest : plan.stay)
-    json["stay"].push_back(
-        {{"guest", guest.guest}, {"uuid", guest.uuid}, {"reason", guest.reason}, {"host", guest.host}});
-  json["subject"] = plan.subject;
-  json["emptied"] = plan.emptied;
-  json["by"] = or_null(plan.by);
-  json["began_at"] = or_null(plan.began_at);
-  json["over_s"] = range_json(plan.over);
-  json["keeps"] = fits(plan.keeps);
-  json["forecast"] = plan.forecast;
-  json["outlives"] = plan.outlives;
-  json["instead_of"] = or_null(plan.instead_of);
-  json["consolidate"] = plan.consolidate;
-  json["staged"] = plan.staged;
-  json["switchover_at"] = or_null(plan.switchover_at);
-  json["idle_hosts"] = plan.idle_hosts;
-  json["summary"] = plan.summary;
-  json["cost"] = nullptr;
-  if (const auto& cost = plan.cost)
-    json["cost"] = {{"per_hour_before", cost->per_hour_before},
-                    {"per_hour_after", cost->per_hour_after},
-                    {"egress", cost->egress},
-                    {"egress_bytes", cost->egress_size.value},
-                    {"memory_only", cost->memory_only}};
-  json["earlier"] = Json::array();
-  for (const node::EarlierPlan& earlier : plan.earlier) json["earlier"].push_back(json_of(earlier));
-  json["took_s"] = or_null(plan.took);
-  return to_text(json);
+node::ClusterState read_state(std::string_view text, TimePoint now) {
+  return v1::state_of(fields::decode_response<v1::State>(text), now);
 }
 
 node::ClusterHost coarse(node::ClusterHost host) {
@@ -240,7 +64,7 @@ std::uint64_t StateTag::of(const node::ClusterState& state) {
 template <class T>
 SharedText Documents::Kept<T>::text(std::string_view key, const node::SharedList<T>& now) {
   if (now != list || !written) {
-    written = list_text(key, *now, [](const T& one) { return text_of(one); });
+    written = list_text(key, *now, fields::encode<T>);
     list = now;
   }
   return written;

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "engine/api/message.hpp"
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/cluster_state.hpp"
 
 namespace dwcp::api {
 
@@ -58,5 +58,8 @@ class Documents {
   Kept<node::Plan> plans_;
   Kept<node::ClusterReplication> replications_;
 };
+
+// The state that another agent sent. Throws Error(protocol_error).
+node::ClusterState read_state(std::string_view text, TimePoint now);
 
 }  // namespace dwcp::api

@@ -1,7 +1,7 @@
 // The routes below /v1/edge, and what other routes do differently for edge hosts.
 #include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
-#include "engine/api/operation_schemas.hpp"
+#include "engine/api/messages/security.hpp"
 #include "engine/api/problem.hpp"
 #include "engine/api/server.hpp"
 #include "engine/api/transport_channel.hpp"
@@ -16,7 +16,8 @@ namespace {
 
 edge::Gateway& required_gateway(Service& service) {
   if (edge::Gateway* gateway = edge::gateway_of(service.cluster.node().platform())) return *gateway;
-  throw Error(Errc::refused, "edge hosts need a cluster with certificates, a registry and a single trust domain");
+  throw Error(ErrorKind::not_enabled,
+              "edge hosts need a cluster with certificates, a registry and a single trust domain");
 }
 
 bool is_of_own_site(platform::Platform& platform, const Caller& caller) {
@@ -62,18 +63,18 @@ Task<void> route_connection(std::shared_ptr<Server> server, std::shared_ptr<amst
   co_await platform::with_deadline(platform, std::chrono::seconds(1), "a refusal", refuse_edge_request(*channel));
 }
 
-Json edge_host_json(const edge::Directory::Entry& entry, const node::ClusterState& state) {
+v1::EdgeHost edge_host_message(const edge::Directory::Entry& entry, const node::ClusterState& state) {
   const edge::Record& record = entry.record;
   const bool connected = !entry.gateways.empty();
   const auto guests = std::ranges::equal_range(*state.guests, record.host.name, {}, &node::ClusterGuest::host);
-  return {
-      {"name", record.host.name},
-      {"site", record.host.site},
-      {"connected", connected},
-      {"gateways", entry.gateways},
-      {"public_address", record.public_address},
-      {"offline_since", connected || record.public_address.empty() ? Json() : Json(node::to_text(record.last_seen))},
-      {"guests", guests.size()}};
+  const bool has_left = !connected && !record.public_address.empty();
+  return {record.host.name,
+          record.host.site,
+          connected,
+          {entry.gateways.begin(), entry.gateways.end()},
+          record.public_address,
+          has_left ? std::optional<v1::Timestamp>(record.last_seen) : std::nullopt,
+          guests.size()};
 }
 
 }  // namespace
@@ -108,63 +109,38 @@ Task<void> remove_edge(Service& service, std::string host) {
   required_gateway(service).refresh();
 }
 
-Task<Response> get_edge(Service& service, const Call&) {
+namespace {
+
+Task<Response> get_edge(Service& service, CallTo<v1::get_edge_status> call) {
   platform::Platform& platform = service.cluster.node().platform();
-  Json json{{"role", "core"},
-            {"site", service.cluster.node().config().place.site},
-            {"gateways", Json::array()},
-            {"uplink_error", ""},
-            {"relayed_bytes", 0},
-            {"hosts", Json::array()}};
+  v1::EdgeStatus status{"core", service.cluster.node().config().place.site};
   if (const edge::Uplink* uplink = edge::uplink_of(platform)) {
-    json["role"] = "edge";
-    json["gateways"] = uplink->gateways();
-    if (uplink->gateways().empty()) json["uplink_error"] = uplink->last_failure();
+    status.role = "edge";
+    for (const std::string& name : uplink->gateways()) status.gateways.push_back(name);
+    if (uplink->gateways().empty()) status.uplink_error = uplink->last_failure();
   } else if (const edge::Gateway* gateway = edge::gateway_of(platform)) {
     const node::ClusterStatePtr state = co_await service.cluster.whole();
-    json["relayed_bytes"] = gateway->relayed().value;
+    status.relayed = gateway->relayed();
     for (const auto& [name, entry] : gateway->directory().entries())
-      json["hosts"].push_back(edge_host_json(entry, *state));
+      status.hosts.push_back(edge_host_message(entry, *state));
   }
-  co_return text_response(to_text(json));
+  co_return call.reply(status);
 }
 
-Task<Response> post_edge_permit(Service& service, const Call& call) {
-  const Json body = parse_body(call.request.body, "EdgePermit");
+Task<Response> post_edge_permit(Service& service, CallTo<v1::create_edge_permit> call) {
   const bool is_host = call.caller.role == security::Role::host || call.caller.role == security::Role::unsaid;
   if (!is_host || security::read_edge_certificate(call.caller.certificate))
-    throw Error(Errc::refused, "only core hosts issue permits; POST /v1/migrations on a core host does it for you");
+    throw Error(ErrorKind::not_permitted,
+                "only core hosts issue permits; POST /v1/migrations on a core host does it for you");
   platform::Platform& platform = service.cluster.node().platform();
   if (edge::uplink_of(platform) == nullptr) required_gateway(service);
-  const edge::Permit permit{body.at("from"), body.at("to"), body.at("guest"), body.at("uuid")};
+  const edge::Permit permit{call.body.from, call.body.to, call.body.guest, call.body.uuid};
   co_await dynamic_cast<edge::Network&>(platform).grant(permit);
-  co_return text_response(to_text(body), 201);
+  co_return call.reply(call.body);
 }
 
-std::vector<Schema> edge_schemas() {
-  return {{"EdgeStatus",
-           "The edge network, as this host sees it.",
-           {{"role", Kind::text, "This host's role.", "core|edge"},
-            {"site", Kind::text, "This host's site."},
-            {"gateways", Kind::texts, "On an edge host: the core hosts that it is connected to."},
-            {"uplink_error", Kind::text, "On an edge host: why it is offline; otherwise empty."},
-            {"relayed_bytes", Kind::whole, "On a core host: traffic between edge hosts since the agent started."},
-            {"hosts", Kind::objects, "On a core host: all edge hosts.", "EdgeHost"}}},
-          {"EdgeHost",
-           "An enrolled edge host.",
-           {{"name", Kind::text, "Host name."},
-            {"site", Kind::text, "The site in its certificate."},
-            {"connected", Kind::flag, "It has at least one gateway."},
-            {"gateways", Kind::texts, "The core hosts that it is connected to."},
-            {"public_address", Kind::text, "Its last address outside the NAT; empty if it has never connected."},
-            {"offline_since", Kind::time, "Null if it is connected, or has never been.", "", true},
-            {"guests", Kind::whole, "Guests in its last report."}}},
-          {"EdgePermit",
-           "Allows an edge host to send one guest out of its site.",
-           {{"from", Kind::text, "The edge host."},
-            {"to", Kind::text, "The destination."},
-            {"guest", Kind::text, "The guest's name."},
-            {"uuid", Kind::text, "The guest's UUID."}}}};
-}
+}  // namespace
+
+std::vector<Route> edge_routes() { return {route<get_edge>(), route<post_edge_permit>()}; }
 
 }  // namespace dwcp::api

@@ -3,7 +3,6 @@
 
 #include "engine/amst/transport.hpp"
 #include "engine/api/routes.hpp"
-#include "engine/api/schema.hpp"
 
 namespace dwcp::api {
 
@@ -23,9 +22,5 @@ Task<void> enroll_edge(Service& service, std::string certificate);
 void check_new_edge(Service& service, const node::ClusterState& state, const std::string& name);
 // Revokes an edge host, whether or not it is connected.
 Task<void> remove_edge(Service& service, std::string host);
-
-std::vector<Schema> edge_schemas();
-Task<Response> get_edge(Service& service, const Call& call);
-Task<Response> post_edge_permit(Service& service, const Call& call);
 
 }  // namespace dwcp::api

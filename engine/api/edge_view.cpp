@@ -2,12 +2,13 @@
 
 #include <unordered_set>
 
-#include "engine/api/json_text.hpp"
-#include "engine/api/reading.hpp"
+#include "engine/api/documents.hpp"
+#include "engine/api/messages/cluster.hpp"
+#include "engine/api/peer_calls.hpp"
 #include "engine/edge/network.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/view/calendar.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -107,13 +108,13 @@ Task<void> EdgeView::authorize(HttpPeers& peers, std::string host, node::Order o
     throw Error(Errc::bad_value,
                 "the cluster has no host '" + order.to + "'; a guest of an edge host needs a destination by name");
   // The guest may have arrived so recently that the report lacks it.
-  const std::string answer = co_await peers.request(host, "GET", "/v1/guests?here");
+  const std::string answer = co_await send_to(peers, host, v1::list_guests().here());
   const node::ClusterGuest guest = node::find_guest(read_state(answer, node_.platform().now()), order.vm.text);
   const edge::Permit permit{host, order.to, guest.name, order.vm.text};
   if (is_here) co_return co_await dynamic_cast<edge::Network&>(node_.platform()).grant(permit);
-  const std::string body = to_text({{"from", host}, {"to", order.to}, {"guest", permit.guest}, {"uuid", permit.uuid}});
-  co_await peers.request(order.to, "POST", "/v1/edge/permits", body);
-  if (is_relayed) co_await peers.request(host, "POST", "/v1/edge/permits", body);
+  const auto grant = v1::create_edge_permit().with({permit.from, permit.to, permit.guest, permit.uuid});
+  co_await send_to(peers, order.to, grant);
+  if (is_relayed) co_await send_to(peers, host, grant);
 }
 
 }  // namespace dwcp::api

@@ -3,7 +3,7 @@
 
 #include "engine/api/http_peers.hpp"
 #include "engine/edge/gateway.hpp"
-#include "engine/node/view/merge.hpp"
+#include "engine/node/state/merge.hpp"
 
 namespace dwcp::api {
 

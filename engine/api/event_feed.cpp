@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "engine/api/handlers.hpp"
-#include "engine/api/replication_documents.hpp"
+#include "engine/api/messages/replication.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -69,7 +69,7 @@ EventLog::Item item_of(const node::Plan& plan, TimePoint) {
 }
 
 EventLog::Item item_of(const node::ClusterReplication& replication, TimePoint) {
-  const std::string text = text_of(replication);
+  const std::string text = fields::encode(replication);
   return {replication.uuid, std::string(node::name_of(replication.state)), text, text};
 }
 

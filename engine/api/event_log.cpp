@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/hosts.hpp"
 
 namespace dwcp::api {
 
@@ -36,7 +36,7 @@ void EventLog::update(std::string_view kind, std::vector<Item> items, TimePoint 
       ++it;
       continue;
     }
-    tell(kind, it->first.second, it->second, to_text({{"kind", kind}, {"key", it->first.second}}), now);
+    tell(kind, it->first.second, it->second, fields::encode(v1::Gone{std::string(kind), it->first.second}), now);
     told_[last_].event.kind = "gone";
     gone_[it->first] = last_;
     it = known_.erase(it);

@@ -1,7 +1,8 @@
 // What the routes do. Internal to this folder.
 #pragma once
 
-#include "engine/api/routes.hpp"
+#include "engine/api/peer_calls.hpp"
+#include "engine/api/typed_route.hpp"
 
 namespace dwcp::api {
 
@@ -12,7 +13,6 @@ std::string cluster_text(Service& service, const node::ClusterState& state, cons
 std::string state_text(Service& service, Documents& documents, const node::ClusterState& state, const Caller& caller);
 
 // ---- what several of them need
-Response text_response(std::string text, unsigned status = 200, std::string type = "application/json");
 Response list_response(SharedText text);
 Task<node::ClusterStatePtr> state_for(Service& service, const Call& call);
 Documents& documents_for(Service& service, const Call& call);
@@ -32,62 +32,38 @@ Task<std::string> best_place(Service& service, std::string guest);
 // Whether what belongs to `host` is this host's matter; if not, to whom the request goes on, as its own answer.
 bool is_here(const Service& service, const Call& call, const std::string& host);
 Task<Response> pass_on(Service& service, const Call& call, std::string host);
-// Runs `handler` on the host that "?host=" names.
-Task<Response> handle_on_chosen_host(Service& service, const Call& call, Handler handler);
 // Runs `handler`, unless a request with the same idempotency key has succeeded or is in progress.
 Task<Response> handle_once(Service& service, const Call& call, Handler handler);
 
-Task<Response> get_cluster(Service& service, const Call& call);
-Task<Response> get_state(Service& service, const Call& call);
-Task<Response> get_hosts(Service& service, const Call& call);
-Task<Response> get_host(Service& service, const Call& call);
-Task<Response> get_guests(Service& service, const Call& call);
-Task<Response> get_guest(Service& service, const Call& call);
-Task<Response> get_forecast(Service& service, const Call& call);
-Task<Response> get_disk_index(Service& service, const Call& call);
-Task<Response> get_paths(Service& service, const Call& call);
-Task<Response> get_migrations(Service& service, const Call& call);
-Task<Response> get_migration(Service& service, const Call& call);
-Task<Response> post_migration(Service& service, const Call& call);
-Task<Response> delete_migration(Service& service, const Call& call);
-Task<Response> tune_migration(Service& service, const Call& call);
-Task<Response> switch_over_migration(Service& service, const Call& call);
-Task<Response> get_cpu_baseline(Service& service, const Call& call);
-Task<Response> get_plans(Service& service, const Call& call);
-Task<Response> get_plan(Service& service, const Call& call);
-Task<Response> post_plan(Service& service, const Call& call);
-Task<Response> run_plan(Service& service, const Call& call);
-Task<Response> switch_over_plan(Service& service, const Call& call);
-Task<Response> delete_plan(Service& service, const Call& call);
-Task<Response> release_host(Service& service, const Call& call);
-Task<Response> close_host(Service& service, const Call& call);
-Task<Response> get_rules(Service& service, const Call& call);
-Task<Response> post_rule(Service& service, const Call& call);
-Task<Response> delete_rule(Service& service, const Call& call);
-Task<Response> get_registry(Service& service, const Call& call);
-Task<Response> begin_registry(Service& service, const Call& call);
-Task<Response> leave_registry(Service& service, const Call& call);
-Task<Response> recover_registry(Service& service, const Call& call);
-Task<Response> lose_host(Service& service, const Call& call);
-Task<Response> return_host(Service& service, const Call& call);
-Task<Response> protect_guest(Service& service, const Call& call);
-Task<Response> unprotect_guest(Service& service, const Call& call);
-Task<Response> get_health(Service& service, const Call& call);
-Task<Response> remove_host(Service& service, const Call& call);
-Task<Response> get_pki(Service& service, const Call& call);
-Task<Response> post_revocation(Service& service, const Call& call);
-Task<Response> post_renewal(Service& service, const Call& call);
-Task<Response> start_rotation(Service& service, const Call& call);
-Task<Response> finish_rotation(Service& service, const Call& call);
-Task<Response> get_backup(Service& service, const Call& call);
-Task<Response> post_restore(Service& service, const Call& call);
-Task<Response> post_join(Service& service, const Call& call);
-Task<Response> get_request(Service& service, const Call& call);
-Task<Response> get_trace(Service& service, const Call& call);
-Task<Response> get_events(Service& service, const Call& call);
-Task<Response> get_openapi(Service& service, const Call& call);
-Task<Response> get_metrics(Service& service, const Call& call);
-Task<Response> get_livez(Service& service, const Call& call);
-Task<Response> get_readyz(Service& service, const Call& call);
+// This agent's part in rollouts, until it is cancelled.
+Task<void> run_rollouts(Service& service, std::string boot_id);
+std::string slo_metrics(Service& service);
+security::Revocations revocations_of(node::Node& node);
+
+// The routes of each file of handlers.
+std::vector<Route> archive_routes();
+std::vector<Route> backup_routes();
+std::vector<Route> bucket_job_routes();
+std::vector<Route> cache_routes();
+std::vector<Route> cluster_routes();
+std::vector<Route> cpu_routes();
+std::vector<Route> edge_routes();
+std::vector<Route> forecast_routes();
+std::vector<Route> health_routes();
+std::vector<Route> history_routes();
+std::vector<Route> idempotency_routes();
+std::vector<Route> join_routes();
+std::vector<Route> list_routes();
+std::vector<Route> migration_routes();
+std::vector<Route> pki_routes();
+std::vector<Route> plan_routes();
+std::vector<Route> protection_routes();
+std::vector<Route> recovery_routes();
+std::vector<Route> registry_routes();
+std::vector<Route> replication_routes();
+std::vector<Route> rollout_routes();
+std::vector<Route> rule_routes();
+std::vector<Route> sync_routes();
+std::vector<Route> trace_routes();
 
 }  // namespace dwcp::api

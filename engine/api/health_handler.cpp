@@ -2,34 +2,27 @@
 #include <algorithm>
 
 #include "engine/api/handlers.hpp"
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/hosts.hpp"
 #include "engine/node/archives/uploads.hpp"
 #include "engine/node/health/cluster_health.hpp"
+#include "engine/node/host/edge_hosts.hpp"
 #include "engine/node/rollout/commands.hpp"
-#include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::api {
 namespace {
 
-void add_findings(Json& health, const node::Findings& findings) {
+void add_findings(v1::Health& health, const node::Findings& findings) {
   for (const node::Finding& finding : findings)
-    health["findings"].push_back(
-        {{"check", node::Finding::check_names.at(static_cast<std::size_t>(finding.check))},
-         {"severity", finding.severity == node::Finding::Severity::error ? "error" : "warning"},
-         {"host", finding.host},
-         {"message", finding.message},
-         {"remedy", finding.remedy}});
+    health.findings.push_back({node::Finding::check_names.at(static_cast<std::size_t>(finding.check)), finding.severity,
+                               finding.host, finding.message, finding.remedy});
 }
 
-Task<void> add_health_of(Service& service, std::string host, Json& health) {
+Task<void> add_health_of(Service& service, std::string host, v1::Health& health) {
   try {
-    const std::string body = co_await service.peers.request(host, "GET", "/v1/health?here");
-    Json theirs = parse_shallow(body);
-    if (!theirs.is_object()) throw Error(Errc::protocol_error, "its response is not a JSON object");
-    if (!theirs["ca_hosts"].empty()) health["ca_hosts"].push_back(host);
-    for (Json& finding : theirs["findings"])
-      if (finding.is_object() && finding["host"] == host && finding["severity"].is_string())
-        health["findings"].push_back(std::move(finding));
+    v1::Health theirs = co_await ask_host(service.peers, host, v1::get_health().here());
+    if (!theirs.ca_hosts.empty()) health.ca_hosts.push_back(host);
+    for (v1::Finding& finding : theirs.findings)
+      if (finding.host == host) health.findings.push_back(std::move(finding));
   } catch (const Error& error) {
     add_findings(health, {{node::Finding::Check::hosts, node::Finding::Severity::warning,
                            "the host does not report its health: " + error.detail(),
@@ -37,7 +30,7 @@ Task<void> add_health_of(Service& service, std::string host, Json& health) {
   }
 }
 
-Task<void> add_cluster_health(Service& service, Json& health) {
+Task<void> add_cluster_health(Service& service, v1::Health& health) {
   node::Node& node = service.cluster.node();
   co_await service.cluster.recheck();
   const node::ClusterStatePtr state = co_await service.cluster.whole();
@@ -51,7 +44,7 @@ Task<void> add_cluster_health(Service& service, Json& health) {
     co_return;
   };
   co_await platform::in_scope(node.platform(), std::move(ask_all));
-  if (service.certificates && health["ca_hosts"].empty() && !node::edge_site_of(node, service.cluster.name()))
+  if (service.certificates && health.ca_hosts.empty() && !node::edge_site_of(node, service.cluster.name()))
     add_findings(health,
                  {{node::Finding::Check::certificate, node::Finding::Severity::warning,
                    "no reachable host has the CA's key, so dwcp renews no certificates",
@@ -69,18 +62,23 @@ Task<node::Findings> local_findings(Service& service) {
   co_return findings;
 }
 
-Task<Response> get_health(Service& service, const Call& call) {
+namespace {
+
+Task<Response> get_health(Service& service, CallTo<v1::get_health> call) {
   const node::Findings own = co_await local_findings(service);
-  Json health{{"healthy", true}, {"ca_hosts", Json::array()}, {"findings", Json::array()}};
+  v1::Health health;
   add_findings(health, own);
-  if (service.certificates && service.certificates->has_ca_key()) health["ca_hosts"].push_back(service.cluster.name());
+  if (service.certificates && service.certificates->has_ca_key()) health.ca_hosts.push_back(service.cluster.name());
   if (!call.here) co_await add_cluster_health(service, health);
-  auto& findings = health["findings"].get_ref<Json::array_t&>();
-  std::ranges::stable_sort(findings, {}, [](const Json& one) {
-    return std::pair(one["severity"] != "error", one["host"].get<std::string>());
+  std::ranges::stable_sort(health.findings, {}, [](const v1::Finding& one) {
+    return std::pair(one.severity != v1::Severity::error, one.host);
   });
-  health["healthy"] = findings.empty() || findings.front()["severity"] != "error";
-  co_return text_response(to_text(health));
+  health.healthy = health.findings.empty() || health.findings.front().severity != v1::Severity::error;
+  co_return call.reply(health);
 }
+
+}  // namespace
+
+std::vector<Route> health_routes() { return {route<get_health>()}; }
 
 }  // namespace dwcp::api

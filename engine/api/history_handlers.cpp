@@ -1,11 +1,8 @@
-#include "engine/api/history_handlers.hpp"
-
-#include <charconv>
-
+// SLOs, evidence and the history behind them.
 #include "engine/api/audit_log.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/history_service.hpp"
-#include "engine/api/operation_schemas.hpp"
+#include "engine/api/messages/history.hpp"
 #include "engine/evidence/bundle.hpp"
 
 namespace dwcp::api {
@@ -15,45 +12,28 @@ using AuditFiles = std::vector<std::pair<std::string, std::string>>;
 
 HistoryService& history_of(Service& service) {
   if (service.history) return *service.history;
-  throw Error(Errc::refused,
+  throw Error(ErrorKind::not_enabled,
               "host '" + service.cluster.name() + "' records no history; set history.enabled in its agent.yaml");
 }
 
-std::optional<std::string> history_parameter(const Call& call, const std::string& key) {
-  const auto found = call.request.query.find(key);
-  return found == call.request.query.end() ? std::nullopt : std::optional(found->second);
+std::optional<history::Time> within_history(const std::optional<v1::Timestamp>& time) {
+  return time ? std::optional(std::clamp(*time, history::Time(), history::end_of_time)) : std::nullopt;
 }
 
-std::optional<history::Time> time_parameter(const Call& call, const std::string& key) {
-  const auto text = history_parameter(call, key);
-  if (!text) return {};
-  if (const auto time = node::parse_timestamp(*text)) return std::clamp(*time, history::Time(), history::end_of_time);
-  throw Error(Errc::bad_value, "'" + key + "' is '" + *text + "'; expected a time such as 2026-12-01T00:00:00Z");
+history::Interval interval_of(const v1::PeriodQuery& query) {
+  return {within_history(query.from).value_or(history::Time()),
+          within_history(query.to).value_or(history::end_of_time)};
 }
 
-template <class Number>
-Number number_parameter(const Call& call, const std::string& key, Number value) {
-  const auto text = history_parameter(call, key);
-  if (!text) return value;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
-  if (error == std::errc() && end == text->data() + text->size()) return value;
-  throw Error(Errc::bad_value, "'" + key + "' is '" + *text + "'; expected a number");
-}
-
-history::Interval requested_interval(const Call& call) {
-  return {time_parameter(call, "from").value_or(history::Time()),
-          time_parameter(call, "to").value_or(history::end_of_time)};
-}
-
-Json audit_entries(const AuditFiles& files, history::Interval period) {
+std::vector<evidence::AuditEntry> audit_entries(const AuditFiles& files, history::Interval period) {
   const std::string from = node::to_text(period.from), to = node::to_text(period.to);
-  Json entries = Json::array();
+  std::vector<evidence::AuditEntry> entries;
   for (const auto& [name, content] : files)
     for (std::size_t at = 0, end = content.find('\n'); end != std::string::npos;
          at = end + 1, end = content.find('\n', at)) {
       try {
-        Json entry = parse_body(content.substr(at, end - at), "AuditEntry");
-        if (const std::string time = entry["time"]; from <= time && time <= to) entries.push_back(std::move(entry));
+        auto entry = fields::decode_request<evidence::AuditEntry>(content.substr(at, end - at));
+        if (from <= entry.time && entry.time <= to) entries.push_back(std::move(entry));
       } catch (const Error&) {
         continue;  // verify_audit() reports the damage
       }
@@ -62,23 +42,20 @@ Json audit_entries(const AuditFiles& files, history::Interval period) {
   return entries;
 }
 
-Json host_evidence_json(const AuditFiles& files, history::Interval period, const std::vector<Software>& software) {
+evidence::HostEvidence host_evidence_message(const AuditFiles& files, history::Interval period,
+                                             const std::vector<Software>& software) {
   AuditVerdict verdict = verify_audit(files);
   // Rotation deletes whole files, and only beyond their limit. A file is named after its first entry.
   const bool rotated = verdict.first > 1 && files.size() >= AuditLog::files_max &&
                        files.front().first.ends_with("0" + std::to_string(verdict.first) + ".jsonl");
   if (verdict.wrong.empty() && verdict.first > 1 && !rotated)
     verdict.wrong = "the entries before " + std::to_string(verdict.first) + " were removed";
-  Json json{{"damage", verdict.wrong},
-            {"rotated_until", rotated ? verdict.begins : ""},
-            {"entries", audit_entries(files, period)},
-            {"software", Json::array()}};
-  for (const Software& one : software)
-    json["software"].push_back({{"type", one.type}, {"name", one.name}, {"version", one.version}, {"purl", one.purl}});
-  return json;
+  evidence::HostEvidence message{verdict.wrong, rotated ? verdict.begins : "", audit_entries(files, period)};
+  for (const Software& one : software) message.software.push_back({one.type, one.name, one.version, one.purl});
+  return message;
 }
 
-Task<Json> host_evidence(Service& service, history::Interval period) {
+Task<evidence::HostEvidence> host_evidence(Service& service, history::Interval period) {
   const ListSoftware software = history_of(service).software();
   platform::Platform& platform = service.cluster.node().platform();
   const auto files = std::make_shared<AuditFiles>();
@@ -90,43 +67,46 @@ Task<Json> host_evidence(Service& service, history::Interval period) {
         co_await history::read_text_file(platform.storage(), path, AuditLog::file_max * AuditLog::files_max);
     files->emplace_back(path, std::move(content));
   }
-  std::function<Json()> job = [files, period, software] { return host_evidence_json(*files, period, software()); };
+  std::function<evidence::HostEvidence()> job = [files, period, software] {
+    return host_evidence_message(*files, period, software());
+  };
   co_return co_await evaluate_on_worker(platform, std::move(job));
 }
 
 Task<void> add_host_evidence(Service& service, evidence::Sources& sources) {
-  const std::string target = "/v1/evidence/host" + interval_query(sources.query.period);
+  const auto request = v1::get_host_evidence().where({sources.query.period.from, sources.query.period.to});
   const std::function<Task<void>(std::string)> ask = [&](std::string host) -> Task<void> {
-    const std::string body = co_await service.peers.request(host, "GET", target);
-    std::function<Json()> parse = [body] { return parse_body(body, "HostEvidence"); };
-    Json reported = co_await evaluate_on_worker(service.cluster.node().platform(), std::move(parse));
+    const std::string body = co_await send_to(service.peers, host, request);
+    // Strictly: a missing field would read as an intact log.
+    std::function<evidence::HostEvidence()> parse = [body] {
+      return fields::decode_request<evidence::HostEvidence>(body);
+    };
+    evidence::HostEvidence reported = co_await evaluate_on_worker(service.cluster.node().platform(), std::move(parse));
     sources.hosts[host] = std::move(reported);
   };
   const std::vector<std::string> failed = co_await history_of(service).peers().for_each_peer(ask);
   for (const std::string& reason : failed)
     if (std::ranges::count(sources.missing, reason) == 0) sources.missing.push_back(reason);
-  Json own = co_await host_evidence(service, sources.query.period);
+  evidence::HostEvidence own = co_await host_evidence(service, sources.query.period);
   sources.hosts[service.cluster.name()] = std::move(own);
 }
 
-}  // namespace
-
-Task<Response> get_slo(Service& service, const Call& call) {
-  history::SloQuery query = history_of(service).query_for(time_parameter(call, "from"), time_parameter(call, "to"));
-  query.guest = history_parameter(call, "guest").value_or("");
-  query.timeline = history_parameter(call, "timeline").value_or("false") != "false";
-  query.objective = number_parameter(call, "objective", query.objective);
-  if (const bool valid = query.objective > 0 && query.objective < 1; !valid)
-    throw Error(Errc::bad_value, "'objective' is " + history_parameter(call, "objective").value_or("") +
-                                     "; expected more than 0 and less than 1, such as 0.999 for 99.9%");
-  const Json report = co_await history_of(service).slo(query);
-  co_return text_response(to_text(report));
+Task<Response> get_slo(Service& service, CallTo<v1::get_slo> call) {
+  history::SloQuery query =
+      history_of(service).query_for(within_history(call.query.from), within_history(call.query.to));
+  query.guest = call.query.guest;
+  query.timeline = call.query.timeline;
+  query.objective = call.query.objective.value_or(query.objective);
+  if (query.objective <= 0 || query.objective >= 1)
+    fields::reject("objective", query.objective, "more than 0 and less than 1, such as 0.999 for 99.9%");
+  const history::Slo report = co_await history_of(service).slo(query);
+  co_return call.reply(report);
 }
 
-Task<Response> get_evidence(Service& service, const Call& call) {
+Task<Response> get_evidence(Service& service, CallTo<v1::get_evidence> call) {
   node::Node& node = service.cluster.node();
   const auto sources = std::make_shared<evidence::Sources>();
-  sources->query = history_of(service).query_for(time_parameter(call, "from"), time_parameter(call, "to"));
+  sources->query = history_of(service).query_for(within_history(call.query.from), within_history(call.query.to));
   // The history comes first: every digest in it is then in the audit logs already.
   const auto collected = co_await history_of(service).collect(sources->query);
   sources->missing = collected->missing;
@@ -140,34 +120,38 @@ Task<Response> get_evidence(Service& service, const Call& call) {
     credentials = store->current();
     sources->revocations = store->revocations();
     if (credentials->valid_until() <= sources->created || store->is_revoked(credentials->id()))
-      throw Error(Errc::refused, "the certificate of '" + sources->collector +
-                                     "' is expired or revoked; collect the evidence on another host");
+      throw Error(ErrorKind::precondition, "the certificate of '" + sources->collector +
+                                               "' is expired or revoked; collect the evidence on another host");
   }
-  std::function<Json()> job = [collected, sources, credentials]() -> Json {
-    return to_text(evidence::make_bundle(history::Observations(collected->segments), *sources, credentials.get()));
+  std::function<std::string()> job = [collected, sources, credentials] {
+    return fields::encode(
+        evidence::make_bundle(history::Observations(collected->segments), *sources, credentials.get()));
   };
-  Json text = co_await evaluate_on_worker(node.platform(), std::move(job));
-  co_return text_response(std::move(text.get_ref<std::string&>()));
+  std::string text = co_await evaluate_on_worker(node.platform(), std::move(job));
+  co_return text_response(std::move(text));
 }
 
-Task<Response> get_host_evidence(Service& service, const Call& call) {
-  const Json json = co_await host_evidence(service, requested_interval(call));
-  co_return text_response(to_text(json));
+Task<Response> get_host_evidence(Service& service, CallTo<v1::get_host_evidence> call) {
+  const evidence::HostEvidence own = co_await host_evidence(service, interval_of(call.query));
+  co_return call.reply(own);
 }
 
-Task<Response> get_history(Service& service, const Call& call) {
-  Json index{{"time", node::to_text(service.cluster.time_of_day())}, {"segments", Json::array()}};
+Task<Response> get_history(Service& service, CallTo<v1::get_history> call) {
+  const history::Time now = service.cluster.time_of_day();
   co_await history_of(service).refresh();
-  for (const history::SegmentInfo& info : history_of(service).store().list(requested_interval(call)))
-    index["segments"].push_back(segment_json(info));
-  co_return text_response(to_text(index));
+  co_return call.reply({now, history_of(service).store().list(interval_of(call.query))});
 }
 
-Task<Response> get_history_segment(Service& service, const Call& call) {
-  const auto offset = number_parameter<std::size_t>(call, "offset", 0);
+Task<Response> get_history_segment(Service& service, CallTo<v1::get_history_segment> call) {
   history::Segment segment = co_await history_of(service).store().read(call.names.at("id"));
-  const Json json{{"segment", segment_json(segment.info)}, {"text", segment.text.erase(0, offset)}};
-  co_return text_response(to_text(json));
+  co_return call.reply({segment.info, segment.text.erase(0, call.query.offset.value_or(0))});
+}
+
+}  // namespace
+
+std::vector<Route> history_routes() {
+  return {route<get_slo>(), route<get_evidence>(), route<get_host_evidence>(), route<get_history>(),
+          route<get_history_segment>()};
 }
 
 }  // namespace dwcp::api

@@ -1,5 +1,6 @@
 #include "engine/api/history_peers.hpp"
 
+#include "engine/api/peer_calls.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -11,19 +12,16 @@ using history::SegmentInfo;
 constexpr Duration full_comparison_interval = std::chrono::minutes(10);
 constexpr Duration unsupported_retry = std::chrono::minutes(1);
 
-history::Time history_time(const Json& text) {
-  const auto time = node::parse_timestamp(text.get<std::string>());
-  if (!time || *time < history::Time() || *time > history::end_of_time)
+void check_time(history::Time time) {
+  if (time < history::Time() || time > history::end_of_time)
     throw Error(Errc::protocol_error, "its history has an invalid time");
-  return *time;
 }
 
-SegmentInfo segment_info(const Json& json) {
-  SegmentInfo info{json.at("id"), json.at("host"), history_time(json.at("start")), history_time(json.at("until")),
-                   json.at("size_bytes")};
+void check_segment(const SegmentInfo& info) {
+  check_time(info.start);
+  check_time(info.until);
   if (!history::is_segment_id(info.id) || Bytes(info.size) > history::segment_size_max)
     throw Error(Errc::protocol_error, "its history has an invalid segment");
-  return info;
 }
 
 Task<Failure> peer_failure(Task<void> request) {
@@ -31,8 +29,6 @@ Task<Failure> peer_failure(Task<void> request) {
     co_await std::move(request);
   } catch (const Error& error) {
     co_return Failure(error.code(), error.detail());
-  } catch (const Json::exception& error) {
-    co_return Failure(Errc::protocol_error, error.what());
   }
   co_return Failure();
 }
@@ -44,37 +40,24 @@ Task<void> note_peer_failure(std::string host, Task<void> request, std::vector<s
 
 }  // namespace
 
-Json segment_json(const SegmentInfo& info) {
-  return {{"id", info.id},
-          {"host", info.host},
-          {"start", node::to_text(info.start)},
-          {"until", node::to_text(info.until)},
-          {"size_bytes", info.size}};
-}
-
-std::string interval_query(history::Interval interval) {
-  return "?from=" + node::to_text(interval.from) + "&to=" + node::to_text(interval.to);
-}
-
 bool HistoryPeers::is_down(const std::string& host) const {
   const auto member = cluster_.node().neighbours().member(host);
   return member && member->state == ass::State::dead;
 }
 
-Task<HistoryPeers::Index> HistoryPeers::fetch_index(std::string host, history::Interval interval) {
-  const std::string target = "/v1/history" + interval_query(interval);
-  const std::string body = co_await peers_.request(host, "GET", target);
-  const Json json = parse_shallow(body);
-  Index index{history_time(json.at("time")), {}};
-  for (const Json& segment : json.at("segments")) index.segments.push_back(segment_info(segment));
+Task<v1::HistoryIndex> HistoryPeers::fetch_index(std::string host, history::Interval interval) {
+  const auto request = v1::get_history().where({interval.from, interval.to});
+  v1::HistoryIndex index = co_await ask_host(peers_, host, request);
+  check_time(index.time);
+  std::ranges::for_each(index.segments, check_segment);
   co_return index;
 }
 
 Task<history::Segment> HistoryPeers::fetch(std::string host, std::string id, std::size_t offset) {
-  const std::string target = "/v1/history/" + id + "?offset=" + std::to_string(offset);
-  const std::string body = co_await peers_.request(host, "GET", target);
-  const Json json = parse_shallow(body);
-  history::Segment segment{segment_info(json.at("segment")), json.at("text")};
+  const auto request = v1::get_history_segment(id).where({offset});
+  v1::HistoryText part = co_await ask_host(peers_, host, request);
+  check_segment(part.segment);
+  history::Segment segment{part.segment, std::move(part.text)};
   if (segment.info.id != id || offset + segment.text.size() != segment.info.size)
     throw Error(Errc::protocol_error, "its history segment " + id + " is incomplete");
   co_return segment;
@@ -95,7 +78,7 @@ std::string HistoryPeers::mirrored_host(unsigned slot) {
 // Besides the peer's own segments this takes those that have lost their original: a removed host's, and this host's.
 Task<history::Time> HistoryPeers::copy_from(std::string host, history::Time since) {
   const history::Interval wanted{since, history::end_of_time};
-  const Index index = co_await fetch_index(host, wanted);
+  const v1::HistoryIndex index = co_await fetch_index(host, wanted);
   const std::vector<std::string> members = peers_.names();
   for (const SegmentInfo& info : index.segments) {
     if (info.host != host && std::ranges::count(members, info.host) > 0) continue;
@@ -161,7 +144,7 @@ Task<CollectedHistory> HistoryPeers::collect(history::Interval interval) {
   };
   offer(store_.list(interval), cluster_.name());
   const std::function<Task<void>(std::string)> list = [&](std::string host) -> Task<void> {
-    const Index index = co_await fetch_index(host, interval);
+    const v1::HistoryIndex index = co_await fetch_index(host, interval);
     offer(index.segments, host);
   };
   CollectedHistory collected;

@@ -2,14 +2,11 @@
 #pragma once
 
 #include "engine/api/http_peers.hpp"
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/history.hpp"
 #include "engine/history/store.hpp"
 #include "engine/node/view/cluster.hpp"
 
 namespace dwcp::api {
-
-Json segment_json(const history::SegmentInfo& info);
-std::string interval_query(history::Interval interval);
 
 struct CollectedHistory {
   std::vector<history::Segment> segments;
@@ -34,13 +31,9 @@ class HistoryPeers {
   bool is_down(const std::string& host) const;
 
  private:
-  struct Index {
-    history::Time time{};
-    std::vector<history::SegmentInfo> segments;
-  };
   std::string mirrored_host(unsigned slot);
   Task<history::Time> copy_from(std::string host, history::Time since);
-  Task<Index> fetch_index(std::string host, history::Interval interval);
+  Task<v1::HistoryIndex> fetch_index(std::string host, history::Interval interval);
   Task<history::Segment> fetch(std::string host, std::string id, std::size_t offset);
 
   node::Cluster& cluster_;

@@ -12,16 +12,6 @@ constexpr long reporting_hosts = 3;  // a report queries every host, so not ever
 
 }  // namespace
 
-Task<Json> evaluate_on_worker(platform::Platform& platform, std::function<Json()> job) {
-  const auto result = std::make_shared<Json>();
-  std::function<WorkList()> work = [result, evaluate = std::move(job)] {
-    *result = evaluate();
-    return WorkList();
-  };
-  co_await platform.compute().run("history", std::move(work));
-  co_return std::move(*result);
-}
-
 HistoryService::HistoryService(Service& service, const history::Config& config, ListSoftware software)
     : cluster_(service.cluster),
       platform_(cluster_.node().platform()),
@@ -75,10 +65,10 @@ void HistoryService::note_access(const Caller& caller) {
 void HistoryService::anchor_audit_log() {
   if (audit_line_.empty() || platform_.now() < next_anchor_) return;
   next_anchor_ = platform_.now() + anchor_interval;
-  const Json entry = Json::parse(std::exchange(audit_line_, {}));
-  history::State state{entry["digest"]};
-  state.details["entry"] = entry["entry"].dump();
-  state.details["time"] = entry["time"];
+  const auto entry = fields::decode_response<evidence::AuditEntry>(std::exchange(audit_line_, {}));
+  history::State state{entry.digest};
+  state.details["entry"] = std::to_string(entry.entry);
+  state.details["time"] = entry.time;
   writer_.event("audit", cluster_.name(), state);
 }
 
@@ -109,21 +99,21 @@ Task<std::shared_ptr<const CollectedHistory>> HistoryService::collect(history::S
   co_return collected;
 }
 
-Task<Json> HistoryService::slo(history::SloQuery query) {
+Task<history::Slo> HistoryService::slo(history::SloQuery query) {
   const auto collected = co_await collect(query);
-  std::function<Json()> job = [collected, query] {
+  std::function<history::Slo()> job = [collected, query] {
     return slo_report(history::Observations(collected->segments), query, collected->missing);
   };
   co_return co_await evaluate_on_worker(platform_, std::move(job));
 }
 
-const Json& HistoryService::report_for_metrics() {
+const history::Slo* HistoryService::report_for_metrics() {
   const auto precedes = [this](const std::string& host) { return host < cluster_.name() && !peers_.is_down(host); };
   if (std::ranges::count_if(cluster_.node().neighbours().names(), precedes) < reporting_hosts)
     scraped_.notify_all();
   else
-    report_ = nullptr;
-  return report_;
+    report_.reset();
+  return report_ ? &*report_ : nullptr;
 }
 
 Task<void> HistoryService::renew_reports() {
@@ -133,7 +123,7 @@ Task<void> HistoryService::renew_reports() {
       const history::SloQuery query = query_for({}, {});
       report_ = co_await slo(query);
     } catch (const Error& error) {
-      report_ = nullptr;
+      report_.reset();
       platform_.record("history.not_evaluated", {{"reason", error.detail()}});
     }
     co_await platform::sleep_for(platform_, report_interval);

@@ -10,7 +10,16 @@
 namespace dwcp::api {
 
 // Keeps long evaluations off the control executor, which also renews leases. `job` must own what it uses.
-Task<Json> evaluate_on_worker(platform::Platform& platform, std::function<Json()> job);
+template <class T>
+Task<T> evaluate_on_worker(platform::Platform& platform, std::function<T()> job) {
+  const auto result = std::make_shared<T>();
+  std::function<WorkList()> work = [result, evaluate = std::move(job)] {
+    *result = evaluate();
+    return WorkList();
+  };
+  co_await platform.compute().run("history", std::move(work));
+  co_return std::move(*result);
+}
 
 class HistoryService {
  public:
@@ -31,9 +40,9 @@ class HistoryService {
   // Includes the neighbouring segments, which explain outages at the period's edges. Throws Error(out_of_budget) while
   // queries_max results are in use.
   Task<std::shared_ptr<const CollectedHistory>> collect(history::SloQuery query);
-  Task<Json> slo(history::SloQuery query);
+  Task<history::Slo> slo(history::SloQuery query);
   // The last report, or null. A stale one is renewed in the background.
-  const Json& report_for_metrics();
+  const history::Slo* report_for_metrics();
 
   history::Store& store() { return store_; }
   HistoryPeers& peers() { return peers_; }
@@ -56,7 +65,7 @@ class HistoryService {
   bool loaded_ = false;
   std::map<std::string, TimePoint> accesses_;  // when each credential was last recorded
   std::vector<std::weak_ptr<const CollectedHistory>> queries_;
-  Json report_;
+  std::optional<history::Slo> report_;
   std::string audit_line_;  // the newest, until its digest is recorded
   TimePoint next_anchor_{};
 };

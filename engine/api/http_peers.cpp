@@ -3,16 +3,18 @@
 #include <algorithm>
 
 #include "engine/amst/tls_transport.hpp"
+#include "engine/api/documents.hpp"
 #include "engine/api/edge_service.hpp"
 #include "engine/api/edge_view.hpp"
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/cluster.hpp"
+#include "engine/api/problem.hpp"
 #include "engine/api/reading.hpp"
 #include "engine/api/routes.hpp"
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/edge/network.hpp"
 #include "engine/migration/peer_paths.hpp"
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "engine/node/view/cluster.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/staggered.hpp"
@@ -45,19 +47,6 @@ class Closing {
   std::shared_ptr<ByteChannel> channel_;
 };
 
-std::string options_query(const node::Order& order) {
-  Json options = Json::parse(node::order_text(order));
-  options.erase("guest");
-  std::string query;
-  for (const auto& [key, value] : options.items()) {
-    std::string text;
-    for (const Json& item : value)  // a scalar iterates over itself
-      text += (text.empty() ? "" : ",") + percent_encoded(item.is_string() ? item.get<std::string>() : item.dump());
-    query += "&" + key + "=" + text;
-  }
-  return query;
-}
-
 Headers asked_by_header(const std::string& name) { return {{std::string(asked_by_name), percent_encoded(name)}}; }
 
 void add_traceparent(Headers& headers, std::string_view given) {
@@ -72,6 +61,11 @@ Task<std::shared_ptr<amst::Transport>> dial(platform::Platform& platform, platfo
 }
 
 }  // namespace
+
+struct HttpPeers::Question : v1::HttpCall {
+  explicit Question(v1::HttpCall call, Headers extra = {}) : HttpCall(std::move(call)), headers(std::move(extra)) {}
+  Headers headers;
+};
 
 void keep_own(node::ClusterState& part, const std::string& host) {
   const auto keep = [](auto& list, const auto& is_own) {
@@ -107,7 +101,8 @@ Task<HttpPeers::Connection> HttpPeers::connect(std::string host) {
   const node::NodeConfig& config = node_.config();
   const bool plain = !config.agent.credentials;
   if (plain && config.plain_api_port == 0)
-    throw Error(Errc::refused, "requests between hosts need TLS, but this host has no certificate (plain_text)");
+    throw Error(ErrorKind::not_enabled,
+                "requests between hosts need TLS, but this host has no certificate (plain_text)");
   // Named: g++ 12 copies what is made within a co_await expression bit by bit.
   std::vector<platform::Endpoint> at = node_.neighbours().paths(host);
   const std::vector<platform::Endpoint> with_fallback = node_.neighbours().control_paths(host);
@@ -228,7 +223,7 @@ Task<Answer> HttpPeers::ask(std::string host, Question question, Duration limit)
 }
 
 Task<std::string> HttpPeers::request(std::string host, std::string method, std::string target, std::string body) {
-  Question question{std::move(method), std::move(target), std::move(body)};
+  Question question({std::move(method), std::move(target), std::move(body)});
   Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
   co_return std::move(answer.body);
 }
@@ -237,7 +232,7 @@ Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::s
   const Route* route = match(request.method, request.path).route;
   const bool is_complete = request.query.contains("here") || (route && !route->can_be_here);
   const std::string here = is_complete ? "" : request.query.empty() ? "?here" : "&here";
-  Question question{request.method, request.target + here, request.body, asked_by_header(asked_by)};
+  Question question({request.method, request.target + here, request.body}, asked_by_header(asked_by));
   if (const std::string_view key = find(request.headers, forwarded_key_header); !key.empty())
     question.headers.emplace_back(forwarded_key_header, key);
   add_traceparent(question.headers, find(request.headers, "traceparent"));
@@ -245,7 +240,7 @@ Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::s
 }
 
 Task<node::ClusterStatePtr> HttpPeers::part_of(std::string host, node::ClusterStatePtr before) {
-  Question question{"GET", "/v1/state?here"};
+  Question question(v1::get_state().here());
   auto& [of, tag] = tags_[host];
   if (before && of.lock() == before) question.headers.emplace_back("If-None-Match", tag);
   const Answer answer = co_await ask(host, std::move(question), patience);
@@ -259,36 +254,33 @@ Task<node::ClusterStatePtr> HttpPeers::part_of(std::string host, node::ClusterSt
 
 Task<node::ClusterMigration> HttpPeers::migrate(std::string host, node::Order order) {
   co_await authorize(host, order);
-  Question question{"POST", "/v1/migrations?here", node::order_text(order), asked_by_header(order.asked_by)};
+  Question question(v1::create_migration().with({order}).here(), asked_by_header(order.asked_by));
   add_traceparent(question.headers, order.traceparent);
   const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
   co_return read_migration(answer.body);
 }
 
 Task<node::Foretold> HttpPeers::forecast(std::string host, node::Order order, unsigned beside) {
-  Question question{"GET", "/v1/guests/" + percent_encoded(order.vm.text) + "/forecast?here" + options_query(order) +
-                               "&beside=" + std::to_string(beside)};
+  Question question(v1::get_forecast(order.vm.text).here().where({.beside = beside, .order = order}));
   const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
   co_return read_forecast(answer.body);
 }
 
 Task<node::ClusterMigration> HttpPeers::cancel(std::string host, std::string id, std::string asked_by) {
-  Question question{"DELETE", "/v1/migrations/" + percent_encoded(id) + "?here", "", asked_by_header(asked_by)};
+  Question question(v1::cancel_migration(id).here(), asked_by_header(asked_by));
   const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
   co_return read_migration(answer.body);
 }
 
 Task<node::ClusterMigration> HttpPeers::switch_over(std::string host, std::string id, Duration delay,
                                                     std::string asked_by) {
-  Question question{"POST", "/v1/migrations/" + percent_encoded(id) + "/switchover?here",
-                    "{\"in_s\":" + std::to_string(to_seconds(delay)) + "}", asked_by_header(asked_by)};
+  Question question(v1::switch_over_migration(id).with({delay}).here(), asked_by_header(asked_by));
   const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
   co_return read_migration(answer.body);
 }
 
 Task<void> HttpPeers::take_guests(std::string host, bool yes, std::string asked_by) {
-  const std::string target = "/v1/hosts/" + percent_encoded(host) + (yes ? "/release" : "/close");
-  Question question{"POST", target, "", asked_by_header(asked_by)};
+  Question question((yes ? v1::release_host : v1::close_host)(host), asked_by_header(asked_by));
   co_await ask(std::move(host), std::move(question), order_patience);
 }
 

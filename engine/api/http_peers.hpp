@@ -7,7 +7,7 @@
 #include "engine/api/channel.hpp"
 #include "engine/api/response_reader.hpp"
 #include "engine/node/assembly/node.hpp"
-#include "engine/node/view/others.hpp"
+#include "engine/node/state/others.hpp"
 
 namespace dwcp::api {
 
@@ -42,10 +42,7 @@ class HttpPeers final : public node::Others {
   Task<Answer> pass_on(std::string host, const Request& request, std::string asked_by);
 
  private:
-  struct Question {
-    std::string method, target, body = {};
-    Headers headers = {};
-  };
+  struct Question;
   struct Connection {
     std::shared_ptr<ByteChannel> channel;
     TimePoint used{};

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "engine/api/handlers.hpp"
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/hosts.hpp"
 #include "engine/api/problem.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/security/digest.hpp"
 
@@ -55,14 +55,13 @@ Task<void> find_request_at(Service& service, std::string host, std::string id, s
   try {
     const std::string body =
         co_await platform::with_deadline(service.cluster.node().platform(), HttpPeers::patience, "a response",
-                                         service.peers.request(host, "GET", "/v1/requests/" + id));
-    const Json json = parse_shallow(body);
+                                         send_to(service.peers, host, v1::get_stored_request(id)));
+    const auto stored = fields::decode_response<v1::StoredRequest>(body);
     if (found && found->response) co_return;
-    found.emplace().digest = json.at("digest").get<std::string>();
-    if (json.at("status").is_null()) co_return;
-    found->response = text_response(json.at("body").get<std::string>(), json.at("status").get<unsigned>());
-    if (const auto location = json.at("location").get<std::string>(); !location.empty())
-      found->response->headers.emplace_back("Location", location);
+    found.emplace().digest = stored.digest;
+    if (!stored.status) co_return;
+    found->response = text_response(stored.body, *stored.status);
+    if (!stored.location.empty()) found->response->headers.emplace_back("Location", stored.location);
   } catch (const Error&) {
     // The host does not know the key, or it has failed: the usual reason for a retry.
   }
@@ -135,14 +134,19 @@ Task<Response> handle_once(Service& service, const Call& call, Handler handler) 
   co_return response;
 }
 
-Task<Response> get_request(Service& service, const Call& call) {
+namespace {
+
+Task<Response> get_request(Service& service, CallTo<v1::get_stored_request> call) {
   const auto stored = service.requests.find(call.names.at("id"), service.cluster.node().platform().now());
   if (!stored) co_return problem(404, "this agent has no such request");
-  const std::optional<Response>& response = stored->response;
-  co_return text_response(to_text({{"digest", stored->digest},
-                                   {"status", response ? Json(response->status) : Json()},
-                                   {"location", response ? find(response->headers, "Location") : ""},
-                                   {"body", response ? *response->body : ""}}));
+  if (const std::optional<Response>& response = stored->response)
+    co_return call.reply(
+        {stored->digest, response->status, std::string(find(response->headers, "Location")), *response->body});
+  co_return call.reply({stored->digest});
 }
+
+}  // namespace
+
+std::vector<Route> idempotency_routes() { return {route<get_request>()}; }
 
 }  // namespace dwcp::api

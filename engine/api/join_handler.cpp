@@ -3,50 +3,20 @@
 
 #include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/security.hpp"
 
 namespace dwcp::api {
+
 namespace {
 
-constexpr std::size_t addresses_max = 16;
-
-Newcomer newcomer_in(const std::string& body) {
-  const Json json = Json::parse(body, nullptr, false);
-  if (!json.is_object()) throw Error(Errc::bad_value, "expected a JSON object");
-  for (const auto& [key, value] : json.items()) {
-    if (key == "edge" && value.is_boolean()) continue;
-    const bool right = key == "node" || key == "request"
-                           ? value.is_string()
-                           : key == "addresses" && value.is_array() && value.size() <= addresses_max &&
-                                 std::ranges::all_of(value, [](const Json& one) { return one.is_string(); });
-    if (!right)
-      throw Error(
-          Errc::bad_value,
-          "'" + key +
-              "' is unknown or invalid; expected the strings node and request, and a list of at most 16 addresses");
-  }
-  Newcomer who;
-  who.node = json.value("node", std::string());
-  who.request = json.value("request", std::string());
-  who.addresses = json.value("addresses", std::vector<std::string>());
-  who.edge = json.value("edge", false);
-  constexpr std::size_t name_max = 255;
-  if (who.node.empty() || who.node.size() > name_max)
-    throw Error(Errc::bad_value, "'node' has " + std::to_string(who.node.size()) + " bytes; expected 1 to 255");
-  return who;
-}
-
-}  // namespace
-
 // Two hosts of one name would each take the other's guests for its own.
-Task<Response> post_join(Service& service, const Call& call) {
+Task<Response> post_join(Service& service, CallTo<v1::join_cluster> call) {
   if (call.caller.invitation.empty())
     throw Error(
-        Errc::refused,
+        ErrorKind::not_permitted,
         "joining needs an invitation: run 'dwcp cluster invite' here, and pass its token to 'dwcp cluster join'");
-  if (!service.admit) throw Error(Errc::refused, "this host does not accept join requests");
-  Newcomer who = newcomer_in(call.request.body);
-  who.invitation = call.caller.invitation;
+  if (!service.admit) throw Error(ErrorKind::not_enabled, "this host does not accept join requests");
+  const Newcomer who{call.body.node, call.body.request, call.body.addresses, call.caller.invitation, call.body.edge};
   const node::ClusterStatePtr state = co_await service.cluster.whole();
   const auto known = std::ranges::find(*state->hosts, who.node, &node::ClusterHost::name);
   if (who.edge) check_new_edge(service, *state, who.node);
@@ -58,12 +28,12 @@ Task<Response> post_join(Service& service, const Call& call) {
   if (who.edge) co_await enroll_edge(service, admitted.certificate);
   const node::NodeConfig& config = service.cluster.node().config();
   service.cluster.node().platform().record("api.host_joined", {{"node", who.node}, {"from", call.caller.from}});
-  co_return text_response(to_text({{"cluster", config.agent.cluster},
-                                   {"node", who.node},
-                                   {"host", config.agent.node.text},
-                                   {"certificate", admitted.certificate},
-                                   {"authorities", admitted.authorities}}),
-                          201);
+  co_return call.reply(
+      {config.agent.cluster, who.node, config.agent.node.text, admitted.certificate, admitted.authorities});
 }
+
+}  // namespace
+
+std::vector<Route> join_routes() { return {route<post_join>()}; }
 
 }  // namespace dwcp::api

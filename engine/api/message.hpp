@@ -39,4 +39,7 @@ std::string head_of(const Response& response, bool keep_alive);
 // A complete request, after which the connection closes.
 std::string request_text(const std::string& method, const std::string& target, const std::string& body);
 
+// The header by which a host says who wants what it passes on; the name is percent-encoded.
+constexpr std::string_view asked_by_name = "Dwcp-Asked-By";
+
 }  // namespace dwcp::api

@@ -3,16 +3,17 @@
 #include <algorithm>
 #include <charconv>
 
-#include "engine/api/history_handlers.hpp"
+#include "engine/api/handlers.hpp"
 #include "engine/api/history_service.hpp"
 #include "engine/edge/gateway.hpp"
 #include "engine/edge/network.hpp"
 #include "engine/edge/uplink.hpp"
 #include "engine/node/archives/uploads.hpp"
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/cache/host_cache.hpp"
-#include "engine/node/control/control_reply.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/messages/control_reply.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::api {
@@ -218,16 +219,17 @@ std::string Histogram::text(const std::string& name) const {
 Metrics::Metrics(node::Node& node)
     : node_(node),
       jobs_(node.jobs()),
-      watch_(jobs_->watch([this](const node::Job& job) {
-        if (job.state == node::JobState::ended) add(job);
-      })),
+      watch_(jobs_,
+             [this](const node::Job& job) {
+               if (job.state == node::JobState::ended) add(job);
+             }),
       durations_({1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600}),
       downtimes_({0.01, 0.03, 0.05, 0.1, 0.2, 0.3, 0.5, 1, 2, 5, 10, 30}) {
   for (const char* outcome : {"completed", "rolled_back", "cancelled", "undecided", "guest_ended", "failed"})
     outcomes_[outcome] = 0;
 }
 
-Metrics::~Metrics() { jobs_->stop_watching(watch_); }
+Metrics::~Metrics() = default;
 
 void Metrics::add(const node::Job& ended) {
   ++outcomes_[node::outcome_of(ended)];
@@ -278,28 +280,25 @@ std::string Metrics::text(const node::ClusterState& here, const node::ClusterSta
 }
 
 std::string slo_metrics(Service& service) {
-  const Json none;
-  const Json& report = service.history ? service.history->report_for_metrics() : none;
-  const auto part = [&](const Json& object, const char* key) -> const Json& {
-    return object.is_null() ? none : object.at(key);
-  };
-  const Json& total = part(report, "total");
+  static const history::Slo none;
+  const history::Slo* const report = service.history ? service.history->report_for_metrics() : nullptr;
+  const history::Slo& slo = report ? *report : none;
   Page page;
-  const auto gauge = [&](const char* name, const char* help, const char* key) {
+  const auto gauge = [&](const char* name, const char* help, std::optional<double> value) {
     page.begin(name, "gauge", help);
-    if (part(total, key).is_number()) page.add(total[key]);
+    if (report && value) page.add(*value);
   };
-  gauge("dwcp_slo_availability_ratio", "Availability of all guests over the SLO window.", "availability");
-  gauge("dwcp_slo_error_budget_left_ratio", "The unspent share of their error budget.", "budget_left");
-  gauge("dwcp_slo_unknown_seconds", "Their unobserved time.", "unknown_s");
+  gauge("dwcp_slo_availability_ratio", "Availability of all guests over the SLO window.", slo.total.availability);
+  gauge("dwcp_slo_error_budget_left_ratio", "The unspent share of their error budget.", slo.total.budget_left);
+  gauge("dwcp_slo_unknown_seconds", "Their unobserved time.", slo.total.unknown_s);
   page.begin("dwcp_slo_burn_rate", "gauge", "How fast all guests spend their error budget.");
-  for (const Json& burn : part(total, "burn_rates"))
-    page.add(burn["rate"], "window=" + label(number(burn["window_s"].get<double>() / 3600) + "h"));
+  for (const history::BurnRate& burn : slo.total.burn_rates)
+    page.add(burn.rate, "window=" + label(number(to_seconds(burn.window) / 3600) + "h"));
   page.begin("dwcp_slo_alert", "gauge", "1 for each guest that spends its error budget too fast.");
-  for (const Json& guest : part(report, "guests"))
-    if (const std::string severity = guest["service"]["alert"]; severity != "none")
-      page.add(1, "guest=" + label(guest["guest"].get<std::string>()) +
-                      ",uuid=" + label(guest["uuid"].get<std::string>()) + ",severity=" + label(severity));
+  for (const history::GuestSlo& guest : slo.guests)
+    if (guest.service.alert != "none")
+      page.add(
+          1, "guest=" + label(guest.guest) + ",uuid=" + label(guest.uuid) + ",severity=" + label(guest.service.alert));
   return page.take();
 }
 

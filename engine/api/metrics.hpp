@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/node/health/finding.hpp"
+#include "engine/node/state/finding.hpp"
 #include "engine/node/view/cluster.hpp"
 
 namespace dwcp::api {
@@ -53,7 +53,7 @@ class Metrics {
 
   node::Node& node_;
   const std::shared_ptr<node::JobBoard> jobs_;
-  node::JobBoard::Watch watch_;
+  node::JobSubscription watch_;
   std::map<std::string_view, std::uint64_t> outcomes_;
   std::map<unsigned, std::uint64_t> requests_;
   Histogram durations_, downtimes_;

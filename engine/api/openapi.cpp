@@ -1,6 +1,8 @@
 // The description of the API (OpenAPI 3.1.0), from the table of routes and the schemas.
-#include "engine/api/handlers.hpp"
 #include "engine/api/json_text.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/api/routes.hpp"
+#include "engine/api/schema.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -94,9 +96,9 @@ Json answer_of(const Route& route) {
   if (!route.gives.empty())
     content["application/json"]["schema"] =
         route.list.empty() ? reference_to(route.gives) : with_reference(list_schema(route), list_name(route));
-  else if (route.handle == get_events)
+  else if (route.operation == v1::stream_events.id)
     content["text/event-stream"]["schema"] = reference_to("Event");
-  else if (route.handle == get_openapi)
+  else if (route.operation == v1::get_openapi.id)
     content["application/json"]["schema"]["type"] = "object";
   else
     content["text/plain"]["schema"]["type"] = "string";
@@ -156,7 +158,7 @@ Json parameters_of(const Route& route) {
   const Json headers = Json::parse(header_parameters);
   if (route.takes_idempotency_key()) parameters.push_back(headers.at("IdempotencyKey"));
   if (route.method != "GET") parameters.push_back(headers.at("Traceparent"));
-  if (route.handle == get_events) parameters.push_back(headers.at("LastEventId"));
+  if (route.operation == v1::stream_events.id) parameters.push_back(headers.at("LastEventId"));
   return parameters;
 }
 

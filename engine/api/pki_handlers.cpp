@@ -2,23 +2,24 @@
 #include <algorithm>
 
 #include "engine/api/handlers.hpp"
-#include "engine/api/operation_schemas.hpp"
-#include "engine/api/revocation_json.hpp"
-#include "engine/node/assembly/revocation_list.hpp"
+#include "engine/api/messages/security.hpp"
+#include "engine/node/registry/revocation_list.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::api {
 namespace {
 
 CertificateService& certificates_of(Service& service) {
-  if (!service.certificates) throw Error(Errc::refused, "this agent has no certificate files (security.plain_text)");
+  if (!service.certificates)
+    throw Error(ErrorKind::not_enabled, "this agent has no certificate files (security.plain_text)");
   return *service.certificates;
 }
 
-Response pki_response(Service& service, unsigned status = 200) {
+v1::Pki pki_message(Service& service) {
   const RotationStatus rotation = service.certificates ? service.certificates->rotation() : RotationStatus();
-  Json pki{{"rotation", rotation.phase}, {"waiting_for", rotation.waiting_for}};
-  return text_response(to_text(with_revocations(std::move(pki), revocations_of(service.cluster.node()))), status);
+  v1::Pki pki{rotation.phase, rotation.waiting_for};
+  add_revocations(pki, revocations_of(service.cluster.node()));
+  return pki;
 }
 
 // Accepts the forms that OpenSSL and browsers print.
@@ -35,6 +36,11 @@ std::string canonical_serial(const std::string& text) {
 
 }  // namespace
 
+security::Revocations revocations_of(node::Node& node) {
+  const auto& store = node.config().agent.credentials;
+  return store ? store->revocations() : security::Revocations();
+}
+
 Task<void> revoke_name(Service& service, std::string name) {
   node::Node& node = service.cluster.node();
   security::Revocations revoked;
@@ -44,41 +50,48 @@ Task<void> revoke_name(Service& service, std::string name) {
   co_await platform::sleep_for(node.platform(), std::chrono::seconds(1));
 }
 
-Task<Response> get_pki(Service& service, const Call&) { co_return pki_response(service); }
+namespace {
 
-Task<Response> post_revocation(Service& service, const Call& call) {
-  const Json body = parse_body(call.request.body, "RevocationRequest");
-  const std::string value = body.size() == 1 ? body.front().get<std::string>() : "";
-  if (value.empty()) throw Error(Errc::bad_value, "a revocation needs either a 'name' or a 'serial'");
-  if (body.contains("name")) {
-    co_await revoke_name(service, value);
+Task<Response> get_pki(Service& service, CallTo<v1::get_pki> call) { co_return call.reply(pki_message(service)); }
+
+Task<Response> post_revocation(Service& service, CallTo<v1::revoke_certificates> call) {
+  if (call.body.name.empty() == call.body.serial.empty())
+    throw Error(Errc::bad_value, "a revocation needs either a 'name' or a 'serial'");
+  if (!call.body.name.empty()) {
+    co_await revoke_name(service, call.body.name);
   } else {
     security::Revocations revoked;
-    revoked.serials.insert(canonical_serial(value));
+    revoked.serials.insert(canonical_serial(call.body.serial));
     co_await service.cluster.node().revocations().revoke(std::move(revoked));
   }
-  co_return pki_response(service);
+  co_return call.reply(pki_message(service));
 }
 
-Task<Response> post_renewal(Service& service, const Call& call) {
+Task<Response> post_renewal(Service& service, CallTo<v1::renew_certificate> call) {
   using security::Role;
-  const Json body = parse_body(call.request.body, "RenewalRequest");
   if (call.caller.certificate.empty() || (call.caller.role != Role::host && call.caller.role != Role::unsaid))
-    throw Error(Errc::refused, "only a host renews its certificate here; users get theirs from 'dwcp pki issue'");
-  const Role role = body.value("with_role", false) ? Role::host : *call.caller.role;
-  const std::string certificate = certificates_of(service).reissue(call.caller.certificate, role,
-                                                                   body.value("addresses", std::vector<std::string>()));
-  co_return text_response(to_text({{"certificate", certificate}}));
+    throw Error(ErrorKind::not_permitted,
+                "only a host renews its certificate here; users get theirs from 'dwcp pki issue'");
+  const Role role = call.body.with_role ? Role::host : *call.caller.role;
+  const std::string certificate = certificates_of(service).reissue(call.caller.certificate, role, call.body.addresses);
+  co_return call.reply({certificate});
 }
 
-Task<Response> start_rotation(Service& service, const Call&) {
+Task<Response> start_rotation(Service& service, CallTo<v1::start_rotation> call) {
   co_await certificates_of(service).start_rotation();
-  co_return pki_response(service, 202);
+  co_return call.reply(pki_message(service));
 }
 
-Task<Response> finish_rotation(Service& service, const Call&) {
+Task<Response> finish_rotation(Service& service, CallTo<v1::finish_rotation> call) {
   co_await certificates_of(service).finish_rotation();
-  co_return pki_response(service, 202);
+  co_return call.reply(pki_message(service));
+}
+
+}  // namespace
+
+std::vector<Route> pki_routes() {
+  return {route<get_pki>(), route<post_revocation>(), route<post_renewal>(), route<start_rotation>(),
+          route<finish_rotation>()};
 }
 
 }  // namespace dwcp::api

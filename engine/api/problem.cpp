@@ -2,7 +2,7 @@
 
 #include <boost/beast/http/status.hpp>
 
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/operation.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -40,23 +40,34 @@ unsigned status_for(const ErrorCode& code) {
   }
 }
 
+Response problem_response(v1::Problem problem) {
+  problem.type = "about:blank";
+  problem.title = boost::beast::http::obsolete_reason(boost::beast::http::int_to_status(problem.status));
+  return {.status = problem.status,
+          .type = "application/problem+json",
+          .body = std::make_shared<const std::string>(fields::encode(problem) + "\n")};
+}
+
 }  // namespace
 
 Response problem(unsigned status, const std::string& detail, int code) {
-  const std::string_view title = boost::beast::http::obsolete_reason(boost::beast::http::int_to_status(status));
-  Response response;
-  response.status = status;
-  response.type = "application/problem+json";
-  response.body = std::make_shared<const std::string>(
-      to_text({{"type", "about:blank"}, {"title", title}, {"status", status}, {"detail", detail}, {"code", code}}) +
-      "\n");
-  return response;
+  return problem_response({.status = status, .detail = detail, .code = static_cast<unsigned>(code)});
 }
 
 Response problem(const Failure& failure) {
   const bool ours = failure.code.category() == error_category();
-  return problem(status_for(failure.code), failure.detail.empty() ? failure.message() : failure.detail,
-                 ours ? failure.code.value() : 0);
+  return problem_response({.status = status_for(failure.code),
+                           .detail = failure.detail.empty() ? failure.message() : failure.detail,
+                           .code = ours ? static_cast<unsigned>(failure.code.value()) : 0,
+                           .kind = std::string(kind_of(failure.code))});
+}
+
+Failure failure_in(const Answer& answer, const std::string& host) {
+  v1::Problem problem = fields::try_decode<v1::Problem>(answer.body).value_or(v1::Problem());
+  if (problem.detail.empty()) problem = {.detail = "no details"};
+  if (problem.code != 0) return {code_of(static_cast<int>(problem.code), problem.kind), problem.detail};
+  return {Errc::refused, "host '" + host + "' responded with status " + std::to_string(answer.status) + ": " +
+                             problem.detail + (answer.status == 404 ? "; upgrade its agent" : "")};
 }
 
 }  // namespace dwcp::api

@@ -1,7 +1,8 @@
 // What the routes of protected guests do. Its own host knows how a guest is started; that it is not to be, any host can
 // have decided.
 #include "engine/api/handlers.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -20,12 +21,10 @@ std::optional<node::ClusterGuest> guest_that_waits(Service& service, const Call&
                             .restarts = true};
 }
 
-}  // namespace
-
-Task<Response> protect_guest(Service& service, const Call& call) {
+Task<Response> protect_guest(Service& service, CallTo<v1::protect_guest> call) {
   if (const auto waiting = guest_that_waits(service, call)) {
     co_await service.cluster.node().registry().restarts().try_again(waiting->uuid);
-    co_return text_response(text_of(*waiting));
+    co_return call.reply(*waiting);
   }
   const node::ClusterStatePtr state = co_await state_for(service, call);
   node::ClusterGuest guest = node::find_guest(*state, call.names.at("guest"));
@@ -34,10 +33,10 @@ Task<Response> protect_guest(Service& service, const Call& call) {
   co_await restarts.protect(VmId(guest.name));
   guest.restarts = true;
   guest.tie.clear();
-  co_return text_response(text_of(guest));
+  co_return call.reply(guest);
 }
 
-Task<Response> unprotect_guest(Service& service, const Call& call) {
+Task<Response> unprotect_guest(Service& service, CallTo<v1::unprotect_guest> call) {
   node::ClusterGuest guest;
   if (auto waiting = guest_that_waits(service, call)) {
     guest = std::move(*waiting);
@@ -49,7 +48,11 @@ Task<Response> unprotect_guest(Service& service, const Call& call) {
   co_await restarts.unprotect(guest.uuid);
   guest.restarts = false;
   guest.tie.clear();
-  co_return text_response(text_of(guest));
+  co_return call.reply(guest);
 }
+
+}  // namespace
+
+std::vector<Route> protection_routes() { return {route<protect_guest>(), route<unprotect_guest>()}; }
 
 }  // namespace dwcp::api

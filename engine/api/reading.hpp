@@ -2,22 +2,19 @@
 // their defaults: agents are brought up to date one by one.
 #pragma once
 
-#include <string_view>
-
-#include "engine/api/response_reader.hpp"
+#include "engine/api/documents.hpp"
+#include "engine/api/messages/migrations.hpp"
+#include "engine/api/problem.hpp"
 #include "engine/node/forecasts/forecast.hpp"
 
 namespace dwcp::api {
 
-// The header by which a host says who wants what it passes on; the name is percent-encoded.
-constexpr std::string_view asked_by_name = "Dwcp-Asked-By";
-
-// All throw Error(protocol_error) for what is none.
-node::ClusterState read_state(std::string_view text, TimePoint now);
-node::ClusterMigration read_migration(std::string_view text);
-// What plans need of it; `made_of` and what remedies would take are left out.
-node::Foretold read_forecast(std::string_view text);
-// Of an answer that is a problem.
-Failure failure_in(const Answer& answer, const std::string& host);
+// Both throw Error(protocol_error).
+inline node::ClusterMigration read_migration(std::string_view text) {
+  return fields::decode_response<node::ClusterMigration>(text);
+}
+inline node::Foretold read_forecast(std::string_view text) {
+  return v1::foretold_of(fields::decode_response<v1::Forecast>(text));
+}
 
 }  // namespace dwcp::api

@@ -1,12 +1,9 @@
 // Failovers and drills, of one guest or of a site. Each guest's runs on the host of its replica.
 #include <algorithm>
 
-#include "engine/api/operation_schemas.hpp"
-#include "engine/api/replication_documents.hpp"
 #include "engine/api/replication_handlers.hpp"
-#include "engine/api/sync_handlers.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -27,34 +24,32 @@ bool means_kept_point(const node::ClusterReplication& state, const node::Failove
          std::ranges::none_of(state.replica.points, is_older);
 }
 
+// Of a request for failovers or drills.
+template <class TypedCall>
 class Recovery {
- public:
-  enum class Action { failover, drill };
+  using Result = typename TypedCall::Operation::Reply;
+  using Entry = typename decltype(Result::guests)::value_type;
+  static constexpr bool is_drill = std::is_same_v<Result, v1::Drills>;
 
-  Recovery(Service& service, const Call& call, Action action)
-      : service_(service),
-        call_(call),
-        node_(service.cluster.node()),
-        action_(action),
-        body_(parse_body(call.request.body, action == Action::drill ? "DrillRequest" : "FailoverRequest")) {
-    if (body_.contains("guest") == body_.contains("site"))
+ public:
+  Recovery(Service& service, const TypedCall& call)
+      : service_(service), call_(call), node_(service.cluster.node()), body_(call.body) {
+    if (body_.guest.has_value() == body_.site.has_value())
       throw Error(Errc::bad_value, "the request needs exactly one of 'guest' and 'site'");
-    drill_ = read_drill_request(body_);
-    failover_.point = drill_.point;
-    failover_.sequence = drill_.sequence;
-    failover_.accept_damage = body_.value("accept_damage", false);
-    failover_.no_undo = body_.value("no_undo", false);
-    failover_.confirm_lost = body_.value("confirm_lost", false);
+    if (body_.sequence && (body_.point || body_.site))
+      throw Error(Errc::bad_value, "'sequence' names one guest's point, so it excludes 'point' and 'site'");
+    if constexpr (!is_drill)
+      failover_ = {body_.point, body_.confirm_lost, body_.sequence, body_.accept_damage, body_.no_undo};
     if (failover_.confirm_lost && !may(call.caller, security::Role::admin))
       throw Error(Errc::untrusted, "confirming that a host is lost needs the role admin");
   }
 
   Task<Response> run() {
     if (!call_.here) co_await refresh_policies(service_);
-    if (body_.contains("site")) {
+    if (body_.site) {
       co_await recover_site();
     } else {
-      node::ReplicationPolicy policy = policy_named(service_, body_.value("guest", ""));
+      node::ReplicationPolicy policy = policy_named(service_, *body_.guest);
       co_await find_points(policy);
       co_await check_confirmation(policy);
       if (!is_here(service_, call_, policy.replica.text))
@@ -62,34 +57,27 @@ class Recovery {
       add_entry(policy);
       co_await recover_here(policy, entries_.back());
     }
-    co_return text_response(to_text({{"guests", entries_}}), 202);
+    co_return call_.reply({entries_});
   }
 
  private:
   static constexpr std::size_t at_once = 32;
 
-  const char* result_key() const { return action_ == Action::drill ? "drill" : "point"; }
-
   void add_entry(const node::ReplicationPolicy& policy) {
-    entries_.push_back({{"guest", policy.vm.text},
-                        {"uuid", policy.guest},
-                        {"from", policy.primary.text},
-                        {"to", policy.replica.text},
-                        {result_key(), nullptr},
-                        {"error", ""}});
+    entries_.push_back({policy.vm.text, policy.guest, policy.primary.text, policy.replica.text});
   }
 
   std::string body_for(const node::ReplicationPolicy& policy) const {
-    Json body = body_;
-    body.erase("site");
-    body["guest"] = policy.guest;
-    return to_text(body);
+    auto body = body_;
+    body.site.reset();
+    body.guest = policy.guest;
+    return fields::encode(body);
   }
 
   // Sets `policy.replica` to the host that has the wanted point.
   Task<void> find_points(node::ReplicationPolicy& policy) {
-    if (action_ == Action::drill) co_return;
-    const bool may_replace = failover_.selects_point() && body_.contains("guest");
+    if (is_drill) co_return;
+    const bool may_replace = failover_.selects_point() && body_.guest;
     if (call_.here) policy.replica = NodeId(service_.cluster.name());
     if (call_.here || (policy.seeded && !may_replace)) co_return;
     const node::ClusterReplication state = co_await current_replication(service_, policy.guest, policy.vm.text);
@@ -105,33 +93,38 @@ class Recovery {
       co_await require_unreachable(service_, policy.primary.text);
   }
 
-  Task<void> recover_here(const node::ReplicationPolicy& policy, Json& entry) {
-    if (action_ == Action::drill) {
-      entry["drill"] = drill_json(node::drill_view(node_.replication().drill(policy.guest, drill_)));
+  Task<void> recover_here(const node::ReplicationPolicy& policy, Entry& entry) {
+    if constexpr (is_drill) {
+      node::DrillRequest drill{.point = body_.point, .check = body_.check, .sequence = body_.sequence};
+      drill.timeout = body_.timeout.value_or(drill.timeout);
+      entry.drill = node::drill_view(node_.replication().drill(policy.guest, drill));
+      co_return;
     } else {
       const auto* stored = node_.replication().policies().active(policy.guest);
       const bool gets_rounds = stored && stored->replica == policy.replica;
       if (gets_rounds && !failover_.selects_point() && !failover_.confirm_lost)
         co_await require_last_round(service_, policy);
       const auto point = co_await node_.replication().failover(policy.guest, failover_);
-      entry["point"] = node::to_text(point.time);
+      entry.point = point.time;
     }
   }
 
-  Task<void> recover_anywhere(node::ReplicationPolicy& policy, Json& entry) {
+  Task<void> recover_anywhere(node::ReplicationPolicy& policy, Entry& entry) {
     co_await find_points(policy);
     const std::string& host = policy.replica.text;
-    entry["to"] = host;
+    entry.to = host;
     const auto seen = std::ranges::find(*state_->hosts, host, &node::ClusterHost::name);
     if (seen == state_->hosts->end() || seen->presence == node::Presence::dead)
       throw Error(Errc::unreachable, "host '" + host + "', which has the replica, is unreachable");
     co_await check_confirmation(policy);
     if (host == service_.cluster.name()) co_return co_await recover_here(policy, entry);
     const std::string text = co_await delegate(service_, call_, host, body_for(policy));
-    const Json reply = parse_shallow(text);
-    const Json::json_pointer result(std::string("/guests/0/") + result_key());
-    if (!reply.contains(result)) throw Error(Errc::protocol_error, "invalid response from host '" + host + "'");
-    entry[result_key()] = reply.at(result);
+    const auto reply = fields::decode_response<Result>(text);
+    if (reply.guests.empty()) throw Error(Errc::protocol_error, "invalid response from host '" + host + "'");
+    if constexpr (is_drill)
+      entry.drill = reply.guests.front().drill;
+    else
+      entry.point = reply.guests.front().point;
   }
 
   Task<void> work_on(unsigned start_order) {
@@ -140,14 +133,14 @@ class Recovery {
       try {
         co_await recover_anywhere(policies_[index], entries_[index]);
       } catch (const Error& error) {
-        entries_[index]["error"] = error.detail();
+        entries_[index].error = error.detail();
       }
     }
   }
 
   Task<void> recover_site() {
     state_ = co_await service_.cluster.whole();
-    const std::string site = body_.value("site", "");
+    const std::string& site = *body_.site;
     auto sites = node::host_sites(node_, *state_);
     for (const auto& [uuid, policy] : node_.replication().policies().all())
       if (!policy.stopped && !site.empty() && sites[policy.primary.text] == site &&
@@ -165,38 +158,36 @@ class Recovery {
       co_return;
     };
     while (next_ < policies_.size()) co_await platform::in_scope(node_.platform(), wave);
-    if (action_ == Action::drill || failover_.point) co_return;
+    if (is_drill || failover_.point) co_return;
     // An automatic failover may have been faster than the request.
     co_await refresh_policies(service_);
     for (std::size_t i = 0; i < policies_.size(); ++i)
       if (const acp::Guest* guest = node_.registry().known().guest(policies_[i].guest);
           guest && guest->owner == policies_[i].replica)
-        entries_[i]["error"] = "";
+        entries_[i].error.clear();
   }
 
   Service& service_;
-  const Call& call_;
+  const TypedCall& call_;
   node::Node& node_;
-  const Action action_;
-  const Json body_;
+  const typename TypedCall::Operation::Body& body_;
   node::FailoverRequest failover_;
-  node::DrillRequest drill_;
   node::ClusterStatePtr state_;
   std::vector<node::ReplicationPolicy> policies_;  // of the site, in start order
   std::size_t next_ = 0;
-  Json entries_ = Json::array();
+  std::vector<Entry> entries_;
 };
 
-}  // namespace
-
-Task<Response> post_failover(Service& service, const Call& call) {
-  Recovery recovery(service, call, Recovery::Action::failover);
+template <const auto& operation>
+Task<Response> recover_guests(Service& service, CallTo<operation> call) {
+  Recovery recovery(service, call);
   co_return co_await recovery.run();
 }
 
-Task<Response> post_drill(Service& service, const Call& call) {
-  Recovery recovery(service, call, Recovery::Action::drill);
-  co_return co_await recovery.run();
+}  // namespace
+
+std::vector<Route> recovery_routes() {
+  return {route<recover_guests<v1::create_failover>>(), route<recover_guests<v1::create_drill>>()};
 }
 
 }  // namespace dwcp::api

@@ -4,9 +4,10 @@
 #include "engine/acp/domain/domain.hpp"
 #include "engine/api/edge_service.hpp"
 #include "engine/api/handlers.hpp"
-#include "engine/api/json_text.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/api/messages/registry.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::api {
@@ -14,74 +15,44 @@ namespace {
 
 node::Registry& registry_of(Service& service) { return service.cluster.node().registry(); }
 
-Json text_or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
-
-Response registry_response(Service& service, unsigned status = 200, const std::vector<std::string>& discarded = {}) {
+v1::Registry registry_message(Service& service) {
   const node::Registry& registry = registry_of(service);
-  const acp::ServiceStatus now = registry.status();
-  Json hosts = Json::array();
-  for (const acp::HostStatus& host : now.hosts)
-    hosts.push_back({{"name", host.host.text},
-                     {"part", acp::name_of(host.part)},
-                     {"witness", host.witness},
-                     {"durable", host.durable},
-                     {"silent_s", to_seconds(host.silent_for)},
-                     {"domain", text_or_null(host.domain)}});
-  Json lost = Json::array();
-  for (const NodeId& host : registry.known().dead()) lost.push_back(host.text);
-  Json plans = Json::array();
-  for (const node::KeptPlan& plan : service.plans.kept())
-    plans.push_back({{"id", plan.id},
-                     {"host", plan.host},
-                     {"subject", node::subject_of(plan.wish)},
-                     {"by", text_or_null(plan.by)},
-                     {"asked_by", plan.asked_by},
-                     {"asked_at", plan.asked_at}});
-  Json waiting = Json::array();
-  for (const node::Restarts::Waiting& guest : registry.restarts().waiting())
-    waiting.push_back({{"name", guest.name},
-                       {"uuid", guest.guest},
-                       {"host", guest.owner.text},
-                       {"next", text_or_null(guest.next.text)},
-                       {"text", guest.text()}});
-  const TimePoint time = service.cluster.node().platform().now();
-  Json groups = Json::array();
-  for (const acp::GroupStatus& group : registry.groups()) {
-    Json names = Json::array();
-    for (const NodeId& host : group.hosts) names.push_back(host.text);
-    const auto& away = group.status.no_majority_since;
-    groups.push_back({{"domain", group.domain},
-                      {"hosts", std::move(names)},
-                      {"guests", group.guests},
-                      {"here", group.is_own},
-                      {"leader", text_or_null(group.status.leader.text)},
-                      {"no_majority_s", away ? Json(to_seconds(time - *away)) : Json()},
-                      {"trouble", group.status.trouble}});
-  }
+  const acp::ServiceStatus status = registry.status();
+  const auto age_of = [now = service.cluster.node().platform().now()](const std::optional<TimePoint>& since) {
+    return since ? std::optional(now - *since) : std::nullopt;
+  };
   const node::Fence* fence = registry.fence();
   const std::vector<acp::Guest> guests = registry.known().guests();
-  return text_response(
-      to_text({{"part", acp::name_of(now.part)},
-               {"leader", text_or_null(now.leader.text)},
-               {"term", now.term},
-               {"decided", now.decided},
-               {"commit_s", now.commit == Duration(0) ? Json() : Json(to_seconds(now.commit))},
-               {"no_majority_s", now.no_majority_since ? Json(to_seconds(time - *now.no_majority_since)) : Json()},
-               {"trouble", now.trouble},
-               {"guests", guests.size()},
-               {"protected", std::ranges::count(guests, true, &acp::Guest::restart)},
-               {"fence", fence ? Json(fence->program()) : Json()},
-               {"fence_trouble", fence ? fence->trouble() : ""},
-               {"protocol", now.protocol},
-               {"may_lie", now.may_lie},
-               {"passes_on", now.passes_on},
-               {"groups", std::move(groups)},
-               {"lost", std::move(lost)},
-               {"hosts", std::move(hosts)},
-               {"plans", std::move(plans)},
-               {"waiting", std::move(waiting)},
-               {"discarded", discarded}}),
-      status);
+  v1::Registry message{
+      .part = std::string(acp::name_of(status.part)),
+      .leader = status.leader.text,
+      .term = status.term,
+      .decided = status.decided,
+      .commit = status.commit == Duration(0) ? std::nullopt : std::optional(status.commit),
+      .no_majority = age_of(status.no_majority_since),
+      .trouble = status.trouble,
+      .guests = guests.size(),
+      .protected_guests = static_cast<std::size_t>(std::ranges::count(guests, true, &acp::Guest::restart)),
+      .fence = fence ? fence->program() : "",
+      .fence_trouble = fence ? fence->trouble() : "",
+      .protocol = std::string(status.protocol),
+      .may_lie = status.may_lie,
+      .passes_on = status.passes_on};
+  for (const acp::GroupStatus& group : registry.groups()) {
+    std::vector<std::string> names;
+    std::ranges::transform(group.hosts, std::back_inserter(names), &NodeId::text);
+    message.groups.push_back({group.domain, names, group.guests, group.is_own, group.status.leader.text,
+                              age_of(group.status.no_majority_since), group.status.trouble});
+  }
+  for (const NodeId& host : registry.known().dead()) message.lost.push_back(host.text);
+  for (const acp::HostStatus& host : status.hosts)
+    message.hosts.push_back({host.host.text, std::string(acp::name_of(host.part)), host.witness, host.durable,
+                             host.silent_for, host.domain});
+  for (const node::KeptPlan& plan : service.plans.kept())
+    message.plans.push_back({plan.id, plan.host, node::subject_of(plan.wish), plan.by, plan.asked_by, plan.asked_at});
+  for (const node::Restarts::Waiting& guest : registry.restarts().waiting())
+    message.waiting.push_back({guest.name, guest.guest, guest.owner.text, guest.next.text, guest.text()});
+  return message;
 }
 
 Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
@@ -95,8 +66,8 @@ Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
     std::uint64_t theirs = known ? member->durable : 0;
     try {
       if (host.presence != node::Presence::alive) throw Error(Errc::unreachable, host.text);
-      const std::string body = co_await service.peers.request(host.name, "GET", "/v1/registry");
-      theirs = Json::parse(body).value("decided", theirs);
+      const v1::Registry reported = co_await ask_host(service.peers, host.name, v1::get_registry());
+      theirs = reported.decided;
     } catch (const Error&) {
       if (!known || member->part != acp::Part::asks)
         lines.push_back("the vote of " + host.name + ", and any decision after number " + std::to_string(own.decided) +
@@ -120,7 +91,7 @@ Task<bool> host_answers(Service& service, std::string host) {
   try {
     if (host != service.cluster.name())
       co_await platform::with_deadline(service.cluster.node().platform(), HttpPeers::patience, "a response",
-                                       service.peers.request(host, "GET", "/livez"));
+                                       send_to(service.peers, host, v1::get_liveness()));
   } catch (const Error&) {
     co_return false;
   }
@@ -129,55 +100,66 @@ Task<bool> host_answers(Service& service, std::string host) {
 
 Task<void> require_unreachable(Service& service, std::string host) {
   const bool is_up = co_await host_answers(service, host);
-  if (is_up) throw Error(Errc::ownership_conflict, "host '" + host + "' answers, so it is not lost; stop it first");
+  if (is_up) throw Error(ErrorKind::still_active, "host '" + host + "' answers, so it is not lost; stop it first");
 }
 
-Task<Response> get_registry(Service& service, const Call&) {
+namespace {
+
+Task<Response> get_registry(Service& service, CallTo<v1::get_registry> call) {
   co_await registry_of(service).check_alarms();
-  co_return registry_response(service);
+  co_return call.reply(registry_message(service));
 }
 
-Task<Response> begin_registry(Service& service, const Call&) {
+Task<Response> begin_registry(Service& service, CallTo<v1::begin_registry> call) {
   co_await registry_of(service).begin();
-  co_return registry_response(service, 201);
+  co_return call.reply(registry_message(service));
 }
 
-Task<Response> leave_registry(Service& service, const Call&) {
+Task<Response> leave_registry(Service& service, CallTo<v1::leave_registry> call) {
   co_await registry_of(service).leave();
-  co_return registry_response(service);
+  co_return call.reply(registry_message(service));
 }
 
-Task<Response> recover_registry(Service& service, const Call&) {
+Task<Response> recover_registry(Service& service, CallTo<v1::recover_registry> call) {
   const std::vector<std::string> discarded = co_await discarded_by_recovery(service);
   co_await registry_of(service).recover();
-  co_return registry_response(service, 200, discarded);
+  v1::Registry message = registry_message(service);
+  message.discarded = discarded;
+  co_return call.reply(message);
 }
 
-Task<Response> lose_host(Service& service, const Call& call) {
+Task<Response> lose_host(Service& service, CallTo<v1::mark_host_lost> call) {
   const std::string& host = call.names.at("name");
   if (is_managed_edge(service.cluster.node(), host))
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::not_supported,
                 "'" + host + "' is an edge host, whose guests never fail over; 'dwcp cluster remove' revokes it");
   co_await require_unreachable(service, host);
   co_await registry_of(service).bury(host);
-  co_return registry_response(service);
+  co_return call.reply(registry_message(service));
 }
 
-Task<Response> remove_host(Service& service, const Call& call) {
+Task<Response> return_host(Service& service, CallTo<v1::mark_host_back> call) {
+  co_await registry_of(service).revive(call.names.at("name"));
+  co_return call.reply(registry_message(service));
+}
+
+Task<Response> remove_host(Service& service, CallTo<v1::remove_host> call) {
   const std::string& host = call.names.at("name");
   if (is_managed_edge(service.cluster.node(), host)) {
     co_await remove_edge(service, host);
-    co_return registry_response(service);
+    co_return call.reply(registry_message(service));
   }
   co_await require_unreachable(service, host);
   co_await registry_of(service).remove(host);
   if (service.cluster.node().config().agent.credentials) co_await revoke_name(service, host);
-  co_return registry_response(service);
+  co_return call.reply(registry_message(service));
 }
 
-Task<Response> return_host(Service& service, const Call& call) {
-  co_await registry_of(service).revive(call.names.at("name"));
-  co_return registry_response(service);
+}  // namespace
+
+std::vector<Route> registry_routes() {
+  return {route<get_registry>(), route<begin_registry>(), route<leave_registry>(), route<recover_registry>(),
+          route<lose_host>(),    route<return_host>(),    route<remove_host>()};
 }
 
 }  // namespace dwcp::api

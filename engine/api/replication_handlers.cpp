@@ -2,16 +2,12 @@
 
 #include <algorithm>
 
-#include "engine/api/operation_schemas.hpp"
 #include "engine/api/problem.hpp"
-#include "engine/api/reading.hpp"
-#include "engine/api/replication_documents.hpp"
 #include "engine/archive/url.hpp"
-#include "engine/base/percent.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/plans/replica_placement.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/node/rollout/cluster_version.hpp"
-#include "engine/node/view/replica_placement.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::api {
@@ -26,7 +22,7 @@ std::string replicated_uuid(const GuestNames& names, const std::string& guest) {
   for (const auto& [uuid, name] : names) {
     if (name != guest) continue;
     if (!found.empty())
-      throw Error(Errc::ownership_conflict,
+      throw Error(ErrorKind::ambiguous,
                   "several guests are named '" + guest + "', such as " + found + " and " + uuid + "; specify the UUID");
     found = uuid;
   }
@@ -59,10 +55,10 @@ Task<void> fetch_report(Service& service, std::string uuid, node::HostPart& part
     if (part.host == service.cluster.name()) {
       reports = node::local_replications(node, uuid);
     } else {
-      const std::string target = "/v1/guests/" + percent_encoded(uuid) + "/replication?here";
-      const std::string body = co_await platform::with_deadline(node.platform(), HttpPeers::patience, "a response",
-                                                                service.peers.request(part.host, "GET", target));
-      reports.push_back(read_replication(parse_shallow(body)));
+      const std::string body =
+          co_await platform::with_deadline(node.platform(), HttpPeers::patience, "a response",
+                                           send_to(service.peers, part.host, v1::get_replication(uuid).here()));
+      reports.push_back(fields::decode_response<ClusterReplication>(body));
     }
   } catch (const Error& error) {
     if (error.code() != Errc::not_found) {
@@ -77,7 +73,7 @@ Task<void> fetch_report(Service& service, std::string uuid, node::HostPart& part
 
 Task<Response> replication_response(Service& service, std::string uuid, std::string name, unsigned status = 200) {
   const ClusterReplication result = co_await current_replication(service, std::move(uuid), std::move(name));
-  co_return text_response(text_of(result), status);
+  co_return text_response(fields::encode(result), status);
 }
 
 // Why the replica may be the guest's only copy; empty if the guest's host has the guest.
@@ -189,13 +185,15 @@ Task<Response> pass_on_with(Service& service, const Call& call, std::string host
   co_return co_await pass_on(service, changed, std::move(host));
 }
 
-Task<Response> get_replication(Service& service, const Call& call) {
+namespace {
+
+Task<Response> get_replication(Service& service, CallTo<v1::get_replication> call) {
   const std::string& guest = call.names.at("guest");
   if (call.here) {
     try {
       node::Node& node = service.cluster.node();
       const std::string uuid = replication_named(node::local_replications(node), guest).uuid;
-      co_return text_response(text_of(replication_named(node::local_replications(node, uuid), uuid)));
+      co_return call.reply(replication_named(node::local_replications(node, uuid), uuid));
     } catch (const Error& error) {
       co_return api::problem(Failure(error.code(), error.detail()));  // routine between agents, so it is not logged
     }
@@ -204,9 +202,9 @@ Task<Response> get_replication(Service& service, const Call& call) {
   co_return co_await replication_response(service, found.uuid, found.guest);
 }
 
-Task<Response> put_replication(Service& service, const Call& call) {
-  Json body = parse_body(call.request.body, "ReplicationRequest");
-  if (archive::is_url(body.value("to", "")))
+Task<Response> put_replication(Service& service, CallTo<v1::replicate_guest> call) {
+  v1::ReplicationRequest& body = call.body;
+  if (archive::is_url(body.to.value_or("")))
     throw Error(Errc::bad_value, "'to' is a bucket; use PUT /v1/guests/{guest}/archive");
   node::ReplicationService& replication = service.cluster.node().replication();
   co_await refresh_policies(service);
@@ -216,38 +214,36 @@ Task<Response> put_replication(Service& service, const Call& call) {
   wanted->guest = guest.uuid;
   wanted->vm = VmId(guest.name);
   wanted->memory = guest.memory;
-  wanted->replica = NodeId(replica_host(service, *state, guest, body.value("to", "")));
+  wanted->replica = NodeId(replica_host(service, *state, guest, body.to.value_or("")));
   std::erase_if(service.pending_replicas, [](const auto& entry) { return entry.expired(); });
   service.pending_replicas.emplace_back(wanted);
   if (!is_here(service, call, guest.host)) {
-    if (body.contains("to")) body["to"] = wanted->replica.text;
-    Response response = co_await pass_on_with(service, call, guest.host, to_text(body));
+    if (body.to) body.to = wanted->replica.text;
+    Response response = co_await pass_on_with(service, call, guest.host, fields::encode(body));
     co_await refresh_policies(service);
     co_return response;
   }
   if (const auto* current = replication.policies().active(guest.uuid)) wanted->settings = current->settings;
-  if (body.value("remove_hook", false)) wanted->settings.hook.clear();
-  read_settings(body, wanted->settings);
+  body.apply_to(wanted->settings);
   co_await node::require_cluster_version(service.cluster, node::replication_release, "replication");
   co_await replication.replicate(wanted->vm, wanted->replica, wanted->settings);
   co_return co_await replication_response(service, guest.uuid, guest.name);
 }
 
-Task<Response> delete_replication(Service& service, const Call& call) {
+Task<Response> delete_replication(Service& service, CallTo<v1::stop_replication> call) {
   co_await refresh_policies(service);
   const node::ReplicationPolicy policy = policy_named(service, call.names.at("guest"));
-  const auto force = call.request.query.find("force");
-  if (force == call.request.query.end() || (!force->second.empty() && force->second != "true")) {
+  if (!call.query.force) {
     const std::string reason = co_await only_copy_reason(service, policy);
     if (!reason.empty())
-      throw Error(Errc::refused, reason + ", so the replica may be the only copy of '" + policy.vm.text +
-                                     "'; fail over first, or delete it with 'force' (--force)");
+      throw Error(ErrorKind::unsafe, reason + ", so the replica may be the only copy of '" + policy.vm.text +
+                                         "'; fail over first, or delete it with 'force' (--force)");
   }
   co_await service.cluster.node().replication().stop(policy.guest);
   co_return co_await replication_response(service, policy.guest, policy.vm.text);
 }
 
-Task<Response> verify_replica(Service& service, const Call& call) {
+Task<Response> verify_replica(Service& service, CallTo<v1::verify_replica> call) {
   co_await refresh_policies(service);
   const node::ReplicationPolicy policy = policy_named(service, call.names.at("guest"));
   if (!is_here(service, call, policy.primary.text)) co_return co_await pass_on(service, call, policy.primary.text);
@@ -255,7 +251,7 @@ Task<Response> verify_replica(Service& service, const Call& call) {
   co_return co_await replication_response(service, policy.guest, policy.vm.text, 202);
 }
 
-Task<Response> scrub_replica(Service& service, const Call& call) {
+Task<Response> scrub_replica(Service& service, CallTo<v1::scrub_replica> call) {
   co_await refresh_policies(service);
   const node::ReplicationPolicy policy = policy_named(service, call.names.at("guest"));
   if (!is_here(service, call, policy.replica.text)) co_return co_await pass_on(service, call, policy.replica.text);
@@ -263,7 +259,7 @@ Task<Response> scrub_replica(Service& service, const Call& call) {
   co_return co_await replication_response(service, policy.guest, policy.vm.text, 202);
 }
 
-Task<Response> commit_failover(Service& service, const Call& call) {
+Task<Response> commit_failover(Service& service, CallTo<v1::commit_failover> call) {
   co_await refresh_policies(service);
   const node::ReplicationPolicy policy = policy_named(service, call.names.at("guest"));
   if (!is_here(service, call, policy.primary.text)) co_return co_await pass_on(service, call, policy.primary.text);
@@ -271,7 +267,7 @@ Task<Response> commit_failover(Service& service, const Call& call) {
   co_return co_await replication_response(service, policy.guest, policy.vm.text);
 }
 
-Task<Response> discard_preserved(Service& service, const Call& call) {
+Task<Response> discard_preserved(Service& service, CallTo<v1::discard_preserved_disks> call) {
   const ClusterReplication found = co_await find_replication(service, call.names.at("guest"));
   std::set<std::string> hosts;
   for (const node::ClusterPreserved& disks : found.preserved) hosts.insert(disks.host);
@@ -286,6 +282,13 @@ Task<Response> discard_preserved(Service& service, const Call& call) {
       co_await delegate(service, call, host, "");
   }
   co_return co_await replication_response(service, found.uuid, found.guest);
+}
+
+}  // namespace
+
+std::vector<Route> replication_routes() {
+  return {route<get_replication>(), route<put_replication>(), route<delete_replication>(), route<verify_replica>(),
+          route<scrub_replica>(),   route<commit_failover>(), route<discard_preserved>()};
 }
 
 }  // namespace dwcp::api

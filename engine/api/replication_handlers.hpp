@@ -1,7 +1,8 @@
-// The routes of replication, failover and drills. Internal to this directory.
+// What the routes of replication, failovers, drills and buckets share. Internal to this directory.
 #pragma once
 
 #include "engine/api/handlers.hpp"
+#include "engine/api/messages/replication.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::api {
@@ -17,15 +18,11 @@ Task<std::string> delegate(Service& service, const Call& call, std::string host,
 // Passes the whole call on, with another body.
 Task<Response> pass_on_with(Service& service, const Call& call, std::string host, std::string body);
 
-Task<Response> get_replications(Service& service, const Call& call);
-Task<Response> get_replication(Service& service, const Call& call);
-Task<Response> put_replication(Service& service, const Call& call);
-Task<Response> delete_replication(Service& service, const Call& call);
-Task<Response> verify_replica(Service& service, const Call& call);
-Task<Response> scrub_replica(Service& service, const Call& call);
-Task<Response> commit_failover(Service& service, const Call& call);
-Task<Response> discard_preserved(Service& service, const Call& call);
-Task<Response> post_failover(Service& service, const Call& call);
-Task<Response> post_drill(Service& service, const Call& call);
+// As policy_named(), of a guest that is replicated to a bucket.
+node::ReplicationPolicy archive_named(Service& service, const std::string& guest);
+// On the replica's host, before a failover to the newest point. Returns if that point holds the guest's final state, or
+// if the guest's host is confirmed dead. Throws Error(ownership_conflict) while the guest is active or its last
+// round is in progress, and Error(refused) if there cannot be one.
+Task<void> require_last_round(Service& service, node::ReplicationPolicy policy);
 
 }  // namespace dwcp::api

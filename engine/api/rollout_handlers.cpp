@@ -1,29 +1,96 @@
-#include "engine/api/rollout_handlers.hpp"
+// Staged rollouts.
+#include <charconv>
+#include <sstream>
 
-#include "engine/api/operation_schemas.hpp"
-#include "engine/api/rollout_documents.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/api/handlers.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/api/messages/rollouts.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/rollout/cluster_version.hpp"
+#include "engine/node/rollout/commands.hpp"
 #include "engine/node/rollout/service.hpp"
+#include "engine/node/rollout/window.hpp"
 
 namespace dwcp::api {
 namespace {
 
-// The list under `key` in another host's response.
-Task<Json> list_from_host(Service& service, std::string host, std::string target, std::string key) {
-  const std::string body = co_await service.peers.request(host, "GET", target);
-  const Json response = parse_shallow(body);
-  if (!response.contains(key) || !response[key].is_array())
-    throw Error(Errc::protocol_error, "its response has no list of " + key);
-  co_return response[key];
+std::vector<unsigned> read_stages(const std::string& text) {
+  std::string compact = text;
+  std::erase(compact, '%');
+  std::ranges::replace(compact, ',', ' ');
+  std::istringstream words(compact);
+  std::vector<unsigned> stages;
+  bool valid = true;
+  for (std::string word; words >> word;) {
+    unsigned value = 0;
+    const char* const end = word.data() + word.size();
+    valid =
+        valid && std::from_chars(word.data(), end, value).ptr == end && value > (stages.empty() ? 0 : stages.back());
+    stages.push_back(value);
+  }
+  if (valid && !stages.empty() && stages.size() <= node::Rollout::stages_max && stages.back() == 100) return stages;
+  throw Error(Errc::bad_value,
+              "'stages' is '" + text + "'; expected up to 16 rising percentages that end with 100, such as 10,50,100");
 }
 
-node::Finding read_doctor_error(Json finding, const std::string& host) {
-  node::Finding error;
-  error.host = host;
-  error.message = finding["message"].is_string() ? finding["message"].get<std::string>() : to_text(finding);
+node::RolloutRequest rollout_request_of(const v1::RolloutRequest& message) {
+  node::RolloutRequest request;
+  if (message.stages) request.stages = read_stages(*message.stages);
+  request.hosts = message.hosts;
+  if (!message.window.empty()) node::parse_window(message.window).value();
+  const v1::MigrationOptions migration = message.migration.value_or(v1::MigrationOptions());
+  if (migration.offline)
+    throw Error(Errc::bad_value, "a rollout leaves guests that are shut off on their hosts; remove 'offline'");
+  if (migration.switchover_in)
+    throw Error(Errc::bad_value, "a rollout switches guests over when it drains their host; remove 'switchover_in_s'");
+  const node::RolloutSpec usual;
+  request.spec = {.hook = message.hook,
+                  .rollback_hook = message.rollback_hook,
+                  .check = message.check,
+                  .window = message.window,
+                  .trial_guest = message.trial_guest,
+                  .migration = options_text(migration),
+                  .wait_for = message.wait_for.value_or(usual.wait_for),
+                  .at_once = message.at_once.value_or(usual.at_once),
+                  .max_slowdown_percent = message.max_slowdown_percent.value_or(usual.max_slowdown_percent),
+                  .soak = message.soak.value_or(usual.soak),
+                  .timeout = message.timeout.value_or(usual.timeout),
+                  .allow_degraded = message.allow_degraded};
+  constexpr std::size_t options_size_max = 1024;
+  if (request.spec.migration.size() > options_size_max)
+    throw Error(Errc::bad_value, "'migration' is longer than the limit of 1024 bytes");
+  return request;
+}
+
+v1::Rollout rollout_message(node::Node& node, node::Rollout rollout, const std::vector<node::Drain>& batches = {}) {
+  v1::Rollout message{.id = rollout.id,
+                      .state = rollout.state,
+                      .reason = rollout.reason,
+                      .rollback_cause = rollout.cause,
+                      .stage = std::min(rollout.stage + 1U, rollout.stages()),
+                      .stages = rollout.stages(),
+                      .hook = rollout.spec.hook,
+                      .rollback_hook = rollout.spec.rollback_hook,
+                      .window = rollout.spec.window,
+                      .asked_by = rollout.asked_by,
+                      .started_at = rollout.started_at,
+                      .coordinator = rollout.coordinator,
+                      .cluster_version = node::cluster_version(node).text()};
+  const auto step = static_cast<v1::RolloutStep>(static_cast<unsigned>(rollout.step) + 1);
+  for (const node::RolloutHost& host : rollout.hosts)
+    message.hosts.push_back({host.name, host.stage + 1U, host.state,
+                             rollout.in_batch(host.name) ? step : v1::RolloutStep::none, host.trial,
+                             host.slowdown_percent});
+  for (const node::Drain& batch : batches)
+    for (const node::PlannedMove& move : batch.moves)
+      message.moves.push_back({move.guest, move.uuid, move.from, move.to});
+  return message;
+}
+
+node::Finding doctor_error(const v1::Finding& finding, const std::string& host) {
+  node::Finding error{.message = finding.message, .remedy = {}, .host = host};
   for (std::size_t check = 0; check < node::Finding::check_names.size(); ++check)
-    if (finding["check"] == node::Finding::check_names.at(check))
-      error.check = static_cast<node::Finding::Check>(check);
+    if (finding.check == node::Finding::check_names.at(check)) error.check = static_cast<node::Finding::Check>(check);
   return error;
 }
 
@@ -35,10 +102,9 @@ Task<node::Findings> doctor_errors(Service& service, std::string host) {
     co_return errors;
   }
   try {
-    const Json findings = co_await list_from_host(service, host, "/v1/health?here", "findings");
-    for (const Json& finding : findings)
-      if (finding.contains("severity") && finding["severity"] == "error")
-        errors.push_back(read_doctor_error(finding, host));
+    const v1::Health health = co_await ask_host(service.peers, host, v1::get_health().here());
+    for (const v1::Finding& finding : health.findings)
+      if (finding.severity == v1::Severity::error) errors.push_back(doctor_error(finding, host));
   } catch (const Error& error) {
     errors.push_back(
         {node::Finding::Check::hosts, node::Finding::Severity::error, "no answer: " + error.detail(), "", host});
@@ -46,42 +112,47 @@ Task<node::Findings> doctor_errors(Service& service, std::string host) {
   co_return errors;
 }
 
-Json own_hook_names(Service& service) {
-  Json names = Json::array();
-  for (const auto& [name, hook] : service.cluster.node().config().hooks) names.push_back(name);
-  return names;
+v1::Hooks own_hooks(Service& service) {
+  v1::Hooks own;
+  for (const auto& [name, hook] : service.cluster.node().config().hooks) own.hooks.push_back(name);
+  return own;
 }
 
 // Why the host could not take part; empty if it can.
 Task<std::string> missing_hook(Service& service, std::string host, const node::RolloutSpec& spec) {
-  Json names = own_hook_names(service);
+  v1::Hooks known = own_hooks(service);
   try {
-    if (host != service.cluster.name()) names = co_await list_from_host(service, host, "/v1/hooks", "hooks");
+    if (host != service.cluster.name()) known = co_await ask_host(service.peers, host, v1::get_hooks());
   } catch (const Error& error) {
     if (error.code() != Errc::refused) throw;  // an unknown route has no error code of its own
     co_return "cannot list the hooks of " + host + " (agents before 0.3 are too old for rollouts): " + error.detail();
   }
   for (const std::string* hook : std::array{&spec.hook, &spec.rollback_hook, &spec.check})
-    if (!hook->empty() && std::find(names.begin(), names.end(), *hook) == names.end())
+    if (!hook->empty() && std::ranges::count(known.hooks, *hook) == 0)
       co_return "host " + host + " has no hook '" + *hook +
           "'; add it to 'hooks' in its configuration, and restart its agent";
   co_return "";
 }
 
-Task<node::Rollout> apply_rollout_action(node::Cluster& cluster, const Json& body, const std::string& by) {
-  const std::string action = body["action"];
-  for (const auto& [field, owner] :
-       {std::pair("skip", "resume"), std::pair("allow_degraded", "resume"), std::pair("rollback_hook", "roll_back")})
-    if (body.contains(field) && action != owner)
-      throw Error(Errc::bad_value, "'" + std::string(field) + "' is an option of " + owner + " only");
-  if (action == "pause") return node::pause_rollout(cluster, by);
-  if (action == "resume")
-    return node::resume_rollout(cluster, body.value("skip", std::vector<std::string>()),
-                                body.value("allow_degraded", false));
-  if (action == "roll_back") return node::revert_rollout(cluster, by, body.value("rollback_hook", ""));
-  if (action == "cancel") return node::cancel_rollout(cluster, by);
-  if (action == "finalize") return node::finalize_rollout(cluster);
-  throw Error(Errc::bad_value, "'action' is '" + action + "'; expected pause, resume, roll_back, cancel or finalize");
+Task<node::Rollout> apply_rollout_action(node::Cluster& cluster, const v1::RolloutAction& body, const std::string& by) {
+  using v1::RolloutCommand;
+  if ((!body.skip.empty() || body.allow_degraded) && body.action != RolloutCommand::resume)
+    throw Error(Errc::bad_value, "'skip' and 'allow_degraded' are options of resume only");
+  if (!body.rollback_hook.empty() && body.action != RolloutCommand::roll_back)
+    throw Error(Errc::bad_value, "'rollback_hook' is an option of roll_back only");
+  switch (body.action) {
+    case RolloutCommand::pause:
+      return node::pause_rollout(cluster, by);
+    case RolloutCommand::resume:
+      return node::resume_rollout(cluster, body.skip, body.allow_degraded);
+    case RolloutCommand::roll_back:
+      return node::revert_rollout(cluster, by, body.rollback_hook);
+    case RolloutCommand::cancel:
+      return node::cancel_rollout(cluster, by);
+    case RolloutCommand::finalize:
+      break;
+  }
+  return node::finalize_rollout(cluster);
 }
 
 }  // namespace
@@ -91,36 +162,39 @@ Task<void> run_rollouts(Service& service, std::string boot_id) {
                               std::move(boot_id));
 }
 
-Task<Response> get_hooks(Service& service, const Call&) {
-  const Json hooks{{"hooks", own_hook_names(service)}};
-  co_return text_response(to_text(hooks));
-}
+namespace {
 
-Task<Response> get_rollout(Service& service, const Call& call) {
+Task<Response> get_rollout(Service& service, CallTo<v1::get_rollout> call) {
   // An agent that has just been upgraded may still know an earlier rollout.
   if (!call.here) co_await service.cluster.node().registry().refresh();
   const node::Rollout rollout = node::stored_rollout(service.cluster.node());
   if (rollout.id == 0)
     throw Error(Errc::not_found, "there has been no rollout; start one with 'dwcp rollout --hook NAME'");
-  co_return text_response(to_text(rollout_json(service.cluster.node(), rollout)));
+  co_return call.reply(rollout_message(service.cluster.node(), rollout));
 }
 
-Task<Response> post_rollout(Service& service, const Call& call) {
-  const Json body = parse_body(call.request.body, "RolloutRequest");
-  node::RolloutRequest request = read_rollout_request(body);
+Task<Response> post_rollout(Service& service, CallTo<v1::create_rollout> call) {
+  node::RolloutRequest request = rollout_request_of(call.body);
   request.asked_by = call.caller.name;
   node::RolloutPreview preview = co_await node::plan_rollout(service.cluster, std::move(request));
   node::Rollout& rollout = preview.rollout;
   for (const node::RolloutHost& host : rollout.hosts)
     if (rollout.reason.empty()) rollout.reason = co_await missing_hook(service, host.name, rollout.spec);
-  if (!body.value("dry_run", false)) rollout = co_await node::start_rollout(service.cluster, rollout);
-  co_return text_response(to_text(rollout_json(service.cluster.node(), rollout, preview.batches)));
+  if (!call.body.dry_run) rollout = co_await node::start_rollout(service.cluster, rollout);
+  co_return call.reply(rollout_message(service.cluster.node(), rollout, preview.batches));
 }
 
-Task<Response> post_rollout_action(Service& service, const Call& call) {
-  const Json body = parse_body(call.request.body, "RolloutAction");
-  const node::Rollout rollout = co_await apply_rollout_action(service.cluster, body, call.caller.name);
-  co_return text_response(to_text(rollout_json(service.cluster.node(), rollout)));
+Task<Response> post_rollout_action(Service& service, CallTo<v1::control_rollout> call) {
+  const node::Rollout rollout = co_await apply_rollout_action(service.cluster, call.body, call.caller.name);
+  co_return call.reply(rollout_message(service.cluster.node(), rollout));
+}
+
+Task<Response> get_hooks(Service& service, CallTo<v1::get_hooks> call) { co_return call.reply(own_hooks(service)); }
+
+}  // namespace
+
+std::vector<Route> rollout_routes() {
+  return {route<get_rollout>(), route<post_rollout>(), route<post_rollout_action>(), route<get_hooks>()};
 }
 
 }  // namespace dwcp::api

@@ -22,6 +22,10 @@ namespace dwcp::node {
 struct ReplicationPolicy;
 }
 
+namespace dwcp::fields {
+struct Type;
+}
+
 namespace dwcp::api {
 
 class HistoryService;
@@ -55,6 +59,10 @@ struct Call {
 // May throw Error, which becomes a problem with the status that suits it.
 using Handler = Task<Response> (*)(Service&, const Call&);
 
+struct MessageTypes {
+  const fields::Type *body = nullptr, *reply = nullptr, *query = nullptr;
+};
+
 struct Route {
   std::string_view method, path;
   security::Role role;  // the least: viewer, mover or admin; unsaid: whoever gets here
@@ -67,6 +75,7 @@ struct Route {
   bool can_be_here = false;
   std::string_view query = {};      // schema of what may stand there beside "here"; empty: nothing
   std::string_view operation = {};  // OpenAPI's operationId, from which SDKs name their methods
+  MessageTypes types = {};
 
   bool takes_idempotency_key() const { return method != "GET" && role != security::Role::unsaid; }
 };

@@ -1,5 +1,5 @@
-// The objects that go in and out, key by key: what the description of the API is made of, and what requests are held
-// against.
+// The objects that go in and out, key by key: what the description of the API is made of. They follow from the field
+// tables in messages/.
 #pragma once
 
 #include <span>

@@ -9,15 +9,13 @@
 #include "engine/api/history_service.hpp"
 #include "engine/api/problem.hpp"
 #include "engine/api/rates.hpp"
-#include "engine/api/reading.hpp"
 #include "engine/api/request_reader.hpp"
-#include "engine/api/rollout_handlers.hpp"
 #include "engine/api/routes.hpp"
 #include "engine/api/schema.hpp"
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/control/control_reply.hpp"
+#include "engine/node/messages/control_reply.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -88,14 +86,13 @@ struct Server::State {
         feed(service),
         audit(node.platform()),
         jobs(node.jobs()),
-        watch(jobs->watch([this](const node::Job& job) {
+        watch(jobs, [this](const node::Job& job) {
           note(job);
           service.tracer.job_changed(job);
-        })) {
+        }) {
     if (node.has_registry() && (node.config().agent.credentials || node.config().plain_api_port != 0))
       node.registry().ask_through(peers);
   }
-  ~State() { jobs->stop_watching(watch); }
 
   platform::Platform& platform() { return cluster.node().platform(); }
   Task<Response> answer(const Request& request, const Caller& caller);
@@ -117,7 +114,7 @@ struct Server::State {
   AuditLog audit;
   std::optional<HistoryService> history;
   const std::shared_ptr<node::JobBoard> jobs;
-  const node::JobBoard::Watch watch;
+  const node::JobSubscription watch;
   node::JobId last_job{0};  // that was noted
   unsigned refusals = 0;    // noted in the minute that began at
   TimePoint refusals_since{};

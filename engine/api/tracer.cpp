@@ -3,10 +3,11 @@
 #include <algorithm>
 
 #include "engine/api/handlers.hpp"
-#include "engine/api/json_text.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/api/peer_calls.hpp"
 #include "engine/api/problem.hpp"
 #include "engine/base/percent.hpp"
-#include "engine/node/control/control_reply.hpp"
+#include "engine/node/messages/control_reply.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/security/digest.hpp"
 
@@ -175,9 +176,9 @@ void Tracer::emit_for_destination(OpenSpan open, const HandOverId& id) {
 
 Task<void> Tracer::fetch(std::string host, std::string id) {
   try {
-    const std::string body = co_await peers_.request(host, "GET", "/v1/traces/" + percent_encoded(id) + "?here");
-    if (const auto context = parse_traceparent(parse_shallow(body).at("traceparent").get<std::string>()))
-      remember(id, *context);
+    const auto call = v1::get_trace(id).here();
+    const v1::Trace trace = co_await ask_host(peers_, host, call);
+    if (const auto context = parse_traceparent(trace.traceparent)) remember(id, *context);
   } catch (const std::exception& error) {
     if (!scope_->cancelled())
       cluster_.node().platform().record("trace.context_unknown", {{"host", host}, {"reason", error.what()}});
@@ -201,10 +202,11 @@ Task<void> Tracer::follow_plans() {
   }
 }
 
-Task<Response> get_trace(Service& service, const Call& call) {
+namespace {
+
+Task<Response> get_trace(Service& service, CallTo<v1::get_trace> call) {
   const std::string& id = call.names.at("id");
-  if (const auto context = service.tracer.find(id))
-    co_return text_response(to_text({{"trace_id", context->trace_id}, {"traceparent", to_traceparent(*context)}}));
+  if (const auto context = service.tracer.find(id)) co_return call.reply({context->trace_id, to_traceparent(*context)});
   if (const std::string host = node::host_in(id); !host.empty() && !is_here(service, call, host))
     co_return co_await pass_on(service, call, host);
   const std::string why = service.tracer.enabled()
@@ -212,5 +214,9 @@ Task<Response> get_trace(Service& service, const Call& call) {
                               : "host '" + service.cluster.name() + "' does not trace; set tracing.endpoint";
   co_return problem(Failure(Errc::not_found, why));
 }
+
+}  // namespace
+
+std::vector<Route> trace_routes() { return {route<get_trace>()}; }
 
 }  // namespace dwcp::api

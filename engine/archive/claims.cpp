@@ -75,9 +75,9 @@ Task<void> Fence::check(WriterClaim known) {
   if (known.epoch <= claim_.epoch) known = claim_;
   const std::optional<WriterClaim> claim = co_await read_claim(repository_, known);
   if (!claim)
-    throw Error(Errc::refused, "the newest object in " + repository_.client.url_of(claims_directory(repository_)) +
-                                   " cannot be read, so the archive's writer is unknown; if no other copy of the "
-                                   "guest runs, run 'dwcp replicate' with --off, and then with --to");
+    throw Error(ErrorKind::unsafe, "the newest object in " + repository_.client.url_of(claims_directory(repository_)) +
+                                       " cannot be read, so the archive's writer is unknown; if no other copy of the "
+                                       "guest runs, run 'dwcp replicate' with --off, and then with --to");
   if (claim->epoch >= claim_.epoch) claim_ = *claim;
   const WriterId self = identity_();
   if (!is_superseded(self, claim_)) co_return stale_reason_.clear();
@@ -103,7 +103,7 @@ Task<void> Fence::acquire() {
   if (is_superseded(next.writer, claim_)) throw Error(Errc::refused, stale_reason_);
   if (claim_.epoch == 0) co_await repository_.client.check_conditional_writes();
   const bool created = co_await create_claim(repository_, next);
-  if (!created) throw Error(Errc::ownership_conflict, "another writer has just claimed the archive");
+  if (!created) throw Error(ErrorKind::changed, "another writer has just claimed the archive");
   if (next.epoch > claim_.epoch) claim_ = next;
   repository_.client.platform().record("replication.archive_claimed", {{"vm", vm_.text}, {"epoch", next.epoch}});
 }
@@ -112,7 +112,7 @@ Task<WriterClaim> Fence::confirm() {
   const WriterClaim before = claim_;
   co_await check(before);
   if (claim_ != before || claim_.writer.host != identity_().host)
-    throw Error(Errc::ownership_conflict, "the archive has been claimed again; the round restarts");
+    throw Error(ErrorKind::changed, "the archive has been claimed again; the round restarts");
   co_return claim_;
 }
 

@@ -1,6 +1,7 @@
 #include "engine/archive/client.hpp"
 
 #include "engine/archive/parallel.hpp"
+#include "engine/base/backoff.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/messages.hpp"
@@ -32,8 +33,8 @@ Task<T> read_twice(std::function<Task<T>()> request) {
 // Truncated exponential backoff with jitter, as all three providers ask for.
 template <class T>
 Task<T> Client::retry(std::function<Task<T>()> request) const {
-  Duration backoff = backoff_min;
-  for (unsigned attempt = 1;; ++attempt, backoff = std::min(backoff * 2, backoff_max)) {
+  Backoff backoff(backoff_min, backoff_max);
+  for (unsigned attempt = 1;; ++attempt) {
     Duration wait{0};
     try {
       co_return co_await request();
@@ -42,7 +43,8 @@ Task<T> Client::retry(std::function<Task<T>()> request) const {
         throw Error(Errc::unreachable, error.detail() + " (" + std::to_string(attempt) + " attempts)");
       wait = std::min(error.retry_after, retry_after_max);
     }
-    wait += Random(replication::random_id(*platform_)).between(backoff / 2, backoff);
+    Random jitter(replication::random_id(*platform_));
+    wait += backoff.next(jitter);
     co_await platform::sleep_for(*platform_, wait);
   }
 }
@@ -176,9 +178,10 @@ Task<void> Client::check_conditional_writes() const {
     if (created == 0 && failure.code) throw Error(failure);
     co_await replication::attempt(remove(name));  // an immutable bucket keeps it
     if (created > 1)
-      throw Error(Errc::refused, "the server of " + bucket_->url.text + " let " + std::to_string(created) +
-                                     " requests create one object; recovery points need atomic conditional writes, "
-                                     "so upgrade the server or use another");
+      throw Error(ErrorKind::not_supported,
+                  "the server of " + bucket_->url.text + " let " + std::to_string(created) +
+                      " requests create one object; recovery points need atomic conditional writes, "
+                      "so upgrade the server or use another");
   }
 }
 

@@ -133,9 +133,9 @@ class KeySearch {
     if (keys.empty() && header && header->version == 1) keys.push_back(header->key);
     std::string text;
     for (const std::string& key : keys) text += (text.empty() ? "key " : " or ") + key;
-    throw Error(Errc::refused, "wrong key: " + client_.bucket().url.text + " is encrypted with " +
-                                   (text.empty() ? "another key" : text) + ", and the key file holds key " +
-                                   fingerprint(own_));
+    throw Error(ErrorKind::not_permitted, "wrong key: " + client_.bucket().url.text + " is encrypted with " +
+                                              (text.empty() ? "another key" : text) + ", and the key file holds key " +
+                                              fingerprint(own_));
   }
 
   const Client& client_;
@@ -194,7 +194,7 @@ Task<void> upgrade_format(Client client) {
   co_await client.put(header_object, header);
   co_await unlock(client);
   if (client.bucket().data_key->wrapped.empty())
-    throw Error(Errc::refused, "the server ignored the new version of " + client.url_of(header_object));
+    throw Error(ErrorKind::storage_refused, "the server ignored the new version of " + client.url_of(header_object));
 }
 
 Task<KeyRotation> rotate_key(Client client, Key next, bool keep_old) {
@@ -211,12 +211,13 @@ Task<KeyRotation> rotate_key(Client client, Key next, bool keep_old) {
       co_await upgrade_format(client);
       co_await client.remove(key_object(data_key, old));
       const bool kept = co_await client.exists(key_object(data_key, old));
-      if (kept) throw Error(Errc::refused, "the server kept " + client.url_of(key_object(data_key, old)));
+      if (kept) throw Error(ErrorKind::storage_refused, "the server kept " + client.url_of(key_object(data_key, old)));
     };
     const Failure failure = co_await replication::attempt(retire());
     if (failure.code)
-      throw Error(Errc::refused, "the new key opens the bucket, but so does the old one: " + failure.detail +
-                                     "; in an immutable bucket, repeat this command after the retention period");
+      throw Error(ErrorKind::storage_refused,
+                  "the new key opens the bucket, but so does the old one: " + failure.detail +
+                      "; in an immutable bucket, repeat this command after the retention period");
   }
   KeyRotation rotation;
   rotation.keys = co_await client.list(keys_of(fingerprint(data_key)));

@@ -45,7 +45,8 @@ Task<void> Pass::read(replication::SnapshotPass& pass) {
   const replication::Snapshot& snapshot = pass.snapshot();
   const Manifest& manifest = snapshot.manifest();
   if (disks_size(manifest) > disks_size_max)
-    throw Error(Errc::refused, "the guest's disks exceed " + to_string(disks_size_max) + "; replicate it to a host");
+    throw Error(ErrorKind::not_supported,
+                "the guest's disks exceed " + to_string(disks_size_max) + "; replicate it to a host");
   const std::size_t count = manifest.disks.size();
   bool tracked = manifest.disks == draft_.manifest.disks;
   for (std::size_t disk = 0; disk < count; ++disk) tracked = tracked && snapshot.is_tracked(disk);

@@ -60,7 +60,7 @@ Task<Bytes> Repository::create_point(const Point& point) const {
   };
   co_await client.platform().compute().run("archive", std::move(job));
   const bool created = co_await client.create(name, sealed);
-  if (!created) throw Error(Errc::ownership_conflict, "another writer has added a recovery point; the round restarts");
+  if (!created) throw Error(ErrorKind::changed, "another writer has added a recovery point; the round restarts");
   co_return Bytes(sealed.size());
 }
 

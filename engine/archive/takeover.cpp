@@ -34,7 +34,7 @@ Task<std::string> take_over(const Repository& repository, Takeover takeover) {
     if (!takeover.watched && !is_own) refuse_if_recent(repository, activity);
     const WriterClaim claim{std::max(activity.epoch, head.point.claim.epoch) + 1, takeover.writer};
     const bool created = co_await create_claim(repository, claim);
-    if (!created) throw Error(Errc::ownership_conflict, "another host has just taken over the guest's archive");
+    if (!created) throw Error(ErrorKind::changed, "another host has just taken over the guest's archive");
   }
   Failure failure;
   if (!is_own || (unnamed && !takeover.has_policy))

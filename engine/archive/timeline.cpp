@@ -9,9 +9,7 @@ namespace {
 
 constexpr Duration damage_shown_for = std::chrono::hours(24);
 
-Error overtaken() {
-  return {Errc::ownership_conflict, "another writer has added later recovery points; the round restarts"};
-}
+Error overtaken() { return {ErrorKind::changed, "another writer has added later recovery points; the round restarts"}; }
 
 }  // namespace
 
@@ -49,7 +47,7 @@ Task<void> Timeline::load_head() {
     const std::vector<Sequence> stored = co_await repository_.list_points();
     if ((stored.empty() ? 0 : stored.back()) == head_.newest) co_return;
     co_await prepare_for_writing(repository_.client);
-    if (repository_.is_outdated()) throw Error(Errc::ownership_conflict, "the bucket has been set up again");
+    if (repository_.is_outdated()) throw Error(ErrorKind::changed, "the bucket has been set up again");
   }
   Head head = co_await read_head(repository_, head_.newest);
   if (generation_ != 0 && head.newest == head_.newest) co_return;  // the listing was wrong

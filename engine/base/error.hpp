@@ -6,7 +6,9 @@
 #include <boost/system/error_code.hpp>
 #include <boost/system/result.hpp>
 #include <boost/system/system_error.hpp>
+#include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace dwcp {
 
@@ -18,6 +20,12 @@ enum class Errc {
 #undef DWCP_ERROR
 };
 
+enum class ErrorKind : std::uint8_t {
+#define DWCP_ERROR_KIND(name, code, text) name,
+#include "engine/base/error_kinds.def"
+#undef DWCP_ERROR_KIND
+};
+
 }  // namespace dwcp
 
 template <>
@@ -27,6 +35,12 @@ namespace dwcp {
 
 const boost::system::error_category& error_category();
 inline ErrorCode make_error_code(Errc e) { return {static_cast<int>(e), error_category()}; }
+// Equal to the kind's released code, with the kind's text as its message.
+ErrorCode code_of(ErrorKind kind);
+// The name of the code's kind; empty if it has none.
+std::string_view kind_of(const ErrorCode& code);
+// As a peer has sent it. A kind that is unknown, or belongs to another number, is ignored.
+ErrorCode code_of(int number, std::string_view kind);
 
 // An error code with a sentence that names the thing, the value, and what would be right.
 struct Failure {
@@ -36,6 +50,7 @@ struct Failure {
   Failure() = default;
   Failure(ErrorCode c, std::string d) : code(c), detail(std::move(d)) {}
   Failure(Errc c, std::string d) : code(make_error_code(c)), detail(std::move(d)) {}
+  Failure(ErrorKind kind, std::string d) : code(code_of(kind)), detail(std::move(d)) {}
   // "bad unit: ..." — the table's text, then the particulars.
   std::string message() const;
 };
@@ -44,6 +59,7 @@ class Error : public boost::system::system_error {
  public:
   explicit Error(const Failure& f) : system_error(f.code, f.detail), detail_(f.detail) {}
   Error(Errc c, const std::string& d) : Error(Failure(c, d)) {}
+  Error(ErrorKind kind, const std::string& d) : Error(Failure(kind, d)) {}
   const std::string& detail() const { return detail_; }
 
  private:

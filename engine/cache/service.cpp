@@ -49,7 +49,8 @@ Task<void> Service::read_image(Warming& job) {
 
 Task<void> Service::warm(std::string image, NodeId sender) {
   if (!store_)
-    throw Error(Errc::refused, "the content cache is off; set 'cache: {size: 10GiB}' in the host's configuration");
+    throw Error(ErrorKind::not_enabled,
+                "the content cache is off; set 'cache: {size: 10GiB}' in the host's configuration");
   std::shared_ptr<ImageScan> scan = co_await host_.scan_image(image);
   if (warming_ && warming_->running)
     throw Error(Errc::already_exists, "the cache is being warmed with '" + warming_->image + "'; retry afterwards");

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/amst/backoff.hpp"
+#include "engine/base/backoff.hpp"
 #include "engine/edge/site.hpp"
 #include "engine/edge/tunnel.hpp"
 #include "engine/platform/deadline.hpp"
@@ -228,7 +228,7 @@ Task<void> Gateway::serve_feed(LinkPtr link, CoreHost sender) {
 }
 
 Task<void> Gateway::keep_feed(std::string host) {
-  amst::Backoff backoff(redial_min, feed_redial_max);
+  Backoff backoff(redial_min, feed_redial_max);
   Random random = platform_.random("edge.feed." + host);
   for (std::string logged; is_core(host);) {
     const std::string failure = co_await failure_of(send_feed(host));

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/amst/backoff.hpp"
+#include "engine/base/backoff.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::edge {
@@ -71,7 +71,7 @@ Task<LinkPtr> Uplink::dial(std::string core) {
 
 Task<void> Uplink::keep_connected(std::size_t index, platform::Scope& scope) {
   Slot& slot = slots_.at(index);
-  amst::Backoff backoff(redial_min, redial_max);
+  Backoff backoff(redial_min, redial_max);
   for (std::size_t failures = 0;;) {
     co_await platform::sleep_for(platform_, backoff.next(random_));
     while (next_gateway(failures).empty()) co_await roster_changed_.wait();

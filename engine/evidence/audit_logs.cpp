@@ -1,19 +1,18 @@
 // The hosts' audit logs, checked against the digests that the history holds of them.
 #include "engine/evidence/evidence.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::evidence {
 namespace {
 
 // A hash chain cannot show that it was truncated or recomputed. The history's copies on other hosts can.
-std::string first_missing_anchor(const std::vector<history::Observation>& anchors, const Json& log,
+std::string first_missing_anchor(const std::vector<history::Observation>& anchors, const HostEvidence& log,
                                  history::Interval period) {
   std::set<std::string> digests;
-  for (const Json& entry : log.at("entries")) digests.insert(entry.at("digest").get<std::string>());
-  const std::string rotated_until = log.at("rotated_until");
+  for (const AuditEntry& entry : log.entries) digests.insert(entry.digest);
   for (const history::Observation& anchor : anchors) {
     const auto time = node::calendar_time(anchor.text("time"));
-    if (time && period.contains(*time) && anchor.text("time") > rotated_until && !digests.contains(anchor.state))
+    if (time && period.contains(*time) && anchor.text("time") > log.rotated_until && !digests.contains(anchor.state))
       return "entry " + anchor.text("entry") + " of " + anchor.text("time") + " was removed or rewritten";
   }
   return {};
@@ -29,7 +28,7 @@ Item assess_audit_logs(const history::Observations& observations, const Sources&
   const history::Interval period = sources.query.period;
   Json::array_t entries;
   for (const auto& [host, log] : sources.hosts) {
-    std::string damage = log.at("damage");
+    std::string damage = log.damage;
     // A machine that replaces a removed host under its name starts a new log.
     history::Interval checked = period;
     if (const history::Observation* removal = observations.latest("removed", host, history::end_of_time))
@@ -39,14 +38,13 @@ Item assess_audit_logs(const history::Observations& observations, const Sources&
     if (damage.empty() && !first_missing_anchor(anchors, log, period).empty())
       item.gaps.push_back("The audit log of " + host + " lacks entries from before that host was removed and replaced");
     if (!damage.empty()) item.findings.push_back("The audit log of " + host + " was changed: " + damage);
-    if (const std::string until = log.at("rotated_until"); until > node::to_text(period.from))
+    if (const std::string& until = log.rotated_until; until > node::to_text(period.from))
       item.gaps.push_back("The audit log of " + host + " no longer has its entries before " + until);
-    item.records["logs"].push_back({{"host", host}, {"intact", damage.empty()}, {"entries", log.at("entries").size()}});
-    for (const Json& entry : log.at("entries")) {
-      entries.push_back({{"time", entry.at("time")}, {"host", host}});
-      entries.back().update(entry);
-      if (entry.at("what") == "left out")
-        item.gaps.push_back("The audit log of " + host + " dropped " + entry.at("about").get<std::string>());
+    item.records["logs"].push_back({{"host", host}, {"intact", damage.empty()}, {"entries", log.entries.size()}});
+    for (const AuditEntry& entry : log.entries) {
+      entries.push_back({{"time", entry.time}, {"host", host}});
+      entries.back().update(Json::parse(fields::encode(entry)));
+      if (entry.what == "left out") item.gaps.push_back("The audit log of " + host + " dropped " + entry.about);
     }
   }
   if (entries.size() > audit_entries_max)

@@ -1,7 +1,7 @@
 #include "engine/evidence/bundle.hpp"
 
 #include "engine/evidence/formats.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 #include "engine/security/detached_signature.hpp"
 #include "engine/security/digest.hpp"
 
@@ -33,16 +33,13 @@ Json records_json(const Sources& sources, const std::vector<Item>& items) {
   return json;
 }
 
-Json bundle_summary(const Json& records, const std::string& signer) {
-  Json json{{"signer", signer}};
-  for (const char* key : {"cluster", "from", "to"}) json[key] = records.at(key).get<std::string>();
-  for (const char* list : {"findings", "gaps"}) {
-    json[list] = Json::array();
-    for (const auto& item : records.at("items").items())
-      for (const Json& text : item.value().at(list))
-        json[list].push_back({{"item", item.key()}, {"text", text.get<std::string>()}});
+Evidence bundle_summary(const Json& records, const std::string& signer) {
+  Evidence summary{signer, records.at("cluster"), records.at("from"), records.at("to")};
+  for (const auto& item : records.at("items").items()) {
+    for (const Json& text : item.value().at("findings")) summary.findings.push_back({item.key(), text});
+    for (const Json& text : item.value().at("gaps")) summary.gaps.push_back({item.key(), text});
   }
-  return json;
+  return summary;
 }
 
 void check_manifest(std::string manifest, const Files& files) {
@@ -59,8 +56,8 @@ void check_manifest(std::string manifest, const Files& files) {
 
 }  // namespace
 
-Json make_bundle(const history::Observations& observations, const Sources& sources,
-                 const security::Credentials* credentials) {
+Evidence make_bundle(const history::Observations& observations, const Sources& sources,
+                     const security::Credentials* credentials) {
   std::vector<Item> items = assess(observations, sources);
   if (!credentials)
     items.front().gaps.emplace_back("The bundle is not signed, because its collector has no certificate");
@@ -81,12 +78,12 @@ Json make_bundle(const history::Observations& observations, const Sources& sourc
                                      to_string(bundle_size_max) + "; choose a shorter period");
   files[manifest_file] = manifest;
   if (credentials) files[signature_file] = security::sign_detached(*credentials, manifest) + "\n";
-  Json bundle = bundle_summary(records, credentials ? sources.collector : "");
-  for (auto& [name, content] : files) bundle["files"].push_back({{"name", name}, {"content", std::move(content)}});
+  Evidence bundle = bundle_summary(records, credentials ? sources.collector : "");
+  for (auto& [name, content] : files) bundle.files.push_back({name, std::move(content)});
   return bundle;
 }
 
-Json verify_bundle(Files files, const std::string& authorities_pem) {
+Evidence verify_bundle(Files files, const std::string& authorities_pem) {
   for (const std::string name : {records_file, manifest_file, signature_file, signer_file})
     if (!files.contains(name)) throw Error(Errc::untrusted, name + " is missing");
   const std::string manifest = files.extract(manifest_file).mapped(),

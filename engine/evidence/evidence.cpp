@@ -1,6 +1,6 @@
 #include "engine/evidence/evidence.hpp"
 
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::evidence {
 namespace {
@@ -10,9 +10,9 @@ using history::Observation;
 using history::Observations;
 using node::to_text;
 
-std::string name_list(const Json& names) {
+std::string name_list(const auto& names) {
   std::string text;
-  for (const Json& name : names) text += (text.empty() ? "" : ", ") + name.get<std::string>();
+  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
   return text;
 }
 
@@ -168,17 +168,22 @@ Item assess_availability(const Observations& all, const Sources& sources) {
             "Availability and incidents",
             "Downtime of each guest, and the time to detect and recover.",
             {"SOC 2 A1.2", "SOC 2 CC7.4", "GDPR Art. 32(1)(b)", "HIPAA 164.308(a)(6)(ii)"}};
-  Json report = slo_report(all, sources.query, {});
-  for (const Json& guest : report["guests"]) {
-    Json row{{"guest", guest["guest"]}};
-    for (const char* key : {"up_s", "pause_s", "outage_s", "unknown_s", "budget_s"}) row[key] = guest["service"][key];
-    item.records["guests"].push_back(std::move(row));
-  }
-  for (Json& incident : report["incidents"]) {
-    incident.erase("timeline");
-    for (const char* key : {"hosts", "guests"}) incident[key] = name_list(incident[key]);
-    item.records["incidents"].push_back(std::move(incident));
-  }
+  const history::Slo report = slo_report(all, sources.query, {});
+  for (const history::GuestSlo& guest : report.guests)
+    item.records["guests"].push_back({{"guest", guest.guest},
+                                      {"up_s", guest.service.up_s},
+                                      {"pause_s", guest.service.pause_s},
+                                      {"outage_s", guest.service.outage_s},
+                                      {"unknown_s", guest.service.unknown_s},
+                                      {"budget_s", guest.service.budget_s}});
+  for (const history::IncidentReport& incident : report.incidents)
+    item.records["incidents"].push_back({{"kind", incident.kind},
+                                         {"hosts", name_list(incident.hosts)},
+                                         {"guests", name_list(incident.guests)},
+                                         {"started_at", to_text(incident.started_at)},
+                                         {"ended_at", incident.ended_at ? Json(to_text(*incident.ended_at)) : Json()},
+                                         {"detect_s", incident.detect_s},
+                                         {"recover_s", incident.recover_s ? Json(*incident.recover_s) : Json()}});
   item.gaps = {"A guest counts as up while its hypervisor runs it; its applications are not monitored"};
   return item;
 }
@@ -196,10 +201,9 @@ Item assess_software(const Observations& all, const Sources& sources) {
   }
   item.gaps = {"The SBOM shows the packages at the time of collection, and is not checked for vulnerabilities"};
   for (const auto& [host, reported] : sources.hosts)
-    for (const Json& component : reported.at("software"))
-      if (component.at("version").get<std::string>().empty())
-        item.gaps.push_back("The version of " + component.at("name").get<std::string>() + " on " + host +
-                            " is unknown");
+    for (const Software& component : reported.software)
+      if (component.version.empty())
+        item.gaps.push_back("The version of " + component.name + " on " + host + " is unknown");
   return item;
 }
 

@@ -1,12 +1,15 @@
 // Audit evidence for a period: records, findings and gaps, by topic. Pure.
 #pragma once
 
+#include <nlohmann/json.hpp>
+
+#include "engine/evidence/messages.hpp"
 #include "engine/history/slo.hpp"
 #include "engine/security/revocation.hpp"
 
 namespace dwcp::evidence {
 
-using history::Json;
+using Json = nlohmann::ordered_json;
 
 constexpr std::size_t audit_entries_max = 50'000;  // in one bundle
 
@@ -14,8 +17,8 @@ struct Sources {
   std::string cluster, collector, version;
   history::Time created{};
   history::SloQuery query;
-  std::map<std::string, Json> hosts;  // the API's HostEvidence
-  std::vector<std::string> missing;   // why hosts did not contribute
+  std::map<std::string, HostEvidence> hosts;
+  std::vector<std::string> missing;  // why hosts did not contribute
   security::Revocations revocations;
 };
 

@@ -2,7 +2,7 @@
 
 #include "engine/base/printable.hpp"
 #include "engine/evidence/formats.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 #include "engine/security/digest.hpp"
 
 namespace dwcp::evidence {

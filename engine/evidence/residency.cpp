@@ -1,7 +1,7 @@
 // Where each guest's data has been, checked against the `keep` rules that were in force at the time.
 #include "engine/evidence/evidence.hpp"
 #include "engine/itp/rule_words.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::evidence {
 namespace {

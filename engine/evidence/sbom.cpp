@@ -1,15 +1,16 @@
 #include "engine/evidence/formats.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::evidence {
 
 Json sbom(const Sources& sources) {
   std::map<std::string, Json> distinct;
   for (const auto& [host, reported] : sources.hosts)
-    for (const Json& software : reported.at("software")) {
-      Json& component = distinct[software.dump()];
-      for (const char* key : {"type", "name", "version", "purl"})
-        if (!software.at(key).get<std::string>().empty()) component[key] = software[key];
+    for (const Software& software : reported.software) {
+      Json& component = distinct[fields::encode(software)];
+      for (const auto& [key, value] : {std::pair("type", software.type), std::pair("name", software.name),
+                                       std::pair("version", software.version), std::pair("purl", software.purl)})
+        if (!value.empty()) component[key] = value;
       component["properties"].push_back({{"name", "dwcp:host"}, {"value", host}});
     }
   Json components = Json::array();

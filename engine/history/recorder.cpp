@@ -1,10 +1,10 @@
 #include "engine/history/recorder.hpp"
 
 #include "engine/node/archives/recoveries.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/control/control_reply.hpp"
-#include "engine/node/plans/guest_rules.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/messages/control_reply.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/state/guest_rules.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::history {
@@ -77,7 +77,7 @@ Recorder::Recorder(node::Cluster& cluster, node::HostHealth& health, Writer& wri
       writer_(writer),
       guests_(node_.hypervisor()),
       jobs_(node_.jobs()),
-      watch_(jobs_->watch([this](const node::Job& job) { record_job(job); })),
+      watch_(jobs_, [this](const node::Job& job) { record_job(job); }),
       surveyed_(now() - sample_interval) {
   if (!node_.has_registry()) return;
   // Failover may restart a crashed guest between two samples, but not without a survey of its own.
@@ -86,7 +86,7 @@ Recorder::Recorder(node::Cluster& cluster, node::HostHealth& health, Writer& wri
   node_.registry().restarts().local_guests().observe(on_survey_);
 }
 
-Recorder::~Recorder() { jobs_->stop_watching(watch_); }
+Recorder::~Recorder() = default;
 
 void Recorder::start(platform::Scope& scope) {
   writer_.set("host", {{cluster_.name(), host_state(node_)}});

@@ -43,7 +43,7 @@ class Recorder {
   node::LocalGuests guests_;
   std::shared_ptr<node::SurveyObserver> on_survey_;
   std::shared_ptr<node::JobBoard> jobs_;
-  node::JobBoard::Watch watch_;
+  node::JobSubscription watch_;
   TimePoint surveyed_;
   std::string survey_error_;
   std::string last_recovery_;                                    // the id of the newest bucket job that was seen

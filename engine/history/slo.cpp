@@ -5,7 +5,7 @@
 #include "engine/base/units.hpp"
 #include "engine/base/wildcard.hpp"
 #include "engine/history/incidents.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::history {
 namespace {
@@ -49,7 +49,9 @@ ServiceTimes service_times(Timelines guests, Interval interval) {
   return times;
 }
 
-Json quotient(double dividend, double divisor) { return divisor > 0 ? Json(dividend / divisor) : Json(); }
+std::optional<double> quotient(double dividend, double divisor) {
+  return divisor > 0 ? std::optional(dividend / divisor) : std::nullopt;
+}
 
 // Relative to the whole window, or one migration would raise an alert for a guest that has just started.
 double burn_rate(Timelines guests, const SloQuery& query, Millis window) {
@@ -57,77 +59,72 @@ double burn_rate(Timelines guests, const SloQuery& query, Millis window) {
   return times.down() / (std::max(times.guests_in_service, 1U) * to_seconds(window) * (1 - query.objective));
 }
 
-Json availability_json(Timelines guests, const SloQuery& query) {
+Availability availability_of(Timelines guests, const SloQuery& query) {
   const ServiceTimes times = service_times(guests, query.period);
   const double budget = times.observed() * (1 - query.objective);
-  Json json{{"availability", quotient(times[Service::up], times.observed())},
-            {"availability_min", quotient(times[Service::up], times.observed() + times[Service::unknown])}};
-  for (std::size_t i = 0; i < service_names.size(); ++i)
-    json[service_names[i] + std::string("_s")] = times.by_service[i];
-  json["presumed_s"] = times.presumed;
-  json["budget_s"] = budget;
-  json["budget_left"] = quotient(budget - times.down(), budget);
-  json["alert"] = "none";
+  Availability result{.availability = quotient(times[Service::up], times.observed()),
+                      .availability_min = quotient(times[Service::up], times.observed() + times[Service::unknown]),
+                      .up_s = times[Service::up],
+                      .pause_s = times[Service::pause],
+                      .outage_s = times[Service::outage],
+                      .unknown_s = times[Service::unknown],
+                      .stopped_s = times[Service::stopped],
+                      .presumed_s = times.presumed,
+                      .budget_s = budget,
+                      .budget_left = quotient(budget - times.down(), budget),
+                      .alert = "none"};
   for (const BurnRule& rule : burn_rules) {
     const double rate = burn_rate(guests, query, rule.window);
     const bool firing = std::min(rate, burn_rate(guests, query, rule.short_window)) > rule.threshold;
-    json["burn_rates"].push_back(
-        {{"window_s", to_seconds(rule.window)}, {"rate", rate}, {"threshold", rule.threshold}, {"firing", firing}});
-    if (firing && json["alert"] == "none") json["alert"] = rule.severity;
+    result.burn_rates.push_back({rule.window, rate, rule.threshold, firing});
+    if (firing && result.alert == "none") result.alert = rule.severity;
   }
-  return json;
+  return result;
 }
 
-Json guest_json(const Timeline& guest, const SloQuery& query) {
-  Json periods = Json::array();
+GuestSlo guest_slo(const Timeline& guest, const SloQuery& query) {
+  GuestSlo result{guest.name, guest.uuid, availability_of({&guest, 1}, query)};
   for (const Period& period : guest.periods)
     if (const Interval part = period.when.within(query.period); query.timeline && part.length() > Millis(0))
-      periods.push_back({{"from", node::to_text(part.from)},
-                         {"to", node::to_text(part.to)},
-                         {"state", service_names.at(static_cast<std::size_t>(period.service))},
-                         {"host", period.host},
-                         {"cause", period.cause},
-                         {"presumed", period.presumed}});
-  return {{"guest", guest.name},
-          {"uuid", guest.uuid},
-          {"service", availability_json({&guest, 1}, query)},
-          {"periods", periods}};
+      result.periods.push_back({part.from, part.to, service_names.at(static_cast<std::size_t>(period.service)),
+                                period.host, period.cause, period.presumed});
+  return result;
 }
 
-Json incident_json(const Incident& incident, Time horizon) {
-  const bool over = incident.when.to < horizon;
-  Json steps = Json::array();
-  for (const auto& [time, text] : incident.timeline) steps.push_back({{"time", node::to_text(time)}, {"text", text}});
-  return {{"kind", incident.kind},
-          {"hosts", incident.hosts},
-          {"guests", incident.guests},
-          {"started_at", node::to_text(incident.when.from)},
-          {"ended_at", over ? Json(node::to_text(incident.when.to)) : Json()},
-          {"detect_s", to_seconds(incident.detected - incident.when.from)},
-          {"recover_s", over ? Json(to_seconds(incident.when.length())) : Json()},
-          {"timeline", steps}};
-}
-
-Json mean_of(const Json& objects, const char* key) {
-  double sum = 0, count = 0;
-  for (const Json& object : objects) {
-    if (object[key].is_null()) continue;
-    sum += object[key].get<double>();
-    ++count;
+IncidentReport incident_report(const Incident& incident, Time horizon) {
+  IncidentReport report{.kind = incident.kind,
+                        .hosts = {incident.hosts.begin(), incident.hosts.end()},
+                        .guests = {incident.guests.begin(), incident.guests.end()},
+                        .started_at = incident.when.from,
+                        .detect_s = to_seconds(incident.detected - incident.when.from)};
+  if (incident.when.to < horizon) {
+    report.ended_at = incident.when.to;
+    report.recover_s = to_seconds(incident.when.length());
   }
+  for (const auto& [time, text] : incident.timeline) report.timeline.push_back({time, text});
+  return report;
+}
+
+std::optional<double> mean_of(const std::vector<IncidentReport>& incidents, auto member) {
+  double sum = 0, count = 0;
+  for (const IncidentReport& incident : incidents)
+    if (const std::optional<double> value = incident.*member) {
+      sum += *value;
+      ++count;
+    }
   return quotient(sum, count);
 }
 
-Json history_start(const Observations& observations, Interval period) {
+std::optional<Time> history_start(const Observations& observations, Interval period) {
   Time first = end_of_time;
   for (const auto& [host, runs] : observations.of("host"))
     if (!runs.empty()) first = std::min(first, runs.front().when.from);
-  return first > period.to ? Json() : Json(node::to_text(std::max(first, period.from)));
+  return first > period.to ? std::nullopt : std::optional(std::max(first, period.from));
 }
 
 }  // namespace
 
-Json slo_report(const Observations& observations, const SloQuery& query, const std::vector<std::string>& missing) {
+Slo slo_report(const Observations& observations, const SloQuery& query, const std::vector<std::string>& missing) {
   std::vector<Timeline> guests = timelines(observations, query.horizon);
   const bool all = query.guest.empty();
   std::erase_if(guests, [&](const Timeline& guest) {
@@ -135,24 +132,22 @@ Json slo_report(const Observations& observations, const SloQuery& query, const s
   });
   if (!all && guests.empty())
     throw Error(Errc::not_found, "the history of this period has no guest '" + query.guest + "'; 'dwcp slo' lists all");
-  Json guest_list = Json::array(), incident_list = Json::array();
+  Slo slo{.from = query.period.from,
+          .to = query.period.to,
+          .history_from = history_start(observations, query.period),
+          .objective = query.objective,
+          .total = availability_of(guests, query),
+          .missing = missing};
   for (const Timeline& guest : guests) {
     const ServiceTimes times = service_times({&guest, 1}, query.period);
-    if (!all || times.observed() + times[Service::unknown] > 0) guest_list.push_back(guest_json(guest, query));
+    if (!all || times.observed() + times[Service::unknown] > 0) slo.guests.push_back(guest_slo(guest, query));
   }
   for (const Incident& incident : incidents(observations, guests, query.horizon))
     if (incident.when.touches(query.period) && (all || !incident.guests.empty()))
-      incident_list.push_back(incident_json(incident, query.horizon));
-  return {{"from", node::to_text(query.period.from)},
-          {"to", node::to_text(query.period.to)},
-          {"history_from", history_start(observations, query.period)},
-          {"objective", query.objective},
-          {"total", availability_json(guests, query)},
-          {"mttd_s", mean_of(incident_list, "detect_s")},
-          {"mttr_s", mean_of(incident_list, "recover_s")},
-          {"guests", guest_list},
-          {"incidents", incident_list},
-          {"missing", missing}};
+      slo.incidents.push_back(incident_report(incident, query.horizon));
+  slo.mttd_s = mean_of(slo.incidents, &IncidentReport::detect_s);
+  slo.mttr_s = mean_of(slo.incidents, &IncidentReport::recover_s);
+  return slo;
 }
 
 }  // namespace dwcp::history

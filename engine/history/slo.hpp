@@ -1,13 +1,10 @@
 // Availability, error budgets, burn rates and incidents, as the API's object `Slo`. Pure.
 #pragma once
 
-#include <nlohmann/json.hpp>
-
 #include "engine/history/observations.hpp"
+#include "engine/history/slo_report.hpp"
 
 namespace dwcp::history {
-
-using Json = nlohmann::ordered_json;
 
 struct SloQuery {
   Interval period;
@@ -18,6 +15,6 @@ struct SloQuery {
 };
 
 // `missing`: why hosts did not contribute. Throws Error(not_found) if `guest` matches nothing.
-Json slo_report(const Observations& observations, const SloQuery& query, const std::vector<std::string>& missing);
+Slo slo_report(const Observations& observations, const SloQuery& query, const std::vector<std::string>& missing);
 
 }  // namespace dwcp::history

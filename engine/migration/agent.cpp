@@ -67,7 +67,7 @@ Task<Report> Agent::migrate(Request request) {
   if (request.destination.empty())
     throw Error(Errc::bad_value, "no destination endpoint was given for VM '" + request.vm.text + "'");
   if (state->outgoing.contains(request.vm))
-    throw Error(Errc::ownership_conflict, "VM '" + request.vm.text + "' is already being migrated");
+    throw Error(ErrorKind::busy, "VM '" + request.vm.text + "' is already being migrated");
   for (const Entry& entry : state->ledger->unsettled())
     if (entry.vm == request.vm && entry.step == Step::asking)
       throw Error(Errc::ownership_conflict,
@@ -156,7 +156,7 @@ bool Agent::cancel(const VmId& vm) {
 void Agent::tune(const VmId& vm, const Tuning& tuning) {
   const auto tuner = state_->tuners.find(vm);
   if (tuner == state_->tuners.end())
-    throw Error(Errc::ownership_conflict, "the migration of VM '" + vm.text + "' has not started yet; try again");
+    throw Error(ErrorKind::busy, "the migration of VM '" + vm.text + "' has not started yet; try again");
   tuner->second(tuning);
 }
 

@@ -1,6 +1,7 @@
 // The hypervisor, asked for the guest of an entry: a name alone may be another guest's by now.
 #include <algorithm>
 
+#include "engine/base/backoff.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -69,7 +70,7 @@ Task<void> Agent::State::at_once_or_later(VmId vm, std::string what, Act act) {
 
 Task<void> Agent::State::until_done(VmId vm, std::string what, Act act) {
   const auto self = shared_from_this();
-  for (Duration pause = again_first;; pause = std::min(pause * 2, again_longest)) {
+  for (Backoff backoff(again_first, again_longest);; backoff.grow()) {
     std::string failure;
     try {
       co_await act();
@@ -79,8 +80,8 @@ Task<void> Agent::State::until_done(VmId vm, std::string what, Act act) {
       failure = Failure(error.code(), error.detail()).message();
     }
     platform.record("migration.not_concluded",
-                    {{"vm", vm.text}, {"what", what}, {"failure", failure}, {"retry_in_ns", pause}});
-    co_await platform::sleep_for(platform, pause);
+                    {{"vm", vm.text}, {"what", what}, {"failure", failure}, {"retry_in_ns", backoff.pause()}});
+    co_await platform::sleep_for(platform, backoff.pause());
   }
 }
 

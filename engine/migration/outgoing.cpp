@@ -72,8 +72,8 @@ Task<Report> Outgoing::run() {
 Task<void> Outgoing::begin() {
   platform::Platform& platform = attempt_.agent->platform;
   if (attempt_.movement == Movement::carried && !attempt_.agent->hypervisor.carries())
-    throw Error(Errc::refused, "the hypervisor of node '" + attempt_.agent->config.node.text +
-                                   "' does not support pass-through; use --encode");
+    throw Error(ErrorKind::not_supported, "the hypervisor of node '" + attempt_.agent->config.node.text +
+                                              "' does not support pass-through; use --encode");
   MoveOptions wanted = attempt_.options();
   GuestOffer guest = co_await attempt_.agent->hypervisor.describe(attempt_.request.vm, std::move(wanted));
   attempt_.setup = platform.now() - attempt_.started;
@@ -345,7 +345,7 @@ Task<void> Outgoing::negotiate(Offer terms) {
 
 void Outgoing::tune(const Tuning& tuning) {
   if (attempt_.stopped)
-    throw Error(Errc::ownership_conflict, "the switchover of VM '" + attempt_.request.vm.text + "' has already begun");
+    throw Error(ErrorKind::busy, "the switchover of VM '" + attempt_.request.vm.text + "' has already begun");
   if (tuning.bandwidth_max) attempt_.request.policy.bandwidth_max = *tuning.bandwidth_max;
   if (tuning.downtime_max) switchover_.set_downtime(*tuning.downtime_max);
   if (tuning.post_copy) switchover_.demand_post_copy();

@@ -58,7 +58,7 @@ Task<void> Handshake::agree(Offer terms) {
 void Handshake::encode_for_older_peer(Offer& terms) {
   if (attempt_.movement != Movement::carried) return;
   if (attempt_.request.movement == Movement::carried)
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::not_supported,
                 "node '" + attempt_.entry.partner.text +
                     "' does not accept pass-through migrations; its agent is older, or has another hypervisor");
   attempt_.movement = terms.guest.options.movement = Movement::pre_copy;

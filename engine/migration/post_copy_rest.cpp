@@ -2,6 +2,7 @@
 // new migration of the hypervisors in it, bring the rest.
 #include <algorithm>
 
+#include "engine/base/backoff.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/migration/peer_paths.hpp"
 #include "engine/platform/deadline.hpp"
@@ -54,7 +55,7 @@ Task<void> bring(Agent::State& agent, const Entry& entry) {
 }  // namespace
 
 Task<void> Agent::State::bring_rest(Entry entry) {
-  for (Duration pause = dial_first; (co_await look_at(entry)).owes_pages; pause = std::min(pause * 2, dial_longest)) {
+  for (Backoff backoff(dial_first, dial_longest); (co_await look_at(entry)).owes_pages; backoff.grow()) {
     if (partner_is_dead(entry)) co_return;
     std::string failure;
     try {
@@ -64,8 +65,9 @@ Task<void> Agent::State::bring_rest(Entry entry) {
       if (error.code() == asio::error::operation_aborted) throw;
       failure = error.what();
     }
-    platform.record("migration.rest_waits", {{"vm", entry.vm.text}, {"failure", failure}, {"retry_in_ns", pause}});
-    co_await platform::sleep_for(platform, pause);
+    platform.record("migration.rest_waits",
+                    {{"vm", entry.vm.text}, {"failure", failure}, {"retry_in_ns", backoff.pause()}});
+    co_await platform::sleep_for(platform, backoff.pause());
   }
 }
 

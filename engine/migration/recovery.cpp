@@ -1,5 +1,6 @@
 // After a restart, and after a session that broke at the wrong moment: every hand-over is brought to its one end.
 #include "engine/base/assert.hpp"
+#include "engine/base/backoff.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/migration/peer_paths.hpp"
 #include "engine/platform/deadline.hpp"
@@ -115,7 +116,7 @@ Task<void> Agent::State::run_if_ours(Entry entry) {
 
 Task<Settlement> Agent::State::settle(Entry entry) {
   Random random = platform.random("migration.settle." + entry.vm.text);
-  Duration pause = retry_first;
+  Backoff backoff(retry_first, retry_longest);
   for (;;) {
     if (partner_is_dead(entry))
       co_return entry.step == Step::committed ? Settlement::destination_dead : Settlement::aborted;
@@ -140,9 +141,9 @@ Task<Settlement> Agent::State::settle(Entry entry) {
       if (error.code() == asio::error::operation_aborted) throw;
       failure = error.what();
     }
-    platform.record("migration.settling", {{"vm", entry.vm.text}, {"failure", failure}, {"retry_in_ns", pause}});
-    co_await platform::sleep_for(platform, random.between(pause / 2, pause));
-    pause = std::min(pause * 2, retry_longest);
+    platform.record("migration.settling",
+                    {{"vm", entry.vm.text}, {"failure", failure}, {"retry_in_ns", backoff.pause()}});
+    co_await platform::sleep_for(platform, backoff.next(random));
   }
 }
 

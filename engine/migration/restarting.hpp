@@ -61,7 +61,7 @@ class Restarting {
 // Throws Error(refused) for a hypervisor that cannot.
 inline Restarting& restarting_of(Hypervisor& hypervisor) {
   if (auto* const able = dynamic_cast<Restarting*>(&hypervisor)) return *able;
-  throw Error(Errc::refused, "this host's hypervisor does not support failover");
+  throw Error(ErrorKind::not_supported, "this host's hypervisor does not support failover");
 }
 
 }  // namespace dwcp::migration

@@ -1,6 +1,7 @@
 // What the cluster is asked of hand-overs, and what it is told.
 #include <algorithm>
 
+#include "engine/base/backoff.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -30,7 +31,7 @@ Task<T> until_answered(std::shared_ptr<Agent::State> agent, Entry entry, std::fu
   const auto waiting =
       std::shared_ptr<void>(nullptr, [agent, hand_over](void*) { agent->cluster_asked.erase(hand_over); });
   agent->cluster_asked.emplace(hand_over, agent->platform.now());
-  for (Duration pause = ask_again_first;; pause = std::min(pause * 2, ask_again_longest)) {
+  for (Backoff backoff(ask_again_first, ask_again_longest);; backoff.grow()) {
     std::string failure;
     try {
       co_return co_await platform::with_deadline(agent->platform, ask_anew_after, "the cluster's answer", ask());
@@ -40,8 +41,8 @@ Task<T> until_answered(std::shared_ptr<Agent::State> agent, Entry entry, std::fu
     }
     agent->platform.record(
         "migration.no_majority",
-        {{"vm", entry.vm.text}, {"epoch", entry.epoch.value}, {"failure", failure}, {"retry_in_ns", pause}});
-    co_await platform::sleep_for(agent->platform, pause);
+        {{"vm", entry.vm.text}, {"epoch", entry.epoch.value}, {"failure", failure}, {"retry_in_ns", backoff.pause()}});
+    co_await platform::sleep_for(agent->platform, backoff.pause());
   }
 }
 

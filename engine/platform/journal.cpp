@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/checksum.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::platform {
 namespace {
@@ -102,22 +103,16 @@ Task<void> Journal::rewrite(std::vector<ByteVector> records, Bytes room) {
   for (const auto& record : records) frame(log, record);
   const std::size_t end = log.size();
   log.resize(end + room.value);
-  const std::string fresh = name_ + ".new";
   std::exception_ptr failure;
   try {
-    co_await storage_->remove(fresh);
-    auto file = co_await storage_->open(fresh, OpenMode::create);
-    co_await file->write_at(0, log);
-    co_await file->sync();
-    co_await storage_->rename(fresh, name_);
-    file_ = std::move(file);
+    file_ = co_await replace_file(*storage_, name_, log);
     end_ = end;
     size_ = log.size();
   } catch (const boost::system::system_error&) {
     failure = std::current_exception();
   }
   if (!failure) co_return;
-  co_await storage_->remove(fresh);  // it would keep room from others
+  co_await storage_->remove(name_ + ".new");  // it would keep room from others
   std::rethrow_exception(failure);
 }
 

@@ -4,6 +4,16 @@
 
 namespace dwcp::platform {
 
+Task<std::shared_ptr<File>> replace_file(Storage& storage, std::string name, ByteSpan content) {
+  const std::string fresh = name + ".new";
+  co_await storage.remove(fresh);
+  auto file = co_await storage.open(fresh, OpenMode::create);
+  co_await file->write_at(0, content);
+  co_await file->sync();
+  co_await storage.rename(fresh, name);
+  co_return file;
+}
+
 Task<std::optional<ByteVector>> read_state_file(Storage& storage, std::string name, std::uint8_t version) {
   constexpr Bytes size_max = MiB(16);
   constexpr std::size_t hash_size = sizeof(std::uint64_t);
@@ -29,12 +39,7 @@ Task<void> write_state_file(Storage& storage, std::string name, std::uint8_t ver
   payload.insert(payload.begin(), std::byte{version});
   const ByteVector hash = FieldWriter().put(hash64(payload)).take();
   payload.insert(payload.end(), hash.begin(), hash.end());
-  const std::string staged = name + ".new";
-  const auto file = co_await storage.open(staged, OpenMode::create);
-  co_await file->resize(Bytes(0));
-  co_await file->write_at(0, payload);
-  co_await file->sync();
-  co_await storage.rename(staged, name);
+  co_await replace_file(storage, std::move(name), payload);
 }
 
 }  // namespace dwcp::platform

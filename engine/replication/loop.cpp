@@ -1,5 +1,6 @@
 #include "engine/replication/loop.hpp"
 
+#include "engine/base/backoff.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/messages.hpp"
@@ -39,11 +40,11 @@ void Loop::start(platform::Scope& scope) {
 }
 
 Task<void> Loop::run(const platform::Scope& scope) {
-  for (Duration backoff = backoff_min; !scope.cancelled();) {
+  for (Backoff backoff(backoff_min, backoff_max_); !scope.cancelled();) {
     const Failure failure = co_await attempt(step());
     record_outcome(failure);
-    backoff = is_failing(source_.status) ? std::min(backoff * 2, backoff_max_) : backoff_min;
-    if (!scope.cancelled()) co_await wait_until_due(backoff, static_cast<bool>(failure.code));
+    is_failing(source_.status) ? backoff.grow() : backoff.reset();
+    if (!scope.cancelled()) co_await wait_until_due(backoff.pause(), static_cast<bool>(failure.code));
   }
 }
 

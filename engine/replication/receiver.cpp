@@ -67,7 +67,7 @@ Result<Manifest> parse_manifest(ByteSpan bytes) {
 }
 
 Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch, bool extended) {
-  if (replica_.index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over");
+  if (replica_.index().promotion) throw Error(ErrorKind::busy, "the guest is failing over");
   if (header.kind == RequestKind::begin) {
     const Epoch claimed = deserialize<Epoch>(body.bytes()).value();
     if (claimed != epoch || claimed < replica_.index().epoch)
@@ -159,7 +159,8 @@ Task<void> Receiver::take_manifest(Manifest manifest) {
 }
 
 Task<ByteVector> Receiver::digests(DigestRequest request) {
-  if (replica_.is_frozen()) throw Error(Errc::refused, "a drill is using the replica; the comparison follows it");
+  if (replica_.is_frozen())
+    throw Error(ErrorKind::not_ready, "a drill is using the replica; the comparison follows it");
   co_await replica_.settle();
   Manifest base = *round_->manifest;
   const DiskLayout disk = base.disks[disk_index(base, request.disk)];

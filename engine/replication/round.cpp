@@ -83,8 +83,9 @@ Task<void> Round::run_pass() {
 void Round::plan(const Snapshot& snapshot) {
   for (const DiskLayout& layout : snapshot.manifest().disks) {
     if (layout.encrypted && link_.session() && !link_.session()->peer().tls)
-      throw Error(Errc::refused, "disk '" + layout.name +
-                                     "' is encrypted, and would be sent in plain text; turn security.plain_text off");
+      throw Error(
+          ErrorKind::unsafe,
+          "disk '" + layout.name + "' is encrypted, and would be sent in plain text; turn security.plain_text off");
     DiskWork disk{layout, 0, round_up(layout.size.value, chunk_size)};
     if (const auto before = find_same_disk(head_.disks, layout); before && snapshot.is_tracked(disks_.size())) {
       const Bytes size = head_.disks[*before].size;  // added space need not be empty
@@ -110,7 +111,7 @@ Task<void> Round::read(SnapshotPass& pass) {
   const Manifest& manifest = snapshot.manifest();
   if (mark_ == 0) plan(snapshot);
   if (!std::ranges::equal(manifest.disks, disks_, {}, {}, &DiskWork::layout))
-    throw Error(Errc::ownership_conflict, "the guest's disks have changed; the round restarts");
+    throw Error(ErrorKind::changed, "the guest's disks have changed; the round restarts");
   const std::uint64_t hash = hash_of(manifest);
   upload_->start(pass.uploads(), manifest, std::exchange(head_.manifest_hash, hash) != hash);
 
@@ -122,7 +123,7 @@ Task<void> Round::read(SnapshotPass& pass) {
     if (snapshot.is_tracked(index))
       co_await pass.list_changes(index, disk.layout.size.value, add);
     else if (mark_ != 0)
-      throw Error(Errc::ownership_conflict, "change tracking was interrupted; the round restarts");
+      throw Error(ErrorKind::changed, "change tracking was interrupted; the round restarts");
   }
   for (const DiskView& view : views) co_await compare(pass, view);
   // Digests describe the replica without this round, so nothing may be sent ahead of the comparison.

@@ -37,7 +37,7 @@ struct Source {
 
   // Throws Error(ownership_conflict) if must_yield().
   void check_turn() const {
-    if (must_yield()) throw Error(Errc::ownership_conflict, "a migration is in progress");
+    if (must_yield()) throw Error(ErrorKind::busy, "a migration is in progress");
   }
   // The sink has made the last snapshot a recovery point.
   void point_added() {

@@ -1,5 +1,6 @@
 #include "engine/security/detached_signature.hpp"
 
+#include "engine/base/base64.hpp"
 #include "engine/security/signing.hpp"
 
 namespace dwcp::security {
@@ -8,13 +9,8 @@ namespace {
 // Empty if it is not Base64.
 ByteVector decoded_signature(std::string_view text) {
   constexpr std::size_t size_max = 16384;
-  text = text.substr(0, text.find_last_not_of("\r\n") + 1).substr(0, size_max);
-  ByteVector bytes(text.size());
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
-  const int padding = static_cast<int>(text.ends_with("=")) + static_cast<int>(text.ends_with("=="));
-  bytes.resize(static_cast<std::size_t>(std::max(size - padding, 0)));
-  return bytes;
+  return base64::decode(text.substr(0, text.find_last_not_of(" \t\r\n") + 1).substr(0, size_max))
+      .value_or(ByteVector());
 }
 
 }  // namespace
@@ -29,12 +25,7 @@ std::string certificate_chain(const Credentials& credentials) {
 }
 
 std::string sign_detached(const Credentials& credentials, std::string_view text) {
-  const ByteVector signature = signature_of(credentials, as_bytes(text));
-  std::string encoded(2 * signature.size(), '\0');
-  const int size =
-      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(encoded.data()),
-                      reinterpret_cast<const unsigned char*>(signature.data()), static_cast<int>(signature.size()));
-  return encoded.substr(0, static_cast<std::size_t>(size));
+  return base64::encode(signature_of(credentials, as_bytes(text)));
 }
 
 PeerName verify_detached(std::string_view text, std::string_view signature, std::string_view chain_pem,

@@ -19,10 +19,10 @@ std::string with_remedy(int code, std::string reason) {
   return code == VIR_ERR_MIGRATE_UNSAFE ? reason + unknown_storage : reason;
 }
 
-void throw_last(Errc code, const std::string& what) {
+void throw_last(ErrorCode code, const std::string& what) {
   const virErrorPtr last = virGetLastError();
-  throw Error(
-      code, what + ": " + (last && last->message ? with_remedy(last->code, last->message) : "libvirt gave no reason"));
+  throw Error(Failure(
+      code, what + ": " + (last && last->message ? with_remedy(last->code, last->message) : "libvirt gave no reason")));
 }
 
 std::string text_of(char* given) {

@@ -29,7 +29,9 @@ using Domain = std::unique_ptr<virDomain, FreeDomain>;
 // What libvirt gives as a reason under this number (VIR_ERR_...), and what helps where that does not tell.
 std::string with_remedy(int code, std::string reason);
 // What libvirt said last on this thread, as an error that begins with `what`.
-[[noreturn]] void throw_last(Errc code, const std::string& what);
+[[noreturn]] void throw_last(ErrorCode code, const std::string& what);
+[[noreturn]] inline void throw_last(Errc code, const std::string& what) { throw_last(make_error_code(code), what); }
+[[noreturn]] inline void throw_last(ErrorKind kind, const std::string& what) { throw_last(code_of(kind), what); }
 // What libvirt allocated, and gives away; empty when it gave nothing.
 std::string text_of(char* given);
 // Whether libvirt's last error on this thread says that there is no such domain.

@@ -36,7 +36,8 @@ void check_machine(virConnectPtr connection, const DomainFacts& facts) {
                                               optional(facts.machine), optional(facts.virt_type), 0));
   if (xml.empty()) {
     try {
-      throw_last(Errc::refused, "its QEMU does not support the guest's machine type '" + facts.machine + "'");
+      throw_last(ErrorKind::not_supported,
+                 "its QEMU does not support the guest's machine type '" + facts.machine + "'");
     } catch (const Error& error) {
       refuse(error.detail());
     }

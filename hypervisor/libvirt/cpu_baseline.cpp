@@ -27,7 +27,7 @@ migration::CpuModel cpu_baseline_of(virConnectPtr connection, std::vector<std::s
   const std::string xml =
       text_of(virConnectBaselineHypervisorCPU(connection, nullptr, nullptr, nullptr, nullptr, cpus.data(),
                                               static_cast<unsigned>(cpus.size()), VIR_CONNECT_BASELINE_CPU_MIGRATABLE));
-  if (xml.empty()) throw_last(Errc::refused, "the hosts have no CPU model in common");
+  if (xml.empty()) throw_last(ErrorKind::not_supported, "the hosts have no CPU model in common");
   pugi::xml_document document;
   document.load_string(xml.c_str());
   return {document.child("cpu").child_value("model"), xml};

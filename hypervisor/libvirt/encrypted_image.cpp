@@ -24,8 +24,8 @@ std::string find_secret_uuid(virConnectPtr connection, const Disk& disk) {
                                   ? virSecretLookupByUsage(connection, VIR_SECRET_USAGE_TYPE_VOLUME, usage.c_str())
                                   : virSecretLookupByUUIDString(connection, uuid.c_str());
   if (!secret)
-    throw_last(Errc::refused, name_of(disk) + " is encrypted with secret '" + (uuid.empty() ? usage : uuid) +
-                                  "'; define it on this host (virsh secret-define, virsh secret-set-value)");
+    throw_last(ErrorKind::not_enabled, name_of(disk) + " is encrypted with secret '" + (uuid.empty() ? usage : uuid) +
+                                           "'; define it on this host (virsh secret-define, virsh secret-set-value)");
   std::array<char, VIR_UUID_STRING_BUFLEN> found{};
   virSecretGetUUIDString(secret, found.data());
   virSecretFree(secret);
@@ -67,7 +67,7 @@ class StagingPool {
     pool.append_child("target").append_child("path").text() = directory_.c_str();
     pool_ = virStoragePoolCreateXML(connection, serialized(document).c_str(), VIR_STORAGE_POOL_CREATE_WITH_BUILD);
     if (!pool_)
-      throw_last(Errc::refused,
+      throw_last(ErrorKind::not_enabled,
                  "an encrypted image needs libvirt's storage driver and a temporary pool in " + directory_.string());
   }
   ~StagingPool() { remove(); }
@@ -81,7 +81,7 @@ class StagingPool {
         return directory_ / staged_volume_name;
       }
     }
-    throw_last(Errc::refused, "creating an encrypted image for " + name_of(disk));
+    throw_last(ErrorKind::program_failed, "creating an encrypted image for " + name_of(disk));
   }
 
  private:

@@ -56,7 +56,7 @@ Task<void> Failover::start_local(const VmId& vm, const std::string& uuid) {
   return calls().run([this, vm, uuid](virConnectPtr connection) {
     const Domain domain = must_find(connection, vm);
     if (uuid_of(domain.get()) != uuid)
-      throw Error(Errc::refused, "another guest called '" + vm.text + "' is defined here");
+      throw Error(ErrorKind::cannot_start, "another guest called '" + vm.text + "' is defined here");
     const std::string xml = text_of(virDomainGetXMLDesc(domain.get(), VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
     if (xml.empty()) throw_last(Errc::hypervisor_failed, "reading the definition of guest '" + vm.text + "'");
     history_.set_migrating(vm, false);

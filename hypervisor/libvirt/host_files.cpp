@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "engine/base/error.hpp"
+#include "engine/platform/native/replace_file.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -19,20 +20,7 @@ namespace {
 }  // namespace
 
 void replace_file(const std::filesystem::path& path, const std::string& text) {
-  const std::filesystem::path fresh = path.string() + ".new";
-  const int file = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (file < 0) storage_fails("making", fresh);
-  const bool written =
-      ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) && ::fsync(file) == 0;
-  const int why = errno;
-  ::close(file);
-  errno = why;
-  if (!written) storage_fails("writing", fresh);
-  if (::rename(fresh.c_str(), path.c_str()) != 0) storage_fails("renaming", fresh);
-  const int folder = ::open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const bool kept = folder >= 0 && ::fsync(folder) == 0;
-  if (folder >= 0) ::close(folder);
-  if (!kept) storage_fails("keeping", path);
+  platform::native::replace_file(path, text);
 }
 
 void remove_file(const std::filesystem::path& path) {

@@ -166,8 +166,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     }
     co_await wait_until_broken(vm);
   }
-  if (departures_.contains(vm))
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is already being migrated");
+  if (departures_.contains(vm)) throw Error(ErrorKind::busy, "guest '" + vm.text + "' is already being migrated");
   const auto described = leaving_.extract(vm);
   if (described.empty())
     throw Error(Errc::internal, "the migration of guest '" + vm.text + "' started before the guest was described");
@@ -179,7 +178,8 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     Agreement agreed = settle(leaving.description.disks, options.agreed);
     agreed.zstd = agreed.zstd && options.compress && knows_zstd(connection);
     if (options.disks.sync_writes && !agreed.copy.empty() && !lets_writes_wait(options.agreed))
-      throw Error(Errc::refused, "the destination's agent is too old for --sync-writes; upgrade it, or omit the flag");
+      throw Error(ErrorKind::not_supported,
+                  "the destination's agent is too old for --sync-writes; upgrade it, or omit the flag");
     if (!agreed.keeps_state && (!options.map.empty() || held().of(vm) != Hold::none))
       refuse("the destination's agent is too old for --map, and for guests that are paused or shut off; upgrade it");
     agreed.acknowledges = agreed.acknowledges && acknowledges_switchover(connection);

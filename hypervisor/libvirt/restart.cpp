@@ -127,7 +127,7 @@ void start_anew(virConnectPtr connection, const VmId& vm, const std::string& def
   if (state_of(domain.get()) != GuestState::absent) return;  // an order before this one did it
   if (!before) virDomainUndefineFlags(domain.get(), undefine_flags);
   if (locked)
-    throw Error(Errc::ownership_conflict,
+    throw Error(ErrorKind::still_active,
                 "a disk of guest '" + vm.text +
                     "' is locked: another host may still be running the guest, or the file server has not yet noticed "
                     "that the host is down; retrying until the lock is released");

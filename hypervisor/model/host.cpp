@@ -58,13 +58,14 @@ void GuestHost::begin_shutdown() {
 void GuestHost::migrate_directly(const VmId& vm, GuestHost& destination) {
   const State::Resident* source = state_->find_listed(vm);
   if (!is_running(vm) || source->outgoing || source->giving || (source->late && source->late->missing() > 0))
-    throw Error(Errc::refused, "guest '" + vm.text + "' is not running, or is migrating");
+    throw Error(ErrorKind::precondition, "guest '" + vm.text + "' is not running, or is migrating");
   State& there = *destination.state_;
   there.check_room(vm);
   std::vector<std::shared_ptr<DiskImage>> images;
   for (const GuestDisk& disk : source->guest->disks()) {
     if (!there.is_shared(vm, disk))
-      throw Error(Errc::refused, "disk '" + disk.config().name + "' of guest '" + vm.text + "' is not shared");
+      throw Error(ErrorKind::not_supported,
+                  "disk '" + disk.config().name + "' of guest '" + vm.text + "' is not shared");
     images.push_back(disk.image());
   }
   source->guest->pause(state_->now());

@@ -133,7 +133,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
   const bool all_travel = leaving.size() == resident.guest->disks().size();
   if (!leaving.empty() && !options.recover) {
     if (options.disks.sync_writes)
-      throw Error(Errc::refused, "modelled guests do not support synchronous writes; omit sync_writes");
+      throw Error(ErrorKind::not_supported, "modelled guests do not support synchronous writes; omit sync_writes");
     std::vector<std::size_t> disks(leaving.begin(), leaving.end());
     auto pipe = pipes.open({.purpose = static_cast<std::uint8_t>(Purpose::disks),
                             .urgent = false,

@@ -20,7 +20,7 @@ ByteVector definition_bytes(const std::string& uuid) {
 std::string copy_name(const std::string& uuid) { return uuid + "/copy"; }
 
 Error replica_in_use(const Manifest& manifest) {
-  return Error(Errc::ownership_conflict, "the replica of guest '" + manifest.vm.text + "' is in use");
+  return Error(ErrorKind::busy, "the replica of guest '" + manifest.vm.text + "' is in use");
 }
 
 }  // namespace
@@ -38,7 +38,7 @@ Task<void> GuestHost::ReplicationPort::recover_replication() {
 }
 
 Task<ByteVector> GuestHost::ReplicationPort::spool_key(Manifest manifest, std::size_t disk) {
-  throw Error(Errc::refused, "modelled disk '" + manifest.disks.at(disk).name + "' is not encrypted");
+  throw Error(ErrorKind::not_supported, "modelled disk '" + manifest.disks.at(disk).name + "' is not encrypted");
 }
 
 // ---- on the guest's host
@@ -48,7 +48,7 @@ Task<void> GuestHost::ReplicationPort::check_replicable(VmId vm) {
     const VmId listed = host_->defined.contains(vm) ? host_->defined.at(vm).listed : host_->resident(vm).listed;
     const Blueprint& blueprint = *host_->blueprint(listed);
     const std::string why = replication_obstacle(blueprint.config().disks, blueprint.uses_extents());
-    if (!why.empty()) throw Error(Errc::refused, "guest '" + vm.text + "' cannot be replicated: " + why);
+    if (!why.empty()) throw Error(ErrorKind::not_supported, "guest '" + vm.text + "' cannot be replicated: " + why);
   });
 }
 
@@ -65,7 +65,7 @@ std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot
   if (host_->defined.contains(vm) && !host_->residents.contains(vm)) return take_stopped_snapshot(vm, options);
   State::Resident& resident = host_->resident(vm);
   if (resident.outgoing || resident.giving || resident.runs == 0)
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is migrating");
+    throw Error(ErrorKind::busy, "guest '" + vm.text + "' is migrating");
   if (options.quiesce && !resident.guest->running())
     throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is paused and cannot freeze its file systems");
   const TimePoint now = host_->now();
@@ -106,7 +106,7 @@ std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_stopped_
   const State::Off& off = host_->defined.at(vm);
   const auto begin = [host = host_, vm, marks = std::weak_ptr(off.marks)](ImageOperation operation, Bytes size) {
     if (!host->defined.contains(vm) || host->defined.at(vm).marks != marks.lock())
-      throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' has started since the snapshot");
+      throw Error(ErrorKind::changed, "guest '" + vm.text + "' has started since the snapshot");
     return host->begin_image_operation(operation, size);
   };
   ImageAccess access{agent_, stopped_manifest(vm), std::make_shared<ReplicaImages>(), begin};
@@ -180,7 +180,7 @@ ImageAccess GuestHost::ReplicationPort::lock_replica(const Manifest& manifest) {
 
 void GuestHost::ReplicationPort::check_inactive(const VmId& vm) const {
   if (host_->residents.contains(vm) || host_->incoming.contains(vm))
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is active on this host");
+    throw Error(ErrorKind::still_active, "guest '" + vm.text + "' is active on this host");
 }
 
 Task<std::shared_ptr<replication::Images>> GuestHost::ReplicationPort::open_replica(Manifest manifest,
@@ -319,7 +319,8 @@ Task<void> GuestHost::ReplicationPort::start_defined(VmId vm, std::string uuid) 
   const std::function<void()> start = [&] {
     const VmId listed = host_->listed(vm, uuid);
     if (host_->find_listed(listed)) return;
-    if (!host_->is_defined(listed)) throw Error(Errc::refused, "guest '" + vm.text + "' is not defined on this host");
+    if (!host_->is_defined(listed))
+      throw Error(ErrorKind::precondition, "guest '" + vm.text + "' is not defined on this host");
     if (const std::string why = memory_obstacle(listed); !why.empty()) throw Error(Errc::refused, why);
     host_->boot(listed);
   };

@@ -11,8 +11,8 @@ Task<std::string> GuestHost::Port::definition(VmId vm) {
   const State::Resident& resident = state_->resident(vm);
   for (const GuestDisk& disk : resident.guest->disks())
     if (!state_->is_shared(resident.listed, disk))
-      throw Error(Errc::refused, "disk '" + disk.config().name + "' of guest '" + vm.text +
-                                     "' is on local storage; use shared storage");
+      throw Error(ErrorKind::not_supported, "disk '" + disk.config().name + "' of guest '" + vm.text +
+                                                "' is on local storage; use shared storage");
   std::string uuid = state_->uuid(resident.listed);
   co_await trouble_.after();
   co_return uuid;
@@ -35,7 +35,7 @@ void GuestHost::Port::start_now(const VmId& vm, const std::string& definition) {
   if (state_->find_listed(listed)) return;
   if (const std::string why = start_objection(listed); !why.empty()) throw Error(Errc::refused, why);
   if (state_->answers.locked)
-    throw Error(Errc::ownership_conflict, "another host still holds the disks of guest '" + vm.text + "'");
+    throw Error(ErrorKind::still_active, "another host still holds the disks of guest '" + vm.text + "'");
   if (!state_->answers.no_start.empty())
     throw Error(Errc::hypervisor_failed, "starting guest '" + vm.text + "': " + state_->answers.no_start);
   state_->boot(listed);

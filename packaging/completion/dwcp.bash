@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2207
 # Completion of dwcp for bash: commands and options are those that the program itself tells.
-_dwcp_commands() { sed -n '/^Subcommands:/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
+_dwcp_commands() { sed -n '/^[A-Z].*commands:$/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
 
 _dwcp() {
   local word=${COMP_WORDS[COMP_CWORD]} given known=() help
@@ -11,6 +11,7 @@ _dwcp() {
     help=$(dwcp "${known[@]}" --help 2>/dev/null)
   done
   if [[ $word == -* ]]; then
+    [[ $help != *"Arguments and options: "* ]] || help=$(dwcp "${known[0]}" --help) # an action has those of its command
     COMPREPLY=($(compgen -W "$(sed -nE 's/^ +(-[A-Za-z],)?(--[a-z][a-z-]*).*/\2/p' <<<"$help")" -- "$word"))
   elif ((${#known[@]} == COMP_CWORD - 1)); then
     COMPREPLY=($(compgen -W "$(_dwcp_commands <<<"$help")" -- "$word"))

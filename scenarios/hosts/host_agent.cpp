@@ -1,7 +1,7 @@
 #include "scenarios/hosts/host_agent.hpp"
 
 #include "agent/membership/invitations.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 #include "scenarios/format/edge_hosts.hpp"
 
@@ -85,8 +85,7 @@ Task<Reply> HostAgent::execute(Call call) {
     MemorySystem& system = provisioning.system(context_.host);
     const agent::Invitations invitations(provisioning.enrollment(context_.host).state, system);
     const std::string site = edge_site(provisioning.scenario(), call.target);
-    reply.body["token"] =
-        security::to_token(invitations.add(system.wall_time(), {.edge = !site.empty(), .site = site}));
+    reply.body = security::to_token(invitations.add(system.wall_time(), {.edge = !site.empty(), .site = site}));
   } else if (call.kind == Call::Kind::try_path) {
     const NodeId peer(call.target);
     co_await forecaster_->try_path(peer, provisioning.addresses(context_.host, call.target));
@@ -94,7 +93,7 @@ Task<Reply> HostAgent::execute(Call call) {
     const api::Caller caller{.name = "scenario", .from = "local"};
     const api::Response response = co_await agent_->api().call(call.method, call.target, call.body, caller);
     reply.status = response.status;
-    if (response.body) reply.body = Json::parse(*response.body);
+    if (response.body) reply.body = *response.body;
   }
   co_return reply;
 }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/base/percent.hpp"
+#include "engine/api/messages/registry.hpp"
 #include "engine/itp/rule_words.hpp"
 #include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/operations.hpp"
@@ -11,10 +11,6 @@ namespace dwcp::scenarios {
 namespace {
 
 using Retry = Client::Retry;
-
-Call host_call(const std::string& host, const char* action) {
-  return {"POST", "/v1/hosts/" + percent_encoded(host) + "/" + action};
-}
 
 }  // namespace
 
@@ -36,7 +32,7 @@ void Administration::add_rules_from(std::size_t index, const Done& done) {
 }
 
 void Administration::protect(const std::string& vm, const std::string& via, Retry retry, const Done& done) {
-  const Call call{"POST", "/v1/guests/" + stage_.ids.uuid.at(vm) + (via.empty() ? "/protection?here" : "/protection")};
+  const Call call = v1::protect_guest(stage_.ids.uuid.at(vm)).here(via.empty());
   client_.require(client_.host_of(via, vm), call, retry, done,
                   [this, vm](const Reply&) { stage_.experiment.protected_vms().insert(vm); });
 }
@@ -48,24 +44,23 @@ void Administration::confirm_loss(const std::string& host) {
     if (reply.ok()) stage_.experiment.lost_hosts().insert(host);
   };
   if (stage_.scenario.cluster->domains.size() < 2)
-    return client_.send(client_.any_host("", host), host_call(host, "lost"), Retry::any, note);
+    return client_.send(client_.any_host("", host), v1::mark_host_lost(host), Retry::any, note);
   // The operators of several trust domains must confirm it.
   for (const auto& [other, ignored] : stage_.scenario.topology.hosts)
     if (other != host && stage_.world.is_ready(other))
-      client_.send(Client::host(other), host_call(host, "lost"), Retry::any, note);
+      client_.send(Client::host(other), v1::mark_host_lost(host), Retry::any, note);
 }
 
 void Administration::play(const CloseEvent& event, const std::string& via, const Done& done) {
-  client_.require(Client::host(via.empty() ? event.host : via), host_call(event.host, "close"), Retry::transient, done);
+  client_.require(Client::host(via.empty() ? event.host : via), v1::close_host(event.host), Retry::transient, done);
 }
 
 void Administration::play(const ReleaseEvent& event, const std::string& via, const Done& done) {
-  client_.require(Client::host(via.empty() ? event.host : via), host_call(event.host, "release"), Retry::transient,
-                  done);
+  client_.require(Client::host(via.empty() ? event.host : via), v1::release_host(event.host), Retry::transient, done);
 }
 
 void Administration::play(const LostEvent& event, const std::string& via, const Done& done) {
-  client_.require(client_.any_host(via, event.host), host_call(event.host, "lost"), Retry::transient, done,
+  client_.require(client_.any_host(via, event.host), v1::mark_host_lost(event.host), Retry::transient, done,
                   [this, &event](const Reply&) {
                     stage_.experiment.loss_confirmed(event.host, stage_.world.now());
                     for (const auto& [vm, ignored] : stage_.scenario.vms)
@@ -75,19 +70,18 @@ void Administration::play(const LostEvent& event, const std::string& via, const 
 }
 
 void Administration::play(const BackEvent& event, const std::string& via, const Done& done) {
-  client_.require(client_.any_host(via), host_call(event.host, "back"), Retry::transient, done,
+  client_.require(client_.any_host(via), v1::mark_host_back(event.host), Retry::transient, done,
                   [this, &event](const Reply&) { stage_.experiment.lost_hosts().erase(event.host); });
 }
 
 // Ends when the sponsor reports the new host as a member.
 void Administration::play(const JoinEvent& event, const std::string& via, const Done& done) {
   const std::string sponsor = via.empty() ? first_core_host(stage_.scenario) : via;
-  client_.send(
-      Client::host(sponsor), {"", event.host, "", Call::Kind::invite}, Retry::transient,
-      [this, &event, sponsor, done](const Reply& invited) {
-        if (invited.ok()) stage_.world.enable_agent(event.host, {sponsor, invited.body["token"]});
-        client_.require(Client::host(sponsor), {"GET", "/v1/hosts/" + percent_encoded(event.host)}, Retry::any, done);
-      });
+  client_.send(Client::host(sponsor), Call({"", event.host}, Call::Kind::invite), Retry::transient,
+               [this, &event, sponsor, done](const Reply& invited) {
+                 if (invited.ok()) stage_.world.enable_agent(event.host, {sponsor, invited.body});
+                 client_.require(Client::host(sponsor), v1::get_host(event.host), Retry::any, done);
+               });
 }
 
 void Administration::play(const LeaveEvent& event, const std::string&, const Done& done) {
@@ -97,17 +91,17 @@ void Administration::play(const LeaveEvent& event, const std::string&, const Don
                                          event.host + " cannot leave while it runs " + vm + "; evacuate it first");
     return done();
   }
-  client_.require(Client::host(event.host), {"POST", "/v1/registry/leave"}, Retry::transient, done,
+  client_.require(Client::host(event.host), v1::leave_registry(), Retry::transient, done,
                   [this, &event](const Reply&) { stage_.world.disable_agent(event.host); });
 }
 
 void Administration::play(const RecoverEvent& event, const std::string&, const Done& done) {
   stage_.experiment.same_registry().allow_rewrite();
-  client_.require(Client::host(event.host), {"POST", "/v1/registry/recover"}, Retry::transient, done);
+  client_.require(Client::host(event.host), v1::recover_registry(), Retry::transient, done);
 }
 
 void Administration::play(const RemoveEvent& event, const std::string& via, const Done& done) {
-  client_.require(client_.any_host(via, event.host), host_call(event.host, "remove"), Retry::transient, done,
+  client_.require(client_.any_host(via, event.host), v1::remove_host(event.host), Retry::transient, done,
                   [this, &event](const Reply&) {
                     stage_.experiment.loss_confirmed(event.host, stage_.world.now());
                     stage_.experiment.lost_hosts().insert(event.host);
@@ -116,38 +110,37 @@ void Administration::play(const RemoveEvent& event, const std::string& via, cons
 }
 
 void Administration::play(const RevokeEvent& event, const std::string& via, const Done& done) {
-  const Call call{"POST", "/v1/pki/revocations", Json{{"name", event.host}}.dump()};
+  const Call call = v1::revoke_certificates().with({.name = event.host});
   client_.require(client_.any_host(via, event.host), call, Retry::transient, done);
 }
 
 void Administration::play(const RotateCaEvent& event, const std::string&, const Done& done) {
-  client_.require(Client::host(event.host), {"POST", "/v1/pki/rotation"}, Retry::transient, [this, &event, done] {
-    client_.require(Client::host(event.host), {"POST", "/v1/pki/rotation/finish"}, Retry::any, done);
+  client_.require(Client::host(event.host), v1::start_rotation(), Retry::transient, [this, &event, done] {
+    client_.require(Client::host(event.host), v1::finish_rotation(), Retry::any, done);
   });
 }
 
 void Administration::play(const BackupEvent& event, const std::string&, const Done& done) {
-  client_.require(Client::host(event.host), {"GET", "/v1/backup"}, Retry::transient, done,
-                  [this](const Reply& reply) { backup_ = reply.body; });
+  client_.fetch(Client::host(event.host), v1::get_backup(), Retry::transient, done,
+                [this](const v1::Backup& backup) { backup_ = backup; });
 }
 
 void Administration::play(const RestoreEvent& event, const std::string&, const Done& done) {
-  client_.require(
-      Client::host(event.host), {"POST", "/v1/restore", backup_.dump()}, Retry::transient, done, [this](const Reply&) {
-        for (const Json& guest : backup_["protected"])
-          if (const std::string& vm = stage_.ids.vm.at(guest["uuid"]); !stage_.experiment.host_of(vm).empty())
-            stage_.experiment.protected_vms().insert(vm);
-      });
+  client_.require(Client::host(event.host), v1::restore_backup().with(backup_), Retry::transient, done,
+                  [this](const Reply&) {
+                    for (const v1::BackupGuest& guest : backup_.protected_guests)
+                      if (const std::string& vm = stage_.ids.vm.at(guest.uuid); !stage_.experiment.host_of(vm).empty())
+                        stage_.experiment.protected_vms().insert(vm);
+                  });
 }
 
 void Administration::play(const DoctorEvent& event, const std::string&, const Done& done) {
-  client_.require(Client::host(event.host), {"GET", "/v1/health"}, Retry::transient, done, [this](const Reply& reply) {
-    for (const Json& finding : reply.body["findings"]) {
-      platform::Fields fields;
-      for (const char* key : {"check", "severity", "host", "message"})
-        fields.push_back({key, finding[key].get<std::string>()});
-      stage_.world.record("scenario.finding", std::move(fields));
-    }
+  client_.fetch(Client::host(event.host), v1::get_health(), Retry::transient, done, [this](const v1::Health& health) {
+    for (const v1::Finding& finding : health.findings)
+      stage_.world.record("scenario.finding", {{"check", finding.check},
+                                               {"severity", fields::word(finding.severity)},
+                                               {"host", finding.host},
+                                               {"message", finding.message}});
   });
 }
 
@@ -156,28 +149,27 @@ void Administration::play(const ProtectEvent& event, const std::string& via, con
 }
 
 void Administration::play(const UnprotectEvent& event, const std::string& via, const Done& done) {
-  const Call call{"DELETE", "/v1/guests/" + stage_.ids.uuid.at(event.vm) + "/protection"};
+  const Call call = v1::unprotect_guest(stage_.ids.uuid.at(event.vm));
   client_.require(client_.any_host(via), call, Retry::transient, done,
                   [this, &event](const Reply&) { stage_.experiment.protected_vms().erase(event.vm); });
 }
 
 void Administration::play(const RulesEvent& event, const std::string& via, const Done& done) {
   if (!event.add.empty())
-    return client_.require(client_.any_host(via), {"POST", "/v1/rules", Json{{"rule", event.add}}.dump()},
-                           Retry::transient, done);
+    return client_.require(client_.any_host(via), v1::create_rule().with({event.add}), Retry::transient, done);
   const std::string text = itp::parse_rule(event.remove).rule.text;
-  client_.send(client_.any_host(via), {"GET", "/v1/rules"}, Retry::transient,
-               [this, text, via, done](const Reply& reply) {
-                 for (const Json& rule : reply.body.value("rules", Json::array())) {
-                   if (rule["rule"] != text) continue;
-                   stage_.experiment.rules().forget(text);
-                   return client_.require(client_.any_host(via), {"DELETE", "/v1/rules/" + rule["id"].dump()},
-                                          Retry::transient, done);
-                 }
-                 stage_.experiment.requests().refused(
-                     stage_.world.now(), "the rule '" + text + "' cannot be removed: the cluster does not list it");
-                 done();
-               });
+  client_.ask(client_.any_host(via), v1::list_rules(), Retry::transient,
+              [this, text, via, done](const Reply&, const v1::List<v1::Rule>& rules) {
+                for (const v1::Rule& rule : rules.items) {
+                  if (rule.rule != text) continue;
+                  stage_.experiment.rules().forget(text);
+                  return client_.require(client_.any_host(via), v1::delete_rule(std::to_string(rule.id)),
+                                         Retry::transient, done);
+                }
+                stage_.experiment.requests().refused(
+                    stage_.world.now(), "the rule '" + text + "' cannot be removed: the cluster does not list it");
+                done();
+              });
 }
 
 }  // namespace dwcp::scenarios

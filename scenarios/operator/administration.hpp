@@ -1,6 +1,7 @@
 // Plays the events that administer a cluster: protection, rules and membership.
 #pragma once
 
+#include "engine/api/messages/cluster.hpp"
 #include "scenarios/operator/client.hpp"
 
 namespace dwcp::scenarios {
@@ -37,7 +38,7 @@ class Administration {
 
   Stage stage_;
   Client& client_;
-  Json backup_;
+  v1::Backup backup_;
 };
 
 }  // namespace dwcp::scenarios

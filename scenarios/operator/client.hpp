@@ -27,6 +27,17 @@ class Client {
   void send(Target target, Call call, Retry retry, OnReply then);
   // As send(). A failure counts as a refused request, and `on_success` is not called then.
   void require(Target target, Call call, Retry retry, Done done, OnReply on_success = {});
+  // As send() and require(), for callbacks that read the operation's reply. After a failure, ask() passes an empty one.
+  template <class Invocation, class Then>
+  void ask(Target target, const Invocation& call, Retry retry, Then then) {
+    send(std::move(target), call, retry,
+         [then](const Reply& reply) { then(reply, reply.message<typename Invocation::Reply>()); });
+  }
+  template <class Invocation, class Then>
+  void fetch(Target target, const Invocation& call, Retry retry, Done done, Then on_success) {
+    require(std::move(target), call, retry, std::move(done),
+            [on_success](const Reply& reply) { on_success(reply.message<typename Invocation::Reply>()); });
+  }
   // Calls `then` as soon as `condition` holds.
   void when(std::function<bool()> condition, Done then);
   // Call this periodically, and when an agent becomes ready.

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-#include "engine/base/percent.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/api/messages/plans.hpp"
 #include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/paths.hpp"
 #include "scenarios/operator/request_bodies.hpp"
@@ -18,20 +19,19 @@ void MigrationEvents::play(const MigrateEvent& event, const std::string& via, co
   };
   client_.when(source_is_ready, [this, request, via, finished] {
     const std::string source = stage_.experiment.host_of(request->vm);
-    Json body = migration_options(*request);
-    body["guest"] = stage_.ids.uuid.at(request->vm);
-    if (!request->to.empty()) body["to"] = request->to;
+    v1::MigrationOrder order{migration_options(*request)};
+    order.vm = VmId(stage_.ids.uuid.at(request->vm));
+    order.to = request->to;
     // Only a core host can order a guest out of an edge site.
     const std::string site = edge_site(stage_.scenario, source);
     const bool at_source = via.empty() && (site.empty() || site == edge_site(stage_.scenario, request->to));
-    const Call call{"POST", at_source ? "/v1/migrations?here" : "/v1/migrations", body.dump()};
+    const Call call = v1::create_migration().with(order).here(at_source);
     client_.send(at_source ? client_.host_of(via, request->vm) : client_.any_host(via), call, Client::Retry::never,
                  [this, request, finished, source, asked = stage_.world.now()](const Reply& reply) {
                    if (!reply.ok())
                      not_accepted(*request, source, asked,
-                                  source == request->to
-                                      ? "the VM is there already"
-                                      : reply.body.value("detail", "the agent of " + source + " ended"));
+                                  source == request->to ? "the VM is there already"
+                                                        : reply.reason("the agent of " + source + " ended"));
                    unanswered_.erase(request);
                    *finished = true;
                  });
@@ -60,97 +60,95 @@ void MigrationEvents::play(const CancelEvent& event, const std::string& via, con
       std::ranges::find_if(attempts, [&](const Attempt& one) { return !one.over && one.event->vm == event.vm; });
   if (open == attempts.end()) return done();
   const Client::Target target = Client::host(via.empty() ? open->from : via);
-  client_.send(Client::host(open->from), {"GET", "/v1/migrations?here"}, Client::Retry::never,
-               [this, target, done, vm = event.vm](const Reply& reply) {
-                 for (const Json& migration : reply.body.value("migrations", Json::array())) {
-                   if (migration["uuid"] != stage_.ids.uuid.at(vm) || migration["state"] == "ended") continue;
-                   const Call call{"DELETE", "/v1/migrations/" + percent_encoded(migration["id"].get<std::string>())};
-                   return client_.send(target, call, Client::Retry::never, [done](const Reply&) { done(); });
-                 }
-                 done();
-               });
+  client_.ask(Client::host(open->from), v1::list_migrations().here(), Client::Retry::never,
+              [this, target, done, vm = event.vm](const Reply&, const v1::List<node::ClusterMigration>& migrations) {
+                for (const node::ClusterMigration& migration : migrations.items)
+                  if (migration.uuid == stage_.ids.uuid.at(vm) && migration.state != node::JobState::ended)
+                    return client_.send(target, v1::cancel_migration(migration.id), Client::Retry::never,
+                                        [done](const Reply&) { done(); });
+                done();
+              });
 }
 
 void MigrationEvents::play(const TuneEvent& event, const std::string& via, const Done& done) {
-  Json changes{{"post_copy", event.post_copy}};
-  if (event.bandwidth) changes["bandwidth_max_bps"] = event.bandwidth->value;
-  if (event.downtime) changes["downtime_max_s"] = to_seconds(*event.downtime);
-  change("tune", event.vm, changes, via, done);
+  v1::Tuning changes;
+  changes.post_copy = event.post_copy;
+  changes.bandwidth_max = event.bandwidth;
+  changes.downtime_max = event.downtime;
+  const CallFor tune = [changes](const std::string& id) { return v1::tune_migration(id).with(changes); };
+  change("tune", event.vm, tune, via, done);
 }
 
 void MigrationEvents::play(const SwitchoverEvent& event, const std::string& via, const Done& done) {
-  const Json body{{"in_s", to_seconds(event.in)}};
-  if (event.vm.empty()) return switch_plans_over(body, via, done);
-  change("switchover", event.vm, body, via, done);
+  const v1::SwitchoverRequest request{event.in};
+  if (event.vm.empty()) return switch_plans_over(request, via, done);
+  const CallFor switch_over = [request](const std::string& id) { return v1::switch_over_migration(id).with(request); };
+  change("switchover", event.vm, switch_over, via, done);
 }
 
-void MigrationEvents::switch_plans_over(const Json& body, const std::string& via, const Done& done) {
-  client_.send(client_.any_host(via), {"GET", "/v1/plans"}, Client::Retry::transient, [=, this](const Reply& reply) {
-    std::vector<Json> plans;
-    for (const Json& plan : reply.body.value("plans", Json::array()))
-      if (plan["staged"] == true && plan["state"] == "running" && stage_.world.is_ready(plan["host"]))
-        plans.push_back(plan);
-    if (plans.empty()) {
+void MigrationEvents::switch_plans_over(const v1::SwitchoverRequest& request, const std::string& via,
+                                        const Done& done) {
+  const auto on_plans = [=, this](const Reply&, v1::List<node::Plan> plans) {
+    std::erase_if(plans.items, [this](const node::Plan& plan) {
+      return !plan.staged || plan.state != node::PlanState::running || !stage_.world.is_ready(plan.host);
+    });
+    if (plans.items.empty())
       stage_.experiment.requests().refused(stage_.world.now(), "switchover: no staged plan is running");
-      return done();
-    }
-    const Done one_done = after_all(plans.size(), done);
-    for (const Json& plan : plans)
-      client_.require(
-          Client::host(plan["host"]),
-          {"POST", "/v1/plans/" + percent_encoded(plan["id"].get<std::string>()) + "/switchover", body.dump()},
-          Client::Retry::transient, one_done);
-  });
+    const Done one_done = after_all(plans.items.size(), done);
+    for (const node::Plan& plan : plans.items)
+      client_.require(Client::host(plan.host), v1::switch_over_plan(plan.id).with(request), Client::Retry::transient,
+                      one_done);
+  };
+  client_.ask(client_.any_host(via), v1::list_plans(), Client::Retry::transient, on_plans);
 }
 
-void MigrationEvents::change(const std::string& action, const std::string& vm, const Json& body, const std::string& via,
-                             const Done& done) {
+void MigrationEvents::change(const std::string& action, const std::string& vm, const CallFor& call_for,
+                             const std::string& via, const Done& done) {
   const auto refused = [this, done, vm, action](const std::string& why) {
     stage_.experiment.requests().refused(stage_.world.now(), action + " " + vm + ": " + why);
     done();
   };
   const Client::Target target = client_.host_of(via, vm);
-  client_.send(
-      target, {"GET", "/v1/guests/" + stage_.ids.uuid.at(vm) + (via.empty() ? "?here" : "")}, Client::Retry::never,
-      [=, this](const Reply& guest) {
-        const Json id = guest.body.value("migration", Json());
-        if (!id.is_string()) return refused("it has no migration in progress");
-        const Call call{"POST", "/v1/migrations/" + percent_encoded(id.get<std::string>()) + "/" + action, body.dump()};
-        client_.send(target, call, Client::Retry::never, [done, refused](const Reply& reply) {
-          if (!reply.ok()) return refused(reply.body.value("detail", "the agent ended"));
-          done();
-        });
-      });
+  client_.ask(target, v1::get_guest(stage_.ids.uuid.at(vm)).here(via.empty()), Client::Retry::never,
+              [=, this](const Reply&, const node::ClusterGuest& guest) {
+                if (guest.migration.empty()) return refused("it has no migration in progress");
+                client_.send(target, call_for(guest.migration), Client::Retry::never, [=](const Reply& reply) {
+                  if (!reply.ok()) return refused(reply.reason("the agent ended"));
+                  done();
+                });
+              });
 }
 
 void MigrationEvents::play(const TryPathEvent& event, const std::string&, const Done& done) {
   if (stage_.world.is_ready(event.from))
-    return stage_.world.call(event.from, {"", event.to, "", Call::Kind::try_path}, [done](const Reply&) { done(); });
+    return stage_.world.call(event.from, Call({"", event.to}, Call::Kind::try_path), [done](const Reply&) { done(); });
   stage_.world.record("path.not_tried",
                       {{"peer", event.to}, {"reason", "the agent of " + event.from + " is not running"}});
   done();
 }
 
 void MigrationEvents::play(const IndexEvent& event, const std::string& via, const Done& done) {
-  follow_index("POST", event, via, done);
+  follow_index(true, event, via, done);
 }
 
-void MigrationEvents::follow_index(const std::string& method, const IndexEvent& event, const std::string& via,
-                                   const Done& done) {
-  const Call call{method, "/v1/guests/" + stage_.ids.uuid.at(event.vm) + "/index?to=" + percent_encoded(event.to) +
-                              (via.empty() ? "&here" : "")};
-  client_.send(client_.host_of(via, event.vm), call, Client::Retry::never, [=, this](const Reply& reply) {
-    const std::string state = reply.body.value("state", "");
-    if (state == "building")
-      return client_.when(
-          [this, due = stage_.world.now() + std::chrono::milliseconds(100)] { return stage_.world.now() >= due; },
-          [=, this] { follow_index("GET", event, via, done); });
-    if (state != "ready")
-      stage_.experiment.requests().refused(
-          stage_.world.now(),
-          "index " + event.vm + ": " + (reply.ok() ? reply.body.value("problem", state) : reply.reason()));
-    done();
-  });
+void MigrationEvents::follow_index(bool start, const IndexEvent& event, const std::string& via, const Done& done) {
+  v1::ForecastOptions options;
+  options.order.to = event.to;
+  const auto call = (start ? v1::build_disk_index : v1::get_disk_index)(stage_.ids.uuid.at(event.vm))
+                        .where(options)
+                        .here(via.empty());
+  client_.ask(
+      client_.host_of(via, event.vm), call, Client::Retry::never,
+      [=, this](const Reply& reply, const v1::DiskIndex& index) {
+        if (index.state == lookup::IndexState::building)
+          return client_.when(
+              [this, due = stage_.world.now() + std::chrono::milliseconds(100)] { return stage_.world.now() >= due; },
+              [=, this] { follow_index(false, event, via, done); });
+        if (index.state != lookup::IndexState::ready)
+          stage_.experiment.requests().refused(
+              stage_.world.now(), "index " + event.vm + ": " + (reply.ok() ? index.problem : reply.reason()));
+        done();
+      });
 }
 
 void MigrationEvents::churn(const ChurnEvent& event, const std::string& via, const Done& done, bool has_moved) {

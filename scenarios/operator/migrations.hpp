@@ -1,6 +1,7 @@
 // Plays the events that start or cancel single migrations. Each calls `done` when its migrations have ended.
 #pragma once
 
+#include "engine/api/messages/migrations.hpp"
 #include "engine/base/random.hpp"
 #include "scenarios/operator/client.hpp"
 
@@ -24,11 +25,12 @@ class MigrationEvents {
   void conclude();
 
  private:
-  // Posts `body` to the VM's migration in progress.
-  void change(const std::string& action, const std::string& vm, const Json& body, const std::string& via,
+  // Sends the call that `call_for` makes of the ID of the VM's migration in progress.
+  using CallFor = std::function<Call(const std::string&)>;
+  void change(const std::string& action, const std::string& vm, const CallFor& call_for, const std::string& via,
               const Done& done);
-  void switch_plans_over(const Json& body, const std::string& via, const Done& done);
-  void follow_index(const std::string& method, const IndexEvent& event, const std::string& via, const Done& done);
+  void switch_plans_over(const v1::SwitchoverRequest& request, const std::string& via, const Done& done);
+  void follow_index(bool start, const IndexEvent& event, const std::string& via, const Done& done);
   void churn(const ChurnEvent& event, const std::string& via, const Done& done, bool has_moved);
   std::optional<MigrateEvent> draw(const ChurnEvent& event);
   void not_accepted(const MigrateEvent& request, const std::string& from, Duration asked, const std::string& reason);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/base/percent.hpp"
+#include "engine/api/messages/hosts.hpp"
 #include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/operator/request_bodies.hpp"
 
@@ -15,9 +15,9 @@ constexpr Duration takeover_timeout = std::chrono::seconds(45);        // for an
 constexpr unsigned submissions_max = 16;
 
 // An agent that loses the quorum ends its plan, and cancels the moves that have not started.
-bool was_handed_off(const Json& plan) {
-  return std::ranges::any_of(plan["moves"],
-                             [](const Json& move) { return move["state"] == "cancelled" && move["took_s"].is_null(); });
+bool was_handed_off(const node::Plan& plan) {
+  return std::ranges::any_of(
+      plan.moves, [](const node::PlannedMove& move) { return move.state == node::MoveState::cancelled && !move.took; });
 }
 
 }  // namespace
@@ -35,8 +35,8 @@ void PlanEvents::play(const EvacuateEvent& event, const std::string& via, const 
                    const Done released = after_all(event.emptied.size(), done);
                    for (const std::string& host : event.emptied) {
                      const bool awaited = stage_.world.is_ready(host);
-                     client_.require(Client::host(host), {"POST", "/v1/hosts/" + percent_encoded(host) + "/release"},
-                                     Client::Retry::transient, awaited ? released : Done([] {}));
+                     client_.require(Client::host(host), v1::release_host(host), Client::Retry::transient,
+                                     awaited ? released : Done([] {}));
                      if (!awaited) released();
                    }
                  });
@@ -51,7 +51,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
         std::ranges::find_if(candidates, [this](const std::string& host) { return stage_.world.is_ready(host); });
     return ready == candidates.end() ? std::string() : *ready;
   };
-  const auto run = std::make_shared<Run>(Run{Json::object(), first_ready, event.by, done});
+  const auto run = std::make_shared<Run>(Run{{}, first_ready, event.by, done});
   if (std::ranges::any_of(hosts, [this](const std::string& host) { return is_edge_host(stage_.scenario, host); }))
     run->target = client_.any_host(via);
   const auto moving = stage_.tracker.moving();
@@ -60,43 +60,46 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
         std::ranges::binary_search(hosts, host) && !moving.contains(vm))
       expect_to_leave(*run, vm, host);
 
-  Json& request = run->request;
+  v1::PlanOrder& request = run->request;
   if (hosts.size() == 1)
-    request["evacuate"] = hosts.front();
+    request.evacuate = hosts.front();
   else
-    request["evacuate_hosts"] = hosts;
-  request[event.host.empty() ? "at_once" : "at_once_per_host"] = event.at_once;
-  if (event.minimize_cost) request["minimize_cost"] = true;
-  request["migration"] = migration_options(event);
-  if (Json first = by_priority(run->leaving); !first.empty()) request["first"] = std::move(first);
+    request.evacuate_hosts = hosts;
+  (event.host.empty() ? request.at_once : request.at_once_per_host) = event.at_once;
+  request.minimize_cost = event.minimize_cost;
+  request.migration = migration_options(event);
+  request.first = by_priority(run->leaving);
   if (!event.to.empty() || hosts != event.emptied) {
-    request["to"].push_back(hosts.front());  // keeps the list valid if no destination is left
+    request.to.push_back(hosts.front());  // keeps the list valid if no destination is left
     for (const auto& [host, ignored] : stage_.scenario.topology.hosts) {
       const bool allowed =
           event.to.empty() ? !is_edge_host(stage_.scenario, host) : std::ranges::find(event.to, host) != event.to.end();
       if (allowed && !std::ranges::binary_search(event.emptied, host) && reachability_.connected(hosts.front(), host))
-        request["to"].push_back(host);
+        request.to.push_back(host);
     }
   }
   submit(run);
 }
 
 void PlanEvents::play(const RebalanceEvent& event, const std::string& via, const Done& done) {
-  Json request{{"rebalance", true}, {"at_once", event.at_once}, {"migration", migration_options(event)}};
-  if (event.consolidate) request["consolidate"] = true;
-  if (event.minimize_cost) request["minimize_cost"] = true;
+  v1::PlanOrder request{.rebalance = true,
+                        .consolidate = event.consolidate,
+                        .minimize_cost = event.minimize_cost,
+                        .at_once = event.at_once,
+                        .migration = migration_options(event)};
   submit(std::make_shared<Run>(Run{std::move(request), client_.any_host(via), {}, done}));
 }
 
 void PlanEvents::play(const PlanEvent& event, const std::string& via, const Done& done) {
-  const auto run = std::make_shared<Run>(Run{Json::object(), {}, event.by, done});
+  const auto run = std::make_shared<Run>(Run{{}, {}, event.by, done});
+  std::vector<node::PlanOptions::Move>& moves = run->request.moves.emplace();
   std::set<std::string> involved;
   for (const PlanEvent::Move& move : event.moves) {
     const std::string host = stage_.experiment.host_of(move.vm);
     if (host.empty()) continue;
     if (host != move.to) expect_to_leave(*run, move.vm, host);
     involved.insert({host, move.to});
-    run->request["moves"].push_back({{"guest", stage_.ids.uuid.at(move.vm)}, {"to", move.to}, {"wave", move.wave}});
+    moves.push_back({stage_.ids.uuid.at(move.vm), move.to, move.wave});
   }
   if (involved.empty()) return done();
   const auto reached = [&](const std::string& host) {
@@ -105,8 +108,8 @@ void PlanEvents::play(const PlanEvent& event, const std::string& via, const Done
   };
   run->target = Client::host(via.empty() ? *std::ranges::max_element(involved, {}, reached) : via);
   if (is_edge_host(stage_.scenario, run->target())) run->target = client_.any_host(via);
-  run->request["at_once_per_host"] = event.at_once;
-  run->request["migration"] = migration_options(event);
+  run->request.at_once_per_host = event.at_once;
+  run->request.migration = migration_options(event);
   submit(run);
 }
 
@@ -115,12 +118,13 @@ void PlanEvents::expect_to_leave(Run& run, const std::string& vm, const std::str
 }
 
 // The UUIDs of the VMs that have a priority, for `first`.
-Json PlanEvents::by_priority(const std::set<std::string>& vms) const {
+std::vector<std::string> PlanEvents::by_priority(const std::set<std::string>& vms) const {
   std::multimap<std::pair<unsigned, Bytes>, std::string, std::greater<>> ranked;
   for (const std::string& name : vms)
     if (const Vm& vm = stage_.scenario.vms.at(name); vm.priority > 0)
       ranked.emplace(std::pair(vm.priority, vm.memory), name);
-  Json uuids = Json::array();
+  std::vector<std::string> uuids;
+  uuids.reserve(ranked.size());
   for (const auto& [rank, name] : ranked) uuids.push_back(stage_.ids.uuid.at(name));
   return uuids;
 }
@@ -133,26 +137,26 @@ void PlanEvents::submit(const RunPtr& run) {
   };
   if (++run->submissions > submissions_max)
     return give_up("it was interrupted " + std::to_string(submissions_max) + " times");
-  Json request = run->request;
+  v1::PlanOrder request = run->request;
   if (run->by && *run->by > stage_.world.now())
-    request["within_s"] = to_seconds(std::min<Duration>(*run->by - stage_.world.now(), std::chrono::weeks(1)));
-  client_.send(run->target, {"POST", "/v1/plans", request.dump()}, Client::Retry::transient,
-               [this, run, give_up](const Reply& planned) {
-                 if (!planned.ok()) return give_up(planned.reason());
-                 run->id = planned.body["id"];
-                 run->host = planned.body["host"];
-                 if (run->submissions == 1 && run->request.contains("rebalance"))
-                   for (const Json& move : planned.body["moves"])
-                     stage_.experiment.requests().to_rebalance(stage_.ids.vm.at(move["uuid"]));
-                 const Call call{"POST", "/v1/plans/" + percent_encoded(run->id) + "/run"};
-                 client_.send(Client::host(run->host), call, Client::Retry::never,
-                              [this, run, give_up](const Reply& started) {
-                                if (!started.ok() && !started.is_transient() && started.status != 404)
-                                  return give_up(started.reason());
-                                run->last_seen = stage_.world.now();
-                                follow(run);
-                              });
-               });
+    request.within = std::min<Duration>(*run->by - stage_.world.now(), std::chrono::weeks(1));
+  client_.ask(run->target, v1::create_plan().with(request), Client::Retry::transient,
+              [this, run, give_up](const Reply& planned, const node::Plan& plan) {
+                if (!planned.ok()) return give_up(planned.reason());
+                run->id = plan.id;
+                run->host = plan.host;
+                if (run->submissions == 1 && run->request.rebalance)
+                  for (const node::PlannedMove& move : plan.moves)
+                    stage_.experiment.requests().to_rebalance(stage_.ids.vm.at(move.uuid));
+                const Call call = v1::run_plan(run->id);
+                client_.send(Client::host(run->host), call, Client::Retry::never,
+                             [this, run, give_up](const Reply& started) {
+                               if (!started.ok() && !started.is_transient() && started.status != 404)
+                                 return give_up(started.reason());
+                               run->last_seen = stage_.world.now();
+                               follow(run);
+                             });
+              });
 }
 
 void PlanEvents::follow(const RunPtr& run) {
@@ -161,28 +165,28 @@ void PlanEvents::follow(const RunPtr& run) {
     // Only in a cluster can another agent have the plan.
     const bool missing = stage_.world.now() - run->last_seen > 4 * plan_poll || !stage_.world.is_ready(run->host);
     const bool search = missing && stage_.scenario.cluster;
-    client_.send(search ? client_.any_host() : Client::host(run->host),
-                 {"GET", search ? "/v1/plans" : "/v1/plans?here"}, Client::Retry::never,
-                 [this, run](const Reply& reply) { on_plans(run, reply); });
+    client_.ask(search ? client_.any_host() : Client::host(run->host), v1::list_plans().here(!search),
+                Client::Retry::never,
+                [this, run](const Reply&, const v1::List<node::Plan>& plans) { on_plans(run, plans.items); });
   });
 }
 
-void PlanEvents::on_plans(const RunPtr& run, const Reply& reply) {
-  for (const Json& plan : reply.body.value("plans", Json::array())) {
-    if (plan["id"] != run->id && plan["instead_of"] != run->id) continue;
-    if (plan["state"] == "planned" || was_handed_off(plan) || !stage_.world.is_ready(plan["host"])) continue;
-    run->host = plan["host"];
+void PlanEvents::on_plans(const RunPtr& run, const std::vector<node::Plan>& plans) {
+  for (const node::Plan& plan : plans) {
+    if (plan.id != run->id && plan.instead_of != run->id) continue;
+    if (plan.state == node::PlanState::planned || was_handed_off(plan) || !stage_.world.is_ready(plan.host)) continue;
+    run->host = plan.host;
     run->last_seen = stage_.world.now();
-    if (plan["state"] == "running") return follow(run);
+    if (plan.state == node::PlanState::running) return follow(run);
     const auto moving = stage_.tracker.moving();
-    for (const Json& guest : plan["stay"]) {
-      const std::string& vm = stage_.ids.vm.at(guest["uuid"]);
-      if (moving.contains(vm) || guest["host"] != stage_.experiment.host_of(vm)) continue;
-      expect_to_leave(*run, vm, guest["host"]);
-      left_behind(vm, guest["reason"]);
+    for (const node::StayingGuest& guest : plan.stay) {
+      const std::string& vm = stage_.ids.vm.at(guest.uuid);
+      if (moving.contains(vm) || guest.host != stage_.experiment.host_of(vm)) continue;
+      expect_to_leave(*run, vm, guest.host);
+      left_behind(vm, guest.reason);
     }
-    for (const Json& move : plan["moves"])
-      if (move["state"] == "failed") left_behind(stage_.ids.vm.at(move["uuid"]), move["reason"]);
+    for (const node::PlannedMove& move : plan.moves)
+      if (move.state == node::MoveState::failed) left_behind(stage_.ids.vm.at(move.uuid), move.reason);
     return run->done();
   }
   if (stage_.scenario.cluster && stage_.world.now() - run->last_seen < takeover_timeout)

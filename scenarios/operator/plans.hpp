@@ -1,6 +1,7 @@
 // Plays the events that are plans of the agents: requests a plan, runs it, and follows it to its end.
 #pragma once
 
+#include "engine/api/messages/plans.hpp"
 #include "scenarios/hosts/reachability.hpp"
 #include "scenarios/operator/client.hpp"
 
@@ -17,7 +18,7 @@ class PlanEvents {
 
  private:
   struct Run {
-    Json request;
+    v1::PlanOrder request;
     Client::Target target;
     std::optional<Duration> by;
     Done done;
@@ -31,10 +32,10 @@ class PlanEvents {
   void evacuate(const EvacuateEvent& event, const std::vector<std::string>& hosts, const std::string& via,
                 const Done& done);
   void expect_to_leave(Run& run, const std::string& vm, const std::string& host);
-  Json by_priority(const std::set<std::string>& vms) const;
+  std::vector<std::string> by_priority(const std::set<std::string>& vms) const;
   void submit(const RunPtr& run);
   void follow(const RunPtr& run);
-  void on_plans(const RunPtr& run, const Reply& reply);
+  void on_plans(const RunPtr& run, const std::vector<node::Plan>& plans);
   void left_behind(const std::string& vm, const std::string& reason);
 
   Stage stage_;

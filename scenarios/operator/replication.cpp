@@ -1,40 +1,24 @@
 #include "scenarios/operator/replication.hpp"
 
 #include "engine/archive/url.hpp"
-#include "engine/base/percent.hpp"
-#include "engine/node/view/calendar.hpp"
 
 namespace dwcp::scenarios {
-namespace {
 
-Json replication_body(const ReplicationKeys& keys) {
-  Json body{{"to", keys.to}};
-  if (keys.rpo) body["rpo_s"] = to_seconds(*keys.rpo);
-  if (keys.keep) body["keep_s"] = to_seconds(*keys.keep);
-  if (keys.keep_space) body["keep_space_bytes"] = keys.keep_space->value;
-  if (keys.quiesce) body["quiesce"] = *keys.quiesce;
-  if (keys.max_data_loss) body["max_data_loss_s"] = to_seconds(*keys.max_data_loss);
-  if (keys.start_order) body["start_order"] = *keys.start_order;
-  if (keys.hook) body["hook"] = *keys.hook;
-  return body;
-}
-
-}  // namespace
-
-void ReplicationEvents::request(Client::Target target, const Call& call, Client::Retry retry, const Done& done,
-                                const OnReply& on_success) {
-  client_.send(std::move(target), call, retry, [this, call, done, on_success](const Reply& reply) {
-    if (reply.ok()) return on_success(reply);
+template <class Invocation, class OnSuccess>
+void ReplicationEvents::request(Client::Target target, const Invocation& call, Client::Retry retry, const Done& done,
+                                OnSuccess on_success) {
+  client_.ask(std::move(target), call, retry, [=, this](const Reply& reply, const typename Invocation::Reply& message) {
+    if (reply.ok()) return on_success(message);
     refused(call.method + " " + call.target + " failed: " + reply.reason());
     done();
   });
 }
 
-void ReplicationEvents::wait_for(const std::string& path, const Client::Target& target,
-                                 const std::function<bool(const Json&)>& ended, const Done& done) {
-  request(target, {"GET", path}, Client::Retry::transient, done, [=, this](const Reply& reply) {
-    if (ended(reply.body)) return done();
-    stage_.world.at(stage_.world.now() + std::chrono::seconds(1), [=, this] { wait_for(path, target, ended, done); });
+template <class Invocation, class Ended>
+void ReplicationEvents::wait_for(const Invocation& poll, const Client::Target& target, Ended ended, const Done& done) {
+  request(target, poll, Client::Retry::transient, done, [=, this](const typename Invocation::Reply& status) {
+    if (ended(status)) return done();
+    stage_.world.at(stage_.world.now() + std::chrono::seconds(1), [=, this] { wait_for(poll, target, ended, done); });
   });
 }
 
@@ -51,26 +35,31 @@ void ReplicationEvents::set_up(const Done& done) {
 void ReplicationEvents::replicate(const ReplicateEvent& event, const std::string& via, Client::Retry retry,
                                   const Done& done) {
   const Client::Target target = client_.host_of(via, event.vm);
-  const bool to_bucket = archive::is_url(event.to);
-  const std::string path = to_bucket ? archive_path(event.vm) : path_of(event.vm);
-  request(target, {"PUT", path, replication_body(event).dump()}, retry, done, [=, this](const Reply& reply) {
-    if (to_bucket) {
+  const std::string& uuid = uuid_of(event.vm);
+  const auto is_in_sync = [](const std::string& state) { return state == "replicating" || state == "guest_off"; };
+  if (archive::is_url(event.to)) {
+    const auto call = v1::archive_guest(uuid).with({event.to, event.rpo, event.keep, event.quiesce});
+    const auto has_point = [=](const v1::Archive& status) { return is_in_sync(status.state) && status.lag; };
+    return request(target, call, retry, done, [=, this](const v1::Archive&) {
       buckets_[event.vm] = event.to;
-    } else {
-      with_replica_.insert(event.vm);
-      const Duration limit = from_seconds(reply.body.at("max_data_loss_s").get<double>());
-      stage_.experiment.replication().configured(event.vm, from_seconds(reply.body.at("rpo_s").get<double>()), limit);
-      if (limit > Duration(0))
-        stage_.experiment.protected_vms().insert(event.vm);
-      else
-        stage_.experiment.protected_vms().erase(event.vm);
-    }
+      if (!event.wait) return done();
+      wait_for(v1::get_archive(uuid), target, has_point, done);
+    });
+  }
+  const v1::ReplicationRequest wanted{event.to,      event.rpo,           event.keep,        event.keep_space,
+                                      event.quiesce, event.max_data_loss, event.start_order, event.hook};
+  const auto has_point = [=](const node::ClusterReplication& status) {
+    return is_in_sync(fields::word(status.state)) && status.lag;
+  };
+  request(target, v1::replicate_guest(uuid).with(wanted), retry, done, [=, this](const node::ClusterReplication& now) {
+    with_replica_.insert(event.vm);
+    stage_.experiment.replication().configured(event.vm, now.settings.rpo, now.settings.max_data_loss);
+    if (now.settings.max_data_loss > Duration(0))
+      stage_.experiment.protected_vms().insert(event.vm);
+    else
+      stage_.experiment.protected_vms().erase(event.vm);
     if (!event.wait) return done();
-    const auto has_point = [](const Json& status) {
-      return (status.at("state") == "replicating" || status.at("state") == "guest_off") &&
-             !status.at("lag_s").is_null();
-    };
-    wait_for(path, target, has_point, done);
+    wait_for(v1::get_replication(uuid), target, has_point, done);
   });
 }
 
@@ -80,9 +69,9 @@ void ReplicationEvents::play(const ReplicateEvent& event, const std::string& via
 
 void ReplicationEvents::play(const UnreplicateEvent& event, const std::string& via, const Done& done) {
   if (has_only_bucket(event.vm))
-    return client_.require(client_.any_host(via), {"DELETE", archive_path(event.vm)}, Client::Retry::transient, done);
+    return client_.require(client_.any_host(via), v1::stop_archive(uuid_of(event.vm)), Client::Retry::transient, done);
   with_replica_.erase(event.vm);
-  client_.require(client_.any_host(via), {"DELETE", path_of(event.vm)}, Client::Retry::transient, done,
+  client_.require(client_.any_host(via), v1::stop_replication(uuid_of(event.vm)), Client::Retry::transient, done,
                   [this, &event](const Reply&) {
                     stage_.experiment.replication().configured(event.vm, Duration(0), Duration(0));
                     stage_.experiment.protected_vms().erase(event.vm);
@@ -92,79 +81,80 @@ void ReplicationEvents::play(const UnreplicateEvent& event, const std::string& v
 void ReplicationEvents::play(const VerifyEvent& event, const std::string& via, const Done& done) {
   const Client::Target target = client_.host_of(via, event.vm);
   if (has_only_bucket(event.vm))
-    return read_bucket({event.vm, {}, {}, buckets_.at(event.vm), {}}, {{"action", "verify"}}, target, done);
-  const auto ended = [](const Json& status) { return !status.at("verifying").get<bool>(); };
-  request(target, {"POST", path_of(event.vm) + "/verify"}, Client::Retry::transient, done,
-          [=, this](const Reply&) { wait_for(path_of(event.vm), target, ended, done); });
+    return read_bucket({event.vm, {}, {}, buckets_.at(event.vm), {}}, {.action = v1::RecoveryAction::verify}, target,
+                       done);
+  const auto ended = [](const node::ClusterReplication& status) { return !status.source.verifying; };
+  request(
+      target, v1::verify_replica(uuid_of(event.vm)), Client::Retry::transient, done,
+      [=, this](const node::ClusterReplication& now) { wait_for(v1::get_replication(now.uuid), target, ended, done); });
 }
 
 void ReplicationEvents::play(const SyncEvent& event, const std::string& via, const Done& done) {
   const Client::Target target = client_.any_host(via);
-  const std::string path = "/v1/guests/" + stage_.ids.uuid.at(event.vm) + "/syncs";
-  const auto ended = [this, vm = event.vm](const Json& sync) {
-    if (sync.at("state") == "failed")
-      refused("the sync of " + vm + " failed: " + sync.at("problem").get<std::string>());
-    return sync.at("state") != "running";
+  const std::string& uuid = uuid_of(event.vm);
+  const auto ended = [this, vm = event.vm](const v1::Sync& sync) {
+    if (sync.state == v1::TaskState::failed) refused("the sync of " + vm + " failed: " + sync.problem);
+    return sync.state != v1::TaskState::running;
   };
-  request(target, {"POST", path, Json{{"bucket", has_only_bucket(event.vm)}}.dump()}, Client::Retry::transient, done,
-          [=, this](const Reply& reply) {
-            wait_for(path + "/" + reply.body.at("id").get<std::string>(), target, ended, done);
-          });
+  request(target, v1::create_sync(uuid).with({.bucket = has_only_bucket(event.vm)}), Client::Retry::transient, done,
+          [=, this](const v1::Sync& sync) { wait_for(v1::get_sync(uuid, sync.id), target, ended, done); });
 }
 
 void ReplicationEvents::play(const DiscardEvent& event, const std::string& via, const Done& done) {
-  client_.require(client_.any_host(via), {"POST", path_of(event.vm) + "/discard"}, Client::Retry::transient, done);
+  client_.require(client_.any_host(via), v1::discard_preserved_disks(uuid_of(event.vm)), Client::Retry::transient,
+                  done);
 }
 
 void ReplicationEvents::play(const ScrubEvent& event, const std::string& via, const Done& done) {
   const Client::Target target = client_.any_host(via);
-  const auto ended = [](const Json& status) { return !status.at("checking").get<bool>(); };
-  request(target, {"POST", path_of(event.vm) + "/scrub"}, Client::Retry::transient, done,
-          [=, this](const Reply&) { wait_for(path_of(event.vm), target, ended, done); });
+  const auto ended = [](const node::ClusterReplication& status) { return !status.replica.checking; };
+  request(
+      target, v1::scrub_replica(uuid_of(event.vm)), Client::Retry::transient, done,
+      [=, this](const node::ClusterReplication& now) { wait_for(v1::get_replication(now.uuid), target, ended, done); });
 }
 
 void ReplicationEvents::play(const CommitEvent& event, const std::string& via, const Done& done) {
-  client_.require(client_.any_host(via), {"POST", path_of(event.vm) + "/commit"}, Client::Retry::transient, done);
+  client_.require(client_.any_host(via), v1::commit_failover(uuid_of(event.vm)), Client::Retry::transient, done);
 }
 
-Json ReplicationEvents::with_selection(Json body, const RecoveryKeys& keys) const {
+v1::RecoveryTarget ReplicationEvents::target_of(const RecoveryKeys& keys) const {
+  v1::RecoveryTarget target{.sequence = keys.sequence};
   if (keys.vm.empty())
-    body["site"] = keys.site;
+    target.site = keys.site;
   else
-    body["guest"] = stage_.ids.uuid.at(keys.vm);
-  if (keys.sequence) body["sequence"] = *keys.sequence;
-  if (keys.point)
-    body["point"] = node::to_text(std::chrono::floor<std::chrono::milliseconds>(stage_.start + *keys.point));
-  return body;
+    target.guest = uuid_of(keys.vm);
+  if (keys.point) target.point = std::chrono::floor<std::chrono::milliseconds>(stage_.start + *keys.point);
+  return target;
 }
 
-void ReplicationEvents::read_bucket(const RecoveryKeys& keys, Json body, const Client::Target& target,
-                                    const Done& done) {
-  body["url"] = keys.from;
-  const auto ended = [this, vm = keys.vm](const Json& job) {
-    if (job.at("state") == "failed")
-      refused("reading " + vm + " from its bucket failed: " + job.at("detail").get<std::string>());
-    return job.at("state") == "failed" || job.at("state") == "succeeded";
+void ReplicationEvents::read_bucket(const RecoveryKeys& keys, v1::BucketRecoveryRequest body,
+                                    const Client::Target& target, const Done& done) {
+  const v1::RecoveryTarget selected = target_of(keys);
+  body.url = keys.from;
+  body.guest = selected.guest.value_or("");
+  body.point = selected.point;
+  body.sequence = selected.sequence;
+  const auto ended = [this, vm = keys.vm](const v1::BucketRecovery& job) {
+    if (job.state == v1::RecoveryState::failed) refused("reading " + vm + " from its bucket failed: " + job.detail);
+    return job.state == v1::RecoveryState::failed || job.state == v1::RecoveryState::succeeded;
   };
-  request(target, {"POST", "/v1/recoveries", with_selection(std::move(body), keys).dump()}, Client::Retry::transient,
-          done, [=, this](const Reply& reply) {
-            wait_for("/v1/recoveries/" + percent_encoded(reply.body.at("id").get<std::string>()),
-                     Client::host(reply.body.at("host")), ended, done);
+  request(target, v1::create_bucket_recovery().with(body), Client::Retry::transient, done,
+          [=, this](const v1::BucketRecovery& job) {
+            wait_for(v1::get_bucket_recovery(job.id), Client::host(job.host), ended, done);
           });
 }
 
-void ReplicationEvents::recover(const std::string& path, const RecoveryKeys& keys, Json body, const std::string& via,
-                                const Done& done, const FollowUp& follow_up) {
-  request(client_.any_host(via), {"POST", path, with_selection(std::move(body), keys).dump()}, Client::Retry::transient,
-          done, [=, this](const Reply& reply) {
-            const Json& guests = reply.body.at("guests");
-            const Done one_done = after_all(guests.size(), done);
-            for (const Json& guest : guests) {
-              const std::string& vm = stage_.ids.vm.at(guest.at("uuid"));
-              if (const std::string error = guest.at("error"); error.empty()) {
+template <class Invocation, class FollowUp>
+void ReplicationEvents::recover(const Invocation& call, const std::string& via, const Done& done, FollowUp follow_up) {
+  request(client_.any_host(via), call, Client::Retry::transient, done,
+          [=, this](const typename Invocation::Reply& started) {
+            const Done one_done = after_all(started.guests.size(), done);
+            for (const auto& guest : started.guests) {
+              const std::string& vm = stage_.ids.vm.at(guest.uuid);
+              if (guest.error.empty()) {
                 follow_up(vm, guest, one_done);
               } else {
-                refused("POST " + path + " failed for " + vm + ": " + error);
+                refused("POST " + call.target + " failed for " + vm + ": " + guest.error);
                 one_done();
               }
             }
@@ -187,14 +177,13 @@ void ReplicationEvents::play(const FailoverEvent& event, const std::string& via,
     done();
   };
   if (!event.from.empty())
-    return read_bucket(event, {{"start", true}, {"confirm_lost", event.confirm_lost}}, client_.any_host(via), ended);
-  const Json body{
-      {"confirm_lost", event.confirm_lost}, {"accept_damage", event.accept_damage}, {"no_undo", event.no_undo}};
-  recover("/v1/failovers", event, body, via, ended,
-          [this, &event](const std::string& vm, const Json& guest, const Done& one_done) {
-            if (event.confirm_lost) stage_.experiment.lost_hosts().insert(guest.at("from").get<std::string>());
-            const std::string to = guest.at("to");
-            const bool replaces = guest.at("from") == to;  // the VM was on that host before the request
+    return read_bucket(event, {.start = true, .confirm_lost = event.confirm_lost}, client_.any_host(via), ended);
+  const v1::FailoverRequest body{target_of(event), event.confirm_lost, event.accept_damage, event.no_undo};
+  recover(v1::create_failover().with(body), via, ended,
+          [this, &event](const std::string& vm, const v1::GuestFailover& guest, const Done& one_done) {
+            if (event.confirm_lost) stage_.experiment.lost_hosts().insert(guest.from);
+            const std::string to = guest.to;
+            const bool replaces = guest.from == to;  // the VM was on that host before the request
             client_.when(
                 [this, vm, to, replaces] {
                   return (replaces ? stage_.experiment.host_of(vm) : stage_.experiment.replication().last_host(vm)) ==
@@ -205,25 +194,22 @@ void ReplicationEvents::play(const FailoverEvent& event, const std::string& via,
 }
 
 void ReplicationEvents::play(const DrillEvent& event, const std::string& via, const Done& done) {
-  Json body = Json::object();
-  if (!event.check.empty()) body["check"] = event.check;
-  if (event.timeout) body["timeout_s"] = to_seconds(*event.timeout);
-  if (!event.from.empty()) {
-    body["action"] = "drill";
-    return read_bucket(event, std::move(body), client_.any_host(via), done);
-  }
-  recover("/v1/drills", event, body, via, done, [this](const std::string& vm, const Json& guest, const Done& one_done) {
-    const auto ended = [this, vm, id = guest.at("drill").at("id").get<std::uint64_t>()](const Json& status) {
+  if (!event.from.empty())
+    return read_bucket(event, {.action = v1::RecoveryAction::drill, .check = event.check, .timeout = event.timeout},
+                       client_.any_host(via), done);
+  const auto call = v1::create_drill().with({target_of(event), event.check, event.timeout});
+  recover(call, via, done, [this](const std::string& vm, const v1::GuestDrill& guest, const Done& one_done) {
+    const auto ended = [this, vm, id = guest.drill.value().id](const node::ClusterReplication& status) {
       std::string problem = "it was interrupted";
-      for (const Json& drill : status.at("drills")) {
-        if (drill.at("id") != id) continue;
-        if (drill.at("state") != "failed") return drill.at("state") == "passed";
-        problem = drill.at("detail").get<std::string>();
+      for (const node::ClusterDrill& drill : status.replica.drills) {
+        if (drill.id != id) continue;
+        if (drill.state != "failed") return drill.state == "passed";
+        problem = drill.detail;
       }
       refused("the drill of " + vm + " failed: " + problem);
       return true;
     };
-    wait_for(path_of(vm), Client::host(guest.at("to")), ended, one_done);
+    wait_for(v1::get_replication(uuid_of(vm)), Client::host(guest.to), ended, one_done);
   });
 }
 

@@ -1,6 +1,7 @@
 // Plays the events of replication, failover and drills.
 #pragma once
 
+#include "engine/api/messages/archives.hpp"
 #include "scenarios/operator/client.hpp"
 
 namespace dwcp::scenarios {
@@ -23,23 +24,22 @@ class ReplicationEvents {
   void play(const DrillEvent& event, const std::string& via, const Done& done);
 
  private:
-  // Gets a VM, and its entry in the reply.
-  using FollowUp = std::function<void(const std::string&, const Json&, const Done&)>;
-
-  std::string path_of(const std::string& vm) const { return "/v1/guests/" + stage_.ids.uuid.at(vm) + "/replication"; }
-  std::string archive_path(const std::string& vm) const { return "/v1/guests/" + stage_.ids.uuid.at(vm) + "/archive"; }
+  const std::string& uuid_of(const std::string& vm) const { return stage_.ids.uuid.at(vm); }
   bool has_only_bucket(const std::string& vm) const { return buckets_.contains(vm) && !with_replica_.contains(vm); }
-  Json with_selection(Json body, const RecoveryKeys& keys) const;
-  void read_bucket(const RecoveryKeys& keys, Json body, const Client::Target& target, const Done& done);
+  v1::RecoveryTarget target_of(const RecoveryKeys& keys) const;
+  void read_bucket(const RecoveryKeys& keys, v1::BucketRecoveryRequest body, const Client::Target& target,
+                   const Done& done);
   void replicate(const ReplicateEvent& event, const std::string& via, Client::Retry retry, const Done& done);
-  // Calls `on_success`, or counts a refused request and calls `done`.
-  void request(Client::Target target, const Call& call, Client::Retry retry, const Done& done,
-               const OnReply& on_success);
-  void recover(const std::string& path, const RecoveryKeys& keys, Json body, const std::string& via, const Done& done,
-               const FollowUp& follow_up);
-  // Polls `path` until `ended` returns true.
-  void wait_for(const std::string& path, const Client::Target& target, const std::function<bool(const Json&)>& ended,
-                const Done& done);
+  // Calls `on_success` with the reply, or counts a refused request and calls `done`.
+  template <class Invocation, class OnSuccess>
+  void request(Client::Target target, const Invocation& call, Client::Retry retry, const Done& done,
+               OnSuccess on_success);
+  // `follow_up` gets each VM that the reply lists without an error, its entry, and what to call at its end.
+  template <class Invocation, class FollowUp>
+  void recover(const Invocation& call, const std::string& via, const Done& done, FollowUp follow_up);
+  // Repeats `poll` until `ended` returns true for its reply.
+  template <class Invocation, class Ended>
+  void wait_for(const Invocation& poll, const Client::Target& target, Ended ended, const Done& done);
   void refused(const std::string& what) { stage_.experiment.requests().refused(stage_.world.now(), what); }
 
   Stage stage_;

@@ -1,12 +1,10 @@
 #include "scenarios/operator/request_bodies.hpp"
 
-#include "engine/node/control/control_request.hpp"
-
 namespace dwcp::scenarios {
 
-Json migration_options(const MigrationKeys& keys) {
+node::messages::MigrationOptions migration_options(const MigrationKeys& keys) {
   using migration::Movement;
-  node::Order order;
+  node::messages::MigrationOptions order;
   if (keys.post_copy) order.movement = Movement::post_copy;
   if (keys.carry == true) order.movement = Movement::carried;
   if (keys.carry == false) order.encoding = migration::Encoding::engine;
@@ -41,10 +39,7 @@ Json migration_options(const MigrationKeys& keys) {
   order.not_converging = policy.when_not_converging;
   if (order.on_timeout == migration::OnTimeout::post_copy && !keys.post_copy)
     order.on_timeout = migration::OnTimeout::cancel;
-
-  Json options = Json::parse(node::order_text(order));
-  options.erase("guest");
-  return options;
+  return order;
 }
 
 }  // namespace dwcp::scenarios

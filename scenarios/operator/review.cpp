@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "engine/node/view/calendar.hpp"
-
 namespace dwcp::scenarios {
 namespace {
 
@@ -53,38 +51,37 @@ bool Review::finish() {
   stage_.world.at(stage_.world.now(), [this] {
     const Client::Target host = [this] { return best_connected_host(); };
     const Done done = after_all(2, [this] { finished_ = true; });
-    client_.require(host, {"GET", "/v1/slo?timeline"}, Client::Retry::transient, done,
-                    [this](const Reply& reply) { take_slo(reply.body); });
-    client_.require(host, {"GET", "/v1/evidence"}, Client::Retry::transient, done,
-                    [this](const Reply& reply) { take_evidence(reply.body); });
+    client_.fetch(host, v1::get_slo().where({.timeline = true}), Client::Retry::transient, done,
+                  [this](const history::Slo& report) { take_slo(report); });
+    client_.fetch(host, v1::get_evidence(), Client::Retry::transient, done,
+                  [this](const evidence::Evidence& bundle) { take_evidence(bundle); });
   });
   return false;
 }
 
-void Review::take_slo(const Json& report) {
-  for (const std::string key : {"availability", "pause_s", "outage_s", "unknown_s", "mttd_s", "mttr_s"})
-    if (const Json& value = report.contains(key) ? report[key] : report["total"][key]; value.is_number())
-      metrics_["slo." + key] = value;
-  const Json& incidents = report["incidents"];
-  metrics_["slo.incidents"] = static_cast<double>(incidents.size());
-  metrics_["slo.open_incidents"] =
-      static_cast<double>(std::ranges::count_if(incidents, [](const Json& one) { return one["ended_at"].is_null(); }));
-  stage_.world.record("scenario.slo", {{"report", report.dump()}});
+void Review::take_slo(const history::Slo& report) {
+  if (report.total.availability) metrics_["slo.availability"] = *report.total.availability;
+  metrics_["slo.pause_s"] = report.total.pause_s;
+  metrics_["slo.outage_s"] = report.total.outage_s;
+  metrics_["slo.unknown_s"] = report.total.unknown_s;
+  if (report.mttd_s) metrics_["slo.mttd_s"] = *report.mttd_s;
+  if (report.mttr_s) metrics_["slo.mttr_s"] = *report.mttr_s;
+  metrics_["slo.incidents"] = static_cast<double>(report.incidents.size());
+  metrics_["slo.open_incidents"] = static_cast<double>(
+      std::ranges::count_if(report.incidents, [](const history::IncidentReport& one) { return !one.ended_at; }));
+  stage_.world.record("scenario.slo", {{"report", fields::encode(report)}});
   // The report is in the hosts' time, and repeats what Byzantine hosts claim.
   const bool true_clocks = std::ranges::none_of(stage_.scenario.faults,
                                                 [](const Fault& fault) { return fault.as<ClockFault>() != nullptr; });
   if (true_clocks && !stage_.experiment.has_liars()) check_timelines(report);
 }
 
-void Review::check_timelines(const Json& report) {
-  const auto run_time = [this](const Json& text) -> Duration {
-    return node::calendar_time(text).value_or(stage_.start) - stage_.start;
-  };
+void Review::check_timelines(const history::Slo& report) {
   std::vector<ReportedPeriod> periods;
-  for (const Json& guest : report["guests"])
-    for (const Json& period : guest["periods"])
-      periods.push_back({stage_.ids.vm.at(guest["uuid"]), period["state"], run_time(period["from"]),
-                         run_time(period["to"]), period["presumed"]});
+  for (const history::GuestSlo& guest : report.guests)
+    for (const history::ServicePeriod& period : guest.periods)
+      periods.push_back({stage_.ids.vm.at(guest.uuid), period.state, period.from - stage_.start,
+                         period.to - stage_.start, period.presumed});
   checker_.compare(periods, stage_.world.now());
   for (const Finding& finding : checker_.findings())
     stage_.experiment.found(std::string(checker_.name()), finding.time, finding.detail);
@@ -92,13 +89,11 @@ void Review::check_timelines(const Json& report) {
   metrics_["slo.true_downtime_s"] = to_seconds(checker_.true_downtime(stage_.world.now()));
 }
 
-void Review::take_evidence(const Json& bundle) {
-  metrics_["evidence.findings"] = static_cast<double>(bundle["findings"].size());
-  for (const std::string list : {"findings", "gaps"})
-    for (const Json& note : bundle[list])
-      stage_.world.record(
-          "scenario.evidence",
-          {{"list", list}, {"item", note["item"].get<std::string>()}, {"text", note["text"].get<std::string>()}});
+void Review::take_evidence(const evidence::Evidence& bundle) {
+  metrics_["evidence.findings"] = static_cast<double>(bundle.findings.size());
+  for (const auto& [list, notes] : {std::pair("findings", &bundle.findings), {"gaps", &bundle.gaps}})
+    for (const evidence::EvidenceNote& note : *notes)
+      stage_.world.record("scenario.evidence", {{"list", std::string(list)}, {"item", note.item}, {"text", note.text}});
 }
 
 void Review::add_metrics(reports::Result& result) const {

@@ -1,6 +1,7 @@
 // If the agents record history, a simulated run ends with `dwcp slo` and `dwcp evidence`.
 #pragma once
 
+#include "engine/api/messages/history.hpp"
 #include "scenarios/checkers/slo_agrees.hpp"
 #include "scenarios/operator/client.hpp"
 
@@ -19,9 +20,9 @@ class Review {
 
  private:
   std::string best_connected_host() const;
-  void take_slo(const Json& report);
-  void take_evidence(const Json& bundle);
-  void check_timelines(const Json& report);
+  void take_slo(const history::Slo& report);
+  void take_evidence(const evidence::Evidence& bundle);
+  void check_timelines(const history::Slo& report);
 
   Stage stage_;
   Client client_{stage_};

@@ -5,61 +5,58 @@
 namespace dwcp::scenarios {
 
 void RolloutEvents::play(const RolloutEvent& event, const std::string& via, const Done& done) {
-  Json body{{"hook", install_hook},
-            {"at_once", event.hosts_at_once},
-            {"window", event.window},
-            {"allow_degraded", event.allow_degraded},
-            {"migration", migration_options(event)}};
-  std::string stages;
-  for (const unsigned percentage : event.stages) stages += (stages.empty() ? "" : ",") + std::to_string(percentage);
-  if (!stages.empty()) body["stages"] = stages;
-  if (event.rollback) body["rollback_hook"] = remove_hook;
-  if (event.release.breaks == ReleaseDefect::check) body["check"] = check_hook;
-  if (!event.hosts.empty()) body["hosts"] = event.hosts;
-  if (event.soak) body["soak_s"] = to_seconds(*event.soak);
-  if (event.timeout) body["timeout_s"] = to_seconds(*event.timeout);
-  if (event.max_slowdown_percent) body["max_slowdown_percent"] = *event.max_slowdown_percent;
-  if (!event.trial_vm.empty()) body["trial_guest"] = stage_.ids.uuid.at(event.trial_vm);
+  v1::RolloutRequest wanted{.hook = install_hook,
+                            .hosts = event.hosts,
+                            .at_once = event.hosts_at_once,
+                            .soak = event.soak,
+                            .timeout = event.timeout,
+                            .window = event.window,
+                            .max_slowdown_percent = event.max_slowdown_percent,
+                            .allow_degraded = event.allow_degraded,
+                            .migration = migration_options(event)};
+  for (const unsigned percentage : event.stages)
+    wanted.stages = (wanted.stages ? *wanted.stages + "," : "") + std::to_string(percentage);
+  if (event.rollback) wanted.rollback_hook = remove_hook;
+  if (event.release.breaks == ReleaseDefect::check) wanted.check = check_hook;
+  if (!event.trial_vm.empty()) wanted.trial_guest = stage_.ids.uuid.at(event.trial_vm);
   started_ = stage_.world.now();
-  request("/v1/rollout", body, via, done);
+  request(v1::create_rollout().with(wanted), via, done);
 }
 
 void RolloutEvents::play(const RolloutActionEvent& event, const std::string& via, const Done& done) {
-  Json body{{"action", config::Choices<RolloutAction>::names.at(static_cast<std::size_t>(event.action))}};
-  if (!event.skip.empty()) body["skip"] = event.skip;
-  request("/v1/rollout/actions", body, via, done);
+  const std::string_view name = config::Choices<RolloutAction>::names.at(static_cast<std::size_t>(event.action));
+  request(v1::control_rollout().with({fields::enum_named<v1::RolloutCommand>(name).value(), event.skip}), via, done);
 }
 
-void RolloutEvents::request(const std::string& target, const Json& body, const std::string& via, const Done& done) {
-  client_.send(client_.any_host(via), {"POST", target, body.dump()}, Client::Retry::transient,
-               [this, target, done](const Reply& reply) {
-                 if (reply.ok()) return follow(reply.body, client_.any_host(), done);
-                 stage_.experiment.requests().refused(stage_.world.now(),
-                                                      "POST " + target + " failed: " + reply.reason());
-                 done();
-               });
+void RolloutEvents::request(const Call& call, const std::string& via, const Done& done) {
+  client_.send(client_.any_host(via), call, Client::Retry::transient, [this, call, done](const Reply& reply) {
+    if (reply.ok()) return follow(reply.message<v1::Rollout>(), client_.any_host(), done);
+    stage_.experiment.requests().refused(stage_.world.now(), "POST " + call.target + " failed: " + reply.reason());
+    done();
+  });
 }
 
-void RolloutEvents::follow(const Json& rollout, const Client::Target& hosts, const Done& done) {
-  const std::string state = rollout["state"];
-  const bool completed = state == "completed" || state == "finalized";
-  unfinished_ = completed ? ""
-                          : "the rollout is " + state + ": " +
-                                rollout.value(state == "rolled_back" ? "rollback_cause" : "reason", "");
+void RolloutEvents::follow(const v1::Rollout& rollout, const Client::Target& hosts, const Done& done) {
+  using State = node::Rollout::State;
+  const bool rolled_back = rollout.state == State::rolled_back;
+  unfinished_ = rollout.is_done() ? ""
+                                  : "the rollout is " + fields::word(rollout.state) + ": " +
+                                        (rolled_back ? rollout.rollback_cause : rollout.reason);
   auto& metrics = stage_.experiment.requests().metrics();
   for (const char* counted_by_world : {"rollout.hosts_rebooted", "rollout.hosts_upgraded"})
     metrics.try_emplace(counted_by_world, 0);
-  metrics["rollout.completed"] = completed;
-  metrics["rollout.rolled_back"] = state == "rolled_back";
-  metrics["rollout.paused"] = state == "paused";
-  metrics["rollout.stage"] = rollout["stage"];
+  metrics["rollout.completed"] = rollout.is_done();
+  metrics["rollout.rolled_back"] = rolled_back;
+  metrics["rollout.paused"] = rollout.state == State::paused;
+  metrics["rollout.stage"] = rollout.stage;
   metrics["rollout.duration_s"] = to_seconds(stage_.world.now() - started_);
-  if (state != "running" && state != "rolling_back") return done();
+  if (!rollout.is_moving()) return done();
   hosts();  // a different host each time, because one may be cut off
   stage_.world.at(stage_.world.now() + std::chrono::seconds(1), [this, rollout, hosts, done] {
-    client_.send(hosts, {"GET", "/v1/rollout"}, Client::Retry::never, [this, rollout, hosts, done](const Reply& reply) {
-      follow(reply.ok() ? reply.body : rollout, hosts, done);
-    });
+    client_.ask(hosts, v1::get_rollout(), Client::Retry::never,
+                [this, rollout, hosts, done](const Reply& reply, const v1::Rollout& now) {
+                  follow(reply.ok() ? now : rollout, hosts, done);
+                });
   });
 }
 

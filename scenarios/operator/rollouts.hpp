@@ -1,6 +1,7 @@
 // Plays the events of rollouts. Each ends when the rollout has paused or ended.
 #pragma once
 
+#include "engine/api/messages/rollouts.hpp"
 #include "scenarios/operator/client.hpp"
 
 namespace dwcp::scenarios {
@@ -15,8 +16,8 @@ class RolloutEvents {
   void conclude();
 
  private:
-  void request(const std::string& target, const Json& body, const std::string& via, const Done& done);
-  void follow(const Json& rollout, const Client::Target& hosts, const Done& done);
+  void request(const Call& call, const std::string& via, const Done& done);
+  void follow(const v1::Rollout& rollout, const Client::Target& hosts, const Done& done);
 
   Stage stage_;
   Client& client_;

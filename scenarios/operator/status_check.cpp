@@ -17,8 +17,9 @@ void StatusCheck::play(const StatusEvent& event, const std::string& via, const D
 
 void StatusCheck::ask(const std::string& host, Duration deadline, const Done& done) {
   if (!stage_.world.in_contact(host, host)) return done();
-  stage_.world.call(host, {"GET", "/v1/state"}, [this, host, deadline, done](const Reply& reply) {
-    const std::string difference = reply.ok() ? status_difference(reported(reply.body), actual(host)) : reply.reason();
+  stage_.world.call(host, v1::get_state(), [this, host, deadline, done](const Reply& reply) {
+    const std::string difference =
+        reply.ok() ? status_difference(reported(reply.message<v1::State>()), actual(host)) : reply.reason();
     const Duration now = stage_.world.now();
     if (!difference.empty() && now < deadline)
       return stage_.world.at(now + std::chrono::seconds(1),
@@ -28,12 +29,12 @@ void StatusCheck::ask(const std::string& host, Duration deadline, const Done& do
   });
 }
 
-ClusterStatus StatusCheck::reported(const Json& state) const {
+ClusterStatus StatusCheck::reported(const v1::State& state) const {
   ClusterStatus status;
-  for (const Json& host : state["hosts"]) status.alive[host["name"]] = host["state"] == "alive";
-  for (const Json& guest : state["guests"])
-    if (guest["state"] == "running")
-      status.guests[stage_.ids.vm.at(guest["uuid"])] = {guest["host"], guest["protected"]};
+  for (const v1::Host& host : state.hosts) status.alive[host.name] = host.state == node::Presence::alive;
+  for (const node::ClusterGuest& guest : state.guests)
+    if (guest.state == node::Running::running)
+      status.guests[stage_.ids.vm.at(guest.uuid)] = {guest.host, guest.restarts};
   return status;
 }
 

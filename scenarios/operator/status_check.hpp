@@ -1,6 +1,7 @@
 // Asks agents for their status until it agrees with the world, or the time is over.
 #pragma once
 
+#include "engine/api/messages/cluster.hpp"
 #include "scenarios/checkers/status_agrees.hpp"
 #include "scenarios/operator/client.hpp"
 
@@ -16,7 +17,7 @@ class StatusCheck {
 
  private:
   void ask(const std::string& host, Duration deadline, const Done& done);
-  ClusterStatus reported(const Json& state) const;
+  ClusterStatus reported(const v1::State& state) const;
   ClusterStatus actual(const std::string& observer) const;
 
   Stage stage_;

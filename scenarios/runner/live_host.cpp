@@ -106,7 +106,7 @@ class LiveHost {
   }
 
   Task<void> answer(HostAgent& agent, Json order) {
-    const Call call{order.at("method"), order.at("target"), order.at("body"), order.at("kind")};
+    const Call call({order.at("method"), order.at("target"), order.at("body")}, order.at("kind"));
     const Reply reply = co_await agent.execute(call);
     conductor_.send({{"is", "reply"}, {"number", order.at("number")}, {"status", reply.status}, {"body", reply.body}});
   }

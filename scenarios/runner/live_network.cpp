@@ -9,6 +9,7 @@
 
 #include <boost/asio/ip/address_v4.hpp>
 
+#include "engine/platform/native/child_process.hpp"
 #include "scenarios/runner/engine_config.hpp"
 
 namespace dwcp::scenarios {
@@ -32,28 +33,12 @@ std::uint16_t free_port(const address_v4& address) {
 
 // Runs a program to its end; what it says on standard error, and whether it succeeded.
 std::pair<bool, std::string> run_program(const std::vector<std::string>& command) {
-  int ends[2];
-  if (pipe2(ends, O_CLOEXEC) != 0) throw Error(Errc::out_of_budget, "cannot create a pipe to run " + command.front());
-  const int pid = fork();
-  if (pid == 0) {
-    dup2(ends[1], STDERR_FILENO);
-    std::vector<char*> arguments;
-    for (const std::string& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
-    arguments.push_back(nullptr);
-    execvp(arguments.front(), arguments.data());
-    _exit(127);
+  try {
+    const platform::native::ProgramResult result = platform::native::run_program({command}, STDERR_FILENO);
+    return {result.status == 0, result.output};
+  } catch (const Error&) {
+    return {false, "the program '" + command.front() + "' is missing"};
   }
-  close(ends[1]);
-  std::string said;
-  char buffer[512];
-  for (ssize_t count; (count = read(ends[0], buffer, sizeof buffer)) > 0;)
-    said.append(buffer, static_cast<std::size_t>(count));
-  close(ends[0]);
-  int status = 0;
-  if (pid > 0) waitpid(pid, &status, 0);
-  if (pid > 0 && WIFEXITED(status) && WEXITSTATUS(status) == 127)
-    said = "the program '" + command.front() + "' is missing";
-  return {pid > 0 && status == 0, said};
 }
 
 void must_run(const std::vector<std::string>& command) {

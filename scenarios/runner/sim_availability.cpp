@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "scenarios/format/edge_hosts.hpp"
 #include "scenarios/format/paths.hpp"
 

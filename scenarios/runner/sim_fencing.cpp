@@ -50,8 +50,10 @@ Task<void> SimFencing::run_hook(std::string host, std::string program, std::map<
       "world.hook",
       {{"host", host}, {"program", program}, {"cause", variables["DWCP_EVENT"]}, {"vm", variables["DWCP_VM"]}});
   co_await platform::sleep_for(hosts_.at(host)->program().process(), wait);
-  if (wait < needed) throw Error(Errc::refused, "'" + program + "' did not end within " + to_string(timeout));
-  if (std::filesystem::path(program).filename() == "false") throw Error(Errc::refused, "'" + program + "' failed");
+  if (wait < needed)
+    throw Error(ErrorKind::program_failed, "'" + program + "' did not end within " + to_string(timeout));
+  if (std::filesystem::path(program).filename() == "false")
+    throw Error(ErrorKind::program_failed, "'" + program + "' failed");
 }
 
 Task<void> SimFencing::test(std::string host) const {

@@ -74,7 +74,7 @@ void SimGuests::crash_qemu(const std::string& vm, Duration now) {
 void SimGuests::virsh(const VirshFault& command, Duration now) {
   const VmId vm(command.vm);
   const auto hypervisor = [this](const std::string& host) -> model::GuestHost& {
-    if (host.empty()) throw Error(Errc::refused, "the guest is not in a state for this command");
+    if (host.empty()) throw Error(ErrorKind::precondition, "the guest is not in a state for this command");
     SimHost& found = *hosts_.at(host);
     if (!found.machine().powered() || stopping_.contains(host))
       throw Error(Errc::unreachable, "host '" + host + "' is down");
@@ -90,9 +90,9 @@ void SimGuests::virsh(const VirshFault& command, Duration now) {
       off->second = name;
   }
   if (command.command == VirshCommand::resume)
-    throw Error(Errc::refused, "the guest is not suspended, or is migrating");
+    throw Error(ErrorKind::precondition, "the guest is not suspended, or is migrating");
   if (command.command == VirshCommand::suspend) {
-    if (!hypervisor(source).suspend(vm)) throw Error(Errc::refused, "the guest is migrating");
+    if (!hypervisor(source).suspend(vm)) throw Error(ErrorKind::precondition, "the guest is migrating");
     return experiment_.owners().shut_down(command.vm);
   }
   if (command.command == VirshCommand::migrate) {

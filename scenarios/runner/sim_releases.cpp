@@ -26,7 +26,7 @@ const ModelRelease& SimReleases::current_release() const {
     if (const Event& event = requests.events()[i];
         event.as<RolloutEvent>() && requests.has_started(i) && (!latest || event.at >= latest->at))
       latest = &event;
-  if (!latest) throw Error(Errc::refused, "this hook works only during a rollout");
+  if (!latest) throw Error(ErrorKind::not_permitted, "this hook works only during a rollout");
   return latest->as<RolloutEvent>()->release;
 }
 
@@ -36,7 +36,7 @@ Task<void> SimReleases::run_hook(std::string host, std::string hook) {
   co_await platform::sleep_for(parts_.hosts.at(host)->program().process(), install_time);
   if ((hook == install_hook && release.breaks == ReleaseDefect::hook) ||
       (hook == check_hook && release.breaks == ReleaseDefect::check))
-    throw Error(Errc::refused, "'" + hook + "' exited with status 1");
+    throw Error(ErrorKind::program_failed, "'" + hook + "' exited with status 1");
   if (hook == check_hook) co_return;
   // Like `systemctl reboot`, the hook returns while the host is still up.
   const ModelRelease* const next = hook == install_hook ? &release : nullptr;

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/archive/url.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/recovery/service.hpp"
 #include "scenarios/format/replicated_vms.hpp"
 
 namespace dwcp::scenarios {

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/security/authority.hpp"
 #include "engine/security/shared_checks.hpp"
 #include "scenarios/format/fidelity.hpp"

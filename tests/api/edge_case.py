@@ -39,4 +39,4 @@ class EdgeCase(ClusterCase):
         with open(folder / "agent.yaml", "a") as file:
             print("control:", json.dumps({"socket": host["socket"]}), file=file)
         self.order(f"start {name}")
-        eventually(lambda: self.get(f"/v1/hosts/{name}")["ready"])
+        eventually(lambda: self.request("GET", f"/v1/hosts/{name}").json.get("ready"))

@@ -17,7 +17,9 @@ if find "$work/prefix" -name '*.a' | grep -E 'libdwcp_(sim|scenario)'; then
   exit 1
 fi
 while read -r header; do
-  [[ $header == '#'* ]] || cmp "$project/$header" "$work/prefix/include/dwcp/$header" || {
+  original=$project/$header
+  [[ -e $original ]] || original=$project/cmake/forwarding/$header
+  [[ $header == '#'* ]] || cmp "$original" "$work/prefix/include/dwcp/$header" || {
     echo "cmake/public_headers.txt lists $header, which does not exist or is not installed" >&2
     exit 1
   }

@@ -5,19 +5,15 @@ from __future__ import annotations
 
 import functools
 import io
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from . import _quantity
-from ._frames import timeline_series
 from .errors import Error, require
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
     from matplotlib.figure import Figure
-
-    from ._result import Result
-    from ._results import Results
 
 COLOURS = ("#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#56B4E9", "#000000")
 DASHES = ("-", "--", "-.", ":", (0, (5, 1)), (0, (3, 1, 1, 1)), (0, (1, 1)))
@@ -66,13 +62,6 @@ def _legend(axes: Axes, title: str | None = None) -> None:
 
 def _look(number: int) -> dict[str, Any]:
     return {"color": COLOURS[number % len(COLOURS)], "linestyle": DASHES[number % len(DASHES)]}
-
-
-def plot_result(result: Result, vm: str | None, axes: Axes | None) -> Figure:
-    """See Result.plot."""
-    series = timeline_series(result.folder, result.data) if (result.folder / "timeline.json").is_file() else None
-    title = f"{result.name}: {result.verdict}"
-    return plot_events(result.event_list, series, vm, axes, title, "virtual time (s)" if result.simulated else "time (s)")
 
 
 def plot_events(
@@ -207,9 +196,8 @@ def _faults(axes: Axes, events: list[dict[str, Any]]) -> None:
                           textcoords="offset points")
 
 
-def plot_results(results: Results, x: str, y: str, axes: Axes | None) -> Figure:
+def plot_results(frame: Any, parameter_names: Sequence[str], x: str, y: str, axes: Axes | None) -> Figure:
     """See Results.plot."""
-    frame = results.frame
     for name in (x, y):
         if name not in frame.columns:
             raise KeyError(f"{name}: the frame has no such column; it has: {', '.join(map(str, frame.columns))}")
@@ -217,7 +205,7 @@ def plot_results(results: Results, x: str, y: str, axes: Axes | None) -> Figure:
     values = list(dict.fromkeys(frame[x]))
     axis = _quantity.axis_of(values)
     places = dict(zip(values, axis.numbers if axis.numbers is not None else range(len(values))))
-    others = [key for key in results.parameter_names if key != x and frame[key].nunique(dropna=False) > 1]
+    others = [key for key in parameter_names if key != x and frame[key].nunique(dropna=False) > 1]
     if frame["scenario"].nunique() > 1:
         others.insert(0, "scenario")
     for number, (label, rows) in enumerate(_lines(frame, others)):

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _frames, _html
 from ._pack import pack, unpack
-from ._printable import printable
+from ._printable import escape, printable
 from .errors import Aborted, Error, InvariantViolated, ThresholdFailed
 
 if TYPE_CHECKING:
@@ -191,15 +191,17 @@ class Result:
         With a timeline of links: throughput per link and direction; without: the goodput that migrations reported. `vm`:
         whose rounds are shown, where several moved; the first one's by default. Needs matplotlib.
         """
-        from ._plot import plot_result
+        from ._plot import plot_events
 
-        return plot_result(self, vm, axes)
+        series = _frames.timeline_series(self.folder, self.data) if (self.folder / "timeline.json").is_file() else None
+        clock = "virtual time (s)" if self.simulated else "time (s)"
+        return plot_events(self.event_list, series, vm, axes, f"{self.name}: {self.verdict}", clock)
 
     def __repr__(self) -> str:
         return f"<dwcp.Result {printable(self.name)}: {self.verdict}>"
 
     def _repr_html_(self) -> str:
-        return _html.result(self)
+        return _result_html(self)
 
 
 def _read(file: Path) -> dict[str, Any]:
@@ -213,3 +215,43 @@ def _read(file: Path) -> dict[str, Any]:
         schema = data.get("schema") if isinstance(data, dict) else None
         raise Error(f"{file} has schema {schema!r}; this dwcp package reads schema {SCHEMA}")
     return data
+
+
+def _result_html(one: Result) -> str:
+    """One run."""
+    data = one.data
+    parts = [f"<p>{_html.verdict(one.verdict)} &nbsp; {escape(one.scenario)}"]
+    if one.simulated:
+        parts.append(f" · seed {one.seed}")
+    if data.get("reason"):
+        parts.append(f" · {escape(str(data['reason']))}")
+    if data.get("about"):
+        parts.append(f"<br><small>{escape(str(data['about']))}</small>")
+    parts.append("</p>")
+    for unmet in [u for u in data.get("unmet", []) if not u["expected"]][:_html.ROWS_MAX]:
+        parts.append(f"<p>{_html.verdict('failed')} {escape(unmet['detail'])}</p>")
+    rows = [
+        (
+            escape(f"{m['vm']}: {m['from']} → {m['to']}"), escape(str(m["outcome"])), _html.seconds(m["total_time_s"]),
+            _html.seconds(m["downtime_s"]), str(m["rounds"]), _html.rate(m["goodput_bps"]), _html.size(m["bytes_wire"]),
+        )
+        for m in data["migrations"][:_html.ROWS_MAX]
+    ]
+    if rows:
+        head = ("migration", "outcome", "total time", "downtime", "rounds", "goodput", "on the wire")
+        parts.append(_html.table(head, rows))
+        parts.append(_html.left_out(len(data["migrations"])))
+    judged = [
+        (_html.verdict("passed" if t["ok"] else "failed"), escape(t["expr"]),
+         "no such metric" if t["value"] is None else f"{t['value']:.6g}")
+        for t in data["thresholds"]
+    ]
+    if judged:
+        parts.append(_html.table(("", "threshold", "value"), judged))
+    for violation in data["violations"][:_html.ROWS_MAX]:
+        parts.append(
+            f"<p>{_html.verdict('failed')} {escape(violation['checker'])} at {_html.seconds(violation['time_s'])}: "
+            f"{escape(violation['detail'])}</p>"
+        )
+    parts.append(f"<p><small><code>{escape(one.reproduce)}</code></small></p>")
+    return "".join(parts)

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, overload
 
 from . import _frames, _html
+from ._printable import escape
 from ._result import Result
 from .errors import require
 
@@ -93,11 +94,31 @@ class Results(Sequence[Result]):
         joined, with a line of its own for each combination of the other parameters. Needs pandas and matplotlib."""
         from ._plot import plot_results
 
-        return plot_results(self, x, y, axes)
+        return plot_results(self.frame, self.parameter_names, x, y, axes)
 
     def __repr__(self) -> str:
         passed = sum(result.passed for result in self)
         return f"<dwcp.Results: {passed} of {len(self)} runs passed>"
 
     def _repr_html_(self) -> str:
-        return _html.results(self)
+        return _results_html(self)
+
+
+def _results_html(all_of_them: Results) -> str:
+    """Many runs; those that did not pass come first."""
+    passed = sum(one.passed for one in all_of_them)
+    whole = "passed" if passed == len(all_of_them) else "failed"
+    parts = [f"<p>{_html.verdict(whole)} &nbsp; {passed} of {len(all_of_them)} runs passed</p>"]
+    keys = all_of_them.parameter_names
+    rows = []
+    for one in sorted(all_of_them, key=lambda one: one.passed)[:_html.ROWS_MAX]:
+        metrics = one.data["metrics"]
+        shown = [
+            _html.seconds(metrics[name]) if name in metrics else ""
+            for name in ("migration.total_time_s", "migration.downtime_s")
+        ]
+        given = [escape(str(one.parameters.get(key, ""))) for key in keys]
+        rows.append((_html.verdict(one.verdict), escape(one.scenario), *given, str(one.seed), *shown))
+    if rows:
+        parts.append(_html.table(("", "scenario", *keys, "seed", "total time", "downtime"), rows))
+    return "".join([*parts, _html.left_out(len(all_of_them))])

@@ -5,12 +5,9 @@ Every class can be pickled, so that a worker's error reaches the caller.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from ._printable import printable
-
-if TYPE_CHECKING:
-    from ._result import Result
 
 
 class Error(Exception):
@@ -104,10 +101,10 @@ class TimedOut(Error, TimeoutError):
 class _Judged(Error):
     """A run that ended with a verdict other than passed."""
 
-    def __init__(self, result: Result) -> None:
+    def __init__(self, result: Any) -> None:
         super().__init__(result)
         self.result = result
-        """The result that was refused, with everything that a passed one has."""
+        """The :class:`Result` that was refused, with everything that a passed one has."""
 
     def _name(self) -> str:
         return printable(self.result.name)
@@ -140,7 +137,7 @@ class Aborted(Error):
     the program was interrupted externally; `result` is None then.
     """
 
-    def __init__(self, message: str, result: Result | None = None) -> None:
+    def __init__(self, message: str, result: Any = None) -> None:
         super().__init__(message, result)
         self.result = result
 

@@ -7,15 +7,11 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum YouRole {
-    #[serde(rename = "viewer")]
-    Viewer,
-    #[serde(rename = "operator")]
-    Operator,
-    #[serde(rename = "admin")]
-    Admin,
-    #[serde(rename = "host")]
-    Host,
+pub enum BucketMaintenanceRequestAction {
+    #[serde(rename = "check")]
+    Check,
+    #[serde(rename = "prune")]
+    Prune,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -24,45 +20,15 @@ pub enum YouRole {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum HostState {
-    #[serde(rename = "alive")]
-    Alive,
-    #[serde(rename = "suspect")]
-    Suspect,
-    #[serde(rename = "dead")]
-    Dead,
-    #[serde(rename = "unknown")]
-    Unknown,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum GuestState {
-    #[serde(rename = "running")]
-    Running,
-    #[serde(rename = "paused")]
-    Paused,
-    #[serde(rename = "off")]
-    Off,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum PathMode {
-    #[serde(rename = "datacenter")]
-    Datacenter,
-    #[serde(rename = "hybrid")]
-    Hybrid,
-    #[serde(rename = "internet")]
-    Internet,
+pub enum BucketRecoveryRequestAction {
+    #[serde(rename = "restore")]
+    Restore,
+    #[serde(rename = "drill")]
+    Drill,
+    #[serde(rename = "verify")]
+    Verify,
+    #[serde(rename = "discard")]
+    Discard,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -161,6 +127,270 @@ pub enum MigrationOrderNotConverging {
     Cancel,
     #[serde(rename = "go-on")]
     GoOn,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ArchiveState {
+    #[serde(rename = "syncing")]
+    Syncing,
+    #[serde(rename = "replicating")]
+    Replicating,
+    #[serde(rename = "paused")]
+    Paused,
+    #[serde(rename = "guest_off")]
+    GuestOff,
+    #[serde(rename = "failing")]
+    Failing,
+    #[serde(rename = "source_unreachable")]
+    SourceUnreachable,
+    #[serde(rename = "stopped")]
+    Stopped,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum AvailabilityAlert {
+    #[serde(rename = "none")]
+    None,
+    #[serde(rename = "warning")]
+    Warning,
+    #[serde(rename = "critical")]
+    Critical,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum BucketMaintenanceState {
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "succeeded")]
+    Succeeded,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum BucketRecoveryState {
+    #[serde(rename = "downloading")]
+    Downloading,
+    #[serde(rename = "checking")]
+    Checking,
+    #[serde(rename = "succeeded")]
+    Succeeded,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum CacheWarmingState {
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "completed")]
+    Completed,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum DiskIndexState {
+    #[serde(rename = "unusable")]
+    Unusable,
+    #[serde(rename = "none")]
+    None,
+    #[serde(rename = "building")]
+    Building,
+    #[serde(rename = "ready")]
+    Ready,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum DrillState {
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "passed")]
+    Passed,
+    #[serde(rename = "failed")]
+    Failed,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum EdgeStatusRole {
+    #[serde(rename = "core")]
+    Core,
+    #[serde(rename = "edge")]
+    Edge,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum FindingSeverity {
+    #[serde(rename = "warning")]
+    Warning,
+    #[serde(rename = "error")]
+    Error,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ForecastEnds {
+    #[serde(rename = "yes")]
+    Yes,
+    #[serde(rename = "no")]
+    No,
+    #[serde(rename = "perhaps")]
+    Perhaps,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ForecastFits {
+    #[serde(rename = "yes")]
+    Yes,
+    #[serde(rename = "no")]
+    No,
+    #[serde(rename = "perhaps")]
+    Perhaps,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum GoneKind {
+    #[serde(rename = "host")]
+    Host,
+    #[serde(rename = "guest")]
+    Guest,
+    #[serde(rename = "path")]
+    Path,
+    #[serde(rename = "migration")]
+    Migration,
+    #[serde(rename = "plan")]
+    Plan,
+    #[serde(rename = "replication")]
+    Replication,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum GuestState {
+    #[serde(rename = "running")]
+    Running,
+    #[serde(rename = "paused")]
+    Paused,
+    #[serde(rename = "off")]
+    Off,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum HostState {
+    #[serde(rename = "alive")]
+    Alive,
+    #[serde(rename = "suspect")]
+    Suspect,
+    #[serde(rename = "dead")]
+    Dead,
+    #[serde(rename = "unknown")]
+    Unknown,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum PathMode {
+    #[serde(rename = "datacenter")]
+    Datacenter,
+    #[serde(rename = "hybrid")]
+    Hybrid,
+    #[serde(rename = "internet")]
+    Internet,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum PkiRotation {
+    #[serde(rename = "none")]
+    None,
+    #[serde(rename = "trusting")]
+    Trusting,
+    #[serde(rename = "reissuing")]
+    Reissuing,
+    #[serde(rename = "reissued")]
+    Reissued,
+    #[serde(rename = "retiring")]
+    Retiring,
+    #[serde(rename = "done")]
+    Done,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -271,6 +501,23 @@ pub enum PlannedMoveStaging {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub enum ProgressPhase {
+    #[serde(rename = "starting")]
+    Starting,
+    #[serde(rename = "copying")]
+    Copying,
+    #[serde(rename = "switching_over")]
+    SwitchingOver,
+    #[serde(rename = "fetching")]
+    Fetching,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum RegistryPart {
     #[serde(rename = "none")]
     None,
@@ -318,196 +565,11 @@ pub enum RegistryHostPart {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum ForecastEnds {
-    #[serde(rename = "yes")]
-    Yes,
-    #[serde(rename = "no")]
-    No,
-    #[serde(rename = "perhaps")]
-    Perhaps,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum ForecastFits {
-    #[serde(rename = "yes")]
-    Yes,
-    #[serde(rename = "no")]
-    No,
-    #[serde(rename = "perhaps")]
-    Perhaps,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum RemedyFits {
     #[serde(rename = "yes")]
     Yes,
     #[serde(rename = "perhaps")]
     Perhaps,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum FindingSeverity {
-    #[serde(rename = "warning")]
-    Warning,
-    #[serde(rename = "error")]
-    Error,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum EdgeStatusRole {
-    #[serde(rename = "core")]
-    Core,
-    #[serde(rename = "edge")]
-    Edge,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum PkiRotation {
-    #[serde(rename = "none")]
-    None,
-    #[serde(rename = "trusting")]
-    Trusting,
-    #[serde(rename = "reissuing")]
-    Reissuing,
-    #[serde(rename = "reissued")]
-    Reissued,
-    #[serde(rename = "retiring")]
-    Retiring,
-    #[serde(rename = "done")]
-    Done,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum CacheWarmingState {
-    #[serde(rename = "running")]
-    Running,
-    #[serde(rename = "completed")]
-    Completed,
-    #[serde(rename = "failed")]
-    Failed,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum ProgressPhase {
-    #[serde(rename = "starting")]
-    Starting,
-    #[serde(rename = "copying")]
-    Copying,
-    #[serde(rename = "switching_over")]
-    SwitchingOver,
-    #[serde(rename = "fetching")]
-    Fetching,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum ReportMovement {
-    #[serde(rename = "pre-copy")]
-    PreCopy,
-    #[serde(rename = "post-copy")]
-    PostCopy,
-    #[serde(rename = "carried")]
-    Carried,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum StagingStatusState {
-    #[serde(rename = "copying")]
-    Copying,
-    #[serde(rename = "catching_up")]
-    CatchingUp,
-    #[serde(rename = "ready")]
-    Ready,
-    #[serde(rename = "not_ready")]
-    NotReady,
-    #[serde(rename = "interrupted")]
-    Interrupted,
-    #[serde(rename = "deferred")]
-    Deferred,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum DiskIndexState {
-    #[serde(rename = "unusable")]
-    Unusable,
-    #[serde(rename = "none")]
-    None,
-    #[serde(rename = "building")]
-    Building,
-    #[serde(rename = "ready")]
-    Ready,
-    #[serde(rename = "failed")]
-    Failed,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum GoneKind {
-    #[serde(rename = "host")]
-    Host,
-    #[serde(rename = "guest")]
-    Guest,
-    #[serde(rename = "path")]
-    Path,
-    #[serde(rename = "migration")]
-    Migration,
-    #[serde(rename = "plan")]
-    Plan,
-    #[serde(rename = "replication")]
-    Replication,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -541,166 +603,13 @@ pub enum ReplicationState {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum DrillState {
-    #[serde(rename = "running")]
-    Running,
-    #[serde(rename = "passed")]
-    Passed,
-    #[serde(rename = "failed")]
-    Failed,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum ArchiveState {
-    #[serde(rename = "syncing")]
-    Syncing,
-    #[serde(rename = "replicating")]
-    Replicating,
-    #[serde(rename = "paused")]
-    Paused,
-    #[serde(rename = "guest_off")]
-    GuestOff,
-    #[serde(rename = "failing")]
-    Failing,
-    #[serde(rename = "source_unreachable")]
-    SourceUnreachable,
-    #[serde(rename = "stopped")]
-    Stopped,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum BucketRecoveryRequestAction {
-    #[serde(rename = "restore")]
-    Restore,
-    #[serde(rename = "drill")]
-    Drill,
-    #[serde(rename = "verify")]
-    Verify,
-    #[serde(rename = "discard")]
-    Discard,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum BucketRecoveryState {
-    #[serde(rename = "downloading")]
-    Downloading,
-    #[serde(rename = "checking")]
-    Checking,
-    #[serde(rename = "succeeded")]
-    Succeeded,
-    #[serde(rename = "failed")]
-    Failed,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum BucketMaintenanceRequestAction {
-    #[serde(rename = "check")]
-    Check,
-    #[serde(rename = "prune")]
-    Prune,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum BucketMaintenanceState {
-    #[serde(rename = "running")]
-    Running,
-    #[serde(rename = "succeeded")]
-    Succeeded,
-    #[serde(rename = "failed")]
-    Failed,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum AvailabilityAlert {
-    #[serde(rename = "none")]
-    None,
-    #[serde(rename = "warning")]
-    Warning,
-    #[serde(rename = "critical")]
-    Critical,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum ServicePeriodState {
-    #[serde(rename = "up")]
-    Up,
-    #[serde(rename = "pause")]
-    Pause,
-    #[serde(rename = "outage")]
-    Outage,
-    #[serde(rename = "unknown")]
-    Unknown,
-    #[serde(rename = "stopped")]
-    Stopped,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum RolloutRequestWaitFor {
-    #[serde(rename = "reboot")]
-    Reboot,
-    #[serde(rename = "restart")]
-    Restart,
-    #[serde(rename = "exit")]
-    Exit,
-    /// A value of a newer agent.
-    #[default]
-    #[serde(other)]
-    Unrecognized,
-}
-
-#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum RolloutActionAction {
-    #[serde(rename = "pause")]
-    Pause,
-    #[serde(rename = "resume")]
-    Resume,
-    #[serde(rename = "roll_back")]
-    RollBack,
-    #[serde(rename = "cancel")]
-    Cancel,
-    #[serde(rename = "finalize")]
-    Finalize,
+pub enum ReportMovement {
+    #[serde(rename = "pre-copy")]
+    PreCopy,
+    #[serde(rename = "post-copy")]
+    PostCopy,
+    #[serde(rename = "carried")]
+    Carried,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -726,6 +635,25 @@ pub enum RolloutState {
     RolledBack,
     #[serde(rename = "cancelled")]
     Cancelled,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutActionAction {
+    #[serde(rename = "pause")]
+    Pause,
+    #[serde(rename = "resume")]
+    Resume,
+    #[serde(rename = "roll_back")]
+    RollBack,
+    #[serde(rename = "cancel")]
+    Cancel,
+    #[serde(rename = "finalize")]
+    Finalize,
     /// A value of a newer agent.
     #[default]
     #[serde(other)]
@@ -793,250 +721,140 @@ pub enum RolloutHostTrial {
     Unrecognized,
 }
 
-/// All hosts
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RolloutRequestWaitFor {
+    #[serde(rename = "reboot")]
+    Reboot,
+    #[serde(rename = "restart")]
+    Restart,
+    #[serde(rename = "exit")]
+    Exit,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ServicePeriodState {
+    #[serde(rename = "up")]
+    Up,
+    #[serde(rename = "pause")]
+    Pause,
+    #[serde(rename = "outage")]
+    Outage,
+    #[serde(rename = "unknown")]
+    Unknown,
+    #[serde(rename = "stopped")]
+    Stopped,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum StagingStatusState {
+    #[serde(rename = "copying")]
+    Copying,
+    #[serde(rename = "catching_up")]
+    CatchingUp,
+    #[serde(rename = "ready")]
+    Ready,
+    #[serde(rename = "not_ready")]
+    NotReady,
+    #[serde(rename = "interrupted")]
+    Interrupted,
+    #[serde(rename = "deferred")]
+    Deferred,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum YouRole {
+    #[serde(rename = "viewer")]
+    Viewer,
+    #[serde(rename = "operator")]
+    Operator,
+    #[serde(rename = "admin")]
+    Admin,
+    #[serde(rename = "host")]
+    Host,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+/// Checks or prunes the archives in a bucket.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct HostList {
-    /// The items.
-    pub hosts: Vec<Host>,
-    /// The next page's cursor; absent on the last.
+pub struct BucketMaintenanceRequest {
+    /// A bucket in the host's configuration.
+    pub url: String,
+    /// Name or UUID; by default all guests.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-}
-
-/// All guests
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct GuestList {
-    /// The items.
-    pub guests: Vec<Guest>,
-    /// The next page's cursor; absent on the last.
+    pub guest: Option<String>,
+    /// Where the job runs; by default the host that receives the request.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-}
-
-/// The paths between hosts
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PathList {
-    /// The items.
-    pub paths: Vec<Path>,
-    /// The next page's cursor; absent on the last.
+    pub host: Option<String>,
+    /// A check, the default, reads every point. A pruning deletes, and needs the role admin.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-}
-
-/// Migrations, the newest first
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct MigrationList {
-    /// The items.
-    pub migrations: Vec<Migration>,
-    /// The next page's cursor; absent on the last.
+    pub action: Option<BucketMaintenanceRequestAction>,
+    /// A check only finds missing and truncated data, and downloads none.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-}
-
-/// Plans, the newest first
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PlanList {
-    /// The items.
-    pub plans: Vec<Plan>,
-    /// The next page's cursor; absent on the last.
+    pub quick: Option<bool>,
+    /// Deletes points that are this much older than the newest; by default none.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-}
-
-/// All replicated guests
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ReplicationList {
-    /// The items.
-    pub replications: Vec<Replication>,
-    /// The next page's cursor; absent on the last.
+    pub keep_s: Option<f64>,
+    /// Also deletes points that cannot be read, and the data kept for them.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
+    pub delete_unreadable: Option<bool>,
+    /// Only counts what would be deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dry_run: Option<bool>,
 }
 
-/// All guests that are replicated to buckets
+/// Reads a recovery point from a bucket.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ArchiveList {
-    /// The items.
-    pub archives: Vec<Archive>,
-}
-
-/// Placement rules (affinity and anti-affinity)
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RuleList {
-    /// The items.
-    pub rules: Vec<Rule>,
-}
-
-/// Cluster summary.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Cluster {
-    /// The cluster's name.
-    pub cluster: String,
-    /// The responding host.
-    pub answered_by: String,
-    /// The responding agent's version.
-    pub version: String,
-    /// The caller; null on the local socket.
-    pub you: Option<You>,
-    /// Current time.
-    pub time: String,
-    /// Number of known hosts.
-    pub hosts: u64,
-    /// Number of reachable hosts.
-    pub hosts_alive: u64,
-    /// Number of guests on all hosts.
-    pub guests: u64,
-    /// Number of migrations in progress on all hosts.
-    pub migrations_running: u64,
-}
-
-/// A snapshot of the cluster state.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct State {
-    /// Cluster summary.
-    pub cluster: Cluster,
-    /// All hosts.
-    pub hosts: Vec<Host>,
-    /// All guests.
-    pub guests: Vec<Guest>,
-    /// The paths between hosts.
-    pub paths: Vec<Path>,
-    /// The newest first.
-    pub migrations: Vec<Migration>,
-    /// The newest first.
-    pub plans: Vec<Plan>,
-    /// Replicated guests.
-    pub replications: Vec<Replication>,
-}
-
-/// The caller, as identified by its certificate.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct You {
-    /// User or host name.
-    pub name: String,
-    /// The caller's role.
-    pub role: YouRole,
-}
-
-/// One host. An unreachable host shows its last known values; unknown values are null.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Host {
-    /// Unique in the cluster.
-    pub name: String,
-    /// Reachability.
-    pub state: HostState,
-    /// Age of these values.
-    pub known_s_ago: Option<f64>,
-    /// The host's problem; empty if none.
-    pub text: String,
-    /// Agent version.
-    pub version: Option<String>,
-    /// Whether the host accepts migrations.
-    pub ready: Option<bool>,
-    /// Agent uptime.
-    pub uptime_s: Option<f64>,
-    /// ADDRESS:PORTs where its agent listens.
-    pub endpoints: Option<Vec<String>>,
-    /// False during evacuation and in maintenance mode.
-    pub takes_guests: Option<bool>,
-    /// Number of CPUs.
-    pub processors: Option<u64>,
-    /// Number of busy CPUs.
-    pub processors_used: Option<f64>,
-    /// Total memory.
-    pub memory_bytes: Option<u64>,
-    /// Memory available for more guests.
-    pub memory_free_bytes: Option<u64>,
-    /// Number of guests.
-    pub guests: Option<u64>,
-    /// Number of incoming migrations.
-    pub incoming: Option<u64>,
-    /// Number of outgoing migrations.
-    pub outgoing: Option<u64>,
-    /// Hand-overs that await another host's response.
-    pub hand_overs_unsettled: Option<u64>,
-    /// The host's site; empty if not configured.
-    pub site: Option<String>,
-    /// The rack within the site; empty if not configured.
-    pub rack: Option<String>,
-    /// Labels that placement rules can require, such as gpu.
-    pub has: Option<Vec<String>>,
-    /// The host's link speed; null if not configured.
-    pub port_bps: Option<u64>,
-    /// The rack's uplink speed; null if not configured.
-    pub uplink_bps: Option<u64>,
-    /// Null if not configured.
-    pub price: Option<HostPrice>,
-}
-
-/// One virtual machine, listed once, at the host that owns it.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Guest {
-    /// Unique in the cluster.
-    pub uuid: String,
-    /// The guest's name, which need not be unique across hosts.
-    pub name: String,
-    /// The owning host.
-    pub host: String,
-    /// Run state.
-    pub state: GuestState,
-    /// Memory size.
-    pub memory_bytes: u64,
-    /// Number of vCPUs.
-    pub vcpus: u64,
-    /// What is pending while ownership is unresolved.
-    pub note: String,
-    /// ID of the migration in progress.
-    pub migration: Option<String>,
-    /// Whether the guest restarts on another host if its host is lost.
-    pub protected: bool,
-    /// Why this protected guest cannot fail over now; empty if it can.
-    pub tie: String,
-    /// Split brain: hosts with a second copy, running or paused by dwcp.
-    pub duplicates: Vec<String>,
-    /// Mean busy CPUs over the next 30 minutes; null until measured.
-    pub cpu_forecast: Option<Range>,
-    /// Hosts that had an index of its shared disks at the last dry run.
-    pub indexed_on: Vec<String>,
-}
-
-/// One host's measurements of its path to another.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Path {
-    /// Source host.
-    pub from: String,
-    /// Destination host.
-    pub to: String,
-    /// The path's mode; null if not yet known.
-    pub mode: Option<PathMode>,
-    /// Whether the configuration fixes the mode, regardless of measurements.
-    pub insisted: bool,
-    /// Increases with each mode change.
-    pub epoch: u64,
-    /// Round-trip time, excluding self-induced queueing.
-    pub rtt_s: f64,
-    /// Payload throughput; 0 if unknown.
-    pub rate_bps: u64,
-    /// Whether rate_bps is only a lower bound.
-    pub rate_is_least: bool,
-    /// Recent segment loss ratio.
-    pub loss: f64,
-    /// Human-readable summary.
-    pub text: String,
+pub struct BucketRecoveryRequest {
+    /// A bucket in the host's configuration.
+    pub url: String,
+    /// Name or UUID. Optional if the bucket has one guest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Where the job runs; by default the host that receives the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub action: Option<BucketRecoveryRequestAction>,
+    /// Use the newest recovery point at or before this time; by default the newest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub point: Option<String>,
+    /// Use the recovery point with this number instead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<u64>,
+    /// Also start the restored guest. Needs confirm_lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub start: Option<bool>,
+    /// Confirms that the original guest is off. Needs the role admin.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confirm_lost: Option<bool>,
+    /// For a drill: a hook of the host; by default the hypervisor's check.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
+    /// For that check, from 1 to 3600; by default 300.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout_s: Option<f64>,
 }
 
 /// A live migration of one guest.
@@ -1171,98 +989,616 @@ pub struct MigrationOrder {
     pub map: Option<Vec<String>>,
 }
 
-/// A set of migrations, with the reason for each destination. A plan does not change unless it is run.
+/// All guests that are replicated to buckets
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Plan {
-    /// Unique in the cluster.
-    pub id: String,
-    /// Evacuate hosts, place one guest, or rebalance the cluster.
-    pub kind: PlanKind,
-    /// The host that runs the plan: the source host, unless there are several.
-    pub host: String,
-    /// Current state.
-    pub state: PlanState,
-    /// The requester, if known.
-    pub asked_by: String,
-    /// Request time.
-    pub asked_at: String,
-    /// Planned migrations.
-    pub moves: Vec<PlannedMove>,
-    /// Guests that are not migrated.
-    pub stay: Vec<StayingGuest>,
-    /// Human-readable scope: a host, a guest, 'rack r1', 'the cluster'.
-    pub subject: String,
-    /// Hosts that enter maintenance mode when the plan starts.
-    pub emptied: Vec<String>,
-    /// Deadline; null if none.
-    pub by: Option<String>,
-    /// Start time; null until the plan starts.
-    pub began_at: Option<String>,
-    /// Forecast total duration; null if unknown.
-    pub over_s: Option<Range>,
-    /// Whether the plan meets its deadline; null if unknown or without `by`.
-    pub keeps: Option<PlanKeeps>,
-    /// Human-readable forecast, with remedies.
-    pub forecast: String,
-    /// Whether another agent resumes the running plan if its agent fails.
-    pub outlives: bool,
-    /// ID of the failed agent's plan that this plan resumes.
-    pub instead_of: Option<String>,
-    /// Whether a rebalancing packs the guests onto few hosts.
-    pub consolidate: bool,
-    /// Whether the migrations wait for the plan's switchover.
-    pub staged: bool,
-    /// Null until a switchover is requested.
-    pub switchover_at: Option<String>,
-    /// Hosts that a consolidation leaves without running or paused guests.
-    pub idle_hosts: Vec<String>,
-    /// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
-    pub summary: String,
-    /// As first planned; null if no host has a price.
-    pub cost: Option<PlanCost>,
-    /// Versions before replanning, oldest first.
-    pub earlier: Vec<EarlierPlan>,
-    /// Actual duration; null until the plan ends.
-    pub took_s: Option<f64>,
+pub struct ArchiveList {
+    /// The items.
+    pub archives: Vec<Archive>,
 }
 
-/// One guest of a plan.
+/// All guests
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct PlannedMove {
-    /// Guest name.
-    pub guest: String,
+pub struct GuestList {
+    /// The items.
+    pub guests: Vec<Guest>,
+    /// The next page's cursor; absent on the last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// All hosts
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostList {
+    /// The items.
+    pub hosts: Vec<Host>,
+    /// The next page's cursor; absent on the last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// Migrations, the newest first
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MigrationList {
+    /// The items.
+    pub migrations: Vec<Migration>,
+    /// The next page's cursor; absent on the last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// The paths between hosts
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PathList {
+    /// The items.
+    pub paths: Vec<Path>,
+    /// The next page's cursor; absent on the last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// Plans, the newest first
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PlanList {
+    /// The items.
+    pub plans: Vec<Plan>,
+    /// The next page's cursor; absent on the last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// All replicated guests
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ReplicationList {
+    /// The items.
+    pub replications: Vec<Replication>,
+    /// The next page's cursor; absent on the last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// Placement rules (affinity and anti-affinity)
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RuleList {
+    /// The items.
+    pub rules: Vec<Rule>,
+}
+
+/// Selects the host that a request is about.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentChoice {
+    /// By default the host that receives the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+}
+
+/// A guest that is replicated to a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Archive {
     /// Guest UUID.
     pub uuid: String,
-    /// Source host.
-    pub from: String,
-    /// Destination host. It is replaced if it rejects the guest.
+    /// Guest name.
+    pub guest: String,
+    /// The URL of a bucket in the configuration of the guest's host.
     pub to: String,
-    /// The guest's memory size.
+    /// The largest acceptable lag. Initially 900.
+    pub rpo_s: f64,
+    /// How long earlier recovery points are kept. Initially a week.
+    pub keep_s: f64,
+    /// Whether the guest's file systems are frozen for each point.
+    pub quiesce: bool,
+    /// The guest's host; empty if no host has it.
+    pub from: String,
+    /// Syncing reads all of the disks. Migrations and backups pause it.
+    pub state: ArchiveState,
+    /// Why it makes no progress.
+    pub problem: String,
+    /// A problem that does not stop new points, such as denied deletions.
+    pub warning: String,
+    /// Another host or cluster has taken over the archive, so this one writes nothing.
+    pub stale: bool,
+    /// Age of the newest recovery point; null if none is known.
+    pub lag_s: Option<f64>,
+    /// Whether the guest's host reports that the RPO is missed now.
+    pub rpo_missed: bool,
+    /// Uploaded since the host's agent started.
+    pub sent_bytes: u64,
+    /// What the current round has not read yet.
+    pub backlog_bytes: u64,
+    /// The size of all its data in the bucket.
+    pub stored_bytes: u64,
+    /// Recovery points.
+    pub point_count: u64,
+    /// Null if none is known.
+    pub newest_point: Option<String>,
+    /// Oldest first. Empty unless the request names the guest.
+    pub points: Vec<RecoveryPoint>,
+}
+
+/// Settings that are omitted keep their values.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ArchiveRequest {
+    /// The URL of a bucket in the configuration of the guest's host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// The largest acceptable lag. Initially 900.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rpo_s: Option<f64>,
+    /// How long earlier recovery points are kept. Initially a week.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_s: Option<f64>,
+    /// Whether the guest's file systems are frozen for each point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quiesce: Option<bool>,
+}
+
+/// A line of the audit log.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AuditEntry {
+    /// Its number.
+    pub entry: u64,
+    /// When.
+    pub time: String,
+    /// The user.
+    pub who: String,
+    /// Empty on the control socket.
+    pub role: String,
+    /// The client's address.
+    pub from: String,
+    /// The request or event.
+    pub what: String,
+    /// Its details.
+    pub about: String,
+    /// The HTTP status; 0 for an event.
+    pub status: u64,
+    /// Its link in the hash chain.
+    pub digest: String,
+}
+
+/// Service time and error budget.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Availability {
+    /// up / (up + pause + outage).
+    pub availability: Option<f64>,
+    /// The same if all unknown time was an outage.
+    pub availability_min: Option<f64>,
+    /// Observed running.
+    pub up_s: f64,
+    /// Paused for migrations.
+    pub pause_s: f64,
+    /// Down for any other reason.
+    pub outage_s: f64,
+    /// Not observed.
+    pub unknown_s: f64,
+    /// Shut down or deleted on purpose.
+    pub stopped_s: f64,
+    /// The part of outage_s before a failure was confirmed.
+    pub presumed_s: f64,
+    /// The downtime that the objective allows for the observed time.
+    pub budget_s: f64,
+    /// The unspent share; negative if the objective is missed.
+    pub budget_left: Option<f64>,
+    /// The most severe burn-rate alert.
+    pub alert: AvailabilityAlert,
+    /// At the end of the period.
+    pub burn_rates: Vec<BurnRate>,
+}
+
+/// What operators have configured in the registry. It holds no ownership.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Backup {
+    /// 2. A restore also reads 1, which lacks `replicated`.
+    pub format: u64,
+    /// The cluster's name.
+    pub cluster: String,
+    /// When it was taken.
+    pub time: String,
+    /// Placement rules.
+    pub rules: Vec<String>,
+    /// Guests that are protected on shared storage.
+    pub protected: Vec<BackupGuest>,
+    /// Replicated guests.
+    pub replicated: Vec<BackupReplication>,
+    /// In hexadecimal.
+    pub revoked_serials: Vec<String>,
+    /// Hosts and users.
+    pub revoked_names: Vec<RevokedName>,
+}
+
+/// A protected guest.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BackupGuest {
+    /// Identifies it in a restore.
+    pub uuid: String,
+    /// Its name.
+    pub name: String,
+    /// Its libvirt XML, with display passwords. A restore ignores it.
+    pub definition: String,
+}
+
+/// A guest's replication settings.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BackupReplication {
+    /// Identifies the guest in a restore.
+    pub uuid: String,
+    /// Guest name.
+    pub name: String,
+    /// The guest's host. It becomes the replica's if the guest runs on `to` by then.
+    pub from: String,
+    /// The replica's host, or a bucket's URL.
+    pub to: String,
+    /// Recovery point objective: the largest acceptable lag. Initially 10.
+    pub rpo_s: f64,
+    /// How long earlier recovery points are kept. Initially 3600.
+    pub keep_s: f64,
+    /// Disk space for earlier recovery points. Initially 1 GiB.
+    pub keep_space_bytes: u64,
+    /// Whether the guest's file systems are frozen for each recovery point.
+    pub quiesce: bool,
+    /// Above 0, the guest fails over automatically if it loses no more than this.
+    pub max_data_loss_s: f64,
+    /// In a failover, guests with lower numbers start first.
+    pub start_order: u64,
+    /// A hook of the replica's host that runs after a failover; empty: none.
+    pub hook: String,
+}
+
+/// What a bucket holds, from any cluster.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Bucket {
+    /// By name.
+    pub guests: Vec<BucketGuest>,
+}
+
+/// A guest in a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketGuest {
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// Why its newest recovery point cannot be read.
+    pub problem: String,
+    /// The host that wrote its newest point; empty for dwcp 0.3.0.
+    pub writer: String,
+    /// That writer's epoch, which rises with each new writer.
+    pub epoch: u64,
+    /// The size of its disks.
+    pub disk_bytes: u64,
+    /// The size of all its data in the bucket.
+    pub stored_bytes: u64,
+    /// Recovery points.
+    pub point_count: u64,
+    /// Null if none is known.
+    pub newest_point: Option<String>,
+    /// Oldest first. Empty unless the request names the guest.
+    pub points: Vec<RecoveryPoint>,
+}
+
+/// A job that checks or prunes a bucket. Its agent forgets it in a restart.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketMaintenance {
+    /// Job ID.
+    pub id: String,
+    /// Where it runs.
+    pub host: String,
+    /// A check, the default, reads every point. A pruning deletes, and needs the role admin.
+    pub action: BucketMaintenanceRequestAction,
+    /// The bucket.
+    pub url: String,
+    /// As requested.
+    pub quick: bool,
+    /// As requested.
+    pub dry_run: bool,
+    /// It fails if any guest has a damaged point or a problem.
+    pub state: BucketMaintenanceState,
+    /// Progress through the recovery points.
+    pub done_points: u64,
+    /// The recovery points at the start.
+    pub total_points: u64,
+    /// Disk data read from the bucket.
+    pub downloaded_bytes: u64,
+    /// 0 until it has ended.
+    pub took_s: f64,
+    /// Those that are done, by name.
+    pub guests: Vec<GuestMaintenance>,
+    /// What was repaired in the bucket as a whole.
+    pub notes: Vec<String>,
+    /// Why the job could not read the bucket.
+    pub detail: String,
+}
+
+/// Selects a bucket.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketQuery {
+    /// A bucket in the host's configuration.
+    pub url: String,
+    /// Only guests with this name or UUID, with their recovery points.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// The host that reads it; by default the one that receives the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+}
+
+/// A job that reads a recovery point. Its agent forgets it in a restart.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BucketRecovery {
+    /// Job ID.
+    pub id: String,
+    /// Where it runs.
+    pub host: String,
+    /// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
+    pub action: BucketRecoveryRequestAction,
+    /// The bucket.
+    pub url: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// Null for a discard.
+    pub point: Option<String>,
+    /// The point's number; 0 for a discard.
+    pub sequence: u64,
+    /// A drill checks its guest, and a restore that the original is off.
+    pub state: BucketRecoveryState,
+    /// Progress through the disks.
+    pub done_bytes: u64,
+    /// The size of the disks.
+    pub total_bytes: u64,
+    /// Disk data read from the bucket.
+    pub downloaded_bytes: u64,
+    /// 0 until it has ended.
+    pub took_s: f64,
+    /// The recovery point's age at the start.
+    pub data_age_s: f64,
+    /// What a drill has checked, or why the job failed.
+    pub detail: String,
+    /// A problem that did not end the job.
+    pub warning: String,
+}
+
+/// How fast the error budget is spent.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct BurnRate {
+    /// The window.
+    pub window_s: f64,
+    /// 1 spends exactly the budget.
+    pub rate: f64,
+    /// Of its alert.
+    pub threshold: f64,
+    /// The window and its last twelfth both exceed the threshold.
+    pub firing: bool,
+}
+
+/// A host's content cache. Counters start with the agent, and exclude blocks of zeros.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Cache {
+    /// The host.
+    pub host: String,
+    /// The configured `cache.size`; 0 if the cache is off.
+    pub capacity_bytes: u64,
+    /// Blocks in the cache.
+    pub stored_bytes: u64,
+    /// Memory of the index.
     pub memory_bytes: u64,
-    /// Why this destination was chosen: its free capacity.
-    pub why: String,
+    /// Blocks that transfers found.
+    pub hit_bytes: u64,
+    /// Blocks that transfers did not find.
+    pub miss_bytes: u64,
+    /// Blocks that failed verification and were dropped.
+    pub damaged_bytes: u64,
+    /// Blocks that were dropped for new ones.
+    pub evicted_bytes: u64,
+    /// The last storage error, until a write succeeds.
+    pub problem: String,
+    /// The trust domains that have blocks.
+    pub domains: Vec<CacheDomain>,
+    /// The latest warming since the agent started.
+    pub warming: Option<CacheWarming>,
+}
+
+/// The part of a content cache that one trust domain uses.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CacheDomain {
+    /// The trust domain.
+    pub name: String,
+    /// Its blocks.
+    pub stored_bytes: u64,
+}
+
+/// An image whose blocks are added to a content cache.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CacheWarming {
+    /// Distinguishes requests.
+    pub id: u64,
+    /// As requested.
+    pub image: String,
+    /// The trust domain that gets the blocks.
+    pub domain: String,
     /// Current state.
-    pub state: PlannedMoveState,
-    /// Migration ID; null until the migration starts.
-    pub migration: Option<String>,
-    /// Why the migration did not complete.
-    pub reason: String,
-    /// Wave number, from 1. A wave starts when the previous one has ended.
-    pub wave: u64,
-    /// Why other hosts were not chosen.
-    pub elsewhere: String,
-    /// Forecast completion time from the start of the plan; null if unknown.
+    pub state: CacheWarmingState,
+    /// The image's virtual size.
+    pub size_bytes: u64,
+    /// Progress within that size.
+    pub read_bytes: u64,
+    /// Blocks that were new to the cache.
+    pub added_bytes: u64,
+    /// Why it failed.
+    pub error: String,
+}
+
+/// The size of one class of pages.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ClassBytes {
+    /// Before encoding.
+    pub bytes_in: u64,
+    /// After encoding.
+    pub bytes_out: u64,
+}
+
+/// Deletes cached blocks.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ClearCacheRequest {
+    /// Only those of this trust domain.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub domain: Option<String>,
+}
+
+/// Cluster summary.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Cluster {
+    /// The cluster's name.
+    pub cluster: String,
+    /// The responding host.
+    pub answered_by: String,
+    /// The responding agent's version.
+    pub version: String,
+    /// The caller; null on the local socket.
+    pub you: Option<You>,
+    /// Current time.
+    pub time: String,
+    /// Number of known hosts.
+    pub hosts: u64,
+    /// Number of reachable hosts.
+    pub hosts_alive: u64,
+    /// Number of guests on all hosts.
+    pub guests: u64,
+    /// Number of migrations in progress on all hosts.
+    pub migrations_running: u64,
+}
+
+/// The best CPU model that all hosts can run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CpuBaseline {
+    /// Its name; empty if no host reports a CPU.
+    pub model: String,
+    /// A &lt;cpu> element for the domain XML.
+    pub definition: String,
+    /// The hosts that can run it.
+    pub hosts: Vec<HostCpu>,
+    /// Hosts that did not answer, with the reason.
+    pub missing: Vec<String>,
+}
+
+/// A recovery point that cannot be restored.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DamagedPoint {
+    /// Its number.
+    pub sequence: u64,
+    /// Null if it is unknown.
+    pub time: Option<String>,
+    /// The first defect that was found.
+    pub problem: String,
+}
+
+/// An index of a guest's shared disks on another host.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DiskIndex {
+    /// Guest name.
+    pub guest: String,
+    /// The host.
+    pub to: String,
+    /// Its state.
+    pub state: DiskIndexState,
+    /// The data on the disks.
+    pub bytes_allocated: u64,
+    /// Of that.
+    pub bytes_indexed: u64,
+    /// Why it is unusable or has failed; otherwise empty.
+    pub problem: String,
+}
+
+/// A test boot of a replica.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Drill {
+    /// Ascending for each replica.
+    pub id: u64,
+    /// Current state.
+    pub state: DrillState,
+    /// When it started.
+    pub started_at: String,
+    /// From the start until the check ended.
+    pub recovery_time_s: f64,
+    /// The recovery point's age at the start.
+    pub data_age_s: f64,
+    /// What was checked, or why it failed.
+    pub detail: String,
+}
+
+/// Boots replicas without a network, and checks them.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DrillRequest {
+    /// Guest name or UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Instead of a guest: all guests that are replicated from this site.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub site: Option<String>,
+    /// Use the newest recovery point at or before this time; by default the newest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub point: Option<String>,
+    /// Instead of `point`: the number of one guest's recovery point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<u64>,
+    /// A hook of the replica's host; by default the hypervisor's check.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<String>,
+    /// For the check, from 1 to 3600; by default 300.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout_s: Option<f64>,
+}
+
+/// The drills of one request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Drills {
+    /// In start order.
+    pub guests: Vec<GuestDrill>,
+}
+
+/// One guest of an earlier plan.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EarlierMove {
+    /// Guest name.
+    pub guest: String,
+    /// Planned destination.
+    pub to: String,
+    /// Forecast completion time; null if unknown.
     pub over_s: Option<Range>,
-    /// Whether the migration completes in time; null if unknown.
-    pub arrives: Option<PlannedMoveArrives>,
-    /// Why completion is uncertain, with remedies.
-    pub doubt: String,
-    /// Actual completion time from the start of the plan; null until then.
-    pub took_s: Option<f64>,
-    /// Null unless the migration awaits its switchover.
-    pub staging: Option<PlannedMoveStaging>,
 }
 
 /// A plan version that was replaced because a migration took longer than forecast.
@@ -1281,293 +1617,147 @@ pub struct EarlierPlan {
     pub moves: Vec<EarlierMove>,
 }
 
-/// One guest of an earlier plan.
+/// An enrolled edge host.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct EarlierMove {
-    /// Guest name.
-    pub guest: String,
-    /// Planned destination.
-    pub to: String,
-    /// Forecast completion time; null if unknown.
-    pub over_s: Option<Range>,
-}
-
-/// A guest that the plan does not migrate.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct StayingGuest {
-    /// Guest name.
-    pub guest: String,
-    /// Guest UUID.
-    pub uuid: String,
-    /// Why the guest cannot be migrated.
-    pub reason: String,
-    /// The guest's current host.
-    pub host: String,
-}
-
-/// Exactly one of evacuate, evacuate_hosts, evacuate_rack, evacuate_site, place, moves and rebalance, with options.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PlanOrder {
-    /// The host to evacuate (drain).
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub evacuate: Option<String>,
-    /// The name or UUID of a guest to place on another host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub place: Option<String>,
-    /// The rack to evacuate: RACK or SITE/RACK.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub evacuate_rack: Option<String>,
-    /// The site to evacuate.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub evacuate_site: Option<String>,
-    /// Fix placement rule violations and balance the load across hosts.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rebalance: Option<bool>,
-    /// With rebalance: pack the guests onto few hosts instead of balancing.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub consolidate: Option<bool>,
-    /// Choose the cheapest hosts. With rebalance: free rented hosts instead of balancing.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub minimize_cost: Option<bool>,
-    /// Deadline for all migrations, in seconds from now.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub within_s: Option<f64>,
-    /// Hosts to evacuate in one plan.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub evacuate_hosts: Option<Vec<String>>,
-    /// Explicit migrations.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub moves: Option<Vec<RequestedMove>>,
-    /// Allowed destination hosts; all by default.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<Vec<String>>,
-    /// Guests that get capacity and start before the others, in this order.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub first: Option<Vec<String>>,
-    /// Maximum number of concurrent migrations.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub at_once: Option<u64>,
-    /// Maximum number of concurrent migrations per source host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub at_once_per_host: Option<u64>,
-    /// Options for every migration.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub migration: Option<MigrationOptions>,
-}
-
-/// One migration of an explicit plan.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RequestedMove {
-    /// Name or UUID.
-    pub guest: String,
-    /// The destination host.
-    pub to: String,
-    /// The migration starts when all earlier waves have ended; 1 by default.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub wave: Option<u64>,
-}
-
-/// Options for every migration of a plan.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct MigrationOptions {
-    /// Resume the guest at the destination first, then fetch its memory.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub post_copy: Option<bool>,
-    /// Pass-through: tunnel the hypervisor's own streams.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub carry: Option<bool>,
-    /// Encode memory even on fast paths.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub encode: Option<bool>,
-    /// Also copy disks that are not on shared storage.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub copy_storage: Option<bool>,
-    /// Maximum downtime.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub downtime_max_s: Option<f64>,
-    /// Time limit; 0 for none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub timeout_s: Option<f64>,
-    /// The action on timeout.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub on_timeout: Option<MigrationOrderOnTimeout>,
-    /// Maximum CPU throttling (auto-converge), at most 99.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub throttle_max_percent: Option<u64>,
-    /// Deadline. The migration gets the share of link bandwidth needed to meet it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub within_s: Option<f64>,
-    /// Bandwidth priority on shared links, from 0 to 9.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub priority: Option<u64>,
-    /// Names of disks to copy.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub copy_disks: Option<Vec<String>>,
-    /// Names of disks not to copy.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub keep_disks: Option<Vec<String>>,
-    /// Overwrite existing disk images at the destination.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub overwrite: Option<bool>,
-    /// Eject media that the destination lacks.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub eject: Option<bool>,
-    /// Mirror disk writes synchronously, so that the copy converges.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub sync_writes: Option<bool>,
-    /// The transport mode of the path.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub mode: Option<MigrationOrderMode>,
-    /// Pre-copy rounds before not_converging applies, from 2 to 1000.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rounds_max: Option<u64>,
-    /// The action if pre-copy does not converge.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub not_converging: Option<MigrationOrderNotConverging>,
-    /// A paused guest resumes at the source if the destination is not ready by then.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub switchover_timeout_s: Option<f64>,
-    /// If throttling is not enough, the downtime limit rises up to this cap.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub escalate_s: Option<f64>,
-    /// Bandwidth limit while the guest runs at the source; 0: none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bandwidth_max_bps: Option<f64>,
-    /// Escalation or a tune request may switch to post-copy.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub allow_post_copy: Option<bool>,
-    /// A guest that is shut off moves, too, and stays shut off.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub offline: Option<bool>,
-    /// Copy the guest and keep the copy current, until a switchover is requested.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub stage: Option<bool>,
-    /// With stage: cancel if no switchover is requested by then; a day by default.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub stage_limit_s: Option<f64>,
-    /// With stage: switch over after this time.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub switchover_in_s: Option<f64>,
-    /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub map: Option<Vec<String>>,
-}
-
-/// Status of the registry, which resolves guest ownership when a host is unreachable.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Registry {
-    /// The responding host's role: none, client, learner or voter.
-    pub part: RegistryPart,
-    /// The current leader.
-    pub leader: Option<String>,
-    /// Increases with each election.
-    pub term: u64,
-    /// Number of committed entries.
-    pub decided: u64,
-    /// Commit latency; null before this host's first request.
-    pub commit_s: Option<f64>,
-    /// Time without quorum; null if there is a quorum.
-    pub no_majority_s: Option<f64>,
-    /// The error that keeps this host from participating; empty if none.
-    pub trouble: String,
-    /// Number of guests with a recorded owner.
-    pub guests: u64,
-    /// Number of guests that restart elsewhere when their host is confirmed dead.
-    pub protected: u64,
-    /// The fence agent that powers off lost hosts and confirms them dead; null if fencing is manual.
-    pub fence: Option<String>,
-    /// Why fencing a host failed; empty if it did not.
-    pub fence_trouble: String,
-    /// The consensus protocol; simplex with several trust domains.
-    pub protocol: RegistryProtocol,
-    /// Number of Byzantine voters tolerated, even if they collude.
-    pub may_lie: u64,
-    /// The pending reconfiguration and what it waits for; empty if none.
-    pub passes_on: String,
-    /// Trust domains with a consensus group for their own guests.
-    pub groups: Vec<RegistryGroup>,
-    /// Hosts that are confirmed dead.
-    pub lost: Vec<String>,
-    /// All registry members.
-    pub hosts: Vec<RegistryHost>,
-    /// Plans in progress.
-    pub plans: Vec<KeptPlan>,
-    /// Protected guests that are down.
-    pub waiting: Vec<WaitingGuest>,
-    /// In the response to a recovery: what it has discarded.
-    pub discarded: Vec<String>,
-}
-
-/// A registry member.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RegistryHost {
+pub struct EdgeHost {
     /// Host name.
     pub name: String,
-    /// The host's role: client, learner or voter.
-    pub part: RegistryHostPart,
-    /// Whether the host is a voter without guests.
-    pub witness: bool,
-    /// The last log entry on the disk of a voter or learner.
-    pub durable: u64,
-    /// Time since the leader last heard from the host.
-    pub silent_s: f64,
-    /// The host's trust domain, if there are several.
-    pub domain: Option<String>,
+    /// The site in its certificate.
+    pub site: String,
+    /// It has at least one gateway.
+    pub connected: bool,
+    /// The core hosts that it is connected to.
+    pub gateways: Vec<String>,
+    /// Its last address outside the NAT; empty if it has never connected.
+    pub public_address: String,
+    /// Null if it is connected, or has never been.
+    pub offline_since: Option<String>,
+    /// Guests in its last report.
+    pub guests: u64,
 }
 
-/// A protected guest that awaits a restart because its host is confirmed dead or could not start it.
+/// Allows an edge host to send one guest out of its site.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct WaitingGuest {
-    /// Guest name.
-    pub name: String,
-    /// Unique in the cluster.
+pub struct EdgePermit {
+    /// The edge host.
+    pub from: String,
+    /// The destination.
+    pub to: String,
+    /// The guest's name.
+    pub guest: String,
+    /// The guest's UUID.
     pub uuid: String,
-    /// The guest's last host.
-    pub host: String,
-    /// The host that will start the guest.
-    pub next: Option<String>,
-    /// Which hosts failed to start the guest, why, and the remedy.
+}
+
+/// The edge network, as this host sees it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EdgeStatus {
+    /// This host's role.
+    pub role: EdgeStatusRole,
+    /// This host's site.
+    pub site: String,
+    /// On an edge host: the core hosts that it is connected to.
+    pub gateways: Vec<String>,
+    /// On an edge host: why it is offline; otherwise empty.
+    pub uplink_error: String,
+    /// On a core host: traffic between edge hosts since the agent started.
+    pub relayed_bytes: u64,
+    /// On a core host: all edge hosts.
+    pub hosts: Vec<EdgeHost>,
+}
+
+/// An evidence bundle. Save its files in one directory, unchanged.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Evidence {
+    /// The host that signed it; empty if that has no certificate.
+    pub signer: String,
+    /// The cluster's name.
+    pub cluster: String,
+    /// The start of the period.
+    pub from: String,
+    /// Its end.
+    pub to: String,
+    /// What the records show to be wrong.
+    pub findings: Vec<EvidenceNote>,
+    /// What they cannot show.
+    pub gaps: Vec<EvidenceNote>,
+    /// The bundle.
+    pub files: Vec<EvidenceFile>,
+}
+
+/// A file of a bundle.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EvidenceFile {
+    /// Its name.
+    pub name: String,
+    /// UTF-8.
+    pub content: String,
+}
+
+/// A finding or a gap.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EvidenceNote {
+    /// Its topic, such as residency.
+    pub item: String,
+    /// Its description.
     pub text: String,
 }
 
-/// A request to join the cluster.
+/// Starts guests from their replicas.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct JoinRequest {
-    /// The new host's name.
-    pub node: String,
-    /// Certificate signing request: PKCS #10 in PEM, signed by an Ed25519 key.
-    pub request: String,
-    /// DNS names and IP addresses for its certificate.
+pub struct FailoverRequest {
+    /// Guest name or UUID.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub addresses: Option<Vec<String>>,
-    /// Join as an edge host; it must match the invitation.
+    pub guest: Option<String>,
+    /// Instead of a guest: all guests that are replicated from this site.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub edge: Option<bool>,
+    pub site: Option<String>,
+    /// Use the newest recovery point at or before this time; by default the newest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub point: Option<String>,
+    /// Instead of `point`: the number of one guest's recovery point.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<u64>,
+    /// Confirms that their hosts are powered off. Needs the role admin.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confirm_lost: Option<bool>,
+    /// Start the guest even if its replica is damaged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accept_damage: Option<bool>,
+    /// Do not keep the other recovery points. That saves a copy of the images.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub no_undo: Option<bool>,
 }
 
-/// Credentials and settings for a new member.
+/// The failovers of one request.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Membership {
-    /// The cluster's name.
-    pub cluster: String,
-    /// The new host's name.
-    pub node: String,
-    /// The responding host, which is the new host's first peer.
+pub struct Failovers {
+    /// In start order.
+    pub guests: Vec<GuestFailover>,
+}
+
+/// One problem.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Finding {
+    /// The check that found it, such as quorum or fence.
+    pub check: String,
+    /// An error needs action now.
+    pub severity: FindingSeverity,
+    /// The affected host; empty for the whole cluster.
     pub host: String,
-    /// PEM.
-    pub certificate: String,
-    /// Trusted CA certificates, in PEM.
-    pub authorities: String,
+    /// What is wrong.
+    pub message: String,
+    /// What to do.
+    pub remedy: String,
 }
 
 /// A migration forecast, in seconds and bytes on the wire.
@@ -1720,78 +1910,380 @@ pub struct ForecastOptions {
     pub beside: Option<u64>,
 }
 
-/// A 90% prediction interval.
+/// An object that no longer exists.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Range {
-    /// Lower bound.
-    pub least: f64,
-    /// Point estimate.
-    pub likely: f64,
-    /// Upper bound.
-    pub most: f64,
+pub struct Gone {
+    /// Its type.
+    pub kind: GoneKind,
+    /// A host's name, a guest's or replication's UUID, a path's `from>to`, or the ID.
+    pub key: String,
 }
 
-/// The same migration with another option.
+/// One virtual machine, listed once, at the host that owns it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Remedy {
-    /// The option for `dwcp migrate`.
-    pub option: String,
-    /// Whether the migration meets the limits with this option.
-    pub fits: RemedyFits,
-    /// Time until the guest runs at the destination.
+pub struct Guest {
+    /// Unique in the cluster.
+    pub uuid: String,
+    /// The guest's name, which need not be unique across hosts.
+    pub name: String,
+    /// The owning host.
+    pub host: String,
+    /// Run state.
+    pub state: GuestState,
+    /// Memory size.
+    pub memory_bytes: u64,
+    /// Number of vCPUs.
+    pub vcpus: u64,
+    /// What is pending while ownership is unresolved.
+    pub note: String,
+    /// ID of the migration in progress.
+    pub migration: Option<String>,
+    /// Whether the guest restarts on another host if its host is lost.
+    pub protected: bool,
+    /// Why this protected guest cannot fail over now; empty if it can.
+    pub tie: String,
+    /// Split brain: hosts with a second copy, running or paused by dwcp.
+    pub duplicates: Vec<String>,
+    /// Mean busy CPUs over the next 30 minutes; null until measured.
+    pub cpu_forecast: Option<Range>,
+    /// Hosts that had an index of its shared disks at the last dry run.
+    pub indexed_on: Vec<String>,
+}
+
+/// The drill's result appears in the guest's replication.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestDrill {
+    /// Guest name.
+    pub guest: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// The guest's host before the request.
+    pub from: String,
+    /// The replica's host.
+    pub to: String,
+    /// Null after an error.
+    pub drill: Option<Drill>,
+    /// Why it did not start; empty on success.
+    pub error: String,
+}
+
+/// The guest runs once its replication's `from` equals this `to`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestFailover {
+    /// Guest name.
+    pub guest: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// The guest's host before the request.
+    pub from: String,
+    /// The replica's host.
+    pub to: String,
+    /// Null after an error, or if the guest had failed over already.
+    pub point: Option<String>,
+    /// Why it did not start; empty on success.
+    pub error: String,
+}
+
+/// What a check or pruning did with one guest's archive.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestMaintenance {
+    /// Guest UUID.
+    pub uuid: String,
+    /// Guest name.
+    pub guest: String,
+    /// Recovery points that passed the check, or that remain after pruning.
+    pub point_count: u64,
+    /// What a check has found, oldest first.
+    pub damaged: Vec<DamagedPoint>,
+    /// By a pruning.
+    pub deleted_points: u64,
+    /// By a pruning. A pack holds up to about 16 MiB of disk data.
+    pub deleted_packs: u64,
+    /// Repairs, and other remarks.
+    pub notes: Vec<String>,
+    /// Why the work on this guest is incomplete.
+    pub problem: String,
+}
+
+/// Filters, which must all match, and paging.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestQuery {
+    /// Guest name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The owning host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// Run state.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<GuestState>,
+    /// Whether the guest fails over.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub protected: Option<bool>,
+    /// Page size, from 1 to 10000; by default the whole list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The `next` value of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+}
+
+/// One guest's availability.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestSlo {
+    /// Its name.
+    pub guest: String,
+    /// Its UUID.
+    pub uuid: String,
+    /// Its figures.
+    pub service: Availability,
+    /// Empty without the parameter timeline.
+    pub periods: Vec<ServicePeriod>,
+}
+
+/// Problems, with their remedies.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Health {
+    /// No finding is an error.
+    pub healthy: bool,
+    /// Reachable hosts that have the CA's key.
+    pub ca_hosts: Vec<String>,
+    /// Errors first.
+    pub findings: Vec<Finding>,
+}
+
+/// The history segments that one host stores.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistoryIndex {
+    /// The host's clock.
+    pub time: String,
+    /// Including copies.
+    pub segments: Vec<HistorySegment>,
+}
+
+/// What one agent observed without interruption.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistorySegment {
+    /// Unique in the cluster.
+    pub id: String,
+    /// The observer.
+    pub host: String,
+    /// Its first observation.
+    pub start: String,
+    /// Its last one so far.
+    pub until: String,
+    /// Of its text.
+    pub size_bytes: u64,
+}
+
+/// The lines of a segment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistoryText {
+    /// The segment.
+    pub segment: HistorySegment,
+    /// From the offset on.
+    pub text: String,
+}
+
+/// A part of a segment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HistoryTextQuery {
+    /// Bytes to skip.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offset: Option<u64>,
+}
+
+/// The hooks in a host's configuration.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Hooks {
+    /// Their names.
+    pub hooks: Vec<String>,
+}
+
+/// One host. An unreachable host shows its last known values; unknown values are null.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Host {
+    /// Unique in the cluster.
+    pub name: String,
+    /// Reachability.
+    pub state: HostState,
+    /// Age of these values.
+    pub known_s_ago: Option<f64>,
+    /// The host's problem; empty if none.
+    pub text: String,
+    /// Agent version.
+    pub version: Option<String>,
+    /// Whether the host accepts migrations.
+    pub ready: Option<bool>,
+    /// Agent uptime.
+    pub uptime_s: Option<f64>,
+    /// ADDRESS:PORTs where its agent listens.
+    pub endpoints: Option<Vec<String>>,
+    /// False during evacuation and in maintenance mode.
+    pub takes_guests: Option<bool>,
+    /// Number of CPUs.
+    pub processors: Option<u64>,
+    /// Number of busy CPUs.
+    pub processors_used: Option<f64>,
+    /// Total memory.
+    pub memory_bytes: Option<u64>,
+    /// Memory available for more guests.
+    pub memory_free_bytes: Option<u64>,
+    /// Number of guests.
+    pub guests: Option<u64>,
+    /// Number of incoming migrations.
+    pub incoming: Option<u64>,
+    /// Number of outgoing migrations.
+    pub outgoing: Option<u64>,
+    /// Hand-overs that await another host's response.
+    pub hand_overs_unsettled: Option<u64>,
+    /// The host's site; empty if not configured.
+    pub site: Option<String>,
+    /// The rack within the site; empty if not configured.
+    pub rack: Option<String>,
+    /// Labels that placement rules can require, such as gpu.
+    pub has: Option<Vec<String>>,
+    /// The host's link speed; null if not configured.
+    pub port_bps: Option<u64>,
+    /// The rack's uplink speed; null if not configured.
+    pub uplink_bps: Option<u64>,
+    /// Null if not configured.
+    pub price: Option<HostPrice>,
+}
+
+/// A host's own best CPU model.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostCpu {
+    /// Host name.
+    pub host: String,
+    /// Model name.
+    pub model: String,
+}
+
+/// One host's audit log and software.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostEvidence {
+    /// Where the log's hash chain is broken; empty if it is intact.
+    pub damage: String,
+    /// Rotation has deleted the entries before this time; empty if none.
+    pub rotated_until: String,
+    /// Those of the period, up to 50001.
+    pub entries: Vec<AuditEntry>,
+    /// The agent's libraries, and the hypervisor.
+    pub software: Vec<Software>,
+}
+
+/// What a rented host costs, in the operator's currency.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostPrice {
+    /// Who rents it out.
+    pub provider: String,
+    /// Its rent.
+    pub per_hour: f64,
+    /// For data that leaves its site.
+    pub egress_per_gib: f64,
+}
+
+/// Filters, which must all match, and paging.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HostQuery {
+    /// Reachability.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<HostState>,
+    /// Site name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub site: Option<String>,
+    /// Rack name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rack: Option<String>,
+    /// Page size, from 1 to 10000; by default the whole list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The `next` value of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+}
+
+/// An outage, or a fault of a host.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Incident {
+    /// host, guest, unreachable, or a health check such as quorum.
+    pub kind: String,
+    /// Affected hosts.
+    pub hosts: Vec<String>,
+    /// Guests that were down.
+    pub guests: Vec<String>,
+    /// Its start, or the last good observation.
+    pub started_at: String,
+    /// Null while it lasts.
+    pub ended_at: Option<String>,
+    /// From its start until an agent noticed it.
+    pub detect_s: f64,
+    /// From its start to its end.
+    pub recover_s: Option<f64>,
+    /// Oldest first.
+    pub timeline: Vec<IncidentStep>,
+}
+
+/// One step of an incident.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct IncidentStep {
+    /// When.
+    pub time: String,
+    /// What happened.
+    pub text: String,
+}
+
+/// The forecast at the start of a migration.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct InitialForecast {
+    /// Whether the migration converges.
+    pub ends: ForecastEnds,
+    /// When it was made, from the start of the migration.
+    pub after_s: f64,
+    /// Duration.
     pub total_time_s: Range,
     /// Downtime.
     pub downtime_s: Range,
+    /// Bytes sent.
+    pub bytes_wire: Range,
 }
 
-/// One input of a forecast.
+/// A request to join the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Source {
-    /// The input's name, such as memory or path.
-    pub what: String,
-    /// The input's value, as text.
-    pub says: String,
-}
-
-/// Error details (RFC 9457).
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Problem {
-    /// Always about:blank; the status identifies the kind of error.
-    pub r#type: String,
-    /// HTTP reason phrase.
-    pub title: String,
-    /// HTTP status code.
-    pub status: u64,
-    /// The error, the offending value and the remedy.
-    pub detail: String,
-    /// The control protocol's error code; 0 if none.
-    pub code: u64,
-}
-
-/// A placement rule (docs/placement.md).
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Rule {
-    /// The ID, used to remove the rule.
-    pub id: u64,
-    /// Rule text.
-    pub rule: String,
-    /// The current violation; empty if none.
-    pub broken: String,
-    /// In the response to a new rule that may be a mistake.
-    pub warning: Option<String>,
-}
-
-/// A placement rule to add.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RuleOrder {
-    /// Rule text, such as 'apart db-1 db-2'.
-    pub rule: String,
+pub struct JoinRequest {
+    /// The new host's name.
+    pub node: String,
+    /// Certificate signing request: PKCS #10 in PEM, signed by an Ed25519 key.
+    pub request: String,
+    /// DNS names and IP addresses for its certificate.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub addresses: Option<Vec<String>>,
+    /// Join as an edge host; it must match the invitation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edge: Option<bool>,
 }
 
 /// A plan that another agent resumes if its agent fails.
@@ -1812,104 +2304,212 @@ pub struct KeptPlan {
     pub asked_at: String,
 }
 
-/// The consensus group that records guest ownership within one trust domain.
+/// Credentials and settings for a new member.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RegistryGroup {
-    /// The name in registry.domains.
-    pub domain: String,
-    /// Group members.
-    pub hosts: Vec<String>,
-    /// Number of guests that the group manages.
-    pub guests: u64,
-    /// Whether the responding host is a member. Only members know the remaining fields.
-    pub here: bool,
-    /// The group's leader.
-    pub leader: Option<String>,
-    /// Time without quorum; null if there is a quorum.
-    pub no_majority_s: Option<f64>,
-    /// The error that keeps this host from participating; empty if none.
-    pub trouble: String,
-}
-
-/// Problems, with their remedies.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Health {
-    /// No finding is an error.
-    pub healthy: bool,
-    /// Reachable hosts that have the CA's key.
-    pub ca_hosts: Vec<String>,
-    /// Errors first.
-    pub findings: Vec<Finding>,
-}
-
-/// One problem.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Finding {
-    /// The check that found it, such as quorum or fence.
-    pub check: String,
-    /// An error needs action now.
-    pub severity: FindingSeverity,
-    /// The affected host; empty for the whole cluster.
+pub struct Membership {
+    /// The cluster's name.
+    pub cluster: String,
+    /// The new host's name.
+    pub node: String,
+    /// The responding host, which is the new host's first peer.
     pub host: String,
-    /// What is wrong.
-    pub message: String,
-    /// What to do.
-    pub remedy: String,
+    /// PEM.
+    pub certificate: String,
+    /// Trusted CA certificates, in PEM.
+    pub authorities: String,
 }
 
-/// The edge network, as this host sees it.
+/// Options for every migration of a plan.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct EdgeStatus {
-    /// This host's role.
-    pub role: EdgeStatusRole,
-    /// This host's site.
-    pub site: String,
-    /// On an edge host: the core hosts that it is connected to.
-    pub gateways: Vec<String>,
-    /// On an edge host: why it is offline; otherwise empty.
-    pub uplink_error: String,
-    /// On a core host: traffic between edge hosts since the agent started.
-    pub relayed_bytes: u64,
-    /// On a core host: all edge hosts.
-    pub hosts: Vec<EdgeHost>,
+pub struct MigrationOptions {
+    /// Resume the guest at the destination first, then fetch its memory.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub post_copy: Option<bool>,
+    /// Pass-through: tunnel the hypervisor's own streams.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub carry: Option<bool>,
+    /// Encode memory even on fast paths.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub encode: Option<bool>,
+    /// Also copy disks that are not on shared storage.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub copy_storage: Option<bool>,
+    /// Maximum downtime.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub downtime_max_s: Option<f64>,
+    /// Time limit; 0 for none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout_s: Option<f64>,
+    /// The action on timeout.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub on_timeout: Option<MigrationOrderOnTimeout>,
+    /// Maximum CPU throttling (auto-converge), at most 99.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub throttle_max_percent: Option<u64>,
+    /// Deadline. The migration gets the share of link bandwidth needed to meet it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub within_s: Option<f64>,
+    /// Bandwidth priority on shared links, from 0 to 9.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub priority: Option<u64>,
+    /// Names of disks to copy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub copy_disks: Option<Vec<String>>,
+    /// Names of disks not to copy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_disks: Option<Vec<String>>,
+    /// Overwrite existing disk images at the destination.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub overwrite: Option<bool>,
+    /// Eject media that the destination lacks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub eject: Option<bool>,
+    /// Mirror disk writes synchronously, so that the copy converges.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sync_writes: Option<bool>,
+    /// The transport mode of the path.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mode: Option<MigrationOrderMode>,
+    /// Pre-copy rounds before not_converging applies, from 2 to 1000.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rounds_max: Option<u64>,
+    /// The action if pre-copy does not converge.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_converging: Option<MigrationOrderNotConverging>,
+    /// A paused guest resumes at the source if the destination is not ready by then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_timeout_s: Option<f64>,
+    /// If throttling is not enough, the downtime limit rises up to this cap.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub escalate_s: Option<f64>,
+    /// Bandwidth limit while the guest runs at the source; 0: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bandwidth_max_bps: Option<f64>,
+    /// Escalation or a tune request may switch to post-copy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allow_post_copy: Option<bool>,
+    /// A guest that is shut off moves, too, and stays shut off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offline: Option<bool>,
+    /// Copy the guest and keep the copy current, until a switchover is requested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage: Option<bool>,
+    /// With stage: cancel if no switchover is requested by then; a day by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage_limit_s: Option<f64>,
+    /// With stage: switch over after this time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_in_s: Option<f64>,
+    /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub map: Option<Vec<String>>,
 }
 
-/// An enrolled edge host.
+/// Filters, which must all match, and paging.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct EdgeHost {
-    /// Host name.
-    pub name: String,
-    /// The site in its certificate.
-    pub site: String,
-    /// It has at least one gateway.
-    pub connected: bool,
-    /// The core hosts that it is connected to.
-    pub gateways: Vec<String>,
-    /// Its last address outside the NAT; empty if it has never connected.
-    pub public_address: String,
-    /// Null if it is connected, or has never been.
-    pub offline_since: Option<String>,
-    /// Guests in its last report.
-    pub guests: u64,
+pub struct MigrationQuery {
+    /// Guest name or UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Source host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Destination host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Current state.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<MigrationState>,
+    /// The result.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<MigrationOutcome>,
+    /// Page size, from 1 to 10000; by default the whole list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The `next` value of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
 }
 
-/// Allows an edge host to send one guest out of its site.
+/// Memory by encoding.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct EdgePermit {
-    /// The edge host.
+pub struct PageClasses {
+    /// Pages of zeros.
+    pub zero: ClassBytes,
+    /// Pages that the destination already had.
+    pub unchanged: ClassBytes,
+    /// Pages sent as a difference.
+    pub delta: ClassBytes,
+    /// Pages compressed with LZ4.
+    pub lz4: ClassBytes,
+    /// Pages compressed with Zstandard.
+    pub zstd: ClassBytes,
+    /// Pages sent unencoded.
+    pub raw: ClassBytes,
+    /// Pages that the destination read from the guest's disks.
+    pub disk: ClassBytes,
+    /// Headers.
+    pub overhead: ClassBytes,
+}
+
+/// One host's measurements of its path to another.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Path {
+    /// Source host.
     pub from: String,
-    /// The destination.
+    /// Destination host.
     pub to: String,
-    /// The guest's name.
-    pub guest: String,
-    /// The guest's UUID.
-    pub uuid: String,
+    /// The path's mode; null if not yet known.
+    pub mode: Option<PathMode>,
+    /// Whether the configuration fixes the mode, regardless of measurements.
+    pub insisted: bool,
+    /// Increases with each mode change.
+    pub epoch: u64,
+    /// Round-trip time, excluding self-induced queueing.
+    pub rtt_s: f64,
+    /// Payload throughput; 0 if unknown.
+    pub rate_bps: u64,
+    /// Whether rate_bps is only a lower bound.
+    pub rate_is_least: bool,
+    /// Recent segment loss ratio.
+    pub loss: f64,
+    /// Human-readable summary.
+    pub text: String,
+}
+
+/// Filters, which must all match, and paging.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PathQuery {
+    /// Source host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Destination host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Page size, from 1 to 10000; by default the whole list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The `next` value of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
+}
+
+/// A period.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PeriodQuery {
+    /// The start of the period.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
 }
 
 /// Revocations, and the progress of a CA rotation.
@@ -1926,227 +2526,218 @@ pub struct Pki {
     pub revoked_names: Vec<RevokedName>,
 }
 
-/// All certificates of one name, up to a time of issue.
+/// A set of migrations, with the reason for each destination. A plan does not change unless it is run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RevokedName {
-    /// A host or user.
-    pub name: String,
-    /// Seconds since 1970.
-    pub issued_until: u64,
-}
-
-/// Exactly one of name and serial.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RevocationRequest {
-    /// A host or user: all certificates issued so far.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub name: Option<String>,
-    /// One certificate, in hexadecimal.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub serial: Option<String>,
-}
-
-/// A host asks for a successor to the certificate of its connection.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RenewalRequest {
-    /// DNS names and IP addresses.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub addresses: Option<Vec<String>>,
-    /// The certificate names the role host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub with_role: Option<bool>,
-}
-
-/// A renewed certificate.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Renewal {
-    /// PEM, for the same key.
-    pub certificate: String,
-}
-
-/// What operators have configured in the registry. It holds no ownership.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Backup {
-    /// 2. A restore also reads 1, which lacks `replicated`.
-    pub format: u64,
-    /// The cluster's name.
-    pub cluster: String,
-    /// When it was taken.
-    pub time: String,
-    /// Placement rules.
-    pub rules: Vec<String>,
-    /// Guests that are protected on shared storage.
-    pub protected: Vec<BackupGuest>,
-    /// Replicated guests.
-    pub replicated: Vec<BackupReplication>,
-    /// In hexadecimal.
-    pub revoked_serials: Vec<String>,
-    /// Hosts and users.
-    pub revoked_names: Vec<RevokedName>,
-}
-
-/// A protected guest.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct BackupGuest {
-    /// Identifies it in a restore.
-    pub uuid: String,
-    /// Its name.
-    pub name: String,
-    /// Its libvirt XML, with display passwords. A restore ignores it.
-    pub definition: String,
-}
-
-/// Options of a restore.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct RestoreOptions {
-    /// Only report what would change.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub dry_run: Option<bool>,
-}
-
-/// The result of a restore. What the cluster already has is not listed.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Restore {
-    /// What was added.
-    pub restored: Vec<String>,
-    /// What was not, and why.
-    pub skipped: Vec<String>,
-}
-
-/// A host's content cache. Counters start with the agent, and exclude blocks of zeros.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Cache {
-    /// The host.
+pub struct Plan {
+    /// Unique in the cluster.
+    pub id: String,
+    /// Evacuate hosts, place one guest, or rebalance the cluster.
+    pub kind: PlanKind,
+    /// The host that runs the plan: the source host, unless there are several.
     pub host: String,
-    /// The configured `cache.size`; 0 if the cache is off.
-    pub capacity_bytes: u64,
-    /// Blocks in the cache.
-    pub stored_bytes: u64,
-    /// Memory of the index.
-    pub memory_bytes: u64,
-    /// Blocks that transfers found.
-    pub hit_bytes: u64,
-    /// Blocks that transfers did not find.
-    pub miss_bytes: u64,
-    /// Blocks that failed verification and were dropped.
-    pub damaged_bytes: u64,
-    /// Blocks that were dropped for new ones.
-    pub evicted_bytes: u64,
-    /// The last storage error, until a write succeeds.
-    pub problem: String,
-    /// The trust domains that have blocks.
-    pub domains: Vec<CacheDomain>,
-    /// The latest warming since the agent started.
-    pub warming: Option<CacheWarming>,
-}
-
-/// The part of a content cache that one trust domain uses.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct CacheDomain {
-    /// The trust domain.
-    pub name: String,
-    /// Its blocks.
-    pub stored_bytes: u64,
-}
-
-/// An image whose blocks are added to a content cache.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct CacheWarming {
-    /// Distinguishes requests.
-    pub id: u64,
-    /// As requested.
-    pub image: String,
-    /// The trust domain that gets the blocks.
-    pub domain: String,
     /// Current state.
-    pub state: CacheWarmingState,
-    /// The image's virtual size.
-    pub size_bytes: u64,
-    /// Progress within that size.
-    pub read_bytes: u64,
-    /// Blocks that were new to the cache.
-    pub added_bytes: u64,
-    /// Why it failed.
-    pub error: String,
+    pub state: PlanState,
+    /// The requester, if known.
+    pub asked_by: String,
+    /// Request time.
+    pub asked_at: String,
+    /// Planned migrations.
+    pub moves: Vec<PlannedMove>,
+    /// Guests that are not migrated.
+    pub stay: Vec<StayingGuest>,
+    /// Human-readable scope: a host, a guest, 'rack r1', 'the cluster'.
+    pub subject: String,
+    /// Hosts that enter maintenance mode when the plan starts.
+    pub emptied: Vec<String>,
+    /// Deadline; null if none.
+    pub by: Option<String>,
+    /// Start time; null until the plan starts.
+    pub began_at: Option<String>,
+    /// Forecast total duration; null if unknown.
+    pub over_s: Option<Range>,
+    /// Whether the plan meets its deadline; null if unknown or without `by`.
+    pub keeps: Option<PlanKeeps>,
+    /// Human-readable forecast, with remedies.
+    pub forecast: String,
+    /// Whether another agent resumes the running plan if its agent fails.
+    pub outlives: bool,
+    /// ID of the failed agent's plan that this plan resumes.
+    pub instead_of: Option<String>,
+    /// Whether a rebalancing packs the guests onto few hosts.
+    pub consolidate: bool,
+    /// Whether the migrations wait for the plan's switchover.
+    pub staged: bool,
+    /// Null until a switchover is requested.
+    pub switchover_at: Option<String>,
+    /// Hosts that a consolidation leaves without running or paused guests.
+    pub idle_hosts: Vec<String>,
+    /// Human-readable notes: the effect of a rebalancing, or hosts of unknown location.
+    pub summary: String,
+    /// As first planned; null if no host has a price.
+    pub cost: Option<PlanCost>,
+    /// Versions before replanning, oldest first.
+    pub earlier: Vec<EarlierPlan>,
+    /// Actual duration; null until the plan ends.
+    pub took_s: Option<f64>,
 }
 
-/// Adds an image's blocks to a content cache.
+/// What a plan costs, in the operator's currency.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct WarmCacheRequest {
-    /// Absolute path of a raw or qcow2 image in the host's `libvirt.disk_folders`.
-    pub image: String,
-    /// A host of the trust domain that gets the blocks; by default the cache's host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub sender: Option<String>,
+pub struct PlanCost {
+    /// The rent of the hosts that have running or paused guests.
+    pub per_hour_before: f64,
+    /// The same after the plan.
+    pub per_hour_after: f64,
+    /// The one-time charge for its migrations.
+    pub egress: f64,
+    /// The data that is charged.
+    pub egress_bytes: u64,
+    /// A migration without a forecast counts with its memory, and no disks.
+    pub memory_only: bool,
 }
 
-/// Deletes cached blocks.
+/// Exactly one of evacuate, evacuate_hosts, evacuate_rack, evacuate_site, place, moves and rebalance, with options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ClearCacheRequest {
-    /// Only those of this trust domain.
+pub struct PlanOrder {
+    /// The host to evacuate (drain).
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub domain: Option<String>,
+    pub evacuate: Option<String>,
+    /// The name or UUID of a guest to place on another host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub place: Option<String>,
+    /// The rack to evacuate: RACK or SITE/RACK.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evacuate_rack: Option<String>,
+    /// The site to evacuate.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evacuate_site: Option<String>,
+    /// Fix placement rule violations and balance the load across hosts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rebalance: Option<bool>,
+    /// With rebalance: pack the guests onto few hosts instead of balancing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub consolidate: Option<bool>,
+    /// Choose the cheapest hosts. With rebalance: free rented hosts instead of balancing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub minimize_cost: Option<bool>,
+    /// Deadline for all migrations, in seconds from now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub within_s: Option<f64>,
+    /// Hosts to evacuate in one plan.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evacuate_hosts: Option<Vec<String>>,
+    /// Explicit migrations.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub moves: Option<Vec<RequestedMove>>,
+    /// Allowed destination hosts; all by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<Vec<String>>,
+    /// Guests that get capacity and start before the others, in this order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub first: Option<Vec<String>>,
+    /// Maximum number of concurrent migrations.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at_once: Option<u64>,
+    /// Maximum number of concurrent migrations per source host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at_once_per_host: Option<u64>,
+    /// Options for every migration.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub migration: Option<MigrationOptions>,
 }
 
-/// Changes to a queued or running migration.
+/// Filters, which must all match, and paging.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Tuning {
-    /// Bandwidth limit; 0: none.
+pub struct PlanQuery {
+    /// The kind of plan.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub bandwidth_max_bps: Option<f64>,
-    /// Downtime limit.
+    pub kind: Option<PlanKind>,
+    /// The host that runs the plan.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub downtime_max_s: Option<f64>,
-    /// Switch to post-copy now. The migration must have been started with allow_post_copy.
+    pub host: Option<String>,
+    /// Current state.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub post_copy: Option<bool>,
+    pub state: Option<PlanState>,
+    /// Page size, from 1 to 10000; by default the whole list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The `next` value of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
 }
 
-/// When a staged migration or plan switches over. It replaces an earlier schedule.
+/// One guest of a plan.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct SwitchoverRequest {
-    /// Delay in seconds, up to 604800; 0 by default.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub in_s: Option<f64>,
+pub struct PlannedMove {
+    /// Guest name.
+    pub guest: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// Source host.
+    pub from: String,
+    /// Destination host. It is replaced if it rejects the guest.
+    pub to: String,
+    /// The guest's memory size.
+    pub memory_bytes: u64,
+    /// Why this destination was chosen: its free capacity.
+    pub why: String,
+    /// Current state.
+    pub state: PlannedMoveState,
+    /// Migration ID; null until the migration starts.
+    pub migration: Option<String>,
+    /// Why the migration did not complete.
+    pub reason: String,
+    /// Wave number, from 1. A wave starts when the previous one has ended.
+    pub wave: u64,
+    /// Why other hosts were not chosen.
+    pub elsewhere: String,
+    /// Forecast completion time from the start of the plan; null if unknown.
+    pub over_s: Option<Range>,
+    /// Whether the migration completes in time; null if unknown.
+    pub arrives: Option<PlannedMoveArrives>,
+    /// Why completion is uncertain, with remedies.
+    pub doubt: String,
+    /// Actual completion time from the start of the plan; null until then.
+    pub took_s: Option<f64>,
+    /// Null unless the migration awaits its switchover.
+    pub staging: Option<PlannedMoveStaging>,
 }
 
-/// The best CPU model that all hosts can run.
+/// Disks with writes that were never replicated.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct CpuBaseline {
-    /// Its name; empty if no host reports a CPU.
-    pub model: String,
-    /// A &lt;cpu> element for the domain XML.
-    pub definition: String,
-    /// The hosts that can run it.
-    pub hosts: Vec<HostCpu>,
-    /// Hosts that did not answer, with the reason.
-    pub missing: Vec<String>,
-}
-
-/// A host's own best CPU model.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HostCpu {
-    /// Host name.
+pub struct PreservedDisks {
+    /// The host that has them.
     pub host: String,
-    /// Model name.
-    pub model: String,
+    /// When they were set aside.
+    pub time: String,
+    /// The image files.
+    pub paths: Vec<String>,
+    /// Their total size.
+    pub size_bytes: u64,
+}
+
+/// Error details (RFC 9457).
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Problem {
+    /// Always about:blank; the status identifies the kind of error.
+    pub r#type: String,
+    /// HTTP reason phrase.
+    pub title: String,
+    /// HTTP status code.
+    pub status: u64,
+    /// The error, the offending value and the remedy.
+    pub detail: String,
+    /// The control protocol's error code; 0 if none.
+    pub code: u64,
+    /// Refines the code, such as busy or not_enabled; empty if nothing does.
+    pub kind: String,
 }
 
 /// The progress of a running migration.
@@ -2185,345 +2776,146 @@ pub struct Progress {
     pub staging: Option<StagingStatus>,
 }
 
-/// The result of a migration.
+/// A 90% prediction interval.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Report {
-    /// Guest name.
-    pub vm: String,
-    /// Source host.
-    pub from: String,
-    /// Destination host or ADDRESS:PORT.
-    pub to: String,
-    /// The result.
-    pub outcome: MigrationOutcome,
-    /// Why it was not completed.
-    pub reason: String,
-    /// Duration.
-    pub total_time_s: f64,
-    /// How long the guest was paused.
-    pub downtime_s: f64,
-    /// The method that was used.
-    pub movement: ReportMovement,
-    /// Pre-copy rounds.
-    pub rounds: u64,
-    /// Highest CPU throttling.
-    pub throttle_percent: u64,
-    /// Whether the policy paused the guest regardless of the downtime limit.
-    pub forced_stop: bool,
-    /// Switchovers that took too long, so that the guest resumed.
-    pub switchovers_abandoned: u64,
-    /// Whether memory went from hypervisor to hypervisor.
-    pub direct: bool,
-    /// Why a configured direct path was not used.
-    pub direct_obstacle: String,
-    /// TLS version, cipher suite and key exchange.
-    pub security: String,
-    /// The path's mode, with the reason.
-    pub path: String,
-    /// The guest's memory size.
-    pub bytes_memory: u64,
-    /// Memory read from the hypervisor, in all rounds.
-    pub bytes_guest: u64,
-    /// Bytes sent.
-    pub bytes_wire: u64,
-    /// Bytes sent again after a stream failed.
-    pub bytes_resent: u64,
-    /// Payload throughput until the guest was paused.
-    pub goodput_bps: u64,
-    /// Encoded bytes acknowledged until the guest was paused.
-    pub bytes_acknowledged: u64,
-    /// Disk data to copy.
-    pub disk_bytes: u64,
-    /// The last measured dirty rate.
-    pub dirty_rate_bps: u64,
-    /// The bandwidth limit; 0: none.
-    pub bandwidth_max_bps: u64,
-    /// What was predicted.
-    pub forecast: ReportForecast,
-    /// Memory by encoding.
-    pub classes: PageClasses,
-    /// Null unless a staged migration was switched over.
-    pub staging: Option<StagingTotals>,
+pub struct Range {
+    /// Lower bound.
+    pub least: f64,
+    /// Point estimate.
+    pub likely: f64,
+    /// Upper bound.
+    pub most: f64,
 }
 
-/// A staged migration. Its progress has the remainder and the expected downtime.
+/// A guest's disks at one instant.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct StagingStatus {
-    /// Only `ready` promises a quick switchover.
-    pub state: StagingStatusState,
-    /// Null if no switchover is scheduled.
-    pub switchover_in_s: Option<f64>,
-    /// Until it is cancelled; null if a switchover is scheduled.
-    pub expires_in_s: Option<f64>,
-    /// What the guest cannot do while it is staged, for people.
-    pub warning: String,
+pub struct RecoveryPoint {
+    /// The data is no older than this, by the clock of the replica's host.
+    pub time: String,
+    /// Whether the guest's file systems were frozen.
+    pub quiesced: bool,
+    /// The point's number. Numbers give the order, even if a clock was set back.
+    pub sequence: u64,
 }
 
-/// The two parts of a staged migration.
+/// Status of the registry, which resolves guest ownership when a host is unreachable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct StagingTotals {
-    /// Duration of the first copy; 0 if the switchover was requested before its end.
-    pub first_pass_s: f64,
-    /// Bytes sent before the switchover was due.
-    pub bytes_wire: u64,
-    /// From then until the guest ran at the destination.
-    pub switchover_s: f64,
+pub struct Registry {
+    /// The responding host's role: none, client, learner or voter.
+    pub part: RegistryPart,
+    /// The current leader.
+    pub leader: Option<String>,
+    /// Increases with each election.
+    pub term: u64,
+    /// Number of committed entries.
+    pub decided: u64,
+    /// Commit latency; null before this host's first request.
+    pub commit_s: Option<f64>,
+    /// Time without quorum; null if there is a quorum.
+    pub no_majority_s: Option<f64>,
+    /// The error that keeps this host from participating; empty if none.
+    pub trouble: String,
+    /// Number of guests with a recorded owner.
+    pub guests: u64,
+    /// Number of guests that restart elsewhere when their host is confirmed dead.
+    pub protected: u64,
+    /// The fence agent that powers off lost hosts and confirms them dead; null if fencing is manual.
+    pub fence: Option<String>,
+    /// Why fencing a host failed; empty if it did not.
+    pub fence_trouble: String,
+    /// The consensus protocol; simplex with several trust domains.
+    pub protocol: RegistryProtocol,
+    /// Number of Byzantine voters tolerated, even if they collude.
+    pub may_lie: u64,
+    /// The pending reconfiguration and what it waits for; empty if none.
+    pub passes_on: String,
+    /// Trust domains with a consensus group for their own guests.
+    pub groups: Vec<RegistryGroup>,
+    /// Hosts that are confirmed dead.
+    pub lost: Vec<String>,
+    /// All registry members.
+    pub hosts: Vec<RegistryHost>,
+    /// Plans in progress.
+    pub plans: Vec<KeptPlan>,
+    /// Protected guests that are down.
+    pub waiting: Vec<WaitingGuest>,
+    /// In the response to a recovery: what it has discarded.
+    pub discarded: Vec<String>,
 }
 
-/// Predictions, for comparison with a migration's result.
+/// The consensus group that records guest ownership within one trust domain.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ReportForecast {
-    /// Downtime predicted at the switchover.
-    pub downtime_s: f64,
-    /// The final downtime limit.
-    pub downtime_max_s: f64,
-    /// Null if too little was known.
-    pub before: Option<InitialForecast>,
+pub struct RegistryGroup {
+    /// The name in registry.domains.
+    pub domain: String,
+    /// Group members.
+    pub hosts: Vec<String>,
+    /// Number of guests that the group manages.
+    pub guests: u64,
+    /// Whether the responding host is a member. Only members know the remaining fields.
+    pub here: bool,
+    /// The group's leader.
+    pub leader: Option<String>,
+    /// Time without quorum; null if there is a quorum.
+    pub no_majority_s: Option<f64>,
+    /// The error that keeps this host from participating; empty if none.
+    pub trouble: String,
 }
 
-/// The forecast at the start of a migration.
+/// A registry member.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct InitialForecast {
-    /// Whether the migration converges.
-    pub ends: ForecastEnds,
-    /// When it was made, from the start of the migration.
-    pub after_s: f64,
-    /// Duration.
+pub struct RegistryHost {
+    /// Host name.
+    pub name: String,
+    /// The host's role: client, learner or voter.
+    pub part: RegistryHostPart,
+    /// Whether the host is a voter without guests.
+    pub witness: bool,
+    /// The last log entry on the disk of a voter or learner.
+    pub durable: u64,
+    /// Time since the leader last heard from the host.
+    pub silent_s: f64,
+    /// The host's trust domain, if there are several.
+    pub domain: Option<String>,
+}
+
+/// The same migration with another option.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Remedy {
+    /// The option for `dwcp migrate`.
+    pub option: String,
+    /// Whether the migration meets the limits with this option.
+    pub fits: RemedyFits,
+    /// Time until the guest runs at the destination.
     pub total_time_s: Range,
     /// Downtime.
     pub downtime_s: Range,
-    /// Bytes sent.
-    pub bytes_wire: Range,
 }
 
-/// Memory by encoding.
+/// A renewed certificate.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct PageClasses {
-    /// Pages of zeros.
-    pub zero: ClassBytes,
-    /// Pages that the destination already had.
-    pub unchanged: ClassBytes,
-    /// Pages sent as a difference.
-    pub delta: ClassBytes,
-    /// Pages compressed with LZ4.
-    pub lz4: ClassBytes,
-    /// Pages compressed with Zstandard.
-    pub zstd: ClassBytes,
-    /// Pages sent unencoded.
-    pub raw: ClassBytes,
-    /// Pages that the destination read from the guest's disks.
-    pub disk: ClassBytes,
-    /// Headers.
-    pub overhead: ClassBytes,
+pub struct Renewal {
+    /// PEM, for the same key.
+    pub certificate: String,
 }
 
-/// An index of a guest's shared disks on another host.
+/// A host asks for a successor to the certificate of its connection.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct DiskIndex {
-    /// Guest name.
-    pub guest: String,
-    /// The host.
-    pub to: String,
-    /// Its state.
-    pub state: DiskIndexState,
-    /// The data on the disks.
-    pub bytes_allocated: u64,
-    /// Of that.
-    pub bytes_indexed: u64,
-    /// Why it is unusable or has failed; otherwise empty.
-    pub problem: String,
-}
-
-/// The size of one class of pages.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ClassBytes {
-    /// Before encoding.
-    pub bytes_in: u64,
-    /// After encoding.
-    pub bytes_out: u64,
-}
-
-/// An object that no longer exists.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Gone {
-    /// Its type.
-    pub kind: GoneKind,
-    /// A host's name, a guest's or replication's UUID, a path's `from>to`, or the ID.
-    pub key: String,
-}
-
-/// Identifies a distributed trace.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Trace {
-    /// The ID to look up in Jaeger or Zipkin.
-    pub trace_id: String,
-    /// W3C Trace Context of the migration's or plan's span.
-    pub traceparent: String,
-}
-
-/// A request with an idempotency key, and its response.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct StoredRequest {
-    /// SHA-256 of the request.
-    pub digest: String,
-    /// HTTP status; null while the request is in progress.
-    pub status: Option<u64>,
-    /// The Location header.
-    pub location: String,
-    /// The response body.
-    pub body: String,
-}
-
-/// Filters, which must all match, and paging.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HostQuery {
-    /// Reachability.
+pub struct RenewalRequest {
+    /// DNS names and IP addresses.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub state: Option<HostState>,
-    /// Site name.
+    pub addresses: Option<Vec<String>>,
+    /// The certificate names the role host.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub site: Option<String>,
-    /// Rack name.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rack: Option<String>,
-    /// Page size, from 1 to 10000; by default the whole list.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub limit: Option<u64>,
-    /// The `next` value of the previous page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cursor: Option<String>,
-}
-
-/// Filters, which must all match, and paging.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct GuestQuery {
-    /// Guest name.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub name: Option<String>,
-    /// The owning host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub host: Option<String>,
-    /// Run state.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub state: Option<GuestState>,
-    /// Whether the guest fails over.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub protected: Option<bool>,
-    /// Page size, from 1 to 10000; by default the whole list.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub limit: Option<u64>,
-    /// The `next` value of the previous page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cursor: Option<String>,
-}
-
-/// Filters, which must all match, and paging.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PathQuery {
-    /// Source host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-    /// Destination host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
-    /// Page size, from 1 to 10000; by default the whole list.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub limit: Option<u64>,
-    /// The `next` value of the previous page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cursor: Option<String>,
-}
-
-/// Filters, which must all match, and paging.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct MigrationQuery {
-    /// Guest name or UUID.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guest: Option<String>,
-    /// Source host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-    /// Destination host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
-    /// Current state.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub state: Option<MigrationState>,
-    /// The result.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub outcome: Option<MigrationOutcome>,
-    /// Page size, from 1 to 10000; by default the whole list.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub limit: Option<u64>,
-    /// The `next` value of the previous page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cursor: Option<String>,
-}
-
-/// Filters, which must all match, and paging.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PlanQuery {
-    /// The kind of plan.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub kind: Option<PlanKind>,
-    /// The host that runs the plan.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub host: Option<String>,
-    /// Current state.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub state: Option<PlanState>,
-    /// Page size, from 1 to 10000; by default the whole list.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub limit: Option<u64>,
-    /// The `next` value of the previous page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cursor: Option<String>,
-}
-
-/// Filters, which must all match, and paging.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ReplicationQuery {
-    /// Source host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-    /// Destination host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
-    /// Whether the RPO is missed now.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rpo_missed: Option<bool>,
-    /// Page size, from 1 to 10000; by default the whole list.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub limit: Option<u64>,
-    /// The `next` value of the previous page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cursor: Option<String>,
-}
-
-/// Selects the host that a request is about.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct AgentChoice {
-    /// By default the host that receives the request.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub host: Option<String>,
+    pub with_role: Option<bool>,
 }
 
 /// A replicated guest.
@@ -2612,48 +3004,25 @@ pub struct Replication {
     pub kept_points: Vec<RecoveryPoint>,
 }
 
-/// A guest's disks at one instant.
+/// Filters, which must all match, and paging.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RecoveryPoint {
-    /// The data is no older than this, by the clock of the replica's host.
-    pub time: String,
-    /// Whether the guest's file systems were frozen.
-    pub quiesced: bool,
-    /// The point's number. Numbers give the order, even if a clock was set back.
-    pub sequence: u64,
-}
-
-/// A test boot of a replica.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Drill {
-    /// Ascending for each replica.
-    pub id: u64,
-    /// Current state.
-    pub state: DrillState,
-    /// When it started.
-    pub started_at: String,
-    /// From the start until the check ended.
-    pub recovery_time_s: f64,
-    /// The recovery point's age at the start.
-    pub data_age_s: f64,
-    /// What was checked, or why it failed.
-    pub detail: String,
-}
-
-/// Disks with writes that were never replicated.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PreservedDisks {
-    /// The host that has them.
-    pub host: String,
-    /// When they were set aside.
-    pub time: String,
-    /// The image files.
-    pub paths: Vec<String>,
-    /// Their total size.
-    pub size_bytes: u64,
+pub struct ReplicationQuery {
+    /// Source host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Destination host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Whether the RPO is missed now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rpo_missed: Option<bool>,
+    /// Page size, from 1 to 10000; by default the whole list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u64>,
+    /// The `next` value of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cursor: Option<String>,
 }
 
 /// Settings that are omitted keep their values.
@@ -2689,788 +3058,217 @@ pub struct ReplicationRequest {
     pub remove_hook: Option<bool>,
 }
 
-/// A guest's replication settings.
+/// The result of a migration.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct BackupReplication {
-    /// Identifies the guest in a restore.
-    pub uuid: String,
+pub struct Report {
     /// Guest name.
-    pub name: String,
-    /// The guest's host. It becomes the replica's if the guest runs on `to` by then.
+    pub vm: String,
+    /// Source host.
     pub from: String,
-    /// The replica's host, or a bucket's URL.
+    /// Destination host or ADDRESS:PORT.
     pub to: String,
-    /// Recovery point objective: the largest acceptable lag. Initially 10.
-    pub rpo_s: f64,
-    /// How long earlier recovery points are kept. Initially 3600.
-    pub keep_s: f64,
-    /// Disk space for earlier recovery points. Initially 1 GiB.
-    pub keep_space_bytes: u64,
-    /// Whether the guest's file systems are frozen for each recovery point.
-    pub quiesce: bool,
-    /// Above 0, the guest fails over automatically if it loses no more than this.
-    pub max_data_loss_s: f64,
-    /// In a failover, guests with lower numbers start first.
-    pub start_order: u64,
-    /// A hook of the replica's host that runs after a failover; empty: none.
-    pub hook: String,
-}
-
-/// Options for stopping replication.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct StopReplicationOptions {
-    /// Delete the replica even if the guest's host is unreachable.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub force: Option<bool>,
-}
-
-/// Starts guests from their replicas.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct FailoverRequest {
-    /// Guest name or UUID.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guest: Option<String>,
-    /// Instead of a guest: all guests that are replicated from this site.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub site: Option<String>,
-    /// Use the newest recovery point at or before this time; by default the newest.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub point: Option<String>,
-    /// Instead of `point`: the number of one guest's recovery point.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub sequence: Option<u64>,
-    /// Confirms that their hosts are powered off. Needs the role admin.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub confirm_lost: Option<bool>,
-    /// Start the guest even if its replica is damaged.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub accept_damage: Option<bool>,
-    /// Do not keep the other recovery points. That saves a copy of the images.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub no_undo: Option<bool>,
-}
-
-/// Boots replicas without a network, and checks them.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct DrillRequest {
-    /// Guest name or UUID.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guest: Option<String>,
-    /// Instead of a guest: all guests that are replicated from this site.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub site: Option<String>,
-    /// Use the newest recovery point at or before this time; by default the newest.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub point: Option<String>,
-    /// Instead of `point`: the number of one guest's recovery point.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub sequence: Option<u64>,
-    /// A hook of the replica's host; by default the hypervisor's check.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub check: Option<String>,
-    /// For the check, from 1 to 3600; by default 300.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub timeout_s: Option<f64>,
-}
-
-/// The failovers of one request.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Failovers {
-    /// In start order.
-    pub guests: Vec<GuestFailover>,
-}
-
-/// The drills of one request.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Drills {
-    /// In start order.
-    pub guests: Vec<GuestDrill>,
-}
-
-/// The guest runs once its replication's `from` equals this `to`.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct GuestFailover {
-    /// Guest name.
-    pub guest: String,
-    /// Guest UUID.
-    pub uuid: String,
-    /// The guest's host before the request.
-    pub from: String,
-    /// The replica's host.
-    pub to: String,
-    /// Null after an error, or if the guest had failed over already.
-    pub point: Option<String>,
-    /// Why it did not start; empty on success.
-    pub error: String,
-}
-
-/// The drill's result appears in the guest's replication.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct GuestDrill {
-    /// Guest name.
-    pub guest: String,
-    /// Guest UUID.
-    pub uuid: String,
-    /// The guest's host before the request.
-    pub from: String,
-    /// The replica's host.
-    pub to: String,
-    /// Null after an error.
-    pub drill: Option<Drill>,
-    /// Why it did not start; empty on success.
-    pub error: String,
-}
-
-/// A guest that is replicated to a bucket.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Archive {
-    /// Guest UUID.
-    pub uuid: String,
-    /// Guest name.
-    pub guest: String,
-    /// The URL of a bucket in the configuration of the guest's host.
-    pub to: String,
-    /// The largest acceptable lag. Initially 900.
-    pub rpo_s: f64,
-    /// How long earlier recovery points are kept. Initially a week.
-    pub keep_s: f64,
-    /// Whether the guest's file systems are frozen for each point.
-    pub quiesce: bool,
-    /// The guest's host; empty if no host has it.
-    pub from: String,
-    /// Syncing reads all of the disks. Migrations and backups pause it.
-    pub state: ArchiveState,
-    /// Why it makes no progress.
-    pub problem: String,
-    /// A problem that does not stop new points, such as denied deletions.
-    pub warning: String,
-    /// Another host or cluster has taken over the archive, so this one writes nothing.
-    pub stale: bool,
-    /// Age of the newest recovery point; null if none is known.
-    pub lag_s: Option<f64>,
-    /// Whether the guest's host reports that the RPO is missed now.
-    pub rpo_missed: bool,
-    /// Uploaded since the host's agent started.
-    pub sent_bytes: u64,
-    /// What the current round has not read yet.
-    pub backlog_bytes: u64,
-    /// The size of all its data in the bucket.
-    pub stored_bytes: u64,
-    /// Recovery points.
-    pub point_count: u64,
-    /// Null if none is known.
-    pub newest_point: Option<String>,
-    /// Oldest first. Empty unless the request names the guest.
-    pub points: Vec<RecoveryPoint>,
-}
-
-/// Settings that are omitted keep their values.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ArchiveRequest {
-    /// The URL of a bucket in the configuration of the guest's host.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
-    /// The largest acceptable lag. Initially 900.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rpo_s: Option<f64>,
-    /// How long earlier recovery points are kept. Initially a week.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub keep_s: Option<f64>,
-    /// Whether the guest's file systems are frozen for each point.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub quiesce: Option<bool>,
-}
-
-/// Selects a bucket.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct BucketQuery {
-    /// A bucket in the host's configuration.
-    pub url: String,
-    /// Only guests with this name or UUID, with their recovery points.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guest: Option<String>,
-    /// The host that reads it; by default the one that receives the request.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub host: Option<String>,
-}
-
-/// What a bucket holds, from any cluster.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Bucket {
-    /// By name.
-    pub guests: Vec<BucketGuest>,
-}
-
-/// A guest in a bucket.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct BucketGuest {
-    /// Guest UUID.
-    pub uuid: String,
-    /// Guest name.
-    pub guest: String,
-    /// Why its newest recovery point cannot be read.
-    pub problem: String,
-    /// The host that wrote its newest point; empty for dwcp 0.3.0.
-    pub writer: String,
-    /// That writer's epoch, which rises with each new writer.
-    pub epoch: u64,
-    /// The size of its disks.
+    /// The result.
+    pub outcome: MigrationOutcome,
+    /// Why it was not completed.
+    pub reason: String,
+    /// Duration.
+    pub total_time_s: f64,
+    /// How long the guest was paused.
+    pub downtime_s: f64,
+    /// The method that was used.
+    pub movement: ReportMovement,
+    /// Pre-copy rounds.
+    pub rounds: u64,
+    /// Highest CPU throttling.
+    pub throttle_percent: u64,
+    /// Whether the policy paused the guest regardless of the downtime limit.
+    pub forced_stop: bool,
+    /// Switchovers that took too long, so that the guest resumed.
+    pub switchovers_abandoned: u64,
+    /// Whether memory went from hypervisor to hypervisor.
+    pub direct: bool,
+    /// Why a configured direct path was not used.
+    pub direct_obstacle: String,
+    /// TLS version, cipher suite and key exchange.
+    pub security: String,
+    /// The path's mode, with the reason.
+    pub path: String,
+    /// The guest's memory size.
+    pub bytes_memory: u64,
+    /// Memory read from the hypervisor, in all rounds.
+    pub bytes_guest: u64,
+    /// Bytes sent.
+    pub bytes_wire: u64,
+    /// Bytes sent again after a stream failed.
+    pub bytes_resent: u64,
+    /// Payload throughput until the guest was paused.
+    pub goodput_bps: u64,
+    /// Encoded bytes acknowledged until the guest was paused.
+    pub bytes_acknowledged: u64,
+    /// Disk data to copy.
     pub disk_bytes: u64,
-    /// The size of all its data in the bucket.
-    pub stored_bytes: u64,
-    /// Recovery points.
-    pub point_count: u64,
-    /// Null if none is known.
-    pub newest_point: Option<String>,
-    /// Oldest first. Empty unless the request names the guest.
-    pub points: Vec<RecoveryPoint>,
+    /// The last measured dirty rate.
+    pub dirty_rate_bps: u64,
+    /// The bandwidth limit; 0: none.
+    pub bandwidth_max_bps: u64,
+    /// What was predicted.
+    pub forecast: ReportForecast,
+    /// Memory by encoding.
+    pub classes: PageClasses,
+    /// Null unless a staged migration was switched over.
+    pub staging: Option<StagingTotals>,
 }
 
-/// Reads a recovery point from a bucket.
+/// Predictions, for comparison with a migration's result.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct BucketRecoveryRequest {
-    /// A bucket in the host's configuration.
-    pub url: String,
-    /// Name or UUID. Optional if the bucket has one guest.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guest: Option<String>,
-    /// Where the job runs; by default the host that receives the request.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub host: Option<String>,
-    /// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub action: Option<BucketRecoveryRequestAction>,
-    /// Use the newest recovery point at or before this time; by default the newest.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub point: Option<String>,
-    /// Use the recovery point with this number instead.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub sequence: Option<u64>,
-    /// Also start the restored guest. Needs confirm_lost.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub start: Option<bool>,
-    /// Confirms that the original guest is off. Needs the role admin.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub confirm_lost: Option<bool>,
-    /// For a drill: a hook of the host; by default the hypervisor's check.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub check: Option<String>,
-    /// For that check, from 1 to 3600; by default 300.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub timeout_s: Option<f64>,
+pub struct ReportForecast {
+    /// Downtime predicted at the switchover.
+    pub downtime_s: f64,
+    /// The final downtime limit.
+    pub downtime_max_s: f64,
+    /// Null if too little was known.
+    pub before: Option<InitialForecast>,
 }
 
-/// A job that reads a recovery point. Its agent forgets it in a restart.
+/// One migration of an explicit plan.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct BucketRecovery {
-    /// Job ID.
-    pub id: String,
-    /// Where it runs.
-    pub host: String,
-    /// A restore, the default, defines the guest. A discard cancels the guest's job, and deletes its downloads.
-    pub action: BucketRecoveryRequestAction,
-    /// The bucket.
-    pub url: String,
-    /// Guest UUID.
-    pub uuid: String,
-    /// Guest name.
+pub struct RequestedMove {
+    /// Name or UUID.
     pub guest: String,
-    /// Null for a discard.
-    pub point: Option<String>,
-    /// The point's number; 0 for a discard.
-    pub sequence: u64,
-    /// A drill checks its guest, and a restore that the original is off.
-    pub state: BucketRecoveryState,
-    /// Progress through the disks.
-    pub done_bytes: u64,
-    /// The size of the disks.
-    pub total_bytes: u64,
-    /// Disk data read from the bucket.
-    pub downloaded_bytes: u64,
-    /// 0 until it has ended.
-    pub took_s: f64,
-    /// The recovery point's age at the start.
-    pub data_age_s: f64,
-    /// What a drill has checked, or why the job failed.
-    pub detail: String,
-    /// A problem that did not end the job.
-    pub warning: String,
+    /// The destination host.
+    pub to: String,
+    /// The migration starts when all earlier waves have ended; 1 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wave: Option<u64>,
 }
 
-/// Checks or prunes the archives in a bucket.
+/// The result of a restore. What the cluster already has is not listed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct BucketMaintenanceRequest {
-    /// A bucket in the host's configuration.
-    pub url: String,
-    /// Name or UUID; by default all guests.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guest: Option<String>,
-    /// Where the job runs; by default the host that receives the request.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub host: Option<String>,
-    /// A check, the default, reads every point. A pruning deletes, and needs the role admin.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub action: Option<BucketMaintenanceRequestAction>,
-    /// A check only finds missing and truncated data, and downloads none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub quick: Option<bool>,
-    /// Deletes points that are this much older than the newest; by default none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub keep_s: Option<f64>,
-    /// Also deletes points that cannot be read, and the data kept for them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub delete_unreadable: Option<bool>,
-    /// Only counts what would be deleted.
+pub struct Restore {
+    /// What was added.
+    pub restored: Vec<String>,
+    /// What was not, and why.
+    pub skipped: Vec<String>,
+}
+
+/// Options of a restore.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RestoreOptions {
+    /// Only report what would change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dry_run: Option<bool>,
 }
 
-/// A job that checks or prunes a bucket. Its agent forgets it in a restart.
+/// Exactly one of name and serial.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct BucketMaintenance {
-    /// Job ID.
-    pub id: String,
-    /// Where it runs.
-    pub host: String,
-    /// A check, the default, reads every point. A pruning deletes, and needs the role admin.
-    pub action: BucketMaintenanceRequestAction,
-    /// The bucket.
-    pub url: String,
+pub struct RevocationRequest {
+    /// A host or user: all certificates issued so far.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// One certificate, in hexadecimal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub serial: Option<String>,
+}
+
+/// All certificates of one name, up to a time of issue.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RevokedName {
+    /// A host or user.
+    pub name: String,
+    /// Seconds since 1970.
+    pub issued_until: u64,
+}
+
+/// The current or most recent rollout.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Rollout {
+    /// Counts from 1; 0 for a dry run.
+    pub id: u64,
+    /// A completed rollout can be rolled back until it is finalized.
+    pub state: RolloutState,
+    /// Why it is paused, what it waits for, or why a planned one cannot start.
+    pub reason: String,
+    /// Why it is rolled back.
+    pub rollback_cause: String,
+    /// The current stage, from 1.
+    pub stage: u64,
+    /// The number of stages that have hosts.
+    pub stages: u64,
     /// As requested.
-    pub quick: bool,
+    pub hook: String,
     /// As requested.
-    pub dry_run: bool,
-    /// It fails if any guest has a damaged point or a problem.
-    pub state: BucketMaintenanceState,
-    /// Progress through the recovery points.
-    pub done_points: u64,
-    /// The recovery points at the start.
-    pub total_points: u64,
-    /// Disk data read from the bucket.
-    pub downloaded_bytes: u64,
-    /// 0 until it has ended.
-    pub took_s: f64,
-    /// Those that are done, by name.
-    pub guests: Vec<GuestMaintenance>,
-    /// What was repaired in the bucket as a whole.
-    pub notes: Vec<String>,
-    /// Why the job could not read the bucket.
-    pub detail: String,
+    pub rollback_hook: String,
+    /// As requested.
+    pub window: String,
+    /// The requester.
+    pub asked_by: String,
+    /// The time of the request.
+    pub started_at: String,
+    /// The host whose agent runs it.
+    pub coordinator: String,
+    /// The newest release whose stored formats are enabled.
+    pub cluster_version: String,
+    /// By stage.
+    pub hosts: Vec<RolloutHost>,
+    /// Expected migrations, without trials; only in the response to createRollout.
+    pub moves: Vec<RolloutMove>,
 }
 
-/// What a check or pruning did with one guest's archive.
+/// A command for the current rollout.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct GuestMaintenance {
-    /// Guest UUID.
-    pub uuid: String,
+pub struct RolloutAction {
+    /// The command.
+    pub action: RolloutActionAction,
+    /// With resume: hosts to leave as they are.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub skip: Option<Vec<String>>,
+    /// With resume: proceed without failover capacity.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allow_degraded: Option<bool>,
+    /// With roll_back: replaces the rollout's rollback hook.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rollback_hook: Option<String>,
+}
+
+/// One host of a rollout.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RolloutHost {
+    /// Host name.
+    pub name: String,
+    /// From 1.
+    pub stage: u64,
+    /// Changed: a hook has started, and the checks have not passed.
+    pub state: RolloutHostState,
+    /// While it is in maintenance.
+    pub step: RolloutHostStep,
+    /// The result of its trial migration; the last three are timed.
+    pub trial: RolloutHostTrial,
+    /// Of a timed trial, up to 255.
+    pub slowdown_percent: u64,
+}
+
+/// A migration that a drain is expected to need.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RolloutMove {
     /// Guest name.
-    pub guest: String,
-    /// Recovery points that passed the check, or that remain after pruning.
-    pub point_count: u64,
-    /// What a check has found, oldest first.
-    pub damaged: Vec<DamagedPoint>,
-    /// By a pruning.
-    pub deleted_points: u64,
-    /// By a pruning. A pack holds up to about 16 MiB of disk data.
-    pub deleted_packs: u64,
-    /// Repairs, and other remarks.
-    pub notes: Vec<String>,
-    /// Why the work on this guest is incomplete.
-    pub problem: String,
-}
-
-/// A recovery point that cannot be restored.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct DamagedPoint {
-    /// Its number.
-    pub sequence: u64,
-    /// Null if it is unknown.
-    pub time: Option<String>,
-    /// The first defect that was found.
-    pub problem: String,
-}
-
-/// Asks for a recovery point that holds every write made before the request.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct SyncRequest {
-    /// In the guest's bucket instead of its replica.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bucket: Option<bool>,
-    /// Fail unless the guest is shut off, and accept the newest point if nothing has changed since.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub last: Option<bool>,
-}
-
-/// A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Sync {
-    /// Identifies the request.
-    pub id: String,
-    /// Guest name.
-    pub guest: String,
-    /// Guest UUID.
-    pub uuid: String,
-    /// The replica's host, or the bucket's URL.
-    pub to: String,
-    /// It fails after 30 s of failed rounds.
-    pub state: BucketMaintenanceState,
-    /// Why it makes no progress, or has failed.
-    pub problem: String,
-    /// What the current round has not read or compared yet.
-    pub remaining_bytes: u64,
-}
-
-/// What a rented host costs, in the operator's currency.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HostPrice {
-    /// Who rents it out.
-    pub provider: String,
-    /// Its rent.
-    pub per_hour: f64,
-    /// For data that leaves its site.
-    pub egress_per_gib: f64,
-}
-
-/// What a plan costs, in the operator's currency.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PlanCost {
-    /// The rent of the hosts that have running or paused guests.
-    pub per_hour_before: f64,
-    /// The same after the plan.
-    pub per_hour_after: f64,
-    /// The one-time charge for its migrations.
-    pub egress: f64,
-    /// The data that is charged.
-    pub egress_bytes: u64,
-    /// A migration without a forecast counts with its memory, and no disks.
-    pub memory_only: bool,
-}
-
-/// By default, all guests during history.window.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct SloQuery {
-    /// The start of the period.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-    /// Its end.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
-    /// A name, a UUID, or a pattern with an asterisk.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub guest: Option<String>,
-    /// Overrides history.objective, such as 0.999.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub objective: Option<f64>,
-    /// Include each guest's periods.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub timeline: Option<bool>,
-}
-
-/// Availability and incidents during a period.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Slo {
-    /// The start of the period.
-    pub from: String,
-    /// Its end.
-    pub to: String,
-    /// The first observation in the period.
-    pub history_from: Option<String>,
-    /// The availability objective.
-    pub objective: f64,
-    /// The sum over the guests.
-    pub total: Availability,
-    /// Mean time to detect.
-    pub mttd_s: Option<f64>,
-    /// Mean time to recover, over the incidents that have ended.
-    pub mttr_s: Option<f64>,
-    /// By name.
-    pub guests: Vec<GuestSlo>,
-    /// Oldest first.
-    pub incidents: Vec<Incident>,
-    /// Hosts that did not answer, with the reason. Copies of their history are used.
-    pub missing: Vec<String>,
-}
-
-/// Service time and error budget.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Availability {
-    /// up / (up + pause + outage).
-    pub availability: Option<f64>,
-    /// The same if all unknown time was an outage.
-    pub availability_min: Option<f64>,
-    /// Observed running.
-    pub up_s: f64,
-    /// Paused for migrations.
-    pub pause_s: f64,
-    /// Down for any other reason.
-    pub outage_s: f64,
-    /// Not observed.
-    pub unknown_s: f64,
-    /// Shut down or deleted on purpose.
-    pub stopped_s: f64,
-    /// The part of outage_s before a failure was confirmed.
-    pub presumed_s: f64,
-    /// The downtime that the objective allows for the observed time.
-    pub budget_s: f64,
-    /// The unspent share; negative if the objective is missed.
-    pub budget_left: Option<f64>,
-    /// The most severe burn-rate alert.
-    pub alert: AvailabilityAlert,
-    /// At the end of the period.
-    pub burn_rates: Vec<BurnRate>,
-}
-
-/// How fast the error budget is spent.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct BurnRate {
-    /// The window.
-    pub window_s: f64,
-    /// 1 spends exactly the budget.
-    pub rate: f64,
-    /// Of its alert.
-    pub threshold: f64,
-    /// The window and its last twelfth both exceed the threshold.
-    pub firing: bool,
-}
-
-/// One guest's availability.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct GuestSlo {
-    /// Its name.
     pub guest: String,
     /// Its UUID.
     pub uuid: String,
-    /// Its figures.
-    pub service: Availability,
-    /// Empty without the parameter timeline.
-    pub periods: Vec<ServicePeriod>,
-}
-
-/// A part of a guest's timeline.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ServicePeriod {
-    /// The start of the period.
+    /// Source host.
     pub from: String,
-    /// Its end.
+    /// Destination host.
     pub to: String,
-    /// How it counts.
-    pub state: ServicePeriodState,
-    /// Where the guest was last active.
-    pub host: String,
-    /// Of downtime, such as crashed or host_lost.
-    pub cause: String,
-    /// The guest may have run unobserved for a part of this downtime.
-    pub presumed: bool,
-}
-
-/// An outage, or a fault of a host.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Incident {
-    /// host, guest, unreachable, or a health check such as quorum.
-    pub kind: String,
-    /// Affected hosts.
-    pub hosts: Vec<String>,
-    /// Guests that were down.
-    pub guests: Vec<String>,
-    /// Its start, or the last good observation.
-    pub started_at: String,
-    /// Null while it lasts.
-    pub ended_at: Option<String>,
-    /// From its start until an agent noticed it.
-    pub detect_s: f64,
-    /// From its start to its end.
-    pub recover_s: Option<f64>,
-    /// Oldest first.
-    pub timeline: Vec<IncidentStep>,
-}
-
-/// One step of an incident.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct IncidentStep {
-    /// When.
-    pub time: String,
-    /// What happened.
-    pub text: String,
-}
-
-/// A period.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct PeriodQuery {
-    /// The start of the period.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-    /// Its end.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
-}
-
-/// An evidence bundle. Save its files in one directory, unchanged.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Evidence {
-    /// The host that signed it; empty if that has no certificate.
-    pub signer: String,
-    /// The cluster's name.
-    pub cluster: String,
-    /// The start of the period.
-    pub from: String,
-    /// Its end.
-    pub to: String,
-    /// What the records show to be wrong.
-    pub findings: Vec<EvidenceNote>,
-    /// What they cannot show.
-    pub gaps: Vec<EvidenceNote>,
-    /// The bundle.
-    pub files: Vec<EvidenceFile>,
-}
-
-/// A finding or a gap.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct EvidenceNote {
-    /// Its topic, such as residency.
-    pub item: String,
-    /// Its description.
-    pub text: String,
-}
-
-/// A file of a bundle.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct EvidenceFile {
-    /// Its name.
-    pub name: String,
-    /// UTF-8.
-    pub content: String,
-}
-
-/// One host's audit log and software.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HostEvidence {
-    /// Where the log's hash chain is broken; empty if it is intact.
-    pub damage: String,
-    /// Rotation has deleted the entries before this time; empty if none.
-    pub rotated_until: String,
-    /// Those of the period, up to 50001.
-    pub entries: Vec<AuditEntry>,
-    /// The agent's libraries, and the hypervisor.
-    pub software: Vec<Software>,
-}
-
-/// A line of the audit log.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct AuditEntry {
-    /// Its number.
-    pub entry: u64,
-    /// When.
-    pub time: String,
-    /// The user.
-    pub who: String,
-    /// Empty on the control socket.
-    pub role: String,
-    /// The client's address.
-    pub from: String,
-    /// The request or event.
-    pub what: String,
-    /// Its details.
-    pub about: String,
-    /// The HTTP status; 0 for an event.
-    pub status: u64,
-    /// Its link in the hash chain.
-    pub digest: String,
-}
-
-/// A package or library.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Software {
-    /// library or application.
-    pub r#type: String,
-    /// Its name.
-    pub name: String,
-    /// Empty if unknown.
-    pub version: String,
-    /// Its package URL; empty if unknown.
-    pub purl: String,
-}
-
-/// The history segments that one host stores.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HistoryIndex {
-    /// The host's clock.
-    pub time: String,
-    /// Including copies.
-    pub segments: Vec<HistorySegment>,
-}
-
-/// What one agent observed without interruption.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HistorySegment {
-    /// Unique in the cluster.
-    pub id: String,
-    /// The observer.
-    pub host: String,
-    /// Its first observation.
-    pub start: String,
-    /// Its last one so far.
-    pub until: String,
-    /// Of its text.
-    pub size_bytes: u64,
-}
-
-/// A part of a segment.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HistoryTextQuery {
-    /// Bytes to skip.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub offset: Option<u64>,
-}
-
-/// The lines of a segment.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct HistoryText {
-    /// The segment.
-    pub segment: HistorySegment,
-    /// From the offset on.
-    pub text: String,
 }
 
 /// A staged rollout. Hooks are names from each host's configuration.
@@ -3523,97 +3321,301 @@ pub struct RolloutRequest {
     pub dry_run: Option<bool>,
 }
 
-/// A command for the current rollout.
+/// A placement rule (docs/placement.md).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RolloutAction {
-    /// The command.
-    pub action: RolloutActionAction,
-    /// With resume: hosts to leave as they are.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub skip: Option<Vec<String>>,
-    /// With resume: proceed without failover capacity.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub allow_degraded: Option<bool>,
-    /// With roll_back: replaces the rollout's rollback hook.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rollback_hook: Option<String>,
-}
-
-/// The current or most recent rollout.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Rollout {
-    /// Counts from 1; 0 for a dry run.
+pub struct Rule {
+    /// The ID, used to remove the rule.
     pub id: u64,
-    /// A completed rollout can be rolled back until it is finalized.
-    pub state: RolloutState,
-    /// Why it is paused, what it waits for, or why a planned one cannot start.
-    pub reason: String,
-    /// Why it is rolled back.
-    pub rollback_cause: String,
-    /// The current stage, from 1.
-    pub stage: u64,
-    /// The number of stages that have hosts.
-    pub stages: u64,
-    /// As requested.
-    pub hook: String,
-    /// As requested.
-    pub rollback_hook: String,
-    /// As requested.
-    pub window: String,
-    /// The requester.
-    pub asked_by: String,
-    /// The time of the request.
-    pub started_at: String,
-    /// The host whose agent runs it.
-    pub coordinator: String,
-    /// The newest release whose stored formats are enabled.
-    pub cluster_version: String,
-    /// By stage.
-    pub hosts: Vec<RolloutHost>,
-    /// Expected migrations, without trials; only in the response to createRollout.
-    pub moves: Vec<RolloutMove>,
+    /// Rule text.
+    pub rule: String,
+    /// The current violation; empty if none.
+    pub broken: String,
+    /// In the response to a new rule that may be a mistake.
+    pub warning: Option<String>,
 }
 
-/// One host of a rollout.
+/// A placement rule to add.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RolloutHost {
-    /// Host name.
+pub struct RuleOrder {
+    /// Rule text, such as 'apart db-1 db-2'.
+    pub rule: String,
+}
+
+/// A part of a guest's timeline.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ServicePeriod {
+    /// The start of the period.
+    pub from: String,
+    /// Its end.
+    pub to: String,
+    /// How it counts.
+    pub state: ServicePeriodState,
+    /// Where the guest was last active.
+    pub host: String,
+    /// Of downtime, such as crashed or host_lost.
+    pub cause: String,
+    /// The guest may have run unobserved for a part of this downtime.
+    pub presumed: bool,
+}
+
+/// Availability and incidents during a period.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Slo {
+    /// The start of the period.
+    pub from: String,
+    /// Its end.
+    pub to: String,
+    /// The first observation in the period.
+    pub history_from: Option<String>,
+    /// The availability objective.
+    pub objective: f64,
+    /// The sum over the guests.
+    pub total: Availability,
+    /// Mean time to detect.
+    pub mttd_s: Option<f64>,
+    /// Mean time to recover, over the incidents that have ended.
+    pub mttr_s: Option<f64>,
+    /// By name.
+    pub guests: Vec<GuestSlo>,
+    /// Oldest first.
+    pub incidents: Vec<Incident>,
+    /// Hosts that did not answer, with the reason. Copies of their history are used.
+    pub missing: Vec<String>,
+}
+
+/// By default, all guests during history.window.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SloQuery {
+    /// The start of the period.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// Its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// A name, a UUID, or a pattern with an asterisk.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest: Option<String>,
+    /// Overrides history.objective, such as 0.999.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub objective: Option<f64>,
+    /// Include each guest's periods.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeline: Option<bool>,
+}
+
+/// A package or library.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Software {
+    /// library or application.
+    pub r#type: String,
+    /// Its name.
     pub name: String,
-    /// From 1.
-    pub stage: u64,
-    /// Changed: a hook has started, and the checks have not passed.
-    pub state: RolloutHostState,
-    /// While it is in maintenance.
-    pub step: RolloutHostStep,
-    /// The result of its trial migration; the last three are timed.
-    pub trial: RolloutHostTrial,
-    /// Of a timed trial, up to 255.
-    pub slowdown_percent: u64,
+    /// Empty if unknown.
+    pub version: String,
+    /// Its package URL; empty if unknown.
+    pub purl: String,
 }
 
-/// A migration that a drain is expected to need.
+/// One input of a forecast.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct RolloutMove {
+pub struct Source {
+    /// The input's name, such as memory or path.
+    pub what: String,
+    /// The input's value, as text.
+    pub says: String,
+}
+
+/// A staged migration. Its progress has the remainder and the expected downtime.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StagingStatus {
+    /// Only `ready` promises a quick switchover.
+    pub state: StagingStatusState,
+    /// Null if no switchover is scheduled.
+    pub switchover_in_s: Option<f64>,
+    /// Until it is cancelled; null if a switchover is scheduled.
+    pub expires_in_s: Option<f64>,
+    /// What the guest cannot do while it is staged, for people.
+    pub warning: String,
+}
+
+/// The two parts of a staged migration.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StagingTotals {
+    /// Duration of the first copy; 0 if the switchover was requested before its end.
+    pub first_pass_s: f64,
+    /// Bytes sent before the switchover was due.
+    pub bytes_wire: u64,
+    /// From then until the guest ran at the destination.
+    pub switchover_s: f64,
+}
+
+/// A snapshot of the cluster state.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct State {
+    /// Cluster summary.
+    pub cluster: Cluster,
+    /// All hosts.
+    pub hosts: Vec<Host>,
+    /// All guests.
+    pub guests: Vec<Guest>,
+    /// The paths between hosts.
+    pub paths: Vec<Path>,
+    /// The newest first.
+    pub migrations: Vec<Migration>,
+    /// The newest first.
+    pub plans: Vec<Plan>,
+    /// Replicated guests.
+    pub replications: Vec<Replication>,
+}
+
+/// A guest that the plan does not migrate.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StayingGuest {
     /// Guest name.
     pub guest: String,
-    /// Its UUID.
+    /// Guest UUID.
     pub uuid: String,
-    /// Source host.
-    pub from: String,
-    /// Destination host.
-    pub to: String,
+    /// Why the guest cannot be migrated.
+    pub reason: String,
+    /// The guest's current host.
+    pub host: String,
 }
 
-/// The hooks in a host's configuration.
+/// Options for stopping replication.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Hooks {
-    /// Their names.
-    pub hooks: Vec<String>,
+pub struct StopReplicationOptions {
+    /// Delete the replica even if the guest's host is unreachable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub force: Option<bool>,
+}
+
+/// A request with an idempotency key, and its response.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StoredRequest {
+    /// SHA-256 of the request.
+    pub digest: String,
+    /// HTTP status; null while the request is in progress.
+    pub status: Option<u64>,
+    /// The Location header.
+    pub location: String,
+    /// The response body.
+    pub body: String,
+}
+
+/// When a staged migration or plan switches over. It replaces an earlier schedule.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SwitchoverRequest {
+    /// Delay in seconds, up to 604800; 0 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub in_s: Option<f64>,
+}
+
+/// A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Sync {
+    /// Identifies the request.
+    pub id: String,
+    /// Guest name.
+    pub guest: String,
+    /// Guest UUID.
+    pub uuid: String,
+    /// The replica's host, or the bucket's URL.
+    pub to: String,
+    /// It fails after 30 s of failed rounds.
+    pub state: BucketMaintenanceState,
+    /// Why it makes no progress, or has failed.
+    pub problem: String,
+    /// What the current round has not read or compared yet.
+    pub remaining_bytes: u64,
+}
+
+/// Asks for a recovery point that holds every write made before the request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SyncRequest {
+    /// In the guest's bucket instead of its replica.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bucket: Option<bool>,
+    /// Fail unless the guest is shut off, and accept the newest point if nothing has changed since.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last: Option<bool>,
+}
+
+/// Identifies a distributed trace.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Trace {
+    /// The ID to look up in Jaeger or Zipkin.
+    pub trace_id: String,
+    /// W3C Trace Context of the migration's or plan's span.
+    pub traceparent: String,
+}
+
+/// Changes to a queued or running migration.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Tuning {
+    /// Bandwidth limit; 0: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bandwidth_max_bps: Option<f64>,
+    /// Downtime limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub downtime_max_s: Option<f64>,
+    /// Switch to post-copy now. The migration must have been started with allow_post_copy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub post_copy: Option<bool>,
+}
+
+/// A protected guest that awaits a restart because its host is confirmed dead or could not start it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct WaitingGuest {
+    /// Guest name.
+    pub name: String,
+    /// Unique in the cluster.
+    pub uuid: String,
+    /// The guest's last host.
+    pub host: String,
+    /// The host that will start the guest.
+    pub next: Option<String>,
+    /// Which hosts failed to start the guest, why, and the remedy.
+    pub text: String,
+}
+
+/// Adds an image's blocks to a content cache.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct WarmCacheRequest {
+    /// Absolute path of a raw or qcow2 image in the host's `libvirt.disk_folders`.
+    pub image: String,
+    /// A host of the trust domain that gets the blocks; by default the cache's host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sender: Option<String>,
+}
+
+/// The caller, as identified by its certificate.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct You {
+    /// User or host name.
+    pub name: String,
+    /// The caller's role.
+    pub role: YouRole,
 }
 
 /// A change in the cluster.
@@ -3646,37 +3648,79 @@ pub(crate) fn parse_event(kind: &str, data: &str) -> Result<Option<Event>> {
 
 impl Client {
 
+    /// All guests that are replicated to buckets: `GET /v1/archives`.
+    pub fn list_archives(&self) -> Result<ArchiveList> {
+        self.call("GET", "/v1/archives", &(), &())
+    }
+
+    /// Rules, protected guests and revocations: `GET /v1/backup`.
+    pub fn get_backup(&self) -> Result<Backup> {
+        self.call("GET", "/v1/backup", &(), &())
+    }
+
+    /// The guests and recovery points in a bucket: `GET /v1/bucket`.
+    pub fn get_bucket(&self, query: &BucketQuery) -> Result<Bucket> {
+        self.call("GET", "/v1/bucket", query, &())
+    }
+
+    /// Checks or prunes the archives in a bucket: `POST /v1/bucket/maintenance`.
+    pub fn create_bucket_maintenance(&self, body: &BucketMaintenanceRequest) -> Result<BucketMaintenance> {
+        self.call("POST", "/v1/bucket/maintenance", &(), body)
+    }
+
+    /// The progress or result of a check or pruning: `GET /v1/bucket/maintenance/{id}`.
+    pub fn get_bucket_maintenance(&self, id: &str) -> Result<BucketMaintenance> {
+        self.call("GET", &format!("/v1/bucket/maintenance/{}", escape(id)), &(), &())
+    }
+
+    /// A host's content cache: `GET /v1/cache`.
+    pub fn get_cache(&self, query: &AgentChoice) -> Result<Cache> {
+        self.call("GET", "/v1/cache", query, &())
+    }
+
+    /// Deletes the blocks in a host's content cache: `POST /v1/cache/clear?host={host}`.
+    pub fn clear_cache(&self, host: &str, body: &ClearCacheRequest) -> Result<Cache> {
+        self.call("POST", &format!("/v1/cache/clear?host={}", escape(host)), &(), body)
+    }
+
+    /// Starts adding an image's blocks to a host's content cache: `POST /v1/cache/warm?host={host}`.
+    pub fn warm_cache(&self, host: &str, body: &WarmCacheRequest) -> Result<Cache> {
+        self.call("POST", &format!("/v1/cache/warm?host={}", escape(host)), &(), body)
+    }
+
     /// Cluster summary: `GET /v1/cluster`.
     pub fn get_cluster(&self) -> Result<Cluster> {
         self.call("GET", "/v1/cluster", &(), &())
     }
 
-    /// The full state, as at the start of the event stream: `GET /v1/state`.
-    pub fn get_state(&self) -> Result<State> {
-        self.call("GET", "/v1/state", &(), &())
+    /// The CPU model that all hosts can run: `GET /v1/cpu-baseline`.
+    pub fn get_cpu_baseline(&self) -> Result<CpuBaseline> {
+        self.call("GET", "/v1/cpu-baseline", &(), &())
     }
 
-    /// All hosts: `GET /v1/hosts`.
-    pub fn list_hosts(&self, query: &HostQuery) -> Result<HostList> {
-        self.call("GET", "/v1/hosts", query, &())
+    /// Boots replicas in isolation, and checks them: `POST /v1/drills`.
+    pub fn create_drill(&self, body: &DrillRequest) -> Result<Drills> {
+        self.call("POST", "/v1/drills", &(), body)
     }
 
-    /// The items of all pages of [`Client::list_hosts`].
-    pub fn all_hosts(&self, query: &HostQuery) -> Result<Vec<Host>> {
-        let (mut query, mut items) = (query.clone(), Vec::new());
-        loop {
-            let page = self.list_hosts(&query)?;
-            items.extend(page.hosts);
-            query.cursor = page.next;
-            if query.cursor.is_none() {
-                return Ok(items);
-            }
-        }
+    /// The edge hosts, or the uplink of this edge host: `GET /v1/edge`.
+    pub fn get_edge_status(&self) -> Result<EdgeStatus> {
+        self.call("GET", "/v1/edge", &(), &())
     }
 
-    /// One host: `GET /v1/hosts/{name}`.
-    pub fn get_host(&self, name: &str) -> Result<Host> {
-        self.call("GET", &format!("/v1/hosts/{}", escape(name)), &(), &())
+    /// A signed bundle of audit evidence: `GET /v1/evidence`.
+    pub fn get_evidence(&self, query: &PeriodQuery) -> Result<Evidence> {
+        self.call("GET", "/v1/evidence", query, &())
+    }
+
+    /// This host's audit log and software: `GET /v1/evidence/host`.
+    pub fn get_host_evidence(&self, query: &PeriodQuery) -> Result<HostEvidence> {
+        self.call("GET", "/v1/evidence/host", query, &())
+    }
+
+    /// Starts guests from their replicas: `POST /v1/failovers`.
+    pub fn create_failover(&self, body: &FailoverRequest) -> Result<Failovers> {
+        self.call("POST", "/v1/failovers", &(), body)
     }
 
     /// All guests: `GET /v1/guests`.
@@ -3702,14 +3746,19 @@ impl Client {
         self.call("GET", &format!("/v1/guests/{}", escape(guest)), &(), &())
     }
 
-    /// Protects a guest: it restarts on another host if its host is lost: `POST /v1/guests/{guest}/protection`.
-    pub fn protect_guest(&self, guest: &str) -> Result<Guest> {
-        self.call("POST", &format!("/v1/guests/{}/protection", escape(guest)), &(), &())
+    /// A guest's replication to a bucket: `GET /v1/guests/{guest}/archive`.
+    pub fn get_archive(&self, guest: &str) -> Result<Archive> {
+        self.call("GET", &format!("/v1/guests/{}/archive", escape(guest)), &(), &())
     }
 
-    /// Removes a guest's protection: `DELETE /v1/guests/{guest}/protection`.
-    pub fn unprotect_guest(&self, guest: &str) -> Result<Guest> {
-        self.call("DELETE", &format!("/v1/guests/{}/protection", escape(guest)), &(), &())
+    /// Starts replication to a bucket, or changes its settings: `PUT /v1/guests/{guest}/archive`.
+    pub fn archive_guest(&self, guest: &str, body: &ArchiveRequest) -> Result<Archive> {
+        self.call("PUT", &format!("/v1/guests/{}/archive", escape(guest)), &(), body)
+    }
+
+    /// Stops replication to a bucket; its recovery points stay: `DELETE /v1/guests/{guest}/archive`.
+    pub fn stop_archive(&self, guest: &str) -> Result<Archive> {
+        self.call("DELETE", &format!("/v1/guests/{}/archive", escape(guest)), &(), &())
     }
 
     /// Forecasts a migration without starting it: `GET /v1/guests/{guest}/forecast`.
@@ -3732,22 +3781,127 @@ impl Client {
         self.call("POST", &format!("/v1/guests/{}/index", escape(guest)), query, &())
     }
 
-    /// The paths between hosts: `GET /v1/paths`.
-    pub fn list_paths(&self, query: &PathQuery) -> Result<PathList> {
-        self.call("GET", "/v1/paths", query, &())
+    /// Protects a guest: it restarts on another host if its host is lost: `POST /v1/guests/{guest}/protection`.
+    pub fn protect_guest(&self, guest: &str) -> Result<Guest> {
+        self.call("POST", &format!("/v1/guests/{}/protection", escape(guest)), &(), &())
     }
 
-    /// The items of all pages of [`Client::list_paths`].
-    pub fn all_paths(&self, query: &PathQuery) -> Result<Vec<Path>> {
+    /// Removes a guest's protection: `DELETE /v1/guests/{guest}/protection`.
+    pub fn unprotect_guest(&self, guest: &str) -> Result<Guest> {
+        self.call("DELETE", &format!("/v1/guests/{}/protection", escape(guest)), &(), &())
+    }
+
+    /// A guest's replication, with its recovery points: `GET /v1/guests/{guest}/replication`.
+    pub fn get_replication(&self, guest: &str) -> Result<Replication> {
+        self.call("GET", &format!("/v1/guests/{}/replication", escape(guest)), &(), &())
+    }
+
+    /// Starts replication, or changes its settings: `PUT /v1/guests/{guest}/replication`.
+    pub fn replicate_guest(&self, guest: &str, body: &ReplicationRequest) -> Result<Replication> {
+        self.call("PUT", &format!("/v1/guests/{}/replication", escape(guest)), &(), body)
+    }
+
+    /// Stops replication, and deletes the replica: `DELETE /v1/guests/{guest}/replication`.
+    pub fn stop_replication(&self, guest: &str, query: &StopReplicationOptions) -> Result<Replication> {
+        self.call("DELETE", &format!("/v1/guests/{}/replication", escape(guest)), query, &())
+    }
+
+    /// Deletes the recovery points that were kept after a failover: `POST /v1/guests/{guest}/replication/commit`.
+    pub fn commit_failover(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/commit", escape(guest)), &(), &())
+    }
+
+    /// Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`.
+    pub fn discard_preserved_disks(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/discard", escape(guest)), &(), &())
+    }
+
+    /// Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`.
+    pub fn scrub_replica(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/scrub", escape(guest)), &(), &())
+    }
+
+    /// Compares the replica with the guest's disks, and repairs it: `POST /v1/guests/{guest}/replication/verify`.
+    pub fn verify_replica(&self, guest: &str) -> Result<Replication> {
+        self.call("POST", &format!("/v1/guests/{}/replication/verify", escape(guest)), &(), &())
+    }
+
+    /// Makes a recovery point now: `POST /v1/guests/{guest}/syncs`.
+    pub fn create_sync(&self, guest: &str, body: &SyncRequest) -> Result<Sync> {
+        self.call("POST", &format!("/v1/guests/{}/syncs", escape(guest)), &(), body)
+    }
+
+    /// Whether that recovery point exists: `GET /v1/guests/{guest}/syncs/{id}`.
+    pub fn get_sync(&self, guest: &str, id: &str) -> Result<Sync> {
+        self.call("GET", &format!("/v1/guests/{}/syncs/{}", escape(guest), escape(id)), &(), &())
+    }
+
+    /// Problems of the hosts and the cluster, with remedies: `GET /v1/health`.
+    pub fn get_health(&self) -> Result<Health> {
+        self.call("GET", "/v1/health", &(), &())
+    }
+
+    /// The history segments that this host stores: `GET /v1/history`.
+    pub fn get_history(&self, query: &PeriodQuery) -> Result<HistoryIndex> {
+        self.call("GET", "/v1/history", query, &())
+    }
+
+    /// The lines of a history segment: `GET /v1/history/{id}`.
+    pub fn get_history_segment(&self, id: &str, query: &HistoryTextQuery) -> Result<HistoryText> {
+        self.call("GET", &format!("/v1/history/{}", escape(id)), query, &())
+    }
+
+    /// The names of a host's hooks: `GET /v1/hooks`.
+    pub fn get_hooks(&self, query: &AgentChoice) -> Result<Hooks> {
+        self.call("GET", "/v1/hooks", query, &())
+    }
+
+    /// All hosts: `GET /v1/hosts`.
+    pub fn list_hosts(&self, query: &HostQuery) -> Result<HostList> {
+        self.call("GET", "/v1/hosts", query, &())
+    }
+
+    /// The items of all pages of [`Client::list_hosts`].
+    pub fn all_hosts(&self, query: &HostQuery) -> Result<Vec<Host>> {
         let (mut query, mut items) = (query.clone(), Vec::new());
         loop {
-            let page = self.list_paths(&query)?;
-            items.extend(page.paths);
+            let page = self.list_hosts(&query)?;
+            items.extend(page.hosts);
             query.cursor = page.next;
             if query.cursor.is_none() {
                 return Ok(items);
             }
         }
+    }
+
+    /// One host: `GET /v1/hosts/{name}`.
+    pub fn get_host(&self, name: &str) -> Result<Host> {
+        self.call("GET", &format!("/v1/hosts/{}", escape(name)), &(), &())
+    }
+
+    /// Lets a host that was marked as lost rejoin: `POST /v1/hosts/{name}/back`.
+    pub fn mark_host_back(&self, name: &str) -> Result<Registry> {
+        self.call("POST", &format!("/v1/hosts/{}/back", escape(name)), &(), &())
+    }
+
+    /// Puts a host in maintenance mode: it accepts no guests until released: `POST /v1/hosts/{name}/close`.
+    pub fn close_host(&self, name: &str) -> Result<Host> {
+        self.call("POST", &format!("/v1/hosts/{}/close", escape(name)), &(), &())
+    }
+
+    /// Confirms that a host is powered off; its hand-overs are resolved without it: `POST /v1/hosts/{name}/lost`.
+    pub fn mark_host_lost(&self, name: &str) -> Result<Registry> {
+        self.call("POST", &format!("/v1/hosts/{}/lost", escape(name)), &(), &())
+    }
+
+    /// Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`.
+    pub fn release_host(&self, name: &str) -> Result<Host> {
+        self.call("POST", &format!("/v1/hosts/{}/release", escape(name)), &(), &())
+    }
+
+    /// Removes a dead host, and revokes its certificates: `POST /v1/hosts/{name}/remove`.
+    pub fn remove_host(&self, name: &str) -> Result<Registry> {
+        self.call("POST", &format!("/v1/hosts/{}/remove", escape(name)), &(), &())
     }
 
     /// Migrations, the newest first: `GET /v1/migrations`.
@@ -3783,19 +3937,52 @@ impl Client {
         self.call("DELETE", &format!("/v1/migrations/{}", escape(id)), &(), &())
     }
 
-    /// Changes the limits of a running migration: `POST /v1/migrations/{id}/tune`.
-    pub fn tune_migration(&self, id: &str, body: &Tuning) -> Result<Migration> {
-        self.call("POST", &format!("/v1/migrations/{}/tune", escape(id)), &(), body)
-    }
-
     /// Completes a staged migration: `POST /v1/migrations/{id}/switchover`.
     pub fn switch_over_migration(&self, id: &str, body: &SwitchoverRequest) -> Result<Migration> {
         self.call("POST", &format!("/v1/migrations/{}/switchover", escape(id)), &(), body)
     }
 
-    /// The CPU model that all hosts can run: `GET /v1/cpu-baseline`.
-    pub fn get_cpu_baseline(&self) -> Result<CpuBaseline> {
-        self.call("GET", "/v1/cpu-baseline", &(), &())
+    /// Changes the limits of a running migration: `POST /v1/migrations/{id}/tune`.
+    pub fn tune_migration(&self, id: &str, body: &Tuning) -> Result<Migration> {
+        self.call("POST", &format!("/v1/migrations/{}/tune", escape(id)), &(), body)
+    }
+
+    /// The paths between hosts: `GET /v1/paths`.
+    pub fn list_paths(&self, query: &PathQuery) -> Result<PathList> {
+        self.call("GET", "/v1/paths", query, &())
+    }
+
+    /// The items of all pages of [`Client::list_paths`].
+    pub fn all_paths(&self, query: &PathQuery) -> Result<Vec<Path>> {
+        let (mut query, mut items) = (query.clone(), Vec::new());
+        loop {
+            let page = self.list_paths(&query)?;
+            items.extend(page.paths);
+            query.cursor = page.next;
+            if query.cursor.is_none() {
+                return Ok(items);
+            }
+        }
+    }
+
+    /// Revocations, and the progress of a CA rotation: `GET /v1/pki`.
+    pub fn get_pki(&self) -> Result<Pki> {
+        self.call("GET", "/v1/pki", &(), &())
+    }
+
+    /// Revokes certificates on all hosts: `POST /v1/pki/revocations`.
+    pub fn revoke_certificates(&self, body: &RevocationRequest) -> Result<Pki> {
+        self.call("POST", "/v1/pki/revocations", &(), body)
+    }
+
+    /// Creates a new CA on this host, and reissues all host certificates: `POST /v1/pki/rotation?host={host}`.
+    pub fn start_rotation(&self, host: &str) -> Result<Pki> {
+        self.call("POST", &format!("/v1/pki/rotation?host={}", escape(host)), &(), &())
+    }
+
+    /// Ends the trust in all other CAs: `POST /v1/pki/rotation/finish`.
+    pub fn finish_rotation(&self) -> Result<Pki> {
+        self.call("POST", "/v1/pki/rotation/finish", &(), &())
     }
 
     /// Plans, the newest first: `GET /v1/plans`.
@@ -3841,149 +4028,6 @@ impl Client {
         self.call("POST", &format!("/v1/plans/{}/switchover", escape(id)), &(), body)
     }
 
-    /// The current or most recent rollout: `GET /v1/rollout`.
-    pub fn get_rollout(&self) -> Result<Rollout> {
-        self.call("GET", "/v1/rollout", &(), &())
-    }
-
-    /// Plans or starts a staged upgrade of the hosts: `POST /v1/rollout`.
-    pub fn create_rollout(&self, body: &RolloutRequest) -> Result<Rollout> {
-        self.call("POST", "/v1/rollout", &(), body)
-    }
-
-    /// Pauses, resumes, rolls back, cancels or finalizes the rollout: `POST /v1/rollout/actions`.
-    pub fn control_rollout(&self, body: &RolloutAction) -> Result<Rollout> {
-        self.call("POST", "/v1/rollout/actions", &(), body)
-    }
-
-    /// The names of a host's hooks: `GET /v1/hooks`.
-    pub fn get_hooks(&self, query: &AgentChoice) -> Result<Hooks> {
-        self.call("GET", "/v1/hooks", query, &())
-    }
-
-    /// Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`.
-    pub fn release_host(&self, name: &str) -> Result<Host> {
-        self.call("POST", &format!("/v1/hosts/{}/release", escape(name)), &(), &())
-    }
-
-    /// Puts a host in maintenance mode: it accepts no guests until released: `POST /v1/hosts/{name}/close`.
-    pub fn close_host(&self, name: &str) -> Result<Host> {
-        self.call("POST", &format!("/v1/hosts/{}/close", escape(name)), &(), &())
-    }
-
-    /// A host's content cache: `GET /v1/cache`.
-    pub fn get_cache(&self, query: &AgentChoice) -> Result<Cache> {
-        self.call("GET", "/v1/cache", query, &())
-    }
-
-    /// Starts adding an image's blocks to a host's content cache: `POST /v1/cache/warm?host={host}`.
-    pub fn warm_cache(&self, host: &str, body: &WarmCacheRequest) -> Result<Cache> {
-        self.call("POST", &format!("/v1/cache/warm?host={}", escape(host)), &(), body)
-    }
-
-    /// Deletes the blocks in a host's content cache: `POST /v1/cache/clear?host={host}`.
-    pub fn clear_cache(&self, host: &str, body: &ClearCacheRequest) -> Result<Cache> {
-        self.call("POST", &format!("/v1/cache/clear?host={}", escape(host)), &(), body)
-    }
-
-    /// All replicated guests: `GET /v1/replications`.
-    pub fn list_replications(&self, query: &ReplicationQuery) -> Result<ReplicationList> {
-        self.call("GET", "/v1/replications", query, &())
-    }
-
-    /// The items of all pages of [`Client::list_replications`].
-    pub fn all_replications(&self, query: &ReplicationQuery) -> Result<Vec<Replication>> {
-        let (mut query, mut items) = (query.clone(), Vec::new());
-        loop {
-            let page = self.list_replications(&query)?;
-            items.extend(page.replications);
-            query.cursor = page.next;
-            if query.cursor.is_none() {
-                return Ok(items);
-            }
-        }
-    }
-
-    /// A guest's replication, with its recovery points: `GET /v1/guests/{guest}/replication`.
-    pub fn get_replication(&self, guest: &str) -> Result<Replication> {
-        self.call("GET", &format!("/v1/guests/{}/replication", escape(guest)), &(), &())
-    }
-
-    /// Starts replication, or changes its settings: `PUT /v1/guests/{guest}/replication`.
-    pub fn replicate_guest(&self, guest: &str, body: &ReplicationRequest) -> Result<Replication> {
-        self.call("PUT", &format!("/v1/guests/{}/replication", escape(guest)), &(), body)
-    }
-
-    /// Stops replication, and deletes the replica: `DELETE /v1/guests/{guest}/replication`.
-    pub fn stop_replication(&self, guest: &str, query: &StopReplicationOptions) -> Result<Replication> {
-        self.call("DELETE", &format!("/v1/guests/{}/replication", escape(guest)), query, &())
-    }
-
-    /// Compares the replica with the guest's disks, and repairs it: `POST /v1/guests/{guest}/replication/verify`.
-    pub fn verify_replica(&self, guest: &str) -> Result<Replication> {
-        self.call("POST", &format!("/v1/guests/{}/replication/verify", escape(guest)), &(), &())
-    }
-
-    /// Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`.
-    pub fn scrub_replica(&self, guest: &str) -> Result<Replication> {
-        self.call("POST", &format!("/v1/guests/{}/replication/scrub", escape(guest)), &(), &())
-    }
-
-    /// Deletes the recovery points that were kept after a failover: `POST /v1/guests/{guest}/replication/commit`.
-    pub fn commit_failover(&self, guest: &str) -> Result<Replication> {
-        self.call("POST", &format!("/v1/guests/{}/replication/commit", escape(guest)), &(), &())
-    }
-
-    /// Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`.
-    pub fn discard_preserved_disks(&self, guest: &str) -> Result<Replication> {
-        self.call("POST", &format!("/v1/guests/{}/replication/discard", escape(guest)), &(), &())
-    }
-
-    /// Makes a recovery point now: `POST /v1/guests/{guest}/syncs`.
-    pub fn create_sync(&self, guest: &str, body: &SyncRequest) -> Result<Sync> {
-        self.call("POST", &format!("/v1/guests/{}/syncs", escape(guest)), &(), body)
-    }
-
-    /// Whether that recovery point exists: `GET /v1/guests/{guest}/syncs/{id}`.
-    pub fn get_sync(&self, guest: &str, id: &str) -> Result<Sync> {
-        self.call("GET", &format!("/v1/guests/{}/syncs/{}", escape(guest), escape(id)), &(), &())
-    }
-
-    /// All guests that are replicated to buckets: `GET /v1/archives`.
-    pub fn list_archives(&self) -> Result<ArchiveList> {
-        self.call("GET", "/v1/archives", &(), &())
-    }
-
-    /// A guest's replication to a bucket: `GET /v1/guests/{guest}/archive`.
-    pub fn get_archive(&self, guest: &str) -> Result<Archive> {
-        self.call("GET", &format!("/v1/guests/{}/archive", escape(guest)), &(), &())
-    }
-
-    /// Starts replication to a bucket, or changes its settings: `PUT /v1/guests/{guest}/archive`.
-    pub fn archive_guest(&self, guest: &str, body: &ArchiveRequest) -> Result<Archive> {
-        self.call("PUT", &format!("/v1/guests/{}/archive", escape(guest)), &(), body)
-    }
-
-    /// Stops replication to a bucket; its recovery points stay: `DELETE /v1/guests/{guest}/archive`.
-    pub fn stop_archive(&self, guest: &str) -> Result<Archive> {
-        self.call("DELETE", &format!("/v1/guests/{}/archive", escape(guest)), &(), &())
-    }
-
-    /// The guests and recovery points in a bucket: `GET /v1/bucket`.
-    pub fn get_bucket(&self, query: &BucketQuery) -> Result<Bucket> {
-        self.call("GET", "/v1/bucket", query, &())
-    }
-
-    /// Checks or prunes the archives in a bucket: `POST /v1/bucket/maintenance`.
-    pub fn create_bucket_maintenance(&self, body: &BucketMaintenanceRequest) -> Result<BucketMaintenance> {
-        self.call("POST", "/v1/bucket/maintenance", &(), body)
-    }
-
-    /// The progress or result of a check or pruning: `GET /v1/bucket/maintenance/{id}`.
-    pub fn get_bucket_maintenance(&self, id: &str) -> Result<BucketMaintenance> {
-        self.call("GET", &format!("/v1/bucket/maintenance/{}", escape(id)), &(), &())
-    }
-
     /// Restores, drills or verifies a recovery point in a bucket: `POST /v1/recoveries`.
     pub fn create_bucket_recovery(&self, body: &BucketRecoveryRequest) -> Result<BucketRecovery> {
         self.call("POST", "/v1/recoveries", &(), body)
@@ -3992,31 +4036,6 @@ impl Client {
     /// The progress or result of a recovery from a bucket: `GET /v1/recoveries/{id}`.
     pub fn get_bucket_recovery(&self, id: &str) -> Result<BucketRecovery> {
         self.call("GET", &format!("/v1/recoveries/{}", escape(id)), &(), &())
-    }
-
-    /// Starts guests from their replicas: `POST /v1/failovers`.
-    pub fn create_failover(&self, body: &FailoverRequest) -> Result<Failovers> {
-        self.call("POST", "/v1/failovers", &(), body)
-    }
-
-    /// Boots replicas in isolation, and checks them: `POST /v1/drills`.
-    pub fn create_drill(&self, body: &DrillRequest) -> Result<Drills> {
-        self.call("POST", "/v1/drills", &(), body)
-    }
-
-    /// Placement rules (affinity and anti-affinity): `GET /v1/rules`.
-    pub fn list_rules(&self) -> Result<RuleList> {
-        self.call("GET", "/v1/rules", &(), &())
-    }
-
-    /// Adds a placement rule for future plans: `POST /v1/rules`.
-    pub fn create_rule(&self, body: &RuleOrder) -> Result<Rule> {
-        self.call("POST", "/v1/rules", &(), body)
-    }
-
-    /// Removes a placement rule: `DELETE /v1/rules/{id}`.
-    pub fn delete_rule(&self, id: &str) -> Result<Rule> {
-        self.call("DELETE", &format!("/v1/rules/{}", escape(id)), &(), &())
     }
 
     /// Registry status, as seen by this host: `GET /v1/registry`.
@@ -4039,54 +4058,22 @@ impl Client {
         self.call("POST", &format!("/v1/registry/recover?host={}", escape(host)), &(), &())
     }
 
-    /// Confirms that a host is powered off; its hand-overs are resolved without it: `POST /v1/hosts/{name}/lost`.
-    pub fn mark_host_lost(&self, name: &str) -> Result<Registry> {
-        self.call("POST", &format!("/v1/hosts/{}/lost", escape(name)), &(), &())
+    /// All replicated guests: `GET /v1/replications`.
+    pub fn list_replications(&self, query: &ReplicationQuery) -> Result<ReplicationList> {
+        self.call("GET", "/v1/replications", query, &())
     }
 
-    /// Lets a host that was marked as lost rejoin: `POST /v1/hosts/{name}/back`.
-    pub fn mark_host_back(&self, name: &str) -> Result<Registry> {
-        self.call("POST", &format!("/v1/hosts/{}/back", escape(name)), &(), &())
-    }
-
-    /// Removes a dead host, and revokes its certificates: `POST /v1/hosts/{name}/remove`.
-    pub fn remove_host(&self, name: &str) -> Result<Registry> {
-        self.call("POST", &format!("/v1/hosts/{}/remove", escape(name)), &(), &())
-    }
-
-    /// Problems of the hosts and the cluster, with remedies: `GET /v1/health`.
-    pub fn get_health(&self) -> Result<Health> {
-        self.call("GET", "/v1/health", &(), &())
-    }
-
-    /// Availability, error budgets and incidents: `GET /v1/slo`.
-    pub fn get_slo(&self, query: &SloQuery) -> Result<Slo> {
-        self.call("GET", "/v1/slo", query, &())
-    }
-
-    /// A signed bundle of audit evidence: `GET /v1/evidence`.
-    pub fn get_evidence(&self, query: &PeriodQuery) -> Result<Evidence> {
-        self.call("GET", "/v1/evidence", query, &())
-    }
-
-    /// This host's audit log and software: `GET /v1/evidence/host`.
-    pub fn get_host_evidence(&self, query: &PeriodQuery) -> Result<HostEvidence> {
-        self.call("GET", "/v1/evidence/host", query, &())
-    }
-
-    /// The history segments that this host stores: `GET /v1/history`.
-    pub fn get_history(&self, query: &PeriodQuery) -> Result<HistoryIndex> {
-        self.call("GET", "/v1/history", query, &())
-    }
-
-    /// The lines of a history segment: `GET /v1/history/{id}`.
-    pub fn get_history_segment(&self, id: &str, query: &HistoryTextQuery) -> Result<HistoryText> {
-        self.call("GET", &format!("/v1/history/{}", escape(id)), query, &())
-    }
-
-    /// Rules, protected guests and revocations: `GET /v1/backup`.
-    pub fn get_backup(&self) -> Result<Backup> {
-        self.call("GET", "/v1/backup", &(), &())
+    /// The items of all pages of [`Client::list_replications`].
+    pub fn all_replications(&self, query: &ReplicationQuery) -> Result<Vec<Replication>> {
+        let (mut query, mut items) = (query.clone(), Vec::new());
+        loop {
+            let page = self.list_replications(&query)?;
+            items.extend(page.replications);
+            query.cursor = page.next;
+            if query.cursor.is_none() {
+                return Ok(items);
+            }
+        }
     }
 
     /// Adds what the cluster lacks of a backup; starts and removes nothing: `POST /v1/restore`.
@@ -4094,29 +4081,44 @@ impl Client {
         self.call("POST", "/v1/restore", query, body)
     }
 
-    /// Revocations, and the progress of a CA rotation: `GET /v1/pki`.
-    pub fn get_pki(&self) -> Result<Pki> {
-        self.call("GET", "/v1/pki", &(), &())
+    /// The current or most recent rollout: `GET /v1/rollout`.
+    pub fn get_rollout(&self) -> Result<Rollout> {
+        self.call("GET", "/v1/rollout", &(), &())
     }
 
-    /// Revokes certificates on all hosts: `POST /v1/pki/revocations`.
-    pub fn revoke_certificates(&self, body: &RevocationRequest) -> Result<Pki> {
-        self.call("POST", "/v1/pki/revocations", &(), body)
+    /// Plans or starts a staged upgrade of the hosts: `POST /v1/rollout`.
+    pub fn create_rollout(&self, body: &RolloutRequest) -> Result<Rollout> {
+        self.call("POST", "/v1/rollout", &(), body)
     }
 
-    /// Creates a new CA on this host, and reissues all host certificates: `POST /v1/pki/rotation?host={host}`.
-    pub fn start_rotation(&self, host: &str) -> Result<Pki> {
-        self.call("POST", &format!("/v1/pki/rotation?host={}", escape(host)), &(), &())
+    /// Pauses, resumes, rolls back, cancels or finalizes the rollout: `POST /v1/rollout/actions`.
+    pub fn control_rollout(&self, body: &RolloutAction) -> Result<Rollout> {
+        self.call("POST", "/v1/rollout/actions", &(), body)
     }
 
-    /// Ends the trust in all other CAs: `POST /v1/pki/rotation/finish`.
-    pub fn finish_rotation(&self) -> Result<Pki> {
-        self.call("POST", "/v1/pki/rotation/finish", &(), &())
+    /// Placement rules (affinity and anti-affinity): `GET /v1/rules`.
+    pub fn list_rules(&self) -> Result<RuleList> {
+        self.call("GET", "/v1/rules", &(), &())
     }
 
-    /// The edge hosts, or the uplink of this edge host: `GET /v1/edge`.
-    pub fn get_edge_status(&self) -> Result<EdgeStatus> {
-        self.call("GET", "/v1/edge", &(), &())
+    /// Adds a placement rule for future plans: `POST /v1/rules`.
+    pub fn create_rule(&self, body: &RuleOrder) -> Result<Rule> {
+        self.call("POST", "/v1/rules", &(), body)
+    }
+
+    /// Removes a placement rule: `DELETE /v1/rules/{id}`.
+    pub fn delete_rule(&self, id: &str) -> Result<Rule> {
+        self.call("DELETE", &format!("/v1/rules/{}", escape(id)), &(), &())
+    }
+
+    /// Availability, error budgets and incidents: `GET /v1/slo`.
+    pub fn get_slo(&self, query: &SloQuery) -> Result<Slo> {
+        self.call("GET", "/v1/slo", query, &())
+    }
+
+    /// The full state, as at the start of the event stream: `GET /v1/state`.
+    pub fn get_state(&self) -> Result<State> {
+        self.call("GET", "/v1/state", &(), &())
     }
 
     /// The trace of a migration or plan, by its ID: `GET /v1/traces/{id}`.

@@ -4,172 +4,218 @@ import type { components } from "./schema.js";
 import { type CallOptions, Transport } from "./transport.js";
 
 export type Event = components["schemas"]["Event"];
-export type HostList = components["schemas"]["HostList"];
-export type GuestList = components["schemas"]["GuestList"];
-export type PathList = components["schemas"]["PathList"];
-export type MigrationList = components["schemas"]["MigrationList"];
-export type PlanList = components["schemas"]["PlanList"];
-export type ReplicationList = components["schemas"]["ReplicationList"];
-export type ArchiveList = components["schemas"]["ArchiveList"];
-export type RuleList = components["schemas"]["RuleList"];
-export type Cluster = components["schemas"]["Cluster"];
-export type State = components["schemas"]["State"];
-export type You = components["schemas"]["You"];
-export type Host = components["schemas"]["Host"];
-export type Guest = components["schemas"]["Guest"];
-export type Path = components["schemas"]["Path"];
+export type BucketMaintenanceRequest = components["schemas"]["BucketMaintenanceRequest"];
+export type BucketRecoveryRequest = components["schemas"]["BucketRecoveryRequest"];
 export type Migration = components["schemas"]["Migration"];
 export type MigrationOrder = components["schemas"]["MigrationOrder"];
-export type Plan = components["schemas"]["Plan"];
-export type PlannedMove = components["schemas"]["PlannedMove"];
-export type EarlierPlan = components["schemas"]["EarlierPlan"];
-export type EarlierMove = components["schemas"]["EarlierMove"];
-export type StayingGuest = components["schemas"]["StayingGuest"];
-export type PlanOrder = components["schemas"]["PlanOrder"];
-export type RequestedMove = components["schemas"]["RequestedMove"];
-export type MigrationOptions = components["schemas"]["MigrationOptions"];
-export type Registry = components["schemas"]["Registry"];
-export type RegistryHost = components["schemas"]["RegistryHost"];
-export type WaitingGuest = components["schemas"]["WaitingGuest"];
-export type JoinRequest = components["schemas"]["JoinRequest"];
-export type Membership = components["schemas"]["Membership"];
-export type Forecast = components["schemas"]["Forecast"];
-export type ForecastOptions = components["schemas"]["ForecastOptions"];
-export type Range = components["schemas"]["Range"];
-export type Remedy = components["schemas"]["Remedy"];
-export type Source = components["schemas"]["Source"];
-export type Problem = components["schemas"]["Problem"];
-export type Rule = components["schemas"]["Rule"];
-export type RuleOrder = components["schemas"]["RuleOrder"];
-export type KeptPlan = components["schemas"]["KeptPlan"];
-export type RegistryGroup = components["schemas"]["RegistryGroup"];
-export type Health = components["schemas"]["Health"];
-export type Finding = components["schemas"]["Finding"];
-export type EdgeStatus = components["schemas"]["EdgeStatus"];
-export type EdgeHost = components["schemas"]["EdgeHost"];
-export type EdgePermit = components["schemas"]["EdgePermit"];
-export type Pki = components["schemas"]["Pki"];
-export type RevokedName = components["schemas"]["RevokedName"];
-export type RevocationRequest = components["schemas"]["RevocationRequest"];
-export type RenewalRequest = components["schemas"]["RenewalRequest"];
-export type Renewal = components["schemas"]["Renewal"];
+export type ArchiveList = components["schemas"]["ArchiveList"];
+export type GuestList = components["schemas"]["GuestList"];
+export type HostList = components["schemas"]["HostList"];
+export type MigrationList = components["schemas"]["MigrationList"];
+export type PathList = components["schemas"]["PathList"];
+export type PlanList = components["schemas"]["PlanList"];
+export type ReplicationList = components["schemas"]["ReplicationList"];
+export type RuleList = components["schemas"]["RuleList"];
+export type AgentChoice = components["schemas"]["AgentChoice"];
+export type Archive = components["schemas"]["Archive"];
+export type ArchiveRequest = components["schemas"]["ArchiveRequest"];
+export type AuditEntry = components["schemas"]["AuditEntry"];
+export type Availability = components["schemas"]["Availability"];
 export type Backup = components["schemas"]["Backup"];
 export type BackupGuest = components["schemas"]["BackupGuest"];
-export type RestoreOptions = components["schemas"]["RestoreOptions"];
-export type Restore = components["schemas"]["Restore"];
+export type BackupReplication = components["schemas"]["BackupReplication"];
+export type Bucket = components["schemas"]["Bucket"];
+export type BucketGuest = components["schemas"]["BucketGuest"];
+export type BucketMaintenance = components["schemas"]["BucketMaintenance"];
+export type BucketQuery = components["schemas"]["BucketQuery"];
+export type BucketRecovery = components["schemas"]["BucketRecovery"];
+export type BurnRate = components["schemas"]["BurnRate"];
 export type Cache = components["schemas"]["Cache"];
 export type CacheDomain = components["schemas"]["CacheDomain"];
 export type CacheWarming = components["schemas"]["CacheWarming"];
-export type WarmCacheRequest = components["schemas"]["WarmCacheRequest"];
-export type ClearCacheRequest = components["schemas"]["ClearCacheRequest"];
-export type Tuning = components["schemas"]["Tuning"];
-export type SwitchoverRequest = components["schemas"]["SwitchoverRequest"];
-export type CpuBaseline = components["schemas"]["CpuBaseline"];
-export type HostCpu = components["schemas"]["HostCpu"];
-export type Progress = components["schemas"]["Progress"];
-export type Report = components["schemas"]["Report"];
-export type StagingStatus = components["schemas"]["StagingStatus"];
-export type StagingTotals = components["schemas"]["StagingTotals"];
-export type ReportForecast = components["schemas"]["ReportForecast"];
-export type InitialForecast = components["schemas"]["InitialForecast"];
-export type PageClasses = components["schemas"]["PageClasses"];
-export type DiskIndex = components["schemas"]["DiskIndex"];
 export type ClassBytes = components["schemas"]["ClassBytes"];
-export type Gone = components["schemas"]["Gone"];
-export type Trace = components["schemas"]["Trace"];
-export type StoredRequest = components["schemas"]["StoredRequest"];
-export type HostQuery = components["schemas"]["HostQuery"];
-export type GuestQuery = components["schemas"]["GuestQuery"];
-export type PathQuery = components["schemas"]["PathQuery"];
-export type MigrationQuery = components["schemas"]["MigrationQuery"];
-export type PlanQuery = components["schemas"]["PlanQuery"];
-export type ReplicationQuery = components["schemas"]["ReplicationQuery"];
-export type AgentChoice = components["schemas"]["AgentChoice"];
-export type Replication = components["schemas"]["Replication"];
-export type RecoveryPoint = components["schemas"]["RecoveryPoint"];
-export type Drill = components["schemas"]["Drill"];
-export type PreservedDisks = components["schemas"]["PreservedDisks"];
-export type ReplicationRequest = components["schemas"]["ReplicationRequest"];
-export type BackupReplication = components["schemas"]["BackupReplication"];
-export type StopReplicationOptions = components["schemas"]["StopReplicationOptions"];
-export type FailoverRequest = components["schemas"]["FailoverRequest"];
-export type DrillRequest = components["schemas"]["DrillRequest"];
-export type Failovers = components["schemas"]["Failovers"];
-export type Drills = components["schemas"]["Drills"];
-export type GuestFailover = components["schemas"]["GuestFailover"];
-export type GuestDrill = components["schemas"]["GuestDrill"];
-export type Archive = components["schemas"]["Archive"];
-export type ArchiveRequest = components["schemas"]["ArchiveRequest"];
-export type BucketQuery = components["schemas"]["BucketQuery"];
-export type Bucket = components["schemas"]["Bucket"];
-export type BucketGuest = components["schemas"]["BucketGuest"];
-export type BucketRecoveryRequest = components["schemas"]["BucketRecoveryRequest"];
-export type BucketRecovery = components["schemas"]["BucketRecovery"];
-export type BucketMaintenanceRequest = components["schemas"]["BucketMaintenanceRequest"];
-export type BucketMaintenance = components["schemas"]["BucketMaintenance"];
-export type GuestMaintenance = components["schemas"]["GuestMaintenance"];
+export type ClearCacheRequest = components["schemas"]["ClearCacheRequest"];
+export type Cluster = components["schemas"]["Cluster"];
+export type CpuBaseline = components["schemas"]["CpuBaseline"];
 export type DamagedPoint = components["schemas"]["DamagedPoint"];
-export type SyncRequest = components["schemas"]["SyncRequest"];
-export type Sync = components["schemas"]["Sync"];
-export type HostPrice = components["schemas"]["HostPrice"];
-export type PlanCost = components["schemas"]["PlanCost"];
-export type SloQuery = components["schemas"]["SloQuery"];
-export type Slo = components["schemas"]["Slo"];
-export type Availability = components["schemas"]["Availability"];
-export type BurnRate = components["schemas"]["BurnRate"];
-export type GuestSlo = components["schemas"]["GuestSlo"];
-export type ServicePeriod = components["schemas"]["ServicePeriod"];
-export type Incident = components["schemas"]["Incident"];
-export type IncidentStep = components["schemas"]["IncidentStep"];
-export type PeriodQuery = components["schemas"]["PeriodQuery"];
+export type DiskIndex = components["schemas"]["DiskIndex"];
+export type Drill = components["schemas"]["Drill"];
+export type DrillRequest = components["schemas"]["DrillRequest"];
+export type Drills = components["schemas"]["Drills"];
+export type EarlierMove = components["schemas"]["EarlierMove"];
+export type EarlierPlan = components["schemas"]["EarlierPlan"];
+export type EdgeHost = components["schemas"]["EdgeHost"];
+export type EdgePermit = components["schemas"]["EdgePermit"];
+export type EdgeStatus = components["schemas"]["EdgeStatus"];
 export type Evidence = components["schemas"]["Evidence"];
-export type EvidenceNote = components["schemas"]["EvidenceNote"];
 export type EvidenceFile = components["schemas"]["EvidenceFile"];
-export type HostEvidence = components["schemas"]["HostEvidence"];
-export type AuditEntry = components["schemas"]["AuditEntry"];
-export type Software = components["schemas"]["Software"];
+export type EvidenceNote = components["schemas"]["EvidenceNote"];
+export type FailoverRequest = components["schemas"]["FailoverRequest"];
+export type Failovers = components["schemas"]["Failovers"];
+export type Finding = components["schemas"]["Finding"];
+export type Forecast = components["schemas"]["Forecast"];
+export type ForecastOptions = components["schemas"]["ForecastOptions"];
+export type Gone = components["schemas"]["Gone"];
+export type Guest = components["schemas"]["Guest"];
+export type GuestDrill = components["schemas"]["GuestDrill"];
+export type GuestFailover = components["schemas"]["GuestFailover"];
+export type GuestMaintenance = components["schemas"]["GuestMaintenance"];
+export type GuestQuery = components["schemas"]["GuestQuery"];
+export type GuestSlo = components["schemas"]["GuestSlo"];
+export type Health = components["schemas"]["Health"];
 export type HistoryIndex = components["schemas"]["HistoryIndex"];
 export type HistorySegment = components["schemas"]["HistorySegment"];
-export type HistoryTextQuery = components["schemas"]["HistoryTextQuery"];
 export type HistoryText = components["schemas"]["HistoryText"];
-export type RolloutRequest = components["schemas"]["RolloutRequest"];
-export type RolloutAction = components["schemas"]["RolloutAction"];
+export type HistoryTextQuery = components["schemas"]["HistoryTextQuery"];
+export type Hooks = components["schemas"]["Hooks"];
+export type Host = components["schemas"]["Host"];
+export type HostCpu = components["schemas"]["HostCpu"];
+export type HostEvidence = components["schemas"]["HostEvidence"];
+export type HostPrice = components["schemas"]["HostPrice"];
+export type HostQuery = components["schemas"]["HostQuery"];
+export type Incident = components["schemas"]["Incident"];
+export type IncidentStep = components["schemas"]["IncidentStep"];
+export type InitialForecast = components["schemas"]["InitialForecast"];
+export type JoinRequest = components["schemas"]["JoinRequest"];
+export type KeptPlan = components["schemas"]["KeptPlan"];
+export type Membership = components["schemas"]["Membership"];
+export type MigrationOptions = components["schemas"]["MigrationOptions"];
+export type MigrationQuery = components["schemas"]["MigrationQuery"];
+export type PageClasses = components["schemas"]["PageClasses"];
+export type Path = components["schemas"]["Path"];
+export type PathQuery = components["schemas"]["PathQuery"];
+export type PeriodQuery = components["schemas"]["PeriodQuery"];
+export type Pki = components["schemas"]["Pki"];
+export type Plan = components["schemas"]["Plan"];
+export type PlanCost = components["schemas"]["PlanCost"];
+export type PlanOrder = components["schemas"]["PlanOrder"];
+export type PlanQuery = components["schemas"]["PlanQuery"];
+export type PlannedMove = components["schemas"]["PlannedMove"];
+export type PreservedDisks = components["schemas"]["PreservedDisks"];
+export type Problem = components["schemas"]["Problem"];
+export type Progress = components["schemas"]["Progress"];
+export type Range = components["schemas"]["Range"];
+export type RecoveryPoint = components["schemas"]["RecoveryPoint"];
+export type Registry = components["schemas"]["Registry"];
+export type RegistryGroup = components["schemas"]["RegistryGroup"];
+export type RegistryHost = components["schemas"]["RegistryHost"];
+export type Remedy = components["schemas"]["Remedy"];
+export type Renewal = components["schemas"]["Renewal"];
+export type RenewalRequest = components["schemas"]["RenewalRequest"];
+export type Replication = components["schemas"]["Replication"];
+export type ReplicationQuery = components["schemas"]["ReplicationQuery"];
+export type ReplicationRequest = components["schemas"]["ReplicationRequest"];
+export type Report = components["schemas"]["Report"];
+export type ReportForecast = components["schemas"]["ReportForecast"];
+export type RequestedMove = components["schemas"]["RequestedMove"];
+export type Restore = components["schemas"]["Restore"];
+export type RestoreOptions = components["schemas"]["RestoreOptions"];
+export type RevocationRequest = components["schemas"]["RevocationRequest"];
+export type RevokedName = components["schemas"]["RevokedName"];
 export type Rollout = components["schemas"]["Rollout"];
+export type RolloutAction = components["schemas"]["RolloutAction"];
 export type RolloutHost = components["schemas"]["RolloutHost"];
 export type RolloutMove = components["schemas"]["RolloutMove"];
-export type Hooks = components["schemas"]["Hooks"];
+export type RolloutRequest = components["schemas"]["RolloutRequest"];
+export type Rule = components["schemas"]["Rule"];
+export type RuleOrder = components["schemas"]["RuleOrder"];
+export type ServicePeriod = components["schemas"]["ServicePeriod"];
+export type Slo = components["schemas"]["Slo"];
+export type SloQuery = components["schemas"]["SloQuery"];
+export type Software = components["schemas"]["Software"];
+export type Source = components["schemas"]["Source"];
+export type StagingStatus = components["schemas"]["StagingStatus"];
+export type StagingTotals = components["schemas"]["StagingTotals"];
+export type State = components["schemas"]["State"];
+export type StayingGuest = components["schemas"]["StayingGuest"];
+export type StopReplicationOptions = components["schemas"]["StopReplicationOptions"];
+export type StoredRequest = components["schemas"]["StoredRequest"];
+export type SwitchoverRequest = components["schemas"]["SwitchoverRequest"];
+export type Sync = components["schemas"]["Sync"];
+export type SyncRequest = components["schemas"]["SyncRequest"];
+export type Trace = components["schemas"]["Trace"];
+export type Tuning = components["schemas"]["Tuning"];
+export type WaitingGuest = components["schemas"]["WaitingGuest"];
+export type WarmCacheRequest = components["schemas"]["WarmCacheRequest"];
+export type You = components["schemas"]["You"];
 
 export const eventKinds = ["snapshot", "host", "guest", "path", "migration", "plan", "gone", "replication"];
 
 export class Operations extends Transport {
+
+  /** All guests that are replicated to buckets: `GET /v1/archives`. */
+  listArchives(options?: CallOptions): Promise<ArchiveList> {
+    return this.call({ method: "GET", path: `/v1/archives` }, options);
+  }
+
+  /** Rules, protected guests and revocations: `GET /v1/backup`. */
+  getBackup(options?: CallOptions): Promise<Backup> {
+    return this.call({ method: "GET", path: `/v1/backup` }, options);
+  }
+
+  /** The guests and recovery points in a bucket: `GET /v1/bucket`. */
+  getBucket(query: BucketQuery, options?: CallOptions): Promise<Bucket> {
+    return this.call({ method: "GET", path: `/v1/bucket`, query }, options);
+  }
+
+  /** Checks or prunes the archives in a bucket: `POST /v1/bucket/maintenance`. */
+  createBucketMaintenance(body: BucketMaintenanceRequest, options?: CallOptions): Promise<BucketMaintenance> {
+    return this.call({ method: "POST", path: `/v1/bucket/maintenance`, body }, options);
+  }
+
+  /** The progress or result of a check or pruning: `GET /v1/bucket/maintenance/{id}`. */
+  getBucketMaintenance(id: string, options?: CallOptions): Promise<BucketMaintenance> {
+    return this.call({ method: "GET", path: `/v1/bucket/maintenance/${encodeURIComponent(id)}` }, options);
+  }
+
+  /** A host's content cache: `GET /v1/cache`. */
+  getCache(query: AgentChoice = {}, options?: CallOptions): Promise<Cache> {
+    return this.call({ method: "GET", path: `/v1/cache`, query }, options);
+  }
+
+  /** Deletes the blocks in a host's content cache: `POST /v1/cache/clear?host={host}`. */
+  clearCache(host: string, body: ClearCacheRequest, options?: CallOptions): Promise<Cache> {
+    return this.call({ method: "POST", path: `/v1/cache/clear?host=${encodeURIComponent(host)}`, body }, options);
+  }
+
+  /** Starts adding an image's blocks to a host's content cache: `POST /v1/cache/warm?host={host}`. */
+  warmCache(host: string, body: WarmCacheRequest, options?: CallOptions): Promise<Cache> {
+    return this.call({ method: "POST", path: `/v1/cache/warm?host=${encodeURIComponent(host)}`, body }, options);
+  }
 
   /** Cluster summary: `GET /v1/cluster`. */
   getCluster(options?: CallOptions): Promise<Cluster> {
     return this.call({ method: "GET", path: `/v1/cluster` }, options);
   }
 
-  /** The full state, as at the start of the event stream: `GET /v1/state`. */
-  getState(options?: CallOptions): Promise<State> {
-    return this.call({ method: "GET", path: `/v1/state` }, options);
+  /** The CPU model that all hosts can run: `GET /v1/cpu-baseline`. */
+  getCpuBaseline(options?: CallOptions): Promise<CpuBaseline> {
+    return this.call({ method: "GET", path: `/v1/cpu-baseline` }, options);
   }
 
-  /** All hosts: `GET /v1/hosts`. */
-  listHosts(query: HostQuery = {}, options?: CallOptions): Promise<HostList> {
-    return this.call({ method: "GET", path: `/v1/hosts`, query }, options);
+  /** Boots replicas in isolation, and checks them: `POST /v1/drills`. */
+  createDrill(body: DrillRequest, options?: CallOptions): Promise<Drills> {
+    return this.call({ method: "POST", path: `/v1/drills`, body }, options);
   }
 
-  /** The items of all pages of {@link listHosts}. */
-  async *allHosts(query: HostQuery = {}, options?: CallOptions): AsyncGenerator<Host> {
-    do {
-      const page = await this.listHosts(query, options);
-      yield* page.hosts;
-      query = { ...query, cursor: page.next };
-    } while (query.cursor);
+  /** The edge hosts, or the uplink of this edge host: `GET /v1/edge`. */
+  getEdgeStatus(options?: CallOptions): Promise<EdgeStatus> {
+    return this.call({ method: "GET", path: `/v1/edge` }, options);
   }
 
-  /** One host: `GET /v1/hosts/{name}`. */
-  getHost(name: string, options?: CallOptions): Promise<Host> {
-    return this.call({ method: "GET", path: `/v1/hosts/${encodeURIComponent(name)}` }, options);
+  /** A signed bundle of audit evidence: `GET /v1/evidence`. */
+  getEvidence(query: PeriodQuery = {}, options?: CallOptions): Promise<Evidence> {
+    return this.call({ method: "GET", path: `/v1/evidence`, query }, options);
+  }
+
+  /** This host's audit log and software: `GET /v1/evidence/host`. */
+  getHostEvidence(query: PeriodQuery = {}, options?: CallOptions): Promise<HostEvidence> {
+    return this.call({ method: "GET", path: `/v1/evidence/host`, query }, options);
+  }
+
+  /** Starts guests from their replicas: `POST /v1/failovers`. */
+  createFailover(body: FailoverRequest, options?: CallOptions): Promise<Failovers> {
+    return this.call({ method: "POST", path: `/v1/failovers`, body }, options);
   }
 
   /** All guests: `GET /v1/guests`. */
@@ -191,14 +237,19 @@ export class Operations extends Transport {
     return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}` }, options);
   }
 
-  /** Protects a guest: it restarts on another host if its host is lost: `POST /v1/guests/{guest}/protection`. */
-  protectGuest(guest: string, options?: CallOptions): Promise<Guest> {
-    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/protection` }, options);
+  /** A guest's replication to a bucket: `GET /v1/guests/{guest}/archive`. */
+  getArchive(guest: string, options?: CallOptions): Promise<Archive> {
+    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/archive` }, options);
   }
 
-  /** Removes a guest's protection: `DELETE /v1/guests/{guest}/protection`. */
-  unprotectGuest(guest: string, options?: CallOptions): Promise<Guest> {
-    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/protection` }, options);
+  /** Starts replication to a bucket, or changes its settings: `PUT /v1/guests/{guest}/archive`. */
+  archiveGuest(guest: string, body: ArchiveRequest, options?: CallOptions): Promise<Archive> {
+    return this.call({ method: "PUT", path: `/v1/guests/${encodeURIComponent(guest)}/archive`, body }, options);
+  }
+
+  /** Stops replication to a bucket; its recovery points stay: `DELETE /v1/guests/{guest}/archive`. */
+  stopArchive(guest: string, options?: CallOptions): Promise<Archive> {
+    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/archive` }, options);
   }
 
   /** Forecasts a migration without starting it: `GET /v1/guests/{guest}/forecast`. */
@@ -221,18 +272,123 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/index`, query }, options);
   }
 
-  /** The paths between hosts: `GET /v1/paths`. */
-  listPaths(query: PathQuery = {}, options?: CallOptions): Promise<PathList> {
-    return this.call({ method: "GET", path: `/v1/paths`, query }, options);
+  /** Protects a guest: it restarts on another host if its host is lost: `POST /v1/guests/{guest}/protection`. */
+  protectGuest(guest: string, options?: CallOptions): Promise<Guest> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/protection` }, options);
   }
 
-  /** The items of all pages of {@link listPaths}. */
-  async *allPaths(query: PathQuery = {}, options?: CallOptions): AsyncGenerator<Path> {
+  /** Removes a guest's protection: `DELETE /v1/guests/{guest}/protection`. */
+  unprotectGuest(guest: string, options?: CallOptions): Promise<Guest> {
+    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/protection` }, options);
+  }
+
+  /** A guest's replication, with its recovery points: `GET /v1/guests/{guest}/replication`. */
+  getReplication(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/replication` }, options);
+  }
+
+  /** Starts replication, or changes its settings: `PUT /v1/guests/{guest}/replication`. */
+  replicateGuest(guest: string, body: ReplicationRequest, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "PUT", path: `/v1/guests/${encodeURIComponent(guest)}/replication`, body }, options);
+  }
+
+  /** Stops replication, and deletes the replica: `DELETE /v1/guests/{guest}/replication`. */
+  stopReplication(guest: string, query: StopReplicationOptions = {}, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/replication`, query }, options);
+  }
+
+  /** Deletes the recovery points that were kept after a failover: `POST /v1/guests/{guest}/replication/commit`. */
+  commitFailover(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/commit` }, options);
+  }
+
+  /** Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`. */
+  discardPreservedDisks(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/discard` }, options);
+  }
+
+  /** Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`. */
+  scrubReplica(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/scrub` }, options);
+  }
+
+  /** Compares the replica with the guest's disks, and repairs it: `POST /v1/guests/{guest}/replication/verify`. */
+  verifyReplica(guest: string, options?: CallOptions): Promise<Replication> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/verify` }, options);
+  }
+
+  /** Makes a recovery point now: `POST /v1/guests/{guest}/syncs`. */
+  createSync(guest: string, body: SyncRequest, options?: CallOptions): Promise<Sync> {
+    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/syncs`, body }, options);
+  }
+
+  /** Whether that recovery point exists: `GET /v1/guests/{guest}/syncs/{id}`. */
+  getSync(guest: string, id: string, options?: CallOptions): Promise<Sync> {
+    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/syncs/${encodeURIComponent(id)}` }, options);
+  }
+
+  /** Problems of the hosts and the cluster, with remedies: `GET /v1/health`. */
+  getHealth(options?: CallOptions): Promise<Health> {
+    return this.call({ method: "GET", path: `/v1/health` }, options);
+  }
+
+  /** The history segments that this host stores: `GET /v1/history`. */
+  getHistory(query: PeriodQuery = {}, options?: CallOptions): Promise<HistoryIndex> {
+    return this.call({ method: "GET", path: `/v1/history`, query }, options);
+  }
+
+  /** The lines of a history segment: `GET /v1/history/{id}`. */
+  getHistorySegment(id: string, query: HistoryTextQuery = {}, options?: CallOptions): Promise<HistoryText> {
+    return this.call({ method: "GET", path: `/v1/history/${encodeURIComponent(id)}`, query }, options);
+  }
+
+  /** The names of a host's hooks: `GET /v1/hooks`. */
+  getHooks(query: AgentChoice = {}, options?: CallOptions): Promise<Hooks> {
+    return this.call({ method: "GET", path: `/v1/hooks`, query }, options);
+  }
+
+  /** All hosts: `GET /v1/hosts`. */
+  listHosts(query: HostQuery = {}, options?: CallOptions): Promise<HostList> {
+    return this.call({ method: "GET", path: `/v1/hosts`, query }, options);
+  }
+
+  /** The items of all pages of {@link listHosts}. */
+  async *allHosts(query: HostQuery = {}, options?: CallOptions): AsyncGenerator<Host> {
     do {
-      const page = await this.listPaths(query, options);
-      yield* page.paths;
+      const page = await this.listHosts(query, options);
+      yield* page.hosts;
       query = { ...query, cursor: page.next };
     } while (query.cursor);
+  }
+
+  /** One host: `GET /v1/hosts/{name}`. */
+  getHost(name: string, options?: CallOptions): Promise<Host> {
+    return this.call({ method: "GET", path: `/v1/hosts/${encodeURIComponent(name)}` }, options);
+  }
+
+  /** Lets a host that was marked as lost rejoin: `POST /v1/hosts/{name}/back`. */
+  markHostBack(name: string, options?: CallOptions): Promise<Registry> {
+    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/back` }, options);
+  }
+
+  /** Puts a host in maintenance mode: it accepts no guests until released: `POST /v1/hosts/{name}/close`. */
+  closeHost(name: string, options?: CallOptions): Promise<Host> {
+    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/close` }, options);
+  }
+
+  /** Confirms that a host is powered off; its hand-overs are resolved without it: `POST /v1/hosts/{name}/lost`. */
+  markHostLost(name: string, options?: CallOptions): Promise<Registry> {
+    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/lost` }, options);
+  }
+
+  /** Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`. */
+  releaseHost(name: string, options?: CallOptions): Promise<Host> {
+    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/release` }, options);
+  }
+
+  /** Removes a dead host, and revokes its certificates: `POST /v1/hosts/{name}/remove`. */
+  removeHost(name: string, options?: CallOptions): Promise<Registry> {
+    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/remove` }, options);
   }
 
   /** Migrations, the newest first: `GET /v1/migrations`. */
@@ -264,19 +420,48 @@ export class Operations extends Transport {
     return this.call({ method: "DELETE", path: `/v1/migrations/${encodeURIComponent(id)}` }, options);
   }
 
-  /** Changes the limits of a running migration: `POST /v1/migrations/{id}/tune`. */
-  tuneMigration(id: string, body: Tuning, options?: CallOptions): Promise<Migration> {
-    return this.call({ method: "POST", path: `/v1/migrations/${encodeURIComponent(id)}/tune`, body }, options);
-  }
-
   /** Completes a staged migration: `POST /v1/migrations/{id}/switchover`. */
   switchOverMigration(id: string, body: SwitchoverRequest, options?: CallOptions): Promise<Migration> {
     return this.call({ method: "POST", path: `/v1/migrations/${encodeURIComponent(id)}/switchover`, body }, options);
   }
 
-  /** The CPU model that all hosts can run: `GET /v1/cpu-baseline`. */
-  getCpuBaseline(options?: CallOptions): Promise<CpuBaseline> {
-    return this.call({ method: "GET", path: `/v1/cpu-baseline` }, options);
+  /** Changes the limits of a running migration: `POST /v1/migrations/{id}/tune`. */
+  tuneMigration(id: string, body: Tuning, options?: CallOptions): Promise<Migration> {
+    return this.call({ method: "POST", path: `/v1/migrations/${encodeURIComponent(id)}/tune`, body }, options);
+  }
+
+  /** The paths between hosts: `GET /v1/paths`. */
+  listPaths(query: PathQuery = {}, options?: CallOptions): Promise<PathList> {
+    return this.call({ method: "GET", path: `/v1/paths`, query }, options);
+  }
+
+  /** The items of all pages of {@link listPaths}. */
+  async *allPaths(query: PathQuery = {}, options?: CallOptions): AsyncGenerator<Path> {
+    do {
+      const page = await this.listPaths(query, options);
+      yield* page.paths;
+      query = { ...query, cursor: page.next };
+    } while (query.cursor);
+  }
+
+  /** Revocations, and the progress of a CA rotation: `GET /v1/pki`. */
+  getPki(options?: CallOptions): Promise<Pki> {
+    return this.call({ method: "GET", path: `/v1/pki` }, options);
+  }
+
+  /** Revokes certificates on all hosts: `POST /v1/pki/revocations`. */
+  revokeCertificates(body: RevocationRequest, options?: CallOptions): Promise<Pki> {
+    return this.call({ method: "POST", path: `/v1/pki/revocations`, body }, options);
+  }
+
+  /** Creates a new CA on this host, and reissues all host certificates: `POST /v1/pki/rotation?host={host}`. */
+  startRotation(host: string, options?: CallOptions): Promise<Pki> {
+    return this.call({ method: "POST", path: `/v1/pki/rotation?host=${encodeURIComponent(host)}` }, options);
+  }
+
+  /** Ends the trust in all other CAs: `POST /v1/pki/rotation/finish`. */
+  finishRotation(options?: CallOptions): Promise<Pki> {
+    return this.call({ method: "POST", path: `/v1/pki/rotation/finish` }, options);
   }
 
   /** Plans, the newest first: `GET /v1/plans`. */
@@ -318,145 +503,6 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/plans/${encodeURIComponent(id)}/switchover`, body }, options);
   }
 
-  /** The current or most recent rollout: `GET /v1/rollout`. */
-  getRollout(options?: CallOptions): Promise<Rollout> {
-    return this.call({ method: "GET", path: `/v1/rollout` }, options);
-  }
-
-  /** Plans or starts a staged upgrade of the hosts: `POST /v1/rollout`. */
-  createRollout(body: RolloutRequest, options?: CallOptions): Promise<Rollout> {
-    return this.call({ method: "POST", path: `/v1/rollout`, body }, options);
-  }
-
-  /** Pauses, resumes, rolls back, cancels or finalizes the rollout: `POST /v1/rollout/actions`. */
-  controlRollout(body: RolloutAction, options?: CallOptions): Promise<Rollout> {
-    return this.call({ method: "POST", path: `/v1/rollout/actions`, body }, options);
-  }
-
-  /** The names of a host's hooks: `GET /v1/hooks`. */
-  getHooks(query: AgentChoice = {}, options?: CallOptions): Promise<Hooks> {
-    return this.call({ method: "GET", path: `/v1/hooks`, query }, options);
-  }
-
-  /** Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`. */
-  releaseHost(name: string, options?: CallOptions): Promise<Host> {
-    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/release` }, options);
-  }
-
-  /** Puts a host in maintenance mode: it accepts no guests until released: `POST /v1/hosts/{name}/close`. */
-  closeHost(name: string, options?: CallOptions): Promise<Host> {
-    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/close` }, options);
-  }
-
-  /** A host's content cache: `GET /v1/cache`. */
-  getCache(query: AgentChoice = {}, options?: CallOptions): Promise<Cache> {
-    return this.call({ method: "GET", path: `/v1/cache`, query }, options);
-  }
-
-  /** Starts adding an image's blocks to a host's content cache: `POST /v1/cache/warm?host={host}`. */
-  warmCache(host: string, body: WarmCacheRequest, options?: CallOptions): Promise<Cache> {
-    return this.call({ method: "POST", path: `/v1/cache/warm?host=${encodeURIComponent(host)}`, body }, options);
-  }
-
-  /** Deletes the blocks in a host's content cache: `POST /v1/cache/clear?host={host}`. */
-  clearCache(host: string, body: ClearCacheRequest, options?: CallOptions): Promise<Cache> {
-    return this.call({ method: "POST", path: `/v1/cache/clear?host=${encodeURIComponent(host)}`, body }, options);
-  }
-
-  /** All replicated guests: `GET /v1/replications`. */
-  listReplications(query: ReplicationQuery = {}, options?: CallOptions): Promise<ReplicationList> {
-    return this.call({ method: "GET", path: `/v1/replications`, query }, options);
-  }
-
-  /** The items of all pages of {@link listReplications}. */
-  async *allReplications(query: ReplicationQuery = {}, options?: CallOptions): AsyncGenerator<Replication> {
-    do {
-      const page = await this.listReplications(query, options);
-      yield* page.replications;
-      query = { ...query, cursor: page.next };
-    } while (query.cursor);
-  }
-
-  /** A guest's replication, with its recovery points: `GET /v1/guests/{guest}/replication`. */
-  getReplication(guest: string, options?: CallOptions): Promise<Replication> {
-    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/replication` }, options);
-  }
-
-  /** Starts replication, or changes its settings: `PUT /v1/guests/{guest}/replication`. */
-  replicateGuest(guest: string, body: ReplicationRequest, options?: CallOptions): Promise<Replication> {
-    return this.call({ method: "PUT", path: `/v1/guests/${encodeURIComponent(guest)}/replication`, body }, options);
-  }
-
-  /** Stops replication, and deletes the replica: `DELETE /v1/guests/{guest}/replication`. */
-  stopReplication(guest: string, query: StopReplicationOptions = {}, options?: CallOptions): Promise<Replication> {
-    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/replication`, query }, options);
-  }
-
-  /** Compares the replica with the guest's disks, and repairs it: `POST /v1/guests/{guest}/replication/verify`. */
-  verifyReplica(guest: string, options?: CallOptions): Promise<Replication> {
-    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/verify` }, options);
-  }
-
-  /** Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`. */
-  scrubReplica(guest: string, options?: CallOptions): Promise<Replication> {
-    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/scrub` }, options);
-  }
-
-  /** Deletes the recovery points that were kept after a failover: `POST /v1/guests/{guest}/replication/commit`. */
-  commitFailover(guest: string, options?: CallOptions): Promise<Replication> {
-    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/commit` }, options);
-  }
-
-  /** Deletes the disks that a guest had before a failover: `POST /v1/guests/{guest}/replication/discard`. */
-  discardPreservedDisks(guest: string, options?: CallOptions): Promise<Replication> {
-    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/discard` }, options);
-  }
-
-  /** Makes a recovery point now: `POST /v1/guests/{guest}/syncs`. */
-  createSync(guest: string, body: SyncRequest, options?: CallOptions): Promise<Sync> {
-    return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/syncs`, body }, options);
-  }
-
-  /** Whether that recovery point exists: `GET /v1/guests/{guest}/syncs/{id}`. */
-  getSync(guest: string, id: string, options?: CallOptions): Promise<Sync> {
-    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/syncs/${encodeURIComponent(id)}` }, options);
-  }
-
-  /** All guests that are replicated to buckets: `GET /v1/archives`. */
-  listArchives(options?: CallOptions): Promise<ArchiveList> {
-    return this.call({ method: "GET", path: `/v1/archives` }, options);
-  }
-
-  /** A guest's replication to a bucket: `GET /v1/guests/{guest}/archive`. */
-  getArchive(guest: string, options?: CallOptions): Promise<Archive> {
-    return this.call({ method: "GET", path: `/v1/guests/${encodeURIComponent(guest)}/archive` }, options);
-  }
-
-  /** Starts replication to a bucket, or changes its settings: `PUT /v1/guests/{guest}/archive`. */
-  archiveGuest(guest: string, body: ArchiveRequest, options?: CallOptions): Promise<Archive> {
-    return this.call({ method: "PUT", path: `/v1/guests/${encodeURIComponent(guest)}/archive`, body }, options);
-  }
-
-  /** Stops replication to a bucket; its recovery points stay: `DELETE /v1/guests/{guest}/archive`. */
-  stopArchive(guest: string, options?: CallOptions): Promise<Archive> {
-    return this.call({ method: "DELETE", path: `/v1/guests/${encodeURIComponent(guest)}/archive` }, options);
-  }
-
-  /** The guests and recovery points in a bucket: `GET /v1/bucket`. */
-  getBucket(query: BucketQuery, options?: CallOptions): Promise<Bucket> {
-    return this.call({ method: "GET", path: `/v1/bucket`, query }, options);
-  }
-
-  /** Checks or prunes the archives in a bucket: `POST /v1/bucket/maintenance`. */
-  createBucketMaintenance(body: BucketMaintenanceRequest, options?: CallOptions): Promise<BucketMaintenance> {
-    return this.call({ method: "POST", path: `/v1/bucket/maintenance`, body }, options);
-  }
-
-  /** The progress or result of a check or pruning: `GET /v1/bucket/maintenance/{id}`. */
-  getBucketMaintenance(id: string, options?: CallOptions): Promise<BucketMaintenance> {
-    return this.call({ method: "GET", path: `/v1/bucket/maintenance/${encodeURIComponent(id)}` }, options);
-  }
-
   /** Restores, drills or verifies a recovery point in a bucket: `POST /v1/recoveries`. */
   createBucketRecovery(body: BucketRecoveryRequest, options?: CallOptions): Promise<BucketRecovery> {
     return this.call({ method: "POST", path: `/v1/recoveries`, body }, options);
@@ -465,31 +511,6 @@ export class Operations extends Transport {
   /** The progress or result of a recovery from a bucket: `GET /v1/recoveries/{id}`. */
   getBucketRecovery(id: string, options?: CallOptions): Promise<BucketRecovery> {
     return this.call({ method: "GET", path: `/v1/recoveries/${encodeURIComponent(id)}` }, options);
-  }
-
-  /** Starts guests from their replicas: `POST /v1/failovers`. */
-  createFailover(body: FailoverRequest, options?: CallOptions): Promise<Failovers> {
-    return this.call({ method: "POST", path: `/v1/failovers`, body }, options);
-  }
-
-  /** Boots replicas in isolation, and checks them: `POST /v1/drills`. */
-  createDrill(body: DrillRequest, options?: CallOptions): Promise<Drills> {
-    return this.call({ method: "POST", path: `/v1/drills`, body }, options);
-  }
-
-  /** Placement rules (affinity and anti-affinity): `GET /v1/rules`. */
-  listRules(options?: CallOptions): Promise<RuleList> {
-    return this.call({ method: "GET", path: `/v1/rules` }, options);
-  }
-
-  /** Adds a placement rule for future plans: `POST /v1/rules`. */
-  createRule(body: RuleOrder, options?: CallOptions): Promise<Rule> {
-    return this.call({ method: "POST", path: `/v1/rules`, body }, options);
-  }
-
-  /** Removes a placement rule: `DELETE /v1/rules/{id}`. */
-  deleteRule(id: string, options?: CallOptions): Promise<Rule> {
-    return this.call({ method: "DELETE", path: `/v1/rules/${encodeURIComponent(id)}` }, options);
   }
 
   /** Registry status, as seen by this host: `GET /v1/registry`. */
@@ -512,54 +533,18 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/registry/recover?host=${encodeURIComponent(host)}` }, options);
   }
 
-  /** Confirms that a host is powered off; its hand-overs are resolved without it: `POST /v1/hosts/{name}/lost`. */
-  markHostLost(name: string, options?: CallOptions): Promise<Registry> {
-    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/lost` }, options);
+  /** All replicated guests: `GET /v1/replications`. */
+  listReplications(query: ReplicationQuery = {}, options?: CallOptions): Promise<ReplicationList> {
+    return this.call({ method: "GET", path: `/v1/replications`, query }, options);
   }
 
-  /** Lets a host that was marked as lost rejoin: `POST /v1/hosts/{name}/back`. */
-  markHostBack(name: string, options?: CallOptions): Promise<Registry> {
-    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/back` }, options);
-  }
-
-  /** Removes a dead host, and revokes its certificates: `POST /v1/hosts/{name}/remove`. */
-  removeHost(name: string, options?: CallOptions): Promise<Registry> {
-    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/remove` }, options);
-  }
-
-  /** Problems of the hosts and the cluster, with remedies: `GET /v1/health`. */
-  getHealth(options?: CallOptions): Promise<Health> {
-    return this.call({ method: "GET", path: `/v1/health` }, options);
-  }
-
-  /** Availability, error budgets and incidents: `GET /v1/slo`. */
-  getSlo(query: SloQuery = {}, options?: CallOptions): Promise<Slo> {
-    return this.call({ method: "GET", path: `/v1/slo`, query }, options);
-  }
-
-  /** A signed bundle of audit evidence: `GET /v1/evidence`. */
-  getEvidence(query: PeriodQuery = {}, options?: CallOptions): Promise<Evidence> {
-    return this.call({ method: "GET", path: `/v1/evidence`, query }, options);
-  }
-
-  /** This host's audit log and software: `GET /v1/evidence/host`. */
-  getHostEvidence(query: PeriodQuery = {}, options?: CallOptions): Promise<HostEvidence> {
-    return this.call({ method: "GET", path: `/v1/evidence/host`, query }, options);
-  }
-
-  /** The history segments that this host stores: `GET /v1/history`. */
-  getHistory(query: PeriodQuery = {}, options?: CallOptions): Promise<HistoryIndex> {
-    return this.call({ method: "GET", path: `/v1/history`, query }, options);
-  }
-
-  /** The lines of a history segment: `GET /v1/history/{id}`. */
-  getHistorySegment(id: string, query: HistoryTextQuery = {}, options?: CallOptions): Promise<HistoryText> {
-    return this.call({ method: "GET", path: `/v1/history/${encodeURIComponent(id)}`, query }, options);
-  }
-
-  /** Rules, protected guests and revocations: `GET /v1/backup`. */
-  getBackup(options?: CallOptions): Promise<Backup> {
-    return this.call({ method: "GET", path: `/v1/backup` }, options);
+  /** The items of all pages of {@link listReplications}. */
+  async *allReplications(query: ReplicationQuery = {}, options?: CallOptions): AsyncGenerator<Replication> {
+    do {
+      const page = await this.listReplications(query, options);
+      yield* page.replications;
+      query = { ...query, cursor: page.next };
+    } while (query.cursor);
   }
 
   /** Adds what the cluster lacks of a backup; starts and removes nothing: `POST /v1/restore`. */
@@ -567,29 +552,44 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/restore`, body, query }, options);
   }
 
-  /** Revocations, and the progress of a CA rotation: `GET /v1/pki`. */
-  getPki(options?: CallOptions): Promise<Pki> {
-    return this.call({ method: "GET", path: `/v1/pki` }, options);
+  /** The current or most recent rollout: `GET /v1/rollout`. */
+  getRollout(options?: CallOptions): Promise<Rollout> {
+    return this.call({ method: "GET", path: `/v1/rollout` }, options);
   }
 
-  /** Revokes certificates on all hosts: `POST /v1/pki/revocations`. */
-  revokeCertificates(body: RevocationRequest, options?: CallOptions): Promise<Pki> {
-    return this.call({ method: "POST", path: `/v1/pki/revocations`, body }, options);
+  /** Plans or starts a staged upgrade of the hosts: `POST /v1/rollout`. */
+  createRollout(body: RolloutRequest, options?: CallOptions): Promise<Rollout> {
+    return this.call({ method: "POST", path: `/v1/rollout`, body }, options);
   }
 
-  /** Creates a new CA on this host, and reissues all host certificates: `POST /v1/pki/rotation?host={host}`. */
-  startRotation(host: string, options?: CallOptions): Promise<Pki> {
-    return this.call({ method: "POST", path: `/v1/pki/rotation?host=${encodeURIComponent(host)}` }, options);
+  /** Pauses, resumes, rolls back, cancels or finalizes the rollout: `POST /v1/rollout/actions`. */
+  controlRollout(body: RolloutAction, options?: CallOptions): Promise<Rollout> {
+    return this.call({ method: "POST", path: `/v1/rollout/actions`, body }, options);
   }
 
-  /** Ends the trust in all other CAs: `POST /v1/pki/rotation/finish`. */
-  finishRotation(options?: CallOptions): Promise<Pki> {
-    return this.call({ method: "POST", path: `/v1/pki/rotation/finish` }, options);
+  /** Placement rules (affinity and anti-affinity): `GET /v1/rules`. */
+  listRules(options?: CallOptions): Promise<RuleList> {
+    return this.call({ method: "GET", path: `/v1/rules` }, options);
   }
 
-  /** The edge hosts, or the uplink of this edge host: `GET /v1/edge`. */
-  getEdgeStatus(options?: CallOptions): Promise<EdgeStatus> {
-    return this.call({ method: "GET", path: `/v1/edge` }, options);
+  /** Adds a placement rule for future plans: `POST /v1/rules`. */
+  createRule(body: RuleOrder, options?: CallOptions): Promise<Rule> {
+    return this.call({ method: "POST", path: `/v1/rules`, body }, options);
+  }
+
+  /** Removes a placement rule: `DELETE /v1/rules/{id}`. */
+  deleteRule(id: string, options?: CallOptions): Promise<Rule> {
+    return this.call({ method: "DELETE", path: `/v1/rules/${encodeURIComponent(id)}` }, options);
+  }
+
+  /** Availability, error budgets and incidents: `GET /v1/slo`. */
+  getSlo(query: SloQuery = {}, options?: CallOptions): Promise<Slo> {
+    return this.call({ method: "GET", path: `/v1/slo`, query }, options);
+  }
+
+  /** The full state, as at the start of the event stream: `GET /v1/state`. */
+  getState(options?: CallOptions): Promise<State> {
+    return this.call({ method: "GET", path: `/v1/state` }, options);
   }
 
   /** The trace of a migration or plan, by its ID: `GET /v1/traces/{id}`. */

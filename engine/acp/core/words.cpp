@@ -128,8 +128,8 @@ Failure explain(const Order& order, const Answer& answer) {
       return {Errc::ownership_conflict,
               owner_of(guest, answer) + ", and is not protected (its restart setting is off)"};
     case Ruling::changed:
-      return {Errc::ownership_conflict, "the setting was changed concurrently, to version " +
-                                            std::to_string(answer.version.value) + "; read it and try again"};
+      return {ErrorKind::changed, "the setting was changed concurrently, to version " +
+                                      std::to_string(answer.version.value) + "; read it and try again"};
     case Ruling::full:
       return {Errc::out_of_budget, "the registry has reached its limit for entries of this kind; remove some"};
     case Ruling::expired:

@@ -241,8 +241,9 @@ Task<Answer> Council::decide(Command command) {
   const auto inside = inside_;
   if (const auto wrong = check(command); !wrong) throw Error(wrong.error());
   if (inside->config.credentials && !is_own_business(inside->config.self, command))
-    throw Error(Errc::refused, "host '" + inside->config.self.text +
-                                   "' cannot send a command on behalf of another host in a cluster with trust domains");
+    throw Error(ErrorKind::not_supported,
+                "host '" + inside->config.self.text +
+                    "' cannot send a command on behalf of another host in a cluster with trust domains");
   if (const auto* const move = std::get_if<Intend>(&command.order))
     if (const std::string why = why_no_guests(inside->registry(), move->to, inside->platform.wall_time()); !why.empty())
       throw Error(Errc::refused, why);
@@ -251,9 +252,9 @@ Task<Answer> Council::decide(Command command) {
   // Others have said so before, and enough of them.
   if (bury && inside->registry().is_dead(bury->host)) answer.ruling = Ruling::done;
   if (bury && answer.ruling == Ruling::alive)
-    throw Error(Errc::refused, "host '" + bury->host.text + "' is confirmed dead only after " +
-                                   std::to_string(inside->config.electorate.may_lie() + 1) +
-                                   " voters report it; repeat the command on another voter");
+    throw Error(ErrorKind::precondition, "host '" + bury->host.text + "' is confirmed dead only after " +
+                                             std::to_string(inside->config.electorate.may_lie() + 1) +
+                                             " voters report it; repeat the command on another voter");
   co_return answer;
 }
 

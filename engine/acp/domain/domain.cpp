@@ -4,6 +4,7 @@
 
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::acp {
 namespace {
@@ -142,12 +143,7 @@ Task<void> Domain::Inside::keep() {
   const std::pair now(domain, hosts);
   const ByteVector group_now = write_group(hosts);
   const ByteVector content = FieldWriter().put_text(domain).put_bytes(group_now).take();
-  const std::string fresh = config.file + ".new";
-  co_await platform.storage().remove(fresh);
-  const auto out = co_await platform.storage().open(fresh, platform::OpenMode::create);
-  co_await out->write_at(0, content);
-  co_await out->sync();
-  co_await platform.storage().rename(fresh, config.file);
+  co_await platform::replace_file(platform.storage(), config.file, content);
   kept = now;
 }
 
@@ -234,7 +230,8 @@ Task<void> Domain::run() {
 
 void Domain::accept(std::shared_ptr<amst::Session> session, ByteVector first) {
   if (inside_->group) return inside_->group->accept(std::move(session), std::move(first));
-  session->abort(Failure(Errc::refused, "host '" + inside_->config.group.self.text + "' is not in a consensus group"));
+  session->abort(
+      Failure(ErrorKind::not_enabled, "host '" + inside_->config.group.self.text + "' is not in a consensus group"));
 }
 
 // Not before it is known whether this host is in a group: what the others say alone of its guests would be wrong.
@@ -276,7 +273,7 @@ Task<void> Domain::recover() {
   const auto inside = inside_;
   const auto group = inside->group;
   if (!group)
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::not_enabled,
                 "host '" + inside->config.group.self.text + "' is not in a consensus group (registry.groups)");
   if (group->identity() != 0) co_return co_await group->recover();
   co_await group->found();

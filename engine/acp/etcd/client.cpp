@@ -145,8 +145,8 @@ Error Client::refusal(std::size_t endpoint, const Reply& reply) const {
                                  " has authentication enabled, and its gateway then rejects client certificates with a "
                                  "common name; issue one without a CN"};
   if (why.code == permission_denied)
-    return {Errc::refused, where + " does not let user '" + config_.user + "' write below " + prefix +
-                               "; etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix};
+    return {ErrorKind::storage_refused, where + " does not let user '" + config_.user + "' write below " + prefix +
+                                            "; etcdctl role grant-permission ROLE --prefix=true readwrite " + prefix};
   if (needs_new_token(why) && config_.user.empty())
     return {Errc::untrusted,
             where + " requires authentication: " + why.message + "; configure an etcd user and password"};
@@ -157,8 +157,8 @@ Error Client::refusal(std::size_t endpoint, const Reply& reply) const {
     return {Errc::untrusted,
             where + " refuses user '" + config_.user + "': " + why.message + "; etcdctl user passwd " + config_.user};
   if (why.code == invalid_argument)
-    return {Errc::refused, where + " rejects the request: " + why.message +
-                               "; --max-txn-ops and --max-request-bytes must not be below their defaults"};
+    return {ErrorKind::storage_refused, where + " rejects the request: " + why.message +
+                                            "; --max-txn-ops and --max-request-bytes must not be below their defaults"};
   if (reply.status == 404)
     return {
         Errc::version_mismatch,

@@ -247,7 +247,7 @@ Task<void> Etcd::Inside::follow() {
     if (!news) throw Error(news.error());
     take_all(news->entries);
     for (const Entry& entry : news->entries) seen = std::max(seen, entry.written);
-    if (!news->refused.empty()) throw Error(Errc::refused, "etcd rejected the watch: " + news->refused);
+    if (!news->refused.empty()) throw Error(ErrorKind::storage_refused, "etcd rejected the watch: " + news->refused);
     if (news->compacted) throw Error(Errc::not_found, "etcd has compacted the requested revision");
   });
 }

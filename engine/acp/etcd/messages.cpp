@@ -4,53 +4,22 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
+#include "engine/base/base64.hpp"
+
 namespace dwcp::acp::etcd {
 namespace {
 
 using Json = nlohmann::json;
 
-constexpr std::string_view digits64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-// RFC 4648, section 4.
-std::string to_base64(ByteSpan bytes) {
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    std::uint32_t group = 0;
-    for (std::size_t j = 0; j < 3; ++j)
-      group = group << 8 | (i + j < bytes.size() ? std::to_integer<std::uint32_t>(bytes[i + j]) : 0);
-    for (std::size_t j = 0; j < 4; ++j) text += i + j <= bytes.size() ? digits64[group >> (18 - 6 * j) & 63] : '=';
-  }
-  return text;
-}
-std::string to_base64(std::string_view text) { return to_base64(as_bytes(text)); }
+std::string to_base64(ByteSpan bytes) { return base64::encode(bytes); }
+std::string to_base64(std::string_view text) { return base64::encode(as_bytes(text)); }
 
 struct NotEtcd {};  // thrown within this file only
 
 ByteVector from_base64(std::string_view text) {
-  static const auto values = [] {
-    std::array<int, 256> all;
-    all.fill(-1);
-    for (std::size_t i = 0; i < digits64.size(); ++i)
-      all[static_cast<unsigned char>(digits64[i])] = static_cast<int>(i);
-    return all;
-  }();
-  if (text.size() % 4 != 0) throw NotEtcd();
-  while (text.ends_with('=')) text.remove_suffix(1);
-  ByteVector bytes;
-  bytes.reserve(text.size() * 3 / 4);
-  std::uint32_t group = 0;
-  unsigned bits = 0;
-  for (const char digit : text) {
-    const int value = values[static_cast<unsigned char>(digit)];
-    if (value < 0) throw NotEtcd();
-    group = group << 6 | static_cast<std::uint32_t>(value);
-    bits += 6;
-    if (bits < 8) continue;
-    bits -= 8;
-    bytes.push_back(static_cast<std::byte>(group >> bits & 255));
-  }
-  return bytes;
+  std::optional<ByteVector> bytes = base64::decode(text);
+  if (!bytes) throw NotEtcd();
+  return std::move(*bytes);
 }
 
 // What is zero or empty is left out.

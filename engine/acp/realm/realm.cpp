@@ -2,6 +2,7 @@
 
 #include "engine/acp/realm/inside.hpp"
 #include "engine/platform/deadline.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::acp {
 namespace {
@@ -96,12 +97,7 @@ Task<void> Realm::Inside::keep(Successor who, Slice began_with) {
   const ByteVector deciders = write(who);
   FieldWriter text;
   const ByteVector bytes = text.put_text(as_text(deciders)).put_bytes(began_with.bytes()).take();
-  const std::string fresh = std::string(file) + ".new";
-  co_await platform.storage().remove(fresh);
-  const auto out = co_await platform.storage().open(fresh, platform::OpenMode::create);
-  co_await out->write_at(0, bytes);
-  co_await out->sync();
-  co_await platform.storage().rename(fresh, file);
+  co_await platform::replace_file(platform.storage(), file, bytes);
   kept = true;
 }
 

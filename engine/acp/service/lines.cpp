@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/acp/service/near.hpp"
+#include "engine/base/backoff.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::acp {
@@ -113,10 +114,10 @@ void Lines::want(std::set<NodeId> hosts) {
 }
 
 Task<void> Lines::keep(NodeId host) {
-  Duration pause = redial_min;
+  Backoff backoff(redial_min, redial_max);
   while (wanted_.contains(host)) {
     if (lines_.contains(host)) {
-      pause = redial_min;
+      backoff.reset();
       co_await changed_.wait();
       continue;
     }
@@ -130,10 +131,10 @@ Task<void> Lines::keep(NodeId host) {
     // Whatever the cancellation was told as.
     if ((co_await asio::this_coro::cancellation_state).cancelled() != asio::cancellation_type::none)
       throw boost::system::system_error(asio::error::operation_aborted);
-    if (!failure.empty() && pause == redial_min)
+    if (!failure.empty() && backoff.pause() == redial_min)
       platform_.record("acp.unreachable", {{"host", host.text}, {"reason", failure}});
-    const TimePoint next = std::max(platform_.now(), begun) + pause;
-    pause = std::min(2 * pause, redial_max);
+    const TimePoint next = std::max(platform_.now(), begun) + backoff.pause();
+    backoff.grow();
     while (wanted_.contains(host) && !lines_.contains(host) && platform_.now() < next)
       co_await changed_.wait_until(next);
   }
@@ -165,8 +166,8 @@ void Lines::accept(std::shared_ptr<amst::Session> session, ByteVector first) {
   const auto line = std::make_shared<Line>(platform_, std::move(session), false);
   if (config_.admits && !config_.admits(line->host))
     return line->session->abort(
-        Failure(Errc::refused, "host '" + line->host.text + "' is not a member of this consensus group"));
-  if (!scope_) return line->session->abort(Failure(Errc::refused, "this host is not a registry member yet"));
+        Failure(ErrorKind::not_permitted, "host '" + line->host.text + "' is not a member of this consensus group"));
+  if (!scope_) return line->session->abort(Failure(ErrorKind::not_ready, "this host is not a registry member yet"));
   adopt(line, std::move(first));
 }
 

@@ -4,6 +4,7 @@
 
 #include "engine/base/checksum.hpp"
 #include "engine/platform/durable_write.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::acp {
 namespace {
@@ -53,12 +54,7 @@ Task<Segment> Segment::create(platform::Platform& platform, std::string name) {
   ByteVector begin(file_header_size + room_ahead.value);
   std::ranges::copy(as_bytes(magic), begin.begin());
   std::ranges::copy(salt, begin.begin() + magic.size());
-  const std::string fresh = name + ".new";
-  co_await platform.storage().remove(fresh);
-  segment.file_ = co_await platform.storage().open(fresh, platform::OpenMode::create);
-  co_await segment.file_->write_at(0, begin);
-  co_await segment.file_->sync();
-  co_await platform.storage().rename(fresh, name);
+  segment.file_ = co_await platform::replace_file(platform.storage(), name, begin);
   segment.name_ = std::move(name);
   segment.salt_ = load_le<std::uint32_t>(salt.data());
   segment.end_ = file_header_size;

@@ -321,8 +321,8 @@ Task<void> Service::recover() {
     throw Error(Errc::not_found,
                 "host '" + inside->config.self.text + "' knows of no registry; create one with 'dwcp cluster begin'");
   if (!inside->no_majority_since)
-    throw Error(Errc::refused, "the cluster has a majority, led by '" + inside->status_here().leader.text +
-                                   "'; there is nothing to recover");
+    throw Error(ErrorKind::precondition, "the cluster has a majority, led by '" + inside->status_here().leader.text +
+                                             "'; there is nothing to recover");
   State known = std::move(inside->state);
   inside->state = inside->first_state();
   raft::Term term(inside->news.term);

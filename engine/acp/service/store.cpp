@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/checksum.hpp"
+#include "engine/platform/state_file.hpp"
 
 namespace dwcp::acp {
 namespace {
@@ -80,12 +81,7 @@ Task<void> Store::write_snapshot(raft::Snapshot snapshot, Slice state) {
   put(file, static_cast<std::uint64_t>(state.size()));
   file.insert(file.end(), state.bytes().begin(), state.bytes().end());
   put(file, crc32c(file));
-  const std::string name = folder_ + "/snapshot", fresh = name + ".new";
-  co_await platform_.storage().remove(fresh);
-  const auto out = co_await platform_.storage().open(fresh, platform::OpenMode::create);
-  co_await out->write_at(0, file);
-  co_await out->sync();
-  co_await platform_.storage().rename(fresh, name);
+  co_await platform::replace_file(platform_.storage(), folder_ + "/snapshot", file);
 }
 
 Task<void> Store::read_snapshot() {

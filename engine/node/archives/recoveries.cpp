@@ -83,7 +83,7 @@ class RecoverySteps {
     if (!job_.request.intent.start) co_return;
     const Failure failure = co_await replication::attempt(start());
     if (failure.code)
-      throw Error(Errc::refused, "the guest is restored and defined, but did not start: " + failure.detail);
+      throw Error(ErrorKind::cannot_start, "the guest is restored and defined, but did not start: " + failure.detail);
   }
 
   Task<void> start() {
@@ -145,7 +145,7 @@ BucketRecoveryPtr BucketRecoveries::admit(const BucketRecoveryPtr& job) {
                                          " guests from buckets, which is the limit; retry later");
   if (job->request.action != RecoveryAction::verify) {
     if (context_.replicas.contains(job->uuid))
-      throw Error(Errc::refused, host + " has the replica of " + guest + "; choose another with --host");
+      throw Error(ErrorKind::precondition, host + " has the replica of " + guest + "; choose another with --host");
     context_.restoring.insert(job->uuid);
   }
   return running_.emplace_back(job);

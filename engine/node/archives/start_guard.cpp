@@ -24,27 +24,27 @@ Task<void> StartGuard::check_cluster() {
   if (registry.members().can_ask()) census = co_await registry.members().census_of_reachable();
   const migration::GuestInfo local = co_await context_.node.hypervisor().find(vm_);
   if (census.copies.contains(uuid))
-    throw Error(Errc::ownership_conflict, guest + " still runs on host '" + census.copies.at(uuid).front().host.text +
-                                              "'; to roll it back, shut it down and undefine it first");
+    throw Error(ErrorKind::still_active, guest + " still runs on host '" + census.copies.at(uuid).front().host.text +
+                                             "'; to roll it back, shut it down and undefine it first");
   if (!local.uuid.empty() || context_.is_migrating(vm_))
     throw Error(Errc::already_exists,
                 "host '" + context_.self.text + "' already has a " + guest + "; use or undefine it");
   if (census.defined.contains(uuid) || census.answered.contains(owner))
-    throw Error(Errc::ownership_conflict,
+    throw Error(ErrorKind::still_active,
                 "another host still has " + guest + "; undefine it there, and retry in a minute");
   // Either could start the guest elsewhere.
   if (context_.policies().active(uuid))
-    throw Error(Errc::refused, guest + " has a replica; run 'dwcp failover " + vm_.text +
-                                   "', or first 'dwcp replicate " + vm_.text + " --off --force'");
+    throw Error(ErrorKind::precondition, guest + " has a replica; run 'dwcp failover " + vm_.text +
+                                             "', or first 'dwcp replicate " + vm_.text + " --off --force'");
   if (registry.restarts().is_protected(uuid))
-    throw Error(Errc::refused, guest + " is protected; run 'dwcp protect " + vm_.text + " --off' first");
+    throw Error(ErrorKind::precondition, guest + " is protected; run 'dwcp protect " + vm_.text + " --off' first");
   lost_owner_ = owner == context_.self ? NodeId() : owner;
   if (intent_.confirm_lost) co_return;
   if (!lost_owner_.text.empty())
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::unsafe,
                 guest + " may still run on host '" + owner.text + "'; power that host off, then add --confirm-lost");
   if (intent_.start)
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::unsafe,
                 guest + " may still run in another cluster; make sure that it is off, then add --confirm-lost");
 }
 
@@ -57,8 +57,8 @@ Task<void> StartGuard::await_silence() {
     const archive::Activity now = co_await archive::read_activity(repository_);
     if (now.follows(*activity_)) {
       const std::string host = now.heartbeat ? "host '" + now.heartbeat->host.text + "'" : "a host";
-      throw Error(Errc::ownership_conflict, "guest '" + vm_.text + "' still runs: " + host +
-                                                " keeps reporting it to the bucket; shut it down there first");
+      throw Error(ErrorKind::still_active, "guest '" + vm_.text + "' still runs: " + host +
+                                               " keeps reporting it to the bucket; shut it down there first");
     }
     if (is_last) co_return;
     co_await platform::sleep_until(platform, std::min(until, platform.now() + interval / 2));
@@ -90,8 +90,7 @@ Task<void> StartGuard::acquire() {
                   "host '" + lost_owner_.text + "' has taken guest '" + vm_.text + "' meanwhile");
     if (!registry.known().is_dead(lost_owner_)) {
       if (!registry.members().is_silent(lost_owner_))
-        throw Error(Errc::ownership_conflict,
-                    "host '" + lost_owner_.text + "' still responds; power it off, and retry");
+        throw Error(ErrorKind::still_active, "host '" + lost_owner_.text + "' still responds; power it off, and retry");
       co_await registry.bury(lost_owner_.text);
     }
   }

@@ -4,7 +4,7 @@
 #include "engine/archive/takeover.hpp"
 #include "engine/itp/rule_words.hpp"
 #include "engine/node/archives/writer_id.hpp"
-#include "engine/node/plans/guest_rules.hpp"
+#include "engine/node/state/guest_rules.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -59,9 +59,9 @@ void ArchiveUploads::check_residency(const archive::Bucket& bucket, const VmId& 
     const itp::RuleWords words = itp::parse_rule(stored.text);
     if (words.rule.kind == itp::Rule::Kind::keep && words.means(vm.text, guest) &&
         std::ranges::count(bucket.place, words.rule.place) == 0)
-      throw Error(Errc::refused, bucket.url.text + " would break the rule '" + stored.text +
-                                     "'; choose another bucket, or add '" + words.rule.place +
-                                     "' to this one's 'place'");
+      throw Error(ErrorKind::not_permitted, bucket.url.text + " would break the rule '" + stored.text +
+                                                "'; choose another bucket, or add '" + words.rule.place +
+                                                "' to this one's 'place'");
   }
 }
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "engine/archive/writer.hpp"
-#include "engine/node/health/finding.hpp"
 #include "engine/node/replication/worker.hpp"
+#include "engine/node/state/finding.hpp"
 
 namespace dwcp::node {
 

@@ -4,13 +4,13 @@
 
 #include "engine/edge/network.hpp"
 #include "engine/migration/peer_paths.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/assembly/revocation_list.hpp"
+#include "engine/node/assembly/edge_destination.hpp"
 #include "engine/node/forecasts/forecast.hpp"
 #include "engine/node/ha/lease_relay.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/registry/revocation_list.hpp"
 #include "engine/node/staging/staged_jobs.hpp"
-#include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -58,6 +58,8 @@ std::unique_ptr<Registry> make_registry(platform::Platform& platform, migration:
 }
 
 }  // namespace
+
+Forecaster::Forecaster(Node& node) : node_(node) {}
 
 Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, NodeConfig config)
     : platform_(platform),
@@ -170,12 +172,14 @@ Task<void> Node::run_registry() {
 Registry& Node::registry() {
   if (registry_) return *registry_;
   if (edge::uplink_of(platform_))
-    throw Error(Errc::refused, "'" + config_.agent.node.text +
-                                   "' is an edge host, which has no registry; failover, replication and cluster "
-                                   "administration need a core host");
-  throw Error(Errc::refused, "node '" + config_.agent.node.text +
-                                 "' has no registry, so hosts resolve hand-overs directly; set 'registry: {kind: "
-                                 "hosts}' in each host's configuration");
+    throw Error(ErrorKind::not_supported,
+                "'" + config_.agent.node.text +
+                    "' is an edge host, which has no registry; failover, replication and cluster "
+                    "administration need a core host");
+  throw Error(ErrorKind::not_enabled,
+              "node '" + config_.agent.node.text +
+                  "' has no registry, so hosts resolve hand-overs directly; set 'registry: {kind: "
+                  "hosts}' in each host's configuration");
 }
 
 ReplicationService& Node::replication() {
@@ -185,14 +189,14 @@ ReplicationService& Node::replication() {
 
 RevocationList& Node::revocations() {
   registry();  // throws
-  if (!revocations_) throw Error(Errc::refused, "this cluster uses no certificates (security.plain_text)");
+  if (!revocations_) throw Error(ErrorKind::not_enabled, "this cluster uses no certificates (security.plain_text)");
   return *revocations_;
 }
 
 Task<JobPtr> Node::start(Order order) {
-  if (ending_) throw Error(Errc::refused, "this agent is shutting down");
+  if (ending_) throw Error(ErrorKind::not_ready, "this agent is shutting down");
   if (!ready())
-    throw Error(Errc::refused, "this agent is not ready yet: it is recovering the state of its previous run");
+    throw Error(ErrorKind::not_ready, "this agent is not ready yet: it is recovering the state of its previous run");
   if (Failure failure = jobs_->objection(order.vm); failure.code) throw Error(failure);
   destination_of(order.to);  // throws for what is none
   // What may turn to post-copy must begin so: QEMU is told beforehand.
@@ -343,7 +347,7 @@ void Node::cancel(const VmId& vm) {
   // The agent takes no cancellation before it has looked at the guest, either: then it is asked again at the next
   // progress.
   if (job->state == JobState::running && !agent_.cancel(vm) && is_decided(vm))
-    throw Error(Errc::ownership_conflict,
+    throw Error(ErrorKind::busy,
                 in_quotes(vm) + " is being handed over to '" + job->order.to + "': too late to cancel");
   jobs_->ask_cancel(job->id);
   staged_->wake();
@@ -368,11 +372,12 @@ Task<migration::GuestInfo> Node::movable_guest(const Order& order) {
   std::optional<migration::HostSurvey> survey;
   if (auto* restarting = dynamic_cast<migration::Restarting*>(&hypervisor_)) survey = co_await restarting->survey();
   if (!survey)
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::not_supported,
                 in_quotes(order.vm) + " is paused or shut off; this hypervisor migrates only running guests");
   const auto found = std::ranges::find(survey->guests, order.vm, &migration::SurveyedGuest::vm);
   if (found != survey->guests.end() && (found->quarantined || found->awaits_hand_over))
-    throw Error(Errc::refused, in_quotes(order.vm) + " is paused by dwcp, and may be a stale copy; see 'dwcp doctor'");
+    throw Error(ErrorKind::unsafe,
+                in_quotes(order.vm) + " is paused by dwcp, and may be a stale copy; see 'dwcp doctor'");
   co_return guest;
 }
 
@@ -415,8 +420,8 @@ void Node::tune(const VmId& vm, const migration::Tuning& tuning) {
   const JobPtr job = jobs_->under_way(vm);
   if (!job) throw Error(Errc::not_found, in_quotes(vm) + " has no migration in progress on this node");
   if (tuning.post_copy && job->order.movement != migration::Movement::post_copy)
-    throw Error(Errc::refused, "QEMU must be prepared for post-copy; cancel the migration of " + in_quotes(vm) +
-                                   " and start it with --allow-post-copy");
+    throw Error(ErrorKind::not_supported, "QEMU must be prepared for post-copy; cancel the migration of " +
+                                              in_quotes(vm) + " and start it with --allow-post-copy");
   if (job->state == JobState::running && !is_dormant(*job)) agent_.tune(vm, tuning);
   jobs_->tune(job->id, tuning);
   platform_.record("node.job_tuned", {{"vm", vm.text},

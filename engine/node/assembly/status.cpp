@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "engine/node/assembly/node.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/view/merge.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/state/merge.hpp"
 
 namespace dwcp::node {
 

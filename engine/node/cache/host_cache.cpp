@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "engine/node/assembly/node.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/host/local_host.hpp"
 
 namespace dwcp::node {
 namespace {
 
 // A sender must not choose whose blocks it can look up.
-std::string cache_domain_of(Node& node, const NodeId& host) {
+std::string cache_domain_of(LocalHost& node, const NodeId& host) {
   if (const auto site = edge_site_of(node, host.text);
       site && site != edge_site_of(node, node.config().agent.node.text))
     return "site:" + *site;
@@ -30,18 +30,18 @@ std::string cache_domain_of(Node& node, const NodeId& host) {
 
 }  // namespace
 
-void attach_cache(Node& node, Bytes capacity) {
+void attach_cache(LocalHost& node, Bytes capacity) {
   auto* const host = dynamic_cast<cache::Caching*>(&node.hypervisor());
   if (host == nullptr) return;
   host->attach_cache(std::make_shared<cache::Service>(node.platform(), *host, capacity,
                                                       std::bind_front(cache_domain_of, std::ref(node))));
 }
 
-void start_cache(Node& node, platform::Scope& scope) {
+void start_cache(LocalHost& node, platform::Scope& scope) {
   if (const auto service = cache_of(node); service && service->is_enabled()) scope.spawn(service->run());
 }
 
-std::shared_ptr<cache::Service> cache_of(Node& node) {
+std::shared_ptr<cache::Service> cache_of(LocalHost& node) {
   const auto* const host = dynamic_cast<cache::Caching*>(&node.hypervisor());
   return host != nullptr ? host->cache_service() : nullptr;
 }

@@ -6,12 +6,12 @@
 
 namespace dwcp::node {
 
-class Node;
+class LocalHost;
 
 // Does nothing if the hypervisor has no disks, as on a witness.
-void attach_cache(Node& node, Bytes capacity);
-void start_cache(Node& node, platform::Scope& scope);
+void attach_cache(LocalHost& node, Bytes capacity);
+void start_cache(LocalHost& node, platform::Scope& scope);
 // Null if none is attached.
-std::shared_ptr<cache::Service> cache_of(Node& node);
+std::shared_ptr<cache::Service> cache_of(LocalHost& node);
 
 }  // namespace dwcp::node

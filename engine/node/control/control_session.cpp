@@ -1,7 +1,7 @@
 #include "engine/node/control/control_session.hpp"
 
-#include "engine/node/control/control_reply.hpp"
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_reply.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {
@@ -11,13 +11,13 @@ ControlSession::ControlSession(Node& node, std::string user)
       user_(std::move(user)),
       jobs_(node.jobs()),
       changed_(node.platform(), node.platform().control()),
-      watch_(node.jobs()->watch([this](const Job& job) {
+      watch_(node.jobs(), [this](const Job& job) {
         if (!followed_.contains(job.id)) return;
         news_.insert(job.id);
         changed_.notify_all();
-      })) {}
+      }) {}
 
-ControlSession::~ControlSession() { jobs_->stop_watching(watch_); }
+ControlSession::~ControlSession() = default;
 
 Task<void> ControlSession::handle(std::string line) {
   while (answers_.size() >= answers_waiting_max) co_await changed_.wait();

@@ -42,7 +42,7 @@ class ControlSession {
   const std::string user_;
   const std::shared_ptr<JobBoard> jobs_;
   platform::Event changed_;
-  JobBoard::Watch watch_;
+  JobSubscription watch_;
   std::deque<std::string> answers_;
   std::map<JobId, JobPtr> followed_;
   std::set<JobId> news_;  // of followed_, not yet told

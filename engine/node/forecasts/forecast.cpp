@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "engine/lookup/keys.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/control/control_report.hpp"
 #include "engine/node/forecasts/admission.hpp"
-#include "engine/node/replication/service.hpp"
-#include "engine/node/view/cluster.hpp"
+#include "engine/node/forecasts/past_reports.hpp"
+#include "engine/node/host/local_host.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -31,7 +31,7 @@ std::optional<migration::GuestWrites> surer(const std::optional<migration::Guest
 }
 
 // None if the sample or the index is not to be had.
-Task<std::optional<double>> share_in_index(Node& node, Order order) {
+Task<std::optional<double>> share_in_index(MigrationHost& node, Order order) {
   constexpr Duration sample_time = std::chrono::milliseconds(300);
   const migration::MemorySample sample = co_await node.hypervisor().sample(order.vm, sample_time);
   const lookup::IndexRequest request{false, lookup::keys_of_pages(sample.before, lookup::IndexRequest::sample_max)};
@@ -42,7 +42,7 @@ Task<std::optional<double>> share_in_index(Node& node, Order order) {
 }
 
 // The known backlog. Writes since the last snapshot have not been counted yet.
-std::optional<Bytes> replica_lacks(Node& node, const std::string& uuid, const NodeId& host) {
+std::optional<Bytes> replica_lacks(MigrationHost& node, const std::string& uuid, const NodeId& host) {
   const ReplicationPolicy* policy = node.has_registry() ? node.replication().policies().active(uuid) : nullptr;
   if (!policy || !policy->seeded || policy->replica != host) return std::nullopt;
   const auto sources = node.replication().sources();
@@ -109,7 +109,7 @@ Task<void> Forecaster::try_path(std::string to) {
   if (platform::parse_endpoint(peer.text))
     throw Error(Errc::bad_value, "no known node has the address " + to + "; expected a node name");
   if (!tried_now_.insert(peer).second)
-    throw Error(Errc::refused, "the path to " + quoted_name(to) + " is already being probed; try again shortly");
+    throw Error(ErrorKind::not_ready, "the path to " + quoted_name(to) + " is already being probed; try again shortly");
   const auto leave = std::shared_ptr<void>(nullptr, [this, peer](void*) { tried_now_.erase(peer); });
   co_await knows_.try_path(node_.platform(), node_.agent(), peer, std::move(at));
 }
@@ -234,17 +234,6 @@ std::optional<pba::MigrationForecast> Forecaster::at_begin(const Job& job) const
   const pba::MovingTerms terms = terms_of(job.policy);
   return beside_others(inputs_of(job.order, seen, beside).forecast(terms),
                        inputs_of(job.order, seen, 0).forecast(terms), beside);
-}
-
-Task<Foretold> forecast(Cluster& cluster, Order order, Look look, unsigned beside) {
-  // The forecaster learns from other hosts' migrations. A plan asks all of its sources at once, so in a large cluster
-  // polling all hosts here would cost a connection for each pair.
-  constexpr std::size_t polled_hosts_max = 64;
-  if (cluster.node().neighbours().names().size() <= polled_hosts_max) co_await cluster.whole();
-  const ClusterStatePtr state = co_await cluster.here();
-  const ClusterGuest& guest = find_guest(*state, order.vm.text);
-  order.vm = VmId(guest.name);
-  co_return co_await cluster.node().forecaster().forecast(std::move(order), look, beside);
 }
 
 }  // namespace dwcp::node

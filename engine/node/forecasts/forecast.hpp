@@ -8,46 +8,20 @@
 #include <string>
 #include <vector>
 
-#include "engine/node/assembly/job.hpp"
 #include "engine/node/forecasts/foresight.hpp"
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/cluster_state.hpp"
+#include "engine/node/state/job.hpp"
 
 namespace dwcp::node {
 
 class Cluster;
+class MigrationHost;
 class Node;
 
 //   measure   what the guest writes is looked at for `write_look`, where that was not done of late; and meanwhile a
 //             sample of its memory, where that tells more than is known
 //   known     at once, from what is known
 enum class Look { measure, known };
-
-// A change of the order that makes it fit, or more nearly so: as forecast with it.
-struct Remedy {
-  std::string option;  // as `dwcp migrate` takes it: "--post-copy"
-  Fits fits = Fits::no;
-  pba::MigrationForecast said;
-};
-
-struct Foretold {
-  std::string guest, uuid, from, to;
-  std::string movement = {};                     // that it would take: "pre-copy", "carried", "post-copy"
-  std::optional<pba::MigrationForecast> said{};  // none: not known
-  std::vector<std::string> unknown = {};         // what is not known, and what would make it known
-  using Source = KnownFrom;
-  std::vector<Source> made_of = {};
-  // What was allowed, and whether it is kept.
-  Duration downtime_max{0};
-  std::optional<Duration> time_max = {};  // none: as long as it takes
-  std::optional<Fits> fits = {};          // none: not known
-  std::vector<Remedy> remedies = {};      // where it does not surely fit
-  std::string text = {};                  // all of it in a sentence
-  std::optional<BitRate> writes = {};     // of its memory, as measured
-  // What else a simulation of it needs. Shares of its memory; none: not known.
-  std::optional<double> blank = {}, shrinks = {};
-  migration::SwitchoverTakes takes = {};
-  migration::Precheck precheck = {};
-};
 
 class Forecaster {
  public:
@@ -57,7 +31,7 @@ class Forecaster {
   static constexpr std::size_t guests_max = 4096;  // that are known; the oldest are forgotten
 
   // The node outlives it.
-  explicit Forecaster(Node& node) : node_(node) {}
+  explicit Forecaster(Node& node);
 
   // Of a guest of this host, by its name, to a host or ADDRESS:PORT. `beside`: other moves that share the path
   // meanwhile. Throws Error as Node::start() does for what cannot begin.
@@ -86,7 +60,7 @@ class Forecaster {
   Inputs inputs_of(const Order& order, const GuestSeen& seen, unsigned beside) const;
   NodeId peer_of(const std::string& to) const;
 
-  Node& node_;
+  MigrationHost& node_;
   Foresight knows_;
   std::map<VmId, Seen> seen_;
   std::set<NodeId> tried_now_;  // the paths there

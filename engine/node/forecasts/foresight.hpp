@@ -9,6 +9,7 @@
 
 #include "engine/node/forecasts/past_moves.hpp"
 #include "engine/node/forecasts/processing.hpp"
+#include "engine/node/state/foretold.hpp"
 #include "engine/pba/forecast.hpp"
 
 namespace dwcp::node {
@@ -40,10 +41,6 @@ Bytes travelling(const std::vector<migration::HeldDisk>& disks, const migration:
 
 // How long it may take, and what is done then, as its owner said.
 pba::MovingTerms terms_of(const migration::Policy& policy);
-
-struct KnownFrom {
-  std::string what, says;  // "memory", "1.00 GiB"
-};
 
 // What a forecast is made of.
 struct Inputs {

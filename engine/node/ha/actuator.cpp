@@ -165,7 +165,7 @@ Task<void> Actuator::start(ReconcileStep step) {
 Task<void> Actuator::boot(RestartRecord record, std::string definition) {
   for (const auto& [id, guest] : ha_.guests.last().guests)
     if (guest.vm == record.vm && id != record.guest && guest.state != migration::GuestState::absent)
-      throw Error(Errc::refused, "another guest '" + record.vm.text + "' runs here, with the UUID " + id);
+      throw Error(ErrorKind::cannot_start, "another guest '" + record.vm.text + "' runs here, with the UUID " + id);
   auto* const replicating = dynamic_cast<replication::Replicating*>(&ha_.guests.hypervisor());
   if (replicating && ha_.store.replication(record.guest))
     co_return co_await replicating->start_defined(record.vm, record.guest);

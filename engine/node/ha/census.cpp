@@ -1,6 +1,6 @@
 #include "engine/node/ha/census.hpp"
 
-#include "engine/node/view/others.hpp"
+#include "engine/node/state/others.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 

@@ -144,7 +144,7 @@ Task<void> Fence::make_sure(NodeId host) {
   std::exception_ptr failure;
   try {
     if (!config_.switch_off || relies_on_watchdog(host))
-      throw Error(Errc::refused,
+      throw Error(ErrorKind::not_enabled,
                   "it has no usable watchdog, and 'registry.fence' names no fence agent; power it off, then run 'dwcp "
                   "cluster lost " +
                       host.text + "'");

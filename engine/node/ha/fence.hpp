@@ -10,11 +10,11 @@
 #include <set>
 #include <string>
 
-#include "engine/node/assembly/config.hpp"
-#include "engine/node/assembly/registry_arbiter.hpp"
 #include "engine/node/ha/fence_timing.hpp"
 #include "engine/node/ha/host_book.hpp"
 #include "engine/node/ha/restart_book.hpp"
+#include "engine/node/host/registry_arbiter.hpp"
+#include "engine/node/state/config.hpp"
 
 namespace dwcp::node {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <algorithm>
-#include "engine/node/assembly/config.hpp"
+#include "engine/node/state/config.hpp"
 
 namespace dwcp::node {
 

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "engine/acp/core/registry.hpp"
-#include "engine/node/assembly/host_place.hpp"
+#include "engine/node/state/host_place.hpp"
 
 namespace dwcp::node {
 

@@ -4,7 +4,7 @@
 
 #include "engine/base/checksum.hpp"
 #include "engine/itp/rule_words.hpp"
-#include "engine/node/plans/guest_rules.hpp"
+#include "engine/node/state/guest_rules.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {

@@ -112,7 +112,7 @@ Task<void> Lease::renew() {
   co_await store.refresh();
   co_await refute_doubt();
   if (store.known().is_dead(store.self()))
-    throw Error(Errc::ownership_conflict, "host '" + store.self().text + "' is still marked as dead");
+    throw Error(ErrorKind::wrong_state, "host '" + store.self().text + "' is still marked as dead");
   if (duration_) co_await store.publish_lease(*duration_);
   extend(asked);
   co_await publish_watchdog();

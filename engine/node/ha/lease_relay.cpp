@@ -35,7 +35,7 @@ Task<void> serve_lease_relay(ProtectionStore& store, std::shared_ptr<amst::Sessi
     const auto lease = published_lease(store.known(), host);
     if (!lease || request != lease_relay_request(*lease) || store.known().is_dead(host) ||
         Doubt::about(store.known(), host).state != Doubt::State::none)
-      throw Error(Errc::refused, "host '" + host.text + "' must renew its lease with the registry itself");
+      throw Error(ErrorKind::not_permitted, "host '" + host.text + "' must renew its lease with the registry itself");
     co_await session->send_message(ByteVector(1, lease_confirmed));
     co_await session->close();
   } catch (const boost::system::system_error& error) {

@@ -6,8 +6,8 @@
 //   aborted
 #pragma once
 
-#include "engine/node/assembly/neighbours.hpp"
 #include "engine/node/ha/protection_store.hpp"
+#include "engine/node/host/neighbours.hpp"
 
 namespace dwcp::node {
 

@@ -171,7 +171,7 @@ Task<Epoch> ProtectionStore::advance_epoch(acp::Guest seen) {
   acp::Order claim = acp::Claim{seen.id, self_, seen.highest + Epoch(1)};
   const acp::Answer answer = co_await order(std::move(claim));
   if (answer.owner != self_ || answer.epoch <= seen.highest)
-    throw Error(Errc::ownership_conflict, "the registry entry of guest '" + seen.id + "' has changed");
+    throw Error(ErrorKind::changed, "the registry entry of guest '" + seen.id + "' has changed");
   co_await refresh();
   co_return answer.epoch;
 }

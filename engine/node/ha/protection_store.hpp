@@ -2,9 +2,9 @@
 // The tasks throw Error as RegistryArbiter::order() does.
 #pragma once
 
-#include "engine/node/assembly/registry_arbiter.hpp"
 #include "engine/node/ha/start_plan.hpp"
-#include "engine/node/replication/policy.hpp"
+#include "engine/node/host/registry_arbiter.hpp"
+#include "engine/node/state/policy.hpp"
 #include "engine/platform/mutex.hpp"
 
 namespace dwcp::node {

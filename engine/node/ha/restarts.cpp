@@ -93,14 +93,14 @@ Task<void> Restarts::protect(VmId vm) {
   FailoverContext& ha = parts_->ha;
   const migration::GuestInfo info = co_await ha.guests.hypervisor().find(vm);
   if (info.state == migration::GuestState::absent)
-    throw Error(Errc::refused, "guest '" + vm.text + "' is off; only a running guest can be protected");
+    throw Error(ErrorKind::precondition, "guest '" + vm.text + "' is off; only a running guest can be protected");
   if (ha.here.is_moving(vm))
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is being migrated; protect it afterwards");
+    throw Error(ErrorKind::busy, "guest '" + vm.text + "' is being migrated; protect it afterwards");
   co_await ha.guests.survey();  // the hypervisor notes that the guest has run
   const ReplicationPolicy* replicated = ha.store.replication(info.uuid);
   if (replicated && replicated->settings.max_data_loss == Duration(0))
-    throw Error(Errc::refused, "guest '" + vm.text + "' is replicated; protect it with 'dwcp replicate " + vm.text +
-                                   " --max-data-loss TIME'");
+    throw Error(ErrorKind::precondition, "guest '" + vm.text + "' is replicated; protect it with 'dwcp replicate " +
+                                             vm.text + " --max-data-loss TIME'");
   RestartRecord record = co_await ha.guests.describe(vm, ByteVector(), replicated != nullptr);
   const std::string id = record.guest;
   co_await ha.store.refresh();

@@ -9,11 +9,11 @@
 
 #include "engine/migration/agent.hpp"
 #include "engine/migration/restarting.hpp"
-#include "engine/node/assembly/registry_arbiter.hpp"
 #include "engine/node/ha/census.hpp"
 #include "engine/node/ha/restart_book.hpp"
 #include "engine/node/ha/start_plan.hpp"
-#include "engine/node/ha/watchdog.hpp"
+#include "engine/node/host/registry_arbiter.hpp"
+#include "engine/node/state/watchdog.hpp"
 #include "engine/platform/mutex.hpp"
 #include "engine/platform/scope.hpp"
 

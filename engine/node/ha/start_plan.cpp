@@ -4,7 +4,7 @@
 
 #include "engine/itp/plan.hpp"
 #include "engine/itp/rule_words.hpp"
-#include "engine/node/plans/guest_rules.hpp"
+#include "engine/node/state/guest_rules.hpp"
 
 namespace dwcp::node {
 namespace {

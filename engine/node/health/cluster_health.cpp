@@ -4,12 +4,12 @@
 
 #include "engine/edge/network.hpp"
 #include "engine/edge/uplink.hpp"
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/health/replication_health.hpp"
+#include "engine/node/host/edge_hosts.hpp"
 #include "engine/node/plans/fleet_view.hpp"
 #include "engine/node/plans/plan.hpp"
-#include "engine/node/view/edge_hosts.hpp"
-#include "engine/node/view/merge.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/state/merge.hpp"
 
 namespace dwcp::node {
 namespace {

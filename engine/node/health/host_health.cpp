@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/health/tcp_buffers.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/state_file.hpp"
 

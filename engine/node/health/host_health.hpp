@@ -2,8 +2,8 @@
 #pragma once
 
 #include "engine/node/assembly/node.hpp"
-#include "engine/node/health/finding.hpp"
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/cluster_state.hpp"
+#include "engine/node/state/finding.hpp"
 
 namespace dwcp::node {
 

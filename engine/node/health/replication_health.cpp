@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/node/assembly/node.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -1,7 +1,7 @@
 // Whether replicated guests would survive the loss of their site.
 #pragma once
 
-#include "engine/node/health/finding.hpp"
+#include "engine/node/state/finding.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {

@@ -5,7 +5,7 @@
 #include <bit>
 #include <optional>
 #include "engine/base/units.hpp"
-#include "engine/node/health/finding.hpp"
+#include "engine/node/state/finding.hpp"
 
 namespace dwcp::node {
 

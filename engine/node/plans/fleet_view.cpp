@@ -4,8 +4,8 @@
 #include <unordered_map>
 
 #include "engine/itp/rule_words.hpp"
-#include "engine/node/control/control_report.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/messages/control_report.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/pba/load_forecast.hpp"
 

@@ -4,12 +4,12 @@
 #include <set>
 
 #include "engine/itp/plan.hpp"
+#include "engine/node/host/edge_hosts.hpp"
 #include "engine/node/plans/fleet_view.hpp"
 #include "engine/node/plans/plan_book.hpp"
 #include "engine/node/plans/plan_cost.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/view/cluster.hpp"
-#include "engine/node/view/edge_hosts.hpp"
 
 namespace dwcp::node {
 namespace {

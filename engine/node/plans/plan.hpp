@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/node/plans/guest_rules.hpp"
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/cluster_state.hpp"
+#include "engine/node/state/guest_rules.hpp"
 
 namespace dwcp::node {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/node/control/control_report.hpp"
 #include "engine/node/forecasts/admission.hpp"
+#include "engine/node/messages/control_report.hpp"
 
 namespace dwcp::node {
 namespace {

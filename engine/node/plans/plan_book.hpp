@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "engine/acp/core/registry.hpp"
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/cluster_state.hpp"
 
 namespace dwcp::node {
 

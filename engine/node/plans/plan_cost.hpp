@@ -4,7 +4,7 @@
 #include <functional>
 #include <map>
 
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/cluster_state.hpp"
 
 namespace dwcp::node {
 

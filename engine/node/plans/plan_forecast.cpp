@@ -1,5 +1,5 @@
 // When plans will be over: the host of each guest says what its move takes, and plan_times.hpp what follows.
-#include "engine/node/control/control_report.hpp"
+#include "engine/node/messages/control_report.hpp"
 #include "engine/node/plans/plan_cost.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"

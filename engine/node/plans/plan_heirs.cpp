@@ -4,8 +4,8 @@
 // guest that has left there is not moved again.
 #include <algorithm>
 
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/plans/plans.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -1,8 +1,8 @@
 // One guest of a plan: its migration is begun and followed, and another host is tried when one does not take it.
 #include <algorithm>
 
-#include "engine/node/control/control_reply.hpp"
-#include "engine/node/control/control_report.hpp"
+#include "engine/node/messages/control_reply.hpp"
+#include "engine/node/messages/control_report.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/platform/deadline.hpp"

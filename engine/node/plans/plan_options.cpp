@@ -4,11 +4,11 @@
 #include <map>
 #include <set>
 
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "engine/node/plans/fleet_view.hpp"
 #include "engine/node/plans/plan_book.hpp"
-#include "engine/node/view/edge_hosts.hpp"
-#include "engine/node/view/merge.hpp"
+#include "engine/node/state/merge.hpp"
 
 namespace dwcp::node {
 

@@ -1,7 +1,7 @@
 // Applies a request's PlanOptions. Pure.
 #pragma once
 
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/cluster_state.hpp"
 
 namespace dwcp::node {
 

@@ -3,8 +3,8 @@
 
 #include <map>
 
-#include "engine/node/view/calendar.hpp"
-#include "engine/node/view/cluster_state.hpp"
+#include "engine/node/state/calendar.hpp"
+#include "engine/node/state/cluster_state.hpp"
 
 namespace dwcp::node {
 

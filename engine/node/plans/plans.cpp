@@ -19,11 +19,11 @@ Plans::Plans(Cluster& cluster)
       rules_(node_),
       jobs_(node_.jobs()),
       changed_(node_.platform(), node_.platform().control()),
-      watch_(jobs_->watch([this](const Job& job) {
+      watch_(jobs_, [this](const Job& job) {
         if (job.state == JobState::ended) changed_.notify_all();
-      })) {}
+      }) {}
 
-Plans::~Plans() { jobs_->stop_watching(watch_); }
+Plans::~Plans() = default;
 
 Task<void> Plans::run() {
   const auto body = [this](platform::Scope& scope) -> Task<void> {
@@ -132,7 +132,7 @@ void Plans::show() const {
 Task<PlanPtr> Plans::begin(std::string id) {
   const PlanPtr plan = find(id);
   if (plan->state != PlanState::planned)
-    throw Error(Errc::ownership_conflict,
+    throw Error(ErrorKind::wrong_state,
                 "plan '" + id + "' cannot be started: it is " + std::string(name_of(plan->state)));
   busy_.insert(id);
   change(id, [this](Plan& its) {
@@ -195,10 +195,10 @@ Task<void> Plans::close_hosts(std::vector<std::string> hosts, std::string asked_
 
 Task<PlanPtr> Plans::switch_over(std::string id, Duration delay) {
   const PlanPtr plan = find(id);
-  if (!plan->staged) throw Error(Errc::refused, "plan '" + id + "' is not staged, and switches over by itself");
+  if (!plan->staged)
+    throw Error(ErrorKind::precondition, "plan '" + id + "' is not staged, and switches over by itself");
   if (plan->state != PlanState::running)
-    throw Error(Errc::ownership_conflict,
-                "plan '" + id + "' is not running: it is " + std::string(name_of(plan->state)));
+    throw Error(ErrorKind::wrong_state, "plan '" + id + "' is not running: it is " + std::string(name_of(plan->state)));
   if (const auto at = calendar_time(plan->switchover_at); at && *at <= cluster_.time_of_day()) co_return plan;
   const auto scheduled = std::make_shared<Plan>(*plan);
   scheduled->switchover_at = to_text(cluster_.time_of_day() + std::chrono::floor<std::chrono::milliseconds>(delay));
@@ -211,7 +211,7 @@ Task<PlanPtr> Plans::switch_over(std::string id, Duration delay) {
 PlanPtr Plans::cancel(const std::string& id) {
   const PlanPtr plan = find(id);
   if (is_over(*plan))
-    throw Error(Errc::ownership_conflict,
+    throw Error(ErrorKind::wrong_state,
                 "plan '" + id + "' is no longer active: it is " + std::string(name_of(plan->state)));
   const PlanPtr cancelled = change(id, [](Plan& its) {
     its.state = PlanState::cancelled;

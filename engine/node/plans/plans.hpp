@@ -141,7 +141,7 @@ class Plans {
   std::optional<Tracing> tracing_;
   const std::shared_ptr<JobBoard> jobs_;
   platform::Event changed_;
-  JobBoard::Watch watch_;
+  JobSubscription watch_;
   std::map<std::uint64_t, PlanPtr> plans_;  // by number
   std::map<std::string, PlanWish> wishes_;  // of those, by id
   PlanBook book_;

@@ -1,7 +1,7 @@
 #include "engine/node/plans/rule_book.hpp"
 
 #include "engine/itp/rule_words.hpp"
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::node {
 namespace {

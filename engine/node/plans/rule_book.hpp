@@ -2,7 +2,7 @@
 #pragma once
 
 #include "engine/node/assembly/node.hpp"
-#include "engine/node/plans/guest_rules.hpp"
+#include "engine/node/state/guest_rules.hpp"
 
 namespace dwcp::node {
 

@@ -6,7 +6,7 @@ namespace dwcp::node {
 
 replication::Replicating& ReplicationContext::hypervisor() const {
   if (auto* const able = dynamic_cast<replication::Replicating*>(&node.hypervisor())) return *able;
-  throw Error(Errc::refused, "the hypervisor of host '" + self.text + "' does not support replication");
+  throw Error(ErrorKind::not_supported, "the hypervisor of host '" + self.text + "' does not support replication");
 }
 
 ReplicationPolicy ReplicationContext::policy(const std::string& guest) {
@@ -39,15 +39,16 @@ Task<void> ReplicationContext::become_primary(std::string guest) {
 
 Task<migration::GuestInfo> ReplicationContext::claim_replicable(VmId vm) {
   if (registry.is_byzantine())
-    throw Error(Errc::refused, "replication is not supported in a cluster with several trust domains");
+    throw Error(ErrorKind::not_supported, "replication is not supported in a cluster with several trust domains");
   migration::GuestInfo info = co_await node.hypervisor().find(vm);
   const bool stopped = info.state == migration::GuestState::absent;
   if (const ReplicationPolicy* known = policies().active(info.uuid); known && stopped) info.memory = known->memory;
   // A definition alone does not make a guest this host's.
   if ((stopped && !owns(info.uuid)) || info.uuid.empty())
-    throw Error(Errc::refused, "guest '" + vm.text + "' does not run on host '" + self.text + "'; start it first");
+    throw Error(ErrorKind::precondition,
+                "guest '" + vm.text + "' does not run on host '" + self.text + "'; start it first");
   if (is_migrating(vm) || is_promoting(info.uuid))
-    throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' is migrating or failing over; retry afterwards");
+    throw Error(ErrorKind::busy, "guest '" + vm.text + "' is migrating or failing over; retry afterwards");
   co_await hypervisor().check_replicable(vm);
   acp::Order claim = acp::Claim{info.uuid, self, Epoch(0)};
   co_await registry.order(std::move(claim));
@@ -75,10 +76,10 @@ bool ReplicationContext::is_promoting(const std::string& guest) const {
 HostedReplicaPtr ReplicationContext::replica_of(const std::string& guest) {
   const ReplicationPolicy wanted = policy(guest);
   if (wanted.replica != self)
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::precondition,
                 "the replica of guest '" + wanted.vm.text + "' is on host '" + wanted.replica.text + "'");
   if (restoring.contains(guest))
-    throw Error(Errc::ownership_conflict, "host '" + self.text + "' is restoring the guest from a bucket");
+    throw Error(ErrorKind::busy, "host '" + self.text + "' is restoring the guest from a bucket");
   if (!replicas.contains(guest))
     replicas[guest] = std::make_shared<HostedReplica>(platform, hypervisor(), replication::ReplicaIndex{guest});
   apply_retention(*replicas.at(guest));

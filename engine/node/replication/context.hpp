@@ -1,10 +1,10 @@
 // What the parts of this directory share.
 #pragma once
 
-#include "engine/node/assembly/node.hpp"
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/ha/protection_store.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/host/local_host.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/replication/requests.hpp"
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/receiver.hpp"
 #include "engine/replication/scrubber.hpp"
@@ -36,7 +36,7 @@ using HostedReplicaPtr = std::shared_ptr<HostedReplica>;
 
 class ReplicationContext {
  public:
-  explicit ReplicationContext(Node& host)
+  explicit ReplicationContext(LocalHost& host)
       : node(host), platform(host.platform()), registry(host.registry()), self(host.config().agent.node) {}
 
   // Throws Error(refused) if the hypervisor cannot replicate.
@@ -74,10 +74,11 @@ class ReplicationContext {
   // Stores `reason` in `problem`, and records it if it is new.
   void report(const VmId& vm, std::string& problem, const std::string& reason) const;
 
-  Node& node;
+  LocalHost& node;
   platform::Platform& platform;
   Registry& registry;
   const NodeId self;
+  std::function<bool(const std::string& guest)> is_archived;  // to a bucket
   std::map<std::string, HostedReplicaPtr> replicas;
   std::set<std::string> restoring;                   // guests whose replica images a download from a bucket uses
   std::map<std::string, std::string> hook_failures;  // by guest, until its settings are stored again

@@ -39,7 +39,7 @@ struct ReplicaDrill {
   Task<void> prepare() {
     const HostedReplicaPtr alive = hosted;  // a kill destroys frames in any order
     const auto lock = co_await alive->mutex.lock();
-    if (hosted->index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over");
+    if (hosted->index().promotion) throw Error(ErrorKind::busy, "the guest is failing over");
     replication::Replica& replica = hosted->replica;
     const Failure failure = co_await replication::attempt(replica.settle());
     if (failure.code && replica.checks().missing().empty()) throw Error(failure);

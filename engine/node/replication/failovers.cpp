@@ -42,11 +42,11 @@ Task<void> ReplicaFailovers::update_census() {
 Task<void> ReplicaFailovers::require_no_copy(const replication::ReplicaIndex& index) {
   co_await update_census();
   if (context_.is_migrating(index.vm))
-    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is migrating to this host");
+    throw Error(ErrorKind::busy, "guest '" + index.vm.text + "' is migrating to this host");
   if (census_.copies.contains(index.uuid))
-    throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is active on host '" +
-                                              census_.copies.at(index.uuid).front().host.text +
-                                              "'; move it with 'dwcp migrate', or shut it down first");
+    throw Error(ErrorKind::still_active, "guest '" + index.vm.text + "' is active on host '" +
+                                             census_.copies.at(index.uuid).front().host.text +
+                                             "'; move it with 'dwcp migrate', or shut it down first");
 }
 
 Task<void> ReplicaFailovers::store(HostedReplicaPtr hosted, std::optional<Promotion> promotion) {
@@ -64,7 +64,7 @@ Task<void> ReplicaFailovers::preflight(HostedReplicaPtr hosted, Promotion promot
   const VmId name = context_.name_of(index);
   const migration::GuestInfo local = co_await context_.node.hypervisor().find(name);
   if (promotion.replaces && local.uuid == index.uuid && local.state != migration::GuestState::absent)
-    throw Error(Errc::ownership_conflict, "guest '" + name.text + "' is active; shut it down first");
+    throw Error(ErrorKind::still_active, "guest '" + name.text + "' is active; shut it down first");
   if (!local.uuid.empty() && !(promotion.replaces && local.uuid == index.uuid))
     throw Error(Errc::already_exists,
                 "host '" + context_.self.text + "' already has a guest '" + name.text + "'; use or undefine it");
@@ -95,13 +95,13 @@ Task<void> ReplicaFailovers::begin_automatic(HostedReplicaPtr hosted) {
   const Duration loss =
       hosted->replica.age(promotion.target) - (context_.platform.now() - hosted->owner_dead_since->second);
   if (loss > policy.settings.max_data_loss)
-    throw Error(Errc::refused, "a failover could lose " + to_string(loss) + " of writes, and " +
-                                   to_string(policy.settings.max_data_loss) + " are allowed; 'dwcp failover " +
-                                   policy.vm.text + "' accepts that");
+    throw Error(ErrorKind::unsafe, "a failover could lose " + to_string(loss) + " of writes, and " +
+                                       to_string(policy.settings.max_data_loss) + " are allowed; 'dwcp failover " +
+                                       policy.vm.text + "' accepts that");
   if (const std::string closed = context_.node.config().agent.closed(); !closed.empty())
-    throw Error(Errc::refused, closed);
+    throw Error(ErrorKind::not_permitted, closed);
   if (const std::string rule = context_.registry.restarts().store().violated_rule(guest); !rule.empty())
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::not_permitted,
                 "a failover would break the rule '" + rule + "'; 'dwcp failover " + policy.vm.text + "' overrides it");
   co_await preflight(hosted, promotion, automatic_check_time);
   co_await require_no_copy(hosted->index());
@@ -124,8 +124,8 @@ bool ReplicaFailovers::is_planned(const acp::Guest& entry, const VmId& vm, bool 
   }
   // Self-fencing confirms the death of a host whose unprotected guests may still run.
   if (!confirm_lost && !(dead && entry.restart))
-    throw Error(Errc::refused, "guest '" + vm.text + "' may still run on host '" + entry.owner.text +
-                                   "'; power that host off, then add --confirm-lost");
+    throw Error(ErrorKind::unsafe, "guest '" + vm.text + "' may still run on host '" + entry.owner.text +
+                                       "'; power that host off, then add --confirm-lost");
   return false;
 }
 
@@ -148,7 +148,7 @@ Task<replication::RecoveryPoint> ReplicaFailovers::amend(HostedReplicaPtr hosted
   if (running.restored || index.rewind_to != 0) {
     if (!selects_point || wanted.target.mark == running.target.mark) co_return running.target.point;
     if (running.copy_time == Duration(0))
-      throw Error(Errc::ownership_conflict, "guest '" + index.vm.text + "' is already failing over to another point");
+      throw Error(ErrorKind::busy, "guest '" + index.vm.text + "' is already failing over to another point");
   }
   wanted.epoch = running.epoch;
   wanted.from = running.from;
@@ -186,8 +186,9 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   const NodeId replica = context_.policy(index.uuid).replica;
   const bool is_previous = !promotion.replaces && replica != context_.self;
   if (is_previous && promotion.planned && !request.selects_point())
-    throw Error(Errc::refused, "the replica is moving to host '" + replica.text +
-                                   "', which has no recovery point yet; wait for it, or choose a point with --point");
+    throw Error(ErrorKind::not_ready,
+                "the replica is moving to host '" + replica.text +
+                    "', which has no recovery point yet; wait for it, or choose a point with --point");
   co_await preflight(hosted, promotion, manual_check_time);
   if (is_previous) co_await become_replica(index.uuid);
   if (entry.owner != context_.self && !promotion.planned && !registry.known().is_dead(entry.owner))
@@ -212,7 +213,7 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   for (const acp::Order& order : orders) co_await registry.order(order);
   co_await registry.refresh();
   if (!is_granted(index))
-    throw Error(Errc::ownership_conflict, "the registry entry of guest '" + index.vm.text + "' has changed; retry");
+    throw Error(ErrorKind::changed, "the registry entry of guest '" + index.vm.text + "' has changed; retry");
   co_return promotion.target.point;
 }
 

@@ -22,7 +22,7 @@ Task<void> require_startable(ReplicationContext& context, HostedReplicaPtr hoste
   const replication::Manifest manifest = co_await manifest_to_start(context, hosted, point);
   const std::string obstacle = co_await context.hypervisor().failover_obstacle(manifest);
   if (!obstacle.empty())
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::cannot_start,
                 "guest '" + manifest.vm.text + "' cannot start on host '" + context.self.text + "': " + obstacle);
 }
 

@@ -118,8 +118,9 @@ Task<std::string> ReplicaKeeper::find_obstacle(HostedReplicaPtr hosted) {
   if (!index.newest() || index.kept || context_.is_migrating(index.vm)) co_return "";
   if (!policy->settings.hook.empty()) context_.hook(policy->settings.hook);  // throws
   if (policy->settings.max_data_loss > Duration(0) && !context_.registry.restarts().is_protected(index.uuid))
-    throw Error(Errc::refused, "failover is not automatic, because the guest is not protected; run 'dwcp protect " +
-                                   index.vm.text + "'");
+    throw Error(
+        ErrorKind::not_enabled,
+        "failover is not automatic, because the guest is not protected; run 'dwcp protect " + index.vm.text + "'");
   replication::Manifest manifest = co_await manifest_to_start(context_, hosted, *index.newest());
   co_return co_await context_.hypervisor().failover_obstacle(std::move(manifest));
 }
@@ -144,7 +145,7 @@ Task<ByteVector> ReplicaKeeper::handle(NodeId peer, bool extended, replication::
   if (!may_send(peer, header.guest))
     throw Error(Errc::ownership_conflict, "host '" + peer.text + "' does not own the guest");
   if (demotes && context_.is_migrating(context_.policy(header.guest).vm))
-    throw Error(Errc::ownership_conflict, "the guest's migration is not resolved yet");
+    throw Error(ErrorKind::busy, "the guest's migration is not resolved yet");
   const Epoch epoch = context_.registry.known().guest(header.guest)->epoch;
   if (const auto service = cache_of(context_.node); service && header.kind == replication::RequestKind::begin)
     hosted->receiver.use_cache(service->partition(peer));
@@ -167,7 +168,7 @@ Task<void> ReplicaKeeper::commit_failover(std::string guest) {
   if (!context_.replicas.contains(guest)) co_return;
   const HostedReplicaPtr hosted = context_.replicas.at(guest);
   const auto lock = co_await hosted->mutex.lock();
-  if (hosted->index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over; retry afterwards");
+  if (hosted->index().promotion) throw Error(ErrorKind::busy, "the guest is failing over; retry afterwards");
   if (hosted->index().kept) co_await context_.remove_replica(hosted);
 }
 

@@ -66,7 +66,7 @@ Task<void> ReplicaScrubs::step(HostedReplicaPtr hosted, Bytes& read) {
 
 Task<void> ReplicaScrubs::request(HostedReplicaPtr hosted) {
   const auto lock = co_await hosted->mutex.lock();
-  if (hosted->index().promotion) throw Error(Errc::ownership_conflict, "the guest is failing over");
+  if (hosted->index().promotion) throw Error(ErrorKind::busy, "the guest is failing over");
   replication::choose_point(hosted->index(), {});  // throws
   co_await hosted->scrubber.start(true);
   hosted->next_scrub = {};

@@ -50,7 +50,7 @@ class ReplicationSources::Worker final : public ReplicationWorker {
   Task<void> begin_round() {
     if (context_.policy(policy.guest).primary != context_.self) co_await follow_guest();
     source.check_turn();
-    if (policy.replica == context_.self) throw Error(Errc::ownership_conflict, "the replication is being reversed");
+    if (policy.replica == context_.self) throw Error(ErrorKind::busy, "the replication is being reversed");
     const Epoch epoch = context_.registry.known().guest(policy.guest)->epoch;
     co_await round_.emplace(context_.platform, context_.hypervisor(), link_, source).begin(epoch);
   }
@@ -75,7 +75,7 @@ class ReplicationSources::Worker final : public ReplicationWorker {
     const bool active = co_await is_guest_active();
     // Only a migration proves that the disks of a stopped guest are newer than its replica.
     if (!active && context_.registry.known().guest(guest)->came_from.text.empty())
-      throw Error(Errc::refused, "the guest has not run on host '" + context_.self.text + "' yet; start it");
+      throw Error(ErrorKind::precondition, "the guest has not run on host '" + context_.self.text + "' yet; start it");
     if (context_.replicas.contains(guest)) {
       const HostedReplicaPtr hosted = context_.replicas.at(guest);
       const auto lock = co_await hosted->mutex.lock();
@@ -121,8 +121,8 @@ ReplicationWorker* ReplicationSources::worker(const std::string& guest) const {
 void ReplicationSources::verify(const std::string& guest) {
   const auto found = workers_.find(guest);
   if (found == workers_.end())
-    throw Error(Errc::refused, "host '" + context_.self.text + "' does not replicate guest '" +
-                                   context_.policy(guest).vm.text + "' now; retry");
+    throw Error(ErrorKind::not_ready, "host '" + context_.self.text + "' does not replicate guest '" +
+                                          context_.policy(guest).vm.text + "' now; retry");
   if (!found->second->source.verification) found->second->source.verification.emplace();
 }
 

@@ -1,6 +1,5 @@
 #include "engine/node/replication/worker.hpp"
 
-#include "engine/node/archives/uploads.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -41,24 +40,23 @@ Task<void> ReplicationWorker::run() {
   };
   co_await platform::in_scope(context_.platform, std::move(body));
   Failure failure = co_await replication::attempt(context_.hypervisor().spool_storage().remove(spool_));
-  if (context_.owns(policy.guest) && !context_.policies().active(policy.guest) &&
-      !context_.node.replication().archives().policies().active(policy.guest))
+  if (context_.owns(policy.guest) && !context_.policies().active(policy.guest) && !context_.is_archived(policy.guest))
     failure = co_await replication::attempt(context_.hypervisor().stop_tracking(policy.vm));
   context_.report(policy.vm, source.status.problem, failure.detail);
 }
 
 Task<bool> ReplicationWorker::is_guest_active() {
   const migration::GuestInfo info = co_await context_.node.hypervisor().find(policy.vm);
-  if (source.must_yield() || info.owes_pages) throw Error(Errc::ownership_conflict, "a migration is in progress");
+  if (source.must_yield() || info.owes_pages) throw Error(ErrorKind::busy, "a migration is in progress");
   if (info.uuid != policy.guest)
     throw Error(Errc::not_found,
                 "guest '" + policy.vm.text +
                     "' is not defined on its host; if it was renamed, replicate it under its new name");
   if (context_.registry.restarts().is_quarantined(policy.guest))
-    throw Error(Errc::refused, "this host has a stale copy of the guest");
+    throw Error(ErrorKind::unsafe, "this host has a stale copy of the guest");
   const bool active = info.state != migration::GuestState::absent;
   if (!active && (context_.is_promoting(policy.guest) || context_.restoring.contains(policy.guest)))
-    throw Error(Errc::ownership_conflict, "a failover or restore is in progress");
+    throw Error(ErrorKind::busy, "a failover or restore is in progress");
   co_return active;
 }
 

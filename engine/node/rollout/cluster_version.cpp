@@ -2,8 +2,8 @@
 
 #include <charconv>
 
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/ha/protection_store.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/node/rollout/context.hpp"
 
 namespace dwcp::node {
@@ -67,11 +67,12 @@ Task<void> require_cluster_version(Cluster& cluster, Release needed, std::string
   const OldestMember oldest = co_await oldest_member(cluster);
   const std::string needs = feature + " needs cluster version " + needed.text();
   if (oldest.release < needed)
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::precondition,
                 needs + ", but host '" + oldest.host + "' runs " + oldest.release.text() + "; upgrade it first");
   if (const Rollout rollout = stored_rollout(node); rollout.is_active() || rollout.state == Rollout::State::completed)
-    throw Error(Errc::refused, needs + ", but rollout " + std::to_string(rollout.id) +
-                                   " can still be rolled back; run 'dwcp rollout --finalize' once it is complete");
+    throw Error(ErrorKind::precondition,
+                needs + ", but rollout " + std::to_string(rollout.id) +
+                    " can still be rolled back; run 'dwcp rollout --finalize' once it is complete");
   co_await raise_cluster_version(node, needed);
 }
 

@@ -1,7 +1,7 @@
 #include "engine/node/rollout/commands.hpp"
 
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/plans/plan_options.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/node/rollout/cluster_version.hpp"
 
 namespace dwcp::node {
@@ -12,9 +12,9 @@ using RolloutState = Rollout::State;
 void require_state(const Rollout& rollout, bool allowed, const std::string& done) {
   if (rollout.id == 0) throw Error(Errc::not_found, "there is no rollout; start one with 'dwcp rollout --hook NAME'");
   if (!allowed)
-    throw Error(Errc::ownership_conflict, "rollout " + std::to_string(rollout.id) + " is " +
-                                              enum_name(Rollout::state_names, rollout.state) + ", so it cannot be " +
-                                              done);
+    throw Error(ErrorKind::wrong_state, "rollout " + std::to_string(rollout.id) + " is " +
+                                            enum_name(Rollout::state_names, rollout.state) + ", so it cannot be " +
+                                            done);
 }
 
 void require_inactive(const Rollout& rollout) {
@@ -41,7 +41,7 @@ void skip_host(Rollout& rollout, const std::string& name) {
 Task<RolloutPreview> plan_rollout(Cluster& cluster, RolloutRequest request) {
   Node& node = cluster.node();
   if (node.registry().is_byzantine())
-    throw Error(Errc::refused,
+    throw Error(ErrorKind::not_supported,
                 "rollouts are not supported across trust domains; use 'dwcp evacuate' and 'dwcp release'");
   co_await node.registry().refresh();
   require_inactive(stored_rollout(node));
@@ -69,7 +69,7 @@ Task<RolloutPreview> plan_rollout(Cluster& cluster, RolloutRequest request) {
 }
 
 Task<Rollout> start_rollout(Cluster& cluster, Rollout planned) {
-  if (!planned.reason.empty()) throw Error(Errc::refused, planned.reason);
+  if (!planned.reason.empty()) throw Error(ErrorKind::precondition, planned.reason);
   return update_rollout(cluster.node(), [next = std::move(planned)](Rollout& rollout) {
     require_inactive(rollout);
     const Rollout previous = std::exchange(rollout, next);

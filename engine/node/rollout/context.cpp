@@ -1,6 +1,6 @@
 #include "engine/node/rollout/context.hpp"
 
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {

@@ -1,10 +1,10 @@
 // What one step of the coordinator works with.
 #pragma once
 
-#include "engine/node/health/finding.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/node/rollout/schedule.hpp"
 #include "engine/node/rollout/store.hpp"
+#include "engine/node/state/finding.hpp"
 
 namespace dwcp::node {
 

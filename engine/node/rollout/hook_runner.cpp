@@ -20,10 +20,11 @@ Task<void> require_empty_host(Node& node) {
   const std::vector<VmId> arriving = node.moving_in();
   const Status status = co_await node.status();
   if (!status.guests_unknown.empty())
-    throw Error(Errc::refused, "it was not run, because the guests cannot be listed: " + status.guests_unknown);
+    throw Error(ErrorKind::precondition,
+                "it was not run, because the guests cannot be listed: " + status.guests_unknown);
   if (arriving.empty() && status.guests.empty()) co_return;
   const VmId& guest = arriving.empty() ? status.guests.front().vm : arriving.front();
-  throw Error(Errc::refused, "it was not run, because guest " + guest.text + " is on the host");
+  throw Error(ErrorKind::precondition, "it was not run, because guest " + guest.text + " is on the host");
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include "engine/node/rollout/service.hpp"
 
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/node/rollout/hook_runner.hpp"
 #include "engine/node/rollout/steps.hpp"
 #include "engine/platform/deadline.hpp"

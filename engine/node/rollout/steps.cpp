@@ -71,7 +71,7 @@ Task<void> begin_batch(StepContext& context) {
     return next_batch(after_switchovers(view, rollout), rollout);
   };
   const Drain drain = co_await compute_drain(context, std::move(plan));
-  if (!drain.obstacle.empty()) throw Error(Errc::refused, drain.obstacle);
+  if (!drain.obstacle.empty()) throw Error(ErrorKind::no_destination, drain.obstacle);
   RolloutEdit begin = [&](Rollout& rollout) {
     for (const std::uint32_t host : drain.hosts)
       rollout.batch.push_back({host, !view.figures(rollout.hosts[host].name)->takes_guests});
@@ -110,7 +110,7 @@ Task<void> empty_batch(StepContext& context) {
       return plan_drain(view, rollout, hosts, avoided);
     };
     const Drain drain = co_await compute_drain(context, std::move(plan));
-    if (!drain.obstacle.empty()) throw Error(Errc::refused, failure.empty() ? drain.obstacle : failure);
+    if (!drain.obstacle.empty()) throw Error(ErrorKind::no_destination, failure.empty() ? drain.obstacle : failure);
     if (drain.moves.empty()) co_return;
     const std::vector<PlannedMove> moves = co_await run_moves(context, drain.moves);
     for (const PlannedMove& move : moves) {
@@ -119,7 +119,7 @@ Task<void> empty_batch(StepContext& context) {
       failure = "guest " + move.guest + " could not leave " + move.from + ": " + move.reason;
     }
   }
-  throw Error(Errc::refused, failure.empty() ? "guests keep arriving at a drained host" : failure);
+  throw Error(ErrorKind::check_failed, failure.empty() ? "guests keep arriving at a drained host" : failure);
 }
 
 // A migration that a previous coordinator or an operator has started may take long, and is no failure.
@@ -145,7 +145,7 @@ Task<void> drain_batch(StepContext& context) {
   if (is_untouched) {
     // An error that is there already must not be blamed on the release.
     const auto error = co_await lasting_error(context, hosts, Duration(0));
-    if (error) throw Error(Errc::refused, doctor_text(*error));
+    if (error) throw Error(ErrorKind::check_failed, doctor_text(*error));
   }
   for (const std::string& host : hosts) co_await context.set_open(host, false);
   co_await release_staged(context);

@@ -1,6 +1,6 @@
 #include "engine/node/rollout/store.hpp"
 
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::node {
 namespace {

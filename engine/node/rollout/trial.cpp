@@ -108,7 +108,7 @@ class HostTrial {
     const std::string from = find_guest(view.cluster, guest_.uuid).host;
     if (from == host) co_return Duration(0);
     const std::string what = "the trial migration of " + guest_.name + " from " + from + " to " + host;
-    if (!may_visit(view, guest_.uuid, host)) throw Error(Errc::refused, what + " is not possible now");
+    if (!may_visit(view, guest_.uuid, host)) throw Error(ErrorKind::precondition, what + " is not possible now");
     Order order = order_to(host);
     ClusterMigration move = co_await context_.cluster.migrate_from(from, std::move(order));
     move = co_await follow(move);
@@ -132,8 +132,9 @@ class HostTrial {
     if (!view.figures(host_)) throw Error(Errc::unreachable, "host " + host_ + " does not answer");
     const std::vector<ClusterGuest> candidates = trial_guests(view, context_.rollout, host_);
     if (candidates.empty() && !context_.rollout.spec.trial_guest.empty())
-      throw Error(Errc::refused, "the trial guest cannot migrate to " + host_ +
-                                     "; it must run on another host, and rules and capacity must allow the move");
+      throw Error(ErrorKind::no_destination,
+                  "the trial guest cannot migrate to " + host_ +
+                      "; it must run on another host, and rules and capacity must allow the move");
     for (const ClusterGuest& guest : candidates) {
       guest_ = guest;
       try {

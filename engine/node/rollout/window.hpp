@@ -4,7 +4,7 @@
 #include <bitset>
 
 #include "engine/base/error.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::node {
 

@@ -1,8 +1,9 @@
 #include "engine/node/staging/staged_jobs.hpp"
 
+#include "engine/base/backoff.hpp"
 #include "engine/node/archives/uploads.hpp"
-#include "engine/node/assembly/node.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/host/local_host.hpp"
+#include "engine/node/recovery/service.hpp"
 #include "engine/node/staging/stored_orders.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/state_file.hpp"
@@ -19,7 +20,7 @@ constexpr Duration staging_resume_patience = std::chrono::minutes(2);  // for a 
 
 }  // namespace
 
-StagedJobs::StagedJobs(Node& node)
+StagedJobs::StagedJobs(MigrationHost& node)
     : node_(node),
       changed_(node.platform(), node.platform().control()),
       storing_(node.platform(), node.platform().control()) {}
@@ -119,7 +120,7 @@ Task<migration::Report> StagedJobs::repeat(JobPtr job, Attempt attempt) {
   if (guest.state != migration::GuestState::running) report.interruption = Interruption::guest_paused;
   Bytes wire_before{0};
   bool has_begun = resumed_.contains(job->id);
-  for (Duration delay = restage_delay_first;;) {
+  for (Backoff backoff(restage_delay_first, restage_delay_max);;) {
     Wait next{StagingState::deferred, {}, TimePoint::max()};
     if (report.interruption == Interruption::guest_paused) {
       next.note = "a guest that is not running cannot be staged; staging starts when it runs";
@@ -127,8 +128,8 @@ Task<migration::Report> StagedJobs::repeat(JobPtr job, Attempt attempt) {
     } else if (report.interruption == Interruption::unsupported) {
       next.note = report.reason + "; the whole migration will take place at the switchover";
     } else {
-      next = {StagingState::interrupted, report.reason + "; staging starts again in " + to_string(delay),
-              platform.now() + delay};
+      next = {StagingState::interrupted, report.reason + "; staging starts again in " + to_string(backoff.pause()),
+              platform.now() + backoff.pause()};
     }
     if (report.interruption != Interruption::none) co_await wait(job, std::move(next));
     if (must_end(*job)) break;
@@ -143,7 +144,7 @@ Task<migration::Report> StagedJobs::repeat(JobPtr job, Attempt attempt) {
         (is_lost && !has_begun) || node_.is_ending())
       break;
     const bool backs_off = is_lost && platform.now() - began < restage_delay_max;
-    delay = backs_off ? std::min(2 * delay, restage_delay_max) : restage_delay_first;
+    backs_off ? backoff.grow() : backoff.reset();
     platform.record("staging.interrupted", {{"vm", job->order.vm.text}, {"reason", report.reason}});
   }
   if (report.outcome == migration::Outcome::rolled_back && must_end(*job)) {
@@ -185,7 +186,8 @@ Task<void> StagedJobs::schedule_switchover(VmId vm, Duration delay) {
   const JobPtr job = node_.jobs()->under_way(vm);
   if (!job) throw Error(Errc::not_found, "VM '" + vm.text + "' has no migration in progress on this node");
   if (!job->policy.staging)
-    throw Error(Errc::refused, "the migration of VM '" + vm.text + "' is not staged, and switches over by itself");
+    throw Error(ErrorKind::precondition,
+                "the migration of VM '" + vm.text + "' is not staged, and switches over by itself");
   if (is_due(*job)) co_return;
   const migration::Tuning tuning{.switchover_at = node_.platform().now() + delay};
   node_.jobs()->tune(job->id, tuning);

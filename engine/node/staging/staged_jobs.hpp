@@ -4,13 +4,13 @@
 #include <functional>
 #include <set>
 
-#include "engine/node/assembly/job_board.hpp"
+#include "engine/node/host/job_board.hpp"
 #include "engine/platform/mutex.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::node {
 
-class Node;
+class MigrationHost;
 
 class StagedJobs {
  public:
@@ -18,7 +18,7 @@ class StagedJobs {
   using Attempt = std::function<Task<migration::Report>()>;
 
   // The node outlives it.
-  explicit StagedJobs(Node& node);
+  explicit StagedJobs(MigrationHost& node);
 
   // Starts what the agent's last run has left. Returns when all have been requested.
   Task<void> resume();
@@ -45,7 +45,7 @@ class StagedJobs {
   bool must_end(const Job& job) const;
   std::string warning_for(const Job& job) const;
 
-  Node& node_;
+  MigrationHost& node_;
   platform::Event changed_;
   platform::Mutex storing_;
   std::set<JobId> stored_, resumed_;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -4,7 +4,7 @@
 //   request (text, as order_text()), UUID (text), requester (text), expiry i64, switchover i64 (Unix seconds; 0: none)
 #pragma once
 
-#include "engine/node/assembly/job.hpp"
+#include "engine/node/state/job.hpp"
 
 namespace dwcp::node {
 

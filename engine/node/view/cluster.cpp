@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/forecasts/forecast.hpp"
-#include "engine/node/replication/service.hpp"
-#include "engine/node/view/edge_hosts.hpp"
+#include "engine/node/host/edge_hosts.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -33,14 +33,15 @@ Cluster::Cluster(Node& node, Calendar calendar, std::shared_ptr<Others> others)
       own_(node, std::move(calendar)),
       jobs_(node.jobs()),
       answered_(node.platform(), node.platform().control()),
-      watch_(jobs_->watch([this](const Job& job) {
-        // What its destination has to tell is news.
-        if (job.state != JobState::ended) return;
-        if (parts_.contains(job.order.to)) has_moved(job.order.to);
-      })),
+      watch_(jobs_,
+             [this](const Job& job) {
+               // What its destination has to tell is news.
+               if (job.state != JobState::ended) return;
+               if (parts_.contains(job.order.to)) has_moved(job.order.to);
+             }),
       asking_(node.platform(), node.platform().control()) {}
 
-Cluster::~Cluster() { jobs_->stop_watching(watch_); }
+Cluster::~Cluster() = default;
 
 Task<void> Cluster::run() {
   std::exception_ptr ended;
@@ -252,6 +253,17 @@ Task<void> Cluster::take_guests(std::string host, bool yes, std::string asked_by
   if (!others_) throw Error(Errc::not_found, "this agent knows no host '" + host + "'");
   co_await others_->take_guests(host, yes, std::move(asked_by));
   has_moved(host);
+}
+
+Task<Foretold> forecast(Cluster& cluster, Order order, Look look, unsigned beside) {
+  // The forecaster learns from other hosts' migrations. A plan asks all of its sources at once, so in a large cluster
+  // polling all hosts here would cost a connection for each pair.
+  constexpr std::size_t polled_hosts_max = 64;
+  if (cluster.node().neighbours().names().size() <= polled_hosts_max) co_await cluster.whole();
+  const ClusterStatePtr state = co_await cluster.here();
+  const ClusterGuest& guest = find_guest(*state, order.vm.text);
+  order.vm = VmId(guest.name);
+  co_return co_await cluster.node().forecaster().forecast(std::move(order), look, beside);
 }
 
 }  // namespace dwcp::node

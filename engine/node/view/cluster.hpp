@@ -5,7 +5,8 @@
 #include <map>
 #include <string>
 
-#include "engine/node/view/others.hpp"
+#include "engine/node/forecasts/forecast.hpp"
+#include "engine/node/state/others.hpp"
 #include "engine/node/view/own_part.hpp"
 
 namespace dwcp::node {
@@ -88,7 +89,7 @@ class Cluster {
   OwnPart own_;
   const std::shared_ptr<JobBoard> jobs_;
   platform::Event answered_;
-  JobBoard::Watch watch_;
+  JobSubscription watch_;
   std::map<std::string, Other> parts_;
   Merger merger_;
   ClusterStatePtr whole_, merged_own_;

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "engine/base/hex.hpp"
-#include "engine/node/assembly/registry.hpp"
-#include "engine/node/control/control_reply.hpp"
+#include "engine/node/messages/control_reply.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/node/staging/staged_jobs.hpp"
 #include "engine/node/view/replications.hpp"
 
@@ -39,14 +39,14 @@ OwnPart::OwnPart(Node& node, Calendar calendar)
       life_(life_mark(node.platform())),
       changed_(node.platform(), node.platform().control()),
       news_(node.platform(), node.platform().control()),
-      watch_(jobs_->watch([this](const Job& job) {
+      watch_(jobs_, [this](const Job& job) {
         stale_ = true;
         if (job.state == JobState::ended) moved_ = node_.platform().now();
         has_news_ = true;
         news_.notify_all();
-      })) {}
+      }) {}
 
-OwnPart::~OwnPart() { jobs_->stop_watching(watch_); }
+OwnPart::~OwnPart() = default;
 
 Task<void> OwnPart::run() {
   platform::Platform& platform = node_.platform();
@@ -246,7 +246,7 @@ JobPtr OwnPart::open_job(const std::string& id) const {
   if (found == jobs.end()) throw Error(Errc::not_found, "there is no migration '" + id + "'");
   const JobPtr job = *found;
   if (job->state == JobState::ended)
-    throw Error(Errc::ownership_conflict, "migration '" + id + "' has ended: " + std::string(outcome_of(*job)));
+    throw Error(ErrorKind::wrong_state, "migration '" + id + "' has ended: " + std::string(outcome_of(*job)));
   return job;
 }
 

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "engine/node/assembly/node.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
+#include "engine/node/state/merge.hpp"
 #include "engine/node/view/guest_loads.hpp"
-#include "engine/node/view/merge.hpp"
 
 namespace dwcp::node {
 
@@ -71,7 +71,7 @@ class OwnPart {
   const std::string life_;
   platform::Event changed_, news_;
   bool has_news_ = false;
-  JobBoard::Watch watch_;
+  JobSubscription watch_;
 
   bool wanted_ = false;              // a look at the hypervisor's guests
   std::optional<TimePoint> looked_;  // when the last one began that has ended

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "engine/node/assembly/node.hpp"
-#include "engine/node/assembly/registry.hpp"
 #include "engine/node/ha/host_book.hpp"
-#include "engine/node/replication/service.hpp"
+#include "engine/node/recovery/service.hpp"
+#include "engine/node/registry/registry.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -1,5 +1,5 @@
 dwcp_component(native
-  SOURCES compute.cpp files.cpp host_memory.cpp kernel_tcp_info.cpp native_platform.cpp tcp.cpp tcp_tuning.cpp udp.cpp workers.cpp
+  SOURCES child_process.cpp replace_file.cpp compute.cpp files.cpp host_memory.cpp kernel_tcp_info.cpp native_platform.cpp tcp.cpp tcp_tuning.cpp udp.cpp workers.cpp
           rdma/address.cpp rdma/device.cpp rdma/devices.cpp rdma/memory_pool.cpp rdma/pair.cpp rdma/resources.cpp
           rdma/transitions.cpp
   PUBLIC dwcp::platform

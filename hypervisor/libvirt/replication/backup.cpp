@@ -58,7 +58,7 @@ void abort_our_backup(const Context& context, virDomainPtr domain) {
 
 void freeze(const Context& context, virDomainPtr domain) {
   if (ask_guest_agent(domain, "guest-fsfreeze-status", freeze_timeout) != "thawed")
-    throw Error(Errc::ownership_conflict, "another program has frozen the guest's file systems");
+    throw Error(ErrorKind::busy, "another program has frozen the guest's file systems");
   const Descriptor marker(freeze_marker(context, uuid_of(domain)), O_WRONLY | O_CREAT);
   ask_guest_agent(domain, "guest-fsfreeze-freeze", freeze_timeout);
 }
@@ -139,7 +139,7 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   virDomain* const domain = owner.get();
   manifest_ = {vm, uuid_of(domain)};
   end_backup(connection, context_, scratch_, manifest_.uuid, true);
-  if (virDomainIsActive(domain) == 0) throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' has just stopped");
+  if (virDomainIsActive(domain) == 0) throw Error(ErrorKind::changed, "guest '" + vm.text + "' has just stopped");
   direct_ = has_stuck_job(domain, context_.config.runtime / ("stuck-" + manifest_.uuid));
   const auto require_idle = direct_ ? require_no_block_job : require_no_job;
   require_idle(domain);
@@ -161,7 +161,7 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   // Whatever is the same before and after the instant belongs to it.
   const Definition after(domain_xml(domain, 0));
   if (find_nodes(domain, after, options.since) != nodes_ || capture_state(domain, after) != manifest_.state)
-    throw Error(Errc::ownership_conflict,
+    throw Error(ErrorKind::changed,
                 "the disks, definition or firmware state of guest '" + vm.text + "' changed during a snapshot");
   connect(domain);
 }
@@ -216,7 +216,7 @@ std::string Backup::prepare(virDomainPtr domain, const Definition& live) {
 void Backup::connect(virDomainPtr domain) {
   pugi::xml_document backup;
   if (!direct_ && !has_our_backup(context_, domain, backup))
-    throw Error(Errc::ownership_conflict, "another program has aborted a snapshot");
+    throw Error(ErrorKind::changed, "another program has aborted a snapshot");
   bitmaps_.clear();
   for (std::size_t disk = 0; disk < nodes_.size(); ++disk) {
     const std::string &target = manifest_.disks[disk].name, name = "dwcp-" + random_hex(8);

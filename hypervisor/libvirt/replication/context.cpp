@@ -49,7 +49,8 @@ Task<void> Context::with_disks(const std::function<void()>& job) {
 }
 
 fs::path Context::default_directory() const {
-  if (config.disk_folders.empty()) throw Error(Errc::refused, "replication needs a directory in libvirt.disk_folders");
+  if (config.disk_folders.empty())
+    throw Error(ErrorKind::not_enabled, "replication needs a directory in libvirt.disk_folders");
   return fs::weakly_canonical(config.disk_folders.front());
 }
 

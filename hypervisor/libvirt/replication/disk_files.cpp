@@ -89,9 +89,9 @@ std::string stamp_text(const fs::path& path) {
   lock.l_start = qemu_write_lock;
   lock.l_len = 1;
   if (::fcntl(file.get(), F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK)
-    throw Error(Errc::ownership_conflict, "another program has " + path.string() +
-                                              " open for writing; close it, or, if it is the guest's QEMU, see "
-                                              "libvirtd's log for why it has lost the guest");
+    throw Error(ErrorKind::busy, "another program has " + path.string() +
+                                     " open for writing; close it, or, if it is the guest's QEMU, see "
+                                     "libvirtd's log for why it has lost the guest");
   std::string stamp = path.string() + " " + std::to_string(status.st_dev) + " " + std::to_string(status.st_ino) + " " +
                       std::to_string(status.st_size);
   for (const timespec& time : {status.st_mtim, status.st_ctim})

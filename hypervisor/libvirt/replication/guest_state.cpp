@@ -46,9 +46,9 @@ ByteVector encode_state(const GuestState& state) {
   for (const std::string& part : {pack(state.definition), state.packed_nvram, state.packed_tpm})
     writer.put(static_cast<std::uint32_t>(part.size())).put_bytes(as_bytes(part));
   if (state.definition.size() > GuestState::definition_max.value || writer.size() > Manifest::state_max)
-    throw Error(Errc::refused, "the guest's definition exceeds " + to_string(GuestState::definition_max) +
-                                   ", or, compressed with its UEFI variables and TPM state, " +
-                                   to_string(Bytes(Manifest::state_max)));
+    throw Error(ErrorKind::not_supported, "the guest's definition exceeds " + to_string(GuestState::definition_max) +
+                                              ", or, compressed with its UEFI variables and TPM state, " +
+                                              to_string(Bytes(Manifest::state_max)));
   return writer.take();
 }
 

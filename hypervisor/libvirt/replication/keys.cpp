@@ -35,9 +35,10 @@ std::string passphrase_of(virConnectPtr connection, const Disk& disk) {
   const std::unique_ptr<unsigned char, decltype(&std::free)> value(
       secret ? virSecretGetValue(secret.get(), &size, 0) : nullptr, std::free);
   if (!value || size == 0)
-    throw_last(Errc::refused, "disk " + disk.target + " is encrypted with secret '" + (uuid.empty() ? usage : uuid) +
-                                  "', which replication must read; define it on both hosts with private='no' and the "
-                                  "same value (virsh secret-define, virsh secret-set-value)");
+    throw_last(ErrorKind::not_enabled,
+               "disk " + disk.target + " is encrypted with secret '" + (uuid.empty() ? usage : uuid) +
+                   "', which replication must read; define it on both hosts with private='no' and the "
+                   "same value (virsh secret-define, virsh secret-set-value)");
   return {value.get(), value.get() + size};
 }
 

@@ -121,14 +121,13 @@ void require_no_job(virDomainPtr domain) {
   // libvirt does not describe an incoming migration.
   if (!known && virGetLastErrorCode() != VIR_ERR_OPERATION_UNSUPPORTED) throw_last(Errc::hypervisor_failed, guest);
   if (!known || job.type != VIR_DOMAIN_JOB_NONE)
-    throw Error(Errc::ownership_conflict,
-                guest + " has a backup, migration or other job in progress (virsh domjobinfo)");
+    throw Error(ErrorKind::busy, guest + " has a backup, migration or other job in progress (virsh domjobinfo)");
   require_no_block_job(domain);
 }
 
 void require_no_block_job(virDomainPtr domain) {
   if (!qmp(domain, "query-block-jobs", nullptr).empty())
-    throw Error(Errc::ownership_conflict,
+    throw Error(ErrorKind::busy,
                 "guest '" + std::string(virDomainGetName(domain)) + "' has a block job in progress (virsh blockjob)");
 }
 

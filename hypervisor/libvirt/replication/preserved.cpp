@@ -44,7 +44,7 @@ void preserve_guest(virConnectPtr connection, const Context& context, const std:
     const std::string xml = domain_xml(domain.get(), VIR_DOMAIN_XML_SECURE);
     const Definition definition(xml);
     if (virDomainIsActive(domain.get()) != 0 || state_of(domain.get()) != migration::GuestState::absent)
-      throw Error(Errc::ownership_conflict, "guest '" + definition.name() + "' is active on the host of its replica");
+      throw Error(ErrorKind::still_active, "guest '" + definition.name() + "' is active on the host of its replica");
     if (!record.renaming) {
       const std::int64_t now = context.platform.wall_time().time_since_epoch().count();
       record = plan_preservation(connection, context, definition, std::max(now, record.time + 1));

@@ -105,9 +105,9 @@ class StoppedSnapshot final : public replication::Snapshot {
     const auto verify = [vm = manifest_.vm, stamps = stamps_](virConnectPtr connection) {
       const Domain domain = must_find(connection, vm);
       if (!is_shut_off(domain.get()))
-        throw Error(Errc::ownership_conflict, "guest '" + vm.text + "' has started; the round restarts");
+        throw Error(ErrorKind::changed, "guest '" + vm.text + "' has started; the round restarts");
       if (stamps_of(domain.get(), stored_definition(domain.get())) != stamps)
-        throw Error(Errc::ownership_conflict,
+        throw Error(ErrorKind::changed,
                     "the disks or the definition of guest '" + vm.text + "' are being changed; the round restarts");
     };
     co_await context_.with_libvirt(verify);

@@ -1,7 +1,6 @@
 #include "hypervisor/libvirt/replication/tool.hpp"
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -13,6 +12,7 @@
 #include <list>
 
 #include "engine/base/error.hpp"
+#include "engine/platform/native/child_process.hpp"
 
 namespace dwcp::libvirt::replicas {
 
@@ -31,19 +31,15 @@ Tool::Tool(std::vector<std::string> command, const std::vector<std::string>& pas
     secrets.emplace_back(::fcntl(memory.get(), F_DUPFD_CLOEXEC, first_unused), "starting " + name_);
   }
   command.insert(command.begin(), {"setpriv", "--pdeathsig", "KILL"});
-  std::vector<char*> arguments(command.size() + 1);
-  std::ranges::transform(command, arguments.begin(), [](std::string& word) { return word.data(); });
-
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, errors_.get(), STDERR_FILENO);
-  posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+  using platform::native::Launch;
+  Launch launch{std::move(command), {{STDOUT_FILENO, Launch::null_device}, {STDERR_FILENO, errors_.get()}}};
   int next = first_secret;
-  for (const Descriptor& secret : secrets) posix_spawn_file_actions_adddup2(&actions, secret.get(), next++);
-  posix_spawn_file_actions_addclosefrom_np(&actions, first_unused);
-  const int error = ::posix_spawnp(&pid_, arguments.front(), &actions, nullptr, arguments.data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) throw_io_error("starting " + name_ + " with setpriv (package util-linux)", error);
+  for (const Descriptor& secret : secrets) launch.descriptors[next++] = secret.get();
+  try {
+    pid_ = platform::native::start_program(std::move(launch));
+  } catch (const Error& error) {
+    throw Error(Errc::storage_failed, "starting " + name_ + " with setpriv (package util-linux): " + error.detail());
+  }
 }
 
 Tool::~Tool() {

@@ -7,7 +7,7 @@
 #include "engine/api/span.hpp"
 #include "engine/api/target.hpp"
 #include "engine/base/percent.hpp"
-#include "engine/node/view/calendar.hpp"
+#include "engine/node/state/calendar.hpp"
 #include "tests/fuzz/examples.hpp"
 
 namespace {

@@ -2,8 +2,8 @@
 // The first byte cuts the rest into pieces of its size, as a socket might.
 #include <cstdlib>
 
-#include "engine/node/control/control_request.hpp"
 #include "engine/node/control/line_splitter.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "tests/fuzz/examples.hpp"
 
 namespace {

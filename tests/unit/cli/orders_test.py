@@ -116,16 +116,16 @@ class Orders(unittest.TestCase):
         for words, status, says, asked, answers in (
             ("release b c", PASSED, "c accepts guests again", ["POST /v1/hosts/b/release", "POST /v1/hosts/c/release"], {}),
             ("cluster status", PASSED, "prod", None, cluster("alive", "alive")),
-            ("cluster status", FAILED, "silent", None, cluster("alive", "silent")),
+            ("cluster status", FAILED, "suspect", None, cluster("alive", "suspect")),
             ("cluster status --json", PASSED, "prod", None, cluster("alive")),
-            ("cluster status --json", FAILED, "silent", None, cluster("silent", "alive")),
+            ("cluster status --json", FAILED, "suspect", None, cluster("suspect", "alive")),
             ("cluster status --json", PASSED, "h2499", None, cluster(*["alive"] * 2500)),
             ("cluster begin", PASSED, "Created the registry", ["POST /v1/registry/begin"], {}),
-            ("cluster lost b", FAILED, "--yes", [], {}),
+            ("cluster lost b", FAILED, "--confirm-lost", [], {}),
             ("cluster lost b --yes", PASSED, "is marked dead", ["POST /v1/hosts/b/lost"], {}),
             ("cluster back b", PASSED, "no longer marked dead", ["POST /v1/hosts/b/back"], {}),
             *((f"cluster {order} --json", PASSED, "{", None, {}) for order in ("begin", "lost b --yes", "back b", "recover --yes")),
-            ("cluster recover", FAILED, "--yes", [], {}),
+            ("cluster recover", FAILED, "--confirm-lost", [], {}),
             ("cluster recover --yes", PASSED, "Recovered", ["POST /v1/registry/recover"], {}),
             ("cluster leave", PASSED, "b has left", [here, who, "POST /v1/registry/leave"], {here: {"guests": guests}}),
             ("cluster leave", FAILED, "1 guest running", [here, who], {here: {"guests": [*guests, {"name": "h", "state": "running"}]}}),
@@ -171,10 +171,10 @@ class Orders(unittest.TestCase):
             ("migrate g --dry-run", FAILED, "", [f"GET {ahead}"], {f"GET {ahead}": {"fits": "no"}}),
             ("migrate g --dry-run", FAILED, "", [f"GET {ahead}"], {f"GET {ahead}": {"fits": None}}),
             ("migrate g --to c --dry-run --try-path --encode --throttle-max 0 --priority 0 --within 5min --keep-disk vda --keep-disk vdb",
-             PASSED, "", [f"POST {ahead}?to=c&encode=true&keep_disks=vda,vdb&priority=0&throttle_max_percent=0&within_s=300.0"],
-             {f"POST {ahead}?to=c&encode=true&keep_disks=vda,vdb&priority=0&throttle_max_percent=0&within_s=300.0": {"fits": "yes"}}),
+             PASSED, "", [f"POST {ahead}?to=c&encode=true&throttle_max_percent=0&within_s=300.0&priority=0&keep_disks=vda,vdb"],
+             {f"POST {ahead}?to=c&encode=true&throttle_max_percent=0&within_s=300.0&priority=0&keep_disks=vda,vdb": {"fits": "yes"}}),
             ("migrate g --detach --carry --mode internet --throttle-max 0 --priority 0", PASSED, "migrating to c",
-             [(plans, {"place": "g"}), {"do": "migrate", "vm": "g", "to": "c", "follow": False, "carry": True, "mode": "internet",
+             [(plans, {"place": "g"}), {"do": "migrate", "vm": "g", "to": "c", "carry": True, "mode": "internet",
                                         "priority": 0, "throttle_max_percent": 0}], {plans: place}),
             ("migrate g", FAILED, "no eligible destination: full", [(plans, {"place": "g"})], {plans: {"moves": [], "stay": [{"reason": "full"}]}}),
             ("migrate g", FAILED, "together with other guests", [(plans, {"place": "g"})], {plans: two}),
@@ -196,7 +196,7 @@ class Orders(unittest.TestCase):
                 asked = self.order("migrate g --to d --priority 0", moved, "", None, answers).asked
                 self.assertEqual(asked[-3:], [order, "GET /v1/migrations/7", "GET /v1/migrations/7"])
         for words in ("cancel g", "migrate g --to d"):
-            self.order(words, USAGE, "no guest 'g' here", None, there | {"GET /v1/guests/g": (404, {"code": NOT_FOUND, "detail": "none"})})
+            self.order(words, USAGE, "nowhere", None, there | {"GET /v1/guests/g": (404, {"code": NOT_FOUND, "detail": "nowhere"})})
             here = {"status": {"status": {"node": "b", "guests": [{"vm": "g"}]}}}
             self.order(words, USAGE, "no guest 'g' here", [there_asked(words), {"do": "status"}], there | here)
         full = there | {"POST /v1/migrations": (409, {"code": REFUSED, "detail": "d is full"})}
@@ -244,7 +244,7 @@ class Orders(unittest.TestCase):
     def test_of_news_that_are_none(self) -> None:
         moving = {"job": {"id": 7, "vm": "g", "to": "c", "state": "running"}}
         for news in ('{"event": ', "no event"):
-            self.order("migrate g --to c", FAILED, "invalid event", None, {"migrate": moving | {"then": news}})
+            self.order("migrate g --to c", FAILED, "invalid response", None, {"migrate": moving | {"then": news}})
 
     def test_of_a_refusal(self) -> None:
         """Whatever is ordered, a refusal is no success, its reason is said, and nothing is printed as if it were a result."""

@@ -102,13 +102,13 @@ TEST_F(Outcomes, WhatTheOptionsSayIsAskedFor) {
       << said_;
   EXPECT_THAT(asked_,
               testing::ElementsAre(
-                  R"({"do":"migrate","vm":"web-1","to":"host-b","follow":true,"post_copy":true,)"
-                  R"("copy_storage":true,"copy_disks":["vda","vdb"],"keep_disks":["vdc"],"overwrite":true,)"
-                  R"("eject":true,"sync_writes":true,"downtime_max_s":0.04,"timeout_s":600.0,"on_timeout":"pause",)"
-                  R"("throttle_max_percent":20,"dwcp":1,"id":1})"));
+                  R"({"dwcp":1,"id":1,"do":"migrate","vm":"web-1","to":"host-b","post_copy":true,"copy_storage":true,)"
+                  R"("downtime_max_s":0.04,"timeout_s":600.0,"on_timeout":"pause","throttle_max_percent":20,)"
+                  R"("copy_disks":["vda","vdb"],"keep_disks":["vdc"],"overwrite":true,"eject":true,"sync_writes":true,)"
+                  R"("follow":true})"));
   EXPECT_EQ(status_of({"migrate", "web-1", "--to", "host-b", "--quiet"}, answers), 0);
   EXPECT_THAT(asked_,
-              testing::ElementsAre(R"({"do":"migrate","vm":"web-1","to":"host-b","follow":true,"dwcp":1,"id":1})"));
+              testing::ElementsAre(R"({"dwcp":1,"id":1,"do":"migrate","vm":"web-1","to":"host-b","follow":true})"));
 }
 
 TEST_F(Outcomes, WhatCannotBeIsNotEvenAsked) {

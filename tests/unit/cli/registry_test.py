@@ -53,7 +53,7 @@ class Registry(ProgramCase):
         self.agent(HOSTS | {REGISTRY: [RAFT, refused, unknown, broken]})
         self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n  1 voter (Raft), leader a\n\n")
         self.assertEqual(self.output("cluster status --socket s"), f"{TABLE}\n")
-        self.assertEqual(self.json_of("cluster status --socket s"), HOSTS["GET /v1/cluster"] | HOSTS["GET /v1/hosts"] | {"registry": None})
+        self.assertEqual(self.json_of("cluster status --socket s"), HOSTS["GET /v1/cluster"] | HOSTS["GET /v1/hosts"] | {"registry": None, "problems": []})
         self.refuses("cluster status --socket s", FAILED, "storage failed")
 
     def test_what_is_wrong_is_red_on_a_terminal(self) -> None:
@@ -74,7 +74,7 @@ class Registry(ProgramCase):
     def test_a_host_leaves_when_no_guest_runs_there(self) -> None:
         guests = [{"guests": [{"state": state} for state in states.split()]} for states in ("running off paused", "off")]
         self.agent(HOSTS | {"GET /v1/guests?here": guests})
-        self.refuses("cluster leave --socket s", FAILED, "refused by the peer")
+        self.refuses("cluster leave --socket s", FAILED, "not possible now")
         self.shows("cluster leave --socket s")
 
     def test_names_travel_as_one_part_of_a_path(self) -> None:

@@ -11,6 +11,8 @@ namespace {
 // Who may include whom stands in docs/architecture.md, a row for each folder, and nowhere else.
 constexpr std::string_view table_path = "docs/architecture.md";
 
+constexpr std::string_view order_mark = "Layers inside `";
+
 struct Layer {
   std::string folder;
   std::vector<std::string> may_include;  // besides itself
@@ -22,14 +24,16 @@ struct Layer {
 constexpr std::string_view keys_name = "/keys.cpp";
 
 // What all others stand on: every header of theirs is public.
-constexpr std::array<std::string_view, 3> foundations = {"engine/base", "engine/platform", "engine/platform/native"};
+constexpr std::array<std::string_view, 4> foundations = {"engine/base", "engine/fields", "engine/platform",
+                                                         "engine/platform/native"};
 
 const std::vector<std::string_view> not_in_engine = {"ns3/", "libvirt/", "Python.h", "pybind11/", "infiniband/"};
 
-// Within engine/ such headers are included by the sources of the control protocol and of the HTTP API only.
+// Within engine/ all others pass typed values. History and evidence have formats of their own, and the API writes
+// OpenAPI and spans.
 constexpr std::string_view json = "nlohmann/";
-constexpr std::string_view speaks_json = "engine/node/control/";  // docs/decisions/0005-control-protocol.md
-constexpr std::string_view api = "engine/api";
+constexpr std::array<std::string_view, 4> speak_json = {"engine/fields", "engine/history", "engine/evidence",
+                                                        "engine/api"};
 constexpr std::string_view etcds = "engine/acp/etcd/messages.cpp";  // its gateway speaks nothing else
 
 struct Include {
@@ -86,7 +90,11 @@ class IncludeChecker {
  public:
   explicit IncludeChecker(const std::vector<Source>& project) {
     for (const Source& source : project) by_path_[source.path] = &source;
-    if (const auto table = by_path_.find(table_path); table != by_path_.end()) layers_ = layers_of(*table->second);
+    const auto table = by_path_.find(table_path);
+    if (table == by_path_.end()) return;
+    layers_ = layers_of(*table->second);
+    for (const std::string& line : table->second->lines)
+      if (line.starts_with(order_mark)) orders_.push_back(quoted_words(line));
   }
 
   void check(const Source& source) {
@@ -109,12 +117,9 @@ class IncludeChecker {
       if (include.target.starts_with(prefix))
         add(source, line, "engine/ includes <" + include.target + ">",
             "engine code reaches it only through the Platform or Hypervisor port");
-    const bool stores_json = source.is_in("engine/history");  // its segments and reports are JSON documents
-    if (include.target.starts_with(json) && !stores_json && !source.is_in(api) && source.path != etcds &&
-        !(source.path.starts_with(speaks_json) && source.path.ends_with(".cpp")))
-      add(source, line, "engine/ includes <" + include.target + ">",
-          "JSON is spoken by " + std::string(speaks_json) + "*.cpp and " + std::string(api) +
-              " alone; pass typed values");
+    const auto is_in = [&source](std::string_view folder) { return source.is_in(folder); };
+    if (include.target.starts_with(json) && std::ranges::none_of(speak_json, is_in) && source.path != etcds)
+      add(source, line, "engine/ includes <" + include.target + ">", "declare a message with engine/fields instead");
   }
 
   void check_own(const Source& source, std::size_t line, const std::string& target) {
@@ -126,7 +131,22 @@ class IncludeChecker {
       return;
     }
     check_layer(source, line, target);
+    check_order(source, line, target);
     check_public(source, line, target);
+  }
+
+  void check_order(const Source& source, std::size_t line, const std::string& target) {
+    for (const std::vector<std::string>& order : orders_) {
+      const std::string& component = order.front();
+      if (!is_below(source.path, component) || !is_below(target, component)) continue;
+      const auto place = [&](const std::string& path) {
+        return std::find_if(order.begin() + 1, order.end(),
+                            [&](const std::string& name) { return is_below(path, component + "/" + name); });
+      };
+      if (place(source.path) == order.end() || place(target) > place(source.path))
+        add(source, line, source.folder() + " includes \"" + target + "\"",
+            "a directory of " + component + " includes only those before it in the list of " + std::string(table_path));
+    }
   }
 
   // Of the most specific folder that has one.
@@ -169,6 +189,7 @@ class IncludeChecker {
 
   std::map<std::string, const Source*, std::less<>> by_path_;
   std::vector<Layer> layers_;
+  std::vector<std::vector<std::string>> orders_;  // a component, then its directories
   std::vector<Violation> violations_;
 };
 

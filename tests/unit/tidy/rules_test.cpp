@@ -53,12 +53,25 @@ TEST(IncludeRule, EngineNeverIncludesTheSimulatorLibvirtOrPython) {
   EXPECT_THAT(includes_of("sim/x.cpp", "#include <ns3/packet.h>"), IsEmpty());
 }
 
-TEST(IncludeRule, OnlyTheControlProtocolSpeaksJson) {
-  EXPECT_THAT(includes_of("engine/node/assembly/node.cpp", "#include <nlohmann/json.hpp>"),
-              ElementsAre(HasSubstr("JSON is spoken by engine/node/control/*.cpp and engine/api alone")));
-  EXPECT_THAT(includes_of("engine/node/control/control_reply.hpp", "#include <nlohmann/json.hpp>"), testing::SizeIs(1));
-  EXPECT_THAT(includes_of("engine/node/control/control_reply.cpp", "#include <nlohmann/json.hpp>"), IsEmpty());
-  EXPECT_THAT(includes_of("cli/x.cpp", "#include <nlohmann/json.hpp>"), IsEmpty());
+TEST(IncludeRule, TheNodePassesTypedValuesAndNoJson) {
+  EXPECT_THAT(includes_of("engine/node/messages/control_reply.cpp", "#include <nlohmann/json.hpp>"),
+              testing::SizeIs(1));
+  EXPECT_THAT(includes_of("engine/fields/json_reader.cpp", "#include <nlohmann/json.hpp>"), IsEmpty());
+}
+
+TEST(IncludeRule, ADirectoryOfALayeredComponentIncludesOnlyEarlierOnes) {
+  const auto violations = [](const std::string& from, const std::string& to) {
+    return check_includes(
+               {parse_source("docs/architecture.md", "Layers inside `engine/node`: `low`, `high`.\n"),
+                parse_source("engine/node/" + from + "/a.cpp", "#include \"engine/node/" + to + "/b.hpp\"\n"),
+                parse_source("engine/node/" + to + "/b.hpp", "")})
+        .size();
+  };
+  EXPECT_EQ(violations("high", "low"), 0u);
+  EXPECT_EQ(violations("low", "low"), 0u);
+  EXPECT_EQ(violations("low", "high"), 1u);
+  EXPECT_EQ(violations("unlisted", "low"), 1u);
+  EXPECT_EQ(violations("high", "unlisted"), 1u);
 }
 
 TEST(IncludeRule, AFolderIncludesThoseThatItsRowNames) {

@@ -18,10 +18,12 @@ TEST(Choosing, CarriesOnNearPathsThatAreFastOrMayBe) {
     bool at_least, carried;
     std::optional<mode::Mode> asked = {}, configured = {};
     bool can_carry = true;
+    unsigned cores = 3;
   };
   for (const Case& one :
        {Case{"a datacenter", Mbit(1200), 1ms, false, true},
         Case{"encoding keeps it full", Mbit(1000), 1ms, false, false},
+        Case{"the transport needs one of two CPUs", Mbit(1000), 1ms, false, true, {}, {}, true, 2},
         Case{"the same, called a datacenter's", Mbit(1000), 1ms, false, true, datacenter},
         Case{"the same, configured as one", Mbit(1000), 1ms, false, true, {}, datacenter},
         Case{"processors limited it", Mbit(300), 9ms, true, true},
@@ -32,7 +34,8 @@ TEST(Choosing, CarriesOnNearPathsThatAreFastOrMayBe) {
         Case{"configured", Mbit(300), 1ms, true, false, {}, hybrid},
         Case{"configured, and never measured", Mbit(0), 0ms, true, false, {}, hybrid},
         Case{"the hypervisor cannot", Mbit(2000), 1ms, false, false, {}, {}, false}}) {
-    Moves moves(quick_line, {.node = {}, .session = {.streams = 1}, .encoding = {}, .mode = {one.configured, {}}});
+    Moves moves(quick_line, {.node = {}, .session = {.streams = 1}, .encoding = {}, .mode = {one.configured, {}}}, 2,
+                one.cores);
     leave_open(moves);
     moves.request.mode = one.asked;
     moves.from.can_carry = one.can_carry;
@@ -87,7 +90,7 @@ TEST(Choosing, EncodesOrCompressesForALineThatItsProbeFilled) {
   };
   for (const Case& one : {Case{Mbit(500), true, false}, Case{Mbit(1000), true, false}, Case{Mbit(1000), false, true},
                           Case{Mbit(2000), true, true}}) {
-    Moves moves({.rate = one.rate, .delay = 50us});
+    Moves moves({.rate = one.rate, .delay = 50us}, {}, 2, 3);
     if (one.open) leave_open(moves);
     moves.from.memory = GiB(1);
     moves.begin();
@@ -98,7 +101,7 @@ TEST(Choosing, EncodesOrCompressesForALineThatItsProbeFilled) {
 }
 
 TEST(Choosing, CarriesOverAGigabitWhileOtherGuestsHaveTheProcessors) {
-  Moves moves(quick_line);
+  Moves moves(quick_line, {}, 2, 3);
   leave_open(moves);
   moves.know_path(Mbit(1000), 1ms);
   moves.source->outgoing[VmId("other")] = [] { return false; };

@@ -18,9 +18,10 @@ Task<void> note_end(Task<void> task, std::shared_ptr<Job> job) {
 
 }  // namespace
 
-Ends::Ends(sim::WireOptions wire) {
+Ends::Ends(sim::WireOptions wire, unsigned cores) {
   world.set_record_sink([this](const platform::Record& record) { records.push_back(record); });
-  sim::Machine &first = world.add_host("host-a"), &second = world.add_host("host-b");
+  sim::Machine &first = world.add_host("host-a", {.cores = cores}),
+               &second = world.add_host("host-b", {.cores = cores});
   if (wire.queue == Bytes(0) && wire.queue_time == 0s) wire.queue_time = 40ms;
   link = &world.add_link(first, second, wire);
   programs_[a] = &world.start(first, "a", do_nothing);

@@ -50,7 +50,7 @@ class Ends {
  public:
   enum Side { a, b };
   // A line whose queue is left open has one of 40 ms.
-  explicit Ends(sim::WireOptions wire);
+  explicit Ends(sim::WireOptions wire, unsigned cores = 2);
 
   platform::Platform& at(Side side) { return programs_[side]->process(); }
   std::vector<platform::Endpoint> address_of_b() const;

@@ -75,7 +75,7 @@ void PuppetHost::load() {
   loaded_.notify_all();
 }
 
-Moves::Moves(const sim::WireOptions& wire, AgentConfig config, unsigned streams) : Ends(wire) {
+Moves::Moves(const sim::WireOptions& wire, AgentConfig config, unsigned streams, unsigned cores) : Ends(wire, cores) {
   config.node = NodeId("a");
   config.session.streams = std::min(config.session.streams, streams);
   config.encoding.delta_cache = config.encoding.match_window = MiB(1);

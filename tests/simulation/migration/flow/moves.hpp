@@ -65,7 +65,8 @@ inline const NodeId node_b("b");
 class Moves : public Ends {
  public:
   // With few `streams` a slow line is full soon, and steadily.
-  explicit Moves(const sim::WireOptions& wire = slow_line, AgentConfig config = {}, unsigned streams = 2);
+  explicit Moves(const sim::WireOptions& wire = slow_line, AgentConfig config = {}, unsigned streams = 2,
+                 unsigned cores = 2);
 
   void ask();
   // Asks, and waits until the guest is on its way.

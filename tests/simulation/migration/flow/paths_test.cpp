@@ -3,6 +3,7 @@
 #include "engine/migration/path_watch.hpp"
 #include "engine/migration/peer_paths.hpp"
 #include "engine/migration/stream_chunks.hpp"
+#include "engine/platform/deadline.hpp"
 #include "tests/simulation/migration/flow/moves.hpp"
 
 namespace dwcp::migration::flow_test {

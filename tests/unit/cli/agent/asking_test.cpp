@@ -4,8 +4,7 @@
 #include <csignal>
 
 #include "cli/agent/api_client.hpp"
-#include "cli/agent/foreign_json.hpp"
-#include "cli/agent/http_answer.hpp"
+#include "engine/api/message.hpp"
 #include "tests/unit/cli/agent/thrown.hpp"
 #include "tests/unit/cli/control_script.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
@@ -33,7 +32,7 @@ class Asking : public ::testing::Test {
 };
 
 TEST_F(Asking, ARequestOfHttpSaysItsLengthAndThatItIsTheOnlyOne) {
-  EXPECT_EQ(request_text("POST", "/v1/plans", "{}"),
+  EXPECT_EQ(api::request_text("POST", "/v1/plans", "{}"),
             "POST /v1/plans HTTP/1.1\r\nHost: dwcp\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}");
 }
 
@@ -49,34 +48,36 @@ TEST_F(Asking, OnlyAWholeObjectBelowStatus400IsAnAnswer) {
       {"{\"dwcp\":1,\"ok\":false}\n", older},
       {"HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\n{}", older},
   };
-  for (const auto& one : cases) EXPECT_EQ(thrown_by([&] { object_in(one.first, "S"); }), one.second) << one.first;
+  for (const auto& one : cases)
+    EXPECT_EQ(thrown_by([&] { body_of_response(one.first, "S"); }), one.second) << one.first;
 }
 
 TEST_F(Asking, AClusterMayBeLargerThanTheParsersOwnLimit) {
-  EXPECT_EQ(object_in(response(200, "{}" + std::string(9 << 20, ' ')), "S"), OrderedJson::object());
+  EXPECT_EQ(body_of_response(response(200, "{}" + std::string(9 << 20, ' ')), "S"), "{}");
 }
 
 TEST_F(Asking, AnAnswerWithoutEndIsGivenUp) {
   const ControlScript agent(socket_, {std::string(answer_size_max, ' ')}, ControlScript::Speech::http);
-  EXPECT_EQ(thrown_by([&] { ApiClient(socket_).ask("GET", "/"); }),
+  EXPECT_EQ(thrown_by([&] {
+              ApiClient(socket_).send({"GET", "/"});
+            }),
             "protocol error: the agent's response is longer than 64 MiB");
 }
 
 TEST_F(Asking, RequestsAreNumberedAndNewsAreNoAnswers) {
-  ControlScript agent(socket_, {"{\"event\":\"progress\"}\n{\"ok\":true,\"n\":1}\n", "nonsense\n",
-                                "{\"ok\":true,\"n\":3}\n{\"ok\":true}\n{\"event\":\"ended\"}\n"});
+  ControlScript agent(socket_, {"{\"event\":\"progress\"}\n{\"ok\":true,\"id\":1}\n", "nonsense\n",
+                                "{\"ok\":true,\"id\":3}\n{\"ok\":true}\n{\"event\":\"ended\"}\n"});
   ControlClient client(socket_);
-  EXPECT_EQ(client.ask({{"do", "a"}}).value("n", 0), 1);
-  EXPECT_THAT(thrown_by([&] {
-                client.ask({{"do", "b"}});
-              }),
+  EXPECT_EQ(client.ask("status", "").id, 1u);
+  EXPECT_THAT(thrown_by([&] { client.ask("cancel", "g"); }),
               HasSubstr("protocol error: invalid response from the agent: "));
-  EXPECT_EQ(client.ask({{"do", "c"}}).value("n", 0), 3);
-  EXPECT_EQ(client.next_event().dump(), R"({"event":"ended"})");
-  EXPECT_THAT(agent.asked(), ElementsAre(R"({"do":"a","dwcp":1,"id":1})", R"({"do":"b","dwcp":1,"id":2})",
-                                         R"({"do":"c","dwcp":1,"id":3})"));
+  EXPECT_EQ(client.ask("follow", "g").id, 3u);
+  EXPECT_EQ(client.next_event().event, "ended");
+  EXPECT_THAT(agent.asked(),
+              ElementsAre(R"({"dwcp":1,"id":1,"do":"status"})", R"({"dwcp":1,"id":2,"do":"cancel","vm":"g"})",
+                          R"({"dwcp":1,"id":3,"do":"follow","vm":"g"})"));
   EXPECT_EQ(thrown_by([&] { client.next_event(); }), "session closed: the agent disconnected");
-  EXPECT_EQ(thrown_by([&] { client.ask({{"do", "d"}}); }), "session closed: the agent disconnected");
+  EXPECT_EQ(thrown_by([&] { client.ask("status", ""); }), "session closed: the agent disconnected");
 }
 
 TEST_F(Asking, WhereNoAgentCanBeItIsSaidWhatToDo) {
@@ -86,7 +87,7 @@ TEST_F(Asking, WhereNoAgentCanBeItIsSaidWhatToDo) {
       {(socket_ + std::string(108, 'x')).substr(0, 107), "No such file or directory"},
       {(socket_ + std::string(108, 'x')).substr(0, 108), "File name too long"}};
   for (const auto& one : cases)
-    EXPECT_EQ(thrown_by([&] { open_control_socket(one.first); }),
+    EXPECT_EQ(thrown_by([&] { AgentConnection{one.first}; }),
               "unreachable: no agent answers at " + one.first + ": " + one.second +
                   "; start one with dwcp agent --config FILE, or name its socket with --socket");
 }
@@ -96,7 +97,7 @@ TEST_F(Asking, WhoMayNotUseTheSocketIsToldOfItsGroup) {
   std::filesystem::permissions(socket_, std::filesystem::perms::none);
   const uid_t own = ::geteuid(), nobody = 65534;
   if (own == 0 && ::seteuid(nobody) != 0) GTEST_SKIP() << "root may use every socket";
-  const std::string thrown = thrown_by([&] { open_control_socket(socket_); });
+  const std::string thrown = thrown_by([&] { AgentConnection{socket_}; });
   ASSERT_EQ(::seteuid(own), 0);
   EXPECT_EQ(thrown, "unreachable: no agent answers at " + socket_ +
                         ": Permission denied; members of the socket's group may use it (control.group of the agent's "
@@ -126,30 +127,16 @@ TEST_F(Asking, LeavesNoDescriptorOpen) {
   EXPECT_NE(thrown_by([&] { ControlClient client(socket_); }), "nothing");
   {
     const ControlScript agent(socket_, {"{}"}, ControlScript::Speech::http);
-    ApiClient(socket_).ask("GET", "/");
+    ApiClient(socket_).send({"GET", "/"});
     const ControlClient client(socket_);
   }
   EXPECT_EQ(open_descriptors(), before);
 }
 
-TEST_F(Asking, WhatIsOfAnotherKindIsAsIfItWereMissing) {
-  const auto said = OrderedJson::parse(
-      R"({"text":"a\nb","most":18446744073709551615,"huge":1e30,"below":-3,"half":2.5,"list":[1],"null":null})");
-  EXPECT_EQ(exact_text(said, "text"), "a\nb");
-  EXPECT_EQ(text_of(said, "text").find('\n'), std::string::npos);
-  EXPECT_EQ(number_of(said, "half"), 2.5);
-  EXPECT_EQ(whole_of(said, "half"), 2u);
-  EXPECT_EQ(whole_of(said, "most"), ~std::uint64_t{0});
-  EXPECT_EQ(whole_of(said, "huge"), 1'000'000'000'000'000'000u);
-  EXPECT_EQ(whole_of(said, "below"), 0u);
-  EXPECT_EQ(part_of(said, "list").dump(), "[1]");
-  EXPECT_EQ(part_of(said, "text").dump(), "{}");
-  for (const char* key : {"null", "missing"}) {
-    EXPECT_EQ(exact_text(said, key), "");
-    EXPECT_EQ(number_of(said, key), 0);
-    EXPECT_EQ(whole_of(said, key), 0u);
-    EXPECT_EQ(part_of(said, key).dump(), "{}");
-  }
+TEST(JsonObject, KeepsTheFieldsOfANewerAgent) {
+  JsonObject object(R"({"new":[1],"old":1,"gone":2})");
+  object.set("old", std::string("a\n")).set("more", true).erase("gone").merge(R"({"last":null})");
+  EXPECT_EQ(object.text(), R"({"new":[1],"old":"a\n","more":true,"last":null})");
 }
 
 }  // namespace

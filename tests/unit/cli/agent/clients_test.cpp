@@ -96,7 +96,7 @@ TEST_F(Clients, DetachEndsAtOnce) {
   EXPECT_THAT(migrate->output(), HasSubstr("web-1 is migrating to host-b; dwcp status web-1 --watch follows it"));
   const auto second = program("second", {"migrate", "web-1", "--to", "host-b"});
   EXPECT_EQ(second->wait(), 1);
-  EXPECT_THAT(second->diagnostics(), HasSubstr("ownership conflict"));
+  EXPECT_THAT(second->diagnostics(), HasSubstr("busy: "));
 }
 
 TEST_F(Clients, WithoutAnAgentTheySayWhatToDo) {

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "cli/agent/view.hpp"
+#include "tests/unit/cli/agent/sent.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -68,7 +69,7 @@ void fits(const std::string& text, std::size_t rows) {
 TEST(ClusterView, ShowsHostsWithTheirGuests) {
   OrderedJson state = cluster_of(2, 2);
   state["guests"][3]["state"] = "off";
-  const std::string text = render_cluster(state, terminal);
+  const std::string text = render_cluster(sent(state), terminal);
   EXPECT_THAT(text, HasSubstr("office  4 guests on 2 hosts  as seen by host-0"));
   EXPECT_THAT(text, HasSubstr("host-0       2     42.0 GiB        3.2 of 16\n    web-0-0        web-0-1"));
   EXPECT_THAT(text, HasSubstr("web-1-1 (off)"));
@@ -81,7 +82,7 @@ TEST(ClusterView, AHostThatDoesNotAnswerIsSeenAtOnce) {
   state["hosts"][2] = {{"name", "host-2"}, {"state", "unknown"}, {"known_s_ago", nullptr}, {"guests", nullptr}};
   state["cluster"]["hosts_alive"] = 1;
   state["migrations"] = {{{"guest", "web-1-0"}, {"from", "host-1"}, {"to", "host-0"}, {"state", "running"}}};
-  const std::string text = render_cluster(state, terminal);
+  const std::string text = render_cluster(sent(state), terminal);
   EXPECT_THAT(text, HasSubstr("2 do not answer"));
   EXPECT_THAT(text, HasSubstr("! web-1-0  host-1 → host-0  status unknown: host-1 does not answer"));
   EXPECT_THAT(text, HasSubstr("dead 3"));
@@ -106,7 +107,7 @@ TEST(ClusterView, TellsOfMigrationsAndOfWhatIsNotSettled) {
        {"reason", ""},
        {"ended_at", "2026-02-28T23:59:05.000Z"},
        {"report", {{"total_time_s", 2.5}, {"downtime_s", 0.08}}}}};
-  const std::string text = render_cluster(state, terminal);
+  const std::string text = render_cluster(sent(state), terminal);
   EXPECT_THAT(text, HasSubstr("web-1-0 host-1 → host-0"));
   EXPECT_THAT(text, HasSubstr("25.0 %  round 2"));
   EXPECT_THAT(text, HasSubstr("! web-0-0 on host-0: decided: belongs to host-1"));
@@ -122,7 +123,7 @@ TEST(ClusterView, AScreenHoldsWhatMattersOfAnyCluster) {
       state["migrations"].push_back({{"guest", "web-1-0"}, {"from", "host-1"}, {"to", "host-0"}, {"state", "waiting"}});
     for (int i = 0; i < 500; ++i)
       state["paths"].push_back({{"from", "host-0"}, {"to", "host-1"}, {"text", std::string(90, 'x')}});
-    const std::string text = render_cluster(state, terminal, 24);
+    const std::string text = render_cluster(sent(state), terminal, 24);
     fits(text, 23);  // the cursor stands in the last one
     EXPECT_THAT(text, HasSubstr("host-of-a-rather-long-")) << hosts;
     EXPECT_THAT(text, HasSubstr("and 33 migrations more")) << hosts;
@@ -130,7 +131,7 @@ TEST(ClusterView, AScreenHoldsWhatMattersOfAnyCluster) {
 }
 
 TEST(ClusterView, SaysBesideTheGuestsHowManyMoreThereAre) {
-  const std::string text = render_cluster(cluster_of(1, 100), terminal, 12);
+  const std::string text = render_cluster(sent(cluster_of(1, 100)), terminal, 12);
   EXPECT_THAT(text, HasSubstr("  + "));
   EXPECT_THAT(text, Not(HasSubstr("\n    + "))) << "which takes a line from others";
 }
@@ -146,12 +147,12 @@ TEST(ClusterView, FindsOneGuestAnywhere) {
                           {"reason", "host-1 went away"},
                           {"ended_at", "2026-03-01T00:00:01.000Z"}}};
   for (const char* name : {"web-2-1", "uuid of web-2-1"}) {
-    const std::string text = render_guests(only_guest(state, name), terminal);
+    const std::string text = render_guests(only_guest(sent(state), name), terminal);
     EXPECT_THAT(text, HasSubstr("web-2-1  running on host-2  1 GiB · 2 vCPUs"));
     EXPECT_THAT(text, HasSubstr("↺ web-2-1  host-0 → host-1  rolled_back, 4 s ago\n    host-1 went away"));
     EXPECT_THAT(text, Not(HasSubstr("web-2-0")));
   }
-  EXPECT_TRUE(only_guest(state, "nobody")["guests"].empty());
+  EXPECT_TRUE(only_guest(sent(state), "nobody").guests.empty());
 }
 
 TEST(ClusterView, TellsWhyAGuestRunsNowhere) {
@@ -160,30 +161,31 @@ TEST(ClusterView, TellsWhyAGuestRunsNowhere) {
   const auto waits = [](const std::string& name) {
     return OrderedJson{{"name", name}, {"uuid", "uuid of " + name}, {"host", "host-1"}, {"text", "no bridge"}};
   };
-  state = with_waiting(state, {{"waiting", {waits("web-1-0"), waits("db")}}});
+  state = OrderedJson::parse(
+      fields::encode(with_waiting(sent(state), sent({{"waiting", {waits("web-1-0"), waits("db")}}}))));
   ASSERT_EQ(state["guests"].size(), 3u);
-  const std::string all = render_cluster(state, terminal);
+  const std::string all = render_cluster(sent(state), terminal);
   EXPECT_THAT(all, HasSubstr("! web-1-0: down: no bridge\n  ! db: down: no bridge"));
   EXPECT_THAT(all, Not(HasSubstr("web-1-0 (off)"))) << "on no host";
-  EXPECT_THAT(render_guests(only_guest(state, "db"), terminal), HasSubstr("  db  off  protected\n"));
-  EXPECT_EQ(with_waiting(state, OrderedJson::object()), state);
+  EXPECT_THAT(render_guests(only_guest(sent(state), "db"), terminal), HasSubstr("  db  off  protected\n"));
+  EXPECT_EQ(fields::encode(with_waiting(sent(state), {})), state.dump());
 }
 
 TEST(ClusterView, KnowsAHostThatIsAlone) {
   OrderedJson state = cluster_of(2, 0);
-  EXPECT_TRUE(has_others(state));
+  EXPECT_TRUE(has_others(sent(state)));
   state["hosts"][1]["state"] = "unknown";
-  EXPECT_FALSE(has_others(state));
-  EXPECT_FALSE(has_others(cluster_of(1, 3)));
+  EXPECT_FALSE(has_others(sent(state)));
+  EXPECT_FALSE(has_others(sent(cluster_of(1, 3))));
 }
 
 TEST(ClusterView, OutlivesWhatItDoesNotKnow) {
   for (const char* text :
        {"{}", R"({"hosts":[1,{"name":5}],"guests":[{"host":[]}],"migrations":[{}],"paths":{"a":1}})"}) {
     const OrderedJson state = OrderedJson::parse(text);
-    EXPECT_NE(render_cluster(state, terminal), "") << text;
-    EXPECT_NE(render_cluster(state, terminal, 3), "") << text;
-    EXPECT_FALSE(has_others(OrderedJson::object()));
+    EXPECT_NE(render_cluster(sent(state), terminal), "") << text;
+    EXPECT_NE(render_cluster(sent(state), terminal, 3), "") << text;
+    EXPECT_FALSE(has_others(sent(OrderedJson::object())));
   }
 }
 

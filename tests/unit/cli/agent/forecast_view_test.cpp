@@ -6,6 +6,7 @@
 
 #include "cli/agent/view.hpp"
 #include "reports/terminal.hpp"
+#include "tests/unit/cli/agent/sent.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -21,7 +22,7 @@ const ForecastText known =
   "text":"it takes 14 min; it has 10 min, which is too little"})");
 
 TEST(ForecastView, ShowsTheFiguresWithTheirIntervals) {
-  const std::string text = render_forecast(known, {.colour = false, .width = 80});
+  const std::string text = render_forecast(sent(known), {.colour = false, .width = 80});
   for (const char* part :
        {"web-1  host-a → host-b  ✗ takes too long", "14 min   11 min to 19 min", "limit 10 min", "40 ms to 250 ms",
         "1 GiB to 3 GiB", "20 %", "too little.", "memory: 4 GiB · path: 20 Mbit/s"})
@@ -34,10 +35,10 @@ TEST(ForecastView, SaysWhatIsNotKnownAndOutlivesOtherAnswers) {
   ForecastText unknown = known;
   for (const char* key : {"ends", "fits", "total_time_s", "downtime_s", "bytes_wire"}) unknown[key] = nullptr;
   unknown["text"] = "not known: the path";
-  const std::string text = render_forecast(unknown, {});
+  const std::string text = render_forecast(sent(unknown), {});
   EXPECT_THAT(text, HasSubstr("? unknown"));
   EXPECT_THAT(text, HasSubstr("not known: the path."));
-  EXPECT_NE(render_forecast(ForecastText::parse(R"({"ends":7,"total_time_s":"x"})"), {}), "");
+  EXPECT_NE(render_forecast(sent(ForecastText::parse(R"({"ends":7,"total_time_s":"x"})")), {}), "");
 }
 
 TEST(ForecastView, AReportSaysWhetherItCameSo) {
@@ -45,11 +46,11 @@ TEST(ForecastView, AReportSaysWhetherItCameSo) {
       ForecastText::parse(R"({"outcome":"completed","total_time_s":5,"downtime_s":0.3,"bytes_wire":1048576,
     "forecast":{"before":{"ends":"yes","after_s":0,"total_time_s":{"least":4,"likely":5,"most":6},
     "downtime_s":{"least":0.1,"likely":0.15,"most":0.2},"bytes_wire":{"least":1000,"likely":1048576,"most":2097152}}}})");
-  EXPECT_THAT(reports::render_migration(migration_result(report), {}),
+  EXPECT_THAT(reports::render_migration(migration_result(report.dump()), {}),
               HasSubstr("4–6 s ✓ · downtime 100–200 ms (more) · 1000 B–2 MiB ✓"));
   for (const char* none : {"null", "{}", "[]", R"({"ends":7})", R"({"ends":"yes","after_s":"x"})"}) {
     report["forecast"]["before"] = ForecastText::parse(none);
-    EXPECT_FALSE(migration_result(report).foretold) << none;
+    EXPECT_FALSE(migration_result(report.dump()).foretold) << none;
   }
 }
 

@@ -33,10 +33,10 @@ class Migrate(CommandTest):
         self.assertEqual(self.command("migrate g --detach --json", answers), (PASSED, line_of(JOB), ""))
 
     def test_counts_who_else_would_have_to_move(self) -> None:
-        self.shows("migrate g --json", {"POST /v1/plans": {"moves": [{}, {}, {}]}}, FAILED, "refused by the peer")
+        self.shows("migrate g --json", {"POST /v1/plans": {"moves": [{}, {}, {}]}}, FAILED, "no destination")
 
     def test_prepares_for_post_copy_where_it_may_come_to_that(self) -> None:
-        order = {"do": "migrate", "vm": "g", "to": "127.0.0.1:9", "follow": False, "post_copy": True, "on_timeout": "post-copy"}
+        order = {"do": "migrate", "vm": "g", "to": "127.0.0.1:9", "post_copy": True, "on_timeout": "post-copy"}
         for words, more in (("--max-time 1min --priority 9 --throttle-max 99", {"timeout_s": 60, "priority": 9, "throttle_max_percent": 99}),
                             ("--post-copy", {})):
             self.assertEqual(self.command(f"migrate g --to 127.0.0.1:9 --detach --on-timeout post-copy {words}", {})[0], PASSED)
@@ -101,7 +101,7 @@ class Elsewhere(CommandTest):
             self.assertEqual(self.command(f"migrate g --to c {words}", answers)[::2], (PASSED, ""))
 
     def test_the_line_is_taken_away_at_any_end(self) -> None:
-        for end, follows in ((MOVING | {"state": "ended", "outcome": "completed"}, "\n  g  b → c"), (self.ctrl_c, "dwcp: the migration of g continues")):
+        for end, follows in ((MOVING | {"state": "ended", "outcome": "completed"}, "\n  g  b → c"), (self.ctrl_c, "dwcp: cancelled: the migration of g continues")):
             shown = self.on_terminal("migrate g --to c", ELSEWHERE | {BEGIN: MOVING | {"progress": {}}, f"{LIST}/7": end})[1]
             self.assertIn(f"starting{WIPE}{follows}", shown)
 

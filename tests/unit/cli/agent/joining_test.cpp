@@ -8,8 +8,10 @@
 #include "agent/membership/host_files.hpp"
 #include "agent/membership/join_connection.hpp"
 #include "agent/native/written_files.hpp"
-#include "cli/agent/http_answer.hpp"
+#include "cli/agent/api_client.hpp"
 #include "cli/agent_names.hpp"
+#include "engine/api/message.hpp"
+#include "tests/unit/cli/agent/sent.hpp"
 #include "tests/unit/cli/agent/two_agents.hpp"
 
 namespace dwcp::cli {
@@ -51,8 +53,9 @@ class Joining : public TwoAgents {
   OrderedJson ask(const security::Invitation& invitation, const std::string& method, const std::string& target,
                   const OrderedJson& body = {}) {
     const platform::Endpoint at{asio::ip::address_v4::loopback(), port_a_};
-    return object_in(send_with_token(at, invitation, request_text(method, target, body.is_null() ? "" : body.dump())),
-                     "host-a");
+    return OrderedJson::parse(body_of_response(
+        send_with_token(at, invitation, api::request_text(method, target, body.is_null() ? "" : body.dump())),
+        "host-a"));
   }
 
   Invitations invitations_;

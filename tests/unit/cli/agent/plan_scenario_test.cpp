@@ -9,6 +9,7 @@
 
 #include "cli/agent/plan_view.hpp"
 #include "scenarios/format/load.hpp"
+#include "tests/unit/cli/agent/sent.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -28,8 +29,22 @@ TestJson planned(const std::string& name, const std::string& host, const std::st
   return {{"guest", name}, {"uuid", name + " on " + host}, {"from", host}, {"to", to}, {"wave", 1}};
 }
 
-LiveCluster two_sites() {
-  LiveCluster live;
+struct SentCluster {
+  TestJson state, plan, rules;
+  std::map<std::string, TestJson> forecasts;
+  double within_s = 0;
+};
+
+std::string scenario_of(const SentCluster& said) {
+  LiveCluster live{.state = sent(said.state), .plan = sent(said.plan), .within_s = said.within_s};
+  for (const TestJson& rule : said.rules) live.rules.push_back(fields::decode_loosely<api::v1::Rule>(rule.dump()));
+  for (const auto& [uuid, forecast] : said.forecasts)
+    live.forecasts[uuid] = fields::decode_loosely<api::v1::Forecast>(forecast.dump());
+  return cli::scenario_of(live);
+}
+
+SentCluster two_sites() {
+  SentCluster live;
   live.state["hosts"] = TestJson::array({live_host("a", "paris"), live_host("b", "paris"), live_host("c #2", "lyon")});
   live.state["guests"] = TestJson::array(
       {live_guest("web", "a"), live_guest("db: \"main\"", "a"), live_guest("web", "b"), live_guest("old", "a", "off")});
@@ -64,7 +79,7 @@ TEST(PlanScenario, IsAScenario) {
 
 // Of 256 MiB, 64 MiB were zeros, 128 MiB shrank 20 times, and 64 MiB not at all; two more rounds sent 8 MiB each.
 TEST(PlanScenario, KnowsWhatAGuestsLastMoveShowed) {
-  LiveCluster live = two_sites();
+  SentCluster live = two_sites();
   const auto bytes = [](unsigned in, double out) -> TestJson {
     return {{"bytes_in", in << 20}, {"bytes_out", static_cast<unsigned>(out * (1 << 20))}};
   };
@@ -83,7 +98,7 @@ TEST(PlanScenario, KnowsWhatAGuestsLastMoveShowed) {
 }
 
 TEST(PlanScenario, KnowsWhatForecastsSayOfGuestsAndHypervisors) {
-  LiveCluster live = two_sites();
+  SentCluster live = two_sites();
   live.forecasts["web on a"] = {
       {"writes_bps", 0}, {"memory_blank", 0.5}, {"memory_shrinks_to", 0.025}, {"setup_s", 1.5}, {"switchover_s", 0.2}};
   const std::string text = scenario_of(live);
@@ -92,7 +107,7 @@ TEST(PlanScenario, KnowsWhatForecastsSayOfGuestsAndHypervisors) {
 }
 
 TEST(PlanScenario, DoesNotBlameALineForWhatAFullQueueLost) {
-  LiveCluster live = two_sites();
+  SentCluster live = two_sites();
   EXPECT_THAT(scenario_of(live), HasSubstr("loss: 0.1"));
   live.state["paths"][0]["loss"] = 0.4;
   EXPECT_THAT(scenario_of(live), Not(HasSubstr("loss")));
@@ -107,13 +122,13 @@ TEST(PlanScenario, SaysWhatIsAssumed) {
 TEST(PlanView, SaysWhenItIsOverAndWhoIsLate) {
   const reports::Style plain{.colour = false, .width = 80};
   TestJson plan = two_sites().plan;
-  EXPECT_THAT(render_plan(plan, plain), Not(HasSubstr("after"))) << "agents of before do not say it";
+  EXPECT_THAT(render_plan(sent(plan), plain), Not(HasSubstr("after"))) << "agents of before do not say it";
   plan["moves"][0]["over_s"] = {{"least", 20}, {"likely", 30}, {"most", 40}};
   plan["moves"][0]["arrives"] = "no";
   plan["moves"][0]["doubt"] = "";
   plan["keeps"] = "no";
   plan["forecast"] = "it takes 30 s; it has 10 s";
-  const std::string text = render_plan(plan, plain);
+  const std::string text = render_plan(sent(plan), plain);
   EXPECT_THAT(text, HasSubstr("after 30 s"));
   EXPECT_THAT(text, HasSubstr("too late"));
   EXPECT_THAT(text, HasSubstr("it takes 30 s; it has 10 s"));
@@ -123,16 +138,16 @@ TEST(PlanView, TellsOnceThatItWasPlannedAgainAndAtTheEndWhatWasForecastAtFirst) 
   const reports::Style plain{.colour = false, .width = 80};
   TestJson plan = two_sites().plan;
   plan["over_s"] = {{"least", 20}, {"likely", 30}, {"most", 40}};
-  EXPECT_THAT(render_end(plan), Not(HasSubstr("it took"))) << "agents of before do not say it";
+  EXPECT_THAT(render_end(sent(plan)), Not(HasSubstr("it took"))) << "agents of before do not say it";
   plan["took_s"] = 35;
-  EXPECT_THAT(render_end(plan), HasSubstr("it took 35 s; forecast: 30 s (20 s to 40 s)\n"));
+  EXPECT_THAT(render_end(sent(plan)), HasSubstr("it took 35 s; forecast: 30 s (20 s to 40 s)\n"));
   PlanNews news;
-  EXPECT_THAT(news.of(plan, plain), Not(HasSubstr("replanned")));
+  EXPECT_THAT(news.of(sent(plan), plain), Not(HasSubstr("replanned")));
   plan["earlier"] = {
       {{"until_s", 12}, {"reason", "web was late"}, {"over_s", {{"least", 4}, {"likely", 5}, {"most", 9}}}}};
-  EXPECT_THAT(news.of(plan, plain), HasSubstr("replanned after 12 s: web was late\n"));
-  EXPECT_EQ(news.of(plan, plain), "");
-  EXPECT_THAT(render_end(plan), HasSubstr("it took 35 s; forecast: 5 s (4 s to 9 s); replanned once\n"));
+  EXPECT_THAT(news.of(sent(plan), plain), HasSubstr("replanned after 12 s: web was late\n"));
+  EXPECT_EQ(news.of(sent(plan), plain), "");
+  EXPECT_THAT(render_end(sent(plan)), HasSubstr("it took 35 s; forecast: 5 s (4 s to 9 s); replanned once\n"));
 }
 
 }  // namespace

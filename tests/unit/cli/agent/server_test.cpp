@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "tests/unit/cli/agent/two_agents.hpp"
 
 namespace dwcp::cli {

@@ -18,6 +18,7 @@
 #include "cli/agent/view.hpp"
 #include "reports/terminal.hpp"
 #include "tests/snapshot.hpp"
+#include "tests/unit/cli/agent/sent.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -65,23 +66,24 @@ class Views : public ::testing::Test {
 
   std::string render(const std::string& view, const OrderedJson& said, Options& options) {
     const reports::Style style{options.contains("colour"), static_cast<unsigned>(std::stoul(options["width"]))};
-    if (view == "cluster") return render_cluster(said, style, std::stoul(options["rows"]));
-    if (view == "guests") return render_guests(only_guest(said, options["guest"]), style);
-    if (view == "status") return render_status(said, style);
-    if (view == "line") return progress_line(said, style);
-    if (view == "words") return progress_words(said);
-    if (view == "report") return reports::render_migration(migration_result(said), style);
-    if (view == "forecast") return render_forecast(said, style);
-    if (view == "plan") return render_plan(said, style);
-    if (view == "news") return news_.of(said, style);
-    if (view == "end") return render_end(said);
+    if (view == "cluster") return render_cluster(sent(said), style, std::stoul(options["rows"]));
+    if (view == "guests") return render_guests(only_guest(sent(said), options["guest"]), style);
+    if (view == "status") return render_status(sent(said), style);
+    if (view == "line") return progress_line(sent(said), style);
+    if (view == "words") return progress_words(sent(said));
+    if (view == "report") return reports::render_migration(migration_result(said.dump()), style);
+    if (view == "forecast") return render_forecast(sent(said), style);
+    if (view == "plan") return render_plan(sent(said), style);
+    if (view == "news") return news_.of(sent(said), style);
+    if (view == "end") return render_end(sent(said));
     if (view != "scenario") throw std::runtime_error("there is no view '" + view + "'");
     LiveCluster live;
-    live.state = said;
-    live.plan = said.at("plan");
-    live.rules = said.at("rules");
+    live.state = fields::decode_loosely<api::v1::State>(said.dump());
+    live.plan = fields::decode_loosely<node::Plan>(said.at("plan").dump());
+    live.rules = fields::decode_loosely<api::v1::List<api::v1::Rule>>(said.dump()).items;
     live.within_s = said.value("within_s", 0.0);
-    for (const auto& one : said.at("forecasts").items()) live.forecasts[one.key()] = one.value();
+    for (const auto& one : said.at("forecasts").items())
+      live.forecasts[one.key()] = fields::decode_loosely<api::v1::Forecast>(one.value().dump());
     return scenario_of(live);
   }
 

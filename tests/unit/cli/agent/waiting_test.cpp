@@ -1,9 +1,10 @@
 // How long commands wait for an agent, how often they ask it, and how often they tell of it; in the tests' own time.
 #include <gmock/gmock.h>
 
-#include "cli/agent/elsewhere.hpp"
+#include "cli/agent/follow.hpp"
 #include "cli/agent/plan_follow.hpp"
 #include "cli/agent/view.hpp"
+#include "tests/unit/cli/agent/sent.hpp"
 #include "tests/unit/cli/agent/stand_ins.hpp"
 #include "tests/unit/cli/agent/thrown.hpp"
 #include "tests/unit/cli/control_script.hpp"
@@ -41,10 +42,10 @@ class Waiting : public ::testing::Test {
     return thrown == "nothing" ? std::to_string(static_cast<int>(code)) : thrown;
   }
   std::string end_of_move(Texts answers) {
-    return end_of(std::move(answers), [this] { return follow_elsewhere(socket_, OrderedJson::parse(moving_), {}); });
+    return end_of(std::move(answers), [this] { return follow_remote(socket_, Migration(moving_), {}); });
   }
   std::string end_of_plan(Texts answers) {
-    return end_of(std::move(answers), [this] { return carry_out({.wanted = {{"evacuate", "b"}}, .socket = socket_}); });
+    return end_of(std::move(answers), [this] { return carry_out({.socket = socket_}, {.evacuate = "b"}); });
   }
   static std::string plan(const std::string& state, bool outlives = true) {
     const OrderedJson one{{"id", "5"}, {"host", "b"}, {"state", state}, {"outlives", outlives}};
@@ -84,11 +85,10 @@ TEST_F(Waiting, NewsOfAMigrationShowThatItsHostAnswers) {
 
 TEST_F(Waiting, CtrlCLeavesAnotherHostsMigrationRunning) {
   time_.interrupted_at = 2;
-  EXPECT_EQ(end_of_move({moving_, moved_}), "105");
+  EXPECT_EQ(end_of_move({moving_, moved_}),
+            "cancelled: the migration of g continues; dwcp status g --watch follows it, dwcp cancel g cancels it");
   EXPECT_THAT(asked_, ElementsAre(look_));
-  EXPECT_EQ(said_,
-            "g runs on c, which migrates it\n"
-            "dwcp: the migration of g continues; dwcp status --watch follows it, dwcp cancel g cancels it\n");
+  EXPECT_EQ(said_, "g runs on c, which migrates it\n");
   EXPECT_EQ(shown_, "");
 }
 
@@ -155,12 +155,12 @@ TEST_F(Waiting, ALogHearsOfAPhaseAtOnceOfTheWayEverySecondAndElseEveryTen) {
   testing::internal::GetCapturedStderr();
   for (const auto& step : steps) {
     OwnTime::pass(step.after);
-    const OrderedJson way{{"phase", step.phase},
+    const OrderedJson way{{"phase", *step.phase ? step.phase : "starting"},
                           {"bytes_sent", step.percent},
                           {"bytes_remaining", 100 - step.percent},
                           {"note", step.note}};
     testing::internal::CaptureStderr();
-    progress.show({{"vm", "g"}, {"to", "b"}, {"state", step.state}, {"progress", way}});
+    progress.show(sent({{"vm", "g"}, {"to", "b"}, {"state", step.state}, {"progress", way}}));
     progress.clear();
     EXPECT_EQ(testing::internal::GetCapturedStderr(), step.told) << "step " << &step - steps;
   }

@@ -120,7 +120,7 @@ TEST_F(WatchdogDriver, ThatDoesNotSayItsTimeIsStoppedAgain) {
 
 TEST_F(WatchdogDriver, ThatCannotBeOpenedSaysWhy) {
   errors_["open"] = EBUSY;
-  EXPECT_THAT(failure_to_start(), HasSubstr("refused by the peer: " + path_ + " is in use by another program"));
+  EXPECT_THAT(failure_to_start(), HasSubstr("not possible now: " + path_ + " is in use by another program"));
   errors_["open"] = EACCES;
   EXPECT_EQ(failure_to_start(), "storage failed: the watchdog " + path_ + " cannot be opened: Permission denied");
   EXPECT_EQ(heard(), "open, open");

@@ -87,7 +87,7 @@ TEST_F(Invited, HostsAreLetInOnlyWhereTheWholeAuthorityIs) {
   const security::Invitation made = invitations.add(noon);
   const api::Admit admit = admission(at(""), invitations, "prod");
   const api::Newcomer who{"b", security::make_signing_request("b", system_entropy()).request, {"b.example"}, made.id};
-  const std::string refusal = "refused by the peer: this host has no CA key in " + named("") +
+  const std::string refusal = "not enabled: this host has no CA key in " + named("") +
                               " (security.authority); join through the host where 'dwcp cluster init' ran";
   write_file(at("ca.key"), own.key, true);
   EXPECT_EQ(thrown_by([&] { admit(who); }), refusal);

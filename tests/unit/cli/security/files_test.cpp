@@ -42,10 +42,10 @@ TEST_F(KeyFiles, InheritNothingOfAnAttemptThatWasCutOff) {
 
 TEST_F(KeyFiles, ThatCannotBeWrittenAreNamed) {
   EXPECT_EQ(thrown_by([&] { write_file(at("none/key"), "", true); }),
-            "storage failed: " + named("none/key.new") + " cannot be written");
+            "storage failed: " + named("none/key") + " cannot be written: No such file or directory");
   make_folder(at("folder"));
   EXPECT_EQ(thrown_by([&] { write_file(at("folder"), "", true); }),
-            "storage failed: " + named("folder") + ": Is a directory");
+            "storage failed: " + named("folder") + " cannot be written: Is a directory");
   write_file(at("file"), "", false);
   EXPECT_EQ(thrown_by([&] { make_folder(at("file/below")); }),
             "storage failed: " + named("file/below") + ": Not a directory");

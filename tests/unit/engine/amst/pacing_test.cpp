@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
-#include "engine/amst/backoff.hpp"
 #include "engine/amst/carried_rate.hpp"
 #include "engine/amst/pacer.hpp"
 #include "engine/amst/path_fit.hpp"
+#include "engine/base/backoff.hpp"
 
 namespace dwcp::amst {
 namespace {

@@ -5,9 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "engine/api/reading.hpp"
 #include "engine/api/schema.hpp"
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 
 namespace dwcp::api {
 namespace {

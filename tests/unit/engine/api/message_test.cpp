@@ -37,7 +37,8 @@ TEST(Problem, HasTheStatusThatSuitsTheError) {
                                                {"title", "Not Found"},
                                                {"status", 404},
                                                {"detail", "no host has a guest 'x'"},
-                                               {"code", 104}}));
+                                               {"code", 104},
+                                               {"kind", ""}}));
   EXPECT_EQ(problem(Failure(Errc::ownership_conflict, "")).status, 409u);
   EXPECT_EQ(problem(Failure(asio::error::make_error_code(asio::error::connection_reset), "")).status, 500u);
 }

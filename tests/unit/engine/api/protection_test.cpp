@@ -1,7 +1,7 @@
 // Guests that start elsewhere when their host is lost, as clients order it.
 #include <gmock/gmock.h>
 
-#include "engine/node/assembly/registry.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "tests/unit/engine/api/served_node.hpp"
 
 namespace dwcp::api {

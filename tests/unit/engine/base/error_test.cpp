@@ -79,5 +79,23 @@ TEST(Result, ValueOfAFailureThrowsTheError) {
   }
 }
 
+TEST(ErrorKind, HasItsOwnWordsAndTheReleasedCode) {
+  const Failure failure(ErrorKind::busy, "a backup is running");
+  EXPECT_EQ(failure.code, Errc::ownership_conflict);
+  EXPECT_EQ(failure.code, make_error_code(Errc::ownership_conflict));
+  EXPECT_NE(failure.code, make_error_code(Errc::refused));
+  EXPECT_EQ(failure.code.value(), static_cast<int>(Errc::ownership_conflict));
+  EXPECT_EQ(failure.message(), "busy: a backup is running");
+}
+
+TEST(ErrorKind, TravelsByNameAndCannotChangeTheCode) {
+  const int conflict = static_cast<int>(Errc::ownership_conflict);
+  EXPECT_EQ(kind_of(code_of(conflict, "busy")), "busy");
+  for (const char* other : {"", "of_a_later_agent", "not_enabled"}) {
+    EXPECT_EQ(kind_of(code_of(conflict, other)), "");
+    EXPECT_EQ(code_of(conflict, other), Errc::ownership_conflict);
+  }
+}
+
 }  // namespace
 }  // namespace dwcp

@@ -23,30 +23,30 @@ Segment segment_of(const std::string& host, Time until, const std::vector<Entry>
 
 Entry guest(Millis at, const std::string& state) { return {t0 + at, "guest", "u", state, {{"name", "web"}}}; }
 
-Json total_at(Millis at, const std::vector<Segment>& segments) {
-  return slo_report(Observations(segments), {{t0, t0 + at}, t0 + at, 0.999}, {})["total"];
+Availability total_at(Millis at, const std::vector<Segment>& segments) {
+  return slo_report(Observations(segments), {{t0, t0 + at}, t0 + at, 0.999}, {}).total;
 }
 
 TEST(Slo, AnAlertNeedsBothWindows) {
   const std::vector segments{
       segment_of("a", t0 + 200h, {guest(0h, "running"), guest(99h, "crashed"), guest(99h + 90s, "running")})};
-  EXPECT_EQ(total_at(99h + 50s, segments)["alert"], "none");  // 14.4 times 3.6 s is 51.84 s
-  EXPECT_EQ(total_at(99h + 53s, segments)["alert"], "critical");
-  const Json later = total_at(100h, segments);
-  EXPECT_EQ(later["alert"], "none");
-  EXPECT_NEAR(later["burn_rates"][0]["rate"].get<double>(), 25, 1e-6);
-  EXPECT_NEAR(later["budget_left"].get<double>(), 0.75, 1e-6);
+  EXPECT_EQ(total_at(99h + 50s, segments).alert, "none");  // 14.4 times 3.6 s is 51.84 s
+  EXPECT_EQ(total_at(99h + 53s, segments).alert, "critical");
+  const Availability later = total_at(100h, segments);
+  EXPECT_EQ(later.alert, "none");
+  EXPECT_NEAR(later.burn_rates[0].rate, 25, 1e-6);
+  EXPECT_NEAR(later.budget_left.value(), 0.75, 1e-6);
 }
 
 TEST(Slo, SilenceIsUnknownUntilTheLossIsConfirmed) {
   const std::vector segments{
       segment_of("a", t0 + 100s, {guest(0s, "running")}),
       segment_of("b", t0 + 900s, {{t0 + 300s, "lost", "a", "confirmed"}, {t0 + 400s, "removed", "a", "confirmed"}})};
-  EXPECT_EQ(total_at(250s, segments)["unknown_s"], 150);
-  const Json total = total_at(900s, segments);
-  EXPECT_EQ(total["outage_s"], 300);
-  EXPECT_EQ(total["presumed_s"], 200);
-  EXPECT_EQ(total["stopped_s"], 500);
+  EXPECT_EQ(total_at(250s, segments).unknown_s, 150);
+  const Availability total = total_at(900s, segments);
+  EXPECT_EQ(total.outage_s, 300);
+  EXPECT_EQ(total.presumed_s, 200);
+  EXPECT_EQ(total.stopped_s, 500);
 }
 
 TEST(Slo, DamageNeverAddsUptime) {
@@ -54,7 +54,7 @@ TEST(Slo, DamageNeverAddsUptime) {
   for (std::size_t at = 0; at < whole.text.size(); ++at) {
     Segment damaged = whole;
     damaged.text[at] ^= 1;
-    EXPECT_LE(total_at(100s, {damaged})["up_s"].get<double>(), 10) << at;
+    EXPECT_LE(total_at(100s, {damaged}).up_s, 10) << at;
   }
 }
 

@@ -1,7 +1,7 @@
 // Members' addresses, as they are kept on disk.
 #include <gmock/gmock.h>
 
-#include "engine/node/assembly/address_table.hpp"
+#include "engine/node/host/address_table.hpp"
 
 namespace dwcp::node {
 namespace {

@@ -1,4 +1,4 @@
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 
 #include <gmock/gmock.h>
 
@@ -45,7 +45,7 @@ TEST(ControlRequest, ReadsWhichDisksTravel) {
   const migration::DiskChoice wanted{
       .copy = {"vda"}, .keep = {"vdb", "sda"}, .overwrite = false, .eject = true, .sync_writes = true};
   EXPECT_EQ(std::get<MigrateRequest>(request->what).order.disks, wanted);
-  EXPECT_NE(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","copy_disks":"vda"})").find("a list of up to"),
+  EXPECT_NE(error_of(R"({"dwcp":1,"do":"migrate","vm":"v","to":"h","copy_disks":"vda"})").find("a list with up to"),
             std::string::npos);
 }
 
@@ -61,7 +61,7 @@ TEST(ControlRequest, LeavesOutWhatTheNodeDecides) {
 TEST(ControlRequest, SaysWhatIsWrong) {
   EXPECT_THAT(error_of(""), HasSubstr("invalid JSON object"));
   EXPECT_THAT(error_of("{\"dwcp\":1"), HasSubstr("parse error at line 1, column"));
-  EXPECT_THAT(error_of("[1]"), HasSubstr("one JSON object"));
+  EXPECT_THAT(error_of("[1]"), HasSubstr("a JSON object"));
   EXPECT_THAT(error_of("{}"), HasSubstr("lacks \"dwcp\":1"));
   EXPECT_THAT(error_of(R"({"dwcp":2,"do":"status"})"), HasSubstr("version 2; this agent supports 1"));
   EXPECT_THAT(error_of(R"({"dwcp":1})"), HasSubstr("'do' is missing; expected status, migrate, cancel or follow"));

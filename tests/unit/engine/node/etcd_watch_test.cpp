@@ -1,5 +1,5 @@
 // Whether whoever decides can be reached, as people and migrations are told.
-#include "engine/node/assembly/etcd_watch.hpp"
+#include "engine/node/registry/etcd_watch.hpp"
 
 #include "engine/acp/core/alone.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"

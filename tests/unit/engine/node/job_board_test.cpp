@@ -1,4 +1,4 @@
-#include "engine/node/assembly/job_board.hpp"
+#include "engine/node/host/job_board.hpp"
 
 #include <gmock/gmock.h>
 

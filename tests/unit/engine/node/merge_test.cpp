@@ -1,5 +1,5 @@
 // What each host says of itself, put together.
-#include "engine/node/view/merge.hpp"
+#include "engine/node/state/merge.hpp"
 
 #include <gmock/gmock.h>
 

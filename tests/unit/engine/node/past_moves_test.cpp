@@ -3,8 +3,9 @@
 
 #include <gmock/gmock.h>
 
-#include "engine/node/control/control_report.hpp"
+#include "engine/node/forecasts/past_reports.hpp"
 #include "engine/node/forecasts/processing.hpp"
+#include "engine/node/messages/control_report.hpp"
 
 namespace dwcp::node {
 namespace {

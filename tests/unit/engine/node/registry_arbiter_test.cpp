@@ -1,5 +1,5 @@
 // What migrations ask of a cluster, put to a registry in memory.
-#include "engine/node/assembly/registry_arbiter.hpp"
+#include "engine/node/host/registry_arbiter.hpp"
 
 #include <gmock/gmock.h>
 

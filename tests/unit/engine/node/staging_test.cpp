@@ -1,7 +1,7 @@
 // The stored requests of staged migrations, and the order in which a staged plan switches over.
 #include <gtest/gtest.h>
 
-#include "engine/node/control/control_request.hpp"
+#include "engine/node/messages/control_request.hpp"
 #include "engine/node/plans/plan_book.hpp"
 #include "engine/node/plans/plan_staging.hpp"
 #include "engine/node/staging/stored_orders.hpp"

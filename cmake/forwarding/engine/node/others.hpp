@@ -1,0 +1,5 @@
+// Forwarding header: keeps the released include path working.
+#pragma once
+
+#include "engine/node/forecasts/forecast.hpp"
+#include "engine/node/state/others.hpp"

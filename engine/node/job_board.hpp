@@ -1,4 +1,0 @@
-// Forwarding header: keeps the released include path working.
-#pragma once
-
-#include "engine/node/assembly/job_board.hpp"

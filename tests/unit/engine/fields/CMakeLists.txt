@@ -1,0 +1,3 @@
+dwcp_test(fields
+  SOURCES json_test.cpp
+  LIBS dwcp::fields)
