@@ -6,6 +6,7 @@
 #include "agent/buckets/open.hpp"
 #include "agent/credentials/voter_secret.hpp"
 #include "agent/edge_role.hpp"
+#include "agent/hook_settings.hpp"
 #include "agent/membership/quorum_file.hpp"
 #include "agent/native/peers.hpp"
 #include "agent/span_exporter.hpp"
@@ -65,11 +66,7 @@ class Maker {
     restrict_peers(out.node);
     configure_history(out);
     configure_tracing(out);
-    for (const auto& [name, program] : file_.hooks) {
-      const auto hook = system_.hook(program);
-      if (hook) out.node.hooks[name] = *hook;
-      if (!hook) problem("/hooks/" + config::escape_step(name), "hooks." + name + ": " + hook.error().detail);
-    }
+    configure_hooks(file_, out.node, system_, std::bind_front(&Maker::problem, this));
     out.warnings = std::move(warnings_);
     out.libvirt = file_.libvirt;
     if (const std::string& address = out.libvirt.direct.address; !address.empty()) {
@@ -354,7 +351,7 @@ class Maker {
     }
     migration::AgentConfig& agent = out.node.agent;
     const CredentialFiles files{wanted.certificate, wanted.key, wanted.authorities};
-    auto credentials = load(files, system_.wall_time(), system_);
+    auto credentials = load_at_start(files, system_);
     if (!credentials) return problem("/security", "security: " + credentials.error().detail);
     const security::PeerName& name = (*credentials)->name();
     if (file_.node.empty()) agent.node = name.node;

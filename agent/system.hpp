@@ -65,6 +65,8 @@ class System {
   virtual Result<node::Hook> hook(const std::string& program) {
     return Failure(Errc::bad_configuration, "this host cannot run programs, such as '" + program + "'");
   }
+  // From the last line of the zone's file. Empty if there is none.
+  std::string time_zone_rule(const std::string& zone) const;
   // For the SBOM. It may block, and is called on a worker thread.
   virtual std::vector<api::Software> software() const { return {}; }
   virtual Result<std::shared_ptr<archive::Store>> object_store(const BucketSection& /*bucket*/) {

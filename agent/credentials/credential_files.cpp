@@ -64,6 +64,16 @@ Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles&
   return credentials;
 }
 
+Result<std::shared_ptr<const security::Credentials>> load_at_start(const CredentialFiles& files, const System& system) {
+  auto current = load(files, system.wall_time(), system);
+  if (current) return current;
+  const auto text = system.read(files.certificate);
+  const auto facts = security::describe(text ? *text : "");
+  if (!facts || facts->valid_until > system.wall_time()) return current;
+  auto expired = load(files, facts->valid_until - std::chrono::seconds(1), system);
+  return expired && security::role_of(**expired) == security::Role::edge ? expired : current;
+}
+
 security::WallTime today() { return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()); }
 
 }  // namespace dwcp::agent

@@ -26,6 +26,10 @@ Result<std::string> read_text(const std::filesystem::path& file);
 Result<std::shared_ptr<const security::Credentials>> load(const CredentialFiles& files, security::WallTime now,
                                                           const System& system = native_system());
 
+// The same now, but an edge host also gets an expired certificate: it may have been offline for that long, and its
+// agent must start for its local socket and its open hand-overs. No peer accepts that certificate.
+Result<std::shared_ptr<const security::Credentials>> load_at_start(const CredentialFiles& files, const System& system);
+
 security::WallTime today();
 
 }  // namespace dwcp::agent

@@ -1,6 +1,7 @@
 #include "agent/membership/admission.hpp"
 
 #include "agent/credentials/credential_files.hpp"
+#include "agent/membership/host_files.hpp"
 #include "agent/native/written_files.hpp"
 #include "engine/security/edge_certificate.hpp"
 
@@ -13,6 +14,7 @@ api::Admit admission(std::filesystem::path folder, Invitations invitations, std:
       throw Error(ErrorKind::not_enabled,
                   "this host has no CA key in " + folder.string() +
                       " (security.authority); join through the host where 'dwcp cluster init' ran");
+    check_host_name(who.node);
     const auto authority = security::Authority::load({*certificate, *key}).value();
     const security::PeerName name(cluster, NodeId(who.node));
     constexpr const char* used_up = "the invitation has just been used; create another with 'dwcp cluster invite'";

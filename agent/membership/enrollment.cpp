@@ -30,6 +30,12 @@ std::vector<std::string> certificate_addresses(const NewHost& host) {
 
 void store_membership(const NewHost& host, const api::Admitted& admitted, const std::string& key,
                       const std::string& sponsor, const std::string& sponsor_address, System& system) {
+  if (host.renews) {
+    const CredentialFiles files = host.folder.credentials();
+    system.write(files.authorities, admitted.authorities, false);
+    system.write(files.key, key, true);
+    return system.write(files.certificate, admitted.certificate, false);
+  }
   Membership membership{admitted.certificate, key, admitted.authorities, host.listen, {}, host.state, host.edge};
   membership.peers[sponsor] = {host.sponsor_address.empty() ? sponsor_address : host.sponsor_address};
   system.remove(host.state / node::Members::left_mark);
@@ -48,6 +54,7 @@ api::v1::Membership parse_join_response(const std::string& text, const std::stri
 }  // namespace
 
 void init_cluster(const std::string& cluster, const NewHost& host, System& system) {
+  check_host_name(host.node);
   check_new(host.folder, system);
   const std::filesystem::path ca_directory = host.folder.authority();
   if (system.status(ca_directory / "ca.key"))
@@ -66,7 +73,8 @@ void init_cluster(const std::string& cluster, const NewHost& host, System& syste
 
 Task<Joined> join_cluster(platform::Platform& platform, NewHost host, platform::Endpoint sponsor,
                           security::Invitation invitation, System& system) {
-  check_new(host.folder, system);
+  check_host_name(host.node);
+  if (!host.renews) check_new(host.folder, system);
   const security::SigningRequest signing = security::make_signing_request(host.node, system.entropy());
   const JoinRequest request = [&](const asio::ip::address& local) {
     // The local address of an edge host often comes from DHCP.

@@ -16,6 +16,7 @@ struct NewHost {
   bool edge = false;
   std::string site = {};             // of an edge host, for join_offline(); otherwise the invitation decides
   std::string sponsor_address = {};  // HOST:PORT for the configuration; empty: the address that was dialled
+  bool renews = false;               // it joins again: only its certificates are replaced
 };
 
 // Creates a CA, and the host's certificate and configuration. The host's agent creates the registry at its first start.

@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "engine/base/printable.hpp"
 #include "engine/platform/endpoint.hpp"
 
 namespace dwcp::agent {
@@ -69,6 +70,12 @@ void check_new(const HostFolder& folder, const System& system) {
       throw Error(
           Errc::already_exists,
           file.string() + "; this host has been set up already; move the file away to start again, or use --folder");
+}
+
+void check_host_name(const std::string& name) {
+  if (printable(name) != name)
+    throw Error(Errc::bad_value,
+                "the host name '" + printable(name) + "' has control characters; choose another --node");
 }
 
 void write_membership(const HostFolder& folder, const Membership& m, System& system) {

@@ -34,4 +34,7 @@ void write_membership(const HostFolder& folder, const Membership& membership, Sy
 // Error(bad_value) naming all when that does not tell.
 std::string usual_listen_address();
 
+// For a new member. Throws Error(bad_value) if the name has control characters.
+void check_host_name(const std::string& name);
+
 }  // namespace dwcp::agent

@@ -51,6 +51,14 @@ bool claim_libraries(PackageFields& package, std::map<std::string, std::string>&
   return libraries.size() < before;
 }
 
+// Scanners match advisories by the source package. dpkg writes "NAME" or "NAME (VERSION)" if they differ from the
+// binary's.
+std::string upstream_qualifier(std::string source) {
+  if (const std::size_t at = source.find(" ("); at != std::string::npos)
+    source = source.substr(0, at) + "@" + source.substr(at + 2, source.size() - at - 3);
+  return source.empty() ? "" : "&upstream=" + percent_encoded(source);
+}
+
 std::string dotted_version(int major, int minor, int patch) {
   return std::to_string(major) + "." + std::to_string(minor) + "." + std::to_string(patch);
 }
@@ -65,7 +73,11 @@ std::vector<api::Software> installed_software() {
       {"library", "nlohmann-json",
        dotted_version(NLOHMANN_JSON_VERSION_MAJOR, NLOHMANN_JSON_VERSION_MINOR, NLOHMANN_JSON_VERSION_PATCH)}};
   std::ifstream release("/etc/os-release"), status("/var/lib/dpkg/status");
-  const std::string distribution = read_paragraph(release, "=")["ID"];
+  PackageFields os = read_paragraph(release, "=");
+  for (auto& [key, value] : os) std::erase(value, '"');
+  const std::string distribution = os["ID"],
+                    os_version = os[os.contains("VERSION_ID") ? "VERSION_ID" : "VERSION_CODENAME"];
+  if (!distribution.empty()) found.push_back({"operating-system", distribution, os_version});
   auto libraries = loaded_libraries();
   while (status) {
     PackageFields package = read_paragraph(status, ": ");
@@ -74,7 +86,8 @@ std::vector<api::Software> installed_software() {
     if (!package["Status"].ends_with(" installed") || !(hypervisor || claim_libraries(package, libraries))) continue;
     found.push_back({hypervisor ? "application" : "library", name, version,
                      "pkg:deb/" + percent_encoded(distribution) + "/" + percent_encoded(name) + "@" +
-                         percent_encoded(version) + "?arch=" + package["Architecture"]});
+                         percent_encoded(version) + "?arch=" + package["Architecture"] + "&distro=" +
+                         percent_encoded(distribution + "-" + os_version) + upstream_qualifier(package["Source"])});
   }
   for (const auto& [key, path] : libraries) found.push_back({"library", path});
   return found;

@@ -12,12 +12,32 @@ namespace dwcp::agent {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+// The target need not exist.
+fs::path link_target(fs::path file) {
+  constexpr int links_max = 40;
+  std::error_code error;
+  for (int links = 0; fs::is_symlink(file, error); ++links) {
+    if (links == links_max) throw Error(Errc::storage_failed, file.string() + " is a loop of symbolic links");
+    file = file.parent_path() / fs::read_symlink(file, error);
+  }
+  return file;
+}
+
+}  // namespace
+
 security::Entropy system_entropy() {
   return [](MutableByteSpan into) { platform::native::fill_with_entropy(into); };
 }
 
 void write_file(const fs::path& file, const std::string& text, bool secret) {
-  platform::native::replace_file(file, text, secret ? 0600 : 0644);
+  const fs::path target = link_target(file);
+  std::error_code error;
+  if (!fs::is_other(fs::status(file, error))) return platform::native::replace_file(target, text, secret ? 0600 : 0644);
+  std::ofstream out(file, std::ios::binary);  // a pipe or a device
+  out << text << std::flush;
+  if (!out) throw Error(Errc::storage_failed, file.string() + " cannot be written");
 }
 
 void make_folder(const fs::path& folder) {

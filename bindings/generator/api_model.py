@@ -90,6 +90,8 @@ class Api:
         query = _referenced(operation.get("x-query", {}))
         if query == "AgentChoice" and method != "GET":  # after a failover, the default would be another host
             path, query = path + "?host={host}", ""
+        if query == "HoldOptions":  # the released methods have no such parameter
+            query = ""
         items = self.structs[result].fields[0].name if query and result.endswith("List") else ""
         return Operation(operation["operationId"], operation["summary"], method, path, query,
                          _content_type(operation.get("requestBody", {})), result, items)

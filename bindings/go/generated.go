@@ -1548,6 +1548,24 @@ type HistoryTextQuery struct {
 	Offset *int64 `json:"offset,omitempty"`
 }
 
+// Hold: One reason for a host's maintenance mode.
+type Hold struct {
+	// `operator`, `rollout`, `hook`, `plan ID`, or `unknown` after an upgrade.
+	Owner string `json:"owner"`
+	// The requester, if known.
+	AskedBy string `json:"asked_by"`
+	// Why; may be empty.
+	Reason string `json:"reason"`
+}
+
+// HoldOptions: Who holds a host in maintenance mode, and why.
+type HoldOptions struct {
+	// For agents only: the plan or rollout whose hold this is.
+	Owner string `json:"owner,omitempty"`
+	// Shown with the host's status.
+	Reason string `json:"reason,omitempty"`
+}
+
 // Hooks: The hooks in a host's configuration.
 type Hooks struct {
 	// Their names.
@@ -1602,6 +1620,8 @@ type Host struct {
 	UplinkBps *int64 `json:"uplink_bps"`
 	// Null if not configured.
 	Price *HostPrice `json:"price"`
+	// Who holds it in maintenance mode.
+	Holds []Hold `json:"holds"`
 }
 
 // HostCPU: A host's own best CPU model.
@@ -1936,6 +1956,8 @@ type Plan struct {
 	Earlier []EarlierPlan `json:"earlier"`
 	// Actual duration; null until the plan ends.
 	TookS *float64 `json:"took_s"`
+	// Hosts that did not answer, and are not drained. They are closed when they return.
+	SilentHosts []string `json:"silent_hosts"`
 }
 
 // PlanCost: What a plan costs, in the operator's currency.
@@ -2634,7 +2656,7 @@ type SloQuery struct {
 
 // Software: A package or library.
 type Software struct {
-	// library or application.
+	// library, application or operating-system.
 	Type string `json:"type"`
 	// Its name.
 	Name string `json:"name"`
@@ -3074,7 +3096,7 @@ func (c *Client) MarkHostLost(ctx context.Context, name string, options ...CallO
 	return call[Registry](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/lost"}, options)
 }
 
-// ReleaseHost sends POST /v1/hosts/{name}/release. Ends a host's maintenance mode.
+// ReleaseHost sends POST /v1/hosts/{name}/release. Ends a host's maintenance mode, unless a running plan or a rollout holds it.
 func (c *Client) ReleaseHost(ctx context.Context, name string, options ...CallOption) (*Host, error) {
 	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/release"}, options)
 }

@@ -198,7 +198,7 @@ class ClusterView {
     else if (host.has_figures && !known.ready)
       remark = "not ready";
     else if (!known.takes_guests)
-      remark = "maintenance";
+      remark = maintenance_text(known);
     const std::size_t used = 2 + host_width_ + reports::columns(figures) + 2;
     const std::size_t room = style_.width > used ? style_.width - used : 0;
     const std::string plain = reports::pad_right(name, host_width_);

@@ -93,25 +93,34 @@ std::ptrdiff_t arrivals(const Plan& plan) {
   return std::ranges::count(plan.moves, MoveState::completed, &PlannedMove::state);
 }
 
+std::string hosts_line(const std::vector<std::string>& hosts, const char* of_one, const char* of_several) {
+  std::string names, command = "dwcp release";
+  for (const std::string& host : hosts) {
+    names += (names.empty() ? "" : ", ") + printable(host);
+    command += " " + printable(host);
+  }
+  return hosts.empty() ? "" : names + (hosts.size() == 1 ? of_one : of_several) + command + "\n";
+}
+
 std::string outcome_line(const Plan& plan) {
   if (plan.kind != node::PlanKind::evacuate)
     return plan.moves.empty()
                ? ""
                : std::to_string(arrivals(plan)) + " of " + std::to_string(plan.moves.size()) + " guests moved\n";
-  std::string names, command = "dwcp release";
-  const std::vector<std::string> emptied = plan.emptied.empty() ? std::vector{plan.host} : plan.emptied;
-  for (const std::string& host : emptied) {
-    names += (names.empty() ? "" : ", ") + printable(host);
-    command += " " + printable(host);
+  std::vector<std::string> drained, partly;
+  for (const std::string& host : plan.emptied.empty() && plan.silent.empty() ? std::vector{plan.host} : plan.emptied) {
+    const auto is_left = [&](const std::string& on) { return on == host || on.empty(); };
+    const bool has_guests = std::ranges::any_of(plan.stay, is_left, &node::StayingGuest::host) ||
+                            std::ranges::any_of(plan.moves, [&](const PlannedMove& move) {
+                              return move.state != MoveState::completed && is_left(move.from);
+                            });
+    (has_guests ? partly : drained).push_back(host);
   }
-  const bool one = emptied.size() == 1;
-  if (all_went(plan))
-    return names + (one ? " is drained, and accepts no guests until " : " are drained, and accept no guests until ") +
-           command + "\n";
-  return names +
-         (one ? " is not fully drained; it accepts no guests until "
-              : " are not fully drained; they accept no guests until ") +
-         command + "\n";
+  return hosts_line(drained, " is drained, and accepts no guests until ", " are drained, and accept no guests until ") +
+         hosts_line(partly, " is not fully drained; it accepts no guests until ",
+                    " are not fully drained; they accept no guests until ") +
+         hosts_line(plan.silent, " does not answer, and is not drained; evacuate it when it is back, or run ",
+                    " do not answer, and are not drained; evacuate them when they are back, or run ");
 }
 
 }  // namespace
@@ -172,6 +181,8 @@ std::string PlanNews::of(const Plan& plan, const reports::Style& style) {
   return text;
 }
 
-bool all_went(const Plan& plan) { return plan.stay.empty() && arrivals(plan) == std::ssize(plan.moves); }
+bool all_went(const Plan& plan) {
+  return plan.stay.empty() && plan.silent.empty() && arrivals(plan) == std::ssize(plan.moves);
+}
 
 }  // namespace dwcp::cli

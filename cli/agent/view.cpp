@@ -276,6 +276,12 @@ class StatusView {
 
 }  // namespace
 
+std::string maintenance_text(const node::HostFigures& figures) {
+  std::string owners;
+  for (const node::Hold& hold : figures.holds) owners += (owners.empty() ? ": " : ", ") + harmless(hold.text());
+  return "maintenance" + owners;
+}
+
 std::string protection(bool is_protected, const std::string& tie, const Style& style) {
   if (!is_protected) return {};
   if (tie.empty()) return reports::paint(style, Ink::dim, "  protected");

@@ -27,6 +27,9 @@ double share_done(const ControlJob& job);
 // `report` is the JSON of a Report. An empty text gives an empty result.
 reports::MigrationResult migration_result(std::string_view report);
 
+// "maintenance", with its owners if the agent names them.
+std::string maintenance_text(const node::HostFigures& figures);
+
 // Of a guest: that it starts elsewhere when its host is lost, or why it could not; empty: it is not protected.
 std::string protection(bool is_protected, const std::string& tie, const reports::Style& style);
 

@@ -25,7 +25,7 @@ constexpr const char* join_script = R"(      #!/bin/sh
         sleep 10
       done
       printf 'place: %s\n' "$place" >>/etc/dwcp/agent.yaml
-      systemctl enable --now dwcp-agent
+      dwcp cluster prepare # /etc/apparmor.d, /etc/sysctl.d and the service
 )";
 constexpr const char* join_script_path = "/usr/local/sbin/dwcp-join";
 

@@ -4,6 +4,7 @@
 
 #include <iostream>
 
+#include "cli/agent/view.hpp"
 #include "cli/cluster/edge_status.hpp"
 #include "cli/cluster/health_view.hpp"
 #include "cli/cluster/registry_orders.hpp"
@@ -20,7 +21,8 @@ void print_hosts(const std::vector<v1::Host>& hosts, const reports::Style& style
   std::cout << "  " << reports::pad_right("host", width) << "  state      guests  memory free\n";
   for (const v1::Host& host : hosts) {
     const node::HostFigures& figures = host.figures;
-    const std::string text = host.text.empty() && !figures.takes_guests ? "maintenance" : printable(host.text);
+    const std::string text =
+        host.text.empty() && !figures.takes_guests ? maintenance_text(figures) : printable(host.text);
     std::cout << "  " << reports::pad_right(printable(host.name), width) << "  "
               << paint(style, is_alive(host) ? reports::Ink::good : reports::Ink::bad,
                        reports::pad_right(fields::word(host.state), 9))

@@ -20,6 +20,7 @@
 #include "cli/cluster/cluster_status.hpp"
 #include "cli/cluster/cpu_baseline.hpp"
 #include "cli/cluster/edge_status.hpp"
+#include "cli/cluster/host_setup.hpp"
 #include "cli/cluster/registry_orders.hpp"
 #include "cli/cluster/rule_orders.hpp"
 #include "cli/command.hpp"
@@ -41,7 +42,8 @@ struct ClusterCommand {
   InvitationTerms terms = {};
   std::string valid_for = "1h";
   bool offline = false;
-  bool cloud_init = false;
+  bool cloud_init = false, prepare = false, check = false, renew = false;
+  std::string root = "/";
   CloudInit user_data = {};
 };
 
@@ -65,23 +67,59 @@ std::string start_line(const HostFolder& folder) {
                : "dwcp agent --config " + file;
 }
 
+HostSetup setup_of(const ClusterCommand& o) { return {o.root, o.state, o.folder == "/etc/dwcp"}; }
+
+ExitCode prepare(const ClusterCommand& o) {
+  const std::vector<SetupChange> changes = prepare_host(setup_of(o), !o.check);
+  if (o.json)
+    JsonObject().set("changes", changes).print();
+  else
+    std::cout << render_changes(changes);
+  return o.check && !changes.empty() ? ExitCode::failed : ExitCode::passed;
+}
+
+// After the membership is stored, so a failure must say how to go on.
+std::vector<SetupChange> prepare_member(const ClusterCommand& o) {
+  try {
+    return prepare_host(setup_of(o), o.prepare);
+  } catch (const Error& error) {
+    throw Error(
+        Failure(error.code(), error.detail() + "; this host is a member, and 'dwcp cluster prepare' repeats the rest"));
+  }
+}
+
+// What is left to do on a new member.
+std::string next_steps(const ClusterCommand& o, const std::vector<SetupChange>& changes) {
+  const bool is_started =
+      o.prepare && o.root == "/" && setup_of(o).has_service && std::filesystem::exists("/run/systemd/system");
+  return (changes.empty() ? "" : render_changes(changes) + "\n") +
+         (is_started ? "Its agent is running.\n" : "Start its agent:\n  " + start_line(HostFolder{o.folder}) + "\n");
+}
+
+nlohmann::ordered_json changes_json(const std::vector<SetupChange>& changes) {
+  return nlohmann::ordered_json::parse(fields::encode(changes));
+}
+
 ExitCode init(const ClusterCommand& o) {
   const HostFolder folder{o.folder};
   const std::string node = o.node.empty() ? host_name() : o.node;
   const std::string listen = o.listen.empty() ? usual_listen_address() : with_port(o.listen);
   init_cluster(o.cluster, {node, listen, folder, o.state, o.addresses});
   const std::string join = join_line(listen, Invitations(o.state).add(today()));
+  const std::vector<SetupChange> changes = prepare_member(o);
   if (o.json) {
     print({{"cluster", o.cluster},
            {"node", node},
            {"listen", listen},
            {"configuration", folder.configuration().string()},
            {"authority", folder.authority().string()},
-           {"join", join}});
+           {"join", join},
+           {"changes", changes_json(changes)}});
     return ExitCode::passed;
   }
   std::cout << "Cluster '" << printable(o.cluster) << "' created on this host, " << printable(node) << ".\n\n"
-            << "Start its agent:\n  " << start_line(folder) << "\n\nThen on another host, within an hour:\n  " << join
+            << next_steps(o, changes) << "\nThen on another host, within an hour:\n  " << join
+            << (o.prepare ? " --prepare" : "")
             << "\n\n'dwcp cluster invite' prints the command for each further host. Anyone with "
             << (folder.authority() / "ca.key").string() << " can add hosts: back it up and keep it secret.\n";
   return ExitCode::passed;
@@ -165,27 +203,34 @@ ExitCode tell_voter_key(const ClusterCommand& o) {
   return ExitCode::passed;
 }
 
+std::string enrolled_name(const HostFolder& folder) {
+  return agent::load_at_start(folder.credentials(), agent::native_system()).value()->name().node.text;
+}
+
 ExitCode join(const ClusterCommand& o) {
   const HostFolder folder{o.folder};
-  check_new(folder);
+  if (!o.renew) check_new(folder);
   const security::Invitation invitation = security::parse_token(o.token).value();
   const platform::Endpoint at = first_that_answers(resolve(with_port(o.at)).value());
-  const std::string node = o.node.empty() ? host_name() : o.node;
+  const std::string node = o.renew ? enrolled_name(folder) : o.node.empty() ? host_name() : o.node;
   NewHost host{node, o.listen.empty() ? "" : with_port(o.listen), folder, o.state, o.addresses, o.terms.edge};
+  host.renews = o.renew;
   if (host.edge) host.sponsor_address = with_port(o.at);  // a DNS name outlasts a move of the core
   platform::native::NativePlatform platform({.compute_threads = 1, .file_threads = 1, .lane_threads = false});
   Joined joined;
   const auto ask = [&]() -> Task<void> { joined = co_await join_cluster(platform, host, at, invitation); };
   run_on(platform, ask());
+  const std::vector<SetupChange> changes = prepare_member(o);
   if (o.json) {
     print({{"cluster", joined.cluster},
            {"node", node},
            {"listen", joined.listen},
-           {"configuration", folder.configuration().string()}});
+           {"configuration", folder.configuration().string()},
+           {"changes", changes_json(changes)}});
     return ExitCode::passed;
   }
-  std::cout << printable(node) << " joined cluster '" << printable(joined.cluster) << "'. Start its agent:\n  "
-            << start_line(folder) << "\n";
+  std::cout << printable(node) << " joined cluster '" << printable(joined.cluster) << "'.\n"
+            << (o.renew ? "Restart its agent.\n" : next_steps(o, changes));
   return ExitCode::passed;
 }
 
@@ -239,13 +284,23 @@ Run setup_cluster(CLI::App& app) {
     sub->add_option("--listen", options->listen, "ADDRESS:PORT where other hosts reach this one");
     sub->add_option("--address", options->addresses, "another DNS name or IP address for the certificate; repeatable")
         ->allow_extra_args(false);
+    sub->add_flag("--prepare", options->prepare, "also prepare the host and start its agent, as 'prepare' does");
+  }
+  CLI::App* setup = subcommand("prepare", "set up AppArmor, sysctls, the state directory and the service", prepare);
+  setup->add_flag("--check", options->check, "only list the changes; exit status 1 if there are any");
+  for (CLI::App* sub : {first, third, setup}) {
     sub->add_option("--folder", options->folder, "directory for configuration and certificates")->capture_default_str();
     sub->add_option("--state", options->state, "directory of the agent's journal")->capture_default_str();
+    sub->add_option("--root", options->root, "prepare the files below this directory, such as an image; run nothing");
   }
   third
       ->add_flag("--edge", options->terms.edge,
                  "join as an edge host: outbound TCP only, no vote, trusted only in its site")
       ->excludes("--address");
+  third
+      ->add_flag("--renew", options->renew, "replace this edge host's certificate; keep its name, settings and journal")
+      ->needs("--edge")
+      ->excludes("--node");
   CLI::App* edges =
       subcommand("edges", "show the edge hosts, or this edge host's uplink; exit status 1 if one is offline",
                  [](const ClusterCommand& o) { return show_edges(o.socket, o.json, o.offline); });

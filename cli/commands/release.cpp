@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "cli/agent/api_client.hpp"
+#include "cli/agent/view.hpp"
 #include "cli/command.hpp"
 #include "engine/api/messages/hosts.hpp"
 
@@ -16,14 +17,19 @@ struct ReleaseCommand {
 };
 
 ExitCode release(const ReleaseCommand& o) {
+  ExitCode code = ExitCode::passed;
   for (const std::string& name : o.hosts) {
     const auto host = ApiClient(o.socket).ask(v1::release_host(name));
+    const bool is_held = !host.figures.holds.empty();
+    if (is_held) code = ExitCode::failed;
     if (o.json)
-      std::cout << host.json << std::endl;
+      print_json(host.json);
+    else if (is_held)
+      std::cout << name << " stays in " << maintenance_text(host.figures) << "; wait for that to end, or cancel it\n";
     else
       std::cout << name << " accepts guests again" << std::endl;
   }
-  return ExitCode::passed;
+  return code;
 }
 
 }  // namespace

@@ -33,7 +33,7 @@ CLI::Option* add_rollout_start_options(CLI::App& app, RolloutCommand& o) {
   app.add_option("--soak", o.soak, "time between a stage and its evaluation; default: 5min");
   app.add_option("--host-timeout", o.host_timeout, "time limit for a host's hook, return and check; default: 30min");
   app.add_option("--window", o.window,
-                 "when hosts may enter maintenance, in local time, such as 'Sat,Sun 22:00-04:00'");
+                 "when hosts may enter maintenance, such as 'Sat,Sun 22:00-04:00 Europe/Berlin'; default zone: local");
   CLI::Option* const dry_run =
       app.add_flag("--dry-run", o.dry_run, "show the stages, migrations and obstacles; change nothing");
   CLI::Option* const keep =

@@ -141,11 +141,12 @@ class SloView {
   reports::Style style_ = reports::style_of(STDOUT_FILENO);
 };
 
-// A guest that nobody observed has not met its objective.
+// Unobserved time may have been downtime.
 bool passes_check(const history::Slo& report) {
-  return report.total.availability && std::ranges::none_of(report.guests, [](const history::GuestSlo& guest) {
+  return report.total.availability && std::ranges::none_of(report.guests, [&report](const history::GuestSlo& guest) {
            const history::Availability& service = guest.service;
-           return misses_objective(service) || service.alert != "none" || service.availability_min == 0;
+           return misses_objective(service) || service.alert != "none" ||
+                  service.availability_min.value_or(1) < report.objective;
          });
 }
 

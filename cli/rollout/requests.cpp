@@ -69,7 +69,7 @@ void simulate_rollout(ApiClient& client, const PlanOrder& order, const v1::Rollo
 }  // namespace
 
 std::string local_window(const std::string& text) {
-  if (node::parse_window(text).value().utc_offset) return text;
+  if (const auto window = node::parse_window(text).value(); window.utc_offset || !window.zone.empty()) return text;
   const std::time_t now = std::time(nullptr);
   std::tm local{};
   ::localtime_r(&now, &local);

@@ -68,7 +68,7 @@ class EdgeReporter {
     const node::HostFigures& figures = *host.figures;
     std::string text = host.text;
     const auto add = [&](const auto&... values) { text += as_text(replication::serialize(values...)); };
-    add(figures.ready, figures.takes_guests, figures.incoming, figures.unsettled);
+    add(figures.ready, figures.takes_guests, figures.holds.size(), figures.incoming, figures.unsettled);
     for (const node::ClusterGuest& guest : *state.guests) add(guest.uuid, guest.name, guest.state, guest.note);
     for (const node::ClusterMigration& move : *state.migrations) add(move.id, move.state, move.progress);
     return text;

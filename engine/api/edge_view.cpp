@@ -93,6 +93,8 @@ void EdgeView::add_parts(std::vector<node::HostPart>& parts) {
           {name, node::Presence::suspect, offline_text(entry.record), entry.received, entry.received, state});
     else
       parts.push_back({name, node::Presence::alive, "", settled, std::max(settled, entry.received), state});
+    for (const node::ClusterGuest& guest : *state_of(entry)->guests)
+      if (guest.state == node::Running::running && is_in_core(guest.uuid)) parts.back().copies.push_back(guest.uuid);
   }
 }
 

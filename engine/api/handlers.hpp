@@ -57,6 +57,7 @@ std::vector<Route> list_routes();
 std::vector<Route> migration_routes();
 std::vector<Route> pki_routes();
 std::vector<Route> plan_routes();
+std::vector<Route> maintenance_routes();
 std::vector<Route> protection_routes();
 std::vector<Route> recovery_routes();
 std::vector<Route> registry_routes();

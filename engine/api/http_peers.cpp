@@ -284,4 +284,11 @@ Task<void> HttpPeers::take_guests(std::string host, bool yes, std::string asked_
   co_await ask(std::move(host), std::move(question), order_patience);
 }
 
+Task<bool> HttpPeers::hold(std::string host, bool held, node::Hold hold) {
+  Question question((held ? v1::close_host : v1::release_host)(host).where({hold.owner, hold.reason}),
+                    asked_by_header(hold.asked_by));
+  const Answer answer = co_await ask(std::move(host), std::move(question), order_patience);
+  co_return !held && fields::decode_response<v1::Host>(answer.body).figures.holds.empty();
+}
+
 }  // namespace dwcp::api

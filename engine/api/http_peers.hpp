@@ -30,6 +30,7 @@ class HttpPeers final : public node::Others {
   Task<node::ClusterMigration> migrate(std::string host, node::Order order) override;
   Task<node::Foretold> forecast(std::string host, node::Order order, unsigned beside) override;
   Task<void> take_guests(std::string host, bool yes, std::string asked_by) override;
+  Task<bool> hold(std::string host, bool held, node::Hold hold) override;
   Task<node::ClusterMigration> switch_over(std::string host, std::string id, Duration delay,
                                            std::string asked_by) override;
   Task<node::ClusterMigration> cancel(std::string host, std::string id, std::string asked_by) override;

@@ -58,16 +58,6 @@ Task<Response> schedule_switchover(Service& service, const Call& call) {
   co_return plan_response(*plan, 202);
 }
 
-Task<Response> take_guests(Service& service, const Call& call, bool yes) {
-  const std::string& host = call.names.at("name");
-  if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
-  if (host != service.cluster.name())
-    throw Error(Errc::not_found, "this host is '" + service.cluster.name() + "', not '" + host + "'; omit '?here'");
-  co_await service.cluster.take_guests(service.cluster.name(), yes, call.caller.name);
-  const node::ClusterStatePtr state = co_await service.cluster.here();
-  co_return text_response(text_of(state->hosts->front(), service.cluster.node().platform().now()));
-}
-
 Task<Response> get_plan(Service& service, CallTo<v1::get_plan> call) {
   co_return co_await of_heir(service, call, look_at_plan);
 }
@@ -106,19 +96,10 @@ Task<Response> delete_plan(Service& service, CallTo<v1::cancel_plan> call) {
   co_return co_await of_heir(service, call, call_off);
 }
 
-Task<Response> release_host(Service& service, CallTo<v1::release_host> call) {
-  co_return co_await take_guests(service, call, true);
-}
-
-Task<Response> close_host(Service& service, CallTo<v1::close_host> call) {
-  co_return co_await take_guests(service, call, false);
-}
-
 }  // namespace
 
 std::vector<Route> plan_routes() {
-  return {route<get_plan>(),    route<post_plan>(),    route<run_plan>(),  route<switch_over_plan>(),
-          route<delete_plan>(), route<release_host>(), route<close_host>()};
+  return {route<get_plan>(), route<post_plan>(), route<run_plan>(), route<switch_over_plan>(), route<delete_plan>()};
 }
 
 }  // namespace dwcp::api

@@ -28,10 +28,11 @@ bool fits(std::string_view pattern, const std::vector<std::string>& path, std::m
 std::vector<Route> collect_routes() {
   std::vector<Route> all;
   for (const auto routes_of :
-       {archive_routes,  backup_routes,      bucket_job_routes, cache_routes,   cluster_routes,     cpu_routes,
-        edge_routes,     forecast_routes,    health_routes,     history_routes, idempotency_routes, join_routes,
-        list_routes,     migration_routes,   pki_routes,        plan_routes,    protection_routes,  recovery_routes,
-        registry_routes, replication_routes, rollout_routes,    rule_routes,    sync_routes,        trace_routes})
+       {archive_routes,     backup_routes,      bucket_job_routes, cache_routes,     cluster_routes,
+        cpu_routes,         edge_routes,        forecast_routes,   health_routes,    history_routes,
+        idempotency_routes, join_routes,        list_routes,       migration_routes, pki_routes,
+        plan_routes,        maintenance_routes, protection_routes, recovery_routes,  registry_routes,
+        replication_routes, rollout_routes,     rule_routes,       sync_routes,      trace_routes})
     std::ranges::move(routes_of(), std::back_inserter(all));
   std::ranges::stable_sort(all, {}, [](const Route& route) { return std::pair(route.path, route.method != "GET"); });
   return all;

@@ -40,7 +40,7 @@ void AuditEntry::describe(fields::Table& field) {
 
 void Software::describe(fields::Table& field) {
   field.response("Software", "A package or library.");
-  field("type", type, "library or application.");
+  field("type", type, "library, application or operating-system.");
   field("name", name, "Its name.");
   field("version", version, "Empty if unknown.");
   field("purl", purl, "Its package URL; empty if unknown.");

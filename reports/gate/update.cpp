@@ -97,12 +97,16 @@ dwcp::Result<Updated> update_baseline(Baseline& baseline, const std::vector<Run>
 
 void write_baseline(const Baseline& baseline, const std::filesystem::path& file) {
   if (file.has_parent_path()) std::filesystem::create_directories(file.parent_path());
+  // A link, a pipe or a device is written through, and not replaced.
+  std::error_code error;
+  const auto status = std::filesystem::symlink_status(file, error);
+  const bool in_place = std::filesystem::is_symlink(status) || std::filesystem::is_other(status);
   const std::filesystem::path fresh = file.string() + "." + std::to_string(getpid());
-  std::ofstream out(fresh, std::ios::binary | std::ios::trunc);
+  std::ofstream out(in_place ? file : fresh, std::ios::binary | std::ios::trunc);
   out << to_json(baseline);
   out.close();
-  std::error_code error;
-  if (out) std::filesystem::rename(fresh, file, error);
+  error.clear();
+  if (out && !in_place) std::filesystem::rename(fresh, file, error);
   if (!out || error) {
     std::filesystem::remove(fresh, error);
     throw Error(Errc::storage_failed, "'" + file.string() + "' could not be written");

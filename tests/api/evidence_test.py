@@ -76,7 +76,9 @@ class Evidence(ClusterCase):
         self.process.kill()
         users = json.loads((bundle / "evidence.json").read_text())["items"]["access"]["records"]["users"]
         self.assertIn(("viewer", "host-b"), [(user["role"], user["hosts"]) for user in users])
-        self.assertIn("libssl", (bundle / "sbom.cdx.json").read_text())
+        components = json.loads((bundle / "sbom.cdx.json").read_text())["components"]
+        self.assertIn("operating-system", [one["type"] for one in components])
+        self.assertRegex(" ".join(one.get("purl", "") for one in components), r"libssl\S*distro=")
 
         self.dwcp("evidence", "--verify", bundle, "--ca", ca)
         self.verify_with_openssl(bundle)

@@ -16,7 +16,8 @@ class RentedHosts(ReplicationCase):
         tools.mkdir()
         logged = f'echo "$0 $*" >>{self.folder}/calls'
         join = f'{PROGRAM} "$@" --node rented --listen 127.0.0.1:1 --folder {self.folder}/etc --state {self.folder}/var'
-        for name, body in {"curl": logged, "apt-get": logged, "systemctl": logged, "dwcp": join}.items():
+        dwcp = f'{logged}\ntest "$2" = prepare || {join}'
+        for name, body in {"curl": logged, "apt-get": logged, "systemctl": logged, "dwcp": dwcp}.items():
             (tools / name).write_text(f"#!/bin/sh\n{body}\n")
             (tools / name).chmod(0o755)
         script, command = text.split("content: |\n")[1].split("runcmd:\n  - ")
@@ -33,7 +34,7 @@ class RentedHosts(ReplicationCase):
                   "--egress-price-per-gib", "0.5"]
         calls = self.run_user_data(run(*invite))
         self.assertIn(package, calls)
-        self.assertIn("enable --now dwcp-agent", calls)
+        self.assertIn("dwcp cluster prepare", calls)
         self.assertTrue((self.folder / "etc/pki/node.pem").exists())
 
         self.order("kill host-b")

@@ -29,7 +29,7 @@ class Rollout(ReplicationCase):
 
         self.assertIn("mirror is down", self.dwcp(*start, status=1))
         self.assertIn("rollout is paused", self.dwcp("doctor"))
-        self.assertIn("--cancel", self.dwcp(*start, status=1))
+        self.assertIn("rollout cancel", self.dwcp(*start, status=1))
         self.assertFalse(self.get("/v1/hosts/host-a", via="host-a")["takes_guests"])
         (self.folder / "fixed").touch()
         self.assertEqual(self.dwcp("rollout", "--resume", "--json", via="host-b")["state"], "completed")

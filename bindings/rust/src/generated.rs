@@ -2105,6 +2105,30 @@ pub struct HistoryTextQuery {
     pub offset: Option<u64>,
 }
 
+/// One reason for a host's maintenance mode.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Hold {
+    /// `operator`, `rollout`, `hook`, `plan ID`, or `unknown` after an upgrade.
+    pub owner: String,
+    /// The requester, if known.
+    pub asked_by: String,
+    /// Why; may be empty.
+    pub reason: String,
+}
+
+/// Who holds a host in maintenance mode, and why.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct HoldOptions {
+    /// For agents only: the plan or rollout whose hold this is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub owner: Option<String>,
+    /// Shown with the host's status.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+}
+
 /// The hooks in a host's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -2163,6 +2187,8 @@ pub struct Host {
     pub uplink_bps: Option<u64>,
     /// Null if not configured.
     pub price: Option<HostPrice>,
+    /// Who holds it in maintenance mode.
+    pub holds: Option<Vec<Hold>>,
 }
 
 /// A host's own best CPU model.
@@ -2580,6 +2606,8 @@ pub struct Plan {
     pub earlier: Vec<EarlierPlan>,
     /// Actual duration; null until the plan ends.
     pub took_s: Option<f64>,
+    /// Hosts that did not answer, and are not drained. They are closed when they return.
+    pub silent_hosts: Vec<String>,
 }
 
 /// What a plan costs, in the operator's currency.
@@ -3412,7 +3440,7 @@ pub struct SloQuery {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Software {
-    /// library or application.
+    /// library, application or operating-system.
     pub r#type: String,
     /// Its name.
     pub name: String,
@@ -3894,7 +3922,7 @@ impl Client {
         self.call("POST", &format!("/v1/hosts/{}/lost", escape(name)), &(), &())
     }
 
-    /// Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`.
+    /// Ends a host's maintenance mode, unless a running plan or a rollout holds it: `POST /v1/hosts/{name}/release`.
     pub fn release_host(&self, name: &str) -> Result<Host> {
         self.call("POST", &format!("/v1/hosts/{}/release", escape(name)), &(), &())
     }

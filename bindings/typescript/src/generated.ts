@@ -67,6 +67,8 @@ export type HistoryIndex = components["schemas"]["HistoryIndex"];
 export type HistorySegment = components["schemas"]["HistorySegment"];
 export type HistoryText = components["schemas"]["HistoryText"];
 export type HistoryTextQuery = components["schemas"]["HistoryTextQuery"];
+export type Hold = components["schemas"]["Hold"];
+export type HoldOptions = components["schemas"]["HoldOptions"];
 export type Hooks = components["schemas"]["Hooks"];
 export type Host = components["schemas"]["Host"];
 export type HostCpu = components["schemas"]["HostCpu"];
@@ -381,7 +383,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/lost` }, options);
   }
 
-  /** Ends a host's maintenance mode: `POST /v1/hosts/{name}/release`. */
+  /** Ends a host's maintenance mode, unless a running plan or a rollout holds it: `POST /v1/hosts/{name}/release`. */
   releaseHost(name: string, options?: CallOptions): Promise<Host> {
     return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/release` }, options);
   }

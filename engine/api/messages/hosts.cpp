@@ -9,6 +9,13 @@ void describe(Table& field, node::HostPrice& price) {
   field("egress_per_gib", price.egress_per_gib, "For data that leaves its site.").range(0, api::v1::money_max);
 }
 
+void describe(Table& field, node::Hold& hold) {
+  field.response("Hold", "One reason for a host's maintenance mode.");
+  field("owner", hold.owner, "`operator`, `rollout`, `hook`, `plan ID`, or `unknown` after an upgrade.");
+  field("asked_by", hold.asked_by, "The requester, if known.");
+  field("reason", hold.reason, "Why; may be empty.");
+}
+
 void describe(Table& field, node::ClusterGuest& guest) {
   field.response("Guest", "One virtual machine, listed once, at the host that owns it.");
   field("uuid", guest.uuid, "Unique in the cluster.").required();
@@ -100,6 +107,13 @@ void Host::describe(fields::Table& field) {
   field("uplink_bps", figures.wires.uplink, "The rack's uplink speed; null if not configured.")
       .null_unless(has_figures);
   field.add("price", &figures.price, price_if_set, "Null if not configured.").null_unless(has_figures).null_if_empty();
+  field("holds", figures.holds, "Who holds it in maintenance mode.").null_unless(has_figures);
+}
+
+void HoldOptions::describe(fields::Table& field) {
+  field.request("HoldOptions", "Who holds a host in maintenance mode, and why.");
+  field("owner", owner, "For agents only: the plan or rollout whose hold this is.").length(0, 512);
+  field("reason", reason, "Shown with the host's status.").length(0, 256);
 }
 
 void HostQuery::describe(fields::Table& field) {

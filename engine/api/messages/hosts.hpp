@@ -14,6 +14,7 @@ template <>
 inline constexpr std::string_view words_of<node::Finding::Severity> = "warning|error";
 
 void describe(Table& field, node::HostPrice& price);
+void describe(Table& field, node::Hold& hold);
 void describe(Table& field, node::ClusterGuest& guest);
 void describe(Table& field, node::ClusterPath& path);
 
@@ -41,6 +42,11 @@ struct Host {
   std::string text = {};
   bool has_figures = false;
   node::HostFigures figures = {};
+  void describe(fields::Table& field);
+};
+
+struct HoldOptions {
+  std::string owner = {}, reason = {};
   void describe(fields::Table& field);
 };
 
@@ -120,11 +126,12 @@ inline constexpr Operation<ClusterSummary> get_cluster("getCluster", "GET /v1/cl
 inline constexpr Operation<List<Host>, None, HostQuery> list_hosts("listHosts", "GET /v1/hosts", Role::viewer, 200,
                                                                    "All hosts", or_here);
 inline constexpr Operation<Host> get_host("getHost", "GET /v1/hosts/{name}", Role::viewer, 200, "One host", or_here);
-inline constexpr Operation<Host> release_host("releaseHost", "POST /v1/hosts/{name}/release", Role::mover, 200,
-                                              "Ends a host's maintenance mode", or_here);
-inline constexpr Operation<Host> close_host("closeHost", "POST /v1/hosts/{name}/close", Role::mover, 200,
-                                            "Puts a host in maintenance mode: it accepts no guests until released",
-                                            or_here);
+inline constexpr Operation<Host, None, HoldOptions> release_host(
+    "releaseHost", "POST /v1/hosts/{name}/release", Role::mover, 200,
+    "Ends a host's maintenance mode, unless a running plan or a rollout holds it", or_here);
+inline constexpr Operation<Host, None, HoldOptions> close_host(
+    "closeHost", "POST /v1/hosts/{name}/close", Role::mover, 200,
+    "Puts a host in maintenance mode: it accepts no guests until released", or_here);
 inline constexpr Operation<List<node::ClusterGuest>, None, GuestQuery> list_guests("listGuests", "GET /v1/guests",
                                                                                    Role::viewer, 200, "All guests",
                                                                                    or_here);

@@ -86,6 +86,8 @@ void describe(Table& field, node::Plan& plan) {
   field("cost", plan.cost, "As first planned; null if no host has a price.");
   field("earlier", plan.earlier, "Versions before replanning, oldest first.");
   field("took_s", plan.took, "Actual duration; null until the plan ends.");
+  field("silent_hosts", plan.silent,
+        "Hosts that did not answer, and are not drained. They are closed when they return.");
 }
 
 void describe(Table& field, node::PlanOptions::Move& move) {

@@ -35,9 +35,11 @@ Task<std::vector<platform::Endpoint>> find(migration::FindPeer configured, std::
 // The agent asks them whenever an offer comes, and whenever it connects to a node.
 NodeConfig with(NodeConfig config, std::shared_ptr<const Door> door, std::shared_ptr<const Neighbours> neighbours,
                 Registry* registry) {
-  config.agent.closed = [door = std::move(door), registry] {
+  config.agent.closed = [door = std::move(door), registry, node = config.agent.node.text] {
     std::string why = door->objection();
-    return why.empty() && registry ? registry->why_no_guests() : why;
+    if (!why.empty() || !registry) return why;
+    const std::optional<Hold> hold = registry->deferred_hold(node);
+    return hold ? maintenance_objection(node, {*hold}) : registry->why_no_guests();
   };
   if (registry) config.agent.arbiter = &registry->arbiter();
   if (config.registry && config.registry->witness)
@@ -120,6 +122,13 @@ void Node::on_progress(migration::Progress progress) {
 }
 
 Node::~Node() = default;
+
+std::vector<Hold> Node::holds() const {
+  std::vector<Hold> all = door_->holds();
+  if (const auto hold = registry_ ? registry_->deferred_hold(config_.agent.node.text) : std::nullopt)
+    all.push_back(*hold);
+  return all;
+}
 
 Task<void> Node::run() {
   co_await door_->load();

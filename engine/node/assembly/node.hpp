@@ -65,6 +65,8 @@ class Node : public MigrationHost {
   const NodeConfig& config() const override { return config_; }
   platform::Platform& platform() override { return platform_; }
   Door& door() { return *door_; }
+  // Those of the door, and one that waited in the registry.
+  std::vector<Hold> holds() const;
   const Neighbours& neighbours() const override { return *neighbours_; }
   // Throws Error(refused) where hosts settle their hand-overs between themselves.
   Registry& registry() override;

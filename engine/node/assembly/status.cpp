@@ -112,7 +112,8 @@ Status Node::without_guests() const {
     status.unsettled.push_back(std::move(entry));
   }
   status.paths = paths();
-  status.closed = door_->objection();
+  if (const std::vector<Hold> all = holds(); !all.empty() || !door_->is_open())
+    status.closed = maintenance_objection(config_.agent.node.text, all);
   if (status.closed.empty() && registry_) status.closed = registry_->why_no_guests();
   return status;
 }

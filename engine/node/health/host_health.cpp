@@ -129,7 +129,11 @@ void HostHealth::check_certificate(Findings& found) {
   if (!store) return;
   const auto current = store->current();
   const platform::WallTime now = node_.platform().wall_time();
-  const std::string reissue = "install a new one from 'dwcp pki issue --role host " + current->id().name + "'";
+  const std::string& name = current->id().name;
+  const std::string reissue = security::role_of(*current) == security::Role::edge
+                                  ? "run 'dwcp cluster remove " + name +
+                                        "' and 'invite --edge' in the core, and that join command here with --renew"
+                                  : "install a new one from 'dwcp pki issue --role host " + name + "'";
   if (store->is_revoked(current->id()))
     found.push_back({Check::certificate, Severity::error, "the certificate is revoked", reissue});
   else if (current->valid_until() <= now)

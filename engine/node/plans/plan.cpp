@@ -51,9 +51,10 @@ Plan plan_emptying(const ClusterState& cluster, std::string subject, const std::
   Plan plan;
   plan.subject = std::move(subject);
   const std::set<std::string_view> emptied(hosts.begin(), hosts.end());
-  // One that is dead cannot be told to stay empty, and its guests stay.
+  // The guests of one that does not answer stay.
   for (const ClusterHost& host : *cluster.hosts)
-    if (host.presence == Presence::alive && emptied.contains(host.name)) plan.emptied.push_back(host.name);
+    if (emptied.contains(host.name))
+      (host.presence == Presence::alive ? plan.emptied : plan.silent).push_back(host.name);
   const FleetView view = ranked_view(cluster, rules, options);
   for (const ClusterGuest& guest : *cluster.guests) {
     if (!emptied.contains(guest.host)) continue;

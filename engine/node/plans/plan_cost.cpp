@@ -144,6 +144,7 @@ Plan cheapest_release(const ClusterState& cluster, const DrainPlanner& planner) 
   best.kind = PlanKind::rebalance;
   best.consolidate = true;
   best.emptied.clear();
+  best.silent.clear();
   best.summary = search_summary(tried);
   return best;
 }

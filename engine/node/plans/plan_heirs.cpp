@@ -4,6 +4,7 @@
 // guest that has left there is not moved again.
 #include <algorithm>
 
+#include "engine/node/plans/plan_holds.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/node/registry/registry.hpp"
 
@@ -165,7 +166,8 @@ Task<void> Plans::go_on(KeptPlan plan) {
   made->instead_of = plan.id;
   made->outlives = true;
   co_await foretell(made, plan.wish.options);
-  co_await close_hosts(made->emptied, made->asked_by);
+  const std::vector<std::string> silent = co_await close_hosts(cluster_, made);
+  leave_out(*made, silent);
   made->state = PlanState::running;
   made->began_at = to_text(cluster_.time_of_day());
   const PlanPtr added = add(std::move(*made));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/node/plans/plan_cost.hpp"
+#include "engine/node/plans/plan_holds.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -142,7 +143,8 @@ Task<PlanPtr> Plans::begin(std::string id) {
   std::exception_ptr failure;
   try {
     if (can_keep(*plan)) co_await keep(plan);
-    co_await close_hosts(plan->emptied, plan->asked_by);
+    const std::vector<std::string> silent = co_await close_hosts(cluster_, plan);
+    change(id, [&silent](Plan& its) { leave_out(its, silent); });
   } catch (...) {
     failure = std::current_exception();
   }
@@ -158,39 +160,6 @@ Task<PlanPtr> Plans::begin(std::string id) {
   begun_.push_back(id);
   changed_.notify_all();
   co_return find(id);
-}
-
-// All of them, or none.
-Task<void> Plans::close_hosts(std::vector<std::string> hosts, std::string asked_by) {
-  std::vector<std::string> closed;
-  std::exception_ptr failure;
-  std::size_t next = 0;
-  const auto close_next = [&]() -> Task<void> {
-    try {
-      while (!failure && next < hosts.size()) {
-        const std::string& host = hosts[next++];
-        co_await cluster_.take_guests(host, false, asked_by);
-        closed.push_back(host);
-      }
-    } catch (const Error&) {
-      if (!failure) failure = std::current_exception();
-    }
-  };
-  std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
-    constexpr std::size_t hosts_per_worker = 8;
-    for (std::size_t i = 0; i < hosts.size(); i += hosts_per_worker) scope.spawn(close_next());
-    co_return;
-  };
-  co_await platform::in_scope(node_.platform(), std::move(body));
-  if (!failure) co_return;
-  for (const std::string& host : closed) {
-    try {
-      co_await cluster_.take_guests(host, true, asked_by);
-    } catch (const Error& error) {
-      node_.platform().record("plans.host_stays_closed", {{"host", host}, {"reason", error.what()}});
-    }
-  }
-  std::rethrow_exception(failure);
 }
 
 Task<PlanPtr> Plans::switch_over(std::string id, Duration delay) {

@@ -74,7 +74,6 @@ class Plans {
   PlanPtr add(Plan plan);
   void show() const;
   PlanPtr change(const std::string& id, const std::function<void(Plan&)>& how);
-  Task<void> close_hosts(std::vector<std::string> hosts, std::string asked_by);
 
   // ---- plan_forecast.cpp
   Turns turns(const PlanOptions& options) const;

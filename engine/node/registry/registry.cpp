@@ -129,6 +129,19 @@ Task<void> Registry::put(std::string key, std::string value) {
   co_await refresh();
 }
 
+// Among several trust domains, another party could write the setting.
+std::optional<Hold> Registry::deferred_hold(const std::string& host) const {
+  const std::string value = byzantine_ ? "" : text("hold/" + host);
+  const std::size_t end = value.find('\n');
+  if (end == std::string::npos) return std::nullopt;
+  return Hold{value.substr(0, end), value.substr(end + 1), "the host did not answer"};
+}
+
+Task<void> Registry::defer_hold(std::string host, std::optional<Hold> hold) {
+  if (byzantine_) throw Error(ErrorKind::not_supported, "a silent host cannot be closed across trust domains");
+  return put("hold/" + host, hold ? hold->owner + "\n" + hold->asked_by : "");
+}
+
 std::string Registry::why_no_guests() const {
   if (!members_.has_left()) return why_no_guests(self_);
   return "host '" + self_.text + "' has left the cluster; 'dwcp cluster back " + self_.text + "' on it undoes that";

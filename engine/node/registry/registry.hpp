@@ -13,6 +13,7 @@
 #include "engine/node/registry/etcd_watch.hpp"
 #include "engine/node/registry/membership.hpp"
 #include "engine/node/state/config.hpp"
+#include "engine/node/state/hold.hpp"
 
 namespace dwcp::acp {
 class Domain;
@@ -63,6 +64,10 @@ class Registry {
   std::string text(std::string_view key) const;
   // Overwrites a setting. Throws Error(ownership_conflict) if another host writes it at the same time.
   Task<void> put(std::string key, std::string value);
+
+  // The hold on a host that did not answer. It closes that host when it returns, until it is released there.
+  std::optional<Hold> deferred_hold(const std::string& host) const;
+  Task<void> defer_hold(std::string host, std::optional<Hold> hold);
 
   // Orders of an operator. Throw Error as the service and the registry do; Error(refused) where others decide.
   Task<void> begin();

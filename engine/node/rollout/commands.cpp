@@ -3,6 +3,7 @@
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/registry/registry.hpp"
 #include "engine/node/rollout/cluster_version.hpp"
+#include "engine/node/rollout/window.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -10,7 +11,8 @@ namespace {
 using RolloutState = Rollout::State;
 
 void require_state(const Rollout& rollout, bool allowed, const std::string& done) {
-  if (rollout.id == 0) throw Error(Errc::not_found, "there is no rollout; start one with 'dwcp rollout --hook NAME'");
+  if (rollout.id == 0)
+    throw Error(Errc::not_found, "there is no rollout; start one with 'dwcp rollout start --hook NAME'");
   if (!allowed)
     throw Error(ErrorKind::wrong_state, "rollout " + std::to_string(rollout.id) + " is " +
                                             enum_name(Rollout::state_names, rollout.state) + ", so it cannot be " +
@@ -18,7 +20,7 @@ void require_state(const Rollout& rollout, bool allowed, const std::string& done
 }
 
 void require_inactive(const Rollout& rollout) {
-  if (rollout.is_active()) require_state(rollout, false, "replaced; let it end, or run 'dwcp rollout --cancel'");
+  if (rollout.is_active()) require_state(rollout, false, "replaced; let it end, or run 'dwcp rollout cancel'");
 }
 
 void require_storable(const Rollout& rollout) {
@@ -43,6 +45,7 @@ Task<RolloutPreview> plan_rollout(Cluster& cluster, RolloutRequest request) {
   if (node.registry().is_byzantine())
     throw Error(ErrorKind::not_supported,
                 "rollouts are not supported across trust domains; use 'dwcp evacuate' and 'dwcp release'");
+  if (!request.spec.window.empty()) is_window_open(cluster, request.spec.window);
   co_await node.registry().refresh();
   require_inactive(stored_rollout(node));
   const RolloutView view = co_await view_for_rollout(cluster);
@@ -134,6 +137,18 @@ Task<Rollout> finalize_rollout(Cluster& cluster) {
   co_return finalized;
 }
 
+bool is_window_open(Cluster& cluster, const std::string& window) {
+  MaintenanceWindow parsed = parse_window(window).value();
+  if (!parsed.zone.empty()) {
+    const auto& rule_of = cluster.node().config().time_zone_rule;
+    parsed.utc_offset = utc_offset_at(rule_of ? rule_of(parsed.zone) : "", cluster.time_of_day());
+    if (!parsed.utc_offset)
+      throw Error(Errc::bad_value, "host " + cluster.name() + " does not know the time zone '" + parsed.zone +
+                                       "'; expected a name such as Europe/Berlin, and the package tzdata");
+  }
+  return parsed.contains(cluster.time_of_day());
+}
+
 Findings check_upgrades(Node& node, const ClusterState& cluster) {
   Findings found;
   if (!node.has_registry() || node.registry().is_byzantine()) return found;
@@ -147,7 +162,7 @@ Findings check_upgrades(Node& node, const ClusterState& cluster) {
   try {
     if (const Rollout rollout = stored_rollout(node); rollout.state == RolloutState::paused)
       found.push_back({Finding::Check::hosts, Finding::Severity::warning, "the rollout is paused: " + rollout.reason,
-                       "run 'dwcp rollout' with --resume, --roll-back or --cancel"});
+                       "run 'dwcp rollout' with resume, roll-back or cancel"});
   } catch (const Error& error) {
     found.push_back({Finding::Check::registry, Finding::Severity::warning, error.detail(),
                      "run 'dwcp rollout' on the newest agent"});

@@ -32,4 +32,7 @@ Task<Rollout> finalize_rollout(Cluster& cluster);
 // A paused rollout, and agents that are older than the cluster version.
 Findings check_upgrades(Node& node, const ClusterState& cluster);
 
+// Throws Error(bad_value) for an invalid window, and for a zone that this host does not know.
+bool is_window_open(Cluster& cluster, const std::string& window);
+
 }  // namespace dwcp::node

@@ -73,10 +73,10 @@ Task<void> StepContext::commit(RolloutEdit edit) {
   rollout = co_await update_rollout(cluster.node(), std::move(guarded));
 }
 
-Task<void> StepContext::set_open(std::string host, bool open) {
+Task<bool> StepContext::set_open(std::string host, bool open) {
   co_await cluster.node().registry().refresh();  // a coordinator that was replaced must not open a host
   reload();
-  co_await cluster.take_guests(std::move(host), open, rollout.asked_by);
+  co_return co_await cluster.hold(std::move(host), !open, hold());
 }
 
 Task<void> StepContext::advance(Rollout::Step next) {

@@ -26,7 +26,8 @@ struct StepContext {
   void reload();
   Task<void> sleep(Duration time = poll_interval);
   Task<void> commit(RolloutEdit edit);
-  Task<void> set_open(std::string host, bool open);
+  Task<bool> set_open(std::string host, bool open);  // returns whether nobody holds the host now
+  Hold hold() const { return {Hold::by_rollout, rollout.asked_by, "hook " + rollout.spec.hook.substr(0, 200)}; }
 
   // Shorthands for commit().
   Task<void> advance(Rollout::Step next);

@@ -15,8 +15,8 @@ bool wants_hooks(const Rollout& rollout) {
 }
 
 // The host checks this itself, because the coordinator's view may be out of date.
-Task<void> require_empty_host(Node& node) {
-  co_await node.door().close();
+Task<void> require_empty_host(Node& node, Hold hold) {
+  co_await node.door().hold(std::move(hold));
   const std::vector<VmId> arriving = node.moving_in();
   const Status status = co_await node.status();
   if (!status.guests_unknown.empty())
@@ -39,8 +39,11 @@ Task<void> HookRunner::poll(Rollout rollout) {
   } else if (self->may_reboot() && has_returned(rollout.spec, *self)) {
     const HookState next =
         rollout.spec.check.empty() || rollout.batch_reverts ? HookState::checked : HookState::returned;
+    std::function<bool(const Hold&)> is_hook = [](const Hold& hold) { return hold.owner == Hold::by_hook; };
+    co_await cluster_.node().door().release(std::move(is_hook));
     co_await move_on(self->hook, next);
-  } else if (self->hook == HookState::started && rollout.spec.wait_for == RolloutSpec::WaitFor::exit) {
+  } else if (self->hook == HookState::started) {
+    // The machine has not rebooted, and nothing waits for the hook any more.
     co_await fail(self->hook, "the agent restarted before the hook had ended");
   } else if (self->hook == HookState::returned && wants_hooks(rollout)) {
     co_await call(rollout, rollout.spec.check, "rollout-check");
@@ -90,13 +93,16 @@ Task<void> HookRunner::execute(const Rollout& rollout) {
   if (!outcome_) {
     const std::string hook = rollout.batch_reverts ? rollout.spec.rollback_hook : rollout.spec.hook;
     const char* const event = rollout.batch_reverts ? "rollback" : "rollout";
+    Hold hold{Hold::by_hook, rollout.asked_by, "rollout " + std::to_string(rollout.id)};
+    cluster_.node().door().set_hook_running(true);
     try {
-      co_await require_empty_host(cluster_.node());
+      co_await require_empty_host(cluster_.node(), std::move(hold));
       co_await call(rollout, hook, event);
       outcome_ = "";
     } catch (const Error& error) {
       outcome_ = error.detail();
     }
+    cluster_.node().door().set_hook_running(false);
   }
   const std::string failure = outcome_.value_or("");
   if (failure.empty()) co_return co_await move_on(HookState::started, HookState::exited);

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "engine/node/host/door.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/rollout/commands.hpp"
 #include "engine/node/rollout/gate.hpp"
 #include "engine/node/rollout/staging.hpp"
 #include "engine/node/rollout/trial.hpp"
-#include "engine/node/rollout/window.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -58,10 +60,9 @@ void hand_over_if_needed(Rollout& rollout, const RolloutView& view) {
 
 Task<void> wait_for_window(StepContext& context) {
   if (context.rollout.spec.window.empty() || context.rollout.reverts()) co_return;
-  const MaintenanceWindow window = parse_window(context.rollout.spec.window).value();
-  if (!window.contains(context.cluster.time_of_day()))
-    co_await context.note("waiting for the window " + context.rollout.spec.window);
-  while (!window.contains(context.cluster.time_of_day())) co_await context.sleep(health_poll);
+  const std::string window = context.rollout.spec.window;
+  if (!is_window_open(context.cluster, window)) co_await context.note("waiting for the window " + window);
+  while (!is_window_open(context.cluster, window)) co_await context.sleep(health_poll);
 }
 
 Task<void> begin_batch(StepContext& context) {
@@ -158,11 +159,31 @@ Task<void> drain_batch(StepContext& context) {
   co_await context.advance(Step::hook);
 }
 
-// Returns false after a timeout, which pauses the rollout or rejects the release.
+// Returns whether there were any.
+Task<bool> skip_removed_hosts(StepContext& context) {
+  const auto is_due = [&context](const RolloutHost& host) {
+    return host.state != HostState::skipped && context.cluster.node().registry().members().is_removed(host.name);
+  };
+  if (std::ranges::none_of(context.rollout.hosts, is_due)) co_return false;
+  RolloutEdit skip = [&](Rollout& rollout) {
+    for (RolloutHost& host : rollout.hosts)
+      if (is_due(host)) host.state = HostState::skipped;
+    std::erase_if(rollout.batch,
+                  [&](const BatchHost& one) { return rollout.hosts[one.host].state == HostState::skipped; });
+  };
+  co_await context.commit(std::move(skip));
+  co_return true;
+}
+
+// Returns false if a host was removed, and after a timeout, which pauses the rollout or rejects the release.
 Task<bool> wait_for_hosts(StepContext& context, bool (*is_awaited)(const BatchHost&)) {
   const Rollout& rollout = context.rollout;
   const TimePoint deadline = context.now() + rollout.spec.timeout;
-  while (context.now() < deadline && std::ranges::any_of(rollout.batch, is_awaited)) co_await context.sleep();
+  while (context.now() < deadline && std::ranges::any_of(rollout.batch, is_awaited)) {
+    const bool skipped = co_await skip_removed_hosts(context);
+    if (skipped) co_return false;
+    co_await context.sleep();
+  }
   const auto late = std::ranges::find_if(rollout.batch, is_awaited);
   if (late == rollout.batch.end()) co_return true;
   const std::string host = "host " + rollout.name_of(*late), within = " within " + to_string(rollout.spec.timeout);
@@ -236,7 +257,14 @@ Task<void> reverse_batch(StepContext& context) {
   co_await context.commit(std::move(reverse));
 }
 
+// Such a refusal says nothing about the release.
+bool was_refused_for_maintenance(const ClusterMigration& move) {
+  const std::string objection = maintenance_objection(move.to, {});
+  return move.reason.find(objection.substr(0, objection.find(';'))) != std::string::npos;
+}
+
 Task<StageEvidence> gather_evidence(StepContext& context) {
+  co_await skip_removed_hosts(context);
   std::vector<std::string> upgraded;
   for (const RolloutHost& host : context.rollout.hosts)
     if (host.has_release()) upgraded.push_back(host.name);
@@ -245,7 +273,8 @@ Task<StageEvidence> gather_evidence(StepContext& context) {
   const RolloutView view = co_await view_for_rollout(context.cluster);
   StageEvidence evidence;
   for (const ClusterMigration& move : *view.cluster.migrations)
-    if (move.ended_at >= context.rollout.started_at && move.outcome != "cancelled")
+    if (move.ended_at >= context.rollout.started_at && move.outcome != "cancelled" &&
+        !was_refused_for_maintenance(move))
       evidence.migrations.add(is_upgraded(move.from) || is_upgraded(move.to),
                               move.outcome == "completed" ? "" : move.id + ": " + move.reason);
   if (!error) co_return evidence;
@@ -294,14 +323,19 @@ Task<void> continue_batch(StepContext& context) {
   co_await step(context);
 }
 
-}  // namespace
-
-Task<void> run_rollout_step(StepContext& context) {
+Task<void> next_step(StepContext& context) {
   const Rollout& rollout = context.rollout;
   if (!rollout.batch.empty()) return continue_batch(context);
   if (!hosts_due(rollout).empty()) return begin_batch(context);
   if (!rollout.reverts() && rollout.stage < rollout.stages()) return end_stage(context);
   return end_rollout(context);
+}
+
+}  // namespace
+
+Task<void> run_rollout_step(StepContext& context) {
+  co_await skip_removed_hosts(context);
+  co_await next_step(context);
 }
 
 }  // namespace dwcp::node

@@ -60,16 +60,26 @@ class HostTrial {
 
  private:
   Task<void> while_open(Task<void> (HostTrial::*work)()) {
-    co_await context_.set_open(host_, true);
+    const bool is_open = co_await context_.set_open(host_, true);
     std::exception_ptr failure;
     try {
-      co_await (this->*work)();
+      if (is_open) co_await (this->*work)();
     } catch (const Error&) {
       failure = std::current_exception();
     }
     // Also after a pause, which has ended the term.
     if (stored_rollout(context_.cluster.node()).in_batch(host_))
-      co_await context_.cluster.take_guests(host_, false, context_.rollout.asked_by);
+      co_await context_.cluster.hold(host_, true, context_.hold());
+    if (failure || !defect_.empty()) {
+      // An operator has closed the host meanwhile, so the failure says nothing about the release.
+      const RolloutView view = co_await view_for_rollout(context_.cluster);
+      const auto is_foreign = [](const Hold& hold) { return hold.owner != Hold::by_rollout; };
+      if (view.figures(host_) && std::ranges::any_of(view.figures(host_)->holds, is_foreign)) {
+        defect_.clear();
+        result_ = Trial::no_guest;
+        co_return;
+      }
+    }
     if (failure) std::rethrow_exception(failure);
   }
 

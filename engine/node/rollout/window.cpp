@@ -66,7 +66,50 @@ struct WindowScanner {
   }
 };
 
+// Reads a POSIX TZ string such as "CET-1CEST,M3.5.0,M10.5.0/3".
+struct RuleScanner : WindowScanner {
+  bool name() {
+    const std::size_t end = rest.starts_with('<') ? rest.find('>') + 1 : rest.find_first_of("+-,0123456789");
+    const std::size_t length = std::min(end, rest.size());
+    rest.remove_prefix(length);
+    return length > 0;
+  }
+
+  minutes signed_time() {
+    const bool negative = !skip("+") && skip("-");
+    minutes value = std::chrono::hours(number(167));
+    if (skip(":")) value += minutes(number(59));
+    return negative ? -value : value;
+  }
+
+  // In the local time before the change.
+  std::chrono::sys_time<minutes> change(std::chrono::year year) {
+    valid = valid && skip(",M");
+    const auto month = year / std::chrono::month(std::max(1U, number(12)));
+    skip(".");
+    const unsigned week = std::max(1U, number(5));
+    skip(".");
+    const std::chrono::weekday weekday(number(6));
+    const std::chrono::sys_days date = week == 5 ? std::chrono::sys_days(month / weekday[std::chrono::last])
+                                                 : std::chrono::sys_days(month / weekday[week]);
+    return date + (skip("/") ? signed_time() : minutes(120));
+  }
+};
+
 }  // namespace
+
+std::optional<minutes> utc_offset_at(std::string_view rule, CalendarTime time) {
+  RuleScanner scanner{{rule}};
+  if (!scanner.name()) return std::nullopt;
+  const minutes standard = -scanner.signed_time();
+  if (scanner.rest.empty()) return scanner.valid ? std::optional(standard) : std::nullopt;
+  scanner.name();
+  const minutes summer = scanner.rest.starts_with(',') ? standard + minutes(60) : -scanner.signed_time();
+  const auto year = std::chrono::year_month_day(std::chrono::floor<std::chrono::days>(time + standard)).year();
+  const auto begins = scanner.change(year) - standard, ends = scanner.change(year) - summer;
+  if (!scanner.valid || !scanner.rest.empty()) return std::nullopt;
+  return (begins < ends ? time >= begins && time < ends : time >= begins || time < ends) ? summer : standard;
+}
 
 bool MaintenanceWindow::contains(CalendarTime time) const {
   const auto shifted = time + utc_offset.value_or(minutes(0)) - opens;
@@ -75,8 +118,11 @@ bool MaintenanceWindow::contains(CalendarTime time) const {
 }
 
 Result<MaintenanceWindow> parse_window(const std::string& text) {
+  // A zone's name is the last word, and has a slash.
+  const std::size_t last_word = text.rfind(' ') + 1;
+  const std::string zone = text.find('/', last_word) == std::string::npos ? "" : text.substr(last_word);
   std::string compact;
-  for (const char letter : text)
+  for (const char letter : text.substr(0, text.size() - zone.size()))
     if (letter != ' ') compact += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
   WindowScanner scanner{compact};
   MaintenanceWindow window;
@@ -85,11 +131,14 @@ Result<MaintenanceWindow> parse_window(const std::string& text) {
   const bool has_end = scanner.dash();
   window.length = scanner.time(whole_day) - window.opens;
   if (window.length < minutes(0)) window.length += whole_day;
-  window.utc_offset = scanner.zone();
-  if (scanner.valid && has_end && scanner.rest.empty() && window.length > minutes(0)) return window;
-  return Failure(Errc::bad_value,
-                 "the window is '" + text +
-                     "'; expected [DAYS] FROM-TO [OFFSET], such as '22:00-04:00' or 'Sat,Sun 01:00-05:00 +02:00'");
+  window.zone = zone;
+  if (zone.empty()) window.utc_offset = scanner.zone();
+  if (scanner.valid && has_end && scanner.rest.empty() && window.length > minutes(0) &&
+      zone.find('.') == std::string::npos)
+    return window;
+  return Failure(Errc::bad_value, "the window is '" + text +
+                                      "'; expected [DAYS] FROM-TO [OFFSET or ZONE], such as '22:00-04:00 +02:00' or "
+                                      "'Sat,Sun 01:00-05:00 Europe/Berlin'");
 }
 
 }  // namespace dwcp::node

@@ -8,6 +8,7 @@
 
 #include "engine/base/units.hpp"
 #include "engine/mode/mode.hpp"
+#include "engine/node/state/hold.hpp"
 #include "engine/node/state/host_place.hpp"
 #include "engine/node/state/host_price.hpp"
 #include "engine/node/state/host_wires.hpp"
@@ -33,6 +34,7 @@ struct HostFigures {
   HostPlace place = {};
   HostWires wires = {};
   HostPrice price = {};
+  std::vector<Hold> holds = {};
   friend bool operator==(const HostFigures&, const HostFigures&) = default;
 };
 
@@ -198,7 +200,8 @@ struct Plan {
   std::string summary = {};                  // of a rebalancing: its effect, and the load that it assumed
   std::optional<PlanCost> cost = {};         // as first planned; none: no host has a price
   bool staged = false;
-  std::string switchover_at = {};  // empty: not scheduled
+  std::string switchover_at = {};        // empty: not scheduled
+  std::vector<std::string> silent = {};  // hosts that were to be drained, but did not answer
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 // Lists are shared, and never change: one that is the same object says the same.

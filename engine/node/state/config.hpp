@@ -79,6 +79,8 @@ struct NodeConfig {
   std::map<std::string, Hook> hooks = {};
   std::vector<std::shared_ptr<archive::Bucket>> buckets = {};
   HostPrice price = {};
+  // The POSIX TZ string of a zone such as "Europe/Berlin"; empty if it is unknown.
+  std::function<std::string(const std::string&)> time_zone_rule = {};
 };
 
 }  // namespace dwcp::node

@@ -114,6 +114,7 @@ void Merger::mark_duplicates(std::vector<ClusterGuest>& guests, const std::vecto
   std::map<std::string_view, std::vector<std::string>> stale;
   for (const HostPart& part : parts) {
     if (!part.said || part.presence != Presence::alive) continue;
+    for (const std::string& uuid : part.copies) running[uuid].push_back(&part);
     for (const ClusterGuest& guest : *part.said->guests) {
       if (guest.state == Running::running && guest.uuid != guest.name) running[guest.uuid].push_back(&part);
       if (!guest.duplicates.empty()) stale[guest.uuid].push_back(part.host);

@@ -19,6 +19,7 @@ struct HostPart {
   // Round trips to other hosts, as the registry has them by this one's word; for paths that no guest has gone yet.
   std::map<std::string, Duration> round_trips = {};
   std::string caught = {};  // why it gets no guests by what is decided, whatever it says; empty: it may have some
+  std::vector<std::string> copies = {};  // UUIDs of core guests that this edge host runs; `said` lacks them
 };
 
 class Merger {

@@ -38,6 +38,11 @@ class Others {
                                              std::string /*asked_by*/) {
     throw Error(ErrorKind::not_supported, "host '" + host + "' cannot be asked for a switchover from here");
   }
+  // Places or ends one owner's hold. Returns whether the host takes guests now.
+  virtual Task<bool> hold(std::string host, bool held, Hold hold) {
+    co_await take_guests(std::move(host), !held, std::move(hold.asked_by));
+    co_return !held;
+  }
   // Appends the edge hosts. They report by themselves, and are not among names().
   virtual void add_edge_parts(std::vector<HostPart>& /*parts*/) {}
 };

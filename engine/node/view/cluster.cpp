@@ -255,6 +255,23 @@ Task<void> Cluster::take_guests(std::string host, bool yes, std::string asked_by
   has_moved(host);
 }
 
+Task<bool> Cluster::hold(std::string host, bool held, Hold hold) {
+  if (host != name()) {
+    if (!others_) throw Error(Errc::not_found, "this agent knows no host '" + host + "'");
+    const bool is_open = co_await others_->hold(host, held, std::move(hold));
+    has_moved(host);
+    co_return is_open;
+  }
+  std::function<bool(const Hold&)> is_own = [owner = hold.owner](const Hold& one) {
+    return one.owner == owner || one.owner == Hold::by_unknown;
+  };
+  if (held)
+    co_await node_.door().hold(std::move(hold));
+  else
+    co_await node_.door().release(std::move(is_own));
+  co_return node_.holds().empty();
+}
+
 Task<Foretold> forecast(Cluster& cluster, Order order, Look look, unsigned beside) {
   // The forecaster learns from other hosts' migrations. A plan asks all of its sources at once, so in a large cluster
   // polling all hosts here would cost a connection for each pair.

@@ -52,6 +52,8 @@ class Cluster {
   Task<ClusterMigration> switch_over(std::string id, Duration delay, std::string asked_by);
   // Whether a host takes guests from now on, through its agent's restarts. Throws Error as it says.
   Task<void> take_guests(std::string host, bool yes, std::string asked_by);
+  // Places or ends one owner's hold, and leaves the others. Returns whether the host takes guests now.
+  Task<bool> hold(std::string host, bool held, Hold hold);
   // As the first two, for what is on this host.
   Task<ClusterMigration> migrate_here(Order order) { return own_.migrate(std::move(order)); }
   Task<ClusterMigration> cancel_here(std::string id) { return own_.cancel(std::move(id)); }

@@ -94,6 +94,7 @@ Task<ClusterStatePtr> OwnPart::look() {
       stale_ = true;
     }
     if (std::exchange(open_, node_.door().is_open()) != node_.door().is_open()) stale_ = true;
+    if (const std::vector<Hold> holds = node_.holds(); std::exchange(holds_, holds) != holds) stale_ = true;
     if (!looked_ || now - *looked_ >= std::clamp(took_ * 10, look_least, look_most)) look_is_due();
     if (!looked_ || *looked_ < moved_ || now - *looked_ > took_ + look_most) {
       look_is_due();
@@ -189,6 +190,7 @@ ClusterHost OwnPart::host_of(const Status& status) const {
   figures.uptime = status.uptime;
   for (const platform::Endpoint& at : node_.config().agent.listen) figures.endpoints.push_back(to_string(at));
   figures.takes_guests = status.closed.empty();
+  figures.holds = node_.holds();
   figures.place = node_.config().place;
   figures.wires = node_.config().wires;
   figures.price = node_.config().price;

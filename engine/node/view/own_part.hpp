@@ -71,6 +71,7 @@ class OwnPart {
   const std::string life_;
   platform::Event changed_, news_;
   bool has_news_ = false;
+  std::vector<Hold> holds_;
   JobSubscription watch_;
 
   bool wanted_ = false;              // a look at the hypervisor's guests

@@ -37,6 +37,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (encode_rollout(again) != encoded || again.batch_names() != rollout->batch_names()) std::abort();
   }
   if (const auto window = parse_window(std::string(as_text(bytes))); window && !ever_opens(*window)) std::abort();
+  (void)utc_offset_at(as_text(bytes), CalendarTime());
   return 0;
 }
 

@@ -1,5 +1,6 @@
 """Staged rollouts. Every run also fails if a host is rebooted under a guest, or if a rule is broken."""
 import collections
+import random
 import unittest
 
 from harness import FENCED, ScenarioTest, at, outage, protected, star, vm
@@ -120,6 +121,26 @@ class Guards(Rollout):
     def test_an_upgraded_host_that_fails_during_the_soak_pauses(self):
         self.play(events=[rollout(soak="30s")], faults=[outage(40, "kill", "a", 100)],
                   expect=[*PAUSED, "rollout.hosts_rebooted == 1"])
+
+    def test_operators_who_drain_and_release_at_random_never_put_a_guest_under_a_hook(self):
+        for seed in range(12):
+            with self.subTest(seed=seed):
+                dice, events = random.Random(seed), [rollout({"reboot": "10s"})]
+                for second in sorted(dice.sample(range(11, 90), 24)):
+                    host, guest = dice.choice("abcd"), f"on-{dice.choice('abc')}"
+                    intrusion = [at(second, release=host), at(second + 0.3, migrate={"vm": guest, "to": host})]
+                    drains = [at(second, close=host)], [at(second, evacuate={"host": host})]
+                    events += dice.choices([intrusion, *drains], [6, 1, 1])[0]
+                may_fail = ["requests.refused >= 0", "migrations.rolled_back >= 0", "evacuation.finished <= 24"]
+                run = self.play(topology=star("abcd"), events=events,
+                                expect=["vms.running == 3", "rollout.hosts_rebooted > 0", *may_fail])
+                self.assertEqual(run.events("rollout.state", state="rolling_back"), [])
+
+    def test_a_removed_host_is_skipped_before_and_after_its_turn(self):
+        for host, patched in ("c", "abde"), ("d", "abcde"):
+            run = self.play(topology=star("abcde"), events=[rollout(soak="1min"), at(60, remove=host)],
+                            faults=[at(30, lose={"host": host})], expect=COMPLETED)
+            self.assertCountEqual(hooks(run), patched)
 
     def test_pause_and_resume(self):
         run = self.play(events=[rollout(), at(11, rollout_action="pause"), at(40, rollout_action="resume")],

@@ -32,7 +32,7 @@ class Membership(ProgramCase):
         return line
 
     def test_the_first_host_is_told_how_to_go_on(self) -> None:
-        self.shows(f"{INIT} --name prod --node a --listen {self.address}")
+        self.shows(f"{INIT} --name prod --node a --listen {self.address} --root host")
         expect_text(self, self.text_of("etc/agent.yaml"))
         self.assertEqual({file.name: file.stat().st_mode & 0o777 for file in (self.folder / "etc/authority").iterdir()},
                          {"ca.key": 0o600, "ca.pem": 0o644, "cluster": 0o644})
@@ -44,6 +44,7 @@ class Membership(ProgramCase):
     def test_a_host_is_set_up_once(self) -> None:
         init = f"{INIT} --listen {self.address}"
         made = self.json_of(init)
+        del made["changes"]  # they depend on this machine
         self.assertEqual(made | {"join": TOKEN.sub("TOKEN", made["join"])}, {
             "cluster": "default", "node": socket.gethostname(), "listen": self.address, "configuration": "etc/agent.yaml",
             "authority": "etc/authority", "join": f"dwcp cluster join {self.address} --token TOKEN"})
@@ -64,7 +65,7 @@ class Membership(ProgramCase):
 
     def test_a_host_joins_and_knows_whom_it_asked(self) -> None:
         line = self.begin()
-        self.shows(f"{line} --node b --listen 10.0.0.2 --folder b --state of-b")
+        self.shows(f"{line} --node b --listen 10.0.0.2 --folder b --state of-b --root host")
         self.assertIn(f'listen: ["10.0.0.2:4700"]\npeers:\n  "a": ["{self.address}"]\nstate: "{self.folder}/of-b"\n', self.text_of("b/agent.yaml"))
         self.assertEqual(self.text_of("b/pki/ca.pem"), self.text_of("etc/authority/ca.pem"))
         self.assertEqual(self.json_of("cluster key --config b/agent.yaml")["node"], "b", "key and certificate belong together")
@@ -72,7 +73,9 @@ class Membership(ProgramCase):
         self.assertFalse((self.folder / "c").exists())
 
     def test_one_that_joins_has_its_hosts_name_and_the_address_that_it_came_from(self) -> None:
-        self.assertEqual(self.json_of(f"{self.begin()} --folder b --state of-b"),
+        joined = self.json_of(f"{self.begin()} --folder b --state of-b")
+        del joined["changes"]
+        self.assertEqual(joined,
                          {"cluster": "prod", "node": socket.gethostname(), "listen": "127.0.0.1:4700", "configuration": "b/agent.yaml"})
 
     def test_where_no_agent_answers_nobody_joins(self) -> None:

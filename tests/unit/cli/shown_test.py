@@ -50,7 +50,8 @@ def ended(name: str, outcome: str, at: int, **more) -> dict:
 STATE = {
     "cluster": {"cluster": "office", "answered_by": "a", "time": "2026-03-01T00:09:30.000Z", "hosts": 5, "hosts_alive": 3, "guests": 14},
     "hosts": [host("a"), host("b", ready=False), host("c", takes_guests=False), host("d", "dead"),
-              host("a-host-with-quite-a-long-name", "unknown", known_s_ago=None, guests=None, memory_free_bytes=None, processors=None)],
+              host("a-host-with-quite-a-long-name", "unknown", known_s_ago=None, guests=None, memory_free_bytes=None, processors=None,
+                   processors_used=None, ready=None, takes_guests=None)],
     "guests": [guest(f"web-{i}", "a") for i in range(9)] + [guest("db", "b", state="off"), guest("cache", "d", note="decided: belongs to a")],
     "migrations": [moved("web-1", "a", "b", "running", progress=COPYING), moved("cache", "d", "a", "running", progress=COPYING),
                    moved("web-2", "a", "c", "waiting"), *(ended(f"web-{i}", "completed", 9 - i) for i in range(3, 6)),

@@ -50,6 +50,16 @@ TEST(Merge, ListsAGuestOnceAtItsOwner) {
               ElementsAre("1@a", "2@b"));
 }
 
+TEST(Merge, ACopyOnAnEdgeHostIsSplitBrain) {
+  HostPart edge = part("edge", 1, {});
+  edge.copies = {"1"};
+  Merger merger;
+  merger.merge({part("a", 1, {guest("1", "a")}), edge});
+  edge.asked = second(10);
+  EXPECT_THAT(merger.merge({part("a", 10, {guest("1", "a")}), edge}).guests->front().duplicates,
+              testing::Contains("edge"));
+}
+
 TEST(Merge, AGuestThatHasMovedIsNeverNowhere) {
   Merger merger;
   const HostPart before = part("b", 1, {});

@@ -1,0 +1,86 @@
+// Maintenance mode: closing and releasing hosts.
+#include "engine/api/documents.hpp"
+#include "engine/api/handlers.hpp"
+#include "engine/api/messages/hosts.hpp"
+#include "engine/api/messages/plans.hpp"
+#include "engine/api/peer_calls.hpp"
+#include "engine/node/registry/registry.hpp"
+#include "engine/node/rollout/store.hpp"
+
+namespace dwcp::api {
+namespace {
+
+using node::Hold;
+
+// A plan whose agent does not answer must not hold a host for ever. Whoever resumes it closes the host again.
+Task<bool> is_plan_running(Service& service, std::string id) {
+  try {
+    const std::string host = node::host_in(id);
+    if (host == service.cluster.name()) co_return service.plans.find(id)->state == node::PlanState::running;
+    const auto call = v1::get_plan(id).here();
+    const node::Plan plan = co_await ask_host(service.peers, host, call);
+    co_return plan.state == node::PlanState::running;
+  } catch (const Error&) {
+    co_return false;
+  }
+}
+
+// From its trial on, a host has passed its checks.
+bool is_held_by_rollout(node::Node& node, const std::string& host) {
+  if (!node.has_registry()) return false;
+  node::Rollout rollout = node::stored_rollout(node);
+  return rollout.is_active() && rollout.in_batch(host) && rollout.step < node::Rollout::Step::trial;
+}
+
+// Ends the holds of operators, and those that a plan or a rollout has left behind.
+Task<void> release_as_operator(Service& service) {
+  node::Node& node = service.cluster.node();
+  const std::string self = service.cluster.name();
+  std::vector<Hold> ending;
+  const std::vector<Hold> holds = node.holds();
+  for (const Hold& hold : holds) {
+    bool stays = false;
+    if (hold.owner.starts_with(Hold::plan_prefix)) {
+      stays = co_await is_plan_running(service, hold.owner.substr(Hold::plan_prefix.size()));
+    } else if (hold.owner == Hold::by_rollout || hold.owner == Hold::by_hook) {
+      if (node.has_registry()) co_await node.registry().refresh();
+      stays = is_held_by_rollout(node, self);
+    }
+    if (!stays) ending.push_back(hold);
+  }
+  std::function<bool(const Hold&)> ends = [ending](const Hold& hold) { return std::ranges::count(ending, hold) > 0; };
+  const auto deferred = node.has_registry() ? node.registry().deferred_hold(self) : std::nullopt;
+  if (deferred && ends(*deferred)) co_await node.registry().defer_hold(self, std::nullopt);
+  co_await node.door().release(std::move(ends));
+}
+
+Task<Response> change_hold(Service& service, const Call& call, v1::HoldOptions options, bool held) {
+  const std::string& host = call.names.at("name");
+  if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
+  if (host != service.cluster.name())
+    throw Error(Errc::not_found, "this host is '" + service.cluster.name() + "', not '" + host + "'; omit '?here'");
+  const bool of_operator = options.owner.empty();
+  if (!of_operator && options.owner != Hold::by_rollout && !options.owner.starts_with(Hold::plan_prefix))
+    fields::reject("owner", options.owner, "'rollout' or 'plan ID'");
+  Hold hold{of_operator ? Hold::by_operator : options.owner, call.caller.name, options.reason};
+  if (of_operator && !held)
+    co_await release_as_operator(service);
+  else
+    co_await service.cluster.hold(host, held, std::move(hold));
+  const node::ClusterStatePtr state = co_await service.cluster.here();
+  co_return text_response(text_of(state->hosts->front(), service.cluster.node().platform().now()));
+}
+
+Task<Response> release_host(Service& service, CallTo<v1::release_host> call) {
+  co_return co_await change_hold(service, call, call.query, false);
+}
+
+Task<Response> close_host(Service& service, CallTo<v1::close_host> call) {
+  co_return co_await change_hold(service, call, call.query, true);
+}
+
+}  // namespace
+
+std::vector<Route> maintenance_routes() { return {route<release_host>(), route<close_host>()}; }
+
+}  // namespace dwcp::api
