@@ -6,6 +6,9 @@ endif()
 add_test(NAME browser.cluster
   COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.py $<TARGET_FILE:dwcp_program>)
 set_tests_properties(browser.cluster PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 LABELS release_only)
+add_test(NAME browser.jobs COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/jobs_test.py)
+set_tests_properties(browser.jobs PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 LABELS slow
+  ENVIRONMENT DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>)
 if(NOT TARGET dwcp::sim)
   return()
 endif()

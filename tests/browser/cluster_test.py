@@ -150,7 +150,7 @@ class Cluster(unittest.TestCase):
         uuid, name, _, _ = self.a_guest()
         self.driver.execute_script("""
             const ask = cluster.ask;
-            cluster.ask = (...order) => { window.ordered = order; return ask(...order); };
+            cluster.ask = (...order) => { if (order[0] !== 'GET') window.ordered = order; return ask(...order); };
             arguments[0].focus()""", self.guest(uuid))  # fmt: skip
         self.keys(Keys.ENTER)
         self.assertFalse(self.ask("document.querySelector('.options').open"), "defaults are folded away")

@@ -13,7 +13,7 @@
     }
     if (answer.ok) return answer;
     const problem = await answer.json().catch(() => ({}));
-    throw new Error(problem.detail || problem.title || `HTTP ${answer.status} ${answer.statusText}`);
+    throw Object.assign(new Error(problem.detail || problem.title || `HTTP ${answer.status} ${answer.statusText}`), {status: answer.status});
   }
   cluster.ask = async (method, path, body) => {
     const answer = await call(`/v1/${path}`, body === undefined ? {method}

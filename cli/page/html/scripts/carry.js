@@ -34,6 +34,7 @@
         element('span', {class: 'tap'}, 'Tap the destination host.')),
       element('div', {class: 'buttons'},
         element('button', {type: 'button', class: 'main', onclick: () => cluster.drop(null)}, 'Let the cluster choose'),
+        element('button', {type: 'button', onclick: () => { lay_back(); location.hash = `#guest/${encodeURIComponent(uuid)}`; }}, 'Details'),
         element('button', {type: 'button', onclick: () => lay_back(), 'aria-keyshortcuts': 'Escape'}, 'Cancel')),
       how.node);
     bar.hidden = false;
@@ -69,6 +70,7 @@
     const guest = cluster.carrying;
     if (!guest) return;
     if (host === guest.host) return lay_back();
+    if (host && !cluster.takesGuests(cluster.host.get(host))) return say(`${host} accepts no guests`);
     const options = how.order();
     if (!options) return;
     let_go();
@@ -92,7 +94,7 @@
   });
 
   // ---- by keyboard: focus goes from host to host, as they lie
-  const targets = () => cluster.shownCards().filter((card) => card.name !== cluster.carrying.host);
+  const targets = () => cluster.shownCards().filter((card) => card.name !== cluster.carrying.host && cluster.takesGuests(cluster.host.get(card.name)));
   function aim(card) {
     if (!card) return;
     card.drop.focus();
@@ -155,7 +157,7 @@
     for (const old of document.querySelectorAll('.host.target')) if (old !== card) old.classList.remove('target');
     drag.over = card ? card.dataset.host : null;
     drag.best = Boolean(under && under.closest('.carried .main'));
-    if (card && drag.over !== cluster.carrying.host) card.classList.add('target');
+    if (card && drag.over !== cluster.carrying.host && cluster.takesGuests(cluster.host.get(drag.over))) card.classList.add('target');
     drag.frame = requestAnimationFrame(follow);
   }
   box.addEventListener('pointerdown', (event) => {
@@ -178,7 +180,7 @@
     if (!shade) return;  // a click, which picks it up
     document.addEventListener('click', swallow, {capture: true, once: true});
     setTimeout(() => document.removeEventListener('click', swallow, true), 0);
-    if (over || best) cluster.drop(best ? null : over);
+    if (best || cluster.takesGuests(cluster.host.get(over))) cluster.drop(best ? null : over);
     else lay_back();
   });
   document.addEventListener('pointercancel', () => {

@@ -24,6 +24,7 @@ const cluster = {
     const move = guest.migration && cluster.migration.get(guest.migration);
     return move && move.state !== 'ended' ? move : null;
   };
+  cluster.takesGuests = (host) => Boolean(host?.state === 'alive' && host.takes_guests && host.ready !== false);
   cluster.mayAct = () => cluster.live && !(cluster.about.you && cluster.about.you.role === 'viewer');
 
   cluster.touch = (kind, ...hosts) => {

@@ -117,7 +117,7 @@
     card.title.title = [card.name, host.version && `dwcp ${host.version}`, host.uptime_s && `up ${units.text(host.uptime_s, 's')}`, ...host.endpoints || []].filter(Boolean).join('\n');
     put(card.act, host.takes_guests ? 'Drain\u2026' : 'Release');
     card.act.setAttribute('aria-label', host.takes_guests ? `Drain ${card.name}` : `Release ${card.name} from maintenance mode`);
-    card.act.disabled = !cluster.mayAct();
+    card.act.disabled = !cluster.mayAct() || !answers;
     draw_room(card, host);
     const doubles = all.filter((guest) => guest.duplicates?.length);
     keep(card.alerts, card.doubles, doubles.map((guest) => [guest.uuid, (one) => {
@@ -152,6 +152,7 @@
     return {node, done, name, more};
   }
 
+  const holders = (host) => (host.holds || []).map((hold) => [hold.owner, hold.asked_by, hold.reason].filter(Boolean).join(', ')).join('; ');
   // What a guest that is picked up would take shows in the bar of each host.
   function draw_room(card, host) {
     const guest = cluster.carrying, known = host.memory_bytes > 0, here = guest && guest.host === card.name;
@@ -166,11 +167,12 @@
     put(card.processors.figure, host.processors ? `${(host.processors_used || 0).toFixed(1)} of ${host.processors} busy` : '');
     card.processors.node.hidden = !host.processors;
     const path = guest && !here ? cluster.pathWords(cluster.pathBetween(guest.host, card.name)) : '';
-    put(card.sub, host.state !== 'alive' ? host.text || 'never seen' : here ? 'current host' : path || many(host.guests || 0, 'guest')
+    put(card.sub, host.state !== 'alive' ? host.text || 'never seen' : here ? 'current host' : holders(host) || path || many(host.guests || 0, 'guest')
       + (host.hand_overs_unsettled ? `, ${many(host.hand_overs_unsettled, 'hand-over')} in doubt` : ''));
     card.sub.title = card.sub.textContent;
     card.node.classList.toggle('here', Boolean(here));
     card.drop.disabled = Boolean(here);
+    card.drop.hidden = !here && !cluster.takesGuests(host);
     if (guest) card.drop.setAttribute('aria-label', `Drop ${guest.name} on ${card.name}: ${card.memory.figure.textContent}, ${path}`);
   }
 

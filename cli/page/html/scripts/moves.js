@@ -26,6 +26,7 @@
       rate: figure('rate'), left: figure('time left'), downtime: figure('downtime now'), line: svg('path', {class: 'line'}), area: svg('path', {class: 'area'}), note: element('p', {class: 'note'})};
     one.downtime.node.title = 'Predicted downtime of a switchover now. Switchover starts once this is within the limit.';
     one.off = element('button', {type: 'button', onclick: () => call_off(id, one)}, 'Cancel');
+    one.over = element('button', {type: 'button', class: 'main', onclick: () => cluster.switchOver(cluster.migration.get(id))}, 'Switch over\u2026');
     one.problem = element('p', {class: 'bad', role: 'alert', hidden: true});
     one.progress = element('div', {class: 'progress', role: 'progressbar', 'aria-label': 'Progress'}, element('span', {class: 'bar'}, one.done), one.percent);
     one.node = element('article', {class: 'move'},
@@ -33,7 +34,7 @@
       one.progress,
       element('dl', {class: 'figures'}, one.rate.node, one.left.node, one.downtime.node),
       svg('svg', {viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', class: 'rates', 'aria-hidden': 'true'}, one.area, one.line),
-      one.phase, one.note, one.problem);
+      one.phase, one.note, one.problem, one.over);
     return one;
   }
   async function call_off(id, one) {
@@ -70,6 +71,8 @@
     if (move.asked_by) more.push(`requested by ${move.asked_by}`);
     put(one.phase, more.join(' \u00b7 '));
     put(one.note, p.note || '');
+    one.over.hidden = !p.staging;
+    one.over.disabled = !cluster.mayAct();
     one.off.disabled = move.cancel_asked || !cluster.mayAct();
     const list = rates.get(move.id) || [];
     if (list.length > 1) draw_rates(one, list);

@@ -98,7 +98,9 @@
   cluster.drawn(() => { even.disabled = !cluster.mayAct(); });
   cluster.release = async (host) => {
     try {
-      cluster.take('host', await cluster.ask('POST', `hosts/${encodeURIComponent(host)}/release`));
+      const now = await cluster.ask('POST', `hosts/${encodeURIComponent(host)}/release`);
+      cluster.take('host', now);
+      if (now.holds?.length) cluster.note(host, `${host} stays in maintenance mode`, `Held by: ${now.holds.map((hold) => hold.owner).join(', ')}`);
     } catch (error) {
       cluster.note(host, `Release ${host}`, error.message);
     }
@@ -134,7 +136,7 @@
     const running = plan.state === 'running';
     const what = subject(plan), doing = plan.kind === 'rebalance' ? 'Rebalancing' : plan.kind === 'place' ? 'Migrating' : 'Draining';
     put(one.title, running ? `${doing} ${what}` : plan.state === 'cancelled' ? `${doing} ${what} was cancelled`
-      : left.length ? `${what} is partly drained, ${many(left.length, 'guest')} stay${left.length === 1 ? 's' : ''}` : `${what} is drained`);
+      : plan.silent_hosts?.length ? `${what} is partly drained; no answer from ${plan.silent_hosts.join(', ')}` : left.length ? `${what} is partly drained, ${many(left.length, 'guest')} stay${left.length === 1 ? 's' : ''}` : `${what} is drained`);
     put(one.sum, `${gone} of ${many(plan.moves.length, 'guest')} migrated`);
     one.done.style.width = `${plan.moves.length ? gone / plan.moves.length * 100 : 100}%`;
     put(one.percent, `${gone}/${plan.moves.length}`);

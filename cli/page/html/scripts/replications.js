@@ -19,12 +19,13 @@
     }};
   }
   function make(uuid) {
-    const cells = {guest: cell('b'), lag: cell(), state: cell(), failover: cell(), drill: cell()}, row = {...cells, refusal: ''};
+    const cells = {guest: cell('a'), lag: cell(), state: cell(), failover: cell(), drill: cell()}, row = {...cells, refusal: ''};
     row.button = element('button', {type: 'button', title: 'Boot the replica in isolation, and check it', onclick: async () => {
       row.refusal = await cluster.ask('POST', 'drills', {guest: uuid}).then(() => '', (error) => error.message);
       cluster.say(row.refusal || 'Drill started');
       cluster.touch('replication');
     }}, 'Drill');
+    cells.guest.node.firstChild.href = `#guest/${encodeURIComponent(uuid)}`;
     row.node = element('tr', {}, Object.values(cells).map((one) => one.node), element('td', {}, row.button));
     return row;
   }

@@ -13,7 +13,8 @@
   colours.dispatchEvent(new Event('change'));
   document.querySelector('.top').append(colours);
   // The token of the address has done its work.
-  if (location.search) history.replaceState(null, '', location.pathname);
+  if (location.search) history.replaceState(null, '', location.pathname + location.hash);
+  cluster.route();
 
   cluster.drawn(({kinds}) => {
     if (kinds.size === 1 && kinds.has('path')) return;

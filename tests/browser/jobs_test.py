@@ -1,0 +1,170 @@
+"""The daily jobs in the web UI, each judged through the API. $DWCP_SCREENSHOTS names a directory for pictures."""
+
+import os
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+try:
+    from selenium.common.exceptions import WebDriverException
+    from selenium.webdriver.common.by import By
+    from selenium.webdriver.support.ui import Select, WebDriverWait
+except ImportError:
+    print("skipped: python3-selenium is not installed")
+    sys.exit(77)
+
+sys.path.insert(0, str(Path(__file__).parents[1] / "api"))
+from demo_cluster import PROGRAM, eventually  # noqa: E402
+from driver import browser  # noqa: E402
+from mock_bucket import URLS, MockBucket  # noqa: E402
+from replication_case import ReplicationCase  # noqa: E402
+
+
+class Jobs(ReplicationCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.driver = browser()
+        cls.addClassCleanup(cls.driver.quit)
+        cls.driver.set_window_size(1280, 1000)
+
+    def until(self, condition):
+        return WebDriverWait(self.driver, 60, 0.1, [WebDriverException]).until(lambda _: condition())
+
+    def open(self, *way):
+        page = self.spawn(PROGRAM, "page", "--no-open", *way or ["--socket", self.hosts["host-c"]["socket"]],
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.driver.get(page.stdout.readline().strip())
+        self.until(lambda: self.driver.execute_script("return cluster.live && cluster.guest.size > 0"))
+
+    def text(self, section):
+        return self.driver.find_element(By.ID, section).text
+
+    def shows(self, section, text):
+        self.until(lambda: text in self.text(section))
+
+    def follow(self, *links):
+        for link in links:
+            self.until(lambda link=link: self.driver.find_element(By.LINK_TEXT, link).click() or True)
+
+    def press(self, section, label):
+        path = f"//*[@id='{section}']//button[not(@disabled)][starts-with(., '{label}')]"
+        self.until(lambda: self.driver.find_element(By.XPATH, path).click() or True)
+
+    def field(self, name):
+        return self.driver.find_element(By.CSS_SELECTOR, f"#confirm [name={name}]")
+
+    def confirm(self, label, **values):
+        for name, value in values.items():
+            field = self.field(name)
+            if field.tag_name == "select":
+                Select(field).select_by_value(value)
+            elif value is True:
+                field.click()
+            else:
+                field.clear()
+                field.send_keys(value)
+        self.press("confirm", label)
+
+    def act(self, section, label, verb=None, **values):
+        self.press(section, label)
+        self.confirm(verb or label, **values)
+        dialog = self.driver.find_element(By.ID, "confirm")
+        self.until(lambda: not dialog.is_displayed() or dialog.find_element(By.CSS_SELECTOR, "[role=alert]").text)
+        self.assertFalse(dialog.is_displayed(), dialog.text)
+
+    def shot(self, name):
+        if folder := os.environ.get("DWCP_SCREENSHOTS"):
+            self.driver.save_screenshot(f"{folder}/{name}.png")
+
+    def test_protect_stage_and_read_the_slo(self):
+        self.start_cluster()
+        self.call("POST", "/v1/hosts/host-c/close")
+        self.open()
+        self.shot("healthy")
+        self.follow("Guests", "web-1")
+        self.act("protection", "Protect")
+        eventually(lambda: self.get("/v1/guests/web-1")["protected"])
+        self.press("migration", "Stage")
+        self.assertEqual([one.text for one in Select(self.field("to")).options], ["host-b"])
+        self.confirm("Stage")
+        self.shows("migration", "left")
+        self.assertEqual(self.get("/v1/guests/web-1")["host"], "host-a")
+        self.shot("guest")
+        self.act("migration", "Switch over")
+        eventually(lambda: self.get("/v1/guests/web-1")["host"] == "host-b")
+        self.follow("SLOs")
+        self.shows("availability", "web-1")
+        self.shot("slo")
+
+        viewer = self.user("viewer")
+        self.open(self.hosts["host-c"]["endpoint"], "--certificate", viewer / "node.pem", "--key", viewer / "node.key",
+                  "--ca", viewer / "ca.pem")
+        for links, section in (["Guests", "db-1"], "protection"), (["Rollout"], "rollout"):
+            self.follow(*links)
+            self.until(lambda section=section: self.text(section))
+            self.assertEqual({one.is_enabled() for one in self.driver.find_elements(By.CSS_SELECTOR, "#view button")},
+                             {False})
+
+    def test_replicate_fail_over_and_commit(self):
+        self.start_cluster(sites=3)
+        self.open()
+        self.follow("Guests", "web-1")
+        self.act("replica", "Replicate", to="host-b", rpo_s="2")
+        self.until(lambda: len(self.driver.find_elements(By.CSS_SELECTOR, "#replica .points button")) > 2)
+        self.order("power-off host-a")
+        eventually(lambda: self.get("/v1/registry")["leader"] in ("host-b", "host-c"))
+        self.shows("guest", "dead")
+        self.shows("problems", "host-a")
+        self.shot("dead-host")
+        self.act("replica", "Fail over", confirm_lost=True)
+        eventually(lambda: self.get("/v1/guests/web-1")["host"] == "host-b")
+
+        self.press("kept", "Undo")
+        self.confirm("Start from", sequence="1")
+        self.until(lambda: self.driver.find_element(By.CSS_SELECTOR, "#confirm [role=alert]").text)  # it still runs
+        self.shot("undo")
+        self.press("confirm", "Close")
+        self.assertTrue(self.replication("web-1")["kept_points"])
+        self.act("kept", "Commit", "Delete")
+        self.assertEqual(self.replication("web-1")["kept_points"], [])
+
+    def test_a_bucket(self):
+        self.start_cluster(sites=3)
+        bucket = MockBucket(self)
+        for host in "host-a", "host-c":
+            bucket.configure(self, host)
+        eventually(lambda: all(host.get("ready") for host in self.get("/v1/hosts")["hosts"]))
+        self.open()
+        self.follow("Guests", "web-1")
+        self.act("archive", "Replicate", to=URLS[0])
+        self.shows("archive", "1 point")
+        self.assertTrue(bucket.objects)
+        self.follow("Buckets", URLS[0])
+        self.press("bucket", "Verify")
+        self.confirm("Verify")
+        self.shows("confirm", "intact")
+        self.press("confirm", "Close")
+        self.press("bucket", "Prune")
+        self.confirm("Preview")
+        self.shows("confirm", "deletes 0")
+        self.shot("bucket")
+
+    def test_a_rollout_that_fails(self):
+        self.start_cluster()
+        for host in self.hosts:
+            self.add_hooks(host, up="echo mirror is down; exit 3")
+        eventually(lambda: self.request("POST", "/v1/rollout", {"hook": "up", "dry_run": True}).json.get("reason") == "")
+        self.open()
+        self.follow("Rollout")
+        self.press("rollout", "Start")
+        self.confirm("Preview", wait_for="exit")
+        self.confirm("Start")
+        self.shows("rollout", "mirror is down")
+        self.shot("failed-rollout")
+        self.act("rollout", "Cancel")
+        self.assertEqual(self.get("/v1/rollout")["state"], "cancelled")
+
+
+if __name__ == "__main__":
+    unittest.main()
