@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"net/http"
 	"time"
 
 	dwcp "dwcp.internal/sdk"
@@ -23,6 +24,7 @@ type controller struct {
 	api    *kubernetes
 	plural string
 	kind   kind
+	health *health
 }
 
 func (c controller) run(ctx context.Context) {
@@ -37,6 +39,7 @@ func (c controller) run(ctx context.Context) {
 
 func (c controller) pass(ctx context.Context) error {
 	resources, version, err := c.api.list(ctx, c.plural)
+	c.health.report(c.plural, err)
 	if err != nil {
 		return err
 	}
@@ -48,6 +51,7 @@ func (c controller) pass(ctx context.Context) error {
 			if err != nil {
 				log.Printf("%s/%s: %v", c.plural, r.Metadata.Name, err)
 			}
+			c.health.report(c.plural, nil)
 			results <- err == nil && r.ended()
 			<-workers
 		}(r)
@@ -73,36 +77,65 @@ func (c controller) reconcile(ctx context.Context, r *resource) error {
 	if !active {
 		return nil
 	}
-	phase, before := r.Status.Phase, fmt.Sprint(r.Status)
+	phase, before := r.Status.Phase, r.Status.text()
+	r.Status.ObservedGeneration = r.Metadata.Generation
 	switch phase {
 	case "":
-		r.Status.Phase = starting
+		c.prepare(ctx, r)
 	case starting:
 		c.start(ctx, r)
 	default:
 		c.follow(ctx, r)
 	}
-	if fmt.Sprint(r.Status) == before {
+	if r.Status.text() == before {
 		return nil
 	}
-	if r.Status.Phase != phase {
-		log.Printf("%s/%s: %s %s", c.plural, r.Metadata.Name, r.Status.Phase, r.Status.ID)
+	if err := c.api.save(ctx, c.plural, r, "/status"); err != nil || r.Status.Phase == phase {
+		return err
 	}
-	return c.api.save(ctx, c.plural, r, "/status")
+	log.Printf("%s/%s: %s %s", c.plural, r.Metadata.Name, r.Status.Phase, r.Status.ID)
+	if err := c.api.recordEvent(ctx, r); err != nil {
+		log.Printf("%s/%s: no event: %v", c.plural, r.Metadata.Name, err)
+	}
+	return nil
+}
+
+func isTemporary(err error) bool {
+	var refusal *dwcp.APIError
+	return errors.Is(err, dwcp.ErrUnavailable) || errors.As(err, new(*dwcp.ConnectionError)) ||
+		errors.As(err, &refusal) && refusal.Status >= http.StatusInternalServerError
+}
+
+// prepare waits for dwcp, so that an outage before the first request does not count as a lost response.
+func (c controller) prepare(ctx context.Context, r *resource) {
+	if err := c.kind.checkReplay(ctx, 0); isTemporary(err) {
+		r.Status.set("Accepted", "Unknown", "Retrying", err.Error())
+		return
+	}
+	r.Status.Phase, r.Status.SubmittedAt = starting, now()
 }
 
 // start also runs for a deleted resource: only the replayed response tells what there is to cancel.
 func (c controller) start(ctx context.Context, r *resource) {
-	id, err := c.kind.create(ctx, r.Spec, dwcp.WithIdempotencyKey(r.Metadata.UID),
-		dwcp.WithTraceparent(r.Metadata.Annotations[group+"/traceparent"]))
+	var id string
+	var err error
+	if r.Status.SubmittedAt != nil {
+		err = c.kind.checkReplay(ctx, time.Since(*r.Status.SubmittedAt)-time.Second) // the time is rounded down
+	}
+	if err == nil {
+		id, err = c.kind.create(ctx, r.Spec, dwcp.WithIdempotencyKey(r.Metadata.UID),
+			dwcp.WithTraceparent(r.Metadata.Annotations[group+"/traceparent"]))
+	}
 	switch {
+	case errors.Is(err, errForgotten):
+		r.Status.fail("Lost", err)
 	case err == nil:
 		r.Status.Phase, r.Status.ID = running, id
 		r.Status.set("Accepted", "True", "Created", "")
 		if r.deleted() {
 			c.follow(ctx, r)
 		}
-	case errors.Is(err, dwcp.ErrUnavailable), errors.As(err, new(*dwcp.ConnectionError)):
+	case isTemporary(err):
 		r.Status.set("Accepted", "Unknown", "Retrying", err.Error())
 	default:
 		r.Status.set("Accepted", "False", "Rejected", err.Error())
@@ -114,11 +147,14 @@ func (c controller) follow(ctx context.Context, r *resource) {
 	s := &r.Status
 	job, progress, err := c.kind.advance(ctx, s.ID, r.deleted())
 	if err == nil {
-		s.Progress = progress
+		s.Progress, s.MissingSince = progress, nil
 	}
 	switch {
 	case errors.Is(err, dwcp.ErrNotFound):
-		if s.set("Complete", "Unknown", "Missing", err.Error()) > missingMax {
+		s.set("Complete", "Unknown", "Missing", err.Error())
+		if s.MissingSince == nil {
+			s.MissingSince = now()
+		} else if time.Since(*s.MissingSince) > missingMax {
 			s.fail("Lost", fmt.Errorf("%w; 'dwcp status' shows where the guests are", err))
 		}
 	case err != nil:

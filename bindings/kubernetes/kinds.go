@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"time"
 
 	dwcp "dwcp.internal/sdk"
 )
@@ -12,9 +14,13 @@ import (
 // kind maps a custom resource to dwcp's API.
 type kind interface {
 	create(ctx context.Context, spec []byte, options ...dwcp.CallOption) (id string, err error)
+	// checkReplay fails with errForgotten if a request of that age might take effect a second time.
+	checkReplay(ctx context.Context, age time.Duration) error
 	// advance reads the current state, and runs or cancels as needed.
 	advance(ctx context.Context, id string, cancel bool) (current job, progress string, err error)
 }
+
+var errForgotten = errors.New("the request may have run; 'dwcp status' shows where the guest is")
 
 type job interface {
 	Ended() bool
@@ -31,6 +37,20 @@ func decodeSpec(text []byte, spec any) error {
 }
 
 type migrations struct{ cluster *dwcp.Client }
+
+// Agents keep idempotency keys in memory.
+func (m migrations) checkReplay(ctx context.Context, age time.Duration) error {
+	hosts, err := m.cluster.ListHosts(ctx, dwcp.HostQuery{})
+	if err != nil {
+		return err
+	}
+	for _, host := range hosts.Hosts {
+		if host.UptimeS != nil && host.KnownSAgo != nil && *host.UptimeS+*host.KnownSAgo < age.Seconds() {
+			return fmt.Errorf("the agent of %s has restarted, and %w", host.Name, errForgotten)
+		}
+	}
+	return nil
+}
 
 func (m migrations) create(ctx context.Context, text []byte, options ...dwcp.CallOption) (string, error) {
 	var spec struct {
@@ -68,6 +88,9 @@ func (m migrations) advance(ctx context.Context, id string, cancel bool) (job, s
 }
 
 type evacuations struct{ cluster *dwcp.Client }
+
+// A plan runs only after its ID is stored, so a second one is harmless.
+func (e evacuations) checkReplay(context.Context, time.Duration) error { return nil }
 
 func (e evacuations) create(ctx context.Context, text []byte, options ...dwcp.CallOption) (string, error) {
 	var spec struct {

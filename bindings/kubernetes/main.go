@@ -3,11 +3,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"log"
+	"net/http"
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	dwcp "dwcp.internal/sdk"
 )
@@ -20,6 +23,7 @@ func main() {
 	server := flag.String("api-server", "https://kubernetes.default.svc", "URL of the Kubernetes API")
 	token := flag.String("token-file", serviceAccount+"token", "bearer token for the Kubernetes API")
 	authority := flag.String("ca-file", serviceAccount+"ca.crt", "CA certificate of the Kubernetes API")
+	probes := flag.String("probes", "", "ADDRESS:PORT for /livez and /readyz; by default none")
 	flag.Parse()
 
 	// The next pass retries, so one unreachable host does not hold up other resources.
@@ -33,6 +37,14 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	go controller{api, "migrations", migrations{cluster}}.run(ctx)
-	controller{api, "evacuations", evacuations{cluster}}.run(ctx)
+	state := &health{loops: map[string]progress{}}
+	for _, plural := range []string{"migrations", "evacuations"} {
+		state.report(plural, errors.New("not listed yet"))
+	}
+	if *probes != "" {
+		server := http.Server{Addr: *probes, Handler: state, ReadHeaderTimeout: 5 * time.Second}
+		go func() { log.Fatal(server.ListenAndServe()) }()
+	}
+	go controller{api, "migrations", migrations{cluster}, state}.run(ctx)
+	controller{api, "evacuations", evacuations{cluster}, state}.run(ctx)
 }

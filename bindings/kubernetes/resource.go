@@ -17,9 +17,11 @@ const (
 
 // resource is a Migration or an Evacuation.
 type resource struct {
+	Kind     string
 	Metadata struct {
 		Name, UID, ResourceVersion, DeletionTimestamp string
 
+		Generation  int64
 		Finalizers  []string
 		Annotations map[string]string
 	}
@@ -32,6 +34,11 @@ type status struct {
 	ID         string      `json:"id"`
 	Progress   string      `json:"progress"`
 	Conditions []condition `json:"conditions"`
+
+	ObservedGeneration int64 `json:"observedGeneration"`
+	// When the request was first about to be sent, and since when dwcp has not known the ID.
+	SubmittedAt  *time.Time `json:"submittedAt"`
+	MissingSince *time.Time `json:"missingSince"`
 }
 
 type condition struct {
@@ -40,6 +47,8 @@ type condition struct {
 	Reason  string    `json:"reason"`
 	Message string    `json:"message"`
 	Since   time.Time `json:"lastTransitionTime"`
+
+	ObservedGeneration int64 `json:"observedGeneration"`
 }
 
 func (r *resource) deleted() bool { return r.Metadata.DeletionTimestamp != "" }
@@ -61,20 +70,29 @@ func (r *resource) setFinalizer(wanted bool) bool {
 	return changed
 }
 
-// set returns for how long the condition has had this status and reason.
-func (s *status) set(kind, value, reason, message string) time.Duration {
-	next := condition{kind, value, reason, message, time.Now().UTC().Truncate(time.Second)}
+// set changes the transition time only with the condition's status.
+func (s *status) set(kind, value, reason, message string) {
+	next := condition{kind, value, reason, message, *now(), s.ObservedGeneration}
 	for i, old := range s.Conditions {
 		if old.Type == kind {
-			if old.Status == value && old.Reason == reason {
+			if old.Status == value {
 				next.Since = old.Since
 			}
 			s.Conditions[i] = next
-			return time.Since(next.Since)
+			return
 		}
 	}
 	s.Conditions = append(s.Conditions, next)
-	return 0
+}
+
+func now() *time.Time {
+	moment := time.Now().UTC().Truncate(time.Second)
+	return &moment
+}
+
+func (s *status) text() string {
+	text, _ := json.Marshal(s) // it has no value that JSON lacks
+	return string(text)
 }
 
 func (s *status) fail(reason string, err error) {

@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import urllib.request
 from pathlib import Path
 
 from demo_cluster import CRAWL, ROOT, eventually, run
@@ -44,7 +45,7 @@ class Kubernetes(ServerCase):
         agents = ",".join(host["endpoint"] for host in self.hosts.values())
         self.controller = self.spawn(Path.home() / "dwcp-controller", "-agents", agents, "-pki", self.operator,
                                      "-api-server", SERVER, "-token-file", "token", "-ca-file", "apiserver.crt",
-                                     cwd=self.folder)
+                                     "-probes", "127.0.0.1:8081", cwd=self.folder)
 
     def create(self, name, **spec):
         kind, name = name.split("/")
@@ -59,6 +60,8 @@ class Kubernetes(ServerCase):
         self.invalid_resources_are_refused()
         self.an_evacuation_survives_a_restart()
         self.a_lost_status_does_not_migrate_twice()
+        self.conventions_are_kept()
+        self.a_restarted_agent_does_not_migrate_twice()
         self.deleting_cancels()
         print(self.kubectl("get", "dwcp"))
         self.kubectl("delete", "dwcp", "--all", "--timeout=90s")
@@ -92,6 +95,26 @@ class Kubernetes(ServerCase):
         self.kubectl("patch", "Migration/once", "--subresource=status", "--type=merge",
                      "-p", json.dumps({"status": {"phase": "Starting", "id": "", "conditions": []}}))
         self.assertEqual(self.wait("Migration/once", "Complete")["id"], first["id"])
+
+    def conventions_are_kept(self):
+        status = self.wait("Migration/once", "Complete")
+        self.assertEqual({one["observedGeneration"] for one in [status, *status["conditions"]]}, {1})
+        for name, kind, reason in (("a", "Normal", "Succeeded"), ("unknown", "Warning", "Failed")):
+            selector = f"involvedObject.name={name},type={kind},reason={reason}"
+            eventually(lambda: self.kubectl("get", "events", "-o", "name", "--field-selector", selector))
+        for probe in ("livez", "readyz"):
+            with urllib.request.urlopen(f"http://127.0.0.1:8081/{probe}") as response:
+                self.assertEqual(response.status, 200)
+
+    def a_restarted_agent_does_not_migrate_twice(self):
+        for verb in ("kill", "start"):
+            for name in self.hosts:
+                self.order(f"{verb} {name}")
+        eventually(lambda: all(host.get("ready") for host in self.get("/v1/hosts")["hosts"]))
+        self.kubectl("patch", "Migration/once", "--subresource=status", "--type=merge",
+                     "-p", json.dumps({"status": {"phase": "Starting", "id": "", "conditions": []}}))
+        self.assertEqual(self.wait("Migration/once", "Failed")["conditions"][-1]["reason"], "Lost")
+        self.assertEqual(self.migrations(), [])
 
     def deleting_cancels(self):
         for name, spec in (("Migration/slow", {"guest": "db-3"}), ("Evacuation/slow", {"host": "host-c"})):

@@ -24,7 +24,9 @@ spec:
       containers:
         - name: controller
           image: localhost/dwcp-controller:0.3.0
-          args: ["-agents=$(AGENTS)"]
+          args: ["-agents=$(AGENTS)", "-probes=:8081"]
+          livenessProbe: {httpGet: {path: /livez, port: 8081}}
+          readinessProbe: {httpGet: {path: /readyz, port: 8081}}
           env:
             - name: AGENTS
               valueFrom: {secretKeyRef: {name: dwcp, key: agents}}

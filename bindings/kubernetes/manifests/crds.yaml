@@ -44,6 +44,9 @@ items:
                     phase: {type: string, description: "Starting, Running, Succeeded or Failed."}
                     id: {type: string, description: The ID of the migration or plan in dwcp.}
                     progress: {type: string}
+                    observedGeneration: {type: integer, format: int64}
+                    submittedAt: {type: string, format: date-time, description: When the request was first sent.}
+                    missingSince: {type: string, format: date-time, description: Since when dwcp has not known the ID.}
                     conditions:
                       type: array
                       x-kubernetes-list-type: map
@@ -56,6 +59,7 @@ items:
                           status: {type: string, enum: ["True", "False", Unknown]}
                           reason: {type: string}
                           message: {type: string}
+                          observedGeneration: {type: integer, format: int64}
                           lastTransitionTime: {type: string, format: date-time}
   - apiVersion: apiextensions.k8s.io/v1
     kind: CustomResourceDefinition

@@ -4,6 +4,7 @@ metadata: {name: dwcp-controller}
 rules:
   - {apiGroups: [dwcp.internal], resources: [migrations, evacuations], verbs: [list, watch, patch]}
   - {apiGroups: [dwcp.internal], resources: [migrations/status, evacuations/status], verbs: [patch]}
+  - {apiGroups: [""], resources: [events], verbs: [create]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
