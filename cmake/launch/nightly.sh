@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # ./dwcp test --nightly [PART...]: the checks that take too long for every commit. A failed part does not stop the others.
 
-integration_parts=(sdk jaeger vault post-quantum kubernetes packages)
+integration_parts=(sdk jaeger vault post-quantum kubernetes ansible packages)
 
 # Builds the Debian packages, and installs, uses and removes them in a bare Debian.
 run_packages() {
