@@ -48,6 +48,7 @@ nav:
           - Runbooks: docs/runbooks.md
           - Web UI: docs/page.md
           - Prepare hosts: docs/real-hosts.md
+          - Beside other tools: docs/other-tools.md
           - Supported guests: docs/guest-support.md
           - Security: docs/security.md
           - Fast networks: docs/fast-networks.md
