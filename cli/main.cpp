@@ -46,6 +46,14 @@ std::string explain_usage(const CLI::App* app, const CLI::Error& error) {
   return std::string("dwcp: ") + error.what() + "\nSee: " + app->get_display_name() + " --help\n";
 }
 
+// Scripts find the commands under the one heading "Subcommands:", so the groups' headings are indented.
+class OverviewFormatter : public CLI::Formatter {
+ public:
+  std::string make_subcommands(const CLI::App* app, CLI::AppFormatMode mode) const override {
+    return "\nSubcommands:" + CLI::Formatter::make_subcommands(app, mode);
+  }
+};
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -59,9 +67,10 @@ int main(int argc, char** argv) {
   for (const Command& command : all_commands()) {
     CLI::App* sub = app.add_subcommand(std::string(command.name), std::string(command.about));
     entries.emplace_back(sub, command.setup(*sub));
-    sub->group(std::string(command.group) + " commands");  // after the setup, or its subcommands would inherit it
+    sub->group(" " + std::string(command.group));  // after the setup, or its subcommands would inherit it
     if (argc > 1 && command.name == argv[1]) disable_ambiguous_actions(*sub, {argv + 2, argv + argc});
   }
+  app.formatter(std::make_shared<OverviewFormatter>());
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

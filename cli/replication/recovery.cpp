@@ -42,6 +42,7 @@ struct FailoverEntry : v1::GuestFailover {
            guest + " --commit'";
   }
 
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): the table of a derived message
   void describe(fields::Table& field) {
     GuestFailover::describe(field);
     field("kept_point_count", kept_point_count).omit_if_empty();

@@ -17,8 +17,8 @@ def help_of(program: Path, command: list[str]) -> str:
 
 
 def subcommands(text: str) -> list[str]:
-    """The names below `Subcommands:`, or below the overview's groups, such as `Recovery commands:`."""
-    part = "".join(re.findall(r"^[A-Z].*commands:\n((?:.+\n?)*)", text, re.MULTILINE))
+    """The names below `Subcommands:`."""
+    part = "".join(re.findall(r"^Subcommands:\n((?:(?: .*)?(?:\n|$))*)", text, re.MULTILINE))
     return re.findall(r"^  (\w[\w-]*)\s{2,}\S", part, re.MULTILINE)
 
 

@@ -154,7 +154,8 @@ class Jobs(ReplicationCase):
         self.start_cluster()
         for host in self.hosts:
             self.add_hooks(host, up="echo mirror is down; exit 3")
-        eventually(lambda: self.request("POST", "/v1/rollout", {"hook": "up", "dry_run": True}).json.get("reason") == "")
+        preview = {"hook": "up", "dry_run": True}
+        eventually(lambda: self.request("POST", "/v1/rollout", preview).json.get("reason") == "")
         self.open()
         self.follow("Rollout")
         self.press("rollout", "Start")

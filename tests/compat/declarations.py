@@ -194,8 +194,7 @@ def cpp(root, headers, with_includes):
     """A header that only forwards always stands for those that it includes."""
     waiting, seen = list(headers), set(headers)
     for header in waiting:
-        file = root / header if (root / header).exists() else root / "cmake/forwarding" / header
-        source = without_comments(file.read_text()) if file.exists() else ""
+        source = without_comments((root / header).read_text()) if (root / header).exists() else ""
         text = re.sub(r"^#(?:.*\\\n)*.*", "", source, flags=re.M)
         text = re.sub(r""""(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\])'""", '""', text)
         yield from cpp_scope(text, "")

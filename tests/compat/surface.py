@@ -41,7 +41,7 @@ class Surface(defaultdict):
             if not re.match(r"  \S", line):
                 continue
             first, _, rest = line.strip().split("  ")[0].partition(" ")
-            if section.endswith("commands:"):
+            if section == "subcommands:":
                 self.commands(*command, first.rstrip(","))
             elif section == "positionals:":
                 position += 1

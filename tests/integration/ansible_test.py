@@ -21,10 +21,12 @@ class Role(ClusterCase):
 
     def test_a_second_run_changes_nothing(self):
         hosts = {name: {"dwcp_listen": f"127.0.0.1:{port}", "dwcp_root": str(self.folder / name),
-                        "dwcp_folder": str(self.folder / name / "etc/dwcp"), "dwcp_state": str(self.folder / name / "state")}
+                        "dwcp_folder": str(self.folder / name / "etc/dwcp"),
+                        "dwcp_state": str(self.folder / name / "state")}
                  for name, port in (("a", 4700), ("b", 4701))}
         shared = {"ansible_connection": "local", "ansible_python_interpreter": "{{ ansible_playbook_python }}",
-                  "ansible_remote_tmp": str(self.folder), "dwcp_program": PROGRAM, "dwcp_packages": [], "dwcp_first_host": "a"}
+                  "ansible_remote_tmp": str(self.folder), "dwcp_program": PROGRAM, "dwcp_packages": [],
+                  "dwcp_first_host": "a"}
         (self.folder / "inventory.json").write_text(json.dumps({"all": {"hosts": hosts, "vars": shared}}))
         play = {"hosts": "all", "gather_facts": False, "roles": [str(ROOT / "packaging/ansible/roles/dwcp")]}
         (self.folder / "play.json").write_text(json.dumps([play]))

@@ -28,7 +28,8 @@ class Spellings(unittest.TestCase):
             return agent.asked
 
     def test_both_spellings_send_the_same_requests(self) -> None:
-        replicate = [(f"replicate {one} db", f"replicate db --{one}") for one in "sync verify scrub discard off".split()]
+        replicate = [(f"replicate {one} db", f"replicate db --{one}")
+                     for one in "sync verify scrub discard off".split()]
         restore = [(f"restore {one} s3://b db", f"restore s3://b db --{one}") for one in "list verify discard".split()]
         rollout = [(f"rollout {one}", f"rollout --{one}") for one in "pause resume roll-back cancel finalize".split()]
         seen = []
