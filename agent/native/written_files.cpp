@@ -34,7 +34,11 @@ security::Entropy system_entropy() {
 void write_file(const fs::path& file, const std::string& text, bool secret) {
   const fs::path target = link_target(file);
   std::error_code error;
-  if (!fs::is_other(fs::status(file, error))) return platform::native::replace_file(target, text, secret ? 0600 : 0644);
+  const fs::file_status status = fs::status(file, error);
+  // The kernel refuses to follow another user's link in a directory such as /tmp (fs.protected_symlinks).
+  if (error == std::errc::permission_denied)
+    throw Error(Errc::storage_failed, file.string() + " cannot be written: " + error.message());
+  if (!fs::is_other(status)) return platform::native::replace_file(target, text, secret ? 0600 : 0644);
   std::ofstream out(file, std::ios::binary);  // a pipe or a device
   out << text << std::flush;
   if (!out) throw Error(Errc::storage_failed, file.string() + " cannot be written");

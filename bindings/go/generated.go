@@ -2083,7 +2083,7 @@ type Problem struct {
 	// The control protocol's error code; 0 if none.
 	Code int64 `json:"code"`
 	// Refines the code, such as busy or not_enabled; empty if nothing does.
-	Kind string `json:"kind"`
+	Kind string `json:"kind,omitempty"`
 }
 
 // Progress: The progress of a running migration.

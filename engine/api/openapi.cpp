@@ -60,7 +60,7 @@ Json described(const Schema& schema) {
     if (key.may_be_null) type = {{"anyOf", {std::move(type), {{"type", "null"}}}}};
     type["description"] = key.says;
     json["properties"][std::string(key.name)] = std::move(type);
-    if (key.required || !schema.is_request) required.push_back(key.name);
+    if (key.required || !(schema.is_request || key.may_be_missing)) required.push_back(key.name);
   }
   json["required"] = std::move(required);
   // Answers may get more keys, which clients pass over; requests are refused with keys that are not known.

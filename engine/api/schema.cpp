@@ -35,8 +35,9 @@ std::string_view add_schema(const Type& type, std::vector<Schema>& all) {
     const Type& leaf = field.leaf().kind == Type::Kind::embedded ? field.leaf().item() : field.leaf();
     const bool is_list =
         (field.type->kind == Type::Kind::optional ? field.type->item() : *field.type).kind == Type::Kind::list;
-    Key key{field.name,      is_list ? Kind::texts : scalar_kind(field), field.description,
-            field.choices(), !table.is_request() && field.is_nullable(), table.is_request() && field.is_required};
+    Key key{field.name,          is_list ? Kind::texts : scalar_kind(field), field.description,
+            field.choices(),     !table.is_request() && field.is_nullable(), table.is_request() && field.is_required,
+            field.is_dispensable};
     if (leaf.kind == Type::Kind::object) {
       key.kind = is_list ? Kind::objects : Kind::object;
       key.of = add_schema(leaf, all);

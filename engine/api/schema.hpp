@@ -19,6 +19,7 @@ struct Key {
   std::string_view says;
   std::string_view of = {};                    // a schema's name; of a text: the words that it may be, "alive|suspect"
   bool may_be_null = false, required = false;  // the latter in requests: answers have all keys
+  bool may_be_missing = false;                 // in the response of an older agent
 };
 
 struct Schema {

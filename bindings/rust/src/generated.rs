@@ -2765,7 +2765,8 @@ pub struct Problem {
     /// The control protocol's error code; 0 if none.
     pub code: u64,
     /// Refines the code, such as busy or not_enabled; empty if nothing does.
-    pub kind: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kind: Option<String>,
 }
 
 /// The progress of a running migration.
