@@ -2,7 +2,7 @@
 dwcp_fuzz(control
   SOURCES fuzz_control.cpp
   PARTS engine/base/error engine/base/units engine/mode/mode engine/base/percent engine/base/printable
-    engine/fields/json_reader engine/fields/json_writer engine/fields/table engine/migration/name_map
+    engine/fields/json_reader engine/fields/json_writer engine/fields/table
     engine/node/messages/control engine/node/messages/control_request engine/node/messages/order engine/node/messages/report
     engine/node/control/line_splitter
   LIBS nlohmann_json::nlohmann_json)
