@@ -16,7 +16,7 @@ page() {
   help2man --no-info --name "${about%.}" --version-string "$version" "dwcp $*" |
     sed "s/^\.TH DWCP /.TH ${name^^} /; s/^dwcp \\\\- /${name//-/\\\\-} \\\\- /" | gzip -9n >"$folder/$name.1.gz"
   [[ $# -gt 0 ]] || return 0
-  sed -n '/^[A-Z].*commands:$/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p' <<<"$help" | while read -r command; do
+  sed -n '/^Subcommands:$/,/^[A-Z]/s/^  \([a-z][a-z-]*\) .*/\1/p' <<<"$help" | while read -r command; do
     page "$@" "$command"
   done
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2207
 # Completion of dwcp for bash: commands and options are those that the program itself tells.
-_dwcp_commands() { sed -n '/^[A-Z].*commands:$/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
+_dwcp_commands() { sed -n '/^Subcommands:$/,/^[A-Z]/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
 
 _dwcp() {
   local word=${COMP_WORDS[COMP_CWORD]} given known=() help
