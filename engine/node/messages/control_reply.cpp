@@ -70,7 +70,7 @@ std::string_view outcome_of(const Job& job) {
     case migration::Outcome::rolled_back:
       break;
   }
-  // The reason of a migration that the user, or the agent's end, called off begins with the error table's words.
+  // If the user or the agent's shutdown cancelled the migration, its reason begins with that error code's text.
   return job.report->reason.starts_with(Failure(cancelled, "").message()) ? "cancelled" : "rolled_back";
 }
 

@@ -9,7 +9,7 @@ struct GuestStatus {
   VmId vm;
   migration::GuestInfo info;
   std::string note;       // when it is not plainly this host's: who owns it by the journal, and what is waited for
-  bool restarts = false;  // elsewhere, when this host is lost for good
+  bool restarts = false;  // it fails over if this host is permanently lost
   std::string tie = {};   // why it could not, at present; empty: it could
 };
 
