@@ -1,16 +1,14 @@
 # shellcheck shell=bash disable=SC2154
 # ./dwcp test --nightly [PART...]: the checks that take too long for every commit. A failed part does not stop the others.
 
-integration_parts=(sdk jaeger vault post-quantum kubernetes ansible packages)
+integration_parts=(sdk jaeger vault post-quantum kubernetes ansible packages hosts)
 
-# Builds the Debian packages, and installs, uses and removes them in a bare Debian.
-run_packages() {
+prepare_bare_debian() {
   [[ $EUID -eq 0 ]] || fail "installing the packages needs root, for debootstrap and chroot"
   "$root/dwcp" package
   lock_build
-  install_packages debootstrap git
+  install_packages debootstrap git "$@"
   exec 9>&-
-  exec "$root/tests/install/packages-debian12.sh"
 }
 
 # ./dwcp test --integration PART [TEST...]
@@ -18,7 +16,11 @@ run_packages() {
 run_integration() {
   local parts="${integration_parts[*]} sdk-build"
   [[ " $parts " == *" ${1-} "* ]] || fail "unknown part '${1-}'; expected one of: $parts"
-  [[ $1 != packages ]] || run_packages
+  if [[ $1 == packages ]]; then
+    prepare_bare_debian
+    exec "$root/tests/install/packages-debian12.sh"
+  fi
+  [[ $1 != hosts ]] || prepare_bare_debian e2fsprogs openssh-client
   if [[ $1 == sdk-build ]]; then
     export DWCP_TOOLS=${DWCP_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/dwcp/tools}
     mkdir -p "$DWCP_TOOLS"

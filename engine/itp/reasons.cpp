@@ -103,7 +103,7 @@ std::string why_not_elsewhere(const Fleet& fleet, const Occupancy& now, const Ho
   if (fuller > 0 && !hop.by_solver)
     join(text, counted(fuller, "other") + (fleet.guests[guest].has_replica_on(host) ? " would need a full disk copy"
                                            : fleet.guests[guest].has_index_on(host) ? " would need all of its memory"
-                                                                                    : " would not be less loaded"));
+                                                                                    : " would be at least as loaded"));
   if (farther > 0) join(text, std::to_string(farther) + (farther == 1 ? " is" : " are") + " on another site");
   return text;
 }

@@ -3,8 +3,8 @@
 # machine uses. Everything is mounted in a mount namespace of its own, which ends with the script.
 #
 # A script sources this file, calls `bare_debian "$@"` with what is to be run in the chroot in the variable `commands`, and may define
-# fill(), which is given the chroot's folder before. In its environment: SUITE=trixie for another suite of the same mirror; KEEP=1 leaves
-# the chroot for a look.
+# fill() and collect(), which are given the chroot's folder before and after. In its environment: SUITE=trixie for another suite of the
+# same mirror; KEEP=1 leaves the chroot for a look.
 suite=${SUITE:-bookworm}
 time_limit=5400 # seconds, for everything in the chroot
 source_root=$(readlink -f "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../..")
@@ -70,5 +70,6 @@ bare_debian() {
   step "in the chroot, with nothing installed"
   started=$SECONDS
   unshare --mount --propagation private "$0" --inside "$target" || fail "failed in the chroot ($suite)"
+  ! declare -F collect >/dev/null || collect "$target"
   step "passed on a bare $suite in $((SECONDS - started)) s"
 }
