@@ -106,7 +106,7 @@ class Jobs(ReplicationCase):
             self.assertEqual({one.is_enabled() for one in self.driver.find_elements(By.CSS_SELECTOR, "#view button")},
                              {False})
 
-    def test_replicate_fail_over_and_commit(self):
+    def test_replicate_fail_over_undo_and_commit(self):
         self.start_cluster(sites=3)
         self.open()
         self.follow("Guests", "web-1")
@@ -125,7 +125,14 @@ class Jobs(ReplicationCase):
         self.until(lambda: self.driver.find_element(By.CSS_SELECTOR, "#confirm [role=alert]").text)  # it still runs
         self.shot("undo")
         self.press("confirm", "Close")
-        self.assertTrue(self.replication("web-1")["kept_points"])
+        self.order("power-off host-b")
+        self.order("start host-b")
+        eventually(lambda: self.request("GET", "/v1/guests/web-1", via="host-b").json.get("state") == "off"
+                   and self.request("GET", "/v1/registry").json.get("leader"))
+        oldest = self.replication("web-1")["kept_points"][0]
+        self.act("kept", "Undo", "Start from", sequence=str(oldest["sequence"]))
+        eventually(lambda: self.get("/v1/guests/web-1")["state"] == "running")
+        self.assertIn(oldest, self.replication("web-1")["kept_points"])
         self.act("kept", "Commit", "Delete")
         self.assertEqual(self.replication("web-1")["kept_points"], [])
 
@@ -137,8 +144,8 @@ class Jobs(ReplicationCase):
         eventually(lambda: all(host.get("ready") for host in self.get("/v1/hosts")["hosts"]))
         self.open()
         self.follow("Guests", "web-1")
-        self.act("archive", "Replicate", to=URLS[0])
-        self.shows("archive", "1 point")
+        self.act("archive", "Replicate", to=URLS[0], rpo_s="2")
+        self.shows("archive", "points")
         self.assertTrue(bucket.objects)
         self.follow("Buckets", URLS[0])
         self.press("bucket", "Verify")
@@ -149,6 +156,15 @@ class Jobs(ReplicationCase):
         self.confirm("Preview")
         self.shows("confirm", "deletes 0")
         self.shot("bucket")
+        self.press("confirm", "Close")
+
+        self.order("power-off host-a")
+        eventually(lambda: self.get("/v1/hosts/host-a")["state"] == "dead"
+                   and self.get("/v1/registry")["leader"] in ("host-b", "host-c"))
+        self.press("bucket", "Restore")
+        self.confirm("Restore", host="host-c", start=True)
+        self.shows("confirm", "is restored")
+        eventually(lambda: [self.get("/v1/guests/web-1")[key] for key in ("host", "state")] == ["host-c", "running"])
 
     def test_a_rollout_that_fails(self):
         self.start_cluster()

@@ -28,7 +28,7 @@
     confirm({
       title: `Restore ${guest.guest}`, verb: 'Restore', danger: true,
       consequence: [`It is defined from ${point ? `the point of ${date(point.time)}` : 'its newest point'}, without later writes.`,
-        'If you start it while the original runs, the guest runs twice.'],
+        'If you start it while the original runs, the guest runs twice. Before a start, dwcp watches for its heartbeat for up to 90 s.'],
       fields: [{name: 'host', label: 'Host', choices: cluster.destinations('')},
         {name: 'start', label: 'The original is off: start it (needs the admin role)', tick: true}],
       act: async ({host, start}) => {
