@@ -26,6 +26,21 @@ double packed_size(hde::Codec codec, const ByteVector& bytes) {
   return bytes.empty() ? 0 : static_cast<double>(hde::compressed_size(codec, bytes).value);
 }
 
+// From the spread of the runs' own sizes. One more run, which does not shrink, stands for what the sample has missed.
+double sampling_error(const MemorySample& sample, std::size_t runs) {
+  double sum = 1, squares = 1;
+  for (std::size_t i = 0; i < runs; ++i) {
+    const ByteSpan run(&sample.before[i * MemorySample::run.value], MemorySample::run.value);
+    const double share =
+        static_cast<double>(hde::compressed_size(hde::Codec::zstd1, run).value) / MemorySample::run.value;
+    sum += share;
+    squares += share * share;
+  }
+  const auto count = static_cast<double>(runs + 1);
+  const double mean = sum / count;
+  return of_nine_in_ten * std::sqrt(std::max(0.0, squares / count - mean * mean) / count) / mean;
+}
+
 // Each page that was written travels as what has changed of it, or whole.
 void take_changes(const MemorySample& sample, MemoryHolds& holds) {
   ByteVector pages, changes;
@@ -69,8 +84,7 @@ std::optional<MemoryHolds> holds_of(const MemorySample& sample) {
   // As if half a run that was missed did not shrink at all.
   holds.shrinks =
       std::max(packed_size(codec_for(size), contents) / static_cast<double>(size), 0.5 / static_cast<double>(runs));
-  // Shares of runs lie between 0 and 1: their variance is at most that of a coin with the same mean.
-  holds.off = 1 + of_nine_in_ten * std::sqrt((1 - holds.shrinks) / (holds.shrinks * static_cast<double>(runs)));
+  holds.off = 1 + sampling_error(sample, runs);
   take_changes(sample, holds);
   return holds;
 }
@@ -86,7 +100,8 @@ GuestWrites writes_by_sample(double changed, Bytes stands_for, Duration lasts) {
 }
 
 WorkList work_for(const MemorySample& sample) {
-  return {hde::compress_work(codec_for(sample.before.size()), sample.before.size())};
+  return {hde::compress_work(codec_for(sample.before.size()), sample.before.size()),
+          hde::compress_work(hde::Codec::zstd1, sample.before.size())};
 }
 
 }  // namespace dwcp::migration

@@ -53,7 +53,7 @@ class Rounds {
   Course run() {
     const double first = k_.memory * k_.shrinks.first + k_.disks;
     now_ = k_.setup + k_.comparing + agree_least + (agree_trips + (k_.disks > 0 ? disk_trips : 0)) * k_.rtt +
-           slow_start_off * slow_start(first, k_.bytes_per_second, k_.rtt);
+           k_.ramp * slow_start_off * slow_start(first, k_.bytes_per_second, k_.rtt);
     const double took = time_for(first, k_.memory);
     if (now_ + took > limit_ && late_ != WhenLate::cancel) return late_in_first(first, took);
     send(first, took);
@@ -87,7 +87,9 @@ class Rounds {
       send(left * k_.shrinks.again, lasts);
       left = written_in(lasts);
     }
-    return fits(left);
+    Course course = fits(left);
+    if (course.ends) course.downtime_early = stops(0, std::min(time_for_pages_, took)).downtime;
+    return course;
   }
 
  private:

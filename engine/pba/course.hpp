@@ -18,6 +18,7 @@ struct Known {
   Shrinks shrinks;
   double processed = 0;  // bytes of memory per second that processors get through; 0: any
   double comparing = 0;  // seconds for which disks are compared with a replica
+  double ramp = 1;       // factor on the time of slow start
 };
 
 struct Course {
@@ -25,6 +26,7 @@ struct Course {
   double total_time = 0, downtime = 0;  // seconds
   double wire = 0;                      // bytes
   double throttle = 0;                  // share of vCPU time
+  double downtime_early = 0;            // if the guest stops as soon as the rest fits, even in the first pass
 };
 
 // What new connections lose until their windows fill the path, or all `bytes` are under way: seconds.

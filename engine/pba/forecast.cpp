@@ -61,7 +61,7 @@ void Forecasts::glimpse(const NodeId& peer, BitRate got, TimePoint now, Duration
   const auto known = paths_.find(peer);
   const bool is_over = rtt == Duration(0);
   if (got == BitRate(0) || (!is_over && got < bound_least)) return;
-  if (!is_over && known != paths_.end() && (known->second.measured || known->second.rate >= got)) return;
+  if (!is_over && known != paths_.end() && (!known->second.rate_is_least || known->second.rate >= got)) return;
   Path& path = path_to(peer);
   path.seen = now;
   path.rate = got;
@@ -86,7 +86,8 @@ std::optional<MovingPath> Forecasts::meanwhile(const NodeId& peer, TimePoint now
   const auto outlook = path.forecast.at(now + horizons.back());
   if (!outlook && path.measured) {  // by a transfer that is over
     moving.rate = rates_about(path.rate, transfer_off, transfer_off);
-  } else if (outlook && is_clear(outlook->rate_until)) {
+  } else if (outlook && is_clear(outlook->rate_until) &&
+             (!path.rate_is_least || outlook->rate_until.p95 >= path.rate)) {
     moving.rate = outlook->rate_until;
     moving.rate_is_least = outlook->rate_is_least;
     moving.rtt = outlook->rtt.p50;

@@ -31,6 +31,8 @@ void each_input(Inputs& in, const Take& take) {
   take("processed_least_bps", in.path.processed.least);
   take("processed_bps", in.path.processed.likely);
   take("processed_most_bps", in.path.processed.most);
+  take("cores", in.path.cores);
+  take("others", in.path.others);
   take("by", in.terms.by);
   take("downtime_max_s", in.terms.downtime_max);
   take("throttle_max", in.terms.throttle_max);

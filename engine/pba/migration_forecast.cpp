@@ -10,7 +10,7 @@ namespace dwcp::pba {
 namespace {
 
 // How far the course itself is off where all is known, as a factor: found by simulated migrations.
-constexpr double time_less = 1.08, time_more = 1.2, downtime_less = 1.4, downtime_more = 2.6, wire_off = 1.1;
+constexpr double time_less = 1.12, time_more = 1.2, downtime_less = 1.4, downtime_more = 2.6, wire_off = 1.1;
 constexpr double given_up_off = 3;  // when it is seen that there is no end
 // What is known of a guest is of another time: as factors, too.
 constexpr double writes_off = 1.3, shrinks_off = 1.1;
@@ -19,10 +19,16 @@ constexpr double usual_off = 2.2, usual_blank = 0.3;
 // CUBIC and BBR both leave something of a path that loses; so much is seen of it at a percent.
 constexpr double loss_most = 0.5;
 
-// The hypervisors' own streams are compressed in pieces, where processors keep up with the path: always on slow ones.
-constexpr double pieces_off = 1.05;
-constexpr BitRate packed_up_to(500'000'000), plain_from(3'000'000'000);
+// Pass-through streams are compressed in pieces, with the strongest codec that the cores sustain at the path's rate.
+// What a weaker codec adds to the size, for each Gbit/s per core; and the factor by which that load may be off.
+constexpr double pieces_off = 1.03, weaker_per_gigabit = 0.15, codec_load_off = 3;
+constexpr unsigned cores_unknown = 2;
+// Migrations beside this one start and end, and take their share of links and cores with them.
+constexpr double others_off = 1.7;
+// On such a path, a short queue does not keep the guest from stopping as soon as the rest fits.
+constexpr BitRate stops_early_from(900'000'000);
 constexpr double setup_off = 1.6;
+constexpr double ramp_off = 1.5;  // BBR grows faster than CUBIC, and a loss ends the growth of either
 
 constexpr double shrinks_least = 0.01;
 constexpr Bytes again_least = MiB(1);
@@ -63,12 +69,20 @@ struct Spreads {
 };
 
 // Of streams that no engine encodes: zeros are left out, and no page is told by its former version.
-Shrinks in_pipes(const MovingGuest& guest, bool packed) {
+Shrinks in_pipes(const MovingGuest& guest, double gigabits_per_core) {
   const Shrinks encoded = guest.shrinks.value_or(usual);
   const double content = std::max(1 - guest.blank.value_or(usual_blank), encoded.first);
-  if (!packed) return {content, 1};
-  const double first = std::min(content, encoded.first * pieces_off);
+  const double first = std::min(content, encoded.first * (pieces_off + weaker_per_gigabit * gigabits_per_core));
   return {first, std::max(encoded.again, first / std::max(content, shrinks_least))};
+}
+
+// A path that was never full counts as much faster, so a few cores do not compress for it.
+double codec_load(const MovingPath& path) {
+  constexpr double unlimited_gigabits = 100;
+  const unsigned cores = path.cores > 0 ? path.cores : cores_unknown;
+  const bool is_unlimited = path.rate_is_least && cores <= cores_unknown && path.rate.p50 >= stops_early_from;
+  return (is_unlimited ? unlimited_gigabits : static_cast<double>(path.rate.p50.value) / 1e9) * (1 + path.others) /
+         cores;
 }
 
 Range<Duration> durations(double likely, const Spread& spread) {
@@ -128,7 +142,7 @@ std::optional<MigrationForecast> forecast(const MovingGuest& guest, const Moving
               ? std::max(1.0, static_cast<double>(guest.writes_at_once.value) / static_cast<double>(guest.writes.value))
               : 0,
       .setup = seconds_of(path.setup),
-      .shrinks = is_encoded ? guest.shrinks.value_or(usual) : in_pipes(guest, path.rate.p50 < plain_from),
+      .shrinks = is_encoded ? guest.shrinks.value_or(usual) : in_pipes(guest, codec_load(path)),
       .processed = static_cast<double>(path.processed.likely.value) / 8,
       .comparing = compare_time(guest, path, compare_rate)};
   const Course likely = course_of(known, terms);
@@ -154,8 +168,12 @@ std::optional<MigrationForecast> forecast(const MovingGuest& guest, const Moving
   if (guest.again_off > shrinks_by)
     for (const double by : {1 / guest.again_off, guest.again_off})
       also([&](Known& k) { k.shrinks.again = std::min(1.0, k.shrinks.again * by); });
-  if (!is_encoded && path.rate.p50 > packed_up_to)
-    also([&](Known& k) { k.shrinks = in_pipes(guest, path.rate.p50 >= plain_from); });
+  if (!is_encoded)
+    for (const double by : {1 / codec_load_off, codec_load_off})
+      also([&](Known& k) { k.shrinks = in_pipes(guest, codec_load(path) * by); });
+  for (const double by : {1 / ramp_off, ramp_off}) also([&](Known& k) { k.ramp = by; });
+  if (path.others > 0)
+    for (const double by : {1 / others_off, others_off}) also([&](Known& k) { k.bytes_per_second *= by; });
   if (path.setup > Duration(0))
     for (const double by : {1 / setup_off, setup_off}) also([&](Known& k) { k.setup *= by; });
   const auto bytes = [](BitRate rate) { return static_cast<double>(rate.value) / 8; };
@@ -164,13 +182,20 @@ std::optional<MigrationForecast> forecast(const MovingGuest& guest, const Moving
   });
   also([&](Known& k) { k.writes = std::max(bytes(guest.writes_most), k.writes * writes_off); });
 
+  Range<Duration> downtime = durations(likely.downtime, spreads.downtime);
+  if (path.rate.p95 >= stops_early_from && terms.by != MovingBy::post_copy && (!is_encoded || path.others > 0)) {
+    downtime.most = std::max(downtime.most, from_seconds(likely.downtime_early));
+    if (!is_encoded)
+      downtime.likely = from_seconds(std::sqrt(likely.downtime * std::max(likely.downtime, likely.downtime_early)));
+  }
+
   using Ends = MigrationForecast::Ends;
   const bool sure = spreads.ends == (likely.ends ? spreads.courses : 0);
   return MigrationForecast{.ends = !sure         ? Ends::perhaps
                                    : likely.ends ? Ends::yes
                                                  : Ends::no,
                            .total_time = durations(likely.total_time, spreads.time),
-                           .downtime = durations(likely.downtime, spreads.downtime),
+                           .downtime = downtime,
                            .wire = sizes(likely.wire, spreads.wire),
                            .throttle_percent = static_cast<unsigned>(std::lround(100 * likely.throttle)),
                            .over_downtime = likely.downtime > seconds_of(terms.downtime_max)};

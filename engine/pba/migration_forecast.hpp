@@ -54,7 +54,9 @@ struct MovingPath {
   Duration decision{0};                                 // what others take to agree to it
   // Guest memory that the processors of both hosts get through: read, made smaller, written. 0: they never limit.
   Range<BitRate> processed = {};
-  Duration setup{0};  // what the hypervisors take before the first page, and after the downtime
+  Duration setup{0};    // what the hypervisors take before the first page, and after the downtime
+  unsigned cores = 0;   // of the source; 0: unknown
+  unsigned others = 0;  // migrations that leave the source meanwhile, to any host
 };
 
 //   pre_copy   encoded, in rounds, while the guest runs at the source

@@ -21,24 +21,26 @@ using Case = nlohmann::json;
 
 struct Tally {
   unsigned count = 0, below = 0, above = 0;
-  std::vector<double> off;  // |forecast / truth - 1|
+  std::vector<double> off;    // |forecast / truth - 1|
+  std::vector<double> spans;  // most / least
 
   void add(double least, double likely, double most, double truth) {
     ++count;
     below += truth < least;
     above += truth > most;
     off.push_back(std::abs(likely / truth - 1));
+    if (least > 0) spans.push_back(most / least);
   }
   double within() const { return count == 0 ? 1 : static_cast<double>(count - below - above) / count; }
-  double median() {
-    if (count == 0) return 0;
-    std::ranges::nth_element(off, off.begin() + std::ssize(off) / 2);
-    return off[off.size() / 2];
+  static double median(std::vector<double>& values) {
+    if (values.empty()) return 0;
+    std::ranges::nth_element(values, values.begin() + std::ssize(values) / 2);
+    return values[values.size() / 2];
   }
   void print(const char* name) {
     if (count == 0) return;
-    std::printf("  %-11s %5.1f %% within (%u below, %u above)  median error %.1f %%\n", name, 100 * within(), below,
-                above, 100 * median());
+    std::printf("  %-11s %5.1f %% within (%u below, %u above)  median error %.1f %%, span %.2f\n", name, 100 * within(),
+                below, above, 100 * median(off), median(spans));
   }
 };
 
@@ -94,7 +96,8 @@ int run(bool all) {
     together.add(c, said);
     if (all) show(c, said);
   }
-  for (const char* turn : {"first", "back", "again"}) turns[turn].print(turn);
+  for (const char* turn : {"first", "back", "again"})
+    if (turns.contains(turn)) turns[turn].print(turn);
   together.print("all");
   return 0;
 }

@@ -164,6 +164,10 @@ Inputs Forecaster::inputs_of(const Order& order, const GuestSeen& seen, unsigned
   if (way.switchover.decision == Duration(0) && node_.has_registry())
     way.switchover.decision = node_.registry().status().commit;
   way.beside = beside;
+  way.others = static_cast<unsigned>(std::ranges::count_if(node_.jobs()->all(), [&](const JobPtr& other) {
+    return other->state == JobState::running && other->order.vm != order.vm;
+  }));
+  way.cores = node_.platform().compute().cores();
   way.replica_lacks = replica_lacks(node_, seen.info.uuid, way.to);
   Inputs inputs = knows_.inputs_of(way, seen, node_.platform().now());
   if (const BitRate limit = order.bandwidth_max.value_or(BitRate(0)); inputs.path && limit > BitRate(0))

@@ -160,8 +160,10 @@ Inputs Foresight::inputs_of(const Way& way, const GuestSeen& seen, TimePoint now
   if (setup >= worth_telling) from("setup", to_string(setup) + " of hypervisor overhead, before and after");
   if (!in.path) return in;
   in.path->setup = setup;
+  in.path->cores = way.cores;
+  in.path->others = std::max(way.others, way.beside);
   from("path", to_string(in.path->rate.p50) + (in.path->rate_is_least ? " or more, " : ", ") + to_string(in.path->rtt));
-  if (in.movement == Movement::pre_copy) in.path->processed = processing_.expected();
+  if (in.movement == Movement::pre_copy) in.path->processed = processing_.expected(way.cores);
   share_path(*in.path, way.beside);
   return in;
 }

@@ -31,6 +31,8 @@ struct Way {
   migration::SwitchoverTakes switchover = {};
   unsigned beside = 0;                      // other moves that share the path meanwhile
   std::optional<Bytes> replica_lacks = {};  // of the disks; none: the destination has no replica
+  unsigned cores = 0;                       // of the source
+  unsigned others = 0;                      // moves that leave the source meanwhile, to any host
 };
 
 // As `agent` would move a guest now. `request.destination_node` is there.

@@ -7,9 +7,10 @@ namespace dwcp::node {
 namespace {
 
 // Of two processors that do nothing else more than 200 MB/s; a busy host has a fraction of that.
-constexpr BitRate unseen_least(400'000'000);
-constexpr double full = 0.8;  // of what the path carries, as it is measured in passing
-constexpr double off = 1.5;   // from one move to the next
+constexpr BitRate unseen_least_per_core(200'000'000);
+constexpr unsigned cores_min = 2, cores_max = 8;  // that one migration keeps busy
+constexpr double full = 0.8;                      // of what the path carries, as it is measured in passing
+constexpr double off = 1.5;                       // from one move to the next
 constexpr Bytes tells_least = MiB(8);
 
 BitRate times(BitRate rate, double by) {
@@ -26,14 +27,15 @@ void Processing::learn(const migration::Report& report, BitRate path) {
   if (seen_.size() > kept_max) seen_.pop_front();
 }
 
-pba::Range<BitRate> Processing::expected() const {
+pba::Range<BitRate> Processing::expected(unsigned cores) const {
   std::vector<BitRate> limited;
   BitRate most{0};
   for (const Seen& one : seen_) {
     if (!one.path_was_full) limited.push_back(one.rate);
     most = std::max(most, one.rate);
   }
-  if (limited.empty()) return {.least = seen_.empty() ? unseen_least : times(most, 1 / off)};
+  const BitRate unseen = unseen_least_per_core * std::clamp(cores, cores_min, cores_max);
+  if (limited.empty()) return {.least = seen_.empty() ? unseen : times(most, 1 / off)};
   std::ranges::sort(limited);
   return {times(limited.front(), 1 / off), limited[limited.size() / 2], times(limited.back(), off)};
 }

@@ -15,7 +15,7 @@ class Processing {
   // A move that encoded its guest's memory is over; the path to its peer carries `path`, as far as is known.
   void learn(const migration::Report& report, BitRate path);
   // `likely` is 0 where paths were what limited, as far as was seen.
-  pba::Range<BitRate> expected() const;
+  pba::Range<BitRate> expected(unsigned cores = 0) const;
 
  private:
   struct Seen {

@@ -76,8 +76,18 @@ TEST(MemorySamples, AreAnEighthOfTheMemoryAndSixteenRunsAtLeast) {
   EXPECT_FALSE(holds_of({runs(15)}));
   const MemoryHolds least = holds_of({ByteVector(16 * MemorySample::run.value)}).value();
   EXPECT_DOUBLE_EQ(least.shrinks, 1.0 / 32);
-  EXPECT_NEAR(least.off, 3.29, 0.01);
+  EXPECT_NEAR(least.off, 2.57, 0.01);
   EXPECT_EQ(least.written, 0);
+}
+
+TEST(MemorySamples, AreLessCertainIfTheirRunsDiffer) {
+  Random random(1, "sample");
+  ByteVector alike(64 * MemorySample::run.value);
+  for (std::size_t at = 0; at < alike.size(); at += MemorySample::run.value)
+    fill_with_noise(random, MutableByteSpan(alike).subspan(at, MemorySample::run.value / 4));
+  const MemoryHolds even = holds_of({alike}).value(), uneven = holds_of({runs(64)}).value();
+  EXPECT_NEAR(even.shrinks, uneven.shrinks, 0.01);
+  EXPECT_GT(uneven.off - 1, 3 * (even.off - 1));
 }
 
 TEST(MemorySamples, TellOfWrittenPagesFromThreeOnByTheSmallerOfPagesAndChanges) {
@@ -100,7 +110,7 @@ TEST(MemorySamples, TellOfWrittenPagesFromThreeOnByTheSmallerOfPagesAndChanges) 
 TEST(MemorySamples, AreCompressedThoroughlyFromTwoMebibytesOn) {
   for (const auto& [size, level] : {std::pair(KiB(2032), 3), std::pair(MiB(2), 9)}) {
     const WorkList work = work_for({ByteVector(size.value)});
-    ASSERT_EQ(work.size(), 1u);
+    ASSERT_EQ(work.size(), 2u);  // the whole sample, and each run
     EXPECT_EQ(work[0].level, level);
     EXPECT_EQ(work[0].input, size);
   }
