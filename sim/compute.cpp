@@ -49,6 +49,7 @@ TimePoint Compute::reserve(Duration parallel, Duration serial) {
 }
 
 TimePoint Compute::book_core(Duration time) {
+  busy_ += time;
   std::ranges::pop_heap(free_at_, std::greater());
   const TimePoint end = free_at_.back() = std::max(free_at_.back(), virtual_now()) + time;
   std::ranges::push_heap(free_at_, std::greater());

@@ -18,6 +18,8 @@ class Compute final : public platform::Compute {
 
   // Books time on one core, and `serial` on the control thread, both at the table's speed. Returns when both end.
   TimePoint reserve(Duration parallel, Duration serial);
+  // Summed over the cores.
+  Duration busy() const { return busy_; }
 
  private:
   Task<Duration> execute(std::function<platform::WorkList()> job) override;
@@ -28,6 +30,7 @@ class Compute final : public platform::Compute {
   const bool splits_jobs_;
   std::vector<TimePoint> free_at_;  // a heap: when each core has done all that was given to it
   TimePoint control_free_at_{};
+  Duration busy_{0};
 };
 
 }  // namespace dwcp::sim

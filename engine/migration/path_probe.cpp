@@ -17,6 +17,7 @@ constexpr Bytes under_way_least = MiB(1);  // processors are late to answer at t
 constexpr Bytes backlog_tells = KiB(256);
 constexpr Bytes burst_most = MiB(8);  // that a shaped line takes as fast as processors give it
 constexpr Duration look_at_backlog_every = std::chrono::milliseconds(3);
+constexpr Duration ramps_from = std::chrono::milliseconds(1);  // of round trip
 constexpr BitRate line_filled(10'000'000'000);
 constexpr unsigned starved_periods_max = 10;
 constexpr unsigned above_mean_most = 8;  // the rate of streams that double it with each round trip, at the probe's end
@@ -24,8 +25,13 @@ constexpr unsigned above_mean_most = 8;  // the rate of streams that double it w
 // What was acknowledged of a probe, and when.
 class Arrivals {
  public:
-  Arrivals(platform::Platform& platform, amst::Session& session)
-      : platform_(platform), session_(session), arrived_(platform, platform.control()) {
+  // Filler ramps up more slowly than data, which changes the result where the probe ends within the ramp-up.
+  Arrivals(platform::Platform& platform, amst::Session& session, Duration rtt)
+      : platform_(platform),
+        session_(session),
+        arrived_(platform, platform.control()),
+        zeros_(platform::uses_filler(platform) && rtt < ramps_from ? platform::filler(chunk_most)
+                                                                   : Slice::adopt(ByteVector(chunk_most.value))) {
     session_.on_acknowledged(pages_channel, [this](std::uint64_t size) { arrived(Bytes(size)); });
   }
   ~Arrivals() { session_.on_acknowledged(pages_channel, {}); }
@@ -70,8 +76,7 @@ class Arrivals {
   platform::Platform& platform_;
   amst::Session& session_;
   platform::Event arrived_;
-  const Slice zeros_ =
-      platform::uses_filler(platform_) ? platform::filler(chunk_most) : Slice::adopt(ByteVector(chunk_most.value));
+  const Slice zeros_;
   const TimePoint began_ = platform_.now();
   std::vector<Mark> marks_;  // at most one for each chunk
   Bytes sum_{0};
@@ -156,7 +161,7 @@ Task<bool> probe_path(Agent::State& agent, amst::Session& session, Bytes most) {
   const platform::PathSample path = co_await session.look_at_path();
   sample.rtt = sample.rtt_least = path.rtt_min;
   if (path.rtt_min == Duration(0) || path.rtt_min >= mode::Detector::near_rtt) co_return false;
-  Arrivals arrivals(platform, session);
+  Arrivals arrivals(platform, session, path.rtt_min);
   const ProbeLimit limit = co_await fill(platform, session, arrivals, most, path.rtt_min);
   const bool filled = limit == ProbeLimit::link;
   co_await session.drained();  // what comes after an offer is the guest's

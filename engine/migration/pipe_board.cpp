@@ -152,6 +152,10 @@ Bytes PipeBoard::Line::piece_size() const {
   // Merging pieces of filler would slow a short queue, which waits for each of them.
   const bool merges = side_->uses_filler && side_->bulk_limit >= MiB(4);
   if (!traits_.gathered || (compresses_ && !merges)) return PipePiece::size_max;
+  // Where congestion windows count, a few merged pieces would leave most streams idle.
+  constexpr Duration windows_count_from = std::chrono::milliseconds(2);
+  if (side_->uses_filler && compresses_ && side_->session->path().rtt_min > windows_count_from)
+    return PipePiece::size_max;
   const Bytes fits = std::max(side_->session->chunk_max(), PipePiece::head_room) - PipePiece::head_room;
   const Bytes wanted = std::min(Bytes(std::bit_floor(side_->bulk_limit.value / 2)), fits);
   return std::clamp(wanted, PipePiece::size_max, side_->piece_max());

@@ -15,6 +15,8 @@ constexpr std::uint64_t unsent_min_segments = 8;
 constexpr std::uint64_t telling_segments = 4;
 constexpr Duration pacing_slack = std::chrono::microseconds(1);  // of rounding
 constexpr std::uint64_t fleet_trains_per_window = 4;
+// Larger trains slow the ramp-up, and the agent's probe, which chooses the strategy, ends within it.
+constexpr std::uint64_t fleet_trains_from = 4 << 20;  // bytes of a connection
 // Fleet simulations skip congestion control on paths where it keeps the bottleneck full anyway.
 constexpr BitRate coarse_rate_min(2'000'000'000);
 constexpr Duration coarse_delay_max = std::chrono::milliseconds(1), coarse_train_time = std::chrono::milliseconds(2);
@@ -196,7 +198,8 @@ std::uint32_t Sender::peer_room() const {
 // 0: wait for the window. Whole segments but at the end of what there is.
 std::uint32_t Sender::train_size(std::uint32_t wanted, bool& limited) const {
   const std::uint64_t window = congestion_->window().value, flying = ledger_.in_flight().value;
-  const std::uint64_t most = std::clamp(window / (options_.fleet ? fleet_trains_per_window : trains_per_window),
+  const bool large = options_.fleet && ledger_.next() >= fleet_trains_from;
+  const std::uint64_t most = std::clamp(window / (large ? fleet_trains_per_window : trains_per_window),
                                         train_min_segments * segment_, std::max(train_max, 2 * segment_));
   const std::uint64_t target = std::min<std::uint64_t>(wanted, most - most % segment_);
   const std::uint64_t room = window > flying ? window - flying : 0;
