@@ -1,6 +1,6 @@
 # What configuration files and scenarios have in common: documents with places, tables of keys, references. Knows no component.
 dwcp_component(config
-  SOURCES binding.cpp check.cpp document.cpp environment.cpp exact.cpp merge.cpp reference.cpp schema.cpp table.cpp typed_text.cpp yaml.cpp
+  SOURCES anchors.cpp binding.cpp check.cpp document.cpp environment.cpp exact.cpp merge.cpp reference.cpp schema.cpp table.cpp typed_text.cpp yaml.cpp
   PUBLIC dwcp::base nlohmann_json::nlohmann_json
   PRIVATE yaml-cpp)
 

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "config/anchors.hpp"
 #include "engine/base/plain_text.hpp"
 #include "engine/base/printable.hpp"
 
@@ -62,6 +63,26 @@ class Converter {
       throw Error(Errc::bad_configuration, to_string(at(node)) + ": more than " + std::to_string(document_nodes_max) +
                                                " values (aliases count each time)");
     document_.values[pointer] = at(node);
+    const bool is_alias = note_use(node, pointer, Json::object());
+    if (!is_alias && expansions_ == 0 && is_own_pointer(pointer))
+      anchors_.emplace(node.Mark().pos, std::pair(node, pointer));
+    expansions_ += is_alias;
+    Json value = convert_content(node, pointer);
+    expansions_ -= is_alias;
+    return value;
+  }
+
+ private:
+  // Uses within an alias follow from the anchor's own.
+  bool note_use(const YAML::Node& node, const std::string& pointer, const Json& own) {
+    const auto found = anchors_.find(node.Mark().pos);
+    if (expansions_ > 0 || found == anchors_.end() || !found->second.first.is(node)) return false;
+    AnchorUse& use = document_.anchor_uses.emplace_back(AnchorUse{found->second.second, pointer});
+    for (const auto& [key, value] : own.items()) use.own_keys.insert(key);
+    return true;
+  }
+
+  Json convert_content(const YAML::Node& node, const std::string& pointer) {
     if (node.IsMap()) return convert_mapping(node, pointer);
     if (node.IsSequence()) {
       Json list = Json::array();
@@ -71,7 +92,6 @@ class Converter {
     return node.IsScalar() ? scalar_of(node) : Json(nullptr);
   }
 
- private:
   Json convert_mapping(const YAML::Node& node, const std::string& pointer) {
     Json mapping = Json::object();
     std::vector<YAML::Node> merged;
@@ -110,6 +130,8 @@ class Converter {
     if (!source.IsMap())
       throw Error(Errc::bad_configuration,
                   to_string(at(source)) + ": '<<' takes a mapping or a list of them, such as *name");
+    const bool is_alias = note_use(source, pointer, mapping);
+    expansions_ += is_alias;
     for (const auto& pair : source) {
       if (!pair.first.IsScalar() || is_merge(pair.first) || mapping.contains(pair.first.Scalar())) continue;
       const std::string child = pointer + "/" + escape_step(pair.first.Scalar());
@@ -118,13 +140,16 @@ class Converter {
     }
     for (const auto& pair : source)
       if (pair.first.IsScalar() && is_merge(pair.first)) take_missing(mapping, pair.second, pointer, depth + 1);
+    expansions_ -= is_alias;
   }
 
   Position at(const YAML::Node& node) const { return {file_, node.Mark().line + 1, node.Mark().column + 1}; }
 
   Document& document_;
   const std::string& file_;
-  std::size_t nodes_ = 0;
+  std::size_t nodes_ = 0, expansions_ = 0;
+  std::map<int, std::pair<YAML::Node, std::string>>
+      anchors_;  // the nodes below `x-` keys and their pointers, by offset
 };
 
 }  // namespace
@@ -184,6 +209,7 @@ Result<Document> parse_document(std::string_view bytes, const std::string& file)
       return Failure(Errc::bad_configuration, file + ":1:1: expected a mapping, such as 'name: ...' on a line");
     Document document;
     document.root = Converter(document, file).convert(node, "");
+    take_anchor_uses(document);
     return document;
   } catch (const Error& error) {
     return Failure(error.code(), error.detail());

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,12 +14,19 @@
 
 namespace dwcp::config {
 
+// A place that refers to an anchor below an `x-` key, by an alias or a merge key. Both are JSON pointers.
+struct AnchorUse {
+  std::string anchor, pointer;
+  std::set<std::string> own_keys = {};  // of a merging mapping: those that the anchor does not set
+};
+
 struct Document {
   Json root;
   // By JSON pointer ("/topology/links/0/rate"): where the value stands, and where its key does (list items have none).
   std::map<std::string, Position> values, keys;
   std::string hash;                    // of the file with its includes, for those who set one
   std::vector<std::string> overrides;  // that apply_overrides() applied
+  std::vector<AnchorUse> anchor_uses = {};
 
   // Of the key when there is one, else of the value, else of the nearest parent.
   Position position(std::string pointer) const;
@@ -36,7 +44,8 @@ Result<Document> parse_document(std::string_view yaml, const std::string& file);
 // including file wins, lists replace. Errors also: not_found.
 Result<Document> load_document(const std::filesystem::path& file);
 // "topology.links.atlantic.rate=2Gbit/s": sets a value as if the file said so. Items of lists are named by their index
-// or by their `name`. The value is read as YAML. Its position is "--set", unless `where` says better.
+// or by their `name`. The value is read as YAML. Its position is "--set", unless `where` says better. Below an `x-` key
+// it also changes the anchor's uses, and fails if there is none.
 Result<void> apply_override(Document& document, std::string_view assignment, const Position* where = nullptr);
 
 // Several in turn.

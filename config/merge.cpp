@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <charconv>
 #include <fstream>
+#include <utility>
 
+#include "config/anchors.hpp"
 #include "config/document.hpp"
 #include "config/typed_text.hpp"
 
@@ -61,6 +63,7 @@ Result<Document> load_with_includes(const std::filesystem::path& file, int depth
       return Failure(Errc::bad_configuration, here + ": include: there is no file '" + path.string() + "'");
     if (!included) return included;
     merge_under(*document, *included, document->root, included->root, "");
+    std::ranges::copy(included->anchor_uses, std::back_inserter(document->anchor_uses));
   }
   return document;
 }
@@ -110,8 +113,10 @@ Result<void> apply_override(Document& document, std::string_view assignment, con
       target = &(*target)[step];
     }
   }
-  *target = value->root["value"];
+  const Json before = std::exchange(*target, value->root["value"]);
   document.values[pointer] = here;
+  if (is_own_pointer(pointer) && update_anchor_uses(document, pointer, before, here) == 0)
+    return bad("it has no effect, because nothing takes this value from an anchor; set the key where it is used");
   return {};
 }
 
