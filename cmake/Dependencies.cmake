@@ -4,6 +4,7 @@ include(Packages)
 include(Boost)
 find_package(CLI11 REQUIRED)
 pkg_check_modules(jemalloc IMPORTED_TARGET jemalloc)  # cli/allocator
+pkg_check_modules(libzip REQUIRED IMPORTED_TARGET libzip)  # scenarios/import
 
 set(DWCP_DEPS "${PROJECT_SOURCE_DIR}/build/deps/usr" CACHE PATH "Private prefix for header-only packages")
 dwcp_find_boost(${DWCP_DEPS}/include)

@@ -71,13 +71,13 @@ std::string foretold_text(const std::vector<MigrationResult>& migrations) {
       so += came == true;
     }
     if (judged == 0) return;
-    text += (text.empty() ? "" : " · ") + std::string(what) + " " + std::to_string(so) + "/" + std::to_string(judged);
+    text += (text.empty() ? "" : ", ") + std::string(what) + " " + std::to_string(so) + "/" + std::to_string(judged);
   };
   add("outcome", &CameSo::ends);
-  add("total time", &CameSo::total_time);
+  add("time", &CameSo::total_time);
   add("downtime", &CameSo::downtime);
   add("bytes", &CameSo::wire);
-  return text.empty() ? text : "correct: " + text;
+  return text.empty() ? text : "held: " + text;
 }
 
 }  // namespace dwcp::reports

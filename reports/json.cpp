@@ -1,6 +1,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/base/units.hpp"
+#include "reports/analysis_json.hpp"
 #include "reports/foretold_json.hpp"
 #include "reports/result.hpp"
 
@@ -59,6 +60,7 @@ Json to_json_object(const MigrationResult& m) {
   json["transfer"] = {{"began_s", seconds(m.transfer_began)},
                       {"time_s", seconds(m.transfer_time)},
                       {"bytes_acknowledged", m.bytes_acknowledged.value}};
+  write_analysis(m, json);
   return json;
 }
 
@@ -99,6 +101,7 @@ MigrationResult migration_of(const Json& json) {
     m.transfer_time = from_seconds(transfer.at("time_s"));
     m.bytes_acknowledged = Bytes(transfer.at("bytes_acknowledged").get<std::uint64_t>());
   }
+  read_analysis(json, m);
   return m;
 }
 
@@ -239,6 +242,7 @@ Result result_of(const Json& json) {
     r.bottleneck = Bottleneck{b->at("link"), b->at("from"), b->at("to"),
                               BitRate(b->at("capacity_bps").get<std::uint64_t>()), b->at("utilisation")};
   read_outages(json, r);
+  read_analysis(json, r);
   r.reproduce = json.at("reproduce");
   return r;
 }
@@ -281,6 +285,7 @@ std::string to_json(const Result& r) {
                           {"capacity_bps", b->capacity.value},
                           {"utilisation", b->utilisation},
                           {"saturated", b->saturated()}};
+  write_analysis(r, json);
   write_outages(r, json);
   json["migrations"] = Json::array();
   for (const MigrationResult& m : r.migrations) json["migrations"].push_back(to_json_object(m));

@@ -90,7 +90,17 @@ struct MigrationResult {
     Duration switchover{0};  // from then until the guest ran at the destination
   };
   std::optional<Staged> staged = {};
+  std::optional<Duration> waited = {};  // from the request of its evacuation or plan until `started`
+  struct WithQemu {
+    bool completed = false;
+    Duration total_time{0}, downtime{0};
+    Bytes wire{0};
+  };
+  std::map<std::string, WithQemu> qemu = {};  // by method: "default", "multifd_zstd"
 
+  bool exceeded_downtime() const {
+    return outcome == "completed" && downtime_wanted > Duration(0) && downtime > downtime_wanted;
+  }
   double utilisation() const;  // 0 when the capacity is unknown
 };
 
@@ -166,6 +176,22 @@ struct LostSite {
   std::optional<Duration> recovery = {};  // of the last VM that recovered, from `time`
 };
 
+// The time that migrations spent in one phase while one resource limited them (docs/advice.md).
+struct PhaseLimit {
+  std::string phase, limit;
+  Duration time{0};   // summed over the migrations
+  std::string where;  // the link or host that accounts for most of it; may be empty
+};
+
+// The same scenario under other assumptions, or with another tool.
+struct Alternative {
+  std::string kind;  // "range" or "qemu"
+  std::string name, about;
+  std::string problem = {};  // why `time` does not cover everything that was asked for
+  Duration time{0}, downtime{0};
+  Bytes wire{0};
+};
+
 struct Result {
   std::string scenario, about, file, commit, world;
   std::string fidelity = "packet";  // of a simulated world; "flow" is an approximation, "flow 1:64" a sample
@@ -194,6 +220,9 @@ struct Result {
   std::optional<Bottleneck> bottleneck = {};
   std::vector<Outage> outages = {};
   std::vector<LostSite> lost_sites = {};
+  std::vector<std::string> assumptions = {};
+  std::vector<PhaseLimit> limits = {};  // in the order of the phases, the longest of each first
+  std::vector<Alternative> alternatives = {};
 
   // "a.b", or "a.b.p90" for one figure of a distribution, also of the migrations that completed; "a.b of NAME" for that
   // of one VM or link.

@@ -5,6 +5,8 @@
 #include <ranges>
 #include <set>
 
+#include "reports/analysis_text.hpp"
+
 namespace dwcp::reports {
 namespace {
 
@@ -24,6 +26,7 @@ class ResultView {
   std::string render(const std::string& folder) {
     header();
     unmet();
+    text_ += render_answer(r_, style_);
     if (r_.migrations.size() > shown_whole_max)
       overview();
     else
@@ -35,6 +38,7 @@ class ResultView {
     thresholds();
     violations();
     unjudged();
+    text_ += render_assumptions(r_, style_);
     if (!r_.not_verified.empty()) line();
     not_verified();
     verdict(folder);
@@ -110,18 +114,7 @@ class ResultView {
 
   // Below the margin, broken between words.
   void wrapped(const std::string& text) {
-    std::string part;
-    for (std::size_t at = 0; at < text.size();) {
-      const std::size_t end = std::min(text.find(' ', at), text.size());
-      const std::string word = text.substr(at, end - at);
-      at = end + 1;
-      if (!part.empty() && columns(part) + 1 + columns(word) + 2 > width_) {
-        line("  " + part);
-        part = "  ";  // what goes on stands further in
-      }
-      part += (part.empty() || part == "  " ? "" : " ") + word;
-    }
-    line("  " + part);
+    for (const std::string& part : wrap(text, width_ - 2)) line("  " + part);
   }
 
   // Two pairs of label and figure, and what explains the second.
@@ -211,13 +204,8 @@ class ResultView {
   }
 
   void totals() {
-    const double evacuated = r_.metric("evacuation.finished").value_or(0);
-    const bool has_bottleneck = r_.bottleneck && r_.topology.links.size() > 1;
-    if (evacuated > 0 || has_bottleneck) line();
-    if (evacuated > 0)
-      labelled("evacuation", counted(static_cast<std::size_t>(evacuated), "VM") + " left within " +
-                                 to_string(from_seconds(r_.metric("evacuation.last_s").value_or(0))));
-    if (!has_bottleneck) return;
+    if (!r_.bottleneck || r_.topology.links.size() <= 1) return;
+    line();
     const Bottleneck& b = *r_.bottleneck;
     labelled(b.saturated() ? "bottleneck" : "busiest link", b.link + "  " + b.from + " → " + b.to);
     labelled("", percent_text(b.utilisation) + " of " + to_string(b.capacity) + " while migrating");

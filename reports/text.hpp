@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "engine/base/units.hpp"
 
@@ -28,6 +29,8 @@ std::string pad_left(std::string text, std::size_t width);   // the text at the 
 std::string pad_right(std::string text, std::size_t width);  // the text at the left
 // Without the part that exceeds `width`; an ellipsis says so.
 std::string cut(std::string text, std::size_t width);
+// Broken between words. Lines after the first are indented by two.
+std::vector<std::string> wrap(const std::string& text, std::size_t width);
 
 // A bar of `width` columns, of which `share` (0..1, clamped) is solid, in eighths of a column.
 std::string bar(const Style& style, double share, std::size_t width);

@@ -6,6 +6,7 @@
 
 #include "cli/command.hpp"
 #include "cli/import/import_command.hpp"
+#include "config/anchors.hpp"
 #include "config/yaml.hpp"
 #include "reports/text.hpp"
 #include "scenarios/format/load.hpp"
@@ -21,7 +22,7 @@ struct ScenarioCommand {
   std::filesystem::path library = "scenarios", out;
   std::vector<std::string> overrides, suites;
   std::string name;
-  bool json = false, strict = false;
+  bool json = false, strict = false, anchors = false;
 };
 
 std::string combinations_text(std::size_t count) {
@@ -87,7 +88,7 @@ ExitCode show_scenario(const ScenarioCommand& options) {
   if (!document) throw Error(document.error());
   const auto scenario = scenarios::read_scenario(*document, options.files.front());
   if (!scenario) throw Error(scenario.error());
-  std::cout << (options.json ? document->root.dump(2) + "\n"
+  std::cout << (options.json ? (options.anchors ? config::with_anchor_uses(*document) : document->root).dump(2) + "\n"
                              : config::to_yaml(document->root, scenarios::scenario_shape()));
   return ExitCode::passed;
 }
@@ -127,6 +128,8 @@ Run setup_scenario(CLI::App& app) {
   for (CLI::App* sub : {lists, creates})
     sub->add_option("--scenarios", options->library, "directory of the suites")->capture_default_str();
   for (CLI::App* sub : {checks, lists, shows}) sub->add_flag("--json", options->json, "print JSON");
+  shows->add_flag("--anchors", options->anchors, "keep the uses of anchors, so that --set works on the JSON's x- keys")
+      ->needs("--json");
   CLI::App* imports = app.add_subcommand("import", "create a scenario from an inventory, a topology or a live cluster");
   return [options, checks, lists, shows, imports, run_import = setup_scenario_import(*imports)] {
     if (imports->parsed()) return run_import();

@@ -13,6 +13,10 @@ Run setup_try(CLI::App& app) {
   app.add_option("--hosts", options->hosts, "number of hosts, each with an agent")
       ->check(CLI::Range(2U, try_hosts_max))
       ->capture_default_str();
+  app.add_option("--hook", options->hooks,
+                 "give every host a hook of this name that does nothing, for rollouts and drills")
+      ->allow_extra_args(false)
+      ->take_all();
   app.add_option("--sites", options->sites,
                  "spread the hosts over sites, by default two in each, and give guests local disks to replicate")
       ->check(CLI::Range(2U, try_hosts_max / 2));

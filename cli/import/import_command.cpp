@@ -19,7 +19,7 @@ struct ImportCommand {
   std::vector<std::string> paths;
   std::filesystem::path out;
   std::string name, socket = default_control_socket;
-  bool cluster = false, measure = false, force = false, json = false;
+  bool cluster = false, sample = true, measure = false, force = false, json = false;
 };
 
 std::set<std::filesystem::path> source_files_at(const std::filesystem::path& path) {
@@ -29,15 +29,16 @@ std::set<std::filesystem::path> source_files_at(const std::filesystem::path& pat
   for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end;
        entry.increment(error)) {
     const std::string name = entry->path().filename().string();
-    // libvirt's autostart directory links to domains that are listed already.
-    if (name.starts_with('.') || name == "autostart")
+    // libvirt's autostart directory links to domains that are listed already. Excel's lock files start with "~$".
+    if (name.starts_with('.') || name.starts_with("~$") || name == "autostart")
       entry.disable_recursion_pending();
     else if (importer::is_one_of(importer::lower_case(entry->path().extension().string()),
-                                 {".csv", ".tsv", ".xml", ".graphml"}))
+                                 {".xlsx", ".csv", ".tsv", ".json", ".xml", ".graphml"}))
       files.insert(entry->path());
   }
   if (error) importer::reject(path.string(), error.message());
-  if (files.empty()) importer::reject(path.string(), "the directory has no .csv, .tsv, .xml or .graphml file");
+  if (files.empty())
+    importer::reject(path.string(), "the directory has no .xlsx, .csv, .tsv, .json, .xml or .graphml file");
   return files;
 }
 
@@ -73,7 +74,8 @@ void print_import(const ImportCommand& command, const importer::Imported& import
     std::cout << "wrote " << printable(command.out.string()) << ": " << imported.hosts << " hosts, " << imported.vms
               << (imported.vms == 1 ? " VM" : " VMs") << " with " << to_string(imported.memory) << '\n';
     for (const std::string& note : imported.notes) std::cout << "  " << note << '\n';
-    std::cout << "run it: dwcp run " << printable(scenarios::shell_quoted(command.out.string())) << '\n';
+    const std::string file = printable(scenarios::shell_quoted(command.out.string()));
+    std::cout << "run it: dwcp run " << file << "\nsee what to change: dwcp advise " << file << '\n';
   }
 }
 
@@ -84,10 +86,10 @@ ExitCode run_import(ImportCommand command) {
   importer::Options& options = command.options;
   if (!command.out.empty()) options.name = "imported/" + importer::identifier(command.out.stem().string());
   if (!command.name.empty()) options.name = command.name;
-  const importer::Imported imported =
-      importer::write_scenario(command.cluster ? read_live_fleet(command.socket, command.measure, options)
-                                               : importer::read_sources(import_sources(command), options),
-                               options);
+  const importer::Imported imported = importer::write_scenario(
+      command.cluster ? read_live_fleet(command.socket, {command.sample, command.measure}, options)
+                      : importer::read_sources(import_sources(command), options),
+      options);
   if (!command.out.empty()) write_output(command.out, imported.yaml);
   print_import(command, imported);
   return ExitCode::passed;
@@ -122,15 +124,18 @@ void add_assumption_options(CLI::App& app, importer::Options& options) {
 Run setup_scenario_import(CLI::App& app) {
   const auto command = std::make_shared<ImportCommand>();
   importer::Options& options = command->options;
-  const auto paths = app.add_option(
-      "PATH", command->paths,
-      "CSV inventories, latency matrices, GraphML, libvirt XML (also HOST=PATH), or directories of them");
+  const auto paths = app.add_option("PATH", command->paths,
+                                    "inventories (.xlsx, CSV, JSON, Markdown), latency matrices, GraphML, libvirt XML "
+                                    "(also HOST=PATH), or directories");
   const auto cluster = app.add_flag("--cluster", command->cluster, "import this host's live cluster")->excludes(paths);
   app.add_option("--socket", command->socket, "control socket of this host's agent")
       ->capture_default_str()
       ->needs(cluster);
-  app.add_flag("--measure", command->measure, "probe paths and measure each guest; takes seconds for each")
-      ->needs(cluster);
+  const auto measure =
+      app.add_flag("--measure", command->measure, "also probe the paths, which fills each for seconds")->needs(cluster);
+  app.add_flag("!--no-sample", command->sample, "do not sample the guests' memory content and dirty rates")
+      ->needs(cluster)
+      ->excludes(measure);
   const auto out = app.add_option("-o,--out", command->out, "the scenario file; standard output by default");
   app.add_flag("--force", command->force, "overwrite the scenario file")->needs(out);
   app.add_option("--name", command->name, "the scenario's suite/name");
@@ -144,7 +149,11 @@ Run setup_scenario_import(CLI::App& app) {
   app.add_option("--rate-unit", options.rate_unit, "unit of bare link rates, such as Mbit/s");
   app.add_flag("--one-way", options.one_way, "the latency matrix has one-way delays instead of round-trip times");
   app.add_flag("--powered-off", options.powered_off, "import VMs that are not running as if they were");
-  app.add_flag("--local-disks", options.local_disks, "import disk sizes, and copy the disks");
+  const auto local = app.add_flag("--local-disks", options.local_disks, "import disk sizes, and copy the disks");
+  app.add_option("--shared-storage", options.shared_storage, "which hosts share storage; VMs stay among them")
+      ->check(CLI::IsMember({"cluster", "site", "everywhere"}))
+      ->excludes(local);
+  app.add_flag("--strict", options.strict, "stop at a bad row instead of skipping it");
   app.add_flag("--group", options.group, "merge a host's identical VMs into one line, dropping their names")
       ->excludes(cluster);
   add_assumption_options(app, options);

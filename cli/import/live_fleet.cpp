@@ -1,6 +1,9 @@
 #include "cli/import/live_fleet.hpp"
 
+#include <unistd.h>
+
 #include <cmath>
+#include <future>
 #include <iostream>
 
 #include "cli/agent/api_client.hpp"
@@ -12,9 +15,9 @@ namespace {
 
 class LiveFleetReader {
  public:
-  explicit LiveFleetReader(const std::string& socket) : client_(socket) {}
+  explicit LiveFleetReader(const std::string& socket) : socket_(socket), client_(socket) {}
 
-  importer::Fleet read(bool measure, const importer::Options& options) {
+  importer::Fleet read(LiveMeasurements measure, const importer::Options& options) {
     fleet_.sources = {"the cluster"};
     const auto state = client_.ask(v1::get_state());
     for (const v1::Host& host : state.hosts) read_host(host);
@@ -24,14 +27,17 @@ class LiveFleetReader {
       else if (guest.memory == Bytes(0) || !alive_.contains(guest.host))
         fleet_.note("skipped VMs whose host does not report them", guest.name);
       else
-        read_guest(guest, measure);
+        read_guest(guest);
     }
     if (fleet_.vms.empty())
       throw Error(Errc::bad_value, "the cluster has no running guest; start one, or pass --powered-off");
     const auto rules = client_.ask(v1::list_rules());
     for (const v1::Rule& rule : rules.items) fleet_.rules.push_back(rule.rule);
-    read_paths((measure ? client_.ask(v1::get_state()) : state).paths, options);
-    if (!measure) fleet_.note("guests and unused paths were not measured (--measure)");
+    if (measure.guests) sample_guests();
+    if (measure.paths)
+      for (const auto& [index, uuid] : running_) probe_paths(uuid, fleet_.vms[index].host);
+    read_paths((measure.paths ? client_.ask(v1::get_state()) : state).paths, options);
+    if (!measure.paths) fleet_.note("unused paths were not measured (--measure)");
     return std::move(fleet_);
   }
 
@@ -52,10 +58,11 @@ class LiveFleetReader {
     host.uplink = positive(figures.wires.uplink.value_or(BitRate(0)));
     host.memory = figures.memory_free;
     host.labels = figures.place.has;
-    if (!figures.takes_guests) fleet_.note("closed hosts accept guests in the scenario; add 'close' events", host.name);
+    host.closed = !figures.takes_guests;
+    if (host.closed) fleet_.note("hosts in maintenance mode accept no VMs", host.name);
   }
 
-  void read_guest(const node::ClusterGuest& guest, bool measure) {
+  void read_guest(const node::ClusterGuest& guest) {
     importer::FleetVm vm;
     vm.name = guest.name;
     vm.host = guest.host;
@@ -63,30 +70,54 @@ class LiveFleetReader {
     vm.vcpus = positive(guest.vcpus);
     vm.protect = guest.restarts;
     if (auto& memory = fleet_.host(vm.host).memory; memory && guest.state != node::Running::off) *memory += vm.memory;
-    if (measure && guest.state == node::Running::running) measure_guest(guest.uuid, vm);
+    if (guest.state == node::Running::running) running_.emplace_back(fleet_.vms.size(), guest.uuid);
     fleet_.add(std::move(vm));
   }
 
-  // Also probes one path from the guest's host into each site. Probes run in turn, since paths may share a link.
-  void measure_guest(const std::string& uuid, importer::FleetVm& vm) {
-    std::cerr << "dwcp: measuring " << printable(vm.name) << '\n';
+  void note_failure(const Error& error, const std::string& subject) {
+    if (error.code() == make_error_code(Errc::cancelled)) throw error;
+    fleet_.note("a measurement failed (" + error.detail() + ")", subject);
+  }
+
+  // Each sample takes a second, so several are taken at once.
+  void sample_guests() {
+    constexpr std::size_t at_once = 8;
+    if (::isatty(STDERR_FILENO) == 1) std::cerr << "dwcp: sampling " << running_.size() << " guests\n";
+    for (std::size_t first = 0; first < running_.size(); first += at_once) {
+      std::vector<std::future<v1::Forecast>> samples;
+      for (std::size_t i = first; i < std::min(first + at_once, running_.size()); ++i)
+        samples.push_back(std::async(std::launch::async, [this, i]() -> v1::Forecast {
+          return ApiClient(socket_).ask(v1::get_forecast(running_[i].second));
+        }));
+      for (std::size_t i = 0; i < samples.size(); ++i) take_sample(samples[i], fleet_.vms[running_[first + i].first]);
+    }
+  }
+
+  void take_sample(std::future<v1::Forecast>& sample, importer::FleetVm& vm) {
     try {
-      std::optional<v1::Forecast> probed;
-      for (const std::string& peer : alive_) {
-        if (peer == vm.host || !probed_.emplace(vm.host, fleet_.host(peer).site).second) continue;
-        v1::ForecastOptions path;
-        path.order.to = peer;
-        probed = client_.ask(v1::probe_forecast(uuid).where(path));
-      }
-      const v1::Forecast forecast = probed ? *probed : client_.ask(v1::get_forecast(uuid));
+      const v1::Forecast forecast = sample.get();
       if (forecast.writes) vm.dirty_rate = forecast.writes;
       if (vm.dirty_rate == BitRate(0))
-        fleet_.note("VMs that wrote nothing during their short sample are idle", vm.name);
+        fleet_.note("assumed that VMs that wrote nothing during their short sample are idle", vm.name);
       if (const double ratio = forecast.memory_shrinks_to.value_or(0); ratio > 0)
         vm.content = scenario_content(forecast.memory_blank.value_or(0), ratio);
     } catch (const Error& error) {
-      if (error.code() == make_error_code(Errc::cancelled)) throw;
-      fleet_.note("a measurement failed (" + error.detail() + ")", vm.name);
+      note_failure(error, vm.name);
+    }
+  }
+
+  // One path from the guest's host into each site. Probes run in turn, since paths may share a link.
+  void probe_paths(const std::string& uuid, const std::string& host) {
+    for (const std::string& peer : alive_) {
+      if (peer == host || !probed_.emplace(host, fleet_.host(peer).site).second) continue;
+      std::cerr << "dwcp: probing the path from " << printable(host) << " to " << printable(peer) << '\n';
+      v1::ForecastOptions path;
+      path.order.to = peer;
+      try {
+        client_.ask(v1::probe_forecast(uuid).where(path));
+      } catch (const Error& error) {
+        note_failure(error, host);
+      }
     }
   }
 
@@ -127,7 +158,9 @@ class LiveFleetReader {
         if (a < b) fleet_.add(importer::FleetLink{a, b, wans[{a, b}].rate, wans[{a, b}].delay, true});
   }
 
+  const std::string socket_;
   ApiClient client_;
+  std::vector<std::pair<std::size_t, std::string>> running_;  // the index in the fleet's VMs, and the UUID
   importer::Fleet fleet_;
   std::set<std::string> alive_;
   std::set<std::pair<std::string, std::string>> probed_;  // host and site
@@ -135,7 +168,7 @@ class LiveFleetReader {
 
 }  // namespace
 
-importer::Fleet read_live_fleet(const std::string& socket, bool measure, const importer::Options& options) {
+importer::Fleet read_live_fleet(const std::string& socket, LiveMeasurements measure, const importer::Options& options) {
   return LiveFleetReader(socket).read(measure, options);
 }
 

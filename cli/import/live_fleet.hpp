@@ -5,7 +5,12 @@
 
 namespace dwcp::cli {
 
-// Asks the agent at `socket`. With `measure` it also probes paths and samples each guest. Throws Error.
-importer::Fleet read_live_fleet(const std::string& socket, bool measure, const importer::Options& options);
+struct LiveMeasurements {
+  bool guests = true;  // reads a sample of each guest's memory, and observes its writes for a second
+  bool paths = false;  // sends probe traffic
+};
+
+// Asks the agent at `socket`. Throws Error.
+importer::Fleet read_live_fleet(const std::string& socket, LiveMeasurements measure, const importer::Options& options);
 
 }  // namespace dwcp::cli

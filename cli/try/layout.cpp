@@ -67,7 +67,10 @@ std::vector<std::string> try_host_names(unsigned hosts) {
   return names;
 }
 
-TryLayout lay_out(const fs::path& folder, const std::vector<HeldPort>& ports, unsigned sites) {
+TryLayout lay_out(const fs::path& folder, const std::vector<HeldPort>& ports, unsigned sites,
+                  const std::vector<std::string>& hooks) {
+  nlohmann::json programs;
+  for (const std::string& hook : hooks) programs[hook] = "/bin/true";
   TryLayout made;
   for (const std::string& name : try_host_names(static_cast<unsigned>(ports.size())))
     made.hosts.push_back({.name = name,
@@ -83,7 +86,10 @@ TryLayout lay_out(const fs::path& folder, const std::vector<HeldPort>& ports, un
     if (sites > 0) host.site = "site-" + std::to_string(i * sites / made.hosts.size() + 1);
     if (i > 0) join_offline(TryLayout::cluster, enrollment_of(host), native_system(), first, native_system());
     const fs::path file = host.folder / "agent.yaml";
-    write_file(file, read_text(file).value() + additional_keys(host, i), true);
+    write_file(
+        file,
+        read_text(file).value() + additional_keys(host, i) + (hooks.empty() ? "" : "hooks: " + programs.dump() + "\n"),
+        true);
     host.settings = load_settings(file, {}).value();
     fs::create_directories(host.settings.state);
   }

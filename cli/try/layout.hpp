@@ -43,7 +43,8 @@ struct TryLayout {
 // host-a, host-b and so on.
 std::vector<std::string> try_host_names(unsigned hosts);
 
-// Writes into `folder`, which is private. Throws Error(storage_failed).
-TryLayout lay_out(const std::filesystem::path& folder, const std::vector<HeldPort>& ports, unsigned sites = 0);
+// Writes into `folder`, which is private. Each of `hooks` does nothing. Throws Error(storage_failed).
+TryLayout lay_out(const std::filesystem::path& folder, const std::vector<HeldPort>& ports, unsigned sites = 0,
+                  const std::vector<std::string>& hooks = {});
 
 }  // namespace dwcp::cli

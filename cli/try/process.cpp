@@ -37,7 +37,8 @@ class TryProcess {
     const TryGuests guests = make_try_guests(options_.hosts, options_.guests, memory(), options_.sites > 0);
     const TryFolder& folder = folder_.emplace(options_.folder);
     for (unsigned i = 0; i < options_.hosts; ++i) ports_.emplace_back(context_);
-    cluster_ = {folder.path(), folder.stays(), lay_out(folder.path(), ports_, options_.sites), guests.names, links_};
+    cluster_ = {folder.path(), folder.stays(), lay_out(folder.path(), ports_, options_.sites, options_.hooks),
+                guests.names, links_};
     for (std::size_t i = 0; i < cluster_.layout.hosts.size(); ++i) {
       hosts_.push_back(
           std::make_unique<TryHost>(cluster_.layout.hosts[i], network_, guests.catalogue, guests.names[i], events(i)));

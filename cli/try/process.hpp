@@ -17,6 +17,7 @@ struct TryOptions {
   // "RATE,DELAY[,LOSS]" of all links, or "HOST:HOST=RATE,DELAY[,LOSS]" of one; the later counts.
   std::vector<std::string> links = {};
   unsigned sites = 0;  // above 0: guests have local disks, and hosts can fence each other
+  std::vector<std::string> hooks = {};
 };
 
 // Until SIGINT, SIGTERM or SIGHUP, or the end of the process that started this one. Throws Error when the cluster does

@@ -3,13 +3,13 @@
 
 # The program's build takes the least; tests and benches ask for theirs when they are wanted.
 program_packages=(cmake ninja-build g++ pkg-config libns3-dev nlohmann-json3-dev libyaml-cpp-dev libcli11-dev
-  libzstd-dev liblz4-dev libxxhash-dev libssl-dev libcurl4-openssl-dev libibverbs-dev libvirt-dev libnbd-dev libpugixml-dev libjemalloc-dev libjs-dygraphs)
+  libzstd-dev liblz4-dev libxxhash-dev libssl-dev libcurl4-openssl-dev libibverbs-dev libvirt-dev libnbd-dev libpugixml-dev libzip-dev libjemalloc-dev libjs-dygraphs)
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev iproute2 qemu-utils)
 bench_packages=(libbenchmark-dev zlib1g-dev libglpk-dev)
 python_packages=(python3 python3-dev pybind11-dev)
 # The module's extension alone, as pip compiles it.
 extension_packages=(cmake ninja-build g++ pkg-config nlohmann-json3-dev libyaml-cpp-dev libcli11-dev libzstd-dev liblz4-dev
-  libxxhash-dev libssl-dev libcurl4-openssl-dev libpugixml-dev libibverbs-dev libjs-dygraphs python3-dev pybind11-dev)
+  libxxhash-dev libssl-dev libcurl4-openssl-dev libpugixml-dev libzip-dev libibverbs-dev libjs-dygraphs python3-dev pybind11-dev)
 package_packages=(dpkg-dev file help2man)
 # What tests of the module use; each is skipped, with a word, where its package is not to be had. On a bare Debian 12 they bring
 # 182 packages, 111 MiB to fetch; more than half of it comes with matplotlib.
@@ -125,7 +125,7 @@ list_needs() {
   printf '  %s\n' "CMake >= 3.25, Ninja, pkg-config, a C++20 compiler (g++ >= 12); optionally ccache" \
     "Boost >= 1.81 (headers), valijson (headers), nlohmann-json, yaml-cpp, CLI11" \
     "dygraphs 2 (dygraph.min.js and its synchronizer)" \
-    "zstd, lz4, xxHash, OpenSSL >= 3.0, libcurl >= 7.88, pugixml, libibverbs (rdma-core >= 32), jemalloc 5" "ns-3 3.37 to 3.43 with its headers (for the simulated world)" \
+    "zstd, lz4, xxHash, OpenSSL >= 3.0, libcurl >= 7.88, pugixml, libzip, libibverbs (rdma-core >= 32), jemalloc 5" "ns-3 3.37 to 3.43 with its headers (for the simulated world)" \
     "for tests: GoogleTest with GoogleMock, RapidCheck; chromium with chromedriver and selenium for Python; for benches: Google Benchmark; for Python: pybind11 >= 2.10, Python >= 3.11 with headers; for docs: mkdocs >= 1.4 with the theme material >= 8.2; for fuzz: clang >= 14 with libFuzzer" >&2
 }
 

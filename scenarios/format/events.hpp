@@ -162,6 +162,16 @@ struct Event {
   }
 };
 
+// Null if the event starts no migrations with these options.
+inline const MigrationKeys* migration_keys_of(const Event& event) {
+  return std::visit(
+      []<class Kind>(const Kind& what) -> const MigrationKeys* {
+        if constexpr (std::is_base_of_v<MigrationKeys, Kind>) return &what;
+        return nullptr;
+      },
+      event.what);
+}
+
 }  // namespace dwcp::scenarios
 
 namespace dwcp::config {

@@ -23,8 +23,6 @@ class KeyAudit {
     for (std::size_t i = 0; i < scenario_.traffic.size(); ++i) start(item("/traffic", i), scenario_.traffic[i].at);
     for (std::size_t i = 0; i < scenario_.expect.size(); ++i)
       if (!scenario_.expect[i].abort) warn(item("/expect", i), {"after"}, "without 'abort: true'");
-    for (const std::string& assignment : document_.overrides) anchor({"--set " + assignment}, assignment);
-    for (const auto& [key, values] : scenario_.sweep) anchor(document_.position("/sweep/" + escape_step(key)), key);
     return std::move(warnings_);
   }
 
@@ -65,12 +63,6 @@ class KeyAudit {
     };
     return sets(scenario_.agent) ||
            std::ranges::any_of(scenario_.topology.hosts, [&](const auto& host) { return sets(host.second.agent); });
-  }
-
-  void anchor(const Position& where, const std::string& key) {
-    if (key.starts_with(own_key_prefix))
-      warnings_.push_back(
-          {where, "overriding an 'x-' key has no effect, because anchors are resolved first; edit the file"});
   }
 
   void start(const std::string& at, Duration time) {

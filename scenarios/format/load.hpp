@@ -21,6 +21,11 @@ constexpr std::size_t sweep_points_max = 1000;
 Result<std::vector<Scenario>> load_sweep(const std::filesystem::path& file,
                                          const std::vector<std::string>& overrides = {});
 
+// The scenario with more overrides. Precondition: it is from load_sweep().
+Result<Scenario> with_overrides(const Scenario& scenario, const std::vector<std::string>& overrides);
+// The overrides of a variant in `range`, without the keys that --set or a sweep has already decided.
+std::vector<std::string> overrides_of_variant(const Scenario& scenario, const std::string& variant);
+
 // What the JSON Schema cannot say: names that nothing has, VMs that do not fit, hosts that no link reaches.
 std::vector<Problem> impossibilities(const Scenario& scenario, const Document& document);
 

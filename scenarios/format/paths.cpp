@@ -105,6 +105,11 @@ Duration farthest_from(const Topology& topology, const std::string& host) {
   return most;
 }
 
+std::string kind_of(const Topology& topology, const Link& link) {
+  const auto hosts = topology.hosts.count(link.between.front()) + topology.hosts.count(link.between.back());
+  return hosts == 2 || link.delay >= std::chrono::milliseconds(1) ? "link" : hosts == 1 ? "port" : "uplink";
+}
+
 Duration delay_of(const Topology& topology, const Path& path) {
   Duration sum{0};
   for (const std::size_t link : path.links) sum += topology.links[link].delay;

@@ -14,6 +14,9 @@ struct Path {
 // to b's address on that link go. Only switches pass packets on.
 std::vector<Path> paths_between(const Topology& topology, const std::string& a, const std::string& b);
 
+// "port" between a host and a nearby switch, "uplink" between nearby switches, and otherwise "link".
+std::string kind_of(const Topology& topology, const Link& link);
+
 Duration delay_of(const Topology& topology, const Path& path);  // one way
 BitRate rate_of(const Topology& topology, const Path& path);    // of its slowest link
 // The hosts that this one has a way to.

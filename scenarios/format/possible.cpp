@@ -20,6 +20,7 @@ constexpr Bytes mtu_min{576}, mtu_max{65000};
 constexpr const char* needs_packets =
     "duplicate, reorder and corrupt require packet simulation: remove them, or set fidelity: packet";
 constexpr Duration churn_every_min = std::chrono::milliseconds(1);
+constexpr std::int64_t churn_moves_max = 1'000'000;
 constexpr Bytes disk_size_max{std::uint64_t{1} << 46};
 constexpr std::size_t disks_max = 64;
 constexpr std::size_t hosts_max = 10'000;
@@ -59,6 +60,10 @@ class Check {
     else if (t.hosts.empty())
       problem("/topology", "there is no host; add 'hosts' or 'fabric'");
     if (t.fabric && t.fabric->rate.value == 0) problem("/topology/fabric/rate", "the port rate must be above 0bit/s");
+    if (scenario_.versus != Versus::none && scenario_.world != WorldKind::sim)
+      problem("/versus", "QEMU is simulated, which needs 'world: sim'");
+    if (scenario_.versus != Versus::none && !scenario_.faults.empty())
+      problem("/versus", "the model of QEMU has no faults; compare without them, with --set 'faults=[]'");
     if (t.hosts.size() > hosts_max) problem("/topology/hosts", "more than " + std::to_string(hosts_max) + " hosts");
   }
 
@@ -163,6 +168,8 @@ class Check {
       if (vm.memory < page_size)
         problem(at + "/memory", "VM memory is a multiple of 4 KiB and must be at least that, got " +
                                     std::to_string(vm.memory.value) + " B");
+      if (vm.memory > vm_memory_max)
+        problem(at + "/memory", "VM memory is at most " + to_string(vm_memory_max) + ", got " + to_string(vm.memory));
       const double sum =
           vm.content.zero.value + vm.content.repetitive.value + vm.content.low_entropy.value + vm.content.random.value;
       if (std::abs(sum - 1) > 1e-6)
@@ -296,6 +303,9 @@ class Check {
     moved_freely_ = true;
     if (churn.every < churn_every_min)
       problem(at + "/every", to_string(churn.every) + " is below " + to_string(churn_every_min));
+    else if (const auto moves = (churn.until - event.at) / churn.every; moves > churn_moves_max)
+      problem(at + "/every", "this churn has " + std::to_string(moves) + " migrations, and the limit is " +
+                                 std::to_string(churn_moves_max) + "; raise 'every', or lower 'until'");
     if (churn.until <= event.at || churn.until > scenario_.duration)
       problem(at + "/until", to_string(churn.until) + " is not after 'at' (" + to_string(event.at) +
                                  ") and within the run (duration: " + to_string(scenario_.duration) + ")");

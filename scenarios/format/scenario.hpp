@@ -5,10 +5,12 @@
 
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "config/binding.hpp"
+#include "config/document.hpp"
 #include "engine/amst/session_config.hpp"
 #include "engine/migration/encoding_config.hpp"
 #include "engine/migration/link_config.hpp"
@@ -26,6 +28,7 @@ using namespace config;
 enum class WorldKind { sim, live };
 enum class Fidelity { packet, flow, fleet };
 enum class Security { tls, plain_text };
+enum class Versus { none, qemu };
 
 // What every agent is configured with.
 struct Engine {
@@ -88,6 +91,10 @@ struct Scenario {
   std::optional<ClusterOfHosts> cluster = {};
   AgentKeys agent = {};
   bool fidelity_by_size = false;  // fleet was chosen because the file names no fidelity
+  std::vector<std::string> assumptions = {};
+  std::map<std::string, std::map<std::string, config::AnyValue>> range = {};  // by variant: values by key, as in --set
+  Versus versus = Versus::none;
+  std::shared_ptr<const Document> document = {};  // that it was read from; set by load_sweep()
 };
 
 }  // namespace dwcp::scenarios
@@ -117,6 +124,10 @@ struct Choices<scenarios::Aged> {
 template <>
 struct Choices<scenarios::StorageScope> {
   static constexpr std::array<std::string_view, 3> names{"everywhere", "site", "rack"};
+};
+template <>
+struct Choices<scenarios::Versus> {
+  static constexpr std::array<std::string_view, 2> names{"none", "qemu"};
 };
 template <>
 struct Choices<scenarios::Security> {

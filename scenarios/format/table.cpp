@@ -117,7 +117,15 @@ DWCP_TABLE(Scenario) {
                     "The hosts form a cluster that tracks guest ownership ([details](../registry.md)); `{}` is enough. "
                     "Without it the two hosts of a migration resolve ownership between themselves.")
           .optional("agent", &Scenario::agent,
-                    "Keys of [the agent's file](agent.md) for all hosts; they override `engine`.");
+                    "Keys of [the agent's file](agent.md) for all hosts; they override `engine`.")
+          .optional("assumptions", &Scenario::assumptions,
+                    "What was guessed instead of known. The summary and the report list it.")
+          .optional("range", &Scenario::range,
+                    "Variants of the assumptions, such as `{heavy: {x-load.rate: 100MB/s}}`. A single run also "
+                    "simulates each of them, and reports the [range](../advice.md#ranges) of its result.")
+          .optional("versus", &Scenario::versus,
+                    "`qemu` also simulates the same migrations with `virsh migrate` "
+                    "([model](../advice.md#compare-with-qemu)).");
   return table;
 }
 

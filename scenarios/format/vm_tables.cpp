@@ -100,7 +100,8 @@ DWCP_TABLE(Vm) {
                     "Creates this many identical VMs, named NAME-1, NAME-2 and so on. With a host pattern, this many "
                     "on each host, named NAME-HOST-1.",
                     Range{1, 10000})
-          .optional("memory", &Vm::memory, "Rounded down to a multiple of 4 KiB; an image must not be larger.")
+          .optional("memory", &Vm::memory,
+                    "Up to 32 TiB, rounded down to a multiple of 4 KiB; an image must not be larger.")
           .optional("vcpus", &Vm::vcpus, "Number of virtual CPUs.", Range{1, 1024})
           .optional("content", &Vm::content, "Initial memory content.")
           .optional("image", &Vm::image, "A file of raw memory instead of `content`, relative to the scenario.")

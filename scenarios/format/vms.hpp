@@ -51,6 +51,8 @@ struct GuestDisk {
   std::string image = {};
 };
 
+constexpr Bytes vm_memory_max = GiB(32 << 10);
+
 enum class Aged { none, nginx, mariadb, postgresql, python };
 
 struct Vm {

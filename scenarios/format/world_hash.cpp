@@ -14,7 +14,8 @@ using config::Json;
 
 std::string world_hash(const Json& root) {
   Json world = root;
-  for (const char* key : {"name", "about", "seed", "repeat", "sweep", "include"}) world.erase(key);
+  for (const char* key : {"name", "about", "seed", "repeat", "sweep", "include", "assumptions", "range", "versus"})
+    world.erase(key);
   for (auto it = world.begin(); it != world.end();)
     it = it.key().starts_with(config::own_key_prefix) ? world.erase(it) : std::next(it);
   if (const auto expect = world.find("expect"); expect != world.end() && expect->is_array()) {

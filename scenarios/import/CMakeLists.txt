@@ -1,12 +1,6 @@
-if(pugixml_FOUND)
-  set(xml xml.cpp)
-  set(pugixml PkgConfig::pugixml)
-else()
-  set(xml no_xml.cpp)
-endif()
 dwcp_component(scenario_import
-  SOURCES capacity.cpp cells.cpp columns.cpp evacuation.cpp fleet.cpp inventory.cpp latency.cpp network.cpp scenario_text.cpp sheet.cpp
-    sources.cpp ${xml}
+  SOURCES capacity.cpp cells.cpp columns.cpp evacuation.cpp fleet.cpp host_names.cpp inventory.cpp json_tables.cpp latency.cpp
+    markdown.cpp network.cpp platforms.cpp scenario_text.cpp sheet.cpp sources.cpp workbook.cpp xml.cpp
   PUBLIC dwcp::base
-  PRIVATE dwcp::scenario_format ${pugixml})
+  PRIVATE dwcp::scenario_format nlohmann_json::nlohmann_json PkgConfig::libzip PkgConfig::pugixml)
 dwcp_cold(dwcp_scenario_import)

@@ -35,9 +35,6 @@ void add_example_vm(Fleet& fleet) {
 void complete_places(Fleet& fleet) {
   const bool has_sites = std::ranges::any_of(fleet.hosts, [](const auto& host) { return !host.second.site.empty(); });
   for (auto& [key, host] : fleet.hosts) {
-    if (const std::string brief = key.substr(0, key.find('.')); brief != key && fleet.hosts.contains(brief))
-      reject("host '" + host.name + "'",
-             "it may be the same as host '" + brief + "'; spell it the same everywhere, or rename one");
     if (host.rack.empty() && !host.cluster.empty()) {
       host.rack = host.cluster;
       fleet.note("each cluster is treated as a rack (--column rack=HEADER)");
@@ -76,6 +73,7 @@ void add_spare_hosts(Fleet& fleet, unsigned count) {
   }
   FleetHost spare =
       std::ranges::max_element(fleet.hosts, {}, [](const auto& host) { return *host.second.memory; })->second;
+  spare.closed = false;
   if (!spare.rack.empty()) spare.rack = "spare";
   const std::size_t total = fleet.hosts.size() + count;
   for (unsigned number = 1; fleet.hosts.size() < total; ++number) {
@@ -87,6 +85,7 @@ void add_spare_hosts(Fleet& fleet, unsigned count) {
 }  // namespace
 
 void complete_hosts(Fleet& fleet, const Options& options) {
+  match_host_names(fleet);
   add_hosts_of_topology(fleet);
   if (fleet.vms.empty()) add_example_vm(fleet);
   complete_places(fleet);

@@ -121,12 +121,11 @@ std::uint64_t CellReader::read(const std::string& where, const std::string& cell
   const std::string shown = "'" + abridged({cell}) + "'";
   const std::string expected = std::string("expected ") + example_of(dimension) + ", got " + shown;
   const auto point = parse_number(parts.number, '.'), comma = parse_number(parts.number, ',');
-  if (!point && !comma) reject(where, expected);
+  if (!point && !comma) throw BadRow(where, expected);
   const std::string& its_unit = parts.unit.empty() ? unit : parts.unit;
   const auto factor = unit_factor(dimension, its_unit);
-  if (!factor)
-    reject(where,
-           its_unit.empty() ? shown + " has no unit; " + unit_remedy : expected + " with the unit '" + its_unit + "'");
+  if (!factor && its_unit.empty()) reject(where, shown + " has no unit; " + unit_remedy);
+  if (!factor) throw BadRow(where, expected + " with the unit '" + its_unit + "'");
 
   double value = point ? *point : *comma;
   if (point && comma && *point != *comma) {
@@ -139,9 +138,9 @@ std::uint64_t CellReader::read(const std::string& where, const std::string& cell
              shown + " may have a decimal mark or a thousands separator; pass --decimal point or --decimal comma");
   }
   value *= *factor;
-  if (value > cell_value_max) reject(where, shown + " is too large; check its unit");
+  if (value > cell_value_max) throw BadRow(where, shown + " is too large; check its unit");
   if (value < 0 || (dimension == Dimension::count && (value < 1 || value > cpus_max || value != std::floor(value))))
-    reject(where, expected);
+    throw BadRow(where, expected);
   return static_cast<std::uint64_t>(std::llround(value));
 }
 

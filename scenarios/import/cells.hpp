@@ -35,7 +35,7 @@ class CellReader {
   // Call with all numeric cells first: one unambiguous number shows the file's decimal mark.
   void observe(const std::string& cell);
   // In the dimension's base unit; a count is from 1 to 1024. `unit` applies to a bare number; `unit_remedy` completes
-  // the error if there is none. Throws Error(bad_value).
+  // the error if there is none. Throws BadRow, or Error(bad_value) if the remedy is an option.
   std::uint64_t read(const std::string& where, const std::string& cell, Dimension dimension,
                      const std::string& unit = "", const std::string& unit_remedy = "") const;
 

@@ -11,20 +11,25 @@ struct KnownField {
   const char* name;
   const char* headers;
 };
-constexpr KnownField known_fields[] = {{"name", "vm vmname virtualmachine guest guestname instance name"},
-                                       {"host", "host vmhost esxhost esxihost hypervisor node hostname"},
-                                       {"memory", "memory memorysize ram mem memorytotal maxmem"},
-                                       {"vcpus", "vcpus vcpu cpus numcpu cpucount cpu cores"},
-                                       {"state", "powerstate power state status"},
-                                       {"template", "template"},
-                                       {"disk", "totaldiskcapacity provisioned provisionedspace disksize disk"},
-                                       {"disk_used", "inuse usedspace diskused"},
-                                       {"dirty_rate", "dirtyrate"},
-                                       {"site", "site datacenter datacentre dc region location"},
-                                       {"rack", "rack cluster"},
-                                       {"host_memory", "hostmemory hostram"},
-                                       {"host_cores", "hostcores hostcpus"},
-                                       {"port_rate", "portrate nicspeed linkspeed"}};
+constexpr KnownField known_fields[] = {
+    {"name", "vm vmname virtualmachine guest guestname instance name"},
+    {"host", "host vmhost esxhost esxihost hypervisor node osextsrvattrhost hypervisorhostname device hostname"},
+    {"memory", "maxmem memory memorysize ram mem memorytotal flavorram"},
+    {"flavor", "flavorname flavor flavorid"},
+    {"vcpus", "maxcpu vcpus vcpu cpus numcpu cpucount cpu cores flavorvcpus"},
+    {"state", "powerstate power state status"},
+    {"template", "template"},
+    {"disk", "maxdisk totaldiskcapacity provisioned provisionedspace disksize disk flavordisk"},
+    {"disk_used", "inuse usedspace diskused"},
+    {"dirty_rate", "dirtyrate"},
+    {"site", "site datacenter datacentre dc region location"},
+    {"rack", "rack"},
+    {"cluster", "cluster availabilityzone osextazavailabilityzone"},
+    {"host_memory", "hostmemory hostram"},
+    {"host_cores", "hostcores hostcpus"},
+    {"host_state", "hoststate hoststatus"},
+    {"maintenance", "inmaintenancemode maintenancemode"},
+    {"port_rate", "portrate nicspeed linkspeed"}};
 
 std::optional<Column> best_column(const SheetRow& header, const std::vector<Heading>& headings, const char* names) {
   for (const std::string& name : scenarios::words_of(names, " ")) {
@@ -80,11 +85,16 @@ Columns find_columns(const SheetRow& header, const Options& options) {
   const auto detect = [&](const char* field, const char* names) {
     if (const auto column = best_column(header, headings, names)) columns.emplace(field, *column);
   };
+  if (columns.contains("rack") && columns["rack"].header.empty()) columns.emplace("cluster", Column());
+  // OpenStack's power state is a number.
+  if (best_column(header, headings, "taskstate")) detect("state", "status");
   for (const KnownField& field : known_fields) detect(field.name, field.headers);
   detect("host", "vhostname");
   if (columns.contains("name") && parse_heading(columns["name"].header).name == "vhostname") columns.erase("name");
   if (!columns.contains("name") || columns["name"].header.empty()) {
-    detect("host_cores", "cores numcpucores cpus numcpu cpu");
+    detect("host_cores", "maxcpu cores numcpucores cpus numcpu vcpus cpu");
+    detect("host_state", "connectionstate state status");
+    if (best_column(header, headings, "state")) detect("maintenance", "status");  // OpenStack's "disabled"
     if (columns.contains("memory")) columns.emplace("host_memory", columns["memory"]);
     for (const char* field : {"memory", "vcpus", "state"}) columns.erase(field);
   }
@@ -92,13 +102,22 @@ Columns find_columns(const SheetRow& header, const Options& options) {
   return columns;
 }
 
+std::optional<Column> find_column(const SheetRow& header, const char* names) {
+  std::vector<Heading> headings;
+  headings.reserve(header.cells.size());
+  for (const std::string& cell : header.cells) headings.push_back(parse_heading(cell));
+  return best_column(header, headings, names);
+}
+
 std::vector<std::string> missing_fields(const Columns& columns) {
+  constexpr std::array host_fields{"host_memory", "rack", "cluster", "site", "host_state"};
   const bool lists_hosts = !columns.contains("name") && columns.contains("host") &&
-                           (columns.contains("host_memory") || columns.contains("rack") || columns.contains("site"));
+                           std::ranges::any_of(host_fields, [&](const char* field) { return columns.contains(field); });
   std::vector<std::string> missing;
   for (const char* field : {"name", "host", "memory"})
     if (!lists_hosts && !columns.contains(field)) missing.emplace_back(field);
-  if (!columns.contains("name") && columns.contains("host_memory")) std::erase(missing, "memory");
+  if (columns.contains("name") ? columns.contains("flavor") : columns.contains("host_memory"))
+    std::erase(missing, "memory");
   return missing;
 }
 

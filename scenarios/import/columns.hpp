@@ -18,6 +18,8 @@ using Columns = std::map<std::string, Column>;
 
 // The fields that the row names. Throws Error(bad_value) for a malformed mapping.
 Columns find_columns(const SheetRow& header, const Options& options);
+// The first of `names`, which are separated by blanks and spelled as parse_heading() gives them.
+std::optional<Column> find_column(const SheetRow& header, const char* names);
 // The required fields that are not among them.
 std::vector<std::string> missing_fields(const Columns& columns);
 

@@ -5,6 +5,7 @@
 
 namespace dwcp::importer {
 
+void match_host_names(Fleet& fleet);
 // Afterwards there are at least two hosts and one VM, and each host has cores and enough memory for its VMs.
 void complete_hosts(Fleet& fleet, const Options& options);
 

@@ -37,6 +37,31 @@ Selections select_hosts(const Fleet& fleet, const std::string& wanted) {
   return found;
 }
 
+// The hosts that share storage with all of `leaving`. Empty: every host does.
+std::set<std::string> destinations(Fleet& fleet, const std::set<std::string>& leaving, const Options& options) {
+  const std::string& scope = options.shared_storage;
+  const auto domain = [&](const FleetHost& host) {
+    const std::string cluster = scope == "site" ? "" : host.cluster;
+    return host.site + (host.site.empty() || cluster.empty() ? "" : "/") + cluster;
+  };
+  std::map<std::string, std::set<std::string>> domains;
+  for (const auto& [key, host] : fleet.hosts) domains[domain(host)].insert(host.name);
+  if (options.local_disks || scope == "everywhere" || domains.size() == 1) return {};
+  if (scope.empty()) {
+    for (const auto& [name, hosts] : domains)
+      fleet.note("assumed that different clusters and sites share storage, which few do (--shared-storage)", name);
+    return {};
+  }
+  std::set<std::string> sharing = domains.at(domain(fleet.host(*leaving.begin())));
+  if (!std::ranges::includes(sharing, leaving) || sharing.size() == leaving.size())
+    reject("--shared-storage " + scope,
+           "no remaining host shares the storage of all evacuated hosts; evacuate a part "
+           "of one " +
+               scope + ", or pass --local-disks instead");
+  for (const std::string& host : leaving) sharing.erase(host);
+  return sharing;
+}
+
 }  // namespace
 
 std::string build_evacuation(Fleet& fleet, const Options& options) {
@@ -47,11 +72,15 @@ std::string build_evacuation(Fleet& fleet, const Options& options) {
       options.evacuate.empty() ? Selections{{{"host", fullest}, {fullest}}} : select_hosts(fleet, options.evacuate);
   const auto& [selector, hosts] = *selected.begin();
 
+  const std::set<std::string> allowed = destinations(fleet, hosts, options);
+  std::string to;
+  for (const std::string& host : allowed) to += (to.empty() ? ", to: [" : ", ") + config::yaml_scalar(host);
+
   Bytes leaving{0}, available{0};
   for (const auto& [key, host] : fleet.hosts) {
     if (hosts.contains(host.name))
       leaving += used.at(host.name);
-    else
+    else if (!host.closed && (allowed.empty() || allowed.contains(host.name)))
       available += *host.memory - used.at(host.name);
   }
   if (leaving > available)
@@ -59,7 +88,7 @@ std::string build_evacuation(Fleet& fleet, const Options& options) {
                to_string(available) + " free (--spare-hosts, --overcommit)");
   constexpr std::size_t per_host = 2, at_once_max = 1000;
   return "{" + selector.first + ": " + config::yaml_scalar(selector.second) +
-         ", at_once: " + std::to_string(std::min(per_host * hosts.size(), at_once_max)) +
+         ", at_once: " + std::to_string(std::min(per_host * hosts.size(), at_once_max)) + (to.empty() ? "" : to + "]") +
          (options.local_disks ? ", copy_disks: true}" : "}");
 }
 

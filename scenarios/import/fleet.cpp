@@ -79,4 +79,22 @@ std::string abridged(const std::vector<std::string>& names, std::size_t shown) {
 
 void reject(const std::string& where, const std::string& what) { throw Error(Errc::bad_value, where + ": " + what); }
 
+void RowErrors::attempt(const std::function<void()>& read_row) {
+  constexpr std::size_t named_max = 20, length_max = 400;
+  ++rows_;
+  try {
+    read_row();
+  } catch (const BadRow& error) {
+    if (strict_) throw;
+    if (++bad_ <= named_max) first_.push_back(error.detail().substr(0, length_max));
+  }
+}
+
+void RowErrors::finish(const std::string& file) {
+  if (2 * bad_ > rows_) throw Error(Errc::bad_value, first_.front());
+  for (const std::string& error : first_) fleet_.note("skipped " + one_line(error));
+  if (bad_ > first_.size())
+    fleet_.note("skipped " + std::to_string(bad_ - first_.size()) + " more bad rows of " + file);
+}
+
 }  // namespace dwcp::importer

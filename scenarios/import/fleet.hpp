@@ -1,12 +1,14 @@
 // Hosts, VMs and links, as far as the sources know them.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "engine/base/error.hpp"
 #include "engine/base/units.hpp"
 
 namespace dwcp::importer {
@@ -20,6 +22,8 @@ struct Options {
   std::string decimal;                  // "point" or "comma"; empty: detect it
   std::string latency_unit, rate_unit;  // of bare numbers in topologies
   bool one_way = false, local_disks = false, powered_off = false, group = false;
+  bool strict = false;         // a bad row is an error instead of a note
+  std::string shared_storage;  // "everywhere", "site" or "cluster"; empty: assume everywhere
   unsigned spare_hosts = 0;
   double overcommit = 1;
   // For what no source says.
@@ -42,6 +46,14 @@ struct FleetHost {
   std::optional<BitRate> port, uplink;
   std::optional<Duration> port_delay;
   std::vector<std::string> labels;
+  bool listed = false;  // in a table of hosts
+  bool closed = false;  // accepts no guests
+};
+
+// An OpenStack flavor.
+struct Flavor {
+  std::optional<Bytes> memory, disk;
+  std::optional<unsigned> vcpus;
 };
 
 struct FleetVm {
@@ -73,6 +85,7 @@ struct Fleet {
   std::map<std::string, FleetNode> nodes;  // by key_of(name)
   std::vector<FleetLink> links;
   std::vector<std::string> rules;
+  std::map<std::string, Flavor> flavors;               // by key_of() their names and IDs
   std::map<std::string, std::string> uuids;            // the source of each libvirt domain
   std::map<std::string, std::set<std::string>> notes;  // a remark, and the things that it applies to
 
@@ -92,5 +105,26 @@ std::string key_of(std::string_view name);
 // "a, b, c and 7 more"
 std::string abridged(const std::vector<std::string>& names, std::size_t shown = 3);
 [[noreturn]] void reject(const std::string& where, const std::string& what);
+
+// An error that concerns only one row or cell.
+class BadRow : public Error {
+ public:
+  BadRow(const std::string& where, const std::string& what) : Error(Errc::bad_value, where + ": " + what) {}
+};
+
+// Turns the bad rows of a table into notes. If most rows are bad, the table was misread, and the first is the error.
+class RowErrors {
+ public:
+  RowErrors(const Options& options, Fleet& fleet) : strict_(options.strict), fleet_(fleet) {}
+
+  void attempt(const std::function<void()>& read_row);
+  void finish(const std::string& file);
+
+ private:
+  const bool strict_;
+  Fleet& fleet_;
+  std::size_t rows_ = 0, bad_ = 0;
+  std::vector<std::string> first_;
+};
 
 }  // namespace dwcp::importer

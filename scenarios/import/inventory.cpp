@@ -1,4 +1,5 @@
 // Tables with one row per VM or one row per host.
+#include "scenarios/format/vms.hpp"
 #include "scenarios/import/cells.hpp"
 #include "scenarios/import/readers.hpp"
 
@@ -16,42 +17,32 @@ class InventoryReader {
 
   void read(std::size_t header) {
     row_ = &sheet_.rows[header];
-    prepare_columns();
+    check_columns();
     for (const char* field : {"memory", "host_memory", "disk", "disk_used", "dirty_rate", "port_rate"})
       if (columns_.contains(field))
         for (const SheetRow& row : sheet_.rows) numbers_.observe(row[columns_.at(field).index]);
     if (header + 1 == sheet_.rows.size()) reject(sheet_.file, "there are no rows below the header");
+    RowErrors errors(options_, fleet_);
     for (std::size_t i = header + 1; i < sheet_.rows.size(); ++i) {
       row_ = &sheet_.rows[i];
-      read_row(sheet_.rows[header]);
+      if (row_->cells == sheet_.rows[header].cells) continue;  // exports that were joined
+      if (is_data())
+        errors.attempt([&] { read_row(sheet_.rows[header]); });
+      else
+        fleet_.note("skipped lines of " + sheet_.file + " that list no VM or host", std::to_string(row_->line));
     }
+    errors.finish(sheet_.file);
   }
 
  private:
-  void prepare_columns() {
-    if (!options_.local_disks)
-      for (const char* field : {"disk", "disk_used"}) columns_.erase(field);
+  void check_columns() const {
     for (const auto& [field, column] : columns_)
       if (!column.rival.empty())
         reject(sheet_.where(*row_), "the columns '" + column.header + "' and '" + column.rival +
                                         "' both fit the field " + field + "; rename one, or pass --column " + field +
                                         "=HEADER");
-    // RVTools counts MiB, but does not say so.
-    const bool rvtools = heading("host").starts_with("vinfo") || heading("host").starts_with("vhost") ||
-                         lower_case(cell("host_memory")).starts_with('#') ||
-                         (heading("name") == "vm" && heading("memory") == "memory" &&
-                          (heading("vcpus") == "cpus" || heading("state") == "powerstate"));
-    if (!rvtools) return;
-    for (auto& [field, column] : columns_) {
-      if (!is_one_of(field, {"memory", "host_memory", "disk", "disk_used"}) || !column.unit.empty()) continue;
-      column.unit = "MiB";
-      fleet_.note("bare numbers are read as MiB, as in RVTools (--column FIELD=HEADER:UNIT)", column.header);
-    }
   }
 
-  std::string heading(const std::string& field) const {
-    return columns_.contains(field) ? parse_heading(columns_.at(field).header).name : "";
-  }
   std::string cell(const std::string& field) const {
     return columns_.contains(field) ? (*row_)[columns_.at(field).index] : "";
   }
@@ -81,16 +72,15 @@ class InventoryReader {
   }
 
   void read_row(const SheetRow& header) {
-    if (row_->cells == header.cells) return;  // exports that were joined
-    if (!is_data())
-      return fleet_.note("skipped lines of " + sheet_.file + " that list no VM or host", std::to_string(row_->line));
     if (row_->width() > header.cells.size())
-      reject(sheet_.where(*row_), std::to_string(row_->width()) + " cells, but the header has " +
-                                      std::to_string(header.cells.size()) + "; quote values that contain '" +
-                                      sheet_.separator + "'");
+      throw BadRow(sheet_.where(*row_), std::to_string(row_->width()) + " cells, but the header has " +
+                                            std::to_string(header.cells.size()) + "; quote values that contain '" +
+                                            sheet_.separator + "'");
     if (has_host()) read_host();
     if (columns_.contains("name")) return read_vm();
+    if (!has_host()) throw BadRow(where("host"), "the host has no name; add one, or remove the row");
     if (!listed_hosts_.insert(key_of(cell("host"))).second) reject_repeated_host();
+    fleet_.host(cell("host")).listed = true;
   }
 
   [[noreturn]] void reject_repeated_host() const {
@@ -103,10 +93,13 @@ class InventoryReader {
     if (given == T{}) return;
     if (known != T{} && known != given) {
       if (listed_hosts_.contains(key_of(cell("host")))) reject_repeated_host();
-      reject(where(field),
-             "host '" + cell("host") + "' has '" + cell(field) +
-                 "' here, and another value in an earlier row; correct one, or ignore the column with --column " +
-                 field + "=");
+      if (options_.strict)
+        reject(where(field), "host '" + cell("host") + "' has '" + cell(field) +
+                                 "' here, and another value in an earlier row; correct one, or ignore the column with "
+                                 "--column " +
+                                 field + "=");
+      return fleet_.note("hosts with different values of '" + columns_.at(field).header + "' have the first",
+                         cell("host"));
     }
     known = given;
   }
@@ -119,44 +112,91 @@ class InventoryReader {
   }
 
   void read_host() {
+    const auto memory = value<Bytes>("host_memory", Dimension::size);
+    const auto cores = value<unsigned>("host_cores", Dimension::count);
+    const auto port = value<BitRate>("port_rate", Dimension::rate);
     FleetHost& host = fleet_.host(cell("host"));
     merge(host.site, place("site", host.site), "site");
-    std::string& rack = heading("rack").ends_with("cluster") ? host.cluster : host.rack;
-    merge(rack, place("rack", rack), "rack");
-    merge(host.memory, value<Bytes>("host_memory", Dimension::size), "host_memory");
-    merge(host.cores, value<unsigned>("host_cores", Dimension::count), "host_cores");
-    merge(host.port, value<BitRate>("port_rate", Dimension::rate), "port_rate");
+    merge(host.rack, place("rack", host.rack), "rack");
+    merge(host.cluster, place("cluster", host.cluster), "cluster");
+    merge(host.memory, memory, "host_memory");
+    merge(host.cores, cores, "host_cores");
+    merge(host.port, port, "port_rate");
+    if (word("maintenance") == "disabled" || is_yes(word("maintenance"))) close(host, "in maintenance mode");
+    if (!is_blank(cell("host_state")) && !is_running(word("host_state")) &&
+        !is_one_of(word("host_state"), {"connected", "enabled", "ok", "ready"}))
+      close(host, "in the state '" + abridged({cell("host_state")}) + "'");
   }
 
-  bool flag(const std::string& field, std::initializer_list<std::string_view> yes,
-            std::initializer_list<std::string_view> no) const {
-    const std::string word = parse_heading(cell(field)).name;
-    if (is_one_of(word, yes) || is_one_of(word, {"true", "yes", "y", "x", "1", "wahr", "vrai", "verdadero"}))
+  void close(FleetHost& host, const std::string& state) {
+    host.closed = true;
+    fleet_.note("hosts " + state + " accept no VMs", host.name);
+  }
+
+  std::string word(const std::string& field) const { return parse_heading(cell(field)).name; }
+  static bool is_yes(const std::string& word) {
+    return is_one_of(word, {"true", "yes", "y", "x", "1", "wahr", "vrai", "verdadero"});
+  }
+  static bool is_running(const std::string& word) {
+    return is_yes(word) || is_one_of(word, {"on", "poweredon", "running", "active", "up", "online", "started"});
+  }
+
+  [[noreturn]] void reject_word(const std::string& field, const std::string& expected) const {
+    throw BadRow(where(field), "expected " + expected + ", got '" + abridged({cell(field)}) +
+                                   "'; correct it, or ignore the column with --column " + field + "=");
+  }
+  static bool is_no(const std::string& word) {
+    return is_one_of(word, {"false", "no", "n", "0", "falsch", "faux", "falso"});
+  }
+
+  bool is_template() const {
+    if (!is_blank(cell("template")) && !is_yes(word("template")) && !is_no(word("template")))
+      reject_word("template", "true or false");
+    return is_yes(word("template"));
+  }
+
+  // Whether the VM is imported.
+  bool check_state(const std::string& vm) {
+    const std::string state = word("state");
+    if (is_blank(cell("state")) || is_running(state)) return true;
+    const bool has_memory = is_one_of(state, {"paused", "migrating", "reboot", "rescue", "decommissioning"});
+    if (has_memory || options_.powered_off) {
+      fleet_.note("VMs in the state '" + abridged({cell("state")}) + "' are imported as running", vm);
       return true;
-    if (is_one_of(word, no) || is_one_of(word, {"false", "no", "n", "0", "falsch", "faux", "falso"})) return false;
-    reject(where(field), "expected " + std::string(*yes.begin()) + " or " + std::string(*no.begin()) + ", got '" +
-                             cell(field) + "'; correct it, or ignore the column with --column " + field + "=");
+    }
+    if (!is_no(state) && !is_one_of(state, {"off", "poweredoff", "stopped", "shutoff", "shutdown", "down", "offline",
+                                            "halted", "suspended", "saved", "shelved", "shelvedoffloaded", "error",
+                                            "build", "planned", "staged", "failed", "crashed"}))
+      reject_word("state", "on or off");
+    fleet_.note("skipped VMs that are not running (--powered-off)", vm);
+    return false;
+  }
+
+  Flavor sizes() const {
+    if (columns_.contains("memory"))
+      return {value<Bytes>("memory", Dimension::size), value<Bytes>("disk", Dimension::size),
+              value<unsigned>("vcpus", Dimension::count)};
+    const auto found = fleet_.flavors.find(key_of(cell("flavor")));
+    if (found != fleet_.flavors.end()) return found->second;
+    throw BadRow(where("flavor"), "the flavor '" + abridged({cell("flavor")}) +
+                                      "' is unknown; also pass the output of 'openstack flavor list --all -f json'");
   }
 
   void read_vm() {
     FleetVm vm;
     vm.name = cell("name");
-    if (vm.name.empty()) reject(where("name"), "the VM has no name; add one, or remove the row");
-    if (!is_blank(cell("template")) && flag("template", {"true"}, {"false"}))
-      return fleet_.note("skipped templates", vm.name);
-    if (!options_.powered_off && !is_blank(cell("state")) &&
-        !flag(
-            "state", {"on", "poweredon", "running", "active", "up", "online", "started", "paused"},
-            {"off", "poweredoff", "stopped", "shutoff", "shutdown", "down", "offline", "halted", "suspended", "saved"}))
-      return fleet_.note("skipped VMs that are not running (--powered-off)", vm.name);
-    if (!has_host()) reject(where("host"), "VM '" + vm.name + "' has no host; add one, or remove the row");
+    if (vm.name.empty()) throw BadRow(where("name"), "the VM has no name; add one, or remove the row");
+    if (is_template()) return fleet_.note("skipped templates", vm.name);
+    if (!check_state(vm.name)) return;
+    if (!has_host()) throw BadRow(where("host"), "VM '" + vm.name + "' has no host; add one, or remove the row");
     vm.host = cell("host");
-    vm.memory = value<Bytes>("memory", Dimension::size).value_or(Bytes(0));
-    if (vm.memory < page_size)
-      reject(where("memory"),
-             "VM '" + vm.name + "' has the memory size '" + cell("memory") + "'; expected at least 4 KiB");
-    vm.vcpus = value<unsigned>("vcpus", Dimension::count);
-    vm.disk = value<Bytes>("disk", Dimension::size);
+    const Flavor size = sizes();
+    vm.memory = size.memory.value_or(Bytes(0));
+    if (vm.memory < page_size || vm.memory > scenarios::vm_memory_max)
+      throw BadRow(sheet_.where(*row_), "VM '" + vm.name + "' has " + to_string(vm.memory) +
+                                            " of memory; expected 4 KiB to " + to_string(scenarios::vm_memory_max));
+    vm.vcpus = size.vcpus;
+    vm.disk = size.disk;
     vm.disk_used = value<Bytes>("disk_used", Dimension::size);
     vm.dirty_rate = value<BitRate>("dirty_rate", Dimension::rate);
     fleet_.add(std::move(vm));

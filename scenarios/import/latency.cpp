@@ -148,9 +148,8 @@ void read_latencies(const Sheet& sheet, std::size_t header, const Options& optio
   CellReader numbers(options.decimal, sheet.separator);
   for (const Measurement& one : all) numbers.observe(one.time);
   std::vector<FleetLink> measured;
-  for (const Measurement& one : all) {
-    if (key_of(one.from).empty() || key_of(one.to).empty()) reject(one.where, "an endpoint has no name; add one");
-    if (key_of(one.from) == key_of(one.to)) continue;
+  const auto read = [&](const Measurement& one) {
+    if (key_of(one.from).empty() || key_of(one.to).empty()) throw BadRow(one.where, "an endpoint has no name; add one");
     FleetLink link{.from = one.from, .to = one.to, .end_to_end = true};
     link.delay = Duration(numbers.read(one.where, one.time, Dimension::time, unit)) / (one_way ? 1 : 2);
     if (!is_blank(one.rate))
@@ -160,7 +159,11 @@ void read_latencies(const Sheet& sheet, std::size_t header, const Options& optio
       fleet.note("a latency of 0 counts as not measured", one.from + " to " + one.to);
     else
       measured.push_back(std::move(link));
-  }
+  };
+  RowErrors errors(options, fleet);
+  for (const Measurement& one : all)
+    if (key_of(one.from) != key_of(one.to)) errors.attempt([&] { read(one); });
+  errors.finish(sheet.file);
   if (measured.empty()) reject(sheet.file, "there is no latency between two different nodes");
   add_pairs(measured, fleet);
 }

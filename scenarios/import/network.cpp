@@ -53,6 +53,7 @@ class NetworkBuilder {
     for (const auto& [key, host] : fleet_.hosts)
       if (!direct_.contains(key)) ports_[{switch_for(host), port_properties(host)}].insert(host.name);
     for (const FleetLink& link : fleet_.links) add_imported(link);
+    note_unconnected();
 
     const std::string hub = sites_.size() > mesh_sites_max ? add_switch("wan") : "";
     std::set<std::string> all = text_.switches;
@@ -78,6 +79,27 @@ class NetworkBuilder {
   void add(const std::string& a, const std::string& b, const std::string& properties) {
     text_.links.push_back("{between: [" + config::yaml_scalar(a) + ", " + config::yaml_scalar(b) + "]" + properties +
                           "}");
+  }
+
+  void note_unconnected() {
+    std::map<std::string, std::vector<std::string>> neighbours;
+    for (const FleetLink& link : fleet_.links) {
+      neighbours[key_of(link.from)].push_back(key_of(link.to));
+      neighbours[key_of(link.to)].push_back(key_of(link.from));
+    }
+    std::set<std::string> seen;
+    std::vector<std::vector<std::string>> parts;
+    for (const auto& [key, node] : fleet_.nodes) {
+      if (!seen.insert(key).second) continue;
+      std::vector<std::string>& part = parts.emplace_back(1, key);
+      for (std::size_t i = 0; i < part.size(); ++i)
+        for (const std::string& next : neighbours[part[i]])
+          if (seen.insert(next).second) part.push_back(next);
+    }
+    std::ranges::stable_sort(parts, std::greater(), &std::vector<std::string>::size);
+    for (std::size_t i = 1; i < parts.size(); ++i)
+      for (const std::string& key : parts[i])
+        fleet_.note("nodes without a link to the largest part of the topology", fleet_.nodes.at(key).name);
   }
 
   std::string add_switch(const std::string& name) { return *text_.switches.insert(name).first; }

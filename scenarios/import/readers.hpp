@@ -8,6 +8,16 @@ namespace dwcp::importer {
 // `header` is an index into the sheet's rows. No required field may be missing from `columns`.
 void read_inventory(const Sheet& sheet, std::size_t header, Columns columns, const Options& options, Fleet& fleet);
 
+// Reads an inventory as its platform means it: RVTools, Proxmox VE, OpenStack, NetBox, or none of them.
+void read_platform_inventory(const Sheet& sheet, std::size_t header, Columns columns, const Options& options,
+                             Fleet& fleet);
+// OpenStack's flavors, which are read before the servers.
+bool is_flavor_header(const SheetRow& header);
+void read_flavors(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet);
+// NetBox's devices, which are read after the VMs.
+bool is_device_header(const SheetRow& header);
+void read_devices(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet);
+
 // Whether this row heads a latency matrix, or a list with the columns from, to and rtt.
 bool is_latency_header(const Sheet& sheet, std::size_t header);
 void read_latencies(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet);

@@ -6,6 +6,7 @@
 #include "scenarios/format/paths.hpp"
 #include "scenarios/import/completion.hpp"
 #include "scenarios/import/import.hpp"
+#include "scenarios/import/presets.hpp"
 
 namespace dwcp::importer {
 namespace {
@@ -13,9 +14,7 @@ namespace {
 using config::exact_text;
 using config::yaml_scalar;
 
-constexpr BitRate assumed_dirty_rate{160'000'000};
 constexpr Bytes assumed_working_set = MiB(512);
-constexpr BitRate transport_cost_above{10'000'000'000};
 
 template <class Names>
 std::string yaml_list(const Names& names) {
@@ -29,7 +28,7 @@ std::string dirty_rate_text(BitRate rate) {
   return rate.value % megabyte == 0 ? std::to_string(rate.value / megabyte) + "MB/s" : exact_text(rate);
 }
 
-std::string topology_text(const Fleet& fleet, const NetworkText& network, const Options& options) {
+std::string topology_text(const Fleet& fleet, const NetworkText& network) {
   std::set<std::string> sites;
   std::string hosts;
   for (const auto& [key, host] : fleet.hosts) {
@@ -38,10 +37,9 @@ std::string topology_text(const Fleet& fleet, const NetworkText& network, const 
     if (!host.rack.empty()) hosts += "rack: " + yaml_scalar(host.rack) + ", ";
     hosts += "memory: " + exact_text(*host.memory) + ", cores: " + std::to_string(*host.cores);
     if (!host.labels.empty()) hosts += ", has: " + yaml_list(host.labels);
-    if ((host.port ? host.port : options.port_rate) > transport_cost_above) hosts += ", transport_cost: true";
     hosts += "}\n";
   }
-  std::string text = "\ntopology:\n";
+  std::string text = "\ntopology:\n  host_profile: {transport_cost: true}\n";
   if (!sites.empty()) text += "  sites: " + yaml_list(sites) + "\n";
   if (!network.switches.empty()) text += "  switches: " + yaml_list(network.switches) + "\n";
   text += "  links:\n";
@@ -54,7 +52,7 @@ std::string vm_keys(const FleetVm& vm) {
   if (vm.vcpus) keys += ", vcpus: " + std::to_string(*vm.vcpus);
   if (!vm.dirty_rate) keys += ", dirty: *load";
   if (vm.dirty_rate > BitRate(0)) keys += ", dirty: {<<: *load, rate: " + dirty_rate_text(*vm.dirty_rate) + "}";
-  if (!vm.content.empty()) keys += ", content: " + vm.content;
+  keys += ", content: " + (vm.content.empty() ? "*content" : vm.content);
   if (vm.disk > Bytes(0)) {
     const std::uint64_t used = std::min(vm.disk_used.value_or(*vm.disk), *vm.disk).value;
     keys += ", disks: {vda: {size: " + exact_text(*vm.disk) +
@@ -93,11 +91,46 @@ void note_workload(Fleet& fleet, const Options& options) {
     reject("--local-disks", "no source has disk sizes; import a table with them (--column disk=HEADER)");
   for (const FleetVm& vm : fleet.vms) {
     if (!vm.dirty_rate && !options.dirty_rate)
-      fleet.note("assumed a dirty rate of " + dirty_rate_text(assumed_dirty_rate) + " per VM (--dirty-rate)");
+      fleet.note("assumed a dirty rate of " + dirty_rate_text(typical_preset.dirty_rate) + " per VM (--dirty-rate)");
+    if (vm.content.empty())
+      fleet.note("assumed memory like a database server's, which zstd shrinks to about 40% (x-content)");
     if (!vm.vcpus) fleet.note("assumed " + std::to_string(scenarios::Vm().vcpus) + " vCPUs", vm.name);
     if (options.local_disks && !vm.disk) fleet.note("VMs without a disk size have no disk", vm.name);
     if (vm.disk && !vm.disk_used) fleet.note("assumed that disks are full (--column disk_used=HEADER)", vm.name);
   }
+}
+
+// Empty if nothing about the guests is assumed.
+std::string range_text(const Fleet& fleet, const Options& options) {
+  const bool rate =
+      !options.dirty_rate && std::ranges::any_of(fleet.vms, [](const auto& vm) { return !vm.dirty_rate; });
+  const bool content = std::ranges::any_of(fleet.vms, [](const auto& vm) { return vm.content.empty(); });
+  if (!rate && !content) return "";
+  std::string text = "range:\n";
+  for (const Preset& preset : {light_preset, heavy_preset})
+    text += std::string("  ") + preset.name + ": {" +
+            (rate ? "x-load.rate: " + dirty_rate_text(preset.dirty_rate) : "") + (rate && content ? ", " : "") +
+            (content ? std::string("x-content: {") + preset.content + "}" : "") + "}\n";
+  return text;
+}
+
+std::string events_text(Fleet& fleet, const Options& options) {
+  std::string text = "\nevents:\n  - {at: 30s, evacuate: " + build_evacuation(fleet, options) + "}\n";
+  for (const auto& [key, host] : fleet.hosts)
+    if (host.closed) text += "  - {at: 15s, close: {host: " + yaml_scalar(host.name) + "}}\n";
+  return text;
+}
+
+// What shapes the result goes into the scenario's `assumptions`, and from there into its reports.
+std::string notes_text(const std::vector<std::string>& notes) {
+  std::string comments, assumptions;
+  for (const std::string& note : notes) {
+    if (note.starts_with("assumed ") || note.starts_with("skipped "))
+      assumptions += "  - " + yaml_scalar(note) + "\n";
+    else
+      comments += "# Note: " + note + "\n";
+  }
+  return assumptions.empty() ? comments : comments + "assumptions:\n" + assumptions;
 }
 
 scenarios::Scenario validated(const std::string& yaml) {
@@ -119,18 +152,19 @@ Imported write_scenario(Fleet fleet, const Options& options) {
   complete_hosts(fleet, options);
   note_workload(fleet, options);
   NetworkText network = build_network(fleet, options);
-  const BitRate dirty_rate = options.dirty_rate.value_or(assumed_dirty_rate);
+  const BitRate dirty_rate = options.dirty_rate.value_or(typical_preset.dirty_rate);
   network.anchors["load"] = std::string(dirty_rate.value > 0 ? "pattern: zipf, " : "") +
                             "rate: " + dirty_rate_text(dirty_rate) +
                             ", working_set: " + exact_text(assumed_working_set);
+  network.anchors["content"] = typical_preset.content;
 
   std::string body = "name: " + yaml_scalar(printable(options.name)) +
                      "\nabout: " + yaml_scalar(printable("Imported from " + abridged(fleet.sources))) +
                      "\nduration: 7d\n";
   body += fleet.rules.empty() ? "cluster: {}\n\n" : "cluster: {rules: " + yaml_list(fleet.rules) + "}\n\n";
   for (const auto& [name, keys] : network.anchors) body += "x-" + name + ": &" + name + " {" + keys + "}\n";
-  body += "\nevents:\n  - {at: 30s, evacuate: " + build_evacuation(fleet, options) + "}\n";
-  body += topology_text(fleet, network, options) + vms_text(fleet, options);
+  body += range_text(fleet, options) + events_text(fleet, options);
+  body += topology_text(fleet, network) + vms_text(fleet, options);
 
   const scenarios::Topology topology = validated(body).topology;
   const std::string& first = topology.hosts.begin()->first;
@@ -141,12 +175,10 @@ Imported write_scenario(Fleet fleet, const Options& options) {
 
   Imported imported{{}, {}, topology.hosts.size(), fleet.vms.size(), topology.links.size()};
   for (const FleetVm& vm : fleet.vms) imported.memory += vm.memory;
-  for (const auto& [remark, subjects] : fleet.notes) {
+  for (const auto& [remark, subjects] : fleet.notes)
     imported.notes.push_back(
         printable(remark + (subjects.empty() ? "" : ": " + abridged({subjects.begin(), subjects.end()}))));
-    imported.yaml += "# Note: " + imported.notes.back() + "\n";
-  }
-  imported.yaml += body;
+  imported.yaml = notes_text(imported.notes) + body;
   if (imported.yaml.size() > config::document_bytes_max) validated(imported.yaml);  // the notes count too
   return imported;
 }

@@ -11,7 +11,7 @@
 namespace dwcp::importer {
 namespace {
 
-constexpr std::size_t sheet_cells_max = 10'000'000;
+constexpr std::size_t row_bytes_max = 1 << 20;
 
 // Moves the quoted text at the start of `text` into `cell`. False if the quote is not closed.
 bool take_quoted(std::string_view& text, std::string& cell) {
@@ -55,28 +55,42 @@ std::string decode_text(std::string_view bytes) {
   return with_plain_blanks(utf_to_utf<char>(wide));
 }
 
+std::string number_cell(std::string number) {
+  if (number.ends_with(".0")) number.resize(number.size() - 2);
+  if (number.size() > 4 && number.find_last_not_of("0123456789") == number.size() - 4 &&
+      number[number.size() - 4] == '.')
+    number += '0';
+  return number;
+}
+
 Sheet parse_sheet(const std::string& file, std::string_view text, char separator, std::size_t rows_max) {
   Sheet sheet{file, separator};
   const std::string ends{separator, '\n'};
   std::size_t line = 1, cells = 0;
   SheetRow row{line, {}};
+  const char* row_begin = text.data();
   while (!text.empty() && sheet.rows.size() < rows_max) {
     text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
     std::string cell;
     if (text.starts_with("=\"")) text.remove_prefix(1);  // Excel's way to keep text as text
     if (text.starts_with('"') && !take_quoted(text, cell))
       sheet.defect = "the quotation mark in line " + std::to_string(line) + " is not closed";
-    if (++cells > sheet_cells_max)
+    const std::size_t end = std::min(text.find_first_of(ends), text.size());
+    if (cells > sheet_cells_max)
       sheet.defect = "more than " + std::to_string(sheet_cells_max) + " cells; remove unused columns";
+    if (static_cast<std::size_t>(text.data() - row_begin) + end > row_bytes_max)
+      sheet.defect = "line " + std::to_string(line) + " is longer than 1 MiB; expected one line per row";
     if (!sheet.defect.empty()) break;
     line += static_cast<std::size_t>(std::ranges::count(cell, '\n'));
-    const std::size_t end = std::min(text.find_first_of(ends), text.size());
     row.cells.push_back(trimmed(cell.append(text.substr(0, end))));
     const bool row_ends = end + 1 >= text.size() || text[end] == '\n';
     text.remove_prefix(std::min(end + 1, text.size()));
     if (!row_ends) continue;
     SheetRow done = std::exchange(row, SheetRow{++line, {}});
-    if (done.filled() > 0) sheet.rows.push_back(std::move(done));
+    row_begin = text.data();
+    if (done.filled() == 0) continue;
+    cells += done.cells.size();
+    sheet.rows.push_back(std::move(done));
   }
   return sheet;
 }

@@ -47,6 +47,9 @@ void read_domain(const Source& source, const pugi::xml_node& domain, Fleet& flee
       reject(where, "its UUID is also in " + first->second + "; import only the definition from the host that runs it");
   vm.host = identifier(source.host).empty() ? "host-1" : source.host;
   vm.memory = domain_memory(where + ", <memory>", domain.child("memory"));
+  if (const auto current = domain.child("currentMemory");
+      current && domain_memory(where + ", <currentMemory>", current) < vm.memory)
+    fleet.note("VMs have their configured <memory>, not the smaller <currentMemory>", vm.name);
   if (const auto vcpu = domain.child("vcpu"))
     vm.vcpus = static_cast<unsigned>(CellReader("point", ',')
                                          .read(where + ", <vcpu>",

@@ -65,6 +65,8 @@ void Foreteller::foretell(Moving& moving) {
   if (!node::is_time_to_foretell(after, now - moving.began)) return;
   const migration::Request& request = moving.request;
   node::Way way = node::way_of(agent_, request);
+  way.cores = platform_.compute().cores();
+  way.others = static_cast<unsigned>(moving_.size() - moving_.count(request.vm));
   way.beside = static_cast<unsigned>(std::ranges::count_if(moving_, [&](const auto& other) {
     return other.first != request.vm && other.second.request.destination_node == request.destination_node;
   }));

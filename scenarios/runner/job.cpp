@@ -18,6 +18,8 @@
 namespace dwcp::scenarios {
 namespace {
 
+constexpr const char* partial_result_file = "result.part";
+
 // What crosses the pipe: smaller than PIPE_BUF, so that each write is whole.
 struct ProgressMessage {
   std::int64_t virtual_ns = 0;
@@ -38,7 +40,10 @@ void send_progress(int descriptor, const reports::RunProgress& p) {
     reports::Result result = run(job, [&](const reports::RunProgress& p) { send_progress(descriptor, p); });
     describe_run(job, result);
     judge(job.scenario, result);
-    write_results(job.folder, result);
+    if (job.partial)
+      std::ofstream(job.folder / partial_result_file) << reports::to_json(result);
+    else
+      write_results(job.folder, result);
     if (job.report) write_run_report(job.folder);
   } catch (const Error& error) {
     std::ofstream(job.folder / "error.txt") << Failure(error.code(), error.detail()).message();
@@ -143,7 +148,8 @@ reports::Result JobProcess::result() const {
   const std::string how = read_file(job_.folder / "error.txt")
                               .value_or(WIFSIGNALED(status_) ? signal_text(WTERMSIG(status_), cpu_s_)
                                                              : "the run's process ended without a result");
-  if (const auto text = read_file(job_.folder / "result.json")) {
+  if (const auto text = read_file(job_.folder / (job_.partial ? partial_result_file : "result.json"))) {
+    std::filesystem::remove(job_.folder / partial_result_file);
     auto parsed = reports::parse_result(*text);
     if (parsed && status_ != 0)
       std::cerr << "dwcp: '" << job_.folder.string() << "' has a result, but its reports are incomplete: " << how
@@ -159,7 +165,7 @@ reports::Result JobProcess::result() const {
   result.violations.push_back({"process", result.virtual_time, how});
   drop_partial_line(job_.folder / "events.jsonl");
   std::filesystem::remove(job_.folder / "timeline.json");  // may be truncated
-  write_results(job_.folder, result);
+  if (!job_.partial) write_results(job_.folder, result);
   // The file size limit applies to this process too.
   if (job_.report && !(WIFSIGNALED(status_) && WTERMSIG(status_) == SIGXFSZ)) write_run_report(job_.folder);
   return result;

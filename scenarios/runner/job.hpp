@@ -24,6 +24,9 @@ struct Job {
   bool timeline = false;                  // writes timeline.json
   bool report = false;                    // writes report.html
   std::filesystem::path forecaster = {};  // the socket of a ForeignForecaster; empty: none
+  bool range = false;                     // also runs the scenario's `range`
+  unsigned side_jobs = 1;                 // of those and QEMU's, at once; 0: one for each CPU
+  bool partial = false;                   // its result goes into another one, and leaves no file
 };
 
 using OnProgress = std::function<void(const reports::RunProgress&)>;

@@ -29,6 +29,7 @@ reports::TopologyShown shown(const Scenario& scenario) {
 void describe_run(const Job& job, reports::Result& result) {
   result.scenario = job.scenario.name;
   result.about = job.scenario.about;
+  result.assumptions = job.scenario.assumptions;
   result.file = job.scenario.file.string();
   result.world = word_of(job.scenario.world);
   result.fidelity = word_of(job.scenario.fidelity);

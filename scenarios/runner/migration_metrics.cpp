@@ -26,6 +26,22 @@ void add_classes(const hde::ClassStats& stats, reports::MigrationResult& m) {
   m.classes.push_back({"overhead", Bytes(0), stats.overhead});
 }
 
+// Fewer forecasts say little about a 90 % interval.
+void add_forecast_coverage(reports::Result& result) {
+  constexpr std::size_t judged_min = 5;
+  for (const auto& [name, part] : {std::pair("forecast.time_coverage", &reports::CameSo::total_time),
+                                   {"forecast.downtime_coverage", &reports::CameSo::downtime},
+                                   {"forecast.wire_coverage", &reports::CameSo::wire}}) {
+    std::size_t judged = 0, held = 0;
+    for (const reports::MigrationResult& m : result.migrations) {
+      const std::optional<bool> came = reports::came_so(m).*part;
+      judged += came.has_value();
+      held += came == true;
+    }
+    if (judged >= judged_min) result.metrics[name] = static_cast<double>(held) / static_cast<double>(judged);
+  }
+}
+
 }  // namespace
 
 reports::MigrationResult migration_result(const Attempt& attempt, const std::string& host_now,
@@ -72,9 +88,9 @@ void add_migration_metrics(reports::Result& result) {
     return std::get<double>(metrics.try_emplace(name, 0.0).first->second);
   };
   const auto most = [&](const std::string& name, double value) { number(name) = std::max(number(name), value); };
-  for (const char* name :
-       {"migrations.completed", "migrations.rolled_back", "migrations.unfinished", "hde.bytes_in", "hde.bytes_out",
-        "migration.bytes_guest", "migration.bytes_wire", "amst.bytes_resent", "migration.throttle_percent"})
+  for (const char* name : {"migrations.completed", "migrations.rolled_back", "migrations.unfinished",
+                           "migrations.over_downtime", "hde.bytes_in", "hde.bytes_out", "migration.bytes_guest",
+                           "migration.bytes_wire", "amst.bytes_resent", "migration.throttle_percent"})
     number(name) = 0;
   for (std::size_t i = 0; i < hde::page_class_count; ++i) {
     const std::string name(hde::to_string(static_cast<hde::PageClass>(i)));
@@ -83,6 +99,7 @@ void add_migration_metrics(reports::Result& result) {
   }
   for (const reports::MigrationResult& m : result.migrations) {
     number("migrations.completed") += m.outcome == "completed";
+    number("migrations.over_downtime") += m.exceeded_downtime();
     number("migrations.rolled_back") += m.outcome == "rolled_back";
     number("migrations.unfinished") += m.outcome == "unfinished" || m.outcome == "undecided";
     most("migration.total_time_s", to_seconds(m.total_time));
@@ -105,6 +122,7 @@ void add_migration_metrics(reports::Result& result) {
       number("hde.class_bytes_out." + c.name) += static_cast<double>(c.out.value);
     }
   }
+  add_forecast_coverage(result);
   if (number("migration.bytes_wire") > 0)
     number("amst.resent_ratio") = number("amst.bytes_resent") / number("migration.bytes_wire");
   if (number("hde.bytes_out") > 0) number("hde.ratio") = number("hde.bytes_in") / number("hde.bytes_out");

@@ -106,6 +106,16 @@ void Requests::add_metrics(reports::Result& result) const {
   const bool evacuated = std::ranges::any_of(
       scenario_.events, [](const Event& event) { return event.as<EvacuateEvent>() || event.as<PlanEvent>(); });
   if (!evacuated) return;
+  std::multimap<std::string_view, const Leaving*> by_vm;
+  for (const Leaving& guest : leaving_) by_vm.emplace(guest.vm, &guest);
+  for (MigrationResult& m : result.migrations)
+    for (auto [it, end] = by_vm.equal_range(m.vm); it != end; ++it)
+      if (const Leaving& guest = *it->second;
+          guest.host == m.from && m.started >= guest.asked && m.outcome == "completed") {
+        m.waited = m.started - guest.asked;
+        by_vm.erase(it);
+        break;
+      }
   const MovesOf moves(result);
   std::size_t finished = 0, late = 0;
   Duration last{0};

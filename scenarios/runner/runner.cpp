@@ -114,6 +114,9 @@ class Batch {
             true,
             options_.report,
             options_.forecaster};
+    const bool single = alone_ && seeds_.size() == 1;
+    job.range = options_.range.value_or(single && options_.report);
+    job.side_jobs = single ? options_.side_jobs : 1;
     running_.emplace_back(std::move(job), run_world_);
   }
 

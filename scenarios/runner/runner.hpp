@@ -32,6 +32,8 @@ struct RunOptions {
   std::filesystem::path forecaster = {};  // UNIX socket of a model of paths, in `world: sim`; empty: none
   std::filesystem::path spans = {};       // file for the distributed traces of the only run; empty: none
   std::string spans_format = "otlp";      // or "zipkin"
+  std::optional<bool> range = {};         // of scenarios that have one; by default in a single run with a report
+  unsigned side_jobs = 0;                 // of a single run's range and QEMU, at once; 0: one for each CPU
 };
 
 // The worst of all runs.

@@ -52,6 +52,10 @@ Task<void> SimHost::live(platform::Platform& platform, HostAgent::Context contex
   if (failure) std::rethrow_exception(failure);
 }
 
+Duration SimHost::cpu_time() const {
+  return program_->alive() ? dynamic_cast<sim::Compute&>(program_->process().compute()).busy() : Duration(0);
+}
+
 void SimHost::heard(const platform::Record& record) {
   if (record.name == "agent.ready") ready_ = true;
 }

@@ -35,6 +35,7 @@ class SimHost {
   bool enabled() const { return enabled_; }
   // The agent can take requests.
   bool ready() const { return ready_; }
+  Duration cpu_time() const;                   // of the running agent
   void heard(const platform::Record& record);  // of this host's process
   // As HostControl::call().
   void call(Call call, OnReply then);

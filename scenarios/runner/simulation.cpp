@@ -18,13 +18,14 @@
 #include "scenarios/runner/event_log.hpp"
 #include "scenarios/runner/fault_plan.hpp"
 #include "scenarios/runner/guests.hpp"
+#include "scenarios/runner/limit_meter.hpp"
 #include "scenarios/runner/link_totals.hpp"
 #include "scenarios/runner/progress_meter.hpp"
 #include "scenarios/runner/resident.hpp"
 #include "scenarios/runner/sim_availability.hpp"
 #include "scenarios/runner/sim_edge.hpp"
 #include "scenarios/runner/sim_faults.hpp"
-#include "scenarios/runner/sim_links.hpp"
+#include "scenarios/runner/sim_network.hpp"
 #include "scenarios/runner/sim_releases.hpp"
 #include "scenarios/runner/sim_replication.hpp"
 #include "scenarios/runner/sim_series.hpp"
@@ -84,29 +85,14 @@ class Simulation : private HostControl {
   void build() {
     world_.set_record_sink([this](const platform::Record& record) { heard(record); });
     for (const auto& [name, host] : scenario_.topology.hosts) {
-      sim::HostOptions options{
-          .cores = host.cores, .rdma = host.rdma, .transport_cost = host.transport_cost, .fleet = is_fleet(scenario_)};
-      options.cpu_speed = host.cpu_speed;
-      if (host.sync) options.disk.sync = *host.sync;
-      sim::Machine& machine = world_.add_host(name, options);
+      sim::Machine& machine = world_.add_host(name, machine_options(scenario_, host));
       hosts_.emplace(name, std::make_unique<SimHost>(world_, machine, name, experiment_, tracker_));
     }
-    std::map<std::string, sim::Machine*> switches;
-    for (const std::string& name : scenario_.topology.switches) switches.emplace(name, &world_.add_router(name));
-    const auto machine = [&](const std::string& name) -> sim::Machine& {
-      const auto found = switches.find(name);
-      return found == switches.end() ? hosts_.at(name)->machine() : *found->second;
-    };
-    for (const Link& link : scenario_.topology.links) {
-      sim::LinkOptions options(wire_of(link));
-      options.cost = link.cost;
-      links_.push_back(
-          &world_.add_link(machine(link.between.front()), machine(link.between.back()), options, link.name));
-    }
+    const auto host = [&](const std::string& name) -> sim::Machine& { return hosts_.at(name)->machine(); };
+    links_ = add_network(world_, scenario_.topology, host);
     series_.watch(links_, experiment_);
     link_totals_.watch(links_);
     start_hosts();
-    const auto host = [&](const std::string& name) -> sim::Machine& { return hosts_.at(name)->machine(); };
     start_traffic(world_, scenario_, links_, host);
   }
 
@@ -152,23 +138,9 @@ class Simulation : private HostControl {
       });
     }
     for (std::size_t i = 0; i < links_.size(); ++i)
-      if (!scenario_.topology.links[i].samples.empty()) follow_trace(i, 0, Duration(0));
+      follow_trace(world_, scenario_.topology.links[i], *links_[i],
+                   [this, i](BitRate rate) { experiment_.link_rate(i, LinkDirection::both, rate, now()); });
     tick();
-  }
-
-  // Sets the rate of one sample, and comes back for the next; `begun` is when the trace began this time.
-  void follow_trace(std::size_t link, std::size_t sample, Duration begun) {
-    const Link& traced = scenario_.topology.links[link];
-    if (sample == traced.samples.size()) {
-      sample = 0;
-      begun += length_of(traced.samples);
-    }
-    world_.at(TimePoint(begun + traced.samples[sample].at), [this, link, &traced, sample, begun] {
-      const BitRate rate = std::min(traced.rate, traced.samples[sample].rate);
-      links_[link]->set_rate(rate, sim::Direction::both);
-      experiment_.link_rate(link, LinkDirection::both, rate, world_.now().time_since_epoch());
-      follow_trace(link, sample + 1, begun);
-    });
   }
 
   // ---- what events need of this world
@@ -218,6 +190,7 @@ class Simulation : private HostControl {
     series_.look(world_.now().time_since_epoch());
     guests_.look(world_.now().time_since_epoch(), availability_);
     link_totals_.look(world_.now().time_since_epoch());
+    limits_.look(now());
     availability_.check(now());
     review_.poll();
     edge_.look(now());
@@ -301,6 +274,7 @@ class Simulation : private HostControl {
     result.links = link_totals_.results(now);
     edge_.add_metrics(result, now);
     result.bottleneck = series_.bottleneck(now);
+    limits_.add_to(result);
     if (resident_.samples().size() > 1) result.resident = resident_.samples();
     result.versions["ns-3"] = ns3::Version::ShortVersion();
     log_.close();
@@ -335,6 +309,8 @@ class Simulation : private HostControl {
   std::map<std::string, std::unique_ptr<SimHost>> hosts_;
   std::map<std::string, std::shared_ptr<SimReplication>> replication_;
   std::vector<sim::Link*> links_;
+  LimitMeter limits_{scenario_, links_, experiment_,
+                     [this](const std::string& host) { return hosts_.at(host)->cpu_time(); }};
   SimLinkFaults link_faults_{scenario_.topology, links_};
   SimGuests guests_{scenario_, hosts_, link_faults_, experiment_};
   SimEdge edge_{scenario_, hosts_, link_faults_};

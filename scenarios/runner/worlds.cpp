@@ -2,6 +2,7 @@
 #include <iostream>
 #include <set>
 
+#include "scenarios/runner/alternatives.hpp"
 #include "scenarios/runner/live.hpp"
 #include "scenarios/runner/runner.hpp"
 #include "scenarios/runner/simulated.hpp"
@@ -20,8 +21,9 @@ RunOutcome run_scenarios(const RunOptions& options) {
       print_once("using fidelity: fleet for a large scenario; --set fidelity=flow simulates every byte");
   };
   return run_scenarios(options, {.check = check, .run = [](const Job& job, const OnProgress& on_progress) {
-                                   return job.scenario.world == WorldKind::sim ? run_simulated(job, on_progress)
-                                                                               : run_live(job, on_progress);
+                                   if (job.scenario.world == WorldKind::live) return run_live(job, on_progress);
+                                   return has_alternatives(job) ? run_with_alternatives(job, on_progress)
+                                                                : run_simulated(job, on_progress);
                                  }});
 }
 

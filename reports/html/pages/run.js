@@ -15,7 +15,7 @@ report.page('run', (data, main) => {
     report.element('div', {}, report.element('h1', {}, result.scenario), report.element('p', {class: 'about'}, result.about),
       ...(sample ? [report.element('p', {class: 'about'}, `Sampled: one page represents ${sample[1]}. Individual downtimes are approximate.`)] : [])),
     report.theme.button()));
-  main.append(...[report.verdict(result), report.unmet(result.unmet), report.notVerified([result])].filter(Boolean));
+  main.append(...[report.answer(result), report.verdict(result), report.unmet(result.unmet), report.overDowntime(result)].filter(Boolean));
   main.append(report.cards([
     migrations.length > 1 && ['Migrations', `${metric('migrations.completed') ?? done.length} of ${migrations.length + data.migrations_left_out}`, 'completed'],
     metric('evacuation.finished') > 0 && ['Evacuation', figure('evacuation.last_s'),
@@ -36,17 +36,21 @@ report.page('run', (data, main) => {
     drills > 0 && ['Drills', `${metric('drills.passed')} of ${drills}`, 'passed'],
     metric('faults.injected') > 0 && ['Faults', figure('faults.injected'), metric('agents.restarts') > 0 ? `agent restarts: ${metric('agents.restarts')}` : null],
   ]));
-  main.append(...[report.thresholds(result.thresholds)].filter(Boolean));
+  main.append(...[report.alternatives(result), report.thresholds(result.thresholds), report.assumptions(result), report.notVerified([result])].filter(Boolean));
   main.append(report.replay(result.reproduce));
 
+  const all = migrations.length + data.migrations_left_out;
+  const partial = (some, why) => some.length > 0 && some.length < all && report.element('p', {class: 'note'},
+    `This covers ${some.length} of ${all} migrations: ${data.migrations_left_out > 0 ? 'the others are in result.json' : why}.`);
   const timelines = report.timelineSection(data);
   const parts = [
     report.section('Violations', {}, report.violations(result.violations)),
     report.section('Outages and recovery', {}, report.outages(result)),
+    report.section('Limits', {}, report.limits(result.limits, all)),
     report.section('Topology', {}, report.bottleneck(bottleneck), report.topology(result.topology, result.links, result.lost_sites)),
     timelines && timelines[0],
-    report.section('Bytes by encoding class', {}, report.bytes(migrations)),
-    report.section('Distribution of migrations', {}, report.distributionsOf(migrations)),
+    report.section('Bytes by encoding class', {}, report.bytes(migrations), partial(migrations.filter((m) => m.bytes_guest > 0), 'pass-through has no classes')),
+    report.section('Distribution of migrations', {}, report.distributionsOf(migrations), done.length >= 5 && partial(done, 'those that completed')),
     report.section('Migrations', {}, report.migrations(migrations, data.migrations_left_out)),
     report.section('Events', {}, report.events(data.events, data.events_left_out)),
     report.section('All metrics', {}, report.element('details', {}, report.element('summary', {}, `${Object.keys(metrics).length} metrics`), report.table([

@@ -30,6 +30,8 @@
     };
     const ofLinks = (metric) => of(metric).map((s) => [rank(s), s]).sort(([a], [b]) => b[0] - a[0] || b[1] - a[1])
       .map(([, s], at) => ({name: linkName(s), parts: s.parts, rank: at}));
+    const moved = new Set(((result && result.migrations) || []).map((m) => m.vm)).size;
+    const covering = (metric) => (of(metric).length < moved ? ` (${of(metric).length} of ${moved} VMs)` : '');
     const named = (metric, name) => of(metric).map((s) => ({name: name(s), parts: s.parts}));
     const byVm = (metric, what) => named(metric, (s) => (vms.length > 1 ? `${s.labels.vm}${what ? `: ${what}` : ''}` : what || s.labels.vm));
     const charts = [], zero = [];
@@ -51,12 +53,12 @@
       add('Migration rates', 'bit/s', [...smoothed(byVm('migration.goodput_bps', `acknowledged${over}`)), ...byVm('migration.dirty_bps', 'guest memory dirtied'),
         ...byVm('migration.link_bps', 'path, as measured')].filter((s) => peakOf(s) > 0));
     else {
-      add(`Acknowledged by destinations${over}`, 'bit/s', smoothed(byVm('migration.goodput_bps', '')));
-      add('Guest memory dirtied', 'bit/s', byVm('migration.dirty_bps', '').filter((s) => peakOf(s) > 0));
+      add(`Acknowledged by destinations${over}${covering('migration.goodput_bps')}`, 'bit/s', smoothed(byVm('migration.goodput_bps', '')));
+      add(`Guest memory dirtied${covering('migration.dirty_bps')}`, 'bit/s', byVm('migration.dirty_bps', '').filter((s) => peakOf(s) > 0));
     }
-    add('Guest memory left to send', 'B', byVm('migration.remaining_bytes', ''));
-    add('Downtime predicted', 's', byVm('migration.downtime_predicted_s', ''));
-    add('Guests throttled', '%', byVm('migration.throttle_percent', ''));
+    add(`Guest memory left to send${covering('migration.remaining_bytes')}`, 'B', byVm('migration.remaining_bytes', ''));
+    add(`Downtime predicted${covering('migration.downtime_predicted_s')}`, 's', byVm('migration.downtime_predicted_s', ''));
+    add(`Guests throttled${covering('migration.throttle_percent')}`, '%', byVm('migration.throttle_percent', ''));
     const streamsOf = (metric, vm) => of(metric).filter((s) => s.labels.vm === vm)
       .map((s) => ({name: `stream ${s.labels.stream}`, parts: s.parts}));
     const busiest = vms.map((vm) => [of('stream.rate_bps').filter((s) => s.labels.vm === vm).reduce((a, s) => a + volume(s), 0), vm])
@@ -69,7 +71,7 @@
       add(`Round trip of streams${suffix}`, 's', streamsOf('stream.rtt_s', vm), (v) => streamsOf('stream.rtt_s', v));
       add(`Retransmitted on streams${suffix}`, 'share', streamsOf('stream.resent_ratio', vm), (v) => streamsOf('stream.resent_ratio', v));
     } else {
-      add('Round trip', 's', byVm('migration.rtt_s', ''));
+      add(`Round trip${covering('migration.rtt_s')}`, 's', byVm('migration.rtt_s', ''));
     }
     const {resident} = result;
     if (resident && resident.length > 1) {
@@ -90,6 +92,9 @@
     const last = timeline.series.reduce((most, s) => s.parts.reduce((m, [first, values]) => Math.max(m, first + values.length), most), 0);
     const count = Math.max(last, Math.ceil(result.virtual_time_s / timeline.interval_s));
     const board = {interval: timeline.interval_s, count, end: count * timeline.interval_s, phases, marks};
+    // A quiet start, such as a cluster that forms, is left out until the reader zooms out.
+    const begins = [...phases.map((p) => p.begin), ...marks.map((mark) => mark.t)], quiet = begins.reduce((a, b) => Math.min(a, b), Infinity);
+    if (begins.length && quiet > board.end / 4 && !('replication.points' in result.metrics)) board.from = quiet - (board.end - quiet) / 20;
     const chooser = vms.length > 1 && charts.some((c) => c.choose) && report.element('label', {}, 'streams of ',
       report.element('select', {onchange: (event) => {
         for (const chart of board.charts) if (chart.choose) chart.set(chart.choose(event.target.value));

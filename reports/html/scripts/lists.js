@@ -21,6 +21,9 @@
       sub(end, tick), after > 0 && sub(`predicted ${report.units.text(after, 's')} after the start`)];
   };
 
+  const withQemu = (m) => Object.entries(m.qemu || {}).map(([method, one]) => report.element('span', {class: 'sub whole'},
+    `${method.replace('_', ' + ')}: ${one.completed ? report.units.text(one.total_time_s, 's') : 'does not converge'}`));
+
   report.migrations = (migrations, leftOut) => migrations.length > 0 && [report.table([
     {name: 'VM', value: (m) => m.vm, show: (m) => [m.vm, report.element('span', {class: 'sub whole'}, `${m.from} \u2192 ${m.to}`)]},
     {name: 'Outcome', value: (m) => m.outcome, show: (m) => [report.element('span', {class: outcomes[m.outcome] || ''}, m.outcome.replace('_', ' ')),
@@ -28,8 +31,10 @@
     {name: 'Started', number: true, value: (m) => m.started_s, show: (m) => report.figure(m.started_s, 's')},
     {name: 'Total time', number: true, value: (m) => m.total_time_s, show: (m) => report.figure(m.total_time_s, 's')},
     {name: 'Downtime', number: true, value: (m) => m.downtime_s, show: (m) => [report.figure(m.downtime_s, 's'),
+      report.overLimit(m) && report.element('span', {class: 'sub bad'}, `over ${report.units.text(m.forecast.downtime_max_s, 's')}`),
       m.forecast && m.forecast.downtime_s > 0 && report.element('span', {class: 'sub'}, `${report.units.text(m.forecast.downtime_s, 's')} forecast`)]},
     ...(migrations.some(before) ? [{name: 'Forecast', value: (m) => (before(m) ? before(m).total_time_s.likely : 0), show: foretold}] : []),
+    ...(migrations.some((m) => m.qemu) ? [{name: 'QEMU', number: true, value: (m) => m.qemu?.multifd_zstd?.total_time_s, show: withQemu}] : []),
     {name: 'Rounds', number: true, value: (m) => m.rounds, show: (m) => String(m.rounds)},
     {name: 'Goodput', number: true, value: (m) => m.goodput_bps, show: (m) => [report.figure(m.goodput_bps, 'bit/s'),
       m.path_capacity_bps > 0 && m.goodput_bps > 0 && report.element('span', {class: 'sub'}, `${report.units.text(m.goodput_bps / m.path_capacity_bps, 'share')} of the path`)]},

@@ -40,6 +40,7 @@
       if (all.length > 1) Dygraph.synchronize(all.map((c) => c.graph), {zoom: true, selection: true, range: false});
       const first = all[0].graph, drawn = first.getFunctionOption('drawCallback');
       first.updateOptions({drawCallback: function told(...rest) { board.told(); if (drawn) drawn.apply(this, rest); }}, true);
+      if (board.from) board.zoom(board.from, board.end);
       board.told();
       report.theme.changed(() => all.forEach((c) => c.recolour()));
       const refit = () => all.forEach((c) => c.graph.resize());

@@ -6,4 +6,4 @@ dwcp_fuzz(import
     hypervisor/model/dirty_trace
     hypervisor/model/trace_lines
     hypervisor/model/disk hypervisor/model/image
-  LIBS nlohmann_json::nlohmann_json yaml-cpp PkgConfig::xxhash PkgConfig::libcrypto PkgConfig::pugixml)
+  LIBS nlohmann_json::nlohmann_json yaml-cpp PkgConfig::xxhash PkgConfig::libcrypto PkgConfig::pugixml PkgConfig::libzip)

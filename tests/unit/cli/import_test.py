@@ -2,39 +2,14 @@
 
 import json
 import re
-import shutil
 import time
 import unittest
-from pathlib import Path
 
-from program_case import INVALID, PASSED, USAGE, ProgramCase
-
-ROOT = Path(__file__).resolve().parents[3]
-HEADER = "VM,Host,Memory (MiB)\n"
+from import_case import HEADER, ROOT, ImportCase
+from program_case import PASSED
 
 
-class Import(ProgramCase):
-    def setUp(self):
-        super().setUp()
-        shutil.copytree(ROOT / "tests/data/import", self.folder, dirs_exist_ok=True)
-
-    def imported(self, words):
-        self.summary = self.json_of(f"scenario import {words} --out s.yaml --force")
-        self.notes = "\n".join(self.summary["notes"])
-        self.output("scenario check --strict s.yaml")
-        return self.json_of("scenario show s.yaml")
-
-    def links(self, words):
-        return {" ".join(sorted(link["between"])): (link["rate"], link["delay"])
-                for link in self.imported(words)["topology"]["links"]}
-
-    def rejects(self, text, *causes, words=""):
-        self.file("bad", text)
-        status, output, diagnostics = self.dwcp(f"scenario import bad {words}")
-        self.assertEqual((status, output), (USAGE, ""), diagnostics)
-        for cause in causes:
-            self.assertIn(cause, diagnostics)
-
+class Import(ImportCase):
     def test_rvtools(self):
         scenario = self.imported("vInfo.csv vHost.csv --evacuate prod --local-disks")
         self.assertEqual({name: (vm["host"][:4], vm["memory"], vm["vcpus"]) for name, vm in scenario["vms"].items()},
@@ -75,7 +50,7 @@ class Import(ProgramCase):
             self.rejects(HEADER + row, "line 2", cause)
         self.rejects(HEADER + "web,a,4", "rack=Row", words="--column rack=Row")
         self.rejects(HEADER + "web,a,4\n" * 10001, "10000")
-        self.rejects(HEADER + "web,esx1,4", "esx1.example.org", words="vHost.csv")
+        self.rejects(HEADER + "web,esx1,4\ndb,esx1.example.org,4", "esx1.example.org")
         self.rejects(HEADER + "web,a,4", "--port-rate", words="--port-rate 0G")
         self.rejects("PK\x03\x04", "CSV")
         self.rejects("<domain>\n<name></domain>", "line 2")
@@ -148,6 +123,9 @@ class Import(ProgramCase):
         size = "2304KiB"  # with the firmware and video memory that the hypervisor reports
         self.assertEqual(sorted((vm["host"], vm["memory"]) for vm in vms.values()),
                          [("host-a", size), ("host-b", size)])
+        self.assertNotIn("*content", self.text_of("s.yaml"), "each guest was sampled")
+        self.imported(f"--cluster --no-sample --socket {socket}")
+        self.assertEqual(self.text_of("s.yaml").count("*content"), 2)
         cluster.terminate()
         self.end_of(cluster)
 
@@ -161,7 +139,7 @@ class Import(ProgramCase):
         self.output(commands[0] + " --force --dirty-rate 100kB/s")
         self.assertEqual(self.json_of(commands[2] + " --quiet")["metrics"]["migrations.completed"], 2)
         self.assertTrue((self.folder / "results/imported/fleet/latest/report.html").is_file())
-        self.assertEqual(self.dwcp("scenario check --strict fleet.yaml --set x-port.rate=1G")[0], INVALID)
+        self.assertTrue(self.json_of(commands[3])["changes"])
 
 
 if __name__ == "__main__":

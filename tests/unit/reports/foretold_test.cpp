@@ -45,7 +45,7 @@ TEST(Foretold, OfManyIsCounted) {
   std::vector<MigrationResult> many(3, sample());
   many[1].downtime = 50ms;
   many[2].foretold.reset();
-  EXPECT_EQ(foretold_text(many), "correct: outcome 2/2 · total time 2/2 · downtime 1/2 · bytes 2/2");
+  EXPECT_EQ(foretold_text(many), "held: outcome 2/2, time 2/2, downtime 1/2, bytes 2/2");
   EXPECT_THAT(foretold_text(std::vector<MigrationResult>{}), IsEmpty());
 }
 
