@@ -22,6 +22,7 @@ __path__ = _pkgutil.extend_path(__path__, __name__)
 
 from . import errors
 from ._administration import Administration
+from ._advise import Advice, Change, advise
 from ._archives import Archives
 from ._array import write_job_array
 from ._calibrate import Calibration, calibrate
@@ -38,6 +39,7 @@ from ._import import Imported, import_scenario
 from ._load import load
 from ._moving import Migration, Progress
 from ._program import find_program
+from ._records import Drill, Drills, RolloutStatus, SloReport
 from ._replication import RecoveryFailed, Replication
 from ._rollout import Rollout
 from ._request_options import request_options
@@ -77,13 +79,17 @@ __version__ = "0.3.0"
 __all__ = [
     "Aborted",
     "Administration",
+    "Advice",
     "Archives",
     "Cache",
     "Calibration",
+    "Change",
     "Cluster",
     "ClusterError",
     "Comparison",
     "Conflict",
+    "Drill",
+    "Drills",
     "EngineError",
     "EngineValueError",
     "Error",
@@ -112,14 +118,17 @@ __all__ = [
     "Result",
     "Results",
     "Rollout",
+    "RolloutStatus",
     "RunFailed",
     "Scenario",
     "ScenarioError",
+    "SloReport",
     "ThresholdFailed",
     "TimedOut",
     "TrialCluster",
     "UnderWay",
     "Unreachable",
+    "advise",
     "calibrate",
     "check_scenario",
     "compare",

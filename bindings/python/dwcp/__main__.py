@@ -66,6 +66,13 @@ def _parser() -> argparse.ArgumentParser:
     exploring = of_scenario("explore", "try seeds until time is up, and minimise each failure")
     exploring.add_argument("--time", default="10min", help="how long seeds are tried (%(default)s)")
     exploring.add_argument("--run-time", default="2min", help="a longer run counts as hung (%(default)s)")
+    about = "rank the changes that make a scenario faster, and print them as JSON"
+    advising = commands.add_parser("advise", help=about, description=about)
+    advising.add_argument("scenario", metavar="SCENARIO", help="a scenario file")
+    advising.add_argument("--deadline", help="also find the smallest change that finishes within this time")
+    advising.add_argument("--set", type=_pair, action="append", default=[], metavar="KEY=VALUE",
+                          help="override a value of the scenario")
+    advising.add_argument("--dask", metavar="ADDRESS", help="address of a Dask scheduler to run on")
     job = command("job", "run an element of a job array")
     job.add_argument("file", type=Path, metavar="FILE", help="jobs.jsonl of the array")
     job.add_argument("--element", type=int, required=True, help="from 0")
@@ -130,6 +137,13 @@ def _explore(options: argparse.Namespace) -> int:
     return PASSED if found.passed else THRESHOLD_FAILED
 
 
+def _advise(options: argparse.Namespace) -> int:
+    advice = dwcp.advise(options.scenario, deadline=options.deadline, set=dict(options.set),
+                         client=_client(options.dask))
+    print(json.dumps(advice.data, indent=2))
+    return THRESHOLD_FAILED if advice.meets_deadline is False and advice.smallest is None else PASSED
+
+
 def _job(options: argparse.Namespace) -> int:
     folders = run_element(options.file, options.element, options.of, Path(options.out))
     for folder in folders:
@@ -142,7 +156,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     aborted. Elements of job arrays exit with 0 once their results are written, whatever the verdicts."""
     options = _parser().parse_args(arguments)
     try:
-        return {"sweep": _sweep, "explore": _explore, "job": _job}[options.command](options)
+        return {"sweep": _sweep, "explore": _explore, "advise": _advise, "job": _job}[options.command](options)
     except dwcp.ScenarioError as error:
         print(f"dwcp: {error}", file=sys.stderr)
         return INVALID_SCENARIO

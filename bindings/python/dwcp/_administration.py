@@ -8,6 +8,8 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
+from ._records import SloReport
+
 _LISTS = ("revoked_serials", "revoked_names", "rules", "protected", "replicated")
 _BATCH = 10  # items in one request, whose size is limited
 
@@ -34,10 +36,10 @@ class Administration:
         return self._request("GET", "health")
 
     def slo(self, guest: str | None = None, *, since: datetime | str | None = None, until: datetime | str | None = None,
-            objective: float | None = None, timeline: bool = False) -> dict[str, Any]:
+            objective: float | None = None, timeline: bool = False) -> SloReport:
         """As `dwcp slo`: the `total`, `guests` and `incidents`. Times as text are RFC 3339."""
-        return self._request("GET", "slo", query=_period_query(
-            since, until, guest=guest, objective=objective, timeline="true" if timeline else None))
+        return SloReport(self._request("GET", "slo", query=_period_query(
+            since, until, guest=guest, objective=objective, timeline="true" if timeline else None)))
 
     def evidence(self, directory: str | Path, *, since: datetime | str | None = None,
                  until: datetime | str | None = None) -> dict[str, Any]:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping
 from datetime import datetime
 from typing import Any
 
+from ._duration import Seconds
 from ._replication import _POLL_S, _STALL_S, RecoveryFailed, _body, _deadline, _is_in_sync, _sync
 from .errors import ClusterError, TimedOut
 
@@ -31,8 +32,8 @@ class Archives:
     def __init__(self, ask: Callable[[str, str, Mapping[str, Any] | None], Any]) -> None:
         self._ask = ask
 
-    def start(self, guest: str, url: str | None = None, *, rpo_s: float | None = None, keep_s: float | None = None,
-              quiesce: bool | None = None, wait: bool = False, timeout: float | None = None) -> dict[str, Any]:
+    def start(self, guest: str, url: str | None = None, *, rpo_s: Seconds | None = None, keep_s: Seconds | None = None,
+              quiesce: bool | None = None, wait: bool = False, timeout: Seconds | None = None) -> dict[str, Any]:
         """Replicates a guest to a bucket, or changes the given settings. `wait` waits for a recovery point."""
         status = dict(self._ask("PUT", _target(guest), _body(to=url, rpo_s=rpo_s, keep_s=keep_s, quiesce=quiesce)))
         deadline, healthy_at = _deadline(timeout), time.monotonic()
@@ -45,7 +46,7 @@ class Archives:
             status = self.status(status["uuid"])
         return status
 
-    def sync(self, guest: str, *, timeout: float | None = None) -> dict[str, Any]:
+    def sync(self, guest: str, *, timeout: Seconds | None = None) -> dict[str, Any]:
         """Makes a recovery point now, and waits for it. Raises ClusterError if replication fails for 30 s."""
         return _sync(self._ask, guest, {"bucket": True}, timeout)
 
@@ -68,7 +69,7 @@ class Archives:
 
     def restore(self, url: str, guest: str | None = None, *, host: str | None = None,
                 point: datetime | str | None = None, start: bool = False, confirm_lost: bool = False,
-                timeout: float | None = None, sequence: int | None = None) -> dict[str, Any]:
+                timeout: Seconds | None = None, sequence: int | None = None) -> dict[str, Any]:
         """Downloads and defines a guest, as `dwcp restore`. Repeat an interrupted call to resume it.
 
         :param confirm_lost: confirms that the original is off. `start` needs it.
@@ -78,14 +79,14 @@ class Archives:
                          sequence=sequence)
 
     def drill(self, url: str, guest: str | None = None, *, host: str | None = None, point: datetime | str | None = None,
-              check: str | None = None, timeout_s: float = 300, timeout: float | None = None,
+              check: str | None = None, timeout_s: Seconds = 300, timeout: Seconds | None = None,
               sequence: int | None = None) -> dict[str, Any]:
         """Downloads a point, boots it in isolation, and gives the hook `check` `timeout_s` to pass."""
         return self._run(timeout, action="drill", url=url, guest=guest, host=host, point=point, check=check,
                          timeout_s=timeout_s, sequence=sequence)
 
     def verify(self, url: str, guest: str | None = None, *, host: str | None = None,
-               point: datetime | str | None = None, timeout: float | None = None,
+               point: datetime | str | None = None, timeout: Seconds | None = None,
                sequence: int | None = None) -> dict[str, Any]:
         """Downloads and authenticates a point. On the guest's own host, damage also starts a full upload."""
         return self._run(timeout, action="verify", url=url, guest=guest, host=host, point=point, sequence=sequence)
@@ -95,7 +96,7 @@ class Archives:
         return self._run(None, action="discard", url=url, guest=guest, host=host)
 
     def check(self, url: str, guest: str | None = None, *, host: str | None = None, quick: bool = False,
-              timeout: float | None = None) -> dict[str, Any]:
+              timeout: Seconds | None = None) -> dict[str, Any]:
         """Downloads and authenticates all recovery points, of one guest or of all, as `dwcp archive check`.
 
         :param quick: only looks for missing and truncated objects.
@@ -103,13 +104,13 @@ class Archives:
         """
         return self._maintain(timeout, action="check", url=url, guest=guest, host=host, quick=quick)
 
-    def prune(self, url: str, guest: str | None = None, *, host: str | None = None, keep_s: float | None = None,
-              delete_unreadable: bool = False, dry_run: bool = False, timeout: float | None = None) -> dict[str, Any]:
+    def prune(self, url: str, guest: str | None = None, *, host: str | None = None, keep_s: Seconds | None = None,
+              delete_unreadable: bool = False, dry_run: bool = False, timeout: Seconds | None = None) -> dict[str, Any]:
         """Deletes unused data, and the points that are `keep_s` older than the newest, as `dwcp archive prune`."""
         return self._maintain(timeout, action="prune", url=url, guest=guest, host=host, keep_s=keep_s,
                               delete_unreadable=delete_unreadable, dry_run=dry_run)
 
-    def _maintain(self, timeout: float | None, **fields: object) -> dict[str, Any]:
+    def _maintain(self, timeout: Seconds | None, **fields: object) -> dict[str, Any]:
         job, deadline = self._ask("POST", "/v1/bucket/maintenance", _body(**fields)), _deadline(timeout)
         while job["state"] == "running":
             _pause(deadline, {"guest": job["url"], "state": job["state"]})
@@ -122,7 +123,7 @@ class Archives:
             raise error
         return dict(job)
 
-    def _run(self, timeout: float | None, **fields: object) -> dict[str, Any]:
+    def _run(self, timeout: Seconds | None, **fields: object) -> dict[str, Any]:
         job, deadline = self._ask("POST", "/v1/recoveries", _body(**fields)), _deadline(timeout)
         while job["state"] not in ("succeeded", "failed"):
             _pause(deadline, job)

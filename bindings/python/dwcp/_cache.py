@@ -8,6 +8,7 @@ import urllib.parse
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ._duration import Seconds, in_seconds
 from .errors import ClusterError, TimedOut
 
 _POLL_S = 0.25
@@ -25,7 +26,7 @@ class Cache:
         return dict(self._ask("GET", "/v1/cache" + self._query, None))
 
     def warm(self, image: str | os.PathLike[str], *, sender: str | None = None, wait: bool = True,
-             timeout: float | None = None) -> dict[str, Any]:
+             timeout: Seconds | None = None) -> dict[str, Any]:
         """Adds the blocks of an image on the cache's host. Raises ClusterError if that fails.
 
         :param sender: a host of the trust domain that gets the blocks; by default the cache's host.
@@ -34,7 +35,7 @@ class Cache:
         status = dict(self._ask("POST", "/v1/cache/warm" + self._query, body))
         job, began = status["warming"]["id"], time.monotonic()
         while wait and status["warming"]["state"] == "running":
-            if timeout is not None and time.monotonic() - began > timeout:
+            if timeout is not None and time.monotonic() - began > in_seconds(timeout):
                 raise TimedOut(f"the agent is still reading {body['image']!r}")
             time.sleep(_POLL_S)
             status = self.status()

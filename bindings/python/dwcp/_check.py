@@ -118,7 +118,8 @@ def check(program: Path, source: Source, overrides: Sequence[str] = ()) -> None:
 
 def resolve(program: Path, source: Source, overrides: Sequence[str] = ()) -> dict[str, Any]:
     """The scenario as it runs: files that it includes, and overrides, merged. Raises ScenarioError."""
-    command: _process.Command = [program, "scenario", "show", "--json", source.file, *arguments_of(overrides)]
+    command: _process.Command = [program, "scenario", "show", "--json", "--anchors", source.file]
+    command = [*command, *arguments_of(overrides)]
     done = _process.run(command, keep_output=True)
     if done.status != 0:
         raise_for(command, done, source)

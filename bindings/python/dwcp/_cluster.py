@@ -17,6 +17,7 @@ from ._archives import Archives
 from ._agents import SOCKET, Agents, PathLike, find_certificate, place_of, tls_context
 from ._cluster_frames import frame as frame
 from ._disk_index import build_index
+from ._duration import Seconds
 from ._evacuation import Plan
 from ._events import Events, Feed
 from ._forecast import Forecast, question
@@ -210,13 +211,13 @@ class Cluster:
         self, guest: str, *, to: str | None = None, post_copy: bool | None = None, carry: bool | None = None,
         encode: bool | None = None, mode: str | None = None, copy_storage: bool | None = None,
         copy_disks: Iterable[str] | None = None, keep_disks: Iterable[str] | None = None, overwrite: bool | None = None,
-        eject: bool | None = None, downtime_max_s: float | None = None, timeout_s: float | None = None,
+        eject: bool | None = None, downtime_max_s: Seconds | None = None, timeout_s: Seconds | None = None,
         on_timeout: str | None = None, throttle_max_percent: int | None = None,
-        within_s: float | None = None, priority: int | None = None, sync_writes: bool | None = None,
-        rounds_max: int | None = None, not_converging: str | None = None, switchover_timeout_s: float | None = None,
-        escalate_s: float | None = None, allow_post_copy: bool | None = None, bandwidth_max_bps: float | None = None,
+        within_s: Seconds | None = None, priority: int | None = None, sync_writes: bool | None = None,
+        rounds_max: int | None = None, not_converging: str | None = None, switchover_timeout_s: Seconds | None = None,
+        escalate_s: Seconds | None = None, allow_post_copy: bool | None = None, bandwidth_max_bps: float | None = None,
         offline: bool | None = None, map: Iterable[str] | None = None, stage: bool | None = None,
-        stage_limit_s: float | None = None, switchover_in_s: float | None = None,
+        stage_limit_s: Seconds | None = None, switchover_in_s: Seconds | None = None,
     ) -> Migration:
         """Starts a live migration and returns immediately: `cluster.migrate("web-1", to="host-b").wait()`.
 
@@ -323,7 +324,7 @@ class Cluster:
 
     def evacuate(
         self, host: str | Iterable[str] | None = None, *, rack: str | None = None, site: str | None = None, dry_run: bool = False,
-        within_s: float | None = None, **options: Any,
+        within_s: Seconds | None = None, **options: Any,
     ) -> Plan:
         """Drains a host, rack or site. The hosts stay in maintenance mode until `release`.
 
@@ -340,12 +341,13 @@ class Cluster:
 
     async def evacuate_async(
         self, host: str | Iterable[str] | None = None, *, rack: str | None = None, site: str | None = None, dry_run: bool = False,
-        within_s: float | None = None, **options: Any,
+        within_s: Seconds | None = None, **options: Any,
     ) -> Plan:
         """:meth:`evacuate` for asyncio."""
         return await self._plan(LOOP, evacuation(host, rack, site) | plan_options(options), dry_run, within_s)
 
-    def rebalance(self, *, consolidate: bool = False, dry_run: bool = False, within_s: float | None = None, **options: Any) -> Plan:
+    def rebalance(self, *, consolidate: bool = False, dry_run: bool = False, within_s: Seconds | None = None,
+                  **options: Any) -> Plan:
         """Fixes rule violations and moves guests from full hosts to emptier ones. Options: as :meth:`evacuate`.
 
         :param consolidate: packs the guests onto few hosts instead; the plan's `idle_hosts` lists the others.
@@ -353,7 +355,7 @@ class Cluster:
         return run(self._plan(BLOCKING, rebalancing(consolidate) | plan_options(options), dry_run, within_s))
 
     async def rebalance_async(
-        self, *, consolidate: bool = False, dry_run: bool = False, within_s: float | None = None, **options: Any,
+        self, *, consolidate: bool = False, dry_run: bool = False, within_s: Seconds | None = None, **options: Any,
     ) -> Plan:
         """:meth:`rebalance` for asyncio."""
         return await self._plan(LOOP, rebalancing(consolidate) | plan_options(options), dry_run, within_s)
@@ -380,7 +382,8 @@ class Cluster:
         """Migrates a guest to the best host, or with `dry_run` reports that host and the reason."""
         return run(self._plan(BLOCKING, {"place": guest}, dry_run))
 
-    async def _plan(self, world: World, wanted: Mapping[str, Any], dry_run: bool, within_s: float | None = None) -> Plan:
+    async def _plan(self, world: World, wanted: Mapping[str, Any], dry_run: bool,
+                    within_s: Seconds | None = None) -> Plan:
         terms = {} if within_s is None else {"within_s": within_s}
         plan = self._plan_of(await self._ask_in(world, "POST", "/v1/plans", {**wanted, **terms}))
         if not dry_run:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
 from . import _html
+from ._duration import with_seconds
 from ._printable import escape, printable
 
 _SIGNS = {"yes": ("✓", "works", "#007a5a"), "perhaps": ("?", "perhaps", "#6b4f9e"), "no": ("✗", "does not fit", "#b33c00")}
@@ -103,7 +104,7 @@ class Forecast:
 
 def question(options: Mapping[str, Any]) -> str:
     """Options as the query of a request; those that are None are left out."""
-    given = {key: _word(value) for key, value in options.items() if value is not None}
+    given = {key: _word(value) for key, value in with_seconds(options).items() if value is not None}
     return "?" + urllib.parse.urlencode(given, quote_via=urllib.parse.quote) if given else ""
 
 

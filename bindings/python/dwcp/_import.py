@@ -7,12 +7,15 @@ import os
 import tempfile
 from collections.abc import Mapping
 from pathlib import Path
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from . import _check, _process
 from ._program import find_program
 from ._scenario import Scenario
 from .errors import Problem, RunFailed, ScenarioError
+
+if TYPE_CHECKING:
+    import pandas
 
 _USAGE = 2
 
@@ -28,21 +31,30 @@ class Imported(NamedTuple):
     """The scenario as an editable file."""
 
 
+def _argument(source: str | os.PathLike[str] | pandas.DataFrame, file: Path) -> str:
+    if isinstance(source, (str, os.PathLike)):
+        # After "--" the paths would belong to the parent command.
+        return ("./" if os.fspath(source).startswith("-") else "") + os.fspath(source)
+    # An index that only numbers the rows is no column. As JSON, numbers cannot be mistaken for grouped digits.
+    is_numbering = source.index.names == [None] and source.index.dtype.kind in "iu"
+    table = (source if is_numbering else source.reset_index()).rename(columns=str)
+    table.to_json(file, orient="records", double_precision=15, default_handler=str)
+    return os.fspath(file)
+
+
 def import_scenario(
-    *paths: str | os.PathLike[str],
+    *paths: str | os.PathLike[str] | pandas.DataFrame,
     columns: Mapping[str, str] | None = None,
     program: str | os.PathLike[str] | None = None,
     **options: object,
 ) -> Imported:
-    """Runs `dwcp scenario import` on CSV inventories, latency matrices, GraphML or libvirt XML.
+    """Runs `dwcp scenario import` on files and data frames: inventories, latency matrices, GraphML or libvirt XML.
 
     `columns` maps fields to headers: ``{"memory": "RAM:GiB"}``. `options` are those of the command, with underscores:
     ``evacuate="r1"``, ``port_rate="25Gbps"``, ``cluster=True``, ``out="fleet.yaml"``.
     Raises ScenarioError for rejected input.
     """
     command = [os.fspath(find_program(program)), "scenario", "import", "--json"]
-    # After "--" the paths would belong to the parent command.
-    command += [("./" if os.fspath(path).startswith("-") else "") + os.fspath(path) for path in paths]
     command += [f"--column={field}={header}" for field, header in (columns or {}).items()]
     for name, value in options.items():
         flag = "--" + name.replace("_", "-")
@@ -50,12 +62,15 @@ def import_scenario(
             command.append(flag)
         elif value is not None and value is not False:
             command += [flag, os.fspath(value) if isinstance(value, os.PathLike) else str(_check.written(value))]
-    done = _process.run(command, keep_output=True)
+    with tempfile.TemporaryDirectory(prefix="dwcp-frames-") as directory:
+        arguments = [_argument(path, Path(directory, f"frame-{number}")) for number, path in enumerate(paths, 1)]
+        done = _process.run([*command, *arguments], keep_output=True)
     if done.status == _USAGE:
-        raise ScenarioError((Problem("", None, None, done.said.removeprefix("dwcp: ")),))
+        said = done.said.removeprefix("dwcp: ").replace(directory + os.sep, "")
+        raise ScenarioError((Problem("", None, None, said),))
     if done.status != 0:
         raise RunFailed(_process.quoted(command), done.status, done.said)
-    result = json.loads(done.output)
+    result = json.loads(done.output.replace(directory + os.sep, ""))
     with tempfile.TemporaryDirectory(prefix="dwcp-import-") as directory:
         file = Path(directory) / "scenario.yaml"
         file.write_text(result["yaml"], encoding="utf-8")

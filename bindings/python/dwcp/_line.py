@@ -9,6 +9,7 @@ from collections.abc import Awaitable, Mapping
 from typing import Any, TypeVar
 
 from ._agents import Agents, check_peer, said_by
+from ._duration import with_seconds
 from ._http import Connection, Head, NoHttp
 from ._printable import printable
 from ._request_options import first_attempt_headers
@@ -83,7 +84,7 @@ class Line:
         self, method: str, target: str, body: Mapping[str, Any] | None, headers: Mapping[str, str]
     ) -> Head:
         """The head of the answer. Its body is to be read next."""
-        content = None if body is None else json.dumps(body).encode()
+        content = None if body is None else json.dumps(with_seconds(body)).encode()
         if method != "GET" and self._connection is not None and not self._connection.fresh:
             self.close()  # what changes something is asked once, so on a connection that is certainly there
         while True:

@@ -10,6 +10,7 @@ from typing import Any
 
 from . import _html
 from ._agents import Agents
+from ._duration import Seconds
 from ._heard import Asked, Heard
 from ._line import Line
 from ._printable import escape, printable
@@ -124,7 +125,8 @@ class Migration(UnderWay[Progress]):
         """Whether it had ended at the last update."""
         return self.state == "ended"
 
-    def tune(self, *, bandwidth_max_bps: float | None = None, downtime_max_s: float | None = None, post_copy: bool = False) -> None:
+    def tune(self, *, bandwidth_max_bps: float | None = None, downtime_max_s: Seconds | None = None,
+             post_copy: bool = False) -> None:
         """Changes its limits; a bandwidth of 0 removes that limit. `post_copy` switches now, and needs `allow_post_copy`."""
         run(self._tune(BLOCKING, {"bandwidth_max_bps": bandwidth_max_bps, "downtime_max_s": downtime_max_s, "post_copy": post_copy}))
 

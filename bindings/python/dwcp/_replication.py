@@ -9,6 +9,8 @@ from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime, timezone
 from typing import Any
 
+from ._duration import Seconds, in_seconds
+from ._records import Drill, Drills
 from .errors import ClusterError, Conflict, TimedOut
 
 _POLL_S = 0.25
@@ -32,8 +34,8 @@ def _body(**fields: object) -> dict[str, object]:
             for name, value in fields.items() if value is not None}
 
 
-def _deadline(timeout: float | None) -> float:
-    return float("inf") if timeout is None else time.monotonic() + timeout
+def _deadline(timeout: Seconds | None) -> float:
+    return float("inf") if timeout is None else time.monotonic() + in_seconds(timeout)
 
 
 def _is_in_sync(status: Mapping[str, Any]) -> bool:
@@ -41,7 +43,7 @@ def _is_in_sync(status: Mapping[str, Any]) -> bool:
 
 
 def _sync(ask: Callable[[str, str, Mapping[str, Any] | None], Any], guest: str, body: Mapping[str, Any],
-          timeout: float | None) -> dict[str, Any]:
+          timeout: Seconds | None) -> dict[str, Any]:
     deadline = _deadline(timeout)
     sync = dict(ask("POST", f"/v1/guests/{urllib.parse.quote(guest, safe='')}/syncs", body))
     while sync["state"] == "running":
@@ -77,10 +79,10 @@ class Replication:
     def __init__(self, ask: Callable[[str, str, Mapping[str, Any] | None], Any]) -> None:
         self._ask = ask
 
-    def start(self, guest: str, to: str | None = None, *, rpo_s: float | None = None, keep_s: float | None = None,
-              keep_space_bytes: int | None = None, quiesce: bool | None = None, max_data_loss_s: float | None = None,
+    def start(self, guest: str, to: str | None = None, *, rpo_s: Seconds | None = None, keep_s: Seconds | None = None,
+              keep_space_bytes: int | None = None, quiesce: bool | None = None, max_data_loss_s: Seconds | None = None,
               start_order: int | None = None, hook: str | None = None, wait: bool = False,
-              timeout: float | None = None) -> dict[str, Any]:
+              timeout: Seconds | None = None) -> dict[str, Any]:
         """Replicates a guest to a host or site, or changes the given settings, as `dwcp replicate`."""
         body = _body(to=to, rpo_s=rpo_s, keep_s=keep_s, keep_space_bytes=keep_space_bytes, quiesce=quiesce,
                      max_data_loss_s=max_data_loss_s, start_order=start_order, hook=hook)
@@ -91,7 +93,7 @@ class Replication:
         """The settings, `state`, `lag_s`, recovery `points`, `drills` and `preserved` disks."""
         return dict(self._ask("GET", _target(guest), None))
 
-    def wait(self, guest: str, *, timeout: float | None = None) -> dict[str, Any]:
+    def wait(self, guest: str, *, timeout: Seconds | None = None) -> dict[str, Any]:
         """Waits until the replica is in sync. Raises ClusterError if replication fails for 30 s."""
         healthy_at, compared_max, is_retrying = time.monotonic(), 0, False
         for status in self._poll(guest, _deadline(timeout)):
@@ -109,11 +111,11 @@ class Replication:
                 raise ClusterError(f"{status['guest']} does not replicate: {status['problem'] or status['state']}")
         return status
 
-    def sync(self, guest: str, *, timeout: float | None = None) -> dict[str, Any]:
+    def sync(self, guest: str, *, timeout: Seconds | None = None) -> dict[str, Any]:
         """Makes a recovery point now, and waits for it. Raises ClusterError if replication fails for 30 s."""
         return _sync(self._ask, guest, {}, timeout)
 
-    def verify(self, guest: str, *, timeout: float | None = None) -> int:
+    def verify(self, guest: str, *, timeout: Seconds | None = None) -> int:
         """Compares the replica with the guest's disks. Returns the number of damaged bytes that were repaired."""
         self._ask("POST", _target(guest) + "/verify", None)
         repaired = self.wait(guest, timeout=timeout)["repaired_bytes"]
@@ -121,7 +123,7 @@ class Replication:
             raise ClusterError("a migration or an agent restart interrupted the verification; run it again")
         return int(repaired)
 
-    def scrub(self, guest: str, *, timeout: float | None = None) -> dict[str, Any]:
+    def scrub(self, guest: str, *, timeout: Seconds | None = None) -> dict[str, Any]:
         """Checks the replica against its digests, and returns the status. The next round repairs `damaged_bytes`."""
         self._ask("POST", _target(guest) + "/scrub", None)
         return next(status for status in self._poll(guest, _deadline(timeout)) if not status["checking"])
@@ -139,7 +141,7 @@ class Replication:
         return dict(self._ask("POST", _target(guest) + "/discard", None))
 
     def failover(self, guest: str | None = None, *, site: str | None = None, point: datetime | str | None = None,
-                 confirm_lost: bool = False, wait: bool = True, timeout: float | None = 300,
+                 confirm_lost: bool = False, wait: bool = True, timeout: Seconds | None = 300,
                  sequence: int | None = None, accept_damage: bool = False,
                  no_undo: bool = False) -> list[dict[str, Any]]:
         """Starts a guest, or those of a site, from their replicas. Raises RecoveryFailed.
@@ -160,13 +162,14 @@ class Replication:
         return self._recover("/v1/failovers", body, wait, timeout)
 
     def drill(self, guest: str | None = None, *, site: str | None = None, point: datetime | str | None = None,
-              check: str | None = None, timeout_s: float = 300, wait: bool = True,
-              sequence: int | None = None) -> list[dict[str, Any]]:
+              check: str | None = None, timeout_s: Seconds = 300, wait: bool = True,
+              sequence: int | None = None) -> Drills:
         """Boots replicas in isolation, and gives the hook `check` `timeout_s` to pass. Raises RecoveryFailed."""
         body = _body(guest=guest, site=site, point=point, check=check, timeout_s=timeout_s, sequence=sequence)
-        return self._recover("/v1/drills", body, wait, timeout_s + _DRILL_SETUP_S)
+        return Drills(map(Drill, self._recover("/v1/drills", body, wait, in_seconds(timeout_s) + _DRILL_SETUP_S)))
 
-    def _recover(self, target: str, body: Mapping[str, Any], wait: bool, timeout: float | None) -> list[dict[str, Any]]:
+    def _recover(self, target: str, body: Mapping[str, Any], wait: bool, timeout: Seconds | None) -> list[dict[str,
+                 Any]]:
         entries, deadline = list(self._ask("POST", target, body)["guests"]), _deadline(timeout)
         for entry in entries:
             for status in self._poll(entry["uuid"], deadline) if wait and not entry["error"] else ():

@@ -153,6 +153,16 @@ class Result:
         return _frames.metrics(self.data)
 
     @functools.cached_property
+    def limits(self) -> pandas.DataFrame:
+        """One row per phase and what limited it: phase, limit, where, and time_s summed over the migrations."""
+        return _frames.frame_of(self.data.get("limits", []), ["phase", "limit", "where", "time_s"])
+
+    @functools.cached_property
+    def alternatives(self) -> pandas.DataFrame:
+        """One row per variant of the scenario's `range`, and per QEMU method: kind, name, time_s, downtime_s, ..."""
+        return _frames.frame_of(self.data.get("alternatives", []), ["kind", "name", "time_s", "downtime_s", "problem"])
+
+    @functools.cached_property
     def thresholds(self) -> pandas.DataFrame:
         """One row per threshold: expr, value, ok."""
         return _frames.thresholds(self.data)
@@ -228,6 +238,8 @@ def _result_html(one: Result) -> str:
     if data.get("about"):
         parts.append(f"<br><small>{escape(str(data['about']))}</small>")
     parts.append("</p>")
+    if "answer" in data:
+        parts.append(f"<p><b>{escape(data['answer']['text'])}</b></p>")
     for unmet in [u for u in data.get("unmet", []) if not u["expected"]][:_html.ROWS_MAX]:
         parts.append(f"<p>{_html.verdict('failed')} {escape(unmet['detail'])}</p>")
     rows = [

@@ -6,6 +6,8 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ._duration import Seconds
+from ._records import RolloutStatus
 from ._replication import _body, _deadline
 from .errors import TimedOut, Unreachable
 
@@ -19,13 +21,13 @@ def _names(names: str | Iterable[str] | None) -> list[str] | None:
 
 
 class Rollout:
-    """:attr:`Cluster.rollout`. Every method returns the HTTP API's Rollout object."""
+    """:attr:`Cluster.rollout`. Every method returns a :class:`RolloutStatus`."""
 
     def __init__(self, ask: Callable[[str, str, Mapping[str, Any] | None], Any]) -> None:
         self._ask = ask
 
     def start(self, hook: str, *, stages: str | Iterable[int] = (10, 50, 100), rollback_hook: str | None = None,
-              hosts: str | Iterable[str] | None = None, dry_run: bool = False, **options: Any) -> dict[str, Any]:
+              hosts: str | Iterable[str] | None = None, dry_run: bool = False, **options: Any) -> RolloutStatus:
         """Starts a rollout, as `dwcp rollout --detach`. The `reason` of a dry run says why it could not start.
 
         :param options: `check`, `wait_for`, `at_once`, `soak_s`, `timeout_s`, `window` (UTC unless it has an offset),
@@ -33,13 +35,13 @@ class Rollout:
         """
         body = _body(hook=hook, stages=stages if isinstance(stages, str) else ",".join(map(str, stages)),
                      rollback_hook=rollback_hook, hosts=_names(hosts), dry_run=dry_run, **options)
-        return dict(self._ask("POST", "/v1/rollout", body))
+        return RolloutStatus(self._ask("POST", "/v1/rollout", body))
 
-    def status(self) -> dict[str, Any]:
+    def status(self) -> RolloutStatus:
         """The current or most recent rollout."""
-        return dict(self._ask("GET", "/v1/rollout", None))
+        return RolloutStatus(self._ask("GET", "/v1/rollout", None))
 
-    def wait(self, *, timeout: float | None = None) -> dict[str, Any]:
+    def wait(self, *, timeout: Seconds | None = None) -> RolloutStatus:
         """Waits until the rollout pauses or ends, also while the connected agent restarts. Check the result's `state`.
 
         :param timeout: seconds until TimedOut is raised; the rollout continues.
@@ -56,25 +58,25 @@ class Rollout:
                 raise TimedOut(f"the rollout has not ended yet: {seen}")
             time.sleep(_POLL_S)
 
-    def pause(self) -> dict[str, Any]:
+    def pause(self) -> RolloutStatus:
         """Stops draining, and starts no more hooks."""
         return self._act("pause")
 
-    def resume(self, *, skip: str | Iterable[str] | None = None, allow_degraded: bool = False) -> dict[str, Any]:
+    def resume(self, *, skip: str | Iterable[str] | None = None, allow_degraded: bool = False) -> RolloutStatus:
         """Continues the rollout or rollback, and leaves the hosts in `skip` as they are."""
         return self._act("resume", skip=_names(skip), allow_degraded=allow_degraded)
 
-    def roll_back(self, hook: str | None = None) -> dict[str, Any]:
+    def roll_back(self, hook: str | None = None) -> RolloutStatus:
         """Starts to run `hook`, or the rollout's rollback hook, on all changed hosts."""
         return self._act("roll_back", rollback_hook=hook)
 
-    def cancel(self) -> dict[str, Any]:
+    def cancel(self) -> RolloutStatus:
         """Ends the rollout, and leaves all hosts as they are."""
         return self._act("cancel")
 
-    def finalize(self) -> dict[str, Any]:
+    def finalize(self) -> RolloutStatus:
         """Rules out a rollback, and enables the release's stored formats."""
         return self._act("finalize")
 
-    def _act(self, action: str, **options: object) -> dict[str, Any]:
-        return dict(self._ask("POST", "/v1/rollout/actions", _body(action=action, **options)))
+    def _act(self, action: str, **options: object) -> RolloutStatus:
+        return RolloutStatus(self._ask("POST", "/v1/rollout/actions", _body(action=action, **options)))

@@ -26,6 +26,7 @@ def run_program(
     report: bool = True,
     deadline: float | None = None,
     forecaster: Path | None = None,
+    alone: bool = False,
 ) -> list[Path]:
     """Runs the scenario and returns the folders of its results, which lie below `into`.
 
@@ -39,6 +40,8 @@ def run_program(
         command += ["--forecaster", forecaster]
     if not report:
         command.append("--no-report")
+    if not alone:
+        command += ["--no-range", "--jobs", "1"]
     if on_line is None:
         command.append("--quiet")
     for attempt in range(1, ATTEMPTS_MAX + 1):

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, overload
 
 from . import _check, _pool, _process, _progress
+from ._duration import Seconds, in_seconds
 from ._folders import Stage
 from ._forecaster import Forecaster, serving
 from ._program import find_program
@@ -33,15 +34,15 @@ _stop: contextvars.ContextVar[threading.Event | None] = contextvars.ContextVar("
 def simulate(
     scenario: ScenarioLike, *, seed: int | None = ..., seeds: None = ..., set: Mapping[str, object] | None = ...,
     jobs: int = ..., out: str | os.PathLike[str] | None = ..., check: bool = ..., progress: bool | None = ...,
-    program: str | os.PathLike[str] | None = ..., report: bool = ..., timeout: float | None = ...,
-    forecaster: Forecaster | None = ...,
+    program: str | os.PathLike[str] | None = ..., report: bool = ..., timeout: Seconds | None = ...,
+    forecaster: Forecaster | None = ..., versus: str | None = ...,
 ) -> Result: ...
 @overload
 def simulate(
     scenario: ScenarioLike, *, seed: None = ..., seeds: Iterable[int], set: Mapping[str, object] | None = ...,
     jobs: int = ..., out: str | os.PathLike[str] | None = ..., check: bool = ..., progress: bool | None = ...,
-    program: str | os.PathLike[str] | None = ..., report: bool = ..., timeout: float | None = ...,
-    forecaster: Forecaster | None = ...,
+    program: str | os.PathLike[str] | None = ..., report: bool = ..., timeout: Seconds | None = ...,
+    forecaster: Forecaster | None = ..., versus: str | None = ...,
 ) -> Results: ...
 def simulate(
     scenario: ScenarioLike,
@@ -55,8 +56,9 @@ def simulate(
     progress: bool | None = None,
     program: str | os.PathLike[str] | None = None,
     report: bool = True,
-    timeout: float | None = None,
+    timeout: Seconds | None = None,
     forecaster: Forecaster | None = None,
+    versus: str | None = None,
 ) -> Result | Results:
     """Runs a scenario: a file, a mapping laid out like one, or a :class:`dwcp.Scenario`.
 
@@ -77,6 +79,7 @@ def simulate(
     :param forecaster: your own model of paths. Whenever a migration is forecast it is called with a :class:`dwcp.PathSeen`,
         and returns the bit/s that the migration will get, or ``(least, likely, most)``, or None for dwcp's own forecast.
         Its exceptions propagate.
+    :param versus: "qemu" also simulates the same migrations with `virsh migrate`; see `Result.alternatives`.
 
     Raises ScenarioError, before anything runs, when the scenario is not valid; ValueError for one that is several runs
     by itself (`repeat`, `sweep`: :func:`dwcp.sweep` is for them); RunFailed when a run gave no result; Aborted when
@@ -84,15 +87,16 @@ def simulate(
     """
     if seed is not None and seeds is not None:
         raise ValueError(f"seed={seed!r} and seeds={seeds!r} are mutually exclusive")
-    if timeout is not None and not timeout > 0:
+    if timeout is not None and not in_seconds(timeout) > 0:
         raise ValueError(f"timeout={timeout!r}; expected seconds above 0")
     if jobs < 1:
         raise ValueError(f"jobs={jobs!r}; expected at least 1")
     wanted: Sequence[int | None] = [seed]
     if seeds is not None:
         wanted = seeds_of(seeds)
-    deadline = None if timeout is None else _process.monotonic() + timeout
+    deadline = None if timeout is None else _process.monotonic() + in_seconds(timeout)
     found, overrides = find_program(program), _check.overrides_of(set)
+    overrides += () if versus is None else (f"versus={versus}",)
     stop = _stop.get() or threading.Event()
     results: dict[int, Result] = {}
     with as_source(scenario) as source, _progress.Progress(progress) as shown:
@@ -103,7 +107,7 @@ def simulate(
 
             def one(number: int, cancel: threading.Event) -> Result:
                 part = stage.part(number)
-                how = _How(overrides, on_line, cancel, report, deadline, socket)
+                how = _How(overrides, on_line, cancel, report, deadline, socket, seeds is None)
                 folder = _run_one(found, source, part, wanted[number], how)
                 return Result(stage.publish(folder, part), parameters={} if set is None else set, scratch=stage.scratch)
 
@@ -175,6 +179,7 @@ class _How(NamedTuple):
     report: bool
     deadline: float | None
     forecaster: Path | None
+    alone: bool
 
 
 def _run_one(program: Path, source: _check.Source, part: Path, seed: int | None, how: _How) -> Path:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from . import _process, _progress
 from ._agents import Agents
+from ._duration import Seconds, in_seconds
 from ._heard import Asked, Heard
 from ._line import Line
 from ._printable import printable
@@ -75,7 +76,7 @@ class UnderWay(abc.ABC, Generic[Step]):
             following.close()
 
     def wait(
-        self, *, timeout: float | None = None, check: bool = False, progress: bool | None = None, plot: bool = False,
+        self, *, timeout: Seconds | None = None, check: bool = False, progress: bool | None = None, plot: bool = False,
         out: str | os.PathLike[str] | None = None,
     ) -> Result:
         """Waits for its end. The result is of the class that simulated runs have, with the same frames and plots.
@@ -91,7 +92,7 @@ class UnderWay(abc.ABC, Generic[Step]):
         return run(self._wait(BLOCKING, timeout, check, progress, plot, out))
 
     async def wait_async(
-        self, *, timeout: float | None = None, check: bool = False, progress: bool | None = False, plot: bool = False,
+        self, *, timeout: Seconds | None = None, check: bool = False, progress: bool | None = False, plot: bool = False,
         out: str | os.PathLike[str] | None = None,
     ) -> Result:
         """:meth:`wait` for asyncio. Cancelling the task does not cancel the migration."""
@@ -101,12 +102,12 @@ class UnderWay(abc.ABC, Generic[Step]):
         return self.wait_async().__await__()
 
     async def _wait(
-        self, world: World, timeout: float | None, check: bool, progress: bool | None, plot: bool,
+        self, world: World, timeout: Seconds | None, check: bool, progress: bool | None, plot: bool,
         out: str | os.PathLike[str] | None,
     ) -> Result:
-        if timeout is not None and not timeout > 0:
+        if timeout is not None and not in_seconds(timeout) > 0:
             raise ValueError(f"timeout={timeout!r}; expected seconds above 0")
-        deadline = None if timeout is None else _process.monotonic() + timeout
+        deadline = None if timeout is None else _process.monotonic() + in_seconds(timeout)
         following = _Following(self, world, deadline)
         picture = _progress.Picture(self.plot) if plot else None
         with _progress.Progress(progress) as shown:
@@ -163,16 +164,16 @@ class UnderWay(abc.ABC, Generic[Step]):
         finally:
             line.close()
 
-    def wait_staged(self, *, timeout: float | None = None) -> bool:
+    def wait_staged(self, *, timeout: Seconds | None = None) -> bool:
         """With `stage=True`: waits until staging has settled. True if a switchover would be quick."""
         return run(self._wait_staged(BLOCKING, timeout))
 
-    async def wait_staged_async(self, *, timeout: float | None = None) -> bool:
+    async def wait_staged_async(self, *, timeout: Seconds | None = None) -> bool:
         """:meth:`wait_staged` for asyncio."""
         return await self._wait_staged(LOOP, timeout)
 
-    async def _wait_staged(self, world: World, timeout: float | None) -> bool:
-        deadline = None if timeout is None else _process.monotonic() + timeout
+    async def _wait_staged(self, world: World, timeout: Seconds | None) -> bool:
+        deadline = None if timeout is None else _process.monotonic() + in_seconds(timeout)
         line = Line(self._agents, world)
         try:
             while not self.ended and not set(self._staging()) <= {"ready", "not_ready", "deferred"}:
@@ -184,15 +185,15 @@ class UnderWay(abc.ABC, Generic[Step]):
             line.close()
         return not self.ended and set(self._staging()) == {"ready"}
 
-    def switchover(self, *, in_s: float = 0) -> None:
+    def switchover(self, *, in_s: Seconds = 0) -> None:
         """With `stage=True`: requests the switchover, now or after a delay. :meth:`wait` follows it."""
         run(self._switchover(BLOCKING, in_s))
 
-    async def switchover_async(self, *, in_s: float = 0) -> None:
+    async def switchover_async(self, *, in_s: Seconds = 0) -> None:
         """:meth:`switchover` for asyncio."""
         await self._switchover(LOOP, in_s)
 
-    async def _switchover(self, world: World, in_s: float) -> None:
+    async def _switchover(self, world: World, in_s: Seconds) -> None:
         line = Line(self._agents, world)
         try:
             self._take(await line.ask("POST", self._target() + "/switchover", {"in_s": in_s}))
