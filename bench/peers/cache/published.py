@@ -9,11 +9,10 @@ SIZES = {"data": "Nonzero data", "replication": "dwcp replicate", "migration": "
 
 
 def rows(result: dict[str, Any]) -> list[list[str]]:
-    table = [["Second image", "Found in the cache", *SIZES.values(), "replicate / best rsync", "Target met"]]
+    table = [["Second image", "Found in the cache", *SIZES.values(), "replicate / best rsync"]]
     for row in result["rows"]:
         table.append([row["case"], f"{100 * row['hit_ratio']:.1f} %", *(f"{row[key] / 2**20:.3g} MiB" for key in SIZES),
-                      f"{row['replication'] / min(row['rsync'], row['rsync_4k']):.2f}",
-                      {True: "yes", False: "no", None: "no target"}[row["met"]]])
+                      f"{row['replication'] / min(row['rsync'], row['rsync_4k']):.2f}"])
     return table
 
 

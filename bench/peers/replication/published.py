@@ -7,11 +7,10 @@ FULL: list[str] = []
 
 
 def rows(result: dict[str, Any]) -> list[list[str]]:
-    table = [["", "dwcp", "Compared with", "Target", "Met", "Load"]]
+    table = [["", "dwcp", "Compared with", "Load"]]
     for row in result["rows"]:
         peers = "; ".join(f"{name} {value:.3g} {row['unit']}" for name, value in row["peers"].items())
-        table.append([row["case"], f"{row['ours']:.3g} {row['unit']}", peers, row["target"],
-                      "yes" if row["met"] else "no", f"{row['load']:.1f}"])
+        table.append([row["case"], f"{row['ours']:.3g} {row['unit']}", peers, f"{row['load']:.1f}"])
     return table
 
 

@@ -25,12 +25,12 @@ class RandomDisk(Disk):  # type: ignore[misc]  # the lab has no annotations
             os.fsync(image.fileno())
 
 
-def lab_with(link: Link) -> Lab:
+def lab_with(link: Link, bench: str = "sim/calibration", congestion: str | None = None) -> Lab:
     if not link.rtt_ms:
-        return Lab(Veth(f"{link.mbit}mbit"), libvirt="11")
-    built = Path(os.environ.get("DWCP_BUILD", "")) / "bench/sim/calibration/bench_sim_calibration"
+        return Lab(Veth(f"{link.mbit}mbit"), congestion=congestion, libvirt="11")
+    built = Path(os.environ.get("DWCP_BUILD", "")) / f"bench/{bench}/bench_{bench.replace('/', '_')}"
     options = f"rate={link.mbit}Mbit/s,delay={link.rtt_ms / 2:g}ms,loss={link.loss_percent}%"
-    return Lab(Wan(options, program=built if built.exists() else None), libvirt="11")
+    return Lab(Wan(options, program=built if built.exists() else None), congestion=congestion, libvirt="11")
 
 
 def migrate(lab: Lab, guest: Guest, case: Case) -> Any:

@@ -7,9 +7,9 @@ FULL: list[str] = []
 
 
 def rows(result: dict[str, Any]) -> list[list[str]]:
-    return [["Scenario", "Migrations", "Simulated", "CPU time", "Target", "Ratio", "Peak memory"]] + [
+    return [["Scenario", "Migrations", "Simulated", "CPU time", "Peak memory"]] + [
         [row["case"], f"{row['migrations']:.0f}", f"{row['virtual_s']:.0f} s", f"{row['cpu_s']:.1f} s",
-         f"{row['target_s']:.0f} s", f"{row['cpu_s'] / row['target_s']:.2f}", f"{row['peak_bytes'] / 2**30:.2f} GiB"]
+         f"{row['peak_bytes'] / 2**30:.2f} GiB"]
         for row in result["rows"]]
 
 

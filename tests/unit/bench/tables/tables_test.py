@@ -21,7 +21,7 @@ exit $(cat "canned/$name.status" 2>/dev/null || echo 0)
 """
 FILES = {"peers/migration": "bench/peers/migration/README.md", "sim/first-migration": "bench/sim/first-migration/README.md",
          "peers/transfer": "bench/peers/transfer/README.md",
-         "peers/cache": "bench/peers/cache/README.md",
+         "peers/cache": "bench/peers/cache/README.md", "sim/qemu": "bench/sim/qemu/README.md",
          "peers/transport": "bench/peers/transport/README.md", "peers/encoding": "bench/peers/encoding/README.md",
          "sim/fidelity": "docs/fidelity.md", "sim/fleet": "bench/sim/fleet/README.md", "sim/scale": "bench/sim/scale/README.md",
          "sim/calibration": "docs/calibration.md", "peers/replication": "bench/peers/replication/README.md"}
@@ -106,10 +106,11 @@ After.
         self.publish()
         self.assertEqual(sorted(call.split()[1] for call in self.calls()), sorted(FILES))
         for name, cells in {
-            "sim/fleet": ("| wan/idle | pre-copy | 2.00 s | 2.10 s | +5 % | 100 ms | 110 ms | met |",),
-            "peers/replication": ("| Bytes | 4 MiB | rsync 5 MiB | fewer | yes | 1.0 |",),
-            "sim/scale": ("| db64 | 1 | 10 s | 3.0 s | 30 s | 0.10 | 0.50 GiB |",),
-            "peers/cache": ("| Debian | 90.0 % | 8 MiB | 1 MiB | 2 MiB | 4 MiB | 2 MiB | 0.50 | yes |",),
+            "sim/fleet": ("| wan/idle | pre-copy | 2.00 s | 2.10 s | +5 % | 100 ms | 110 ms |",),
+            "peers/replication": ("| Bytes | 4 MiB | rsync 5 MiB | 1.0 |",),
+            "sim/qemu": ("| 1 Gbit/s | 2.00 s | 2.20 s | 2.00× | 1.80× | -10 % | 1.50× | 1.50× | +0 % |",),
+            "sim/scale": ("| db64 | 1 | 10 s | 3.0 s | 0.50 GiB |",),
+            "peers/cache": ("| Debian | 90.0 % | 8 MiB | 1 MiB | 2 MiB | 4 MiB | 2 MiB | 0.50 |",),
             "peers/transfer": ("| 2 GiB half compressible, loopback | 1200 MB/s | 400 MB/s | 900 MB/s | 2000 MB/s |", "median of 3 runs"),
             "peers/transport": ("| iperf3 × 8, bbr | 2.50 GB/s | 91.0 Mbit/s |", "| rsync, bbr |  | 89.9 Mbit/s |", "seeds 3, 20, 37"),
             "peers/encoding": ("| multifd with zstd-1 | 40.0 MiB | 10.0 MiB | 50.0 MiB |", "| 1 Gbit/s | 0.900, 500 ms | 0.500, 100 ms | 0.820 |",
