@@ -3,7 +3,7 @@ from typing import Any
 
 FILE = "bench/sim/qemu/README.md"
 QUICK = None
-FULL: list[str] = []
+FULL = ["--reuse"]
 
 
 def rows(result: Any) -> list[list[str]]:
