@@ -1,7 +1,7 @@
 // What leads a run's report: its answer, the range and QEMU beside it, what limited it, and what was assumed.
 'use strict';
 (() => {
-  const {element} = report;
+  const element = (...parts) => report.element(...parts);  // element.js loads later
   const time = (seconds) => report.units.text(seconds, 's');
   const overLimit = (m) => m.outcome === 'completed' && m.forecast?.downtime_max_s > 0 && m.downtime_s > m.forecast.downtime_max_s;
   report.overLimit = overLimit;
