@@ -52,7 +52,7 @@ constexpr Codec codec_at(std::size_t index) { return static_cast<Codec>(index); 
 }  // namespace
 
 CodecChooser::CodecChooser(CodecChooserConfig config) : config_(config), strongest_(config.strongest) {
-  config_.cores = std::max(config_.cores, 1u);
+  cores_ = config_.cores = std::max(config_.cores, 1u);
   best_ = chosen_ = std::min(Codec::zstd1, config_.strongest);
   windowed_ = config_.has_window;
 }
@@ -83,6 +83,11 @@ void CodecChooser::observe_line(Bytes waiting, Bytes room) {
   const double enough = std::min(static_cast<double>(room.value), std::max(enough_bytes, enough_seconds * link_));
   line_ = std::min(1.0, static_cast<double>(waiting.value) / std::max(enough, 1.0));
   settle();
+}
+
+void CodecChooser::share_cores(std::size_t migrations) {
+  const double share = config_.cores / static_cast<double>(std::max<std::size_t>(migrations, 1));
+  if (std::exchange(cores_, share) != share) settle();
 }
 
 void CodecChooser::limit(Codec strongest) {
@@ -228,7 +233,7 @@ CodecChooser::Planning CodecChooser::without_window() const {
 CodecChooser::Busy CodecChooser::busy(Codec codec, const Planning& planning) const {
   const Cost own = cost(codec);
   const double out = own.out * planning.left, besides = besides_.seconds / (besides_.in + usual_weight);
-  return {out / link_, (own.seconds * planning.left + planning.seconds + besides + carriage_ * out) / config_.cores};
+  return {out / link_, (own.seconds * planning.left + planning.seconds + besides + carriage_ * out) / cores_};
 }
 
 BitRate CodecChooser::expected(Codec codec) const {
@@ -238,7 +243,7 @@ BitRate CodecChooser::expected(Codec codec) const {
 
 CodecChooser::Option CodecChooser::best_with(const Planning& planning) const {
   const double link_weight = std::min(link_weight_least * std::pow(link_weight_most / link_weight_least, line_ * line_),
-                                      std::max(link_weight_of_many, link_weight_most / config_.cores));
+                                      std::max(link_weight_of_many, link_weight_most / cores_));
   // What is worth searching for matches is worth compressing.
   Option best{strongest_, HUGE_VAL};
   for (std::size_t i = planning.windowed ? index_of(Codec::lz4) : 0; i <= index_of(strongest_); ++i) {

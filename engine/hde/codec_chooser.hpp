@@ -38,6 +38,8 @@ class CodecChooser {
   void observe_link(BitRate rate);
   // So much waits for the link, of what may wait. Until this is said, the line counts as half full.
   void observe_line(Bytes waiting, Bytes room);
+  // This many migrations, including this one, compete for the cores.
+  void share_cores(std::size_t migrations);
   // No codec above this one from now on, nor above the configuration's.
   void limit(Codec strongest);
   // One batch: `in` bytes became `out` in `cpu` time of one core, with what the codec left as it is: it travels too
@@ -128,6 +130,7 @@ class CodecChooser {
 
   CodecChooserConfig config_;
   Codec strongest_;                            // of the configuration's, by limit()
+  double cores_ = 1;                           // this migration's share
   double link_ = 0;                            // bytes per second
   double carriage_ = 0;                        // seconds of one core per byte of the wire
   Figures level_;                              // of all codecs but `none`, beside what relative() says

@@ -202,6 +202,8 @@ StreamSender::StreamSender(platform::Platform& platform, std::shared_ptr<amst::S
 
 StreamSender::~StreamSender() = default;
 
+void StreamSender::share_cores(std::size_t migrations) { state_->chooser.share_cores(migrations); }
+
 Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(StreamEnd)> on_end) {
   const auto state = state_;
   state->lanes_at_link_sample = lanes_time(state->platform);

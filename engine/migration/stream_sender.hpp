@@ -53,6 +53,8 @@ class StreamSender {
   void read_ahead(Bytes line, Bytes more);
   // While this holds the guest's stream is not read.
   void hold_back(bool held);
+  // This many migrations, including this one, compete for the host's cores.
+  void share_cores(std::size_t migrations);
   // Ends a rest. With `then_rest`, reading stops again when a round has been read whole.
   void read_on(bool then_rest);
   bool is_resting() const;

@@ -36,6 +36,16 @@ Made made(double speed, double ratio) {
   return {Bytes(static_cast<std::uint64_t>(1048576 / ratio)), from_seconds(1048576 / speed)};
 }
 
+TEST(CodecChooser, MigrationsThatShareTheCoresTakeQuickerCodecs) {
+  CodecChooser chooser = chooser_at(2000_Mbit, Line::full, 32);
+  const Codec alone = chooser.best();
+  chooser.share_cores(8);
+  EXPECT_LT(chooser.best(), alone);
+  EXPECT_EQ(chooser.best(), chooser_at(2000_Mbit, Line::full, 4).best());
+  chooser.share_cores(1);
+  EXPECT_EQ(chooser.best(), alone);
+}
+
 TEST(CodecChooser, SlowLinksGetStrongCodecsAndFastLinksNone) {
   EXPECT_EQ(chooser_at(3_Mbit, Line::full).best(), Codec::zstd18);
   EXPECT_EQ(chooser_at(100_Mbit, Line::full).best(), Codec::zstd9);
