@@ -75,7 +75,7 @@ class LiveFleetReader {
   }
 
   void note_failure(const Error& error, const std::string& subject) {
-    if (error.code() == make_error_code(Errc::cancelled)) throw error;
+    if (error.code() == make_error_code(Errc::cancelled)) throw Error(Errc::cancelled, error.detail());
     fleet_.note("a measurement failed (" + error.detail() + ")", subject);
   }
 

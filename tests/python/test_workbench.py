@@ -71,7 +71,7 @@ class Workbench(FolderCase):
 
 class Durations(unittest.TestCase):
     def test_spellings(self):
-        for value, seconds in ((2, 2), ("300ms", 0.3), ("1h30min", 5400), ("1.5 d", 129600), (timedelta(hours=1), 3600)):
+        for value, seconds in ((2, 2), ("300ms", 0.3), ("1h30min", 5400), ("1.5 d", 129600), (timedelta(1), 86400)):
             self.assertAlmostEqual(in_seconds(value), seconds)
         for value in "", "5", "5m", "-1s", "soon":
             self.assertRaises(ValueError, in_seconds, value)

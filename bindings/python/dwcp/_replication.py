@@ -168,8 +168,8 @@ class Replication:
         body = _body(guest=guest, site=site, point=point, check=check, timeout_s=timeout_s, sequence=sequence)
         return Drills(map(Drill, self._recover("/v1/drills", body, wait, in_seconds(timeout_s) + _DRILL_SETUP_S)))
 
-    def _recover(self, target: str, body: Mapping[str, Any], wait: bool, timeout: Seconds | None) -> list[dict[str,
-                 Any]]:
+    def _recover(self, target: str, body: Mapping[str, Any], wait: bool,
+                 timeout: Seconds | None) -> list[dict[str, Any]]:
         entries, deadline = list(self._ask("POST", target, body)["guests"]), _deadline(timeout)
         for entry in entries:
             for status in self._poll(entry["uuid"], deadline) if wait and not entry["error"] else ():
