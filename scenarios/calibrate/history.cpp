@@ -21,6 +21,7 @@ constexpr double link_loss_max =
     0.01;  // more is taken for the migration's own congestion, which the replay causes again
 constexpr double time_max_s = 7 * 24 * 3600;
 constexpr int nesting_max = 4;
+constexpr std::ptrdiff_t history_values_max = 5'000'000;
 
 const json& field(const json& object, const char* key) {
   static const json absent;
@@ -158,6 +159,9 @@ class HistoryReader {
   void read(const HistoryFile& file) {
     file_ = file.name;
     const std::string text = plain_text(file.bytes);
+    // A parsed value takes many times the memory of its text.
+    if (std::ranges::count_if(text, [](char c) { return c == ',' || c == '[' || c == '{'; }) > history_values_max)
+      reject("there are more than " + std::to_string(history_values_max) + " values");
     std::istringstream stream(text);
     do {
       json value;

@@ -154,6 +154,7 @@ class Calibrate(ProgramCase):
             ("", "line 1"),
             ("[]\n[\n}", "line 3"),
             ('{"a": 1}', "not a migration"),
+            ("[" + "1," * 6_000_000 + "1]", "5000000 values"),
             ("[" * 99999 + "]" * 99999, "array"),
         ):
             self.file("bad.json", text)
