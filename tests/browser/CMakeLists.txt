@@ -15,3 +15,5 @@ endif()
 add_test(NAME browser.reports
   COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/reports_test.py $<TARGET_FILE:dwcp_program> ${PROJECT_SOURCE_DIR})
 set_tests_properties(browser.reports PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77 LABELS slow)
+add_test(NAME browser.answer COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/answer_test.py $<TARGET_FILE:dwcp_program>)
+set_tests_properties(browser.answer PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77 LABELS release_only)

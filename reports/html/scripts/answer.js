@@ -32,11 +32,12 @@
     const own = {name: 'This run', about: '', problem: result.answer.problem, time_s: result.answer.time_s,
       downtime_s: result.metrics['migration.downtime_s'], bytes_wire: result.metrics['migration.bytes_wire']};
     const rows = [own, ...result.alternatives], longest = Math.max(...rows.map((one) => one.time_s));
+    const plain = (overrides) => overrides.replaceAll('"', '').replace(/[,:]/g, '$& ');
     const isQemu = (one) => one.kind === 'qemu';
     return report.table([
       {name: 'Variant', show: (one) => [isQemu(one) ? one.about : one.name,
         one.problem && element('span', {class: 'sub bad'}, one.problem),
-        element('span', {class: 'sub'}, isQemu(one) ? 'a model of virsh migrate, with the assumptions of this run' : one.about)]},
+        element('span', {class: 'sub'}, isQemu(one) ? 'a model of virsh migrate, with the assumptions of this run' : plain(one.about))]},
       {name: '', show: (one) => element('div', {class: 'meter'}, element('i', {class: one === own ? 'own' : null, style: {width: `${100 * one.time_s / longest}%`}}))},
       {name: 'Time', number: true, show: (one) => report.figure(one.time_s || null, 's')},
       {name: 'Ratio', number: true, show: (one) => report.figure(one.problem ? null : one.time_s / own.time_s, '\u00d7')},
