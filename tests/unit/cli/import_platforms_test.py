@@ -73,7 +73,7 @@ class Platforms(ImportCase):
         self.assertRegex(self.notes, "'floating' has no host")
 
     def test_markdown_and_index_columns(self):
-        self.assertEqual(self.vms("fleet.md"), {"web|1": ("h1", "4GiB", None), "db": ("h2", "8GiB", None)})
+        self.assertEqual(self.vms("fleet.markdown"), {"web|1": ("h1", "4GiB", None), "db": ("h2", "8GiB", None)})
         self.assertEqual(self.hosts["h2"]["rack"], "r2")
         expected, lines = self.links("latency.csv"), self.text_of("latency.csv").splitlines()
         for first in 0, 1:
