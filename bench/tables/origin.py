@@ -49,5 +49,4 @@ def line(kept, seeds: str) -> str:
         (f"load {min(known):.1f} to {max(known):.1f}" if min(known) != max(known) else f"load {known[0]:.1f}") if known else "",
     ]
     text = "; ".join(filter(None, parts)) + "."
-    text += " A goal of the bench's own was not reached." if kept["status"] else ""
     return textwrap.fill(text, WIDTH, break_long_words=False, break_on_hyphens=False)

@@ -197,7 +197,7 @@ After.
         self.give("peers/transfer", canned("peers/transfer"), status=99)
         done = self.publish("--quick", status=99)
         self.assertIn("a goal of the bench's own is not reached: peers/transfer", done.stderr)
-        self.assertIn("A goal of the bench's own was not reached.", self.document("peers/transfer"))
+        self.assertFalse(self.untouched("peers/transfer"))
 
     def test_a_document_without_its_marks_is_told_before_anything_runs(self):
         for text, why in (("nothing", "0 times"), (DOCUMENT.format(name="peers/migration") * 2, "2 times"),
