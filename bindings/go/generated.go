@@ -3335,3 +3335,8 @@ func (c *Client) GetState(ctx context.Context, options ...CallOption) (*State, e
 func (c *Client) GetTrace(ctx context.Context, id string, options ...CallOption) (*Trace, error) {
 	return call[Trace](ctx, c, request{method: "GET", path: "/v1/traces/" + escape(id)}, options)
 }
+
+// HoldHost sends POST /v1/hosts/{name}/close. Puts a host in maintenance mode: it accepts no guests until released, and status says why.
+func (c *Client) HoldHost(ctx context.Context, name string, query HoldOptions, options ...CallOption) (*Host, error) {
+	return call[Host](ctx, c, request{method: "POST", path: "/v1/hosts/" + escape(name) + "/close", query: query}, options)
+}

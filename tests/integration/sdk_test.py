@@ -78,6 +78,11 @@ class Conformance:
         self.assertEqual(self.drive("list"), ["db-2", "web-2"])
         self.assertEqual(self.drive("list", self.hosts["host-a"]["socket"]), ["db-2", "web-2"])
 
+    def test_hold(self):
+        self.drive("hold")
+        holds = eventually(lambda: self.get("/v1/hosts/host-b")["holds"])
+        self.assertEqual([one["reason"] for one in holds], ["fans & more"])
+
     def test_migrate(self):
         memory = self.get("/v1/guests/web-2")["memory_bytes"]
         self.assertEqual(self.drive("migrate"), ["completed", str(memory)])

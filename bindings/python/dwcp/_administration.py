@@ -62,6 +62,10 @@ class Administration:
         """Enables or disables failover for a guest."""
         return self._request("DELETE" if off else "POST", "guests", guest, "protection")
 
+    def hold_host(self, host: str, reason: str = "") -> dict[str, Any]:
+        """Puts a host in maintenance mode without draining it, until :meth:`Cluster.release`."""
+        return self._request("POST", "hosts", host, "close", query="?reason=" + urllib.parse.quote(reason))
+
     def confirm_lost(self, host: str) -> dict[str, Any]:
         """Confirms that a host is powered off. Its protected guests start elsewhere."""
         return self._request("POST", "hosts", host, "lost")

@@ -4154,4 +4154,9 @@ impl Client {
     pub fn get_trace(&self, id: &str) -> Result<Trace> {
         self.call("GET", &format!("/v1/traces/{}", escape(id)), &(), &())
     }
+
+    /// Puts a host in maintenance mode: it accepts no guests until released, and status says why: `POST /v1/hosts/{name}/close`.
+    pub fn hold_host(&self, name: &str, query: &HoldOptions) -> Result<Host> {
+        self.call("POST", &format!("/v1/hosts/{}/close", escape(name)), query, &())
+    }
 }

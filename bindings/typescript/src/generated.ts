@@ -598,4 +598,9 @@ export class Operations extends Transport {
   getTrace(id: string, options?: CallOptions): Promise<Trace> {
     return this.call({ method: "GET", path: `/v1/traces/${encodeURIComponent(id)}` }, options);
   }
+
+  /** Puts a host in maintenance mode: it accepts no guests until released, and status says why: `POST /v1/hosts/{name}/close`. */
+  holdHost(name: string, query: HoldOptions = {}, options?: CallOptions): Promise<Host> {
+    return this.call({ method: "POST", path: `/v1/hosts/${encodeURIComponent(name)}/close`, query }, options);
+  }
 }

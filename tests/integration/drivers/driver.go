@@ -63,6 +63,8 @@ func main() {
 		if ended, err := client.WaitMigration(ctx, id, nil); errors.Is(err, dwcp.ErrIncomplete) {
 			fmt.Println(ended.Outcome)
 		}
+	case "hold":
+		must(client.HoldHost(ctx, "host-b", dwcp.HoldOptions{Reason: "fans & more"}))
 	case "evacuate":
 		id := must(client.StartPlan(ctx, dwcp.PlanOrder{Evacuate: "host-b"}, dwcp.WithIdempotencyKey("drain"),
 			dwcp.WithTraceparent("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"))).ID

@@ -23,6 +23,8 @@ def drive(case, path, agent=None, *_):
         point = cluster.replication.status("web-2")["oldest_point"]
         print(cluster.replication.failover(site="site-2", point=point, confirm_lost=True)[0]["to"])
         print(cluster.replication.stop("web-2")["state"])
+    elif case == "hold":
+        cluster.admin.hold_host("host-b", "fans & more")
     elif case == "evacuate":
         with dwcp.request_options(idempotency_key="drain",
                                   traceparent="00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"):

@@ -77,6 +77,13 @@ fn drive(case: &str, client: &Client) -> dwcp::Result<()> {
                 println!("{}", guest.name);
             }
         }
+        "hold" => {
+            let why = dwcp::HoldOptions {
+                reason: Some("fans & more".into()),
+                ..Default::default()
+            };
+            client.hold_host("host-b", &why)?;
+        }
         "evacuate" => {
             let plan = client
                 .with_idempotency_key("drain")

@@ -27,6 +27,9 @@ const cases: Record<string, () => Promise<void>> = {
       if (error instanceof IncompleteError && "outcome" in error.result) console.log(error.result.outcome);
     });
   },
+  async hold() {
+    await client.holdHost("host-b", { reason: "fans & more" });
+  },
   async evacuate() {
     const traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
     const { id } = await client.startPlan({ evacuate: "host-b" }, { idempotencyKey: "drain", traceparent });
