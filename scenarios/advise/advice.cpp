@@ -9,7 +9,7 @@
 namespace dwcp::advice {
 namespace {
 
-constexpr double helps_from = 0.03;  // seeds alone change a result by less
+constexpr double helps_from = 0.03;  // a smaller gain is not worth a further step
 
 bool has_lever(const Change& change, Lever lever) { return std::ranges::count(change.levers, lever) > 0; }
 auto effort(const Change& change) { return std::tuple(change.levers.back(), change.levers.size(), change.step); }
