@@ -86,7 +86,8 @@ void CodecChooser::observe_line(Bytes waiting, Bytes room) {
 }
 
 void CodecChooser::share_cores(std::size_t migrations) {
-  const double share = config_.cores / static_cast<double>(std::max<std::size_t>(migrations, 1));
+  // Below one core, a full line would no longer buy as much compression as it does for a single migration.
+  const double share = std::max(1.0, config_.cores / static_cast<double>(std::max<std::size_t>(migrations, 1)));
   if (std::exchange(cores_, share) != share) settle();
 }
 

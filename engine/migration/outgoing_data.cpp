@@ -129,7 +129,9 @@ void DataPath::size_pipeline(const Decision& decision, const Measurement& now, b
     return size_pipe_line(decision, now);
   }
   sender_->hold_back(disks_first);
-  sender_->share_cores(attempt_.agent->outgoing.size() - attempt_.agent->resting.size());
+  // On fast paths, strong codecs would take the cores that concurrent migrations need to fill theirs.
+  const Agent::State& agent = *attempt_.agent;
+  sender_->share_cores(strategy_.path_is_fast() ? agent.outgoing.size() - agent.resting.size() : 1);
   const BitRate path = attempt_.agent->paths.rate(attempt_.entry.partner), limit = attempt_.session->rate();
   sender_->steer_lookups(attempt_.guest->status(), limit > BitRate(0) ? std::min(path, limit) : path);
   if (now.link.value == 0) return;
