@@ -46,6 +46,20 @@ struct HostResources {
   std::optional<double> processors_used = {};  // on average, since it was asked before
 };
 
+// The threads with which the hypervisor's daemon serves requests. Each outgoing migration occupies one for its whole
+// duration, staging included. A daemon without a free worker answers nobody, and cannot pause a guest for a switchover.
+struct WorkerPool {
+  static constexpr unsigned kept_free = 6;  // for short requests of the agent, its peers and the operator
+  unsigned size = 0;                        // 0: no limit
+  bool is_assumed = false;                  // the daemon could not be asked, and `size` is its default
+
+  // The most outgoing migrations at once; none: no limit.
+  std::optional<unsigned> outgoing_max() const {
+    if (size == 0) return std::nullopt;
+    return size > 2 * kept_free ? size - kept_free : (size + 1) / 2;
+  }
+};
+
 // A disk that may travel with its guest.
 struct HeldDisk {
   std::string name;      // as the guest's description has it ("vda")
@@ -127,6 +141,8 @@ struct OutgoingStatus {
   Bytes sent_directly{0};
   // The hypervisor has turned out to pause the guest by itself once little is left.
   bool switches_by_itself = false;
+  // The guest has shut down, crashed or been destroyed on this host, so the migration cannot complete.
+  bool guest_ended = false;
 };
 
 // One ordered byte stream between the two hypervisors of one migration. It is carried by the migration's session and,
@@ -290,6 +306,9 @@ class Hypervisor {
   virtual Task<std::optional<CpuModel>> cpu_baseline(std::vector<std::string> /*definitions*/) {
     co_return std::nullopt;
   }
+  // As last read from the daemon; never waits. It changes when the daemon is reconfigured. Callers of start_outgoing()
+  // keep within WorkerPool::outgoing_max().
+  virtual WorkerPool workers() const { return {}; }
 };
 
 }  // namespace dwcp::migration
