@@ -1,4 +1,5 @@
 """Figures in cells: three digits, and a unit."""
+from typing import Any
 
 
 def span(seconds: float) -> str:
@@ -11,6 +12,11 @@ def bit_rate(bytes_per_s: float) -> str:
 
 def byte_rate(bytes_per_s: float) -> str:
     return f"{bytes_per_s / 1e6:.0f} MB/s"
+
+
+def shortfall(case: dict[str, Any]) -> str:
+    """What follows the figure of a case whose runs did not all complete."""
+    return f" ({case['completed_runs']} of {case['total_runs']} runs)" if case.get("failures") else ""
 
 
 def size(count: float) -> str:

@@ -46,6 +46,7 @@ def line(kept, seeds: str) -> str:
         machine(result["machine"]),
         ", ".join(filter(None, versions)),
         seeds,
+        f"{result['completed_runs']} of {result['total_runs']} runs completed" if "total_runs" in result else "",
         (f"load {min(known):.1f} to {max(known):.1f}" if min(known) != max(known) else f"load {known[0]:.1f}") if known else "",
     ]
     text = "; ".join(filter(None, parts)) + "."

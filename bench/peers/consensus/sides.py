@@ -78,7 +78,7 @@ class Ours(Side):
         for member in members:
             told, _, _ = select.select([member.stdout], [], [], PATIENCE)
             if not told or member.stdout.readline() != b"votes\n":
-                raise RuntimeError(f"a host did not come to vote within {PATIENCE} s: {(self.folder / 'a.log').read_text()[-500:]}")
+                raise RuntimeError(f"a host did not come to vote within {PATIENCE} s: {(self.folder / 'a.log').read_text()}")
 
     def ask(self, clients, seconds):
         (self.folder / "client").mkdir()
@@ -112,7 +112,7 @@ class Etcd(Side):
         until = time.monotonic() + PATIENCE
         while not (leader := self.leader()):
             if time.monotonic() > until:
-                raise RuntimeError(f"etcd has no leader after {PATIENCE} s: {(self.folder / 'a.log').read_text()[-500:]}")
+                raise RuntimeError(f"etcd has no leader after {PATIENCE} s: {(self.folder / 'a.log').read_text()}")
             time.sleep(0.1)
         self.at = leader
 

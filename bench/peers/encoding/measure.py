@@ -33,7 +33,7 @@ LINKS = [Link("10 Mbit/s", 10e6, 0.05), Link("100 Mbit/s", 100e6, 0.05), Link("1
 def program(*arguments):
     done = subprocess.run([PROGRAM, *map(str, arguments)], stdout=subprocess.PIPE, text=True, env={**os.environ, **WARM})
     if done.returncode:
-        raise SystemExit(f"bench_peers_encoding {' '.join(map(str, arguments))} failed")
+        raise RuntimeError(f"bench_peers_encoding {' '.join(map(str, arguments))} failed")
     return json.loads(done.stdout)
 
 
@@ -92,6 +92,6 @@ def xdelta3(corpus, rounds: int):
                 end = resource.getrusage(resource.RUSAGE_CHILDREN)
                 entry[key] = end.ru_utime + end.ru_stime - start.ru_utime - start.ru_stime
             if Path(back).read_bytes() != Path(now).read_bytes():
-                raise SystemExit("xdelta3 did not decode to what it was given")
+                raise RuntimeError("xdelta3 did not decode to what it was given")
             made.append({**entry, "bytes": os.path.getsize(delta), "sampled": 1.0})
     return made

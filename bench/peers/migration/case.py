@@ -99,11 +99,24 @@ def is_good(case) -> bool:
     return case["outcome"] == "completed" and case["whole"]
 
 
+def failure_of(run) -> str:
+    if run["outcome"] == "stopped":
+        return f"not done within {run['not_before_s']:g} s"
+    return run["why"] if run["outcome"] == "failed" else f"GUEST DAMAGED: {run.get('why') or run['health']}"
+
+
 def typical(runs):
-    """Of the runs of one mover: medians of time and downtime, and all else of the run in the middle. One that went wrong stands
-    for all."""
-    if bad := [run for run in runs if not is_good(run)]:
-        return bad[0]
+    """Of the runs of one mover: their counts, and the medians of those that completed. A run that damaged its guest stands for
+    all, and so does the first if none completed."""
+    good = [run for run in runs if is_good(run)]
+    damaged = [run for run in runs if run["outcome"] == "completed" and not run["whole"]]
+    figures = damaged[0] if damaged else medians(good) if good else runs[0]
+    return {**figures, "completed_runs": len(good), "total_runs": len(runs),
+            "failures": [failure_of(run) for run in runs if not is_good(run)]}
+
+
+def medians(runs):
+    """Medians of time and downtime, and all else of the run in the middle."""
     middle = sorted(runs, key=lambda run: run["total_s"])[len(runs) // 2]
     keys = ("total_s", "downtime_s")
     typical = {**middle, **{key: median(run[key] for run in runs) for key in keys}, "runs": [{key: run[key] for key in keys} for run in runs]}

@@ -53,5 +53,5 @@ def compressed(file) -> Optional[int]:
         while block := os.read(zstd.stdout.fileno(), 1 << 20):
             size += len(block)
     if zstd.returncode != 0:
-        raise SystemExit(f"zstd ended with {zstd.returncode}")
+        raise RuntimeError(f"zstd ended with {zstd.returncode}")
     return size

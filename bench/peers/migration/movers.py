@@ -21,8 +21,16 @@ def finish(process, seconds: float, what: str) -> str:
         process.communicate()
         raise Stopped from None
     if process.returncode != 0:
-        raise Failed(f"{what}: status {process.returncode}: {(err + out).strip()[-600:]}")
+        raise Failed(f"{what}: status {process.returncode}: {reported_reason(out)}{(err + out).strip()}")
     return out
+
+
+def reported_reason(output: str) -> str:
+    """The reason in dwcp's report, as a line of its own; empty for any other output."""
+    try:
+        return json.loads(output)["reason"] + "\n"
+    except (ValueError, KeyError, TypeError):
+        return ""
 
 
 def copies_disk(guest: Guest) -> bool:
@@ -101,7 +109,7 @@ class Dwcp:
         for agent in self._agents.of.values() if self._agents else ():
             try:
                 agent.stop()
-            except subprocess.TimeoutExpired:
+            except Failed:
                 agent.kill()
         self._agents = None
 

@@ -1,5 +1,5 @@
 """The generated table (bench/tables): time and downtime by link and way of moving the guest."""
-from figures import span
+from figures import shortfall, span
 from published import NoFigures
 
 FILE = "bench/peers/migration/README.md"
@@ -10,9 +10,9 @@ FULL = [*PEERS, "--stop", "60", "--times", "3"]
 
 def cell(case, best: bool) -> str:
     if case["outcome"] == "stopped":
-        return f"> {case['not_before_s']:g} s"
+        return f"> {case['not_before_s']:g} s{shortfall(case)}"
     time = span(case["total_s"])
-    return f"{f'**{time}**' if best else time}, {span(case['downtime_s'])}"
+    return f"{f'**{time}**' if best else time}, {span(case['downtime_s'])}{shortfall(case)}"
 
 
 def check(link, peers):

@@ -1,6 +1,7 @@
 """The JSON's rows, and the table: one line for each case, as it ends."""
 from case import work_s
 from line import MTU_FRAME, MTU_PAYLOAD
+from tally import counts
 
 OURS = "dwcp"
 WIDTH = 100
@@ -48,6 +49,7 @@ def rows(link):
 
 def note(metric: str, link) -> str:
     words = [f"{name}: {remark(case)}" for name, case in link["cases"].items() if remark(case)]
+    words += [f"{name}: {counts(case)}" for name, case in link["cases"].items() if case.get("failures")]
     if metric in limits(link):
         words.append(f"limit: {limits(link)[metric][1]}")
     if metric == "total time" and (default := beside_default(link["cases"])):
@@ -101,6 +103,17 @@ def line(name: str, case) -> str:
     whole = "whole" if case["whole"] else "DAMAGED: " + remark(case)
     return (f"  {name:<18}{span(case['total_s']):>10}{span(case['downtime_s']):>11}{size(case['link_bytes']):>13}{both}"
             f"   {whole}")
+
+
+def summaries(link):
+    """Each mover's medians and counts, and why its runs failed. Results of earlier releases have no counts."""
+    for name, case in link["cases"].items():
+        if "total_runs" not in case:
+            yield line(link["names"][name], case)
+            continue
+        figures = f"  {link['names'][name]:<15}" if case["outcome"] == "failed" else line(link["names"][name], case)
+        yield f"{figures}   {counts(case)}"
+        yield from (f"    FAILED: {why}" for why in case["failures"])
 
 
 STAGES = {"control": "control thread", "lanes": "lanes: sockets, checksums, TLS"}
@@ -158,9 +171,10 @@ def whole_table(result):
     yield f"{result['bench']} at {result['commit']}, load {result['load']:.1f} before the first run"
     for link in result["links"]:
         yield head(link)
-        for name, case in link["cases"].items():
-            yield line(link["names"][name], case)
+        yield from summaries(link)
         yield from after(link)
+    if "total_runs" in result:
+        yield f"\n  {counts(result)}"
 
 
 def staging(case, unstaged_s) -> str:

@@ -1,5 +1,5 @@
 """The table of this folder's README.md (bench/tables)."""
-from figures import byte_rate
+from figures import byte_rate, shortfall
 from published import NoFigures
 
 FILE = "bench/peers/transfer/README.md"
@@ -17,7 +17,8 @@ def rows(result):
         rates = {"dwcp": row["ours"], **row["peers"]}
         if failed := [name for name in ("dwcp", *peers) if not rates.get(name)]:
             raise NoFigures(f"{row['case']}: {', '.join(failed)} failed")
-        table.append([row["case"], *(byte_rate(rates[name]) for name in ("dwcp", *peers)), byte_rate(row["limit"]) if row["limit"] else ""])
+        cells = (byte_rate(rates[name]) + shortfall(row.get("counts", {}).get(name, {})) for name in ("dwcp", *peers))
+        table.append([row["case"], *cells, byte_rate(row["limit"]) if row["limit"] else ""])
     return table
 
 

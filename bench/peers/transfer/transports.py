@@ -1,8 +1,7 @@
-"""What carries a file: dwcp, and its peers. carry() returns seconds, or None when it failed."""
+"""What carries a file: dwcp, and its peers. carry() returns seconds, or raises with the reason."""
 import json
 import shutil
 import subprocess
-import sys
 import time
 from pathlib import Path
 
@@ -11,12 +10,8 @@ from sshd import SSH_OPTIONS, Sshd
 
 def timed(command):
     begin = time.monotonic()
-    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-    seconds = time.monotonic() - begin
-    if done.returncode != 0:
-        print(f"{command[0]}: {done.stderr.strip()[-300:]}", file=sys.stderr)
-        return None, done
-    return seconds, done
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, check=True)
+    return time.monotonic() - begin, done
 
 
 class Dwcp:
@@ -31,16 +26,22 @@ class Dwcp:
         receiver = subprocess.Popen(
             [*path.at_receiver(), self.program, "receive", "--listen", f"{path.address}:0", "--into", str(into), "--once",
              "--json", *self.receiver_options], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        listening = receiver.stderr.readline()
+        listening = ""  # warnings may come first
+        while "listening on" not in listening:
+            if not (line := receiver.stderr.readline()):
+                raise RuntimeError(f"dwcp receive ended with {receiver.wait()}: {listening}")
+            listening += line
         port = listening.strip().rsplit(":", 1)[-1]
-        seconds, sent = timed([*path.at_sender(), self.program, "send", str(source), f"{path.address}:{port}", "--json",
-                               *self.sender_options])
-        if seconds is None:
+        try:
+            seconds, sent = timed([*path.at_sender(), self.program, "send", str(source), f"{path.address}:{port}", "--json",
+                                   *self.sender_options])
+        except subprocess.CalledProcessError as error:
             receiver.kill()
+            error.stderr += f"receiver: {listening}{receiver.communicate()[1]}"
+            raise
         out, _ = receiver.communicate()
-        if seconds is not None:
-            self.sender_peak = max(self.sender_peak, json.loads(sent.stdout)["process_memory_peak_bytes"])
-            self.receiver_peak = max(self.receiver_peak, json.loads(out)["process_memory_peak_bytes"])
+        self.sender_peak = max(self.sender_peak, json.loads(sent.stdout)["process_memory_peak_bytes"])
+        self.receiver_peak = max(self.receiver_peak, json.loads(out)["process_memory_peak_bytes"])
         return seconds
 
     def close(self):
@@ -50,7 +51,7 @@ class Dwcp:
 def dwcp_both_ways(program: str, folder: Path):
     """As it is by default, with certificates of its own; and in plain text."""
     pki = folder / "pki"
-    for command in (["init"], ["issue", "sender", "receiver"]):
+    for command in (["init"], ["issue", "--role", "transfer", "sender", "receiver"]):
         subprocess.run([program, "pki", *command, "--folder", str(pki)], check=True, stdout=subprocess.DEVNULL)
     plain = ["--plain-text"]
     return [Dwcp(program, "dwcp", ["--pki", str(pki / "sender")], ["--pki", str(pki / "receiver")]),

@@ -100,7 +100,7 @@ class Iperf3(Mover):
             arrived = json.loads(text)["end"]["sum_received"]
             return Carried(arrived["bytes"], arrived["seconds"], client.cpu_s + server.cpu_s)
         except (ValueError, KeyError) as strange:
-            raise Failed(f"{self.name}: {text[-200:]}") from strange
+            raise Failed(f"{self.name}: {text}") from strange
 
 
 class FileMover(Mover):
@@ -137,7 +137,7 @@ class FileMover(Mover):
             server.settle().end()
             target.unlink(missing_ok=True)
         if not begin or ended not in (None, 0):
-            raise Failed(f"{self.name}: {self.files.log.read_text()[-300:].strip() or ended}")
+            raise Failed(f"{self.name}: {self.files.log.read_text().strip() or ended}")
         return Carried(arrived, end - begin, client.cpu_s + server.cpu_s)
 
 
@@ -219,7 +219,7 @@ class Ns3(Mover):
                                str(round(link.simulated_rate())), "--rtt", str(link.rtt_ms), "--loss", str(link.loss), "--time",
                                str(seconds), "--seed", str(seed)], capture_output=True, text=True, timeout=120)
         if told.returncode != 0:
-            raise Failed(f"{self.name}: {told.stderr[-200:].strip()}")
+            raise Failed(f"{self.name}: {told.stderr.strip()}")
         carried = json.loads(told.stdout)
         return Carried(carried["bytes"], carried["seconds"], None)
 

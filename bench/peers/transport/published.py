@@ -1,7 +1,7 @@
 """The table of this folder's README.md (bench/tables): goodput by path and mover. It takes hours, and has no quick form."""
 import statistics
 
-from figures import bit_rate
+from figures import bit_rate, shortfall
 from published import NoFigures
 
 FILE = "bench/peers/transport/README.md"
@@ -15,7 +15,7 @@ def goodput(entry, name: str) -> str:
         return ""
     if not mover["runs"]:
         raise NoFigures(f"{entry['about']}: {name} failed: {mover['failed'][-1] if mover['failed'] else 'no run'}")
-    return bit_rate(statistics.median(run["bytes_per_s"] for run in mover["runs"]))
+    return bit_rate(statistics.median(run["bytes_per_s"] for run in mover["runs"])) + shortfall(mover)
 
 
 def rows(result):

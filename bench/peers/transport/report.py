@@ -72,15 +72,16 @@ def rate(bytes_per_s: float) -> str:
 
 def line(entry, name: str) -> str:
     mover = entry["movers"][name]
+    completed = f"{len(mover['runs'])} of {len(mover['runs']) + len(mover['failed'])} runs completed"
+    reasons = "".join(f"\n    FAILED: {why}" for why in mover["failed"])
     if not mover["runs"]:
-        return f"  {name:<42}FAILED: {' '.join(mover['failed'][-1].split())}"
+        return f"  {name:<42}{completed}{reasons}"
     goodput, cpu = of(entry, name, "bytes_per_s"), of(entry, name, "cpu_s_per_gb")
     bound = entry["limit"] or (entry["cipher"] and "TLS" in name and entry["cipher"][0])
     share = f"{goodput / bound:.3f}" if bound else ""
     load = max(run["load"] for run in mover["runs"])
     spent = f"{cpu:.2f} s/GB" if cpu is not None else ""
-    failed = f"   {len(mover['failed'])} failed" if mover["failed"] else ""
-    return f"  {name:<42}{rate(goodput):>14}{share:>10}{spent:>14}{load:>7.1f}{failed}"
+    return f"  {name:<42}{rate(goodput):>14}{share:>10}{spent:>14}{load:>7.1f}   {completed}{reasons}"
 
 
 def summary(entry):

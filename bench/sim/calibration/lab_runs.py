@@ -1,5 +1,7 @@
 """Measures a case with a real guest."""
+import contextlib
 import os
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -9,6 +11,7 @@ from cases import DISK_MIB, TEXT, WORKING_SET_MIB, ZERO, Case, Link
 from hosts import Disk, Failed, Guest, Lab, Load, Veth, Wan
 from hosts.host import Host
 from migration.agents import Agents
+from tally import Tally, completed
 
 
 class RandomDisk(Disk):  # type: ignore[misc]  # the lab has no annotations
@@ -39,16 +42,19 @@ def migrate(lab: Lab, guest: Guest, case: Case) -> Any:
     flags = ([] if case.kind == "auto" else [f"--{case.kind}"]) + (["--copy-storage"] if guest.disk else [])
     with Agents(lab) as agents:
         warm_memory(case.memory_mib)
-        report = agents[source].migrate(guest.name, lab.other(source), *flags)
-        if report.get("outcome") != "completed":
-            raise Failed(f"{case.name}: {report}")
+        completed(agents[source].migrate(guest.name, lab.other(source), *flags))
         record = agents[source].get("/v1/migrations")["migrations"][0]
     if guest.disk:
         source.path(guest.disk.path).unlink(missing_ok=True)
     return record
 
 
-def measure(lab: Lab, case: Case, times: int) -> dict[str, Any]:
+def verify(guest: Guest) -> None:
+    if not (health := guest.check()).whole:
+        raise Failed(f"the guest is damaged: {health}")
+
+
+def measure(case: Case, times: int, tally: Tally) -> dict[str, Any]:
     load = Load(
         fill=case.fill_mib,
         zero=ZERO,
@@ -59,16 +65,21 @@ def measure(lab: Lab, case: Case, times: int) -> dict[str, Any]:
         disk=case.disk_mib_s,
         span=2,
     )
-    guest = Guest(lab, case.name, case.memory_mib, load, RandomDisk(case.disk_data_mib) if case.disk_data_mib else None)
-    guest.start(lab.a)
-    guest.wait_filled()
-    memory = content.measure(guest)
-    if memory.compressed is None:
-        raise Failed("zstd is needed to measure the guest's memory: apt-get install zstd")
-    migrations = [migrate(lab, guest, case) for _ in range(times)]
-    if not (health := guest.check()).whole:
-        raise Failed(f"{case.name}: the guest is damaged: {health}")
-    if guest.disk:
-        guest.host().path(guest.disk.path).unlink()
-    guest.destroy()
-    return {"content": memory._asdict(), "migrations": migrations}
+    measured: dict[str, Any] = {}
+
+    @contextlib.contextmanager
+    def new_guest() -> Iterator[Guest]:
+        with lab_with(case.link) as lab:
+            disk = RandomDisk(case.disk_data_mib) if case.disk_data_mib else None
+            guest = Guest(lab, case.name, case.memory_mib, load, disk)
+            guest.start(lab.a)
+            guest.wait_filled()
+            memory = content.measure(guest)
+            if memory.compressed is None:
+                raise Failed("zstd is needed to measure the guest's memory: apt-get install zstd")
+            measured["content"] = memory._asdict()
+            yield guest
+            guest.destroy()
+
+    measured["migrations"] = tally.repeat(times, new_guest, lambda guest: migrate(guest.lab, guest, case), verify)
+    return {**measured, **tally.fields()}

@@ -77,5 +77,5 @@ def simulate(program: str, document: dict[str, Any], file: Path) -> Any:
     )
     report = json.loads(done.stdout)["migrations"][0]
     if report["outcome"] != "completed":
-        raise SystemExit(f"{file}: the migration did not complete: {report['reason']}")
+        raise RuntimeError(f"{file}: the migration did not complete: {report['reason']}")
     return report

@@ -14,6 +14,7 @@ REPOSITORY = Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(REPOSITORY / "bench/peers/common"), str(REPOSITORY / "bench/tables")]
 import marked  # noqa: E402
 import result as results  # noqa: E402
+from tally import Tally  # noqa: E402
 
 Json = dict[str, Any]
 
@@ -30,7 +31,7 @@ def program() -> str:
 
 
 def simulate(scenario: Json | Path, *arguments: str) -> Simulated:
-    """Exits unless the run passes."""
+    """Raises RuntimeError unless the run passes."""
     with tempfile.TemporaryDirectory() as out:
         if isinstance(scenario, Path):
             file = scenario
@@ -43,7 +44,8 @@ def simulate(scenario: Json | Path, *arguments: str) -> Simulated:
             result = json.loads(process.stdout.read() or "{}")
             _, status, usage = os.wait4(process.pid, 0)
     if status != 0:
-        sys.exit(f"{result.get('scenario')} failed: {[result.get(key) for key in ('reason', 'violations', 'unmet')]}")
+        reasons = [result.get(key) for key in ("reason", "violations", "unmet")]
+        raise RuntimeError(f"{result.get('scenario')} failed: {reasons}")
     return Simulated(result, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024)
 
 
@@ -56,10 +58,17 @@ def parse_options(bench: str, cases: list[str], quick: list[str]) -> argparse.Na
     options = parser.parse_args()
     options.cases = options.only or (quick if options.quick else cases)
     options.result = {**results.begun(bench, program()), "runs": options.runs}
+    options.tally = Tally()
     return options
 
 
 def report(options: argparse.Namespace, table: Callable[[Json], list[list[str]]]) -> int:
-    """Prints options.result. Returns 99 if a row misses its target."""
-    print(json.dumps(options.result) if options.json else "\n".join(marked.markdown(table(options.result))))
+    """Prints options.result. Returns 1 if a run failed, and 99 if a row misses its target."""
+    options.result.update(options.tally.fields())
+    if options.json:
+        print(json.dumps(options.result))
+    else:
+        print(*marked.markdown(table(options.result)), "", options.tally, sep="\n")
+    if options.tally.failures:
+        return 1
     return 0 if all(row["met"] for row in options.result["rows"]) else 99

@@ -47,7 +47,7 @@ class Stage:
         except Failed as failure:
             raise Failed(f"{failure}\n{self.logs()}") from None
         if report.get("outcome") != "completed":
-            raise Failed(f"{source.name} -> {target.name}: {json.dumps(report)[:400]}\n{self.logs()}")
+            raise Failed(f"{source.name} -> {target.name}: {json.dumps(report)}\n{self.logs()}")
         if self.guest.host() is not target:
             raise Failed(f"the guest is not on host {target.name}: {self.guest.states()}")
         return report

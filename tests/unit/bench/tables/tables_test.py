@@ -178,6 +178,21 @@ After.
         result["links"][0]["cases"]["zstd"] = {"outcome": "failed", "why": "no such host"}
         self.failing("peers/migration", result, says="veth, unlimited: zstd failed: no such host")
 
+    def test_failed_runs_are_counted_in_their_cell_and_below_the_table(self):
+        counts = {"completed_runs": 2, "total_runs": 3, "failures": ["does not converge"]}
+        results = {name: {**canned(name), **counts, "completed_runs": 17, "total_runs": 18}
+                   for name in ("peers/migration", "peers/transfer", "peers/transport")}
+        results["peers/migration"]["links"][0]["cases"]["dwcp"].update(counts)
+        results["peers/transfer"]["rows"][0]["counts"] = {"scp": counts}
+        results["peers/transport"]["links"][0]["movers"]["iperf3 × 8, bbr"].update(counts)
+        for name, cell in zip(results, ("4.15 s, 194 ms", "400 MB/s", "2.50 GB/s")):
+            self.give(name, results[name])
+            self.assertIn("does not converge", self.publish("--only", name).stderr)
+            text = self.document(name).replace("\n", " ")
+            self.assertIn(f"| {cell} (2 of 3 runs) |", text)
+            self.assertEqual(text.count(" runs) |"), 1)
+            self.assertIn("17 of 18 runs completed", text)
+
     def test_a_damaged_guest_is_no_row(self):
         result = canned("peers/migration")
         result["links"][0]["cases"]["dwcp"]["whole"] = False
