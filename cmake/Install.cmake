@@ -35,7 +35,7 @@ endforeach()
 install(TARGETS ${exported} EXPORT dwcpTargets ARCHIVE COMPONENT development)
 # Only the headers in public_headers.txt are public. The others are installed because public headers include them.
 install(FILES cmake/public_headers.txt DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/dwcp COMPONENT development)
-foreach(folder IN LISTS exported_folders ITEMS cmake/forwarding/engine)
+foreach(folder IN LISTS exported_folders ITEMS cmake/forwarding/engine cmake/forwarding/hypervisor)
   install(DIRECTORY ${folder} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/dwcp COMPONENT development
     FILES_MATCHING PATTERN *.hpp PATTERN *.def)
 endforeach()

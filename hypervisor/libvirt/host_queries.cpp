@@ -1,7 +1,7 @@
 #include "hypervisor/libvirt/host_queries.hpp"
 
-#include "hypervisor/libvirt/guests.hpp"
-#include "hypervisor/libvirt/objections.hpp"
+#include "hypervisor/libvirt/daemon/guests.hpp"
+#include "hypervisor/libvirt/host/objections.hpp"
 
 namespace dwcp::libvirt {
 

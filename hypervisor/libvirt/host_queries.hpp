@@ -1,9 +1,9 @@
 // The read-only half of the Hypervisor port over libvirt.
 #pragma once
 
-#include "hypervisor/libvirt/cpu_baseline.hpp"
-#include "hypervisor/libvirt/guest_looks.hpp"
-#include "hypervisor/libvirt/processors.hpp"
+#include "hypervisor/libvirt/daemon/cpu_baseline.hpp"
+#include "hypervisor/libvirt/daemon/processors.hpp"
+#include "hypervisor/libvirt/guest/guest_looks.hpp"
 
 namespace dwcp::libvirt {
 

@@ -1,7 +1,5 @@
 #include "hypervisor/libvirt/hypervisor.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -9,19 +7,21 @@
 
 #include "engine/migration/disk_comparison.hpp"
 #include "engine/platform/deadline.hpp"
-#include "hypervisor/libvirt/balloons.hpp"
-#include "hypervisor/libvirt/checkpoints.hpp"
-#include "hypervisor/libvirt/checks.hpp"
-#include "hypervisor/libvirt/failover.hpp"
-#include "hypervisor/libvirt/guest_clock.hpp"
+#include "hypervisor/libvirt/checks/checks.hpp"
+#include "hypervisor/libvirt/checks/offers.hpp"
+#include "hypervisor/libvirt/daemon/daemon_watch.hpp"
+#include "hypervisor/libvirt/daemon/uris.hpp"
+#include "hypervisor/libvirt/failover/failover.hpp"
+#include "hypervisor/libvirt/guest/balloons.hpp"
+#include "hypervisor/libvirt/guest/checkpoints.hpp"
+#include "hypervisor/libvirt/guest/guest_clock.hpp"
+#include "hypervisor/libvirt/guest/host_start.hpp"
+#include "hypervisor/libvirt/host/objections.hpp"
 #include "hypervisor/libvirt/host_queries.hpp"
-#include "hypervisor/libvirt/host_start.hpp"
-#include "hypervisor/libvirt/incoming.hpp"
-#include "hypervisor/libvirt/objections.hpp"
-#include "hypervisor/libvirt/offers.hpp"
-#include "hypervisor/libvirt/outgoing.hpp"
+#include "hypervisor/libvirt/migration/incoming.hpp"
+#include "hypervisor/libvirt/migration/negotiation.hpp"
+#include "hypervisor/libvirt/migration/outgoing.hpp"
 #include "hypervisor/libvirt/replication/host_replication.hpp"
-#include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -34,6 +34,8 @@ using migration::MoveOptions;
 constexpr Duration conclude_patience = std::chrono::seconds(15);
 constexpr Duration vanish_patience = std::chrono::seconds(20);
 constexpr Duration last_page_patience = std::chrono::hours(24);
+// Each of many guests that switch over together has calls in progress, and none may wait for a thread.
+constexpr std::size_t call_threads = 64;
 
 class LibvirtHypervisor final : public HostQueries, public Failover, public HostReplication {
  public:
@@ -44,9 +46,12 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
         platform_(platform),
         config_(std::move(config)),
         daemon_(daemon_socket(config_)),
-        disks_({config_.disk_folders, state(), config_.overcommit}),
+        uri_(uri_of_daemon(config_.uri, config_.socket.string()).value()),
+        inventory_(uri_),
+        disks_({config_.disk_folders, state(), config_.overcommit, &inventory_}),
         host_start_(state() / "starts-with-host"),
-        calls_(uri_of_daemon(config_.uri, config_.socket.string()).value()),
+        calls_(uri_, call_threads),
+        watch_(platform, calls_, inventory_, daemon_, [this](const VmId& vm) { on_change(vm); }),
         scope_(platform, platform.control(), [this](std::exception_ptr thrown) { on_failure(thrown); }) {
     std::filesystem::create_directories(config_.runtime);
     std::filesystem::permissions(config_.runtime, std::filesystem::perms(0711));
@@ -63,8 +68,11 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
       platform_.record("libvirt.not_settled", {{"reason", failure}});
     for (const std::string& failure : host_start_.recover(connection.get()))
       platform_.record("libvirt.not_settled", {{"reason", failure}});
+    scope_.spawn(watch_.watch_domains());
+    scope_.spawn(watch_.watch_workers());
   }
 
+  migration::WorkerPool workers() const override { return watch_.workers(); }
   Task<GuestOffer> describe(VmId vm, migration::MoveOptions options) override;
   Task<std::unique_ptr<migration::OutgoingGuest>> start_outgoing(VmId vm, migration::MoveOptions options,
                                                                  migration::Pipes& pipes) override;
@@ -89,7 +97,8 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   Task<Leaving> inspect(VmId vm, MoveOptions options) {
     return calls_.run([=, this, secret = token(platform_), mark = token(platform_)](virConnectPtr connection) {
       Leaving leaving = describe_guest(connection, calls_, disks_, vm, options, secret, mark);
-      if (!options.recover) leaving.description.balloon_size = balloons_.size_to_restore(connection, vm);
+      if (!options.recover)
+        leaving.description.balloon_size = balloons_.size_to_restore(connection, vm, options.staged);
       return leaving;
     });
   }
@@ -99,16 +108,23 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   Task<void> take_away(VmId vm);
   Task<void> remove(VmId vm);
   void on_failure(std::exception_ptr thrown);
+  void on_change(const VmId& vm) {
+    if (const auto found = departures_.find(vm); found != departures_.end()) found->second->notice_change();
+  }
 
   platform::native::NativePlatform& platform_;
   Config config_;
   std::filesystem::path daemon_;
+  std::string uri_;
+  Inventory inventory_;
   HostDisks disks_;
   HostStart host_start_;
   DirectOffers direct_{config_.direct};
   PendingCheckpoints checkpoints_{state() / "checkpoints"};
   Balloons balloons_{platform_, calls_, state() / "balloons", config_.reclaim_free_memory};
   Calls calls_;  // which use them
+  const Negotiation negotiation_{calls_, disks_, held(), host_start_, checkpoints_, balloons_};
+  DaemonWatch watch_;
 
   std::map<VmId, Leaving> leaving_;
   std::map<VmId, std::shared_ptr<Departure>> departures_;
@@ -172,23 +188,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     throw Error(Errc::internal, "the migration of guest '" + vm.text + "' started before the guest was described");
   const Paths paths(config_.runtime, described.mapped().description.token);
   const auto agree = [vm, leaving = described.mapped(), options, this](virConnectPtr connection) {
-    if (options.recover) return Agreement{};  // its disks are there
-    if (const auto mark = leaving.marks->missing(); !mark.empty())
-      throw Error(Errc::hypervisor_failed, mark.string() + " was removed during the shared storage check");
-    Agreement agreed = settle(leaving.description.disks, options.agreed);
-    agreed.zstd = agreed.zstd && options.compress && knows_zstd(connection);
-    if (options.disks.sync_writes && !agreed.copy.empty() && !lets_writes_wait(options.agreed))
-      throw Error(ErrorKind::not_supported,
-                  "the destination's agent is too old for --sync-writes; upgrade it, or omit the flag");
-    if (!agreed.keeps_state && (!options.map.empty() || held().of(vm) != Hold::none))
-      refuse("the destination's agent is too old for --map, and for guests that are paused or shut off; upgrade it");
-    agreed.acknowledges = agreed.acknowledges && acknowledges_switchover(connection);
-    if (options.staged) check_staging(read_domain(leaving.description.xml).value(), agreed.acknowledges);
-    if (held().is_off(vm)) held().set(vm, Hold::off);
-    disks_.leaves(connection, vm, leaving.description.disks, agreed);
-    host_start_.suspend(connection, vm);  // while it moves libvirt changes nothing of it
-    leaving.marks->remove();
-    return agreed;
+    return negotiation_.accept(connection, vm, leaving, options);
   };
   const Agreement agreed = co_await calls_.run(agree);
   options.compress = agreed.zstd;
@@ -200,16 +200,19 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     platform_.record("libvirt.checkpoints_dropped",
                      {{"vm", vm.text}, {"reason", "the destination's agent is too old"}});
   record_throttle(platform_, vm, options.throttle_max);
-  if (agreed.deflates) co_await balloons_.inflate(vm, described.mapped().description.balloon_size);
+  if (agreed.deflates && !options.staged) co_await balloons_.inflate(vm, described.mapped().description.balloon_size);
   const DirectChoice direct =
       direct_.accept(options, described.mapped().description.direct, pipes.is_encrypted(), agreed);
+  const Description& offered = described.mapped().description;
+  DefinitionWatch::Terms definition{vm, offered.xml, offered.pending_xml, agreed.map, state() / "late-edits"};
   auto departure = std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths,
-                                               described.mapped().qemu, held(), direct);
+                                               described.mapped().qemu, held(), direct, std::move(definition));
+  if (!options.recover) co_await departure->read_definition();
   if (agreed.difference) departure->send_disk_differences();
   if (agreed.marks) departure->carry_marks(mark_carrier());
   const DomainFacts facts = read_domain(described.mapped().description.xml).value();
   if (agreed.acknowledges) departure->expect_acknowledgement(!facts.vfio.empty());
-  departure->start(scope_, pipes, definitions);
+  departure->start(scope_, pipes, daemon_, definitions);
   departures_[vm] = departure;
   history().set_migrating(vm, true);
   const bool whole = !options.recover && all_written_are_copied(facts, agreed);
@@ -221,35 +224,12 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
                                                                                   migration::Pipes& pipes) {
   if (!offer.options.recover) refused_.insert(vm);
   const auto check = [vm, offer, this](virConnectPtr connection) {
-    const Description description = admit_guest(connection, calls_, vm, offer, config_.map);
-    const Capabilities host = calls_.capabilities(connection);
-    Agreement agreed;
-    Approval checked;
-    if (!offer.options.recover) {
-      const bool zstd = knows_zstd(connection);
-      held().set(vm, Hold::none);
-      checked.pending_xml = disks_.approve_pending(connection, description);
-      agreed = disks_.take_in(connection, vm, description, offer.options.copy_disks);
-      agreed.zstd = zstd;
-      agreed.keeps_state = true;
-      agreed.acknowledges = acknowledges_switchover(connection);
-      agreed.map = description.map;
-      checkpoints_.expect(vm, read_domain(description.xml).value().uuid, description.checkpoints);
-      host_start_.expect(vm, read_domain(description.xml).value().uuid, description.autostart);
-      balloons_.record(vm, read_domain(description.xml).value().uuid, description.balloon_size);
-      agreed.deflates = description.balloon_size > Bytes(0);
-    }
-    const QemuProcess user = user_of_qemu(host, description.xml).value_or(QemuProcess{0, geteuid(), getegid()});
-    return std::tuple(user, agreed, checked, description);
+    return negotiation_.admit(connection, vm, offer, config_.map);
   };
   if (offer.options.recover) co_await wait_until_broken(vm);
-  auto [qemu, agreed, approval, description] = co_await calls_.run(check);
+  auto [description, agreed, approval, qemu] = co_await calls_.run(check);
   refused_.erase(vm);
   const Paths paths(config_.runtime, description.token);
-  approval.vm = vm.text;
-  approval.xml = description.xml;
-  approval.connection = plain_uri(calls_.uri());
-  approval.disks = agreed.copy;
   auto landing =
       std::make_shared<Landing>(platform_, calls_, vm, offer.options, paths, daemon_, qemu, std::move(approval));
   std::vector<Disk> coming;
@@ -349,11 +329,7 @@ Task<void> LibvirtHypervisor::resume_left(VmId vm, std::shared_ptr<Departure> de
   co_await departure->call_off();
   if (const auto now = departures_.find(vm); now != departures_.end() && now->second == departure)
     departures_.erase(now);
-  const auto begin = [vm, paused = departure->is_held(), this](virConnectPtr connection) {
-    // libvirt's rollback resumes a guest that was running when the migration began.
-    if (const Domain domain = paused ? look_up(connection, vm) : nullptr) virDomainSuspend(domain.get());
-    return held().restore(connection, vm);
-  };
+  const auto begin = [vm, this](virConnectPtr connection) { return held().restore(connection, vm); };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot)
     throw Error(Errc::hypervisor_failed, "resuming guest '" + vm.text + "': " + start.why);
@@ -377,7 +353,7 @@ Task<void> LibvirtHypervisor::discard(VmId vm) {
     if (never_came) return disks_.never_came(connection, vm);
     host_start_.forget(vm);
     history().forget(vm);
-    held().set(vm, Hold::none);
+    held().forget(vm);
     checkpoints_.forget(vm);
     balloons_.forget(vm);
     disks_.is_gone(connection, vm);

@@ -1,9 +1,9 @@
 #include "hypervisor/libvirt/difference/local_blocks.hpp"
 
 #include "engine/cache/partition.hpp"
-#include "hypervisor/libvirt/domain_xml.hpp"
-#include "hypervisor/libvirt/nbd_requests.hpp"
+#include "hypervisor/libvirt/relay/nbd_requests.hpp"
 #include "hypervisor/libvirt/replication/host_replication.hpp"
+#include "hypervisor/libvirt/xml/domain_xml.hpp"
 
 namespace dwcp::libvirt::difference {
 

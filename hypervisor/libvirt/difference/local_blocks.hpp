@@ -7,7 +7,7 @@
 #include "engine/platform/mutex.hpp"
 #include "engine/replication/port.hpp"
 #include "hypervisor/libvirt/difference/pipes.hpp"
-#include "hypervisor/libvirt/disk.hpp"
+#include "hypervisor/libvirt/xml/disk.hpp"
 
 namespace dwcp::libvirt {
 class HostReplication;

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "hypervisor/libvirt/difference/frames.hpp"
-#include "hypervisor/libvirt/nbd_protocol.hpp"
+#include "hypervisor/libvirt/relay/nbd_protocol.hpp"
 
 namespace dwcp::libvirt::difference {
 

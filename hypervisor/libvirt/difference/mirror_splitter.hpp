@@ -4,7 +4,7 @@
 #include <map>
 #include <vector>
 
-#include "hypervisor/libvirt/nbd_requests.hpp"
+#include "hypervisor/libvirt/relay/nbd_requests.hpp"
 
 namespace dwcp::libvirt::difference {
 

@@ -1,22 +1,21 @@
 #include "hypervisor/libvirt/replication/backup.hpp"
 
 #include <fcntl.h>
-#include <libvirt/virterror.h>
-
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "hypervisor/libvirt/guest_clock.hpp"
-#include "hypervisor/libvirt/guests.hpp"
-#include "hypervisor/libvirt/host_files.hpp"
-#include "hypervisor/libvirt/objections.hpp"
-#include "hypervisor/libvirt/paths.hpp"
+#include "hypervisor/libvirt/daemon/backups.hpp"
+#include "hypervisor/libvirt/daemon/guests.hpp"
+#include "hypervisor/libvirt/daemon/paths.hpp"
+#include "hypervisor/libvirt/guest/guest_clock.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
+#include "hypervisor/libvirt/host/objections.hpp"
+#include "hypervisor/libvirt/host/selinux.hpp"
 #include "hypervisor/libvirt/replication/direct_backup.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/replication/mark_transfer.hpp"
-#include "hypervisor/libvirt/selinux.hpp"
-#include "hypervisor/libvirt/xml_resources.hpp"
+#include "hypervisor/libvirt/xml/xml_resources.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -36,10 +35,7 @@ fs::path freeze_marker(const Context& context, const std::string& uuid) {
 
 // Loads the description of the guest's backup, if it has one.
 bool has_our_backup(const Context& context, virDomainPtr domain, pugi::xml_document& backup) {
-  const std::string xml = text_of(virDomainBackupGetXMLDesc(domain, 0));
-  if (xml.empty() && virGetLastErrorCode() != VIR_ERR_NO_DOMAIN_BACKUP && !last_is_no_domain())
-    throw_last(Errc::hypervisor_failed, "reading a guest's backup job");
-  backup.load_string(xml.c_str());
+  backup.load_string(backup_xml(domain).c_str());
   return backup.first_child().child("server").attribute("socket").value() ==
          backup_paths(context, uuid_of(domain)).disks().string();
 }
@@ -48,8 +44,8 @@ void abort_our_backup(const Context& context, virDomainPtr domain) {
   pugi::xml_document backup;
   if (!has_our_backup(context, domain, backup)) return;
   // Only once: an operator's job that waits for ours starts the moment that ours has ended.
-  if (virDomainAbortJob(domain) < 0 && virGetLastErrorCode() != VIR_ERR_OPERATION_INVALID)
-    throw_last(Errc::hypervisor_failed, "ending a snapshot");
+  if (const Refusal refusal = abort_job(domain); refusal && refusal->code != VIR_ERR_OPERATION_INVALID)
+    require(refusal, "ending a snapshot");
   for (int checks = 0; has_our_backup(context, domain, backup); ++checks) {
     if (checks == abort_checks_max) throw Error(Errc::timed_out, "QEMU has not ended a snapshot's backup job");
     std::this_thread::sleep_for(abort_interval);
@@ -66,7 +62,7 @@ void freeze(const Context& context, virDomainPtr domain) {
 void thaw(const Context& context, virDomainPtr domain) {
   const fs::path marker = freeze_marker(context, uuid_of(domain));
   if (!is_occupied(marker)) return;
-  if (agent_channel(domain_xml(domain, 0)) == AgentChannel::open)
+  if (agent_channel(read_xml(domain, 0)) == AgentChannel::open)
     ask_guest_agent(domain, "guest-fsfreeze-thaw", freeze_timeout);
   remove_file(marker);
 }
@@ -78,7 +74,7 @@ void end_backup(virConnectPtr connection, const Context& context, const ScratchD
     thaw(context, domain.get());
     // A QMP command taints a guest, so others are left alone.
     pugi::xml_document other;
-    if ((is_replicated || scratch.has_files(uuid)) && virDomainIsActive(domain.get()) == 1 &&
+    if ((is_replicated || scratch.has_files(uuid)) && is_active(domain.get()) &&
         !has_our_backup(context, domain.get(), other) && !other.first_child())
       remove_unmanaged_backup(domain.get(), scratch_prefix(uuid));
   }
@@ -95,15 +91,15 @@ void require_replicable(virDomainPtr domain, const Definition& live) {
     refuse(prefix + "it has more than " + std::to_string(snapshot_disks_max) + " writable disks");
   if (const auto devices = read_domain(live.xml()).value().immobile; !devices.empty())
     refuse(prefix + "it uses " + devices.front());
-  if (virDomainIsPersistent(domain) == 0) refuse(prefix + "it is transient; make it persistent (virsh define)");
-  if (int autostart = 0; virDomainGetAutostart(domain, &autostart) == 0 && autostart != 0)
+  if (!is_persistent(domain)) refuse(prefix + "it is transient; make it persistent (virsh define)");
+  if (has_autostart(domain))
     refuse(prefix + "with autostart it could run twice after a failover; run 'virsh autostart --disable " + name + "'");
 }
 
 ByteVector capture_state(virDomainPtr domain, const Definition& live) {
-  Definition next(domain_xml(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
+  Definition next(read_xml(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
   next.match_disks(live);
-  for (const Disk& disk : located_disks(virDomainGetConnect(domain), live)) next.set_source(disk);
+  for (const Disk& disk : located_disks(connection_of(domain), live)) next.set_source(disk);
   GuestState state{next.xml()};
   read_firmware(live, state);
   return encode_state(state);
@@ -111,10 +107,10 @@ ByteVector capture_state(virDomainPtr domain, const Definition& live) {
 
 void check_replicable(virConnectPtr connection, const VmId& vm) {
   const Domain domain = must_find(connection, vm);
-  const Definition live(domain_xml(domain.get(), 0));
+  const Definition live(read_xml(domain.get(), 0));
   require_replicable(domain.get(), live);
   for (const Disk& disk : live.writable_disks()) passphrase_of(connection, disk);
-  if (virDomainIsActive(domain.get()) == 1) capture_state(domain.get(), live);
+  if (is_active(domain.get())) capture_state(domain.get(), live);
 }
 
 std::vector<std::string> end_all_backups(virConnectPtr connection, const Context& context,
@@ -139,11 +135,11 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   virDomain* const domain = owner.get();
   manifest_ = {vm, uuid_of(domain)};
   end_backup(connection, context_, scratch_, manifest_.uuid, true);
-  if (virDomainIsActive(domain) == 0) throw Error(ErrorKind::changed, "guest '" + vm.text + "' has just stopped");
+  if (!is_active(domain)) throw Error(ErrorKind::changed, "guest '" + vm.text + "' has just stopped");
   direct_ = has_stuck_job(domain, context_.config.runtime / ("stuck-" + manifest_.uuid));
   const auto require_idle = direct_ ? require_no_block_job : require_no_job;
   require_idle(domain);
-  const Definition live(domain_xml(domain, 0));
+  const Definition live(read_xml(domain, 0));
   require_replicable(domain, live);
   if (options.quiesce && agent_channel(live.xml()) != AgentChannel::open)
     refuse("guest '" + vm.text + "' cannot be quiesced; start qemu-guest-agent in it, or replicate without --quiesce");
@@ -159,7 +155,7 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   start(domain, request);
   thaw(context_, domain);
   // Whatever is the same before and after the instant belongs to it.
-  const Definition after(domain_xml(domain, 0));
+  const Definition after(read_xml(domain, 0));
   if (find_nodes(domain, after, options.since) != nodes_ || capture_state(domain, after) != manifest_.state)
     throw Error(ErrorKind::changed,
                 "the disks, definition or firmware state of guest '" + vm.text + "' changed during a snapshot");
@@ -178,9 +174,9 @@ void Backup::start(virDomainPtr domain, const std::string& request) {
     } catch (const Error& error) {
       throw Error(Errc::hypervisor_failed, stuck_job_warning + (" (" + error.detail() + ")"));
     }
-  } else if (virDomainBackupBegin(domain, request.c_str(), nullptr, VIR_DOMAIN_BACKUP_BEGIN_REUSE_EXTERNAL) < 0) {
-    throw_last(virGetLastErrorCode() == VIR_ERR_OPERATION_TIMEOUT ? Errc::ownership_conflict : Errc::hypervisor_failed,
-               "starting a snapshot of guest '" + manifest_.vm.text + "'");
+  } else if (const Refusal refusal = begin_backup(domain, request)) {
+    throw Error(refusal->code == VIR_ERR_OPERATION_TIMEOUT ? Errc::ownership_conflict : Errc::hypervisor_failed,
+                "starting a snapshot of guest '" + manifest_.vm.text + "': " + refusal->message);
   }
 }
 
@@ -188,7 +184,7 @@ std::string Backup::warning() const { return direct_ ? stuck_job_warning : ""; }
 
 // Returns the backup's XML.
 std::string Backup::prepare(virDomainPtr domain, const Definition& live) {
-  virConnect* const connection = virDomainGetConnect(domain);
+  virConnect* const connection = connection_of(domain);
   const QemuProcess qemu = qemu_user(connection, context_, live);
   const Paths paths = backup_paths(context_, manifest_.uuid);
   paths.make_for(qemu);

@@ -23,20 +23,8 @@ std::string random_hex(std::size_t bytes) {
   return to_hex(random);
 }
 
-std::string domain_xml(virDomainPtr domain, unsigned flags) {
-  std::string xml = text_of(virDomainGetXMLDesc(domain, flags));
-  if (xml.empty()) throw_last(Errc::hypervisor_failed, "reading a guest's definition");
-  return xml;
-}
-
-Domain find_by_uuid(virConnectPtr connection, const std::string& uuid) {
-  Domain domain(virDomainLookupByUUIDString(connection, uuid.c_str()));
-  if (!domain && !last_is_no_domain()) throw_last(Errc::hypervisor_failed, "looking up guest " + uuid);
-  return domain;
-}
-
 Context::Context(platform::Platform& host, Config settings, const std::string& uri)
-    : platform(host), config(std::move(settings)), reserve(config.replication.reserve), calls(uri) {}
+    : platform(host), config(std::move(settings)), reserve(config.replication.reserve), inventory(uri), calls(uri) {}
 
 Task<void> Context::with_disks(const std::function<void()>& job) {
   return disk_threads.run([job] {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/error.hpp"
-#include "hypervisor/libvirt/xml_resources.hpp"
+#include "hypervisor/libvirt/xml/xml_resources.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {

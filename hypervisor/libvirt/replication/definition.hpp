@@ -3,7 +3,7 @@
 
 #include <pugixml.hpp>
 
-#include "hypervisor/libvirt/disk.hpp"
+#include "hypervisor/libvirt/xml/disk.hpp"
 
 namespace dwcp::libvirt::replicas {
 

@@ -1,12 +1,11 @@
 #include "hypervisor/libvirt/replication/direct_backup.hpp"
 
 #include <fcntl.h>
-#include <libvirt/virterror.h>
-
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/daemon/backups.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -18,9 +17,8 @@ constexpr int stuck_checks = 30, removal_attempts_max = 1000;
 
 // "backup job data missing"
 bool lacks_backup_data(virDomainPtr domain) {
-  virDomainJobInfo job{};
-  if (virDomainGetJobInfo(domain, &job) == 0 || virGetLastErrorCode() != VIR_ERR_INTERNAL_ERROR) return false;
-  return text_of(virDomainBackupGetXMLDesc(domain, 0)).empty() && virGetLastErrorCode() == VIR_ERR_NO_DOMAIN_BACKUP;
+  const Refusal refusal = job_info(domain).refusal;
+  return refusal && refusal->code == VIR_ERR_INTERNAL_ERROR && backup_xml(domain).empty();
 }
 
 // libvirt may be removing the same things, so only the result counts. Returns the error.

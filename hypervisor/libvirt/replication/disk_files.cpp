@@ -8,8 +8,8 @@
 #include <fstream>
 
 #include "engine/replication/stopped_errors.hpp"
-#include "hypervisor/libvirt/image_header.hpp"
-#include "hypervisor/libvirt/objections.hpp"
+#include "hypervisor/libvirt/host/image_header.hpp"
+#include "hypervisor/libvirt/host/objections.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {

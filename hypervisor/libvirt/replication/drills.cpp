@@ -5,16 +5,16 @@
 
 #include "engine/base/checksum.hpp"
 #include "engine/base/hex.hpp"
-#include "hypervisor/libvirt/guest_clock.hpp"
-#include "hypervisor/libvirt/guests.hpp"
-#include "hypervisor/libvirt/host_files.hpp"
-#include "hypervisor/libvirt/objections.hpp"
-#include "hypervisor/libvirt/replication/drill_name.hpp"
+#include "hypervisor/libvirt/daemon/drill_name.hpp"
+#include "hypervisor/libvirt/daemon/guests.hpp"
+#include "hypervisor/libvirt/failover/restart.hpp"
+#include "hypervisor/libvirt/guest/guest_clock.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
+#include "hypervisor/libvirt/host/objections.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/replication/monitor.hpp"
 #include "hypervisor/libvirt/replication/replica.hpp"
-#include "hypervisor/libvirt/restart.hpp"
 
 namespace dwcp::libvirt::replicas {
 
@@ -119,8 +119,7 @@ void start_drill_guest(virConnectPtr connection, Context& context, DrillState& d
   const std::string xml = definition.xml();
   if (const std::string obstacle = start_objection(connection, point.vm, xml, FirmwareState::local); !obstacle.empty())
     refuse(obstacle);
-  if (!Domain(virDomainCreateXML(connection, xml.c_str(), 0)))
-    throw_last(Errc::hypervisor_failed, "starting the drill of guest '" + point.vm.text + "'");
+  start_transient_domain(connection, xml, "starting the drill of guest '" + point.vm.text + "'");
 }
 
 // `open` only if the guest agent replies.
@@ -128,7 +127,7 @@ AgentChannel probe_drill_guest(virConnectPtr connection, const std::string& uuid
   const Domain domain = look_up(connection, VmId(drill_name(uuid)));
   if (!domain || state_of(domain.get()) != migration::GuestState::running)
     throw Error(Errc::hypervisor_failed, "the drill's guest has stopped; see " + serial_log(uuid));
-  const AgentChannel channel = agent_channel(domain_xml(domain.get(), 0));
+  const AgentChannel channel = agent_channel(read_xml(domain.get(), 0));
   try {
     if (channel == AgentChannel::open) ask_guest_agent(domain.get(), "guest-ping", ping_timeout);
     return channel;
@@ -202,8 +201,8 @@ class OverlayGuest final : public replication::DrillGuest {
 
 void remove_drill(virConnectPtr connection, const Context& context, const std::string& uuid) {
   const Domain domain = find_by_uuid(connection, drill_uuid(uuid));
-  if (domain && virDomainDestroy(domain.get()) < 0 && !last_is_no_domain())
-    throw_last(Errc::hypervisor_failed, "destroying guest '" + drill_name(uuid) + "'");
+  const Refusal refusal = domain ? destroy_domain(domain.get()) : std::nullopt;
+  if (refusal && refusal->code != VIR_ERR_NO_DOMAIN) require(refusal, "destroying guest '" + drill_name(uuid) + "'");
   remove_firmware(drill_name(uuid), drill_uuid(uuid));
   for (const RecordedImage& image : load_record(replica_record(context, uuid)).images)
     remove_file(image.disk.path + overlay_suffix);

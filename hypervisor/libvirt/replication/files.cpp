@@ -10,7 +10,7 @@
 #include <fstream>
 
 #include "engine/base/error.hpp"
-#include "hypervisor/libvirt/room.hpp"
+#include "hypervisor/libvirt/host/room.hpp"
 
 namespace dwcp::libvirt::replicas {
 

@@ -2,9 +2,10 @@
 
 #include <fcntl.h>
 
-#include "hypervisor/libvirt/firmware_state.hpp"
-#include "hypervisor/libvirt/guests.hpp"
-#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/checks/firmware_state.hpp"
+#include "hypervisor/libvirt/daemon/guests.hpp"
+#include "hypervisor/libvirt/daemon/host.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 
 namespace dwcp::libvirt::replicas {
@@ -17,7 +18,7 @@ bool is_nvram_of_another_guest(virConnectPtr connection, const fs::path& path, c
   for (const auto& guests : {active_guests(connection), inactive_guests(connection)})
     for (const VmId& vm : guests)
       if (const Domain domain = look_up(connection, vm); domain && uuid_of(domain.get()) != uuid)
-        if (firmware_files(Definition(domain_xml(domain.get(), 0))).nvram == path) return true;
+        if (firmware_files(Definition(read_xml(domain.get(), 0))).nvram == path) return true;
   return false;
 }
 
@@ -65,11 +66,8 @@ std::string firmware_obstacle(virConnectPtr connection, const Definition& defini
   }
   const std::string secret =
       definition.devices().first_element_by_path("tpm/backend/encryption").attribute("secret").value();
-  if (!secret.empty()) {
-    virSecret* const found = virSecretLookupByUUIDString(connection, secret.c_str());
-    if (found == nullptr) return "the TPM state is encrypted with secret '" + secret + "'; define it on this host";
-    virSecretFree(found);
-  }
+  if (!secret.empty() && !secret_uuid(connection, secret, {}))
+    return "the TPM state is encrypted with secret '" + secret + "'; define it on this host";
   std::string obstacle = state.packed_nvram.empty() ? "" : write_obstacle(default_nvram_directory);
   return obstacle.empty() && !state.packed_tpm.empty() ? write_obstacle(default_tpm_directory) : obstacle;
 }

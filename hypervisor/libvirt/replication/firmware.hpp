@@ -2,7 +2,7 @@
 // a path that a peer names. Blocking.
 #pragma once
 
-#include "hypervisor/libvirt/qemu_process.hpp"
+#include "hypervisor/libvirt/daemon/qemu_process.hpp"
 #include "hypervisor/libvirt/replication/definition.hpp"
 #include "hypervisor/libvirt/replication/files.hpp"
 #include "hypervisor/libvirt/replication/guest_state.hpp"

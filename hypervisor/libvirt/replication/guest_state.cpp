@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "hypervisor/libvirt/domain_xml.hpp"
 #include "hypervisor/libvirt/replication/definition.hpp"
+#include "hypervisor/libvirt/xml/domain_xml.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {

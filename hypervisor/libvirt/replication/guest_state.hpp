@@ -2,7 +2,7 @@
 #pragma once
 
 #include "engine/replication/port.hpp"
-#include "hypervisor/libvirt/disk.hpp"
+#include "hypervisor/libvirt/xml/disk.hpp"
 
 namespace dwcp::libvirt::replicas {
 

@@ -1,6 +1,7 @@
 #include "hypervisor/libvirt/replication/host_replication.hpp"
 
-#include "hypervisor/libvirt/failover.hpp"
+#include "hypervisor/libvirt/daemon/uris.hpp"
+#include "hypervisor/libvirt/failover/failover.hpp"
 #include "hypervisor/libvirt/replication/drills.hpp"
 #include "hypervisor/libvirt/replication/host_paths.hpp"
 #include "hypervisor/libvirt/replication/image_copy.hpp"
@@ -11,7 +12,6 @@
 #include "hypervisor/libvirt/replication/replica.hpp"
 #include "hypervisor/libvirt/replication/snapshots.hpp"
 #include "hypervisor/libvirt/replication/spool_storage.hpp"
-#include "hypervisor/libvirt/uris.hpp"
 
 namespace dwcp::libvirt {
 

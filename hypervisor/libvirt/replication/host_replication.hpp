@@ -5,7 +5,7 @@
 #include "engine/lookup/port.hpp"
 #include "engine/replication/port.hpp"
 #include "hypervisor/libvirt/config.hpp"
-#include "hypervisor/libvirt/disk.hpp"
+#include "hypervisor/libvirt/xml/disk.hpp"
 
 namespace dwcp::libvirt {
 

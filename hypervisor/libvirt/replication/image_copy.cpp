@@ -5,7 +5,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "hypervisor/libvirt/room.hpp"
+#include "hypervisor/libvirt/host/room.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {

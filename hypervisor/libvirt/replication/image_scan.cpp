@@ -3,7 +3,7 @@
 #include <fstream>
 
 #include "engine/cache/messages.hpp"
-#include "hypervisor/libvirt/description.hpp"
+#include "hypervisor/libvirt/offer/description.hpp"
 #include "hypervisor/libvirt/replication/images.hpp"
 
 namespace dwcp::libvirt::replicas {

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {

@@ -4,12 +4,11 @@
 #include <openssl/sha.h>
 
 #include "engine/base/hex.hpp"
+#include "hypervisor/libvirt/daemon/host.hpp"
 #include "hypervisor/libvirt/replication/context.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
-
-using Secret = std::unique_ptr<virSecret, decltype(&virSecretFree)>;
 
 constexpr int key_size = 32;
 // A spool must not make guessing the passphrase much cheaper than the LUKS header does.
@@ -28,18 +27,10 @@ std::string sha256_hex(std::string_view text) {
 std::string passphrase_of(virConnectPtr connection, const Disk& disk) {
   if (!is_encrypted(disk)) return {};
   const std::string &uuid = disk.encryption.secret_uuid, &usage = disk.encryption.secret_usage;
-  const Secret secret(uuid.empty() ? virSecretLookupByUsage(connection, VIR_SECRET_USAGE_TYPE_VOLUME, usage.c_str())
-                                   : virSecretLookupByUUIDString(connection, uuid.c_str()),
-                      virSecretFree);
-  std::size_t size = 0;
-  const std::unique_ptr<unsigned char, decltype(&std::free)> value(
-      secret ? virSecretGetValue(secret.get(), &size, 0) : nullptr, std::free);
-  if (!value || size == 0)
-    throw_last(ErrorKind::not_enabled,
-               "disk " + disk.target + " is encrypted with secret '" + (uuid.empty() ? usage : uuid) +
-                   "', which replication must read; define it on both hosts with private='no' and the "
-                   "same value (virsh secret-define, virsh secret-set-value)");
-  return {value.get(), value.get() + size};
+  return secret_value(connection, uuid, usage,
+                      "disk " + disk.target + " is encrypted with secret '" + (uuid.empty() ? usage : uuid) +
+                          "', which replication must read; define it on both hosts with private='no' and the "
+                          "same value (virsh secret-define, virsh secret-set-value)");
 }
 
 Keys::Keys() : temporary_(random_hex(key_size)) {}
@@ -65,10 +56,7 @@ std::string Keys::identity(const std::string& uuid, const std::string& passphras
 DiskEncryption Keys::define_temporary_secret(virConnectPtr connection) const {
   const std::string xml = std::string("<secret ephemeral='yes' private='yes'><uuid>") + temporary_secret_uuid +
                           "</uuid><description>dwcp scratch files and drills</description></secret>";
-  const Secret secret(virSecretDefineXML(connection, xml.c_str(), 0), virSecretFree);
-  if (!secret || virSecretSetValue(secret.get(), reinterpret_cast<const unsigned char*>(temporary_.data()),
-                                   temporary_.size(), 0) < 0)
-    throw_last(Errc::hypervisor_failed, "defining a temporary libvirt secret");
+  require(define_secret(connection, xml, temporary_), "defining a temporary libvirt secret");
   return {.format = "luks", .secret_uuid = temporary_secret_uuid};
 }
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <mutex>
 
-#include "hypervisor/libvirt/calls.hpp"
-#include "hypervisor/libvirt/disk.hpp"
+#include "hypervisor/libvirt/daemon/calls.hpp"
+#include "hypervisor/libvirt/xml/disk.hpp"
 
 namespace dwcp::libvirt::replicas {
 

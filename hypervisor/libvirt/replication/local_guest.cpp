@@ -2,11 +2,11 @@
 
 #include <unistd.h>
 
-#include "hypervisor/libvirt/mapping.hpp"
-#include "hypervisor/libvirt/objections.hpp"
-#include "hypervisor/libvirt/pool_volumes.hpp"
+#include "hypervisor/libvirt/daemon/pool_volumes.hpp"
+#include "hypervisor/libvirt/failover/restart.hpp"
+#include "hypervisor/libvirt/host/objections.hpp"
+#include "hypervisor/libvirt/offer/mapping.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
-#include "hypervisor/libvirt/restart.hpp"
 
 namespace dwcp::libvirt::replicas {
 

@@ -1,7 +1,7 @@
 // Relates a replicated guest to this host's names, users and resources. Blocking.
 #pragma once
 
-#include "hypervisor/libvirt/qemu_process.hpp"
+#include "hypervisor/libvirt/daemon/qemu_process.hpp"
 #include "hypervisor/libvirt/replication/context.hpp"
 #include "hypervisor/libvirt/replication/definition.hpp"
 #include "hypervisor/libvirt/replication/guest_state.hpp"

@@ -5,11 +5,11 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/replication/messages.hpp"
-#include "hypervisor/libvirt/paths.hpp"
+#include "hypervisor/libvirt/daemon/paths.hpp"
+#include "hypervisor/libvirt/host/selinux.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/replication/monitor.hpp"
 #include "hypervisor/libvirt/replication/nbd_client.hpp"
-#include "hypervisor/libvirt/selinux.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -33,7 +33,7 @@ class ProbeExport {
  public:
   ProbeExport(virDomainPtr domain, Context& context, const Definition& live)
       : domain_(domain), paths_(context.config.runtime, "marks-" + live.uuid()) {
-    paths_.make_for(qemu_user(virDomainGetConnect(domain), context, live));
+    paths_.make_for(qemu_user(connection_of(domain), context, live));
     label_for_qemu(paths_.folder);
   }
   ~ProbeExport() { paths_.remove(); }
@@ -130,7 +130,7 @@ fs::path marks_flag(const Context& context, const VmId& vm) {
 ByteVector export_marks(virConnectPtr connection, Context& context, const VmId& vm) {
   fs::remove(marks_flag(context, vm));
   const Domain domain = must_find(connection, vm);
-  const Definition live(domain_xml(domain.get(), 0));
+  const Definition live(read_xml(domain.get(), 0));
   const std::vector<Disk> disks = live.writable_disks();
   const std::vector<TrackedNode> nodes = find_nodes(domain.get(), live, 0);
   const ProbeExport probe(domain.get(), context, live);
@@ -150,7 +150,7 @@ ByteVector export_marks(virConnectPtr connection, Context& context, const VmId& 
 
 void begin_arrival_tracking(virConnectPtr connection, const VmId& vm) {
   const Domain domain = must_find(connection, vm);
-  for (const TrackedNode& node : find_nodes(domain.get(), Definition(domain_xml(domain.get(), 0)), 0))
+  for (const TrackedNode& node : find_nodes(domain.get(), Definition(read_xml(domain.get(), 0)), 0))
     qmp(domain.get(), "block-dirty-bitmap-add",
         {{"node", node.name}, {"name", arrival_bitmap}, {"granularity", bitmap_granularity}});
 }
@@ -159,7 +159,7 @@ void import_marks(virConnectPtr connection, Context& context, const VmId& vm, By
   const auto marks = replication::deserialize<std::vector<TransferredMark>>(exported).value();
   validate(marks);
   const Domain domain = must_find(connection, vm);
-  const Definition live(domain_xml(domain.get(), 0));
+  const Definition live(read_xml(domain.get(), 0));
   const std::vector<Disk> disks = live.writable_disks();
   const std::vector<TrackedNode> nodes = find_nodes(domain.get(), live, 0);
   const Descriptor flag(marks_flag(context, vm), O_WRONLY | O_CREAT);

@@ -1,11 +1,10 @@
 #include "hypervisor/libvirt/replication/monitor.hpp"
 
-#include <libvirt/libvirt-qemu.h>
-#include <libvirt/virterror.h>
-
 #include <charconv>
 #include <nlohmann/json.hpp>
 #include <set>
+
+#include "hypervisor/libvirt/daemon/backups.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -22,7 +21,6 @@ bool is_in_series(const std::string& name, replication::Mark mark) {
 }
 
 json result_of(const std::string& command, const std::string& reply) {
-  if (reply.empty()) throw_last(Errc::hypervisor_failed, command);
   const json parsed = json::parse(reply);
   if (parsed.contains("return")) return parsed["return"];
   throw Error(Errc::hypervisor_failed, command + ": " + parsed.at("error").value("desc", ""));
@@ -103,32 +101,27 @@ std::string bitmap_name(replication::Mark mark) { return std::string(bitmap_pref
 
 json qmp(virDomainPtr domain, const std::string& command, const json& arguments) {
   const json request{{"execute", command}, {"arguments", arguments.is_null() ? json::object() : arguments}};
-  char* reply = nullptr;
-  virDomainQemuMonitorCommand(domain, request.dump().c_str(), &reply, 0);
-  return result_of(command, text_of(reply));
+  return result_of(command, monitor_command(domain, request.dump(), command));
 }
 
 json ask_guest_agent(virDomainPtr domain, const std::string& command, std::chrono::seconds timeout) {
   const std::string request = json{{"execute", command}}.dump();
-  return result_of(command,
-                   text_of(virDomainQemuAgentCommand(domain, request.c_str(), static_cast<int>(timeout.count()), 0)));
+  return result_of(command, agent_command(domain, request, timeout, command));
 }
 
 void require_no_job(virDomainPtr domain) {
-  const std::string guest = "guest '" + std::string(virDomainGetName(domain)) + "'";
-  virDomainJobInfo job{};
-  const bool known = virDomainGetJobInfo(domain, &job) == 0;
+  const std::string guest = "guest '" + domain_name(domain) + "'";
+  const JobInfo job = job_info(domain);
   // libvirt does not describe an incoming migration.
-  if (!known && virGetLastErrorCode() != VIR_ERR_OPERATION_UNSUPPORTED) throw_last(Errc::hypervisor_failed, guest);
-  if (!known || job.type != VIR_DOMAIN_JOB_NONE)
+  if (job.refusal && job.refusal->code != VIR_ERR_OPERATION_UNSUPPORTED) require(job.refusal, guest);
+  if (job.refusal || job.is_active)
     throw Error(ErrorKind::busy, guest + " has a backup, migration or other job in progress (virsh domjobinfo)");
   require_no_block_job(domain);
 }
 
 void require_no_block_job(virDomainPtr domain) {
   if (!qmp(domain, "query-block-jobs", nullptr).empty())
-    throw Error(ErrorKind::busy,
-                "guest '" + std::string(virDomainGetName(domain)) + "' has a block job in progress (virsh blockjob)");
+    throw Error(ErrorKind::busy, "guest '" + domain_name(domain) + "' has a block job in progress (virsh blockjob)");
 }
 
 std::vector<TrackedNode> find_nodes(virDomainPtr domain, const Definition& live, replication::Mark since) {

@@ -5,7 +5,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "engine/replication/port.hpp"
-#include "hypervisor/libvirt/calls.hpp"
+#include "hypervisor/libvirt/daemon/calls.hpp"
 #include "hypervisor/libvirt/replication/definition.hpp"
 
 namespace dwcp::libvirt::replicas {

@@ -1,14 +1,14 @@
 #include "hypervisor/libvirt/replication/preserved.hpp"
 
-#include "hypervisor/libvirt/description.hpp"
-#include "hypervisor/libvirt/disk_users.hpp"
-#include "hypervisor/libvirt/guests.hpp"
-#include "hypervisor/libvirt/host_files.hpp"
-#include "hypervisor/libvirt/objections.hpp"
+#include "hypervisor/libvirt/daemon/guests.hpp"
+#include "hypervisor/libvirt/disks/disk_users.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
+#include "hypervisor/libvirt/host/objections.hpp"
+#include "hypervisor/libvirt/host/room.hpp"
+#include "hypervisor/libvirt/host/shared_marks.hpp"
+#include "hypervisor/libvirt/offer/description.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
-#include "hypervisor/libvirt/room.hpp"
-#include "hypervisor/libvirt/shared_marks.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -23,7 +23,7 @@ fs::path companion(const Context& context, const ImageRecord& record, const char
 ImageRecord plan_preservation(virConnectPtr connection, const Context& context, const Definition& definition,
                               std::int64_t time) {
   ImageRecord record{definition.name(), definition.uuid(), {}, true, time};
-  std::vector<DiskUser> others = disk_users(connection);
+  std::vector<DiskUser> others = context.disk_users(connection);
   std::erase_if(others, [&](const DiskUser& user) { return user.vm == record.vm; });
   for (const Disk& disk : located_disks(connection, definition)) {
     if (disk.path.empty()) continue;
@@ -41,9 +41,9 @@ void preserve_guest(virConnectPtr connection, const Context& context, const std:
   const std::vector<ImageRecord> earlier = preserved_records(context, uuid);
   ImageRecord record = earlier.empty() ? ImageRecord{} : earlier.back();
   if (const Domain domain = find_by_uuid(connection, uuid)) {
-    const std::string xml = domain_xml(domain.get(), VIR_DOMAIN_XML_SECURE);
+    const std::string xml = read_xml(domain.get(), VIR_DOMAIN_XML_SECURE);
     const Definition definition(xml);
-    if (virDomainIsActive(domain.get()) != 0 || state_of(domain.get()) != migration::GuestState::absent)
+    if (is_active(domain.get()) || state_of(domain.get()) != migration::GuestState::absent)
       throw Error(ErrorKind::still_active, "guest '" + definition.name() + "' is active on the host of its replica");
     if (!record.renaming) {
       const std::int64_t now = context.platform.wall_time().time_since_epoch().count();
@@ -58,8 +58,7 @@ void preserve_guest(virConnectPtr connection, const Context& context, const std:
     for (const RecordedImage& image : record.images)
       if (!image.renamed.empty() && !is_occupied(image.renamed) && is_occupied(image.disk.path))
         move_file(image.disk.path, image.renamed);
-    if (virDomainUndefineFlags(domain.get(), undefine_flags) < 0)
-      throw_last(Errc::hypervisor_failed, "undefining guest '" + record.vm + "'");
+    require(undefine_domain(domain.get()), "undefining guest '" + record.vm + "'");
   }
   if (std::exchange(record.renaming, false)) store_record(preserved_record(context, record), record);
 }
@@ -81,7 +80,7 @@ std::vector<replication::PreservedDisks> list_preserved(const Context& context) 
 }
 
 void discard_preserved(virConnectPtr connection, const Context& context, const std::string& uuid) {
-  const std::vector<DiskUser> users = disk_users(connection);
+  const std::vector<DiskUser> users = context.disk_users(connection);
   for (ImageRecord& record : preserved_records(context, uuid)) {
     if (record.uuid != uuid || record.renaming) continue;
     std::erase_if(record.images, [](const RecordedImage& image) { return image.renamed.empty(); });

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "engine/lookup/port.hpp"
-#include "hypervisor/libvirt/disk.hpp"
 #include "hypervisor/libvirt/replication/context.hpp"
+#include "hypervisor/libvirt/xml/disk.hpp"
 
 namespace dwcp::libvirt::replicas {
 

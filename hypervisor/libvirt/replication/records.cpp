@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "hypervisor/libvirt/domain_xml.hpp"
-#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
+#include "hypervisor/libvirt/xml/domain_xml.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {

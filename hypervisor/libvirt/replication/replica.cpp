@@ -3,15 +3,15 @@
 #include <thread>
 
 #include "engine/base/checksum.hpp"
-#include "hypervisor/libvirt/description.hpp"
-#include "hypervisor/libvirt/disk_records.hpp"
-#include "hypervisor/libvirt/disk_users.hpp"
-#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/disks/disk_records.hpp"
+#include "hypervisor/libvirt/disks/disk_users.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
+#include "hypervisor/libvirt/host/room.hpp"
+#include "hypervisor/libvirt/host/shared_marks.hpp"
+#include "hypervisor/libvirt/offer/description.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/replication/preserved.hpp"
-#include "hypervisor/libvirt/room.hpp"
-#include "hypervisor/libvirt/shared_marks.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -45,7 +45,7 @@ std::vector<fs::path> left_by_migration(virConnectPtr connection, const Context&
     record = records.find(uuid);
   }
   if (!record || record->step != DiskStep::left) return {};
-  const std::vector<DiskUser> users = disk_users(connection);
+  const std::vector<DiskUser> users = context.disk_users(connection);
   std::vector<fs::path> files;
   for (const RecordedFile& file : record->files)
     if (file.stamp == stamp_of(file.path) && !user_of(file.path, users)) files.emplace_back(file.path);
@@ -65,7 +65,7 @@ Replica::Replica(virConnectPtr connection, Context& context, const std::string& 
     record_ = {};
     return;
   }
-  const std::vector<DiskUser> users = disk_users(connection);
+  const std::vector<DiskUser> users = context.disk_users(connection);
   for (RecordedImage& image : record_.images) {
     if (!is_occupied(image.disk.path) && is_occupied(image.renamed) && !user_of(image.renamed, users))
       move_file(image.renamed, image.disk.path);
@@ -177,7 +177,7 @@ void Replica::promote(const Manifest& manifest) {
 
   Definition definition(guest.definition);
   const QemuProcess qemu = qemu_user(connection_, context_, definition);
-  std::vector<DiskUser> users = disk_users(connection_);
+  std::vector<DiskUser> users = context_.disk_users(connection_);
   for (const Disk& source : guest.disks) {
     RecordedImage& image = *find_image(record_, source.target);
     image.renamed = promoted_path(manifest.vm.text, source, image.disk, users);
@@ -193,8 +193,7 @@ void Replica::promote(const Manifest& manifest) {
     give_to_qemu(image.disk.path, qemu);
     move_file(image.disk.path, image.renamed);
   }
-  if (!Domain(virDomainDefineXML(connection_, definition.xml().c_str())))
-    throw_last(Errc::hypervisor_failed, "defining guest '" + manifest.vm.text + "'");
+  define_domain(connection_, definition.xml(), "defining guest '" + manifest.vm.text + "'");
   if (::access(definitions_directory, R_OK) == 0) sync_path(definitions_directory);  // libvirt syncs only the file
   erase_record(file_);
 }

@@ -2,10 +2,10 @@
 
 #include <fcntl.h>
 
-#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
+#include "hypervisor/libvirt/host/room.hpp"
 #include "hypervisor/libvirt/replication/guest_state.hpp"
 #include "hypervisor/libvirt/replication/images.hpp"
-#include "hypervisor/libvirt/room.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {

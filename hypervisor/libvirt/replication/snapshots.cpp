@@ -180,7 +180,7 @@ Task<void> Snapshots::stop_tracking(VmId vm) {
     const Domain domain = look_up(connection, vm);
     fs::remove(marks_flag(context_, vm));
     if (domain) stopped_.forget(domain.get());
-    if (domain && virDomainIsActive(domain.get()) == 1) update_marks(domain.get(), {}, {});
+    if (domain && is_active(domain.get())) update_marks(domain.get(), {}, {});
   };
   co_await context_.with_libvirt(remove_marks);
 }

@@ -3,7 +3,7 @@
 #include <fstream>
 
 #include "engine/base/checksum.hpp"
-#include "hypervisor/libvirt/host_files.hpp"
+#include "hypervisor/libvirt/host/host_files.hpp"
 #include "hypervisor/libvirt/replication/backup.hpp"
 #include "hypervisor/libvirt/replication/disk_files.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
@@ -44,19 +44,13 @@ void write_mark_record(const fs::path& path, const MarkRecord& record) {
   replace_file(path, text);
 }
 
-bool is_shut_off(virDomainPtr domain) {
-  const int active = virDomainIsActive(domain);
-  if (active < 0) throw_last(Errc::hypervisor_failed, "reading a guest's state");
-  return active == 0;
-}
-
 Definition stored_definition(virDomainPtr domain) {
-  return Definition(domain_xml(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
+  return Definition(read_xml(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
 }
 
 GuestStamps stamps_of(virDomainPtr domain, const Definition& definition) {
   std::string disks, state = definition.xml();
-  for (const Disk& disk : located_disks(virDomainGetConnect(domain), definition)) {
+  for (const Disk& disk : located_disks(connection_of(domain), definition)) {
     const DiskFiles files = files_of(definition, disk);
     disks += disk.target + "\n";
     for (const Disk& layer : files.layers) disks += layer.format + " " + layer.encryption.format + "\n";
@@ -104,7 +98,7 @@ class StoppedSnapshot final : public replication::Snapshot {
     const auto closed = co_await platform::outcome_of(images_.close());
     const auto verify = [vm = manifest_.vm, stamps = stamps_](virConnectPtr connection) {
       const Domain domain = must_find(connection, vm);
-      if (!is_shut_off(domain.get()))
+      if (is_active(domain.get()))
         throw Error(ErrorKind::changed, "guest '" + vm.text + "' has started; the round restarts");
       if (stamps_of(domain.get(), stored_definition(domain.get())) != stamps)
         throw Error(ErrorKind::changed,
@@ -135,7 +129,7 @@ std::shared_ptr<StoppedGuests::Opening> StoppedGuests::add_mark(virConnectPtr co
                                                                 const replication::SnapshotOptions& options) {
   const Domain owner = must_find(connection, vm);
   virDomain* const domain = owner.get();
-  if (!is_shut_off(domain)) {
+  if (is_active(domain)) {
     forget(domain);
     return nullptr;
   }
@@ -179,7 +173,7 @@ Task<std::shared_ptr<replication::Snapshot>> StoppedGuests::snapshot(VmId vm, re
 Task<bool> StoppedGuests::is_unchanged(VmId vm, replication::Mark since) {
   return context_.with_libvirt([=, this](virConnectPtr connection) {
     const Domain domain = must_find(connection, vm);
-    if (!is_shut_off(domain.get())) return false;
+    if (is_active(domain.get())) return false;
     const MarkRecord record = read_mark_record(mark_record_path(context_, domain.get()));
     return record.states.contains(since) && stamps_of(domain.get(), stored_definition(domain.get())) ==
                                                 GuestStamps{record.disks, record.states.at(since)};

@@ -2,15 +2,16 @@
 
 #include <algorithm>
 
-#include "hypervisor/libvirt/approval.hpp"
-#include "hypervisor/libvirt/description.hpp"
 #include "hypervisor/libvirt/difference/frames.hpp"
 #include "hypervisor/libvirt/difference/mirror_splitter.hpp"
-#include "hypervisor/libvirt/disk_choice.hpp"
-#include "hypervisor/libvirt/image_header.hpp"
-#include "hypervisor/libvirt/nbd_requests.hpp"
-#include "hypervisor/libvirt/rpc_frames.hpp"
-#include "hypervisor/libvirt/write_behind.hpp"
+#include "hypervisor/libvirt/disks/disk_choice.hpp"
+#include "hypervisor/libvirt/host/image_header.hpp"
+#include "hypervisor/libvirt/offer/description.hpp"
+#include "hypervisor/libvirt/relay/approval.hpp"
+#include "hypervisor/libvirt/relay/nbd_requests.hpp"
+#include "hypervisor/libvirt/relay/rpc_frames.hpp"
+#include "hypervisor/libvirt/relay/source_calls.hpp"
+#include "hypervisor/libvirt/relay/write_behind.hpp"
 
 namespace dwcp::libvirt::testing {
 namespace {
@@ -61,7 +62,13 @@ std::string check_frame(ByteSpan frame) {
     ByteVector paused(frame.begin(), frame.end());
     leave_paused(paused);
     if (judge_client_frame(paused) != RpcVerdict::finish) return "a Finish is none when it leaves the guest paused";
+    if (replace_definition(paused, "<domain/>") && load_be<std::uint32_t>(paused.data()) != paused.size())
+      return "a Finish with another definition has the wrong length";
   }
+  if (is_perform(frame))
+    if (const auto confirm = cancellation_for(ByteVector(frame.begin(), frame.end()));
+        confirm && header_of(*confirm).serial != header.serial)
+      return "a cancellation has another serial number than its Perform";
   if (is_call) {
     Approval approval;
     approval.vm = "web-1";

@@ -12,7 +12,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 UNIT = ROOT / "cli/agent/dwcp-agent.service"
-# Writes to a folder as its owner, where a file server takes root for nobody (hypervisor/libvirt/shared_marks.cpp).
+# Writes to a folder as its owner, where a file server takes root for nobody (hypervisor/libvirt/host/shared_marks.cpp).
 AS_OWNER = "import ctypes; c = ctypes.CDLL(None); c.setfsgid(1); c.setfsuid(1); print(c.setfsuid(-1), c.setfsgid(-1))"
 
 

@@ -139,6 +139,8 @@ class IncludeChecker {
     for (const std::vector<std::string>& order : orders_) {
       const std::string& component = order.front();
       if (!is_below(source.path, component) || !is_below(target, component)) continue;
+      // The component's own directory assembles its layers, and has the settings that they share.
+      if (source.folder() == component || target == component + "/config.hpp") continue;
       const auto place = [&](const std::string& path) {
         return std::find_if(order.begin() + 1, order.end(),
                             [&](const std::string& name) { return is_below(path, component + "/" + name); });

@@ -156,6 +156,14 @@ TEST(WorldRule, SimulationHasNoClockAndNoThread) {
   EXPECT_THAT(world_of("cli/x.cpp", "std::chrono::steady_clock::now();"), IsEmpty());
 }
 
+TEST(WorldRule, OneDirectoryCallsLibvirt) {
+  EXPECT_THAT(world_of("hypervisor/libvirt/checks/x.cpp", "text_of(virDomainGetXMLDesc(domain, 0));"),
+              ElementsAre(HasSubstr("virDomainGetXMLDesc")));
+  EXPECT_THAT(world_of("hypervisor/libvirt/daemon/x.cpp", "virDomainGetXMLDesc(domain, 0);"), IsEmpty());
+  EXPECT_THAT(world_of("hypervisor/libvirt/checks/x.cpp", "void f(virDomainPtr domain) { virtual_size(); }"),
+              IsEmpty());
+}
+
 TEST(WorldRule, AnExceptionIsForOneKindAndMustBeNeeded) {
   EXPECT_THAT(world_of("sim/world.cpp", "clock_gettime(c, &t);"), IsEmpty());
   EXPECT_THAT(world_of("sim/world.cpp", "clock_gettime(c, &t);\nstd::random_device d;"), testing::SizeIs(1));

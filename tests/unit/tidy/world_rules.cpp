@@ -172,12 +172,29 @@ void check_in_area(const Source& source, const Area& area, std::vector<Violation
     }
 }
 
+// One directory knows which job lock and which worker each call takes.
+void check_libvirt_calls(const Source& source, std::vector<Violation>& violations) {
+  if (!source.is_in("hypervisor/libvirt") || source.is_in("hypervisor/libvirt/daemon")) return;
+  for (std::size_t i = 0; i < source.code.size(); ++i) {
+    const std::string& line = source.code[i];
+    for (std::size_t at = line.find("vir"); at != std::string::npos; at = line.find("vir", at + 1)) {
+      std::size_t end = at;
+      while (end < line.size() && is_word(line[end])) ++end;
+      const bool is_name = (at == 0 || !is_word(line[at - 1])) && end > at + 3 && line[at + 3] <= 'Z';
+      if (is_name && end < line.size() && line[end] == '(')
+        violations.push_back({source.path, i + 1, "world", "calls " + line.substr(at, end - at),
+                              "use or add a function of hypervisor/libvirt/daemon, and list its job lock there"});
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<Violation> check_world(const std::vector<Source>& project) {
   std::vector<Violation> violations;
   for (const Source& source : project) {
     if (!source.is_cpp()) continue;
+    check_libvirt_calls(source, violations);
     for (const Area& area : areas)
       if (source.is_in(area.folder) && (area.but_not.empty() || !source.is_in(area.but_not)))
         check_in_area(source, area, violations);

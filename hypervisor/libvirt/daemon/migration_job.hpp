@@ -1,0 +1,28 @@
+// Requests about an outgoing migration in progress. Their jobs pass the migration's own, but they need QEMU's monitor,
+// which does not answer while QEMU is blocked in its last round. Blocking: for Calls.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "engine/migration/hypervisor.hpp"
+#include "hypervisor/libvirt/daemon/domain.hpp"
+
+namespace dwcp::libvirt {
+
+struct JobSight {
+  bool starting = false, copying = false;  // the migration
+  bool running = false, stopped = false;   // the guest; neither: it has ended
+  migration::OutgoingStatus status;
+  Bytes sent{0};     // memory, zero pages included
+  Bytes written{0};  // to the streams
+  BitRate rate{0};   // of the stream, lately
+};
+
+// `disks`: the targets of those that are copied. Also sets QEMU's downtime limit, unless `set_downtime_ms` is 0.
+// Throws Error(hypervisor_failed).
+JobSight see_migration(virConnectPtr connection, const VmId& vm, const std::vector<std::string>& disks,
+                       unsigned long long set_downtime_ms);
+Refusal start_post_copy(virDomainPtr domain);
+
+}  // namespace dwcp::libvirt

@@ -1,0 +1,123 @@
+// The calls of libvirt's client during an outgoing migration, on their way to the two daemons.
+#include <boost/asio/basic_stream_socket.hpp>
+
+#include "hypervisor/libvirt/daemon/guests.hpp"
+#include "hypervisor/libvirt/migration/outgoing.hpp"
+#include "hypervisor/libvirt/relay/rpc_frames.hpp"
+#include "hypervisor/libvirt/relay/source_calls.hpp"
+#include "hypervisor/libvirt/relay/source_relay.hpp"
+
+namespace dwcp::libvirt {
+namespace {
+
+constexpr Duration source_daemon_timeout = std::chrono::seconds(5);
+
+}  // namespace
+
+Task<void> Departure::accept_rpc() {
+  const auto self = shared_from_this();
+  rpc_client_ = co_await rpc_listener_.accept();
+  rpc_listener_.close();  // one client, once
+  co_await carry_rpc(rpc_client_);
+}
+
+// The client is never told that the destination's daemon is gone once the guest is at rest: libvirt would take that for
+// a failure and let the guest run here, while the hand-over may be decided.
+Task<void> Departure::carry_rpc(std::shared_ptr<Socket> client) {
+  const auto self = shared_from_this();
+  const auto pipe =
+      pipes_->open({.purpose = static_cast<std::uint8_t>(Purpose::rpc), .urgent = true, .compress = false});
+  std::string why = "the destination closed the connection";
+  try {
+    std::shared_ptr<migration::Pipe> marks;
+    if (carrier_ && carrier_->has_marks(vm_))
+      marks = pipes_->open({.purpose = static_cast<std::uint8_t>(Purpose::marks), .urgent = true, .compress = true});
+    co_await announce(*pipe);
+    if (marks) co_await announce(*marks);
+    std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
+      scope.spawn(forward_calls(client, pipe));
+      ByteVector buffer(KiB(64).value);
+      while (const std::size_t count = co_await pipe->read_some(buffer)) {
+        // The answer to Finish comes when the downtime is over, and makes libvirt end this QEMU.
+        if (marks && finish_called_) co_await carrier_->send_marks(vm_, std::exchange(marks, nullptr));
+        if (finish_called_) co_await definition_.save_late_edit();
+        co_await write_all(*client, ByteSpan(buffer).first(count));
+      }
+      scope.cancel();
+    };
+    co_await platform::in_scope(platform_, std::move(body));
+  } catch (const boost::system::system_error& error) {
+    if (error.code() == asio::error::operation_aborted) throw;
+    why = error.what();
+  }
+  why_rpc_ended_ = why;
+  changed_.notify_all();
+  if (at_rest()) co_return;
+  ErrorCode ignored;
+  client->close(ignored);
+}
+
+Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_ptr<migration::Pipe> pipe) {
+  RpcSplitter splitter;
+  ByteVector buffer(KiB(64).value);
+  while (const std::size_t count = co_await read_some(*client, buffer)) {
+    splitter.feed(ByteSpan(buffer).first(count));
+    while (auto frame = splitter.next().value()) {
+      // The client waits for each reply before its next call, so no other reply is being written.
+      if (const std::optional<ByteVector> reply = decline_keepalives(*frame)) {
+        co_await write_all(*client, *reply);
+        continue;
+      }
+      if (!options_.recover && judge_client_frame(*frame) == RpcVerdict::finish) co_await amend_finish(*frame);
+      rpc_closed_ = rpc_closed_ || is_close(*frame);
+      co_await pipe->write(*frame);
+    }
+  }
+  co_await pipe->end();
+}
+
+// Finish gives the destination the guest's run state and definition. libvirt knows both only as they were at the start.
+Task<void> Departure::amend_finish(ByteVector& finish) {
+  while (is_suspending_) co_await changed_.wait();
+  if (leaves_paused(finish) || (is_gated() && !stop_.is_asked())) set_held(true);
+  if (status_.held) leave_paused(finish);
+  stop_.seen_stopped(platform_.now());
+  co_await check_definition();
+  finish_called_ = true;
+  if (!definition_.conflict().empty()) {
+    platform_.record("libvirt.finish_cancelled", {{"vm", vm_.text}, {"reason", definition_.conflict()}});
+    co_return cancel_finish(finish);
+  }
+  if (const std::optional<std::string> edit = definition_.take_edit()) replace_definition(finish, *edit).value();
+}
+
+// A daemon that has just gone does not fail the hand-over: the definition was read when it last changed.
+Task<void> Departure::check_definition() {
+  co_await definition_.verify_devices();
+  try {
+    co_await definition_.check();
+  } catch (const Error& error) {
+    platform_.record("libvirt.definition_unread", {{"vm", vm_.text}, {"reason", error.what()}});
+  }
+}
+
+Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
+  const auto self = shared_from_this();
+  const auto client = co_await source_listener_->accept();
+  source_listener_->close();
+  const auto daemon = co_await connect_socket(platform_, std::move(daemon_path), source_daemon_timeout);
+  SourceRelay calls(platform_, client, daemon, [this] { return before_perform(); });
+  co_await calls.run();
+}
+
+// A guest that is paused already is not staged, and its migration is about to be cancelled.
+Task<bool> Departure::before_perform() {
+  const auto ask = [vm = vm_](virConnectPtr connection) { return state_of(must_find(connection, vm).get()); };
+  const migration::GuestState state = co_await calls_.run(ask);
+  if (state == migration::GuestState::paused) set_held(true);
+  if (state != migration::GuestState::running) co_return false;
+  co_await definition_.remember_devices();
+  co_return true;
+}
+
+}  // namespace dwcp::libvirt

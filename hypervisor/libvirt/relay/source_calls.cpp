@@ -1,0 +1,80 @@
+#include "hypervisor/libvirt/relay/source_calls.hpp"
+
+#include "hypervisor/libvirt/relay/rpc_frames.hpp"
+#include "hypervisor/libvirt/relay/xdr.hpp"
+
+namespace dwcp::libvirt {
+namespace {
+
+constexpr std::uint32_t supports_feature_procedure = 60, perform_procedure = 305, confirm_procedure = 307;
+constexpr std::uint32_t keepalive_feature = 10;      // VIR_DRV_FEATURE_PROGRAM_KEEPALIVE
+constexpr std::uint32_t change_protection = 1 << 8;  // VIR_MIGRATE_CHANGE_PROTECTION
+constexpr std::size_t xdr_word = 4, procedure_offset = 12, type_offset = 16;
+
+std::uint32_t last_word(ByteSpan frame) { return load_be<std::uint32_t>(frame.data() + frame.size() - xdr_word); }
+void set_last_word(ByteVector& frame, std::uint32_t value) { store_be(frame.data() + frame.size() - xdr_word, value); }
+void update_length(ByteVector& frame) { store_be(frame.data(), static_cast<std::uint32_t>(frame.size())); }
+
+void append_word(ByteVector& frame, std::uint32_t value) {
+  frame.resize(frame.size() + xdr_word);
+  set_last_word(frame, value);
+}
+
+}  // namespace
+
+bool is_perform(ByteSpan frame) { return is_call(frame) && header_of(frame).procedure == perform_procedure; }
+
+// Both calls begin with the domain: its name, its UUID and its ID.
+Result<ByteVector> cancellation_for(ByteVector perform) {
+  constexpr std::size_t uuid_and_id = 20;
+  XdrReader body(MutableByteSpan(perform).subspan(rpc_header_size));
+  body.bytes();
+  body.skip(uuid_and_id);
+  if (body.failed() || body.left() < xdr_word)
+    return Failure(Errc::protocol_error, "libvirt's Perform call cannot be read");
+  const std::uint32_t flags = last_word(perform);
+  perform.resize(perform.size() - body.left());
+  store_be(perform.data() + procedure_offset, confirm_procedure);
+  for (const std::uint32_t value : {0U, 0U, flags, 1U}) append_word(perform, value);  // no parameters, no cookie
+  update_length(perform);
+  return perform;
+}
+
+void start_own_job(ByteVector& perform) { set_last_word(perform, last_word(perform) & ~change_protection); }
+
+std::optional<ByteVector> decline_keepalives(ByteSpan frame) {
+  if (!is_call(frame) || header_of(frame).procedure != supports_feature_procedure ||
+      frame.size() != rpc_header_size + xdr_word || last_word(frame) != keepalive_feature)
+    return std::nullopt;
+  ByteVector reply(frame.begin(), frame.end());
+  store_be(reply.data() + type_offset, static_cast<std::uint32_t>(RpcType::reply));
+  set_last_word(reply, 0);
+  return reply;
+}
+
+// The cookie is XML that libvirt has written, so the text is spliced: a parser would drop comments from <metadata>.
+Result<void> replace_definition(ByteVector& finish, const std::string& domain_xml) {
+  constexpr std::string_view opening = "<domain ", closing = "</domain>";
+  XdrReader body(MutableByteSpan(finish).subspan(rpc_header_size));
+  parameters_in(body);
+  const std::size_t cookie_offset = finish.size() - body.left();
+  std::string cookie = body.text();
+  const std::size_t first = cookie.find(opening), last = cookie.rfind(closing);
+  if (body.failed() || first == std::string::npos || last == std::string::npos || last < first)
+    return Failure(Errc::protocol_error, "libvirt's Finish call carries no definition");
+  cookie.replace(first, last + closing.size() - first, domain_xml);
+
+  const ByteVector rest(finish.end() - static_cast<std::ptrdiff_t>(body.left()), finish.end());
+  finish.resize(cookie_offset);
+  append_word(finish, static_cast<std::uint32_t>(cookie.size()));
+  cookie.resize((cookie.size() + xdr_word - 1) / xdr_word * xdr_word, '\0');
+  const ByteSpan bytes = as_bytes(cookie);
+  finish.insert(finish.end(), bytes.begin(), bytes.end());
+  finish.insert(finish.end(), rest.begin(), rest.end());
+  update_length(finish);
+  return {};
+}
+
+void cancel_finish(ByteVector& finish) { set_last_word(finish, 1); }
+
+}  // namespace dwcp::libvirt
