@@ -42,7 +42,8 @@ run_chaos() {
   [[ $# -eq 0 || $* == --short ]] || fail "unknown option '$*'; expected --short"
   [[ $# -eq 0 ]] || divisor=10
   for share in chaos/three-hosts:500 chaos/random-faults:500 chaos/cluster:800 chaos/fenced-cluster:200 edge/random-faults:100 failover/random-faults:500 cloud/random-faults:500 \
-    failover/bad-storage:700 cloud/bad-storage:700 cloud/returning-writer:600 chaos/disk-lookups:1000 chaos/staging:1000; do
+    failover/bad-storage:700 cloud/bad-storage:700 cloud/returning-writer:600 chaos/disk-lookups:1000 chaos/staging:1000 \
+    chaos/operator-and-libvirt:1000; do
     scenario=${share%:*}
     output=$("$root/dwcp" explore "$root/scenarios/$scenario.yaml" --seeds "1..$((${share#*:} / divisor))" --time 60min \
       --jobs "$(nproc)" --quiet --out "$root/build/explored") || fail "$output"
@@ -53,8 +54,8 @@ run_chaos() {
 
 run_nightly() {
   local -A commands=([asan]="test --asan" [tsan]="test --tsan" [slow]="test --slow" [fuzz]="fuzz --time 10min" [lab]="test --lab"
-    [chaos]="test --chaos")
-  local all=(asan tsan slow fuzz lab chaos "${integration_parts[@]}") part command began result results=() status=0
+    [stress]="test --lab stress --seeds 1..10 --migrations 1000" [chaos]="test --chaos")
+  local all=(asan tsan slow fuzz lab stress chaos "${integration_parts[@]}") part command began result results=() status=0
   for part in "${integration_parts[@]}"; do commands[$part]="test --integration $part"; done
   [[ $# -gt 0 ]] || set -- "${all[@]}"
   for part in "$@"; do

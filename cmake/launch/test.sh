@@ -36,7 +36,7 @@ run_lab() {
   ensure_packages program test
   configure release DWCP_BUILD_TESTS=ON
   touch "$release/.building"
-  build release dwcp_program dwcp_wan test_lab_rdma test_amst_rdma
+  build release dwcp_program dwcp_wan test_lab_contract test_lab_rdma test_amst_rdma
   mv "$release/.building" "$release/.built"
   exec 9>&-
   export DWCP_PROGRAM=$program DWCP_BUILD=$release
@@ -54,6 +54,13 @@ run_lab() {
   rm -f "$log"
   [[ ${#counts[@]} -eq 0 ]] || printf '%s\n' "${counts[@]}"
   exit "$failed"
+}
+
+# ./dwcp test --lab stress [OPTIONS]: the options are those of tests/lab/stress/run.
+run_stress() {
+  [[ $EUID -eq 0 ]] || fail "the lab makes hosts out of namespaces, and needs root; as root run: ./dwcp test --lab stress $*"
+  "$root/dwcp" build
+  DWCP_PROGRAM=$program exec /usr/bin/python3 -B "$root/tests/lab/stress/run" "$@"
 }
 
 # Bugs are planted in a copy of the release's build, which has to be whole once.
@@ -115,6 +122,7 @@ run_suites() {
 
 run_tests() {
   local preset=release excluded=slow arguments=()
+  [[ ${1-} != --lab || ${2-} != stress ]] || run_stress "${@:3}"
   [[ ${1-} != --lab ]] || run_lab "${@:2}"
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
   [[ ${1-} != --suites ]] || run_suites "${@:2}"

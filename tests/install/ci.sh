@@ -13,7 +13,7 @@ cat >"$work/dwcp" <<'FAKE'
 #!/bin/bash
 echo "$*" >>calls
 status=0
-grep -qxF -- "$1 ${2-}" fails && status=1
+grep -qxF -e "$1 ${2-}" -e "$1 ${2-} ${3-}" fails && status=1
 case "$1 ${2-}" in
   "test --lab") echo "passed  a.case"; echo "$3: 2 passed, $status failed" ;;
   "test --chaos") echo "three-hosts: 50 seeds passed" ;;
@@ -52,8 +52,9 @@ done
 expect "ctest's options are passed on" grep -qx "test -R none" "$work/calls"
 parts=("test -R" "test --suites" "test --chaos" "test --sanitize" "test --integration")
 if [[ $EUID -eq 0 ]]; then
-  parts+=("test --lab")
+  parts+=("test --lab migration" "test --lab stress")
   expect "the lab counts" says "lab: migration: 2 passed, 0 failed"
+  expect "the stress lab counts" says "lab: stress: 2 passed, 0 failed"
 else
   expect "without root there is no lab" says "lab: SKIPPED: it needs root"
 fi

@@ -56,6 +56,10 @@ class Switch:
         """What the host's port takes from now on."""
         hold_to(rate, self._namespace, f"to-{host.name}", "32k")
 
+    def set_port(self, host, up: bool):
+        """A port that is down drops the host's packets silently; the host keeps its carrier."""
+        run(["ip", "-n", self._namespace, "link", "set", f"to-{host.name}", *(["master", "bridge"] if up else ["nomaster"])])
+
     def leave(self):
         pass  # as a Veth's
 

@@ -1,0 +1,1 @@
+"""Overlapping migrations, operator commands and faults on three libvirt hosts. See README.md."""
