@@ -1,6 +1,7 @@
 """Actions that migrate, stage, cancel or replicate one guest."""
 import json
 import time
+from collections import Counter
 from collections.abc import Callable
 
 from hosts import Failed
@@ -11,6 +12,7 @@ from .schedule import MOVER, Skip, Step, action
 from .world import AGENT, LIBVIRTD, Result, Violation, World
 
 POST_COPY, REPLICATION = "post-copy", "replication"
+INCOMING_MAX = 4  # with the four of an evacuation, the default of limits.incoming, beyond which agents refuse
 SLOW = ("--bandwidth", "2Mbit/s")  # a tiny guest then takes two seconds
 
 
@@ -68,6 +70,8 @@ class Move:
 
     def await_end(self, cancel: bool) -> None:
         def has_ended() -> bool:
+            if self.guest.is_staged and self.world.is_agent_restarting():
+                return False
             if not has_migration(self.world, self.guest):
                 return True
             if cancel and self.is_excused:
@@ -101,10 +105,11 @@ def claim_move(step: Step, suits: Callable[[Guest], bool] = lambda guest: guest.
     with world.mutex:
         hosts = [host for host in world.hosts if host not in world.closed]
         guest = step.choose(guest for guest in world.guests if is_free(guest) and guest.host in hosts and suits(guest))
-        if len(hosts) < 2:
+        arrivals = Counter(host for other in world.guests for host in other.route - {other.host})
+        if not (destinations := [host for host in hosts if host != guest.host and arrivals[host] < INCOMING_MAX]):
             raise Skip
         step.claim(guest, MOVER)
-        move = Move(step, guest, step.random.choice([host for host in hosts if host != guest.host]))
+        move = Move(step, guest, step.random.choice(destinations))
         guest.route = set(move.hosts)
     return move
 

@@ -205,8 +205,8 @@ def end_guest(step: Step, guest: Guest, how: Callable[[str], object], spare_post
 def shutdown(step: Step) -> None:
     """libvirt makes this wait for a migration, like a hot-plug."""
     world, guest = step.world, claim(step, is_running_firmware)
-    disrupt(step, guest)
     if world.operate(running_host(world, guest), f"shutdown {guest.name}").ok:
+        disrupt(step, guest)
         guest.expect(OFF)
         with step.handover_lock(guest):
             judge.check_run_state(world, guest)

@@ -31,6 +31,7 @@ class Settings(NamedTuple):
     seconds: float
     rest: float
     logs: Path
+    keeps_all_logs: bool
 
 
 class Outcome(NamedTuple):
@@ -130,7 +131,7 @@ def run(seed: int, settings: Settings) -> Outcome:
             outcome = Outcome(world.counts.copy(), world.failure, tuple(world.schedule))
         finally:
             world.failed.set()  # ends the remaining threads
-        if outcome.failure:
+        if outcome.failure or settings.keeps_all_logs:
             record_state(world)
             keep_logs(lab, logs)
             return outcome._replace(logs=logs)
