@@ -70,7 +70,7 @@ class Move:
 
     def await_end(self, cancel: bool) -> None:
         def has_ended() -> bool:
-            if self.guest.is_staged and self.world.is_agent_restarting():
+            if self.world.lacks_an_agent():
                 return False
             if not has_migration(self.world, self.guest):
                 return True

@@ -50,7 +50,7 @@ class Evacuation:
     def end_plans(self) -> None:
         """After a fault a plan may go on although its command has failed."""
         def have_ended() -> bool:
-            if self.world.is_agent_restarting():
+            if self.world.lacks_an_agent():
                 return False
             try:
                 plans = [plan for agent in self.world.agents.values() for plan in agent.get("/v1/plans")["plans"]]

@@ -134,7 +134,7 @@ def run_lane(world: World, names: list[str], seed: str, rest_s: float) -> None:
     draws = random.Random(seed)
     for number in itertools.count():
         name, = draws.choices(names, [ACTIONS[name].weight for name in names])
-        if world.ending.wait(draws.uniform(0, 2 * rest_s)):
+        if world.ending.wait(rest_s * draws.uniform(0.5, 1.5)):
             return
         if perform(world, ACTIONS[name].function, f"{seed}/{number}"):
             world.count(name)

@@ -83,9 +83,9 @@ class World:
         """Whether a fault has affected these hosts. Every agent votes, so the loss of one affects all hosts."""
         return any(fault.ended >= since and (fault.kind != LIBVIRTD or fault.host in hosts) for fault in self.faults)
 
-    def is_agent_restarting(self) -> bool:
-        """Such an agent may yet resume staged migrations and plans that no status shows."""
-        return any(fault.kind == AGENT and fault.ended == math.inf for fault in self.faults)
+    def lacks_an_agent(self) -> bool:
+        """When it returns, it may resume a plan or staged migration, or receive a request, that no status shows."""
+        return any(fault.kind != LIBVIRTD and fault.ended == math.inf for fault in self.faults)
 
     def was_down(self, kind: str, host: str, since: float) -> bool:
         return any((fault.kind, fault.host) == (kind, host) and fault.ended >= since for fault in self.faults)
