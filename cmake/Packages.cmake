@@ -16,5 +16,5 @@ endif()
 find_package(nlohmann_json REQUIRED)
 find_package(yaml-cpp REQUIRED)
 # For real hosts. Without them hypervisor/libvirt, and with it `dwcp agent`, is left out.
-pkg_check_modules(libvirt IMPORTED_TARGET libvirt libvirt-qemu libvirt-admin)
+pkg_check_modules(libvirt IMPORTED_TARGET libvirt libvirt-qemu)
 pkg_check_modules(libnbd IMPORTED_TARGET libnbd)

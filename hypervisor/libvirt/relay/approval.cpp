@@ -6,8 +6,8 @@
 #include <pugixml.hpp>
 #include <string_view>
 
+#include "hypervisor/libvirt/daemon/xdr.hpp"
 #include "hypervisor/libvirt/relay/rpc_frames.hpp"
-#include "hypervisor/libvirt/relay/xdr.hpp"
 #include "hypervisor/libvirt/xml/next_definition.hpp"
 #include "hypervisor/libvirt/xml/xml_resources.hpp"
 

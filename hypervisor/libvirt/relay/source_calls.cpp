@@ -1,7 +1,7 @@
 #include "hypervisor/libvirt/relay/source_calls.hpp"
 
+#include "hypervisor/libvirt/daemon/xdr.hpp"
 #include "hypervisor/libvirt/relay/rpc_frames.hpp"
-#include "hypervisor/libvirt/relay/xdr.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -14,11 +14,6 @@ constexpr std::size_t xdr_word = 4, procedure_offset = 12, type_offset = 16;
 std::uint32_t last_word(ByteSpan frame) { return load_be<std::uint32_t>(frame.data() + frame.size() - xdr_word); }
 void set_last_word(ByteVector& frame, std::uint32_t value) { store_be(frame.data() + frame.size() - xdr_word, value); }
 void update_length(ByteVector& frame) { store_be(frame.data(), static_cast<std::uint32_t>(frame.size())); }
-
-void append_word(ByteVector& frame, std::uint32_t value) {
-  frame.resize(frame.size() + xdr_word);
-  set_last_word(frame, value);
-}
 
 }  // namespace
 
@@ -35,7 +30,7 @@ Result<ByteVector> cancellation_for(ByteVector perform) {
   const std::uint32_t flags = last_word(perform);
   perform.resize(perform.size() - body.left());
   store_be(perform.data() + procedure_offset, confirm_procedure);
-  for (const std::uint32_t value : {0U, 0U, flags, 1U}) append_word(perform, value);  // no parameters, no cookie
+  for (const std::uint32_t value : {0U, 0U, flags, 1U}) append_xdr_word(perform, value);  // no parameters, no cookie
   update_length(perform);
   return perform;
 }
@@ -66,10 +61,7 @@ Result<void> replace_definition(ByteVector& finish, const std::string& domain_xm
 
   const ByteVector rest(finish.end() - static_cast<std::ptrdiff_t>(body.left()), finish.end());
   finish.resize(cookie_offset);
-  append_word(finish, static_cast<std::uint32_t>(cookie.size()));
-  cookie.resize((cookie.size() + xdr_word - 1) / xdr_word * xdr_word, '\0');
-  const ByteSpan bytes = as_bytes(cookie);
-  finish.insert(finish.end(), bytes.begin(), bytes.end());
+  append_xdr_string(finish, cookie);
   finish.insert(finish.end(), rest.begin(), rest.end());
   update_length(finish);
   return {};

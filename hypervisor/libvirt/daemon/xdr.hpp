@@ -12,6 +12,24 @@ namespace dwcp::libvirt {
 
 constexpr std::size_t rpc_header_size = 28;  // with the length word
 
+inline void append_xdr_word(ByteVector& bytes, std::uint32_t value) {
+  bytes.resize(bytes.size() + 4);
+  store_be(bytes.data() + bytes.size() - 4, value);
+}
+
+inline void append_xdr_string(ByteVector& bytes, std::string_view text) {
+  append_xdr_word(bytes, static_cast<std::uint32_t>(text.size()));
+  const ByteSpan content = as_bytes(text);
+  bytes.insert(bytes.end(), content.begin(), content.end());
+  bytes.resize(bytes.size() + (4 - text.size() % 4) % 4);
+}
+
+inline ByteVector xdr_words(std::initializer_list<std::uint32_t> values) {
+  ByteVector bytes;
+  for (const std::uint32_t value : values) append_xdr_word(bytes, value);
+  return bytes;
+}
+
 class XdrReader {
  public:
   explicit XdrReader(MutableByteSpan bytes) : rest_(bytes) {}
@@ -42,7 +60,8 @@ class XdrReader {
 };
 
 struct RpcParameter {
-  std::string name, text;  // the text of one that is a text
+  std::string name, text;    // the text of one that is a text
+  std::uint32_t number = 0;  // of one that has 32 bits
 };
 
 inline std::vector<RpcParameter> parameters_in(XdrReader& call) {
@@ -54,8 +73,10 @@ inline std::vector<RpcParameter> parameters_in(XdrReader& call) {
     const std::uint32_t type = call.word();
     if (type == text)
       one.text = call.text();
+    else if (type >= wide_first && type <= wide_last)
+      call.skip(8);
     else
-      call.skip(type >= wide_first && type <= wide_last ? 8 : 4);
+      one.number = call.word();
     all.push_back(std::move(one));
   }
   if (count > longest) call.skip(~std::size_t{0});
