@@ -10,7 +10,8 @@ namespace dwcp::model {
 
 namespace {
 
-// Contents: magic, number of bytes of runs, their CRC-32C, the runs (length, version), then filling.
+// Contents: magic, number of bytes of runs, their CRC-32C, the runs (length, version), then filling. The runs end
+// with the operator's settings if there are any; released agents reject those.
 constexpr std::uint32_t magic = 0x6d777664;
 constexpr std::string_view section_name = "dwcp-model";
 constexpr std::string_view description = R"({"page_size": 4096, "devices": [{"name": "dwcp-model", "version": 1}]})";
@@ -57,6 +58,28 @@ std::optional<std::vector<std::uint32_t>> get_runs(ByteSpan& runs, std::uint64_t
   return numbers;
 }
 
+enum class RunState : std::uint8_t { unset, running, suspended };
+
+void put_settings(ByteVector& runs, const OperatorSettings& settings) {
+  if (settings.definition == 0 && !settings.suspended) return;
+  RunState state = RunState::unset;
+  if (settings.suspended) state = *settings.suspended ? RunState::suspended : RunState::running;
+  put_varint(runs, settings.definition);
+  runs.push_back(static_cast<std::byte>(state));
+}
+
+// None: `rest` is not what put_settings() appends.
+std::optional<OperatorSettings> get_settings(ByteSpan rest) {
+  OperatorSettings settings;
+  if (rest.empty()) return settings;
+  settings.definition = static_cast<std::uint32_t>(get_varint(rest));
+  if (rest.size() != 1) return std::nullopt;
+  const auto state = static_cast<RunState>(rest.front());
+  if (state > RunState::suspended) return std::nullopt;
+  if (state != RunState::unset) settings.suspended = state == RunState::suspended;
+  return settings;
+}
+
 }  // namespace
 
 ByteVector make_tail(const Guest& guest) {
@@ -65,6 +88,7 @@ ByteVector make_tail(const Guest& guest) {
   const std::vector<std::uint32_t> unwritten(guest.versions().empty() ? blueprint.versioned_frames() : 0);
   put_runs(runs, guest.versions().empty() ? unwritten : guest.versions());
   for (const GuestDisk& disk : guest.disks()) put_runs(runs, disk.made());
+  put_settings(runs, guest.settings());
   FieldWriter fields;
   fields.put(magic).put(static_cast<std::uint32_t>(runs.size())).put(crc32c(runs)).put_bytes(runs);
   ByteVector contents = fields.take();
@@ -95,7 +119,9 @@ Result<Remembered> parse_tail(const Blueprint& blueprint, ByteSpan tail) {
     if (!made) return bad;
     remembered.disks.push_back(std::move(*made));
   }
-  if (!runs.empty()) return bad;
+  const auto settings = get_settings(runs);
+  if (!settings) return bad;
+  remembered.settings = *settings;
   const std::size_t contents = std::max<std::size_t>(head_size + length, blueprint.config().device_state.value);
   constexpr std::size_t footer = 5, end_mark = 1, description_head = 5;
   if (tail.size() != section_head_size + contents + footer + end_mark + description_head + description.size())

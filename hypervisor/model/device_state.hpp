@@ -14,6 +14,7 @@ ByteVector make_tail(const Guest& guest);
 struct Remembered {
   std::vector<std::uint32_t> versions;  // of all pages
   std::vector<Writes> disks;            // which writes the guest made, of each disk
+  OperatorSettings settings = {};
 };
 // What a tail says. Errors: bad_stream for anything that make_tail() for this blueprint does not give.
 Result<Remembered> parse_tail(const Blueprint& blueprint, ByteSpan tail);

@@ -52,20 +52,37 @@ std::uint64_t Guest::sync(TimePoint now, std::vector<Frame>* written) {
   const bool extents = blueprint_->uses_extents();
   if (extents && dirty_.empty() && !written) dirtying_.skip();
   const std::vector<Frame>& frames = dirtying_.take();
+  write_to(frames);
+  if (written) written->insert(written->end(), frames.begin(), frames.end());
+  return dirty_count_ - before;
+}
+
+void Guest::reboot(TimePoint now) {
+  sync(now);
+  std::vector<Frame> frames;
+  for (Frame frame(0); frame.value < blueprint_->ram_frames() / 4; ++frame) frames.push_back(frame);
+  write_to(frames);
+}
+
+void Guest::exit(TimePoint now) {
+  pause(now);
+  exited_ = true;
+}
+
+void Guest::write_to(const std::vector<Frame>& frames) {
+  const bool extents = blueprint_->uses_extents();
   if (!frames.empty() && versions_.empty()) versions_.resize(blueprint_->versioned_frames());
   if (!frames.empty() && extents && !dirty_.empty()) new_writes_.resize(blueprint_->frames());
   for (const Frame frame : frames) {
     if (!extents) ++versions_[frame.value];
     if (!new_writes_.empty() && new_writes_[frame.value] < 0xff) ++new_writes_[frame.value];
     ++writes_made_;
-    if (written) written->push_back(frame);
     if (dirty_.empty()) continue;
     std::uint64_t& bits = dirty_[frame.value / 64];
     const std::uint64_t bit = std::uint64_t{1} << (frame.value % 64);
     dirty_count_ += (bits & bit) == 0;
     bits |= bit;
   }
-  return dirty_count_ - before;
 }
 
 std::vector<Frame> Guest::would_write(TimePoint from, TimePoint to) const {

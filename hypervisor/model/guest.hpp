@@ -9,6 +9,12 @@
 
 namespace dwcp::model {
 
+// What an operator has set. It is part of the device state, so a migration carries it as of the switchover.
+struct OperatorSettings {
+  std::uint32_t definition = 0;        // the number of edits
+  std::optional<bool> suspended = {};  // none: never suspended or resumed
+};
+
 class Guest {
  public:
   // Paused. `seed` of its writes: differs from host to host, so that a guest that ran in two places would show.
@@ -26,6 +32,14 @@ class Guest {
   bool running() const { return running_; }
   unsigned throttle_percent() const { return throttle_percent_; }
   bool writes() const { return dirtying_.active(); }
+  // Writes once to each page of the first quarter of its RAM.
+  void reboot(TimePoint now);
+  // Its QEMU process ends.
+  void exit(TimePoint now);
+  bool has_exited() const { return exited_; }
+  OperatorSettings& settings() { return settings_; }
+  const OperatorSettings& settings() const { return settings_; }
+  bool is_suspended() const { return settings_.suspended.value_or(false); }
 
   // Brings the memory up to `now`. Returns how many pages became dirty that were not (0 without dirty tracking).
   // `written` gets the pages that the guest wrote, in their order; some several times.
@@ -79,8 +93,11 @@ class Guest {
   TimePoint ran_until_{};
   DiskWatcher disk_watcher_;
   std::uint64_t disk_digest_ = 0;
+  OperatorSettings settings_;
+  bool exited_ = false;
 
   void advance(TimePoint now);
+  void write_to(const std::vector<Frame>& frames);
 };
 
 }  // namespace dwcp::model

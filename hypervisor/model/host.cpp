@@ -24,22 +24,23 @@ void GuestHost::destroy(const VmId& vm) {
   if (state_->find_listed(vm)) state_->end(state_->name_of(vm), migration::StopCause::shut_down);
 }
 
-bool GuestHost::suspend(const VmId& vm) {
+bool GuestHost::reboot(const VmId& vm) {
   if (!is_running(vm)) return false;
-  State::Resident& resident = state_->resident(state_->name_of(vm));
-  if (resident.outgoing || resident.giving || (resident.late && resident.late->missing() > 0)) return false;
-  resident.hold = State::Hold::paused;
-  resident.guest->pause(state_->now());
-  state_->tell(vm);
+  state_->resident(state_->name_of(vm)).guest->reboot(state_->now());
   return true;
 }
 
-bool GuestHost::resume(const VmId& vm) {
-  if (!state_->find_listed(vm)) return false;
-  State::Resident& resident = state_->resident(state_->name_of(vm));
-  if (resident.hold != State::Hold::paused || resident.outgoing || resident.giving || resident.runs == 0) return false;
-  resident.hold = State::Hold::none;
-  state_->run(resident);
+bool GuestHost::kill_incoming(const VmId& vm) {
+  const VmId name = state_->name_of(vm);
+  if (const auto found = state_->incoming.find(name); found != state_->incoming.end() && found->second->listed == vm) {
+    const auto arrival = found->second;
+    state_->drop_arrival(name, arrival);
+    if (arrival->on_abort) arrival->on_abort();
+    return true;
+  }
+  const State::Resident* loaded = state_->find_listed(vm);
+  if (loaded == nullptr || !loaded->came || loaded->runs > 0) return false;
+  crash(vm);
   return true;
 }
 
@@ -74,6 +75,7 @@ void GuestHost::migrate_directly(const VmId& vm, GuestHost& destination) {
   there.defined.erase(there.name_of(vm));
   State::Resident& arrived = there.add(vm, std::move(images));
   arrived.guest->load(source->guest->versions());
+  arrived.guest->settings() = source->guest->settings();
   there.run(arrived);
   state_->discard(state_->name_of(vm));
   state_->departed.insert(vm);
@@ -101,7 +103,11 @@ Answers GuestHost::answers() const { return state_->answers; }
 void GuestHost::restart_daemon() {
   state_->answers.never = false;
   ++state_->daemon_lives;
+  state_->calls.clear();
+  const auto aborted = state_->incoming;
   state_->end_migrations();
+  for (const auto& [name, arrival] : aborted)
+    if (arrival->on_abort) arrival->on_abort();
 }
 
 void GuestHost::lose_unflushed() {
@@ -117,6 +123,7 @@ void GuestHost::corrupt_replica(const VmId& vm) {
 
 void GuestHost::power_off() {
   lose_unflushed();
+  state_->calls.clear();
   state_->drop_arrivals();
   while (!state_->residents.empty()) {
     const VmId name = state_->residents.begin()->first;
@@ -147,7 +154,9 @@ GuestReport GuestHost::report(const VmId& vm) const {
                      .writes = resident->guest->writes_made(),
                      .wrong_pages = resident->wrong_pages,
                      .missing_pages = resident->late ? resident->late->missing() : 0,
-                     .owed = resident->giving && resident->giving->given && !resident->giving->emptied};
+                     .owed = resident->giving && resident->giving->given && !resident->giving->emptied,
+                     .suspended = resident->hold == State::Hold::paused,
+                     .definition = resident->guest->settings().definition};
   if (!resident->guest->disks().empty()) resident->guest->sync_disks(state_->now());
   for (const GuestDisk& disk : resident->guest->disks())
     report.disks.push_back({disk.config().name, disk.wrong_blocks(), disk.image()->had_two_writers()});

@@ -43,7 +43,13 @@ struct HostOptions {
   // If set, the host reports this capacity, and sizes guests as libvirt does: without firmware and video memory.
   std::optional<Bytes> reported_memory = {};
   std::shared_ptr<DiskWorld> disk_world = {};
+  // libvirtd's max_workers, as `dwcp cluster prepare` sets it; 0: no limit. An outgoing migration occupies one worker
+  // until the guest is resumed or discarded, and a call waits while none is free.
+  unsigned workers = 128;
 };
+
+// A change to a guest that does not come from a migration.
+enum class GuestCommand { start, suspend, resume, edit };
 
 // How the hypervisor answers its agent. What it is told to do is done at once all the same, or never.
 struct Answers {
@@ -69,6 +75,8 @@ struct GuestReport {
   std::uint64_t missing_pages = 0;      // of post-copy: that are still at its source
   bool owed = false;                    // it left by post-copy, and not all of its pages have
   std::vector<DiskReport> disks = {};
+  bool suspended = false;        // by an operator or an I/O error
+  std::uint32_t definition = 0;  // the number of edits that its definition contains
 };
 
 // Guests go by their names in the catalogue here, and by Blueprint's names (GuestConfig::name) in the port.
@@ -77,6 +85,11 @@ class GuestHost {
   using Clock = std::function<TimePoint()>;
   // Called at each change of a guest's state, after it, with what it became.
   using Observer = std::function<void(const VmId&, migration::GuestState)>;
+  // Called when a command takes effect, before the Observer. A pause on an I/O error counts as `suspend`.
+  using CommandObserver = std::function<void(const VmId&, GuestCommand)>;
+
+  // How long a call waits for a guest's job lock before it fails.
+  static constexpr Duration job_wait_max = std::chrono::seconds(30);
 
   // `now` is the world's time: it never goes back, not even when an agent restarts. All calls are made on one executor.
   GuestHost(Catalogue catalogue, HostOptions options, Clock now);
@@ -90,9 +103,22 @@ class GuestHost {
   // Somebody ends a guest, whatever it is doing. Absence is no error.
   void destroy(const VmId& vm);
   // `virsh suspend` and `virsh resume`. Observers see a suspended guest as absent. Both return false unless the guest
-  // is here, in the other state, and not migrating.
+  // is here and in the other state. An accepted command waits for a worker, and then for the guest's job lock, which
+  // a migration holds: an outgoing one admits only `suspend`, an incoming one neither. It is dropped after
+  // job_wait_max, or if the guest has left.
   bool suspend(const VmId& vm);
   bool resume(const VmId& vm);
+  // `virsh edit`: increments GuestReport::definition. Needs a worker, but not the job lock. Returns false if the
+  // guest is not here, and between the start of a switchover and its commit or rollback.
+  bool edit(const VmId& vm);
+  // QEMU pauses the guest until resume(). Returns false unless it is running here.
+  bool pause_on_io_error(const VmId& vm);
+  // The guest reboots within its QEMU, which rewrites a quarter of its memory. Returns false unless it is running here.
+  bool reboot(const VmId& vm);
+  // Kills the QEMU of a guest that is migrating to this host and has not run here. Returns false if there is none.
+  bool kill_incoming(const VmId& vm);
+  // Those of outgoing migrations, and of calls that wait for a job lock.
+  unsigned busy_workers() const;
   bool is_shut_off(const VmId& vm) const;
   // Its QEMU dies. Absence is no error.
   void crash(const VmId& vm);
@@ -125,6 +151,7 @@ class GuestHost {
   void restart_daemon();
 
   void observe(Observer observer);
+  void observe_commands(CommandObserver observer);
   std::vector<VmId> guests() const;  // running or paused
   migration::GuestState state(const VmId& vm) const;
   bool is_running(const VmId& vm) const { return state(vm) == migration::GuestState::running; }

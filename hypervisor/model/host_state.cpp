@@ -77,8 +77,11 @@ GuestHost::State::Resident& GuestHost::State::add(const VmId& listed, std::vecto
 void GuestHost::State::boot(const VmId& listed) {
   check_room(listed);
   auto images = images_to_boot(listed);
-  defined.erase(name_of(listed));
-  run(add(listed, std::move(images)));
+  const auto off = defined.extract(name_of(listed));
+  Resident& booted = add(listed, std::move(images));
+  if (off) booted.guest->settings().definition = off.mapped().definition;
+  if (command_observer) command_observer(listed, GuestCommand::start);
+  run(booted);
 }
 
 bool GuestHost::State::is_defined(const VmId& listed) const {
@@ -118,9 +121,11 @@ void GuestHost::State::cancel_outgoing(const VmId& name, const std::shared_ptr<O
   const bool stood = !resident.guest->running();
   stream->cancel(now());
   resident.outgoing.reset();
-  if (!stood || !resident.guest->running()) return;
-  ++resident.runs;
-  tell(resident.listed);
+  if (stood && resident.guest->running()) {
+    ++resident.runs;
+    tell(resident.listed);
+  }
+  serve_calls();
 }
 
 void GuestHost::State::discard(const VmId& name) {
@@ -139,6 +144,7 @@ void GuestHost::State::discard(const VmId& name) {
   remove_local_images(listed);
   residents.erase(found);
   tell(listed);
+  serve_calls();
 }
 
 void GuestHost::State::end_migrations() {
@@ -153,14 +159,16 @@ void GuestHost::State::end(const VmId& name, migration::StopCause cause) {
   const auto found = residents.find(name);
   if (found == residents.end()) return;
   const VmId listed = found->second.listed;
-  found->second.guest->pause(now());
+  found->second.guest->exit(now());
   const bool leaves = found->second.outgoing || found->second.giving;
   if (found->second.hold == Hold::off) cause = migration::StopCause::shut_down;
   Off off{listed, found->second.came && found->second.runs > 0 && !leaves, {}, cause, found->second.hold == Hold::off};
   for (const GuestDisk& disk : found->second.guest->disks()) off.images.push_back(disk.image());
+  off.definition = found->second.guest->settings().definition;
   defined[name] = std::move(off);
   residents.erase(found);
   tell(listed);
+  serve_calls();
 }
 
 // ---- disks
@@ -240,6 +248,7 @@ void GuestHost::State::cancel_giving(const VmId& name, const std::shared_ptr<Giv
   resident.giving.reset();
   resident.guest->stop_tracking();
   if (!resident.guest->running()) run(resident);
+  serve_calls();
 }
 
 void GuestHost::State::late_stopped(const VmId& name, const std::shared_ptr<LateMemory>& late, const void* taker) {

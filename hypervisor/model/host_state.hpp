@@ -53,7 +53,8 @@ struct GuestHost::State {
     bool disks_here = false;                         // those that travel
     bool uses_cache = false;
     Hold hold = Hold::none;
-    bool is_indexed = false;  // in fleet simulations
+    bool is_indexed = false;              // in fleet simulations
+    std::function<void()> on_abort = {};  // its QEMU was killed, or the daemon restarted
   };
 
   // One that was ended here, by somebody or for want of power.
@@ -66,12 +67,24 @@ struct GuestHost::State {
     // The snapshots since it stopped. An open one has a weak pointer to this.
     using Marks = std::map<replication::Mark, replication::Manifest>;
     std::shared_ptr<Marks> marks = std::make_shared<Marks>();
+    std::uint32_t definition = 0;
   };
 
   struct Replica {
     std::shared_ptr<ReplicaImages> images = std::make_shared<ReplicaImages>();
     std::weak_ptr<const void> lock;  // held by open images or a drill
   };
+
+  // What a call needs of the guest's job lock, in libvirt's terms.
+  enum class Job { none, query, suspend, modify };
+  // An operator's command that the daemon has not executed yet.
+  struct Call {
+    VmId name;
+    Job job = Job::none;
+    GuestCommand command = GuestCommand::edit;
+    std::optional<TimePoint> deadline = {};  // set once it has a worker, and waits for the job lock
+  };
+  static constexpr std::size_t calls_max = 5000;  // libvirtd's max_clients
 
   Catalogue catalogue;
   bool has_names = false;  // some guest of it goes by another name here
@@ -92,6 +105,8 @@ struct GuestHost::State {
   std::map<std::string, Replica> replicas;  // by UUID
   Storage left_behind;                      // by replicated guests that have migrated away
   std::vector<replication::PreservedDisks> preserved;
+  std::vector<Call> calls;  // oldest first
+  CommandObserver command_observer;
 
   // ---- the catalogue
   const std::shared_ptr<const Blueprint>& blueprint(const VmId& listed) const;
@@ -122,6 +137,18 @@ struct GuestHost::State {
   void end_migrations();
   // Nothing of it is left but its definition and its disks.
   void end(const VmId& name, migration::StopCause cause = migration::StopCause::fenced);
+
+  // ---- the daemon's workers and job locks
+  unsigned busy_workers() const;
+  bool has_free_worker() const;
+  // Whether the guest's migration, if any, lets such a call pass.
+  bool admits(const VmId& name, Job job) const;
+  // Queues a call, and serves it if possible. False: the queue is full.
+  bool submit(Call call);
+  // Executes or drops the queued calls that need not wait any longer. Called whenever a worker or a job lock is freed.
+  void serve_calls();
+  bool can_execute(const VmId& name, GuestCommand command) const;
+  void execute(const VmId& name, GuestCommand command);
 
   // ---- disks
   // Where the guest's disk lies as this host sees it; null: nowhere.

@@ -108,8 +108,10 @@ void OutgoingStream::sync(TimePoint now) {
 }
 
 bool OutgoingStream::stop_if_allowed(TimePoint now) {
-  const auto few_left = [&] { return page_size * guest_.dirty_frames() <= switchover_limit_; };
-  if (switchover_limit_ == Bytes(0) || !few_left()) return false;
+  // QEMU completes the migration of a paused guest without being allowed to.
+  const Bytes limit = guest_.is_suspended() ? std::max(switchover_limit_, page_size) : switchover_limit_;
+  const auto few_left = [&] { return page_size * guest_.dirty_frames() <= limit; };
+  if (limit == Bytes(0) || !few_left()) return false;
   if (now > synced_) {
     if (now - synced_ < sync_interval_min && switchover_limit_ != forced) return false;
     sync(now);
@@ -160,13 +162,15 @@ migration::OutgoingStatus OutgoingStream::status() const {
           .throttle_percent = guest_.throttle_percent(),
           .guest_stopped = phase_ != Phase::pages,
           .stopped_at = stopped_at_,
-          .sent = sent_};
+          .sent = sent_,
+          .held = guest_.is_suspended(),
+          .guest_ended = guest_.has_exited() && !ended()};
 }
 
 void OutgoingStream::cancel(TimePoint now) {
   guest_.throttle(now, 0);
   guest_.stop_tracking();
-  if (was_running_ && !guest_.running()) guest_.run(now);
+  if (was_running_ && !guest_.running() && !guest_.is_suspended()) guest_.run(now);
 }
 
 }  // namespace dwcp::model

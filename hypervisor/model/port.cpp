@@ -76,9 +76,14 @@ GuestInfo GuestHost::State::look_up(const VmId& vm) const {
 }
 
 Task<migration::GuestOffer> GuestHost::Port::describe(VmId vm, migration::MoveOptions options) {
-  if (options.offline && !state_->residents.contains(vm))
-    if (auto off = state_->defined.extract(vm))
-      state_->add(off.mapped().listed, off.mapped().images).hold = State::Hold::off;
+  co_await trouble_.worker();
+  if (options.offline && !state_->residents.contains(vm)) {
+    if (auto off = state_->defined.extract(vm)) {
+      State::Resident& started = state_->add(off.mapped().listed, off.mapped().images);
+      started.hold = State::Hold::off;
+      started.guest->settings().definition = off.mapped().definition;
+    }
+  }
   const State::Resident& resident = state_->resident(vm);
   const std::vector<DiskConfig>& disks = resident.guest->blueprint().config().disks;
   const GuestInfo guest = look_up(vm);
@@ -119,6 +124,7 @@ void GuestHost::Port::spawn(const VmId& vm, Task<void> task) {
 Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(VmId vm, migration::MoveOptions options,
                                                                                 migration::Pipes& pipes) {
   if (state_->options.setup_time > Duration(0)) co_await platform::sleep_for(platform_, state_->options.setup_time);
+  co_await trouble_.worker();
   State::Resident& resident = state_->resident(vm);
   const auto& giving = resident.giving;
   const bool given = giving && giving->given && !giving->served;
@@ -203,8 +209,8 @@ std::shared_ptr<GuestHost::State::Arrival> GuestHost::Port::admit(const VmId& vm
 }
 
 Task<void> GuestHost::Port::check_incoming(VmId vm, migration::GuestOffer offer) {
+  co_await trouble_.worker();
   admit(vm, std::move(offer));
-  co_return;
 }
 
 std::shared_ptr<CachedDisk> GuestHost::Port::cached_disk_of(const State::Arrival& arrival) const {
@@ -229,6 +235,7 @@ Task<std::optional<migration::Preview>> GuestHost::Port::preview(VmId vm, migrat
 
 Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(VmId vm, migration::GuestOffer offer,
                                                                                 migration::Pipes& pipes) {
+  co_await trouble_.worker();
   const std::string said = offer.guest.uuid.empty() ? uuid_of_papers(offer.description) : offer.guest.uuid;
   if (offer.options.recover) {
     State::Resident& here = state_->resident(vm);
@@ -246,6 +253,9 @@ Task<std::unique_ptr<migration::IncomingGuest>> GuestHost::Port::start_incoming(
   if (offer.options.movement != Movement::pre_copy) {
     arrival->late = std::make_shared<LateMemory>(blueprint);
     taker = std::make_shared<Taker>(state_, platform_, vm, arrival->late, false);
+    arrival->on_abort = [weak = std::weak_ptr(taker)] {
+      if (const auto aborted = weak.lock()) aborted->abort();
+    };
   } else {
     arrival->stream = std::make_shared<IncomingStream>(blueprint, state_->options.compare);
   }
@@ -294,8 +304,10 @@ Task<void> GuestHost::Port::take_pipes(VmId vm, std::shared_ptr<State::Arrival> 
 }
 
 Task<void> GuestHost::Port::resume(VmId vm) {
-  co_await trouble_.before();
+  const bool aborts = !state_->admits(vm, State::Job::modify);
+  co_await trouble_.before(aborts ? Trouble::Priority::high : Trouble::Priority::normal);
   let_run(vm);
+  state_->serve_calls();
   co_await trouble_.after();
 }
 
@@ -319,13 +331,13 @@ void GuestHost::Port::let_run(const VmId& vm) {
 }
 
 Task<void> GuestHost::Port::discard(VmId vm) {
-  co_await trouble_.before();
+  co_await trouble_.before(Trouble::Priority::high);
   state_->discard(vm);
   co_await trouble_.after();
 }
 
 Task<void> GuestHost::Port::switch_off(VmId vm) {
-  co_await trouble_.before();
+  co_await trouble_.before(Trouble::Priority::high);
   if (state_->state_of(vm) == GuestState::running)
     throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is running; only a paused guest can be powered off");
   state_->end(vm);

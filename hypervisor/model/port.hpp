@@ -24,8 +24,12 @@ class GuestHost::Trouble {
  public:
   Trouble(const std::shared_ptr<State>& state, platform::Platform& platform) : state_(*state), platform_(platform) {}
   bool now() const { return state_.answers.never || state_.answers.late > Duration(0); }
-  Task<void> before();
+  // libvirtd serves aborts and destroys with priority workers, which migrations never occupy.
+  enum class Priority { normal, high };
+  Task<void> before(Priority priority = Priority::normal);
   Task<void> after();
+  // Waits for a free worker.
+  Task<void> worker();
 
  private:
   Task<void> silence();
@@ -68,6 +72,7 @@ class GuestHost::Port final : public migration::Hypervisor,
   Task<std::vector<migration::HeldDisk>> disks(VmId vm) override;
   Task<migration::MemorySample> sample(VmId vm, Duration apart) override;
   Duration setup_typical() const override { return state_->options.setup_time; }
+  migration::WorkerPool workers() const override { return {.size = state_->options.workers}; }
   platform::Storage& cache_storage() override { return platform_.storage(); }
   Task<std::shared_ptr<cache::ImageScan>> scan_image(std::string image) override;
 
@@ -76,6 +81,8 @@ class GuestHost::Port final : public migration::Hypervisor,
   void start_now(const VmId& vm, const std::string& definition);
   std::string start_objection(const VmId& listed) const;
   void let_run(const VmId& vm);
+  // Waits for a worker. Like the libvirt port, it never waits for a job lock: throws Error(busy) for an incoming guest.
+  Task<void> begin_query(VmId vm);
   std::shared_ptr<State::Arrival> admit(const VmId& vm, migration::GuestOffer offer) const;
   std::shared_ptr<CachedDisk> cached_disk_of(const State::Arrival& arrival) const;  // null: none
   // Places of the disks that the guest takes along.
@@ -161,6 +168,7 @@ class GuestHost::Incoming final : public migration::IncomingGuest {
 
   Task<void> write(ByteSpan stream) override;
   Task<void> finish() override;
+  Task<void> watch() override;
   std::string agreed() const override;
   bool shares_no_disk() const override { return arrival_->travelling.size() == arrival_->images.size(); }
   std::shared_ptr<lookup::Disks> readable_disks() override { return disks_; }

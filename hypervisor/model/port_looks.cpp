@@ -40,7 +40,15 @@ migration::MemorySample sample_of(const Guest& guest, TimePoint from, TimePoint 
 
 }  // namespace
 
+Task<void> GuestHost::Port::begin_query(VmId vm) {
+  co_await trouble_.worker();
+  if (!state_->admits(vm, State::Job::query))
+    throw Error(ErrorKind::busy, "guest '" + vm.text + "' is migrating to this host");
+}
+
 Task<std::optional<migration::GuestWrites>> GuestHost::Port::writes(VmId vm, Duration lasts) {
+  co_await begin_query(vm);
+  if (!state_->admits(vm, State::Job::modify)) co_return std::nullopt;
   const TimePoint from = state_->now();
   co_await platform::sleep_for(platform_, lasts);
   const TimePoint to = std::max(state_->now(), from + lasts);
@@ -48,12 +56,14 @@ Task<std::optional<migration::GuestWrites>> GuestHost::Port::writes(VmId vm, Dur
 }
 
 Task<migration::MemorySample> GuestHost::Port::sample(VmId vm, Duration apart) {
+  co_await begin_query(vm);
   const TimePoint from = state_->now();
   co_await platform::sleep_for(platform_, apart);
   co_return sample_of(*state_->resident(vm).guest, from, from + apart);
 }
 
 Task<std::vector<migration::HeldDisk>> GuestHost::Port::disks(VmId vm) {
+  co_await begin_query(vm);
   if (state_->defined.contains(vm) && !state_->residents.contains(vm)) co_return std::vector<migration::HeldDisk>();
   co_return state_->disks_of(state_->resident(vm));
 }

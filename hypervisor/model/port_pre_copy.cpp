@@ -83,6 +83,8 @@ migration::OutgoingStatus GuestHost::Outgoing::status_now() const {
 
 Task<void> GuestHost::Outgoing::allow_switchover(Bytes limit) {
   resident();
+  state_->serve_calls();
+  if (!state_->has_free_worker()) limit = Bytes(0);  // pausing the guest is a call to the daemon
   const bool stops = stream_->status().remaining <= limit && limit > Bytes(0);
   stream_->allow_switchover(limit);
   changed_.notify_all();
@@ -107,6 +109,18 @@ void GuestHost::Incoming::check_under_way() const {
   const auto found = state_->incoming.find(vm_);
   if (found == state_->incoming.end() || found->second != arrival_)
     throw Error(Errc::hypervisor_failed, "guest '" + vm_.text + "' is no longer migrating to this host");
+}
+
+// A staged guest, or one that is sent as extents, may not call write() for a long time.
+Task<void> GuestHost::Incoming::watch() {
+  if (taker_) co_return;  // finish() is already waiting, and throws
+  const auto aborted = std::make_shared<platform::Event>(platform_, platform_.control());
+  arrival_->on_abort = [weak = std::weak_ptr(aborted)] {
+    if (const auto event = weak.lock()) event->notify_all();
+  };
+  check_under_way();
+  co_await aborted->wait();
+  check_under_way();
 }
 
 std::string GuestHost::Incoming::agreed() const {
@@ -154,6 +168,12 @@ Task<void> GuestHost::Incoming::finish() {
   resident.wrong_pages = std::move(loaded.wrong_pages);
   resident.came = true;
   resident.hold = arrival_->hold;
+  OperatorSettings& settings = resident.guest->settings();
+  settings = loaded.state.settings;
+  // The device state is newer than the offer.
+  if (resident.hold == State::Hold::paused && !settings.suspended) settings.suspended = true;
+  if (resident.hold != State::Hold::off)
+    resident.hold = resident.guest->is_suspended() ? State::Hold::paused : State::Hold::none;
   resident.late = arrival_->late;
   resident.taker = taker_.get();
   state_->tell(arrival_->listed);

@@ -59,7 +59,7 @@ Task<std::optional<std::string>> GuestHost::Port::objection(VmId vm, std::string
 }
 
 Task<void> GuestHost::Port::cut_off(VmId vm) {
-  co_await trouble_.before();
+  co_await trouble_.before(Trouble::Priority::high);
   state_->end(vm);
   co_await trouble_.after();
 }

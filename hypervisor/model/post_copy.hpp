@@ -68,6 +68,8 @@ class GuestHost::Taker : public std::enable_shared_from_this<Taker> {
 
   // Returns when the devices are here, and the source can be asked.
   Task<void> runnable();
+  // The incoming QEMU is gone: runnable() throws.
+  void abort();
   bool failed() const { return failure_.has_value(); }
   // Of the devices; once.
   Remembered remembered() { return std::move(remembered_); }

@@ -99,6 +99,7 @@ void GuestHost::Taker::take_devices(ByteSpan body) {
 Task<void> GuestHost::Taker::tell_when_complete() {
   if (!urgent_ || recovering_ || !late_->has_devices() || late_->missing() > 0 || std::exchange(told_, true)) co_return;
   changed_.notify_all();
+  state_->serve_calls();
   co_await say(*urgent_, Saying::complete);
 }
 
@@ -128,6 +129,12 @@ Task<void> GuestHost::Taker::runnable() {
     if (failure_) throw Error(*failure_);
     co_await changed_.wait();
   }
+}
+
+void GuestHost::Taker::abort() {
+  if (!failure_)
+    failure_ = Failure(Errc::hypervisor_failed, "guest '" + vm_.text + "' is no longer migrating to this host");
+  changed_.notify_all();
 }
 
 void GuestHost::Taker::failed(const boost::system::system_error& error) {

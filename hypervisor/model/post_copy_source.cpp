@@ -213,7 +213,9 @@ migration::OutgoingStatus GuestHost::Giver::status() const {
           .guest_stopped = giving_->given,
           .stopped_at = giving_->given ? platform_.now() - (state_->now() - stopped_at_) : TimePoint(),
           .disk_total = mirror_ ? mirror_->total() : Bytes(0),
-          .disk_copied = mirror_ ? mirror_->copied() : Bytes(0)};
+          .disk_copied = mirror_ ? mirror_->copied() : Bytes(0),
+          .held = guest_->is_suspended(),
+          .guest_ended = guest_->has_exited() && !giving_->given};
 }
 
 Task<void> GuestHost::Giver::give(bool all_first) {
