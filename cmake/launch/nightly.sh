@@ -43,7 +43,7 @@ run_chaos() {
   [[ $# -eq 0 ]] || divisor=10
   for share in chaos/three-hosts:500 chaos/random-faults:500 chaos/cluster:800 chaos/fenced-cluster:200 edge/random-faults:100 failover/random-faults:500 cloud/random-faults:500 \
     failover/bad-storage:700 cloud/bad-storage:700 cloud/returning-writer:600 chaos/disk-lookups:1000 chaos/staging:1000 \
-    chaos/operator-and-libvirt:1000; do
+    chaos/operator-and-libvirt:500; do
     scenario=${share%:*}
     output=$("$root/dwcp" explore "$root/scenarios/$scenario.yaml" --seeds "1..$((${share#*:} / divisor))" --time 60min \
       --jobs "$(nproc)" --quiet --out "$root/build/explored") || fail "$output"

@@ -279,7 +279,8 @@ DWCP_TABLE(RandomFaults) {
               "The kinds to draw from; `cut`, `flap`, `kill` and `crash` by default. `restore_state` hits one "
               "host per run. `full` is `storage` with `full_for`. `clock` steps a clock by up to 30 days, and back. "
               "`wrong_read` and `denied_delete` are `buckets` faults; for a VM with a replica, `wrong_read` is "
-              "`tamper` with `misread`. `returning_writer` hits the first host of a replicated VM.")
+              "`tamper` with `misread`. `returning_writer` hits the first host of a replicated VM. "
+              "`suspend` and `edit` are `virsh` commands, and `incoming_crash` is `qemu_crash` with `incoming`.")
           .optional("outage_max", &RandomFaults::outage_max,
                     "Maximum time until a link is restored, an agent or machine restarts, or memory pressure ends.");
   return table;
@@ -295,6 +296,9 @@ DWCP_TABLE(TamperFault);
 DWCP_TABLE(ReturningWriterFault);
 DWCP_TABLE(QemuCrashFault);
 DWCP_TABLE(VirshFault);
+DWCP_TABLE(LibvirtRestartFault);
+DWCP_TABLE(IoErrorFault);
+DWCP_TABLE(GuestRebootFault);
 
 DWCP_TABLE(Fault) {
   static const auto table =
@@ -331,7 +335,10 @@ DWCP_TABLE(Fault) {
               Case<VirshFault>{"virsh", "An operator uses `virsh` without telling the agents."},
               Case<BucketFault>{"buckets", "Requests to object storage fail."},
               Case<TamperFault>{"tamper", "Somebody damages a replica's images, or an object in a bucket."},
-              Case<ReturningWriterFault>{"returning_writer", "A host that seemed lost writes to its buckets again."});
+              Case<ReturningWriterFault>{"returning_writer", "A host that seemed lost writes to its buckets again."},
+              Case<LibvirtRestartFault>{"libvirt_restart", "A host's libvirtd restarts."},
+              Case<IoErrorFault>{"io_error", "QEMU pauses a guest on an I/O error."},
+              Case<GuestRebootFault>{"guest_reboot", "A guest reboots."});
   return table;
 }
 

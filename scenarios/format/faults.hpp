@@ -151,8 +151,19 @@ struct ReturningWriterFault {
 };
 struct QemuCrashFault {
   std::string vm;
+  bool incoming = false;  // the QEMU at the destination of its migration
 };
-enum class VirshCommand { start, shutdown, migrate, suspend, resume };
+struct LibvirtRestartFault {
+  std::string host;
+};
+struct IoErrorFault {
+  std::string vm;
+  std::optional<Duration> lasting;
+};
+struct GuestRebootFault {
+  std::string vm;
+};
+enum class VirshCommand { start, shutdown, migrate, suspend, resume, edit };
 struct VirshFault {
   VirshCommand command = VirshCommand::start;
   std::string vm, host;
@@ -178,7 +189,13 @@ enum class RandomKind {
   clock,
   wrong_read,
   denied_delete,
-  returning_writer
+  returning_writer,
+  suspend,
+  edit,
+  io_error,
+  guest_reboot,
+  incoming_crash,
+  libvirt_restart
 };
 struct RandomFaults {
   Duration from{0}, until{0};
@@ -191,7 +208,8 @@ struct Fault {
   std::variant<CutFault, FlapFault, LinkChange, PartitionFault, KillFault, CrashFault, StorageFault, RdmaFault,
                ClockFault, MemoryFault, ByzantineFault, RareFault, RandomFaults, PowerFault, HypervisorFault,
                DestroyFault, LoseFault, RebootFault, RestoreFault, AddressFault, ExpireFault, FenceFault,
-               QemuCrashFault, VirshFault, BucketFault, TamperFault, ReturningWriterFault>
+               QemuCrashFault, VirshFault, BucketFault, TamperFault, ReturningWriterFault, LibvirtRestartFault,
+               IoErrorFault, GuestRebootFault>
       what;
 
   template <class Kind>
@@ -214,10 +232,32 @@ struct Choices<scenarios::Word> {
 };
 template <>
 struct Choices<scenarios::RandomKind> {
-  static constexpr std::array<std::string_view, 20> names{
-      "cut",    "flap",          "kill",      "crash",      "memory",        "power",           "hypervisor",
-      "reboot", "restore_state", "readdress", "expire",     "qemu_crash",    "virsh",           "fence_down",
-      "full",   "tamper",        "clock",     "wrong_read", "denied_delete", "returning_writer"};
+  static constexpr std::array<std::string_view, 26> names{"cut",
+                                                          "flap",
+                                                          "kill",
+                                                          "crash",
+                                                          "memory",
+                                                          "power",
+                                                          "hypervisor",
+                                                          "reboot",
+                                                          "restore_state",
+                                                          "readdress",
+                                                          "expire",
+                                                          "qemu_crash",
+                                                          "virsh",
+                                                          "fence_down",
+                                                          "full",
+                                                          "tamper",
+                                                          "clock",
+                                                          "wrong_read",
+                                                          "denied_delete",
+                                                          "returning_writer",
+                                                          "suspend",
+                                                          "edit",
+                                                          "io_error",
+                                                          "guest_reboot",
+                                                          "incoming_crash",
+                                                          "libvirt_restart"};
 };
 template <>
 struct Choices<scenarios::TamperKind> {
@@ -225,7 +265,7 @@ struct Choices<scenarios::TamperKind> {
 };
 template <>
 struct Choices<scenarios::VirshCommand> {
-  static constexpr std::array<std::string_view, 5> names{"start", "shutdown", "migrate", "suspend", "resume"};
+  static constexpr std::array<std::string_view, 6> names{"start", "shutdown", "migrate", "suspend", "resume", "edit"};
 };
 template <>
 struct Choices<scenarios::Answers> {

@@ -61,6 +61,36 @@ DWCP_TABLE(QemuCrashFault) {
       ObjectTable<QemuCrashFault>("qemu_crash",
                                   "The guest stops at once. An operator starts it again, unless it is protected.")
           .required("vm", &QemuCrashFault::vm, "The VM.", StandsFor{a_vm})
+          .optional("incoming", &QemuCrashFault::incoming,
+                    "Instead kills the QEMU at the destination of its migration, unless the guest has run there.")
+          .shorthand("vm");
+  return table;
+}
+
+DWCP_TABLE(LibvirtRestartFault) {
+  static const auto table =
+      ObjectTable<LibvirtRestartFault>(
+          "libvirt_restart",
+          "Pending calls fail, and migrations from and to the host are aborted. Guests keep running.")
+          .required("host", &LibvirtRestartFault::host, "The host.", StandsFor{a_host})
+          .shorthand("host");
+  return table;
+}
+
+DWCP_TABLE(IoErrorFault) {
+  static const auto table =
+      ObjectTable<IoErrorFault>("io_error", "A running guest is paused at once, and stays paused until `virsh resume`.")
+          .required("vm", &IoErrorFault::vm, "The VM.", StandsFor{a_vm})
+          .optional("for", &IoErrorFault::lasting, "The time until an operator resumes it; never by default.")
+          .shorthand("vm");
+  return table;
+}
+
+DWCP_TABLE(GuestRebootFault) {
+  static const auto table =
+      ObjectTable<GuestRebootFault>("guest_reboot",
+                                    "A running guest reboots within its QEMU, which rewrites a quarter of its memory.")
+          .required("vm", &GuestRebootFault::vm, "The VM.", StandsFor{a_vm})
           .shorthand("vm");
   return table;
 }
@@ -68,7 +98,9 @@ DWCP_TABLE(QemuCrashFault) {
 DWCP_TABLE(VirshFault) {
   static const auto table =
       ObjectTable<VirshFault>("virsh", "A command goes directly to the hypervisor. The event log shows a refusal.")
-          .required("do", &VirshFault::command, "The command. `migrate` takes no time, and needs shared disks.")
+          .required("do", &VirshFault::command,
+                    "The command. `migrate` takes no time, and needs shared disks. `resume` waits up to 30 s for a "
+                    "migration of the VM to end. `edit` changes the definition of a running or paused VM.")
           .required("vm", &VirshFault::vm, "The VM.", StandsFor{a_vm})
           .optional("host", &VirshFault::host,
                     "The destination of `migrate`, or the host of `start`. By default `start` uses the last host, if "

@@ -28,6 +28,7 @@ struct Host {
   bool transport_cost = false;
   double cpu_speed = 1;
   bool edge = false;
+  unsigned max_workers = 128;  // of its libvirtd
 };
 
 // Defaults for the members of Host that have the same names.

@@ -37,6 +37,10 @@ DWCP_TABLE(Host) {
               "Hypervisor setup time before the first page is sent, during which libvirt starts QEMU. Zero by default.")
           .optional("switchover", &Host::switchover,
                     "Time to load an incoming guest, which counts as downtime. The default is 5 ms.")
+          .optional("max_workers", &Host::max_workers,
+                    "The size of libvirtd's worker pool; each outgoing migration occupies one worker. The default is "
+                    "that of a prepared host; libvirt's own is 20.",
+                    Range{1, 10000})
           .optional("agent", &Host::agent,
                     "Keys of [the agent's file](agent.md) for this host; they override the scenario's `agent`.");
   return table;

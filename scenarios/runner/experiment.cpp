@@ -46,6 +46,7 @@ Experiment::Experiment(const Scenario& scenario, Bytes window, MemoryEqual::Comp
 void Experiment::guest_changed(GuestChange change) {
   owner_.on_guest(change);
   still_.on_guest(change);
+  operator_state_.on_guest(change);
   restart_times_.on_guest(change);
   replication_.on_guest(change);
   outages_.on_guest(change);
@@ -99,6 +100,7 @@ void Experiment::leave_out(const std::string& vm, Duration now, std::string why)
   if (!is_judged(vm)) return;
   unjudged_.push_back({vm, std::move(why), now});
   owner_.leave_out(vm);
+  operator_state_.leave_out(vm);
   memory_.leave_out(vm);
   disks_.leave_out(vm);
 }

@@ -13,6 +13,7 @@
 #include "scenarios/checkers/memory_equal.hpp"
 #include "scenarios/checkers/nothing_leaks.hpp"
 #include "scenarios/checkers/one_owner.hpp"
+#include "scenarios/checkers/operator_state.hpp"
 #include "scenarios/checkers/protected_runs.hpp"
 #include "scenarios/checkers/rules_kept.hpp"
 #include "scenarios/checkers/same_registry.hpp"
@@ -104,11 +105,13 @@ class Experiment {
   // A person has caused a second copy. dwcp must pause it, and cannot keep the disks intact.
   void expect_double(const std::string& vm) {
     owner_.expect_double(vm);
+    operator_state_.leave_out(vm);
     memory_.leave_out(vm);
     disks_.leave_out(vm);
   }
   bool has_liars() const { return !liars_.empty(); }
   OneOwner& owners() { return owner_; }
+  OperatorState& operator_state() { return operator_state_; }
   ProtectedRuns& protected_runs() { return protected_runs_; }
   SameRegistry& same_registry() { return registry_; }
   RulesKept& rules() { return rules_; }
@@ -147,6 +150,7 @@ class Experiment {
             &memory_,
             &disks_,
             &still_,
+            &operator_state_,
             &queues_,
             &leaks_,
             &accounts_,
@@ -163,6 +167,7 @@ class Experiment {
   MemoryEqual memory_;
   DisksWhole disks_;
   StandsStill still_;
+  OperatorState operator_state_;
   BoundedQueues queues_;
   NothingLeaks leaks_;
   SessionAccounts accounts_;

@@ -103,6 +103,12 @@ class Draw {
     if (kind == RandomKind::fence_down) return {at, FenceFault{host, outage}};
     if (kind == RandomKind::full) return {at, StorageFault{host, {}, {}, {}, {}, false, outage}};
     if (kind == RandomKind::qemu_crash) return {at, QemuCrashFault{vm}};
+    if (kind == RandomKind::incoming_crash) return {at, QemuCrashFault{vm, true}};
+    if (kind == RandomKind::libvirt_restart) return {at, LibvirtRestartFault{host}};
+    if (kind == RandomKind::io_error) return {at, IoErrorFault{vm, outage}};
+    if (kind == RandomKind::guest_reboot) return {at, GuestRebootFault{vm}};
+    if (kind == RandomKind::suspend) return {at, VirshFault{VirshCommand::suspend, vm, "", outage}};
+    if (kind == RandomKind::edit) return {at, VirshFault{VirshCommand::edit, vm, "", {}}};
     if (kind != RandomKind::virsh) return {at, KillFault{{host, outage}}};
     if (random_.chance(0.5)) return {at, VirshFault{VirshCommand::migrate, vm, host, {}}};
     return {at, VirshFault{VirshCommand::shutdown, vm, "", outage}};
@@ -323,6 +329,12 @@ class Planner {
     if (fault.lasting) act(at + *fault.lasting, HostStep{fault.host, HostStep::Kind::repair_fence});
   }
   void plan(Duration at, const QemuCrashFault& fault) { act(at, fault); }
+  void plan(Duration at, const LibvirtRestartFault& fault) { act(at, RestartHypervisor{fault.host}); }
+  void plan(Duration at, const GuestRebootFault& fault) { act(at, fault); }
+  void plan(Duration at, const IoErrorFault& fault) {
+    act(at, fault);
+    if (fault.lasting) act(at + *fault.lasting, VirshFault{VirshCommand::resume, fault.vm, "", {}});
+  }
   void plan(Duration at, const BucketFault& fault) { act(at, fault); }
   void plan(Duration at, const TamperFault& fault) { act(at, fault); }
   void plan(Duration at, const ReturningWriterFault& fault) {
@@ -396,7 +408,11 @@ std::string describe(const FaultAction& fault, const Topology& topology) {
     std::string operator()(const InstallCertificate& a) const {
       return (a.expires ? "install an expiring certificate on " : "install a certificate on ") + a.host;
     }
-    std::string operator()(const QemuCrashFault& a) const { return "crash the QEMU of " + a.vm; }
+    std::string operator()(const QemuCrashFault& a) const {
+      return (a.incoming ? "crash the incoming QEMU of " : "crash the QEMU of ") + a.vm;
+    }
+    std::string operator()(const IoErrorFault& a) const { return "pause " + a.vm + " on an I/O error"; }
+    std::string operator()(const GuestRebootFault& a) const { return "reboot guest " + a.vm; }
     std::string operator()(const BucketFault&) const { return "fail requests to buckets"; }
     std::string operator()(const TamperFault& a) const {
       return std::string(word_of(a.how)) + (a.bucket ? " an object of " : " the replica of ") + a.vm;

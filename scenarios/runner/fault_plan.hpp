@@ -117,7 +117,8 @@ struct FaultAction {
   Duration at{0};
   std::variant<CutLink, RestoreLink, ChangeLink, EndProcess, StartProcess, ChangeStorage, SetClock, SetMemory,
                SetHonesty, SwitchRdma, LosePower, SetAnswers, RestartHypervisor, DestroyGuest, LoseHost, ConfirmLoss,
-               HostStep, InstallCertificate, BucketFault, QemuCrashFault, VirshFault, TamperFault, IsolateWriter>
+               HostStep, InstallCertificate, BucketFault, QemuCrashFault, VirshFault, TamperFault, IsolateWriter,
+               IoErrorFault, GuestRebootFault>
       action;
 };
 

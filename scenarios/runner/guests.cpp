@@ -80,6 +80,7 @@ model::HostOptions guest_host_options(const Scenario& scenario, const std::strin
                              .seed = Random(seed, "host." + host)(),
                              .shared = std::move(shared)};
   options.processors = its.cores;
+  options.workers = its.max_workers;
   options.reported_memory = its.memory;
   if (its.setup) options.setup_time = *its.setup;
   if (its.switchover) options.load_time = *its.switchover;

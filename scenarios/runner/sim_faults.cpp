@@ -80,7 +80,19 @@ void SimFaults::apply(const LoseHost& a) {
 }
 
 void SimFaults::apply(const ConfirmLoss& a) { administration_.confirm_loss(a.host); }
-void SimFaults::apply(const QemuCrashFault& a) { guests_.crash_qemu(a.vm, world_.now().time_since_epoch()); }
+
+void SimFaults::apply(const QemuCrashFault& a) {
+  if (!a.incoming) return guests_.crash_qemu(a.vm, world_.now().time_since_epoch());
+  for (const auto& [name, host] : hosts_) host->guests().kill_incoming(VmId(a.vm));
+}
+
+void SimFaults::apply(const IoErrorFault& a) {
+  for (const auto& [name, host] : hosts_) host->guests().pause_on_io_error(VmId(a.vm));
+}
+
+void SimFaults::apply(const GuestRebootFault& a) {
+  for (const auto& [name, host] : hosts_) host->guests().reboot(VmId(a.vm));
+}
 
 void SimFaults::apply(const HostStep& a) {
   using Kind = HostStep::Kind;

@@ -52,6 +52,8 @@ class SimFaults {
   void apply(const HostStep& a);
   void apply(const InstallCertificate& a);
   void apply(const QemuCrashFault& a);
+  void apply(const IoErrorFault& a);
+  void apply(const GuestRebootFault& a);
   void apply(const BucketFault& a) { buckets_.begin_fault(a); }
   void apply(const VirshFault& a);
   void apply(const TamperFault& a);

@@ -83,17 +83,19 @@ void SimGuests::virsh(const VirshFault& command, Duration now) {
   const std::string source = experiment_.host_of(command.vm);
   for (const auto& [name, host] : hosts_) {
     if (command.command == VirshCommand::resume && host->guests().resume(vm)) return;
+    if (command.command == VirshCommand::edit && host->guests().edit(vm)) return;
     // After an offline migration.
     if (const auto off = shut_down_.find(command.vm); off != shut_down_.end() && !off->second.empty() &&
                                                       host->guests().is_shut_off(vm) &&
                                                       !hosts_.at(off->second)->guests().is_shut_off(vm))
       off->second = name;
   }
-  if (command.command == VirshCommand::resume)
-    throw Error(ErrorKind::precondition, "the guest is not suspended, or is migrating");
+  if (command.command == VirshCommand::resume) throw Error(ErrorKind::precondition, "the guest is not suspended");
+  if (command.command == VirshCommand::edit)
+    throw Error(ErrorKind::precondition, "the guest is shut off, or in its switchover");
   if (command.command == VirshCommand::suspend) {
-    if (!hypervisor(source).suspend(vm)) throw Error(ErrorKind::precondition, "the guest is migrating");
-    return experiment_.owners().shut_down(command.vm);
+    if (!hypervisor(source).suspend(vm)) throw Error(ErrorKind::busy, "the hypervisor has too many pending calls");
+    return;
   }
   if (command.command == VirshCommand::migrate) {
     model::GuestHost& guests = hypervisor(source);
@@ -107,6 +109,7 @@ void SimGuests::virsh(const VirshFault& command, Duration now) {
     guests.destroy(vm);
   } else if (!command.host.empty()) {
     if (has(command.vm)) experiment_.expect_double(command.vm);
+    if (!hypervisor(command.host).is_shut_off(vm)) experiment_.operator_state().forget_edits(command.vm);
     hypervisor(command.host).boot(vm);
   } else {
     hypervisor(has(command.vm) || experiment_.owners().must_run(command.vm) ? "" : shut_down_[command.vm]).boot(vm);
@@ -173,8 +176,32 @@ Duration SimGuests::limit_of(const std::string& vm) const {
   return limit + (scenario_.faults.empty() ? Duration(0) : time_to_notice);
 }
 
+std::vector<OperatorState::Copy> SimGuests::copies_of(const std::string& vm) const {
+  std::vector<OperatorState::Copy> copies;
+  for (const auto& [name, host] : hosts_) {
+    if (host->guests().state(VmId(vm)) == migration::GuestState::absent) continue;
+    const model::GuestReport report = host->guests().report(VmId(vm));
+    copies.push_back({name, report.state == migration::GuestState::running, report.definition});
+  }
+  return copies;
+}
+
+bool SimGuests::settled() const {
+  return std::ranges::all_of(experiment_.operator_state().vms(), [this](const std::string& vm) {
+    return std::ranges::count_if(hosts_, [id = VmId(vm)](const auto& host) {
+             return host.second->guests().state(id) != migration::GuestState::absent;
+           }) <= 1;
+  });
+}
+
 // Pages that came after their guest ran are compared now.
 void SimGuests::at_end(Duration now) {
+  OperatorState& expected = experiment_.operator_state();
+  for (const std::string& vm : expected.vms()) {
+    const auto copies = copies_of(vm);
+    const auto is_off = [&](const auto& host) { return host.second->guests().is_shut_off(VmId(vm)); };
+    if (!copies.empty() || std::ranges::none_of(hosts_, is_off)) expected.check(vm, now, copies);
+  }
   for (const auto& [vm, ignored] : scenario_.vms) {
     const std::string runner = experiment_.host_of(vm);
     if (runner.empty() || !experiment_.is_judged(vm)) continue;

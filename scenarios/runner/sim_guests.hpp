@@ -34,12 +34,15 @@ class SimGuests {
   bool is_lost(const std::string& host) const { return lost_.contains(host); }
   // Now and then.
   void look(Duration now, const SimAvailability& availability);
+  // Whether no VM that an operator has suspended, resumed or edited is on several hosts.
+  bool settled() const;
   // Nothing moves any more.
   void at_end(Duration now);
 
  private:
   void note_stopped(const VmId& vm, const std::string& host, Duration now);
   bool has(const std::string& vm) const;
+  std::vector<OperatorState::Copy> copies_of(const std::string& vm) const;
   bool reach(const std::string& a, const std::string& b) const;
   bool could_run(const std::string& vm, const SimAvailability& availability) const;
   Duration limit_of(const std::string& vm) const;

@@ -14,6 +14,23 @@ void SimHost::place(model::Catalogue catalogue, model::HostOptions options) {
                   {{"host", name_}, {"vm", vm.text}, {"state", std::string(states[static_cast<int>(state)])}});
     experiment_.guest_changed({world_.now().time_since_epoch(), name_, vm.text, state});
   });
+  guests_->observe_commands([this](const VmId& vm, model::GuestCommand command) {
+    OperatorState& expected = experiment_.operator_state();
+    switch (command) {
+      case model::GuestCommand::start:
+        // A failover of a modelled guest starts from its original definition.
+        if (experiment_.protected_vms().contains(vm.text) || experiment_.replication().follows(vm.text))
+          expected.forget_edits(vm.text);
+        return expected.started(vm.text);
+      case model::GuestCommand::suspend:
+        experiment_.owners().shut_down(vm.text);
+        return expected.suspended(vm.text);
+      case model::GuestCommand::resume:
+        return expected.resumed(vm.text);
+      case model::GuestCommand::edit:
+        return expected.edited(vm.text);
+    }
+  });
 }
 
 void SimHost::install(Provisioning& provisioning, const GuestIds& ids, const CommonKnowledge& knowledge) {

@@ -236,7 +236,7 @@ class Simulation : private HostControl {
 
   bool over() {
     if (experiment_.aborted()) return true;
-    if (faults_to_come_ > 0 || player_.is_busy() || !experiment_.settled()) {
+    if (faults_to_come_ > 0 || player_.is_busy() || !experiment_.settled() || !guests_.settled()) {
       settled_at_.reset();
       return false;
     }
