@@ -610,6 +610,8 @@ type MigrationOrder struct {
 	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
 	// With stage: switch over after this time.
 	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
+	// With stage: switch over at this time. It follows clock corrections.
+	SwitchoverAt *time.Time `json:"switchover_at,omitempty"`
 	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
 	Map []string `json:"map,omitempty"`
 }
@@ -1376,6 +1378,8 @@ type ForecastOptions struct {
 	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
 	// With stage: switch over after this time.
 	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
+	// With stage: switch over at this time. It follows clock corrections.
+	SwitchoverAt *time.Time `json:"switchover_at,omitempty"`
 	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
 	Map []string `json:"map,omitempty"`
 	// Deprecated: leave it out, and use POST to measure the path first.
@@ -1806,6 +1810,8 @@ type MigrationOptions struct {
 	StageLimitS *float64 `json:"stage_limit_s,omitempty"`
 	// With stage: switch over after this time.
 	SwitchoverInS *float64 `json:"switchover_in_s,omitempty"`
+	// With stage: switch over at this time. It follows clock corrections.
+	SwitchoverAt *time.Time `json:"switchover_at,omitempty"`
 	// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
 	Map []string `json:"map,omitempty"`
 }
@@ -2422,6 +2428,8 @@ type Report struct {
 	Classes PageClasses `json:"classes"`
 	// Null unless a staged migration was switched over.
 	Staging *StagingTotals `json:"staging"`
+	// Why the switchover was allowed to exceed the downtime limit, if it was.
+	DowntimeNote string `json:"downtime_note"`
 }
 
 // ReportForecast: Predictions, for comparison with a migration's result.
@@ -2748,6 +2756,8 @@ type StoredRequest struct {
 type SwitchoverRequest struct {
 	// Delay in seconds, up to 604800; 0 by default.
 	InS *float64 `json:"in_s,omitempty"`
+	// A time of day instead of a delay. It follows clock corrections.
+	At *time.Time `json:"at,omitempty"`
 }
 
 // Sync: A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.

@@ -93,4 +93,10 @@ Result<Duration> delay_until(const std::string& text, std::time_t now) {
   return text.find(':') == std::string::npos ? parse_duration(text) : time_until(text, now);
 }
 
+std::string future_timestamp(const std::string& text, std::time_t now) {
+  if (text.find(':') == std::string::npos) return {};
+  const auto delay = std::chrono::ceil<std::chrono::seconds>(time_until(text, now).value());
+  return node::to_text(node::CalendarTime(std::chrono::seconds(now) + delay));
+}
+
 }  // namespace dwcp::cli

@@ -15,6 +15,8 @@ namespace dwcp::cli {
 Result<Duration> time_until(const std::string& text, std::time_t now);
 // The same, or a duration such as "10min".
 Result<Duration> delay_until(const std::string& text, std::time_t now);
+// The RFC 3339 time for a text that time_until() takes; empty for a duration. Throws Error(bad_value).
+std::string future_timestamp(const std::string& text, std::time_t now);
 
 // A time before `now`: "22:30[:15]" (the most recent one) or "2026-12-21 22:30[:15]" in this machine's time zone,
 // "10min ago", or RFC 3339. Errors: bad_value.

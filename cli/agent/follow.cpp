@@ -7,6 +7,8 @@
 #include "cli/agent/view.hpp"
 #include "engine/api/messages/hosts.hpp"
 #include "engine/base/printable.hpp"
+#include "engine/fields/json.hpp"
+#include "engine/node/messages/report.hpp"
 #include "reports/terminal.hpp"
 
 namespace dwcp::cli {
@@ -52,6 +54,9 @@ ExitCode tell_end(const std::string& report, const FollowOptions& options) {
     std::cout << reports::render_migration(result, reports::style_of(STDOUT_FILENO)) << std::flush;
   if (result.outcome != "completed" && !options.json && !result.reason.empty())
     std::cerr << "dwcp: " << result.reason << std::endl;
+  if (const auto whole = fields::try_decode<node::messages::Report>(report);
+      whole && !whole->downtime_note.empty() && result.outcome == "completed" && !options.json)
+    std::cerr << "dwcp: " << printable(whole->downtime_note) << '\n';
   return exit_code_for(result.outcome);
 }
 
@@ -97,7 +102,10 @@ std::optional<std::string> other_host_of(ControlClient& agent, const std::string
                                          const Error& refusal) {
   try {
     const Answer<ControlStatus> status(agent.ask("status", "").status);
-    if (std::ranges::count(status.guests, vm, &ControlStatus::Guest::vm) > 0) return std::nullopt;
+    // An incoming copy is listed among the guests, and is its source's.
+    if (std::ranges::count(status.guests, vm, &ControlStatus::Guest::vm) > 0 &&
+        std::ranges::count(status.incoming, vm, &ControlStatus::Incoming::vm) == 0)
+      return std::nullopt;
     std::string host = ApiClient(socket).ask(v1::get_guest(vm)).host;
     if (!host.empty() && host != status.node) return host;
   } catch (const Error& error) {

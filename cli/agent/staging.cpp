@@ -1,6 +1,7 @@
 #include "cli/agent/staging.hpp"
 
 #include <iostream>
+#include <map>
 
 #include "cli/agent/clock.hpp"
 #include "cli/agent/plan_follow.hpp"
@@ -91,13 +92,32 @@ ExitCode tell_staged(const Answer<node::Plan>& plan, bool json) {
                                              : "they switch over at " + local_time_text(plan.switchover_at))
               << ", dwcp cancel --plan " << id << " drops them\n"
               << "replication of staged guests pauses, and libvirt refuses their backups and snapshots" << '\n';
+    std::map<std::string, unsigned> deferred;  // by reason
+    for (const node::PlannedMove& move : plan.moves)
+      if (move.staging == "deferred" && !move.reason.empty()) ++deferred[move.reason];
+    for (const auto& [reason, count] : deferred) std::cout << count << " deferred: " << printable(reason) << '\n';
   }
   return ready == std::ssize(plan.moves) && plan.stay.empty() ? ExitCode::passed : ExitCode::failed;
 }
 
-ExitCode switch_over(const SwitchoverCommand& o) {
-  if (o.vm.empty() == o.plan.empty()) throw Error(Errc::bad_value, "expected either VM or --plan ID");
-  const v1::SwitchoverRequest request{o.at.empty() ? Duration(0) : delay_until(o.at, std::time(nullptr)).value()};
+bool fall_back_to_delay(const Error& refusal, std::string& at) {
+  const auto names = [&](const std::string& field) {
+    return refusal.detail().find("unknown field \"" + field + "\"") != std::string::npos;
+  };
+  if (at.find(':') == std::string::npos || !(names("switchover_at") || names("at"))) return false;
+  const auto delay = std::chrono::ceil<std::chrono::seconds>(time_until(at, std::time(nullptr)).value());
+  at = std::to_string(delay.count()) + "s";
+  std::cerr << "dwcp: warning: the agent is older, so the schedule will not follow corrections of its clock\n";
+  return true;
+}
+
+namespace {
+
+ExitCode request_switchover(const SwitchoverCommand& o) {
+  const std::time_t now = std::time(nullptr);
+  const Duration delay = o.at.empty() ? Duration(0) : delay_until(o.at, now).value();
+  const std::string at = future_timestamp(o.at, now);
+  const v1::SwitchoverRequest request{at.empty() ? delay : Duration(0), at};
   ApiClient client(o.socket);
   if (!o.plan.empty()) return switch_plan_over(client, o, request);
   const std::string id = client.ask(v1::get_guest(o.vm)).migration;
@@ -109,12 +129,25 @@ ExitCode switch_over(const SwitchoverCommand& o) {
       print_json(migration.json);
     else
       std::cout << printable(o.vm) << " switches over to " << printable(migration.to)
-                << (o.at.empty() ? " now" : " in " + to_string(request.delay)) << '\n';
+                << (o.at.empty() ? " now" : " in " + to_string(delay)) << '\n';
     return ExitCode::passed;
   }
   migration.progress.clear();  // it describes the staging
   return tell_end(report_of(watch_migration(client, std::move(migration), {o.json, switchover_poll})),
                   {.json = o.json});
+}
+
+}  // namespace
+
+ExitCode switch_over(const SwitchoverCommand& command) {
+  if (command.vm.empty() == command.plan.empty()) throw Error(Errc::bad_value, "expected either VM or --plan ID");
+  SwitchoverCommand o = command;
+  try {
+    return request_switchover(o);
+  } catch (const Error& error) {
+    if (!fall_back_to_delay(error, o.at)) throw;
+  }
+  return request_switchover(o);
 }
 
 ExitCode cancel_plan(const std::string& socket, const std::string& id, bool json) {

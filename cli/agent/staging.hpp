@@ -17,6 +17,10 @@ bool is_fully_staged(const node::Plan& plan);
 // Prints how to go on with such a plan. Passed if all its guests are ready.
 ExitCode tell_staged(const Answer<node::Plan>& plan, bool json);
 
+// If `refusal` comes from an agent that knows no schedules for a time of day: warns, turns `at` into a delay, and
+// returns true.
+bool fall_back_to_delay(const Error& refusal, std::string& at);
+
 struct SwitchoverCommand {
   std::string vm, plan, at, socket = default_control_socket;
   bool detach = false, json = false;

@@ -79,7 +79,8 @@ void index_disks(const MigrateCommand& o, const v1::ForecastOptions& options, bo
 
 // Any host's guest: the agent passes it on.
 ExitCode look_ahead(const MigrateCommand& o) {
-  const v1::ForecastOptions options{.order = order_of(o)};
+  v1::ForecastOptions options{.order = order_of(o)};
+  options.order.switchover_at.clear();  // no forecast depends on it, and older agents refuse it
   const auto ask = [&](bool here) {
     if (o.index) index_disks(o, options, here);
     return ApiClient(o.socket).ask(
@@ -126,6 +127,7 @@ ExitCode migrate(MigrateCommand o) {
       remote = ApiClient(o.socket).ask(v1::create_migration().with({order}));
     }
   } catch (const Error& error) {
+    if (fall_back_to_delay(error, o.at)) return migrate(std::move(o));
     if (o.json) print_refusal(o.vm, o.to, Failure(error.code(), error.detail()));
     throw;
   }

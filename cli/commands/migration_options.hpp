@@ -63,7 +63,8 @@ inline v1::MigrationOptions migration_options_of(const MigrationOptions& o) {
   request.map = o.map;
   request.stage = o.stage;
   request.stage_limit = optional_duration(o.stage_limit);
-  if (!o.at.empty()) request.switchover_in = delay_until(o.at, std::time(nullptr)).value();
+  request.switchover_at = future_timestamp(o.at, std::time(nullptr));
+  if (request.switchover_at.empty()) request.switchover_in = optional_duration(o.at);
   return request;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/agent/plan_follow.hpp"
+#include "cli/agent/staging.hpp"
 #include "cli/command.hpp"
 #include "cli/commands/migration_options.hpp"
 
@@ -16,6 +17,12 @@ inline ExitCode run_plan_command(PlanCommand o) {
   check_migration_options(o.migration);
   if (const auto options = migration_options_of(o.migration); fields::encode(options) != "{}")
     o.wanted.migration = options;
+  try {
+    return carry_out(o, o.wanted);
+  } catch (const Error& error) {
+    if (!fall_back_to_delay(error, o.migration.at)) throw;
+  }
+  o.wanted.migration = migration_options_of(o.migration);
   return carry_out(o, o.wanted);
 }
 

@@ -13,5 +13,7 @@ constexpr std::uint64_t feature_large_pieces = 16;
 constexpr std::uint64_t feature_disk_lookups = 32;
 // A migration may stay staged (docs/staging.md).
 constexpr std::uint64_t feature_staging = 64;
+// The source of a staged migration asks the destination before it switches over.
+constexpr std::uint64_t feature_switchover_check = 128;
 
 }  // namespace dwcp::amst

@@ -4,6 +4,7 @@
 #include "engine/api/messages/hosts.hpp"
 #include "engine/api/messages/plans.hpp"
 #include "engine/api/peer_calls.hpp"
+#include "engine/node/plans/plans.hpp"
 #include "engine/node/registry/registry.hpp"
 #include "engine/node/rollout/store.hpp"
 
@@ -12,17 +13,62 @@ namespace {
 
 using node::Hold;
 
-// A plan whose agent does not answer must not hold a host for ever. Whoever resumes it closes the host again.
-Task<bool> is_plan_running(Service& service, std::string id) {
+// The newest plan of `host` that is the plan `id`, or resumes it.
+std::optional<node::Plan> newest_run(const std::vector<node::Plan>& plans, const std::string& host,
+                                     const std::string& id) {
+  const auto found = std::ranges::find_if(
+      plans, [&](const node::Plan& plan) { return plan.host == host && (plan.id == id || plan.instead_of == id); });
+  return found == plans.end() ? std::nullopt : std::optional(*found);
+}
+
+// None: the host does not answer.
+Task<std::optional<std::vector<node::Plan>>> plans_of(Service& service, std::string host) {
+  if (host == service.cluster.name()) {
+    const node::ClusterStatePtr state = co_await service.cluster.here();
+    co_return *state->plans;
+  }
   try {
-    const std::string host = node::host_in(id);
-    if (host == service.cluster.name()) co_return service.plans.find(id)->state == node::PlanState::running;
-    const auto call = v1::get_plan(id).here();
-    const node::Plan plan = co_await ask_host(service.peers, host, call);
-    co_return plan.state == node::PlanState::running;
+    const auto call = v1::list_plans().here();
+    const auto list = co_await ask_host(service.peers, host, call);
+    co_return list.items;
+  } catch (const Error&) {
+    co_return std::nullopt;
+  }
+}
+
+// False if the registry cannot be read now, or if there is none.
+Task<bool> refresh_registry(node::Node& node) {
+  if (!node.has_registry()) co_return false;
+  try {
+    co_await node.registry().refresh();
+    co_return true;
   } catch (const Error&) {
     co_return false;
   }
+}
+
+// The agent that runs a plan knows best. If that has restarted or does not answer, the registry says whether the plan
+// will be resumed. What nobody knows counts as running.
+Task<bool> may_be_running(Service& service, std::string id) {
+  const bool is_current = co_await refresh_registry(service.cluster.node());
+  const std::vector<node::KeptPlan> kept = service.plans.kept();
+  const auto record = std::ranges::find(kept, id, &node::KeptPlan::id);
+  const bool is_kept = record != kept.end();
+  const std::string host = is_kept ? record->host : node::host_in(id);
+  const std::optional<std::vector<node::Plan>> plans = co_await plans_of(service, host);
+  if (plans) {
+    const std::optional<node::Plan> plan = newest_run(*plans, host, id);
+    // An agent that was cut off has left its plan to be resumed.
+    co_return (plan && plan->state == node::PlanState::running) || (is_kept && !(plan && plan->outlives));
+  }
+  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  const std::optional<node::Plan> last_seen = newest_run(*state->plans, host, id);
+  if (is_kept) co_return true;
+  if (last_seen && (last_seen->state == node::PlanState::ended || last_seen->state == node::PlanState::cancelled))
+    co_return false;
+  if (!is_current) co_return std::ranges::count(*state->hosts, host, &node::ClusterHost::name) > 0;
+  // The registry does not keep every plan.
+  co_return last_seen && !last_seen->outlives && !service.cluster.node().registry().known().is_dead(NodeId(host));
 }
 
 // From its trial on, a host has passed its checks.
@@ -41,7 +87,7 @@ Task<void> release_as_operator(Service& service) {
   for (const Hold& hold : holds) {
     bool stays = false;
     if (hold.owner.starts_with(Hold::plan_prefix)) {
-      stays = co_await is_plan_running(service, hold.owner.substr(Hold::plan_prefix.size()));
+      stays = co_await may_be_running(service, hold.owner.substr(Hold::plan_prefix.size()));
     } else if (hold.owner == Hold::by_rollout || hold.owner == Hold::by_hook) {
       if (node.has_registry()) co_await node.registry().refresh();
       stays = is_held_by_rollout(node, self);

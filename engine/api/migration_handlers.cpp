@@ -97,7 +97,11 @@ Task<Response> switch_over_migration(Service& service, CallTo<v1::switch_over_mi
   const std::string& id = call.names.at("id");
   if (const std::string host = node::host_in(id); !host.empty() && !is_here(service, call, host))
     co_return co_await pass_on(service, call, host);
-  const node::ClusterMigration migration = co_await service.cluster.switch_over_here(id, call.body.delay);
+  node::ClusterMigration migration;
+  if (const auto at = time_of_day_in(call.body))
+    migration = co_await service.cluster.switch_over_here(id, *at);
+  else
+    migration = co_await service.cluster.switch_over_here(id, call.body.delay);
   co_return migration_response(migration);
 }
 

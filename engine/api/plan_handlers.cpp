@@ -51,10 +51,14 @@ Task<Response> call_off(Service& service, const Call& call) {
 
 Task<Response> schedule_switchover(Service& service, const Call& call) {
   const std::string& id = call.names.at("id");
-  const Duration delay = CallTo<v1::switch_over_plan>(call).body.delay;
+  const v1::SwitchoverRequest request = CallTo<v1::switch_over_plan>(call).body;
   if (const std::string host = node::host_in(id); !is_here(service, call, host))
     co_return co_await pass_on(service, call, host);
-  const node::PlanPtr plan = co_await service.plans.switch_over(id, delay);
+  node::PlanPtr plan;
+  if (const auto at = time_of_day_in(request))
+    plan = co_await service.plans.switch_over(id, *at);
+  else
+    plan = co_await service.plans.switch_over(id, request.delay);
   co_return plan_response(*plan, 202);
 }
 

@@ -41,8 +41,9 @@ node::RolloutRequest rollout_request_of(const v1::RolloutRequest& message) {
   const v1::MigrationOptions migration = message.migration.value_or(v1::MigrationOptions());
   if (migration.offline)
     throw Error(Errc::bad_value, "a rollout leaves guests that are shut off on their hosts; remove 'offline'");
-  if (migration.switchover_in)
-    throw Error(Errc::bad_value, "a rollout switches guests over when it drains their host; remove 'switchover_in_s'");
+  if (migration.switchover_in || !migration.switchover_at.empty())
+    throw Error(Errc::bad_value, std::string("a rollout switches guests over when it drains their host; remove ") +
+                                     (migration.switchover_in ? "'switchover_in_s'" : "'switchover_at'"));
   const node::RolloutSpec usual;
   request.spec = {.hook = message.hook,
                   .rollback_hook = message.rollback_hook,

@@ -177,6 +177,8 @@ std::vector<HandOver> Agent::unsettled() const {
     const Duration awaited =
         asked == state_->cluster_asked.end() ? Duration(0) : state_->platform.now() - asked->second;
     all.push_back({entry.vm, entry.epoch, entry.role == Role::source, decided, entry.peer, awaited});
+    if (entry.role == Role::destination && state_->awaiting_order.contains({entry.vm, entry.epoch, entry.partner}))
+      all.back().staged_by = entry.partner;
   }
   return all;
 }

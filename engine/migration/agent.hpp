@@ -107,6 +107,7 @@ struct Report {
   std::string direct_obstacle = {};        // why a configured direct path was not used
   std::optional<StagingTotals> staged = {};
   Interruption interruption = Interruption::none;
+  std::string downtime_note = {};  // why the switchover was allowed to exceed the downtime limit; empty: it was not
 };
 
 enum class Phase { starting, copying, switching_over, fetching };
@@ -153,6 +154,7 @@ struct HandOver {
   bool decided = false;
   std::vector<platform::Endpoint> peer;  // of an outgoing one
   Duration majority_awaited{0};          // so far; 0: no majority of the cluster is waited for
+  NodeId staged_by = {};                 // the source of an incoming one that awaits its switchover order; else empty
 };
 
 // What a switchover takes beside pages and the path, as the last ones showed.

@@ -208,6 +208,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   };
   std::map<Coming, std::function<void()>> incoming;           // how to cancel each, until it is prepared or gone
   std::set<Coming> staged;                                    // of those; they do not count against incoming_max
+  std::set<Coming> awaiting_order;                            // of `incoming`; maintenance mode ends them
   std::map<VmId, std::set<NodeId>> indexed;                   // Agent::indexed_on()
   std::map<std::pair<VmId, Epoch>, TimePoint> cluster_asked;  // that has not answered yet: since when
   Duration cluster_takes{0};                                  // to decide, as measured; 0: it was not asked yet

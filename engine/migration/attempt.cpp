@@ -21,6 +21,19 @@ Task<void> Attempt::while_in_time(Task<void> step) {
   co_await platform::with_deadline(agent->platform, left, "reaching the destination", std::move(step));
 }
 
+Task<void> Attempt::until_cancelled(Task<void> step) {
+  const auto watch = [this]() -> Task<void> {
+    while (!cancelled) co_await changed.wait();
+    heed_user();
+  };
+  std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
+    scope.spawn(watch());
+    co_await std::move(step);
+    scope.cancel();
+  };
+  co_await platform::in_scope(agent->platform, std::move(body));
+}
+
 // The journal is written three times while the guest is paused: prepared, committed or asking, owned. A cluster is
 // asked once.
 Duration Attempt::fixed_cost() const {

@@ -24,6 +24,8 @@ struct Attempt {
   void tell(std::string reason);
   // Runs `step` within the migration's timeout.
   Task<void> while_in_time(Task<void> step);
+  // Runs `step`, and throws as soon as the user cancels.
+  Task<void> until_cancelled(Task<void> step);
   // The two parts of the downtime.
   Duration fixed_cost() const;
   Duration time_for_pages() const;

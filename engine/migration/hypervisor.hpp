@@ -58,6 +58,13 @@ struct WorkerPool {
     if (size == 0) return std::nullopt;
     return size > 2 * kept_free ? size - kept_free : (size + 1) / 2;
   }
+  // The most of those that are staged. The rest is for ordinary migrations and the switchovers of deferred ones.
+  std::optional<unsigned> staged_max() const {
+    const std::optional<unsigned> all = outgoing_max();
+    if (!all) return std::nullopt;
+    return *all > 2 * kept_unstaged ? *all - kept_unstaged : *all / 2;
+  }
+  static constexpr unsigned kept_unstaged = 4;
 };
 
 // A disk that may travel with its guest.

@@ -3,6 +3,7 @@
 #include "engine/base/epochs.hpp"
 #include "engine/migration/agent_state.hpp"
 #include "engine/migration/edge_checks.hpp"
+#include "engine/migration/incoming_staging.hpp"
 #include "engine/migration/standstill.hpp"
 #include "engine/migration/stream_chunks.hpp"
 #include "engine/migration/stream_receiver.hpp"
@@ -55,21 +56,6 @@ Task<void> answer(Agent::State& agent, amst::Session& session, const Message& me
   if (amst::EdgeGate* gate = amst::edge_gate(agent.platform); gate && std::holds_alternative<Running>(reply))
     gate->end_permit(session.peer().node, std::get<Commit>(message).vm);
   co_await send(session, std::move(reply));
-}
-
-// While the guest is loaded the source says when its stream ends, or that it gives up.
-Task<void> listen_while_loading(std::shared_ptr<Arrival> arrival, std::function<void()> on_staged) {
-  for (;;) {
-    const Message message = co_await receive(*arrival->session);
-    if (const auto* end = std::get_if<StreamEnd>(&message); end && arrival->receiver)
-      arrival->receiver->stream_ends(*end);
-    else if (std::holds_alternative<Staged>(message))
-      on_staged();
-    else if (std::holds_alternative<Abort>(message))
-      throw Error(Errc::cancelled, "the source aborted the migration");
-    else
-      throw Error(Errc::protocol_error, std::string(name_of(message)) + " arrived while the guest was being loaded");
-  }
 }
 
 // A source that is there and sends nothing would keep a session, and the place of a migration, that others could have.
@@ -252,7 +238,7 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& loading) -> Task<void> {
     if (arrival->called_off) co_return;
     incoming[key] = [&loading] { loading.cancel(); };
-    loading.spawn(listen_while_loading(arrival, [this, key] { staged.insert(key); }));
+    loading.spawn(listen_while_loading(*this, arrival, key, loading));
     if (arrival->receiver) {
       loading.spawn(guest->watch());
       co_await arrival->receiver->run(*guest);
@@ -266,6 +252,7 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
   co_await platform::in_scope(platform, std::move(body));
   incoming[key] = [] {};
   if (!complete) throw Error(Errc::cancelled, "the source aborted the migration");
+  if (awaiting_order.contains(key)) refuse_in_maintenance(*this);
   entry.step = Step::prepared;
   entry.whole = offer.guest.options.movement != Movement::post_copy && guest->shares_no_disk();
   co_await ledger->record(entry);
@@ -311,6 +298,7 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
   }
   if (admitted) incoming.erase(key);
   if (admitted) staged.erase(key);
+  if (admitted) awaiting_order.erase(key);
   incoming_changed.notify_all();
   // A Refuse would say that it is recorded; without one the source asks until it is settled.
   if (unwritten) std::rethrow_exception(unwritten);

@@ -9,8 +9,8 @@ constexpr std::size_t text_max = 4096;
 
 // The kind on the wire is the index in Message plus one: the order of the alternatives is part of the format.
 constexpr std::array<std::string_view, std::variant_size_v<Message>> names{
-    "Offer",   "Accept",    "Refuse", "Missing", "StreamEnd", "Prepared", "Commit",
-    "Running", "CannotRun", "Abort",  "Aborted", "Asking",    "Check",    "Staged"};
+    "Offer",     "Accept", "Refuse",  "Missing", "StreamEnd", "Prepared", "Commit",  "Running",
+    "CannotRun", "Abort",  "Aborted", "Asking",  "Check",     "Staged",   "Schedule"};
 
 std::string_view clipped(const std::string& text) { return std::string_view(text).substr(0, text_max); }
 
@@ -47,6 +47,7 @@ struct Put {
     if (!m.index.empty()) out.put_text(m.index);
   }
   void operator()(const Staged&) const {}
+  void operator()(const Schedule& m) const { out.put(static_cast<std::uint8_t>(m.is_due)); }
   void operator()(const Asking& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
 };
 
@@ -174,6 +175,11 @@ Result<Message> get(std::size_t index, FieldReader& in) {
       return Message(with_vm<Asking>(in));
     case 13:
       return Message(Staged{});
+    case 14: {
+      const auto is_due = get_presence(in);
+      if (!is_due) return Failure(Errc::protocol_error, "a Schedule is neither due (1) nor waiting (0)");
+      return Message(Schedule{*is_due});
+    }
     default: {
       auto offer = get_offer(in);
       if (!offer) return offer;

@@ -113,8 +113,14 @@ struct Check {
 // It is repeated every minute.
 struct Staged {};
 
+// Source → destination, with amst::feature_switchover_check: when a staged transfer begins, and again when its
+// switchover is due. The second one is answered with Accept, or with Refuse by a host that takes no guests any more.
+struct Schedule {
+  bool is_due = false;
+};
+
 using Message = std::variant<Offer, Accept, Refuse, Missing, StreamEnd, Prepared, Commit, Running, CannotRun, Abort,
-                             Aborted, Asking, Check, Staged>;
+                             Aborted, Asking, Check, Staged, Schedule>;
 
 ByteVector encode(const Message&);
 Result<Message> decode(ByteSpan);

@@ -111,7 +111,7 @@ Task<void> Outgoing::begin() {
   Offer terms{attempt_.request.vm, attempt_.entry.epoch,          attempt_.agent->config.node,
               std::move(guest),    attempt_.encoding.delta_cache, attempt_.encoding.match_window};
   attempt_.agent->enter_phase(attempt_.entry, "negotiate");
-  co_await attempt_.while_in_time(reach());
+  co_await attempt_.while_in_time(attempt_.until_cancelled(reach()));
   co_await share_.take_turn();
   co_await attempt_.while_in_time(negotiate(std::move(terms)));
 }
@@ -173,6 +173,8 @@ Task<void> Outgoing::listen() {
                     "the destination reports that it is prepared before it has received the whole guest");
       switchover_.notice_stop();
       attempt_.prepared = true;
+      attempt_.changed.notify_all();
+    } else if (std::holds_alternative<Accept>(message) && stager_.take_acceptance()) {
       attempt_.changed.notify_all();
     } else {
       throw Error(Errc::protocol_error, std::string(name_of(message)) + " was received during the transfer");
@@ -257,6 +259,8 @@ Task<void> Outgoing::hand_over() {
   if (settlement == Settlement::destination_cannot)
     attempt_.report.reason =
         std::string("the destination could not run the guest") + (runs_here ? "" : ", and it is not here any more");
+  if (settlement == Settlement::destination_cannot && attempt_.request.policy.staging)
+    attempt_.report.interruption = Interruption::fault;
   if (settlement == Settlement::destination_dead)
     attempt_.report.reason =
         "node '" + attempt_.entry.partner.text +
@@ -364,6 +368,7 @@ Retry Outgoing::retry() const {
   const bool resumed = !attempt_.cancelled && attempt_.report.outcome == Outcome::rolled_back;
   if (resumed && attempt_.began_staged && failure_ == Errc::not_converging && policy().throttle_max > 0)
     return Retry::throttled;
+  if (resumed && kind_of(failure_) == kind_of(code_of(ErrorKind::changed))) return Retry::edited;
   return resumed && switchover_.overran() ? Retry::overrun : Retry::none;
 }
 

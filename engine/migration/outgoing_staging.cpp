@@ -31,15 +31,32 @@ void Stager::check_guest() {
   if (guest.guest_stopped || guest.held) interrupt(Interruption::guest_paused, "the guest was paused");
 }
 
+// Every failure is worth another attempt, unless somebody wanted the migration to end.
 Interruption Stager::interruption(const Failure& failure) const {
-  if (!attempt_.staged || attempt_.cancelled) return Interruption::none;
+  const bool is_wanted = attempt_.cancelled || failure.code == Errc::cancelled ||
+                         failure.code == Errc::not_converging ||
+                         (attempt_.guest && attempt_.guest->status().guest_ended);
+  if (!attempt_.request.policy.staging || is_wanted) return Interruption::none;
   if (interruption_ != Interruption::none) return interruption_;
-  if (failure.code == Errc::version_mismatch) return Interruption::unsupported;
+  if (attempt_.staged && failure.code == Errc::version_mismatch) return Interruption::unsupported;
   if (failure.code == Errc::refused && failure.detail.ends_with(too_many_incoming))
     return Interruption::destination_busy;
+  if (failure.code == Errc::refused && is_maintenance_refusal(failure.detail)) return Interruption::destination_closed;
   const bool is_lost = failure.code == Errc::session_lost || failure.code == Errc::session_closed ||
                        failure.code == Errc::unreachable || failure.code == Errc::timed_out;
-  return is_lost ? Interruption::connection : Interruption::none;
+  return is_lost ? Interruption::connection : Interruption::fault;
+}
+
+// After the stream's end the destination no longer listens for this, and checks its holds by itself.
+Task<void> Stager::send_schedule() {
+  const bool due = is_due();
+  if (std::exchange(due ? is_asked_ : is_announced_, true)) co_return;
+  if ((attempt_.session->peer().features & amst::feature_switchover_check) == 0 || attempt_.all_sent) {
+    is_accepted_ = due;
+    co_return;
+  }
+  Message schedule = Schedule{due};
+  co_await send(*attempt_.session, std::move(schedule));
 }
 
 void Stager::end_first_pass() {
@@ -49,24 +66,35 @@ void Stager::end_first_pass() {
   data_.sender()->read_on(true);
 }
 
-// One more drain while the guest runs keeps what it wrote during the rest out of the downtime.
+void Stager::begin_last_drain(TimePoint now) {
+  awaits_drain_ = is_held_up_ || (data_.sender()->is_resting() && pacer_.state() == StagingState::ready);
+  is_held_up_ = false;
+  last_drain_began_ = now;
+  data_.sender()->read_on(true);
+}
+
+// One more drain while the guest runs keeps what it wrote during the rest out of the downtime. The destination's answer
+// arrives meanwhile; after an outage, the drain is repeated.
 void Stager::prepare_switchover(const Measurement& now, bool is_drained) {
-  const TimePoint due = *attempt_.request.policy.staging->switchover_at;
   if (!last_drain_began_) {
-    last_drain_began_ = now.time;
     attempt_.agent->resting.erase(attempt_.request.vm);
     attempt_.report.staged = {.first_pass = first_pass_, .wire = attempt_.session->stats().bytes_wire};
     attempt_.agent->platform.record("migration.switchover_due", {{"vm", attempt_.request.vm.text}});
     attempt_.guest->poll_slowly(false);
-    const bool was_resting = data_.sender()->is_resting();
-    data_.sender()->read_on(true);
-    if (was_resting && pacer_.state() == StagingState::ready) return;
-  } else if (!is_drained && now.time - *last_drain_began_ < last_drain_max) {
+    begin_last_drain(now.time);
+    if (awaits_drain_) return;
+  }
+  const bool is_late = now.time - *last_drain_began_ >= last_drain_max;
+  if (!is_accepted_ || attempt_.session->state() != amst::State::connected) {
+    if (is_late && !std::exchange(is_held_up_, true))
+      attempt_.tell("the guest keeps running here until '" + attempt_.entry.partner.text + "' answers");
     return;
   }
+  if (is_held_up_) return begin_last_drain(now.time);
+  if (awaits_drain_ && !is_drained && !is_late) return;
   data_.sender()->read_on(false);
   attempt_.staged = false;
-  attempt_.started = std::max(attempt_.started, due);
+  attempt_.started = std::max(attempt_.started, *attempt_.request.policy.staging->switchover_at);
   attempt_.note.clear();
 }
 
@@ -84,7 +112,8 @@ Task<void> Stager::look(const Decision& decision, const Measurement& now) {
   const OutgoingStatus guest = attempt_.guest->status();
   const bool has_sent_all = guest.rounds > 0 && guest.remaining == Bytes(0);
   link_ = std::max({link_, decision.goodput, attempt_.agent->paths.rate(attempt_.entry.partner)});
-  if (is_due()) co_return prepare_switchover(now, data_.sender()->is_resting() || guest.guest_stopped);
+  co_await send_schedule();
+  if (is_asked_) co_return prepare_switchover(now, data_.sender()->is_resting() || guest.guest_stopped);
   if (first_pass_ == Duration(0)) {
     if (now.rounds <= 1 && !has_sent_all) co_return;
     end_first_pass();
@@ -108,10 +137,10 @@ Task<void> Stager::look(const Decision& decision, const Measurement& now) {
 }
 
 void Stager::describe(const Decision& decision, Progress& progress) const {
-  if (!attempt_.staged || is_due()) return;
+  if (!attempt_.staged || (is_due() && !is_held_up_)) return;
   StagingState state = first_pass_ == Duration(0) ? StagingState::copying : pacer_.state();
   if (state == StagingState::ready && disks_lag_) state = StagingState::catching_up;
-  if (progress.silent_for > Duration(0)) state = StagingState::interrupted;
+  if (progress.silent_for > Duration(0) || is_held_up_) state = StagingState::interrupted;
   progress.staging = status_of(*attempt_.request.policy.staging, state, attempt_.agent->platform.now());
   if (first_pass_ == Duration(0)) return;
   progress.remaining = std::max(progress.remaining, pacer_.remainder());
@@ -122,7 +151,7 @@ void Stager::describe(const Decision& decision, Progress& progress) const {
 }
 
 Duration Stager::look_interval() const {
-  if (is_due()) return look_in_last_drain;
+  if (is_due()) return is_held_up_ ? look_in_staging : look_in_last_drain;
   const bool rests_long = pacer_.state() == StagingState::ready && pacer_.rest() >= 2 * look_in_long_rests;
   const Duration usual = rests_long ? look_in_long_rests : look_in_staging;
   const auto& at = attempt_.request.policy.staging->switchover_at;

@@ -13,8 +13,11 @@ class Stager {
   // These two throw if the attempt cannot stay staged.
   void check_destination();
   void check_guest();
-  // Called at each look while Attempt::staged. Clears that when the last drain before the switchover is over.
+  // Called at each look while Attempt::staged. Clears that when the destination has accepted the switchover, and
+  // the last drain is over.
   Task<void> look(const Decision& decision, const Measurement& now);
+  // The destination's Accept of the switchover. False if none was expected.
+  bool take_acceptance() { return is_asked_ && !std::exchange(is_accepted_, true); }
   // For a guest that has sent too little to measure the path; 0 if it was never staged.
   BitRate link() const { return link_; }
   bool is_past_first_pass() const { return attempt_.staged && first_pass_ > Duration(0); }
@@ -26,7 +29,9 @@ class Stager {
  private:
   bool is_due() const { return attempt_.request.policy.staging->is_due(attempt_.agent->platform.now()); }
   [[noreturn]] void interrupt(Interruption why, const std::string& reason);
+  Task<void> send_schedule();
   void end_first_pass();
+  void begin_last_drain(TimePoint now);
   void prepare_switchover(const Measurement& now, bool is_drained);
   void tell_of_change();
 
@@ -40,6 +45,9 @@ class Stager {
   TimePoint keepalive_due_{};
   std::optional<TimePoint> last_drain_began_;
   bool disks_lag_ = false;
+  bool is_announced_ = false, is_asked_ = false, is_accepted_ = false;
+  bool awaits_drain_ = false;
+  bool is_held_up_ = false;  // the switchover is due, and the destination is silent
 };
 
 }  // namespace dwcp::migration

@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "engine/base/units.hpp"
 
@@ -23,6 +24,7 @@ struct Staging {
 //   not_ready    the guest keeps writing faster than the link carries
 //   interrupted  the destination does not answer or is busy; staging continues or starts again by itself
 //   deferred     nothing is copied before the switchover: the guest is paused, or a hypervisor cannot stage it
+//                or has no worker for it
 enum class StagingState { copying, catching_up, ready, not_ready, interrupted, deferred };
 constexpr std::array staging_state_names{"copying", "catching_up", "ready", "not_ready", "interrupted", "deferred"};
 inline std::string name_of(StagingState state) { return staging_state_names.at(static_cast<std::size_t>(state)); }
@@ -48,7 +50,14 @@ struct StagingTotals {
   Duration switchover{0};  // from the request until the guest ran at the destination
 };
 
-// Why staging ended before its switchover, if a later attempt may succeed.
-enum class Interruption { none, connection, destination_busy, guest_paused, unsupported };
+// Why an attempt of a staged migration failed, if a later one may succeed.
+//   connection  the destination was not reached, or was lost
+//   fault       anything else that was neither requested nor a policy's verdict
+enum class Interruption { none, connection, destination_busy, guest_paused, unsupported, destination_closed, fault };
+
+// The refusal has no code of its own on the wire; all released agents send this text.
+inline bool is_maintenance_refusal(std::string_view reason) {
+  return reason.find("' is in maintenance mode") != std::string_view::npos;
+}
 
 }  // namespace dwcp::migration

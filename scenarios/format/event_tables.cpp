@@ -49,6 +49,9 @@ ObjectTable<T> with_migration_keys(ObjectTable<T> table) {
       .optional("stage", &T::stage, "Copy ahead of time, and wait for a `switchover` event (`--stage`).")
       .optional("stage_limit", &T::stage_limit, "With `stage`: cancel if no switchover is requested within this time.")
       .optional("switchover_in", &T::switchover_in, "With `stage`: switch over after this time (`--at`).")
+      .optional("switchover_at", &T::switchover_at,
+                "With `stage`: switch over at a time of day, counted from the start of a simulated run. It follows "
+                "`clock` faults.")
       .optional("mode", &T::mode, "Overrides the detected kind of path.");
 }
 
@@ -143,6 +146,9 @@ DWCP_TABLE(SwitchoverEvent) {
           "Completes staged migrations, as `dwcp switchover` does. The event ends when the request is accepted.")
           .optional("vm", &SwitchoverEvent::vm, "The staged VM; by default all staged plans.", StandsFor{a_vm})
           .optional("in", &SwitchoverEvent::in, "Schedules the switchover after this time.")
+          .optional(
+              "at", &SwitchoverEvent::at,
+              "Schedules it for a time of day, counted from the start of a simulated run. It follows `clock` faults.")
           .shorthand("vm");
   return table;
 }

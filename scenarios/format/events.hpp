@@ -35,7 +35,7 @@ struct MigrationKeys {
   Mode mode = Mode::automatic;
   bool offline = false;
   bool stage = false;
-  std::optional<Duration> stage_limit = {}, switchover_in = {};
+  std::optional<Duration> stage_limit = {}, switchover_in = {}, switchover_at = {};
 };
 
 struct MigrateEvent : MigrationKeys {
@@ -47,6 +47,7 @@ struct CancelEvent {
 struct SwitchoverEvent {
   std::string vm;  // empty: all staged plans
   Duration in{0};
+  std::optional<Duration> at = {};
 };
 struct TuneEvent {
   std::string vm;

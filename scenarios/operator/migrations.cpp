@@ -19,7 +19,7 @@ void MigrationEvents::play(const MigrateEvent& event, const std::string& via, co
   };
   client_.when(source_is_ready, [this, request, via, finished] {
     const std::string source = stage_.experiment.host_of(request->vm);
-    v1::MigrationOrder order{migration_options(*request)};
+    v1::MigrationOrder order{migration_options(*request, stage_.start)};
     order.vm = VmId(stage_.ids.uuid.at(request->vm));
     order.to = request->to;
     // Only a core host can order a guest out of an edge site.
@@ -80,7 +80,7 @@ void MigrationEvents::play(const TuneEvent& event, const std::string& via, const
 }
 
 void MigrationEvents::play(const SwitchoverEvent& event, const std::string& via, const Done& done) {
-  const v1::SwitchoverRequest request{event.in};
+  const v1::SwitchoverRequest request{event.in, timestamp_after(stage_.start, event.at)};
   if (event.vm.empty()) return switch_plans_over(request, via, done);
   const CallFor switch_over = [request](const std::string& id) { return v1::switch_over_migration(id).with(request); };
   change("switchover", event.vm, switch_over, via, done);

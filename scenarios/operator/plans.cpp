@@ -67,7 +67,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
     request.evacuate_hosts = hosts;
   (event.host.empty() ? request.at_once : request.at_once_per_host) = event.at_once;
   request.minimize_cost = event.minimize_cost;
-  request.migration = migration_options(event);
+  request.migration = migration_options(event, stage_.start);
   request.first = by_priority(run->leaving);
   if (!event.to.empty() || hosts != event.emptied) {
     request.to.push_back(hosts.front());  // keeps the list valid if no destination is left
@@ -86,7 +86,7 @@ void PlanEvents::play(const RebalanceEvent& event, const std::string& via, const
                         .consolidate = event.consolidate,
                         .minimize_cost = event.minimize_cost,
                         .at_once = event.at_once,
-                        .migration = migration_options(event)};
+                        .migration = migration_options(event, stage_.start)};
   submit(std::make_shared<Run>(Run{std::move(request), client_.any_host(via), {}, done}));
 }
 
@@ -109,7 +109,7 @@ void PlanEvents::play(const PlanEvent& event, const std::string& via, const Done
   run->target = Client::host(via.empty() ? *std::ranges::max_element(involved, {}, reached) : via);
   if (is_edge_host(stage_.scenario, run->target())) run->target = client_.any_host(via);
   run->request.at_once_per_host = event.at_once;
-  run->request.migration = migration_options(event);
+  run->request.migration = migration_options(event, stage_.start);
   submit(run);
 }
 

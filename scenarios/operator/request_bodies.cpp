@@ -2,7 +2,11 @@
 
 namespace dwcp::scenarios {
 
-node::messages::MigrationOptions migration_options(const MigrationKeys& keys) {
+std::string timestamp_after(platform::WallTime start, std::optional<Duration> time) {
+  return time ? node::to_text(start + std::chrono::floor<std::chrono::milliseconds>(*time)) : "";
+}
+
+node::messages::MigrationOptions migration_options(const MigrationKeys& keys, platform::WallTime start) {
   using migration::Movement;
   node::messages::MigrationOptions order;
   if (keys.post_copy) order.movement = Movement::post_copy;
@@ -35,6 +39,7 @@ node::messages::MigrationOptions migration_options(const MigrationKeys& keys) {
   order.stage = keys.stage;
   order.stage_limit = keys.stage_limit;
   order.switchover_in = keys.switchover_in;
+  order.switchover_at = timestamp_after(start, keys.switchover_at);
   // The scenario format defines these two differently from the agent's defaults.
   order.not_converging = policy.when_not_converging;
   if (order.on_timeout == migration::OnTimeout::post_copy && !keys.post_copy)

@@ -6,6 +6,9 @@
 
 namespace dwcp::scenarios {
 
-node::messages::MigrationOptions migration_options(const MigrationKeys& keys);
+// `start`: the date at which the run began.
+node::messages::MigrationOptions migration_options(const MigrationKeys& keys, platform::WallTime start);
+// Empty for none.
+std::string timestamp_after(platform::WallTime start, std::optional<Duration> time);
 
 }  // namespace dwcp::scenarios

@@ -13,7 +13,7 @@ void RolloutEvents::play(const RolloutEvent& event, const std::string& via, cons
                             .window = event.window,
                             .max_slowdown_percent = event.max_slowdown_percent,
                             .allow_degraded = event.allow_degraded,
-                            .migration = migration_options(event)};
+                            .migration = migration_options(event, stage_.start)};
   for (const unsigned percentage : event.stages)
     wanted.stages = (wanted.stages ? *wanted.stages + "," : "") + std::to_string(percentage);
   if (event.rollback) wanted.rollback_hook = remove_hook;

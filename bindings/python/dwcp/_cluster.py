@@ -217,7 +217,7 @@ class Cluster:
         rounds_max: int | None = None, not_converging: str | None = None, switchover_timeout_s: Seconds | None = None,
         escalate_s: Seconds | None = None, allow_post_copy: bool | None = None, bandwidth_max_bps: float | None = None,
         offline: bool | None = None, map: Iterable[str] | None = None, stage: bool | None = None,
-        stage_limit_s: Seconds | None = None, switchover_in_s: Seconds | None = None,
+        stage_limit_s: Seconds | None = None, switchover_in_s: Seconds | None = None, switchover_at: str | None = None,
     ) -> Migration:
         """Starts a live migration and returns immediately: `cluster.migrate("web-1", to="host-b").wait()`.
 
@@ -250,6 +250,7 @@ class Cluster:
         :param stage: whether to copy the guest ahead of time, and wait for :meth:`Migration.switchover`.
         :param stage_limit_s: a staged migration is cancelled if no switchover is requested by then.
         :param switchover_in_s: a staged migration switches over after this time.
+        :param switchover_at: a time of day in RFC 3339 instead, which follows corrections of the source's clock.
 
         Defaults come from the source agent's configuration. Raises NotFound, Conflict if the guest is already migrating or its name is
         ambiguous, NotAllowed for a viewer.

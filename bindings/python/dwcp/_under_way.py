@@ -185,18 +185,19 @@ class UnderWay(abc.ABC, Generic[Step]):
             line.close()
         return not self.ended and set(self._staging()) == {"ready"}
 
-    def switchover(self, *, in_s: Seconds = 0) -> None:
-        """With `stage=True`: requests the switchover, now or after a delay. :meth:`wait` follows it."""
-        run(self._switchover(BLOCKING, in_s))
+    def switchover(self, *, in_s: Seconds = 0, at: str | None = None) -> None:
+        """With `stage=True`: requests the switchover: now, after a delay, or `at` a time of day in RFC 3339, which follows
+        clock corrections. :meth:`wait` follows it."""
+        run(self._switchover(BLOCKING, in_s, at))
 
-    async def switchover_async(self, *, in_s: Seconds = 0) -> None:
+    async def switchover_async(self, *, in_s: Seconds = 0, at: str | None = None) -> None:
         """:meth:`switchover` for asyncio."""
-        await self._switchover(LOOP, in_s)
+        await self._switchover(LOOP, in_s, at)
 
-    async def _switchover(self, world: World, in_s: Seconds) -> None:
+    async def _switchover(self, world: World, in_s: Seconds, at: str | None) -> None:
         line = Line(self._agents, world)
         try:
-            self._take(await line.ask("POST", self._target() + "/switchover", {"in_s": in_s}))
+            self._take(await line.ask("POST", self._target() + "/switchover", {"in_s": in_s, **({"at": at} if at else {})}))
         finally:
             line.close()
 

@@ -984,6 +984,9 @@ pub struct MigrationOrder {
     /// With stage: switch over after this time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub switchover_in_s: Option<f64>,
+    /// With stage: switch over at this time. It follows clock corrections.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_at: Option<String>,
     /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<String>>,
@@ -1899,6 +1902,9 @@ pub struct ForecastOptions {
     /// With stage: switch over after this time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub switchover_in_s: Option<f64>,
+    /// With stage: switch over at this time. It follows clock corrections.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_at: Option<String>,
     /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<String>>,
@@ -2428,6 +2434,9 @@ pub struct MigrationOptions {
     /// With stage: switch over after this time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub switchover_in_s: Option<f64>,
+    /// With stage: switch over at this time. It follows clock corrections.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub switchover_at: Option<String>,
     /// Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<Vec<String>>,
@@ -3147,6 +3156,8 @@ pub struct Report {
     pub classes: PageClasses,
     /// Null unless a staged migration was switched over.
     pub staging: Option<StagingTotals>,
+    /// Why the switchover was allowed to exceed the downtime limit, if it was.
+    pub downtime_note: String,
 }
 
 /// Predictions, for comparison with a migration's result.
@@ -3551,6 +3562,9 @@ pub struct SwitchoverRequest {
     /// Delay in seconds, up to 604800; 0 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub in_s: Option<f64>,
+    /// A time of day instead of a delay. It follows clock corrections.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at: Option<String>,
 }
 
 /// A request for a recovery point. A migration or a restart of the guest's agent ends it with status 404.

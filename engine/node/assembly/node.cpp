@@ -11,6 +11,7 @@
 #include "engine/node/registry/registry.hpp"
 #include "engine/node/registry/revocation_list.hpp"
 #include "engine/node/staging/staged_jobs.hpp"
+#include "engine/node/staging/time_of_day.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -142,6 +143,7 @@ Task<void> Node::run() {
   agent_scope_.spawn(agent_.run());
   if (replication_) agent_scope_.spawn(replication_->run());
   job_scope_.spawn(staged_->resume());
+  job_scope_.spawn(staged_->follow_clock());
   std::exception_ptr ended;
   try {
     while (!agent_failure_) co_await changed_.wait();
@@ -248,6 +250,7 @@ std::vector<platform::Endpoint> Node::destination_of(const std::string& to) cons
 migration::Policy Node::policy_of(const Order& order) const {
   migration::Policy policy = config_.policy;
   if (order.downtime_max) policy.downtime_max = *order.downtime_max;
+  if (order.downtime_max) policy.downtime_is_set = true;
   if (order.timeout) policy.timeout = *order.timeout;
   if (order.on_timeout) policy.on_timeout = *order.on_timeout;
   if (order.throttle_max) policy.throttle_max = *order.throttle_max;
@@ -265,6 +268,8 @@ migration::Policy Node::policy_of(const Order& order) const {
   policy.post_copy_on_demand = order.allow_post_copy;
   if (order.stage) policy.staging = {platform_.now() + order.stage_limit.value_or(StagedJobs::default_limit)};
   if (order.stage && order.switchover_in) policy.staging->switchover_at = platform_.now() + *order.switchover_in;
+  if (const auto at = parse_timestamp(order.switchover_at); order.stage && at)
+    policy.staging->switchover_at = platform_.now() + delay_until(*at, platform_.wall_time());
   // The node's own default, on a migration that cannot do it.
   if (policy.on_timeout == migration::OnTimeout::post_copy && order.movement != migration::Movement::post_copy)
     policy.on_timeout = migration::OnTimeout::cancel;
@@ -307,7 +312,17 @@ Task<void> Node::run_job(JobId id) {
 }
 
 Task<migration::Report> Node::attempt(JobPtr job) {
-  while (jobs_->slots_taken(*job) >= config_.outgoing_max && !job->cancel_asked) co_await changed_.wait();
+  // Nothing announces a larger pool of workers, or that a schedule has become due.
+  constexpr Duration room_poll = std::chrono::seconds(1);
+  while (!job->cancel_asked) {
+    const std::optional<unsigned> workers = hypervisor_.workers().outgoing_max();
+    const bool has_worker = !workers || jobs_->workers_taken(*job) < *workers;
+    if (has_worker && jobs_->slots_taken(*job, platform_.now()) < config_.outgoing_max) break;
+    if (has_worker && !job->policy.staging)
+      co_await changed_.wait();
+    else
+      co_await changed_.wait_until(platform_.now() + room_poll);
+  }
   if (job->cancel_asked) throw Error(Errc::cancelled, "the migration had not started");
   if (job->state == JobState::waiting) jobs_->begin(job->id, platform_.now());
   if (const auto& staging = job->policy.staging) {

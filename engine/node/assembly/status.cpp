@@ -20,6 +20,8 @@ std::string wait_text(const migration::HandOver& over, const std::string& peer) 
     return "waiting for quorum for " + to_string(over.majority_awaited);
   if (over.outgoing && over.decided) return "committed: belongs to " + peer + ", waiting for confirmation that it runs";
   if (over.outgoing) return "aborted: runs here, waiting until " + peer + " acknowledges";
+  if (!over.staged_by.text.empty())
+    return "a staged copy; the guest runs on " + over.staged_by.text + " until its switchover";
   return "received, waiting for the source to commit";
 }
 

@@ -96,9 +96,16 @@ void JobBoard::tune(JobId id, const migration::Tuning& tuning) {
   Job& tuned = job(id);
   if (tuning.bandwidth_max) tuned.policy.bandwidth_max = *tuning.bandwidth_max;
   if (tuning.downtime_max) tuned.policy.downtime_max = *tuning.downtime_max;
+  if (tuning.downtime_max) tuned.policy.downtime_is_set = true;
   if (tuning.switchover_at && tuned.policy.staging) tuned.policy.staging->switchover_at = tuning.switchover_at;
   if (tuning.post_copy) tuned.policy.post_copy_on_demand = false;
   tell(tuned);
+}
+
+void JobBoard::redirect(JobId id, std::string to) {
+  Job& redirected = job(id);
+  redirected.order.to = std::move(to);
+  tell(redirected);
 }
 
 void JobBoard::end(JobId id, migration::Report report, TimePoint now) {
@@ -159,12 +166,22 @@ std::size_t JobBoard::running() const {
       std::ranges::count_if(jobs_, [](const auto& entry) { return entry.second->state == JobState::running; }));
 }
 
-std::size_t JobBoard::slots_taken(const Job& job) const {
+std::size_t JobBoard::slots_taken(const Job& job) const { return slots_taken(job, job.asked); }
+
+std::size_t JobBoard::slots_taken(const Job& job, TimePoint now) const {
+  const bool can_wait = is_staged(job) && !(job.policy.staging && job.policy.staging->is_due(now));
   return static_cast<std::size_t>(std::ranges::count_if(jobs_, [&](const auto& entry) {
     const Job& other = *entry.second;
     if (other.id == job.id || other.state != JobState::running) return false;
     if (!is_staged(other)) return true;
-    return is_staged(job) && !is_dormant(other) && other.progress.staging->state == migration::StagingState::copying;
+    return can_wait && !is_dormant(other) && other.progress.staging->state == migration::StagingState::copying;
+  }));
+}
+
+std::size_t JobBoard::workers_taken(const Job& job) const {
+  return static_cast<std::size_t>(std::ranges::count_if(jobs_, [&](const auto& entry) {
+    const Job& other = *entry.second;
+    return other.id != job.id && other.state == JobState::running && !is_dormant(other);
   }));
 }
 

@@ -28,6 +28,7 @@ class JobBoard {
   void foretell(JobId id, const pba::MigrationForecast& forecast, TimePoint now);
   void ask_cancel(JobId id);
   void tune(JobId id, const migration::Tuning& tuning);
+  void redirect(JobId id, std::string to);
   void end(JobId id, migration::Report report, TimePoint now);
   void fail(JobId id, Failure why, TimePoint now);
 
@@ -38,6 +39,10 @@ class JobBoard {
   std::size_t running() const;
   // Those that use one of the slots for outgoing migrations, as `job` sees it: only staged jobs wait for staged ones.
   std::size_t slots_taken(const Job& job) const;
+  // The same at `now`: a staged job whose switchover is due does not wait for first passes.
+  std::size_t slots_taken(const Job& job, TimePoint now) const;
+  // The other jobs that the hypervisor is migrating, each with one of its workers.
+  std::size_t workers_taken(const Job& job) const;
 
   // `observer` is called after every change of a job, until stop_watching().
   using Watch = Quantity<struct WatchTag>;

@@ -32,6 +32,12 @@ void check_rate_limit(const std::optional<BitRate>& rate) {
     fields::reject("bandwidth_max_bps", *rate, rate_limits);
 }
 
+CalendarTime timestamp_in(const std::string& name, const std::string& text) {
+  const std::optional<CalendarTime> time = parse_timestamp(text);
+  if (!time) fields::reject(name, text, "an RFC 3339 time, such as 2026-12-21T22:30:00Z");
+  return *time;
+}
+
 }  // namespace
 
 void add_destination(fields::Table& field, Order& order) {
@@ -79,6 +85,8 @@ void add_options(fields::Table& field, Order& order) {
       .range(1e-9, week_s)
       .expecting("seconds above 0, up to 604800");
   field("switchover_in_s", order.switchover_in, "With stage: switch over after this time.").range(0, week_s);
+  field("switchover_at", order.switchover_at, "With stage: switch over at this time. It follows clock corrections.")
+      .timestamp();
   field("map", order.map, "Names at the destination: bridge:FROM=TO, network:FROM=TO, pool:FROM=TO, path:/FROM=/TO.")
       .items(0, names_max)
       .length(1, name_size_max);
@@ -106,6 +114,7 @@ void Tuning::describe(fields::Table& field) {
 void SwitchoverRequest::describe(fields::Table& field) {
   field.request("SwitchoverRequest", "When a staged migration or plan switches over. It replaces an earlier schedule.");
   field("in_s", delay, "Delay in seconds, up to 604800; 0 by default.").range(0, week_s);
+  field("at", at, "A time of day instead of a delay. It follows clock corrections.").timestamp();
 }
 
 void check_options(const Order& order) {
@@ -115,6 +124,11 @@ void check_options(const Order& order) {
     throw Error(Errc::bad_value, "'allow_post_copy' excludes 'carry' and 'encode'");
   if (!order.stage && (order.stage_limit || order.switchover_in))
     throw Error(Errc::bad_value, "'stage_limit_s' and 'switchover_in_s' need 'stage'");
+  if (!order.switchover_at.empty()) {
+    timestamp_in("switchover_at", order.switchover_at);
+    if (!order.stage || order.switchover_in)
+      throw Error(Errc::bad_value, "'switchover_at' needs 'stage', and excludes 'switchover_in_s'");
+  }
   if (order.stage && (order.movement != Movement::pre_copy || order.allow_post_copy ||
                       order.on_timeout == migration::OnTimeout::post_copy))
     throw Error(Errc::bad_value, "'stage' excludes 'carry' and post-copy");
@@ -125,6 +139,12 @@ void check_tuning(const migration::Tuning& tuning) {
   check_rate_limit(tuning.bandwidth_max);
   if (!tuning.bandwidth_max && !tuning.downtime_max && !tuning.post_copy)
     throw Error(Errc::bad_value, "nothing to change; expected a bandwidth limit, a downtime limit or post-copy");
+}
+
+std::optional<CalendarTime> time_of_day_in(const SwitchoverRequest& request) {
+  if (request.at.empty()) return std::nullopt;
+  if (request.delay > Duration(0)) throw Error(Errc::bad_value, "'at' excludes 'in_s'");
+  return timestamp_in("at", request.at);
 }
 
 std::string options_text(const MigrationOptions& options) {

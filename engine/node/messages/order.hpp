@@ -2,6 +2,7 @@
 #pragma once
 
 #include "engine/node/messages/common.hpp"
+#include "engine/node/state/calendar.hpp"
 
 namespace dwcp::node::messages {
 
@@ -21,6 +22,7 @@ struct Tuning : migration::Tuning {
 
 struct SwitchoverRequest {
   Duration delay{0};
+  std::string at = {};  // a time of day instead; empty: none
   void describe(fields::Table& field);
 };
 
@@ -30,6 +32,8 @@ void add_options(fields::Table& field, Order& order);
 // What the tables cannot check. Both throw Error(bad_value).
 void check_options(const Order& order);
 void check_tuning(const migration::Tuning& tuning);
+// None if the request has a delay. Throws Error(bad_value).
+std::optional<CalendarTime> time_of_day_in(const SwitchoverRequest& request);
 
 // As PlanOptions::migration. Throws Error(bad_value).
 std::string options_text(const MigrationOptions& options);

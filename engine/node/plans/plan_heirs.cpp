@@ -172,6 +172,7 @@ Task<void> Plans::go_on(KeptPlan plan) {
   made->began_at = to_text(cluster_.time_of_day());
   const PlanPtr added = add(std::move(*made));
   wishes_[added->id] = plan.wish;
+  start_countdown(*added);
   busy_.insert(added->id);
   node_.platform().record("plans.goes_on", {{"plan", plan.id}, {"of", before}, {"as", added->id}});
   begun_.push_back(added->id);

@@ -137,7 +137,10 @@ Task<Plans::Arrival> Plans::follow(RunPtr run, std::string guest) {
     co_return Arrival::there;
   }
   if (ended.outcome == "cancelled" && run->turned.contains(guest) && find(run->id)->state == PlanState::running) {
-    change_move(*run, guest, [](PlannedMove& its) { its.state = MoveState::planned; });
+    change_move(*run, guest, [](PlannedMove& its) {
+      its.state = MoveState::planned;
+      its.staging.clear();
+    });
     co_return Arrival::stays;
   }
   if (is_busy_refusal(ended.reason) && find(run->id)->state == PlanState::running &&
@@ -151,41 +154,26 @@ Task<Plans::Arrival> Plans::follow(RunPtr run, std::string guest) {
   changed_.notify_all();
   end_move(*run, guest, ended.outcome == "cancelled" ? MoveState::cancelled : MoveState::failed, ended.reason);
   const bool is_settled = ended.outcome != "cancelled" && ended.outcome != "undecided";
-  co_return is_settled&& never_left(ended.report) ? Arrival::elsewhere_maybe : Arrival::stays;
-}
-
-std::optional<Duration> Plans::until_switchover(const Run& run, const std::string& guest) const {
-  const auto at = switchover_time(*find(run.id), move_of(run, guest), run.ranks);
-  if (!at) return std::nullopt;
-  constexpr std::chrono::milliseconds delay_max = std::chrono::weeks(1);
-  return std::clamp(*at - cluster_.time_of_day(), std::chrono::milliseconds(0), delay_max);
-}
-
-Task<void> Plans::pass_on_switchover(RunPtr run, std::string guest, std::optional<CalendarTime>& passed_on) {
-  const PlanPtr plan = find(run->id);
-  const PlannedMove move = move_of(*run, guest);
-  const auto at = switchover_time(*plan, move, run->ranks);
-  if (at == passed_on || plan->state != PlanState::running) co_return;
-  try {
-    co_await cluster_.switch_over(move.migration, *until_switchover(*run, guest), plan->asked_by);
-    passed_on = at;
-  } catch (const Error& error) {
-    if (error.code() == Errc::refused) passed_on = at;  // it is not staged; other errors are retried
-  }
+  const bool is_destinations_fault = never_left(ended.report) || migration::is_maintenance_refusal(ended.reason);
+  co_return is_settled&& is_destinations_fault ? Arrival::elsewhere_maybe : Arrival::stays;
 }
 
 // After a restart, the source's agent stages the guest again under a new ID.
 void Plans::follow_staging(const Run& run, const std::string& guest, const ClusterState& state) {
   const PlannedMove move = move_of(run, guest);
   const auto found = std::ranges::find_if(*state.migrations, [&](const ClusterMigration& one) {
-    return one.uuid == move.uuid && one.from == move.from && one.to == move.to && one.state != JobState::ended;
+    return one.uuid == move.uuid && one.from == move.from && (one.to == move.to || one.id == move.migration) &&
+           one.state != JobState::ended;
   });
   if (found == state.migrations->end()) return;
   const std::string staging = staging_of(*found);
-  if (found->id == move.migration && staging == move.staging) return;
+  const std::string reason = why_deferred(*found);
+  if (found->id == move.migration && found->to == move.to && staging == move.staging && reason == move.reason) return;
   change_move(run, guest, [&](PlannedMove& its) {
     its.migration = found->id;
+    its.to = found->to;
     its.staging = staging;
+    its.reason = reason;
   });
   changed_.notify_all();
 }
@@ -195,9 +183,16 @@ Task<ClusterMigration> Plans::until_ended(RunPtr run, std::string guest) {
   const std::string host = host_in(migration);
   const bool staged = find(run->id)->staged;
   TimePoint told = node_.platform().now();
-  std::optional<CalendarTime> switchover;
+  TimePoint uninterrupted = told;
+  PassedOn switchover;
   for (bool called_off = false;;) {
     if (staged) co_await pass_on_switchover(run, guest, switchover);
+    if (!is_interrupted(move_of(*run, guest))) {
+      uninterrupted = node_.platform().now();
+    } else if (!called_off) {
+      const bool turns_elsewhere = co_await has_better_destination(run, guest, uninterrupted);
+      if (turns_elsewhere) run->turned.insert(guest);
+    }
     if (!called_off && (find(run->id)->state == PlanState::cancelled || run->turned.contains(guest))) {
       called_off = true;
       try {
@@ -216,7 +211,7 @@ Task<ClusterMigration> Plans::until_ended(RunPtr run, std::string guest) {
     if (staged) follow_staging(*run, guest, *state);
     if (std::string id = move_of(*run, guest).migration; id != migration) {
       migration = std::move(id);
-      switchover.reset();
+      switchover = {};
       called_off = false;
     }
     const auto found = std::ranges::find(*state->migrations, migration, &ClusterMigration::id);

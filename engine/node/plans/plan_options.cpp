@@ -92,6 +92,7 @@ Order without_staging(Order order) {
   order.stage = false;
   order.stage_limit.reset();
   order.switchover_in.reset();
+  order.switchover_at.clear();
   return order;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/node/messages/control_report.hpp"
+#include "engine/node/messages/report.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {
@@ -33,6 +35,51 @@ std::optional<CalendarTime> switchover_time(const Plan& plan, const PlannedMove&
 
 bool needs_turn(const PlannedMove& move) {
   return move.staging.empty() || move.staging == migration::name_of(migration::StagingState::copying);
+}
+
+bool is_interrupted(const PlannedMove& move) {
+  return move.staging == migration::name_of(migration::StagingState::interrupted);
+}
+
+std::string why_deferred(const ClusterMigration& migration) {
+  const auto progress = fields::try_decode<messages::Progress>(migration.progress);
+  const bool is_deferred =
+      progress && progress->staging && progress->staging->state == migration::StagingState::deferred;
+  return is_deferred ? progress->note : "";
+}
+
+NextHost other_destination(ClusterState cluster, const GuestRules& rules, const std::string& uuid,
+                           const std::vector<std::string>& excluded) {
+  std::vector<ClusterGuest> guests = *cluster.guests;
+  std::vector<ClusterMigration> migrations = *cluster.migrations;
+  for (ClusterGuest& guest : guests) {
+    if (guest.uuid != uuid || guest.migration.empty()) continue;
+    std::erase_if(migrations, [&](const ClusterMigration& one) { return one.id == guest.migration; });
+    guest.migration.clear();
+    if (guest.state == Running::off) guest.state = Running::paused;  // its migration is an offline one
+  }
+  cluster.guests = share(std::move(guests));
+  cluster.migrations = share(std::move(migrations));
+  PlannedMove move;
+  move.uuid = uuid;
+  return next_host(cluster, rules, move, excluded);
+}
+
+void name_staged_arrivals(Plan& plan, const ClusterState& cluster, const GuestRules& rules) {
+  constexpr std::size_t named_max = 32;
+  const auto add = [&plan](const std::string& text) { plan.summary += (plan.summary.empty() ? "" : "; ") + text; };
+  std::size_t count = 0;
+  for (const ClusterMigration& one : *cluster.migrations) {
+    if (one.state == JobState::ended || std::ranges::count(plan.emptied, one.to) == 0 || staging_of(one).empty() ||
+        ++count > named_max)
+      continue;
+    const NextHost next = other_destination(cluster, rules, one.uuid.empty() ? one.guest : one.uuid, plan.emptied);
+    add(one.guest + " of " + one.from + " is staged for " + one.to +
+        (next.to.empty()
+             ? ", and cannot switch over until that host is released: no other host can take it (" + next.why + ")"
+             : ", and is redirected to another host"));
+  }
+  if (count > named_max) add(std::to_string(count - named_max) + " more guests are staged for the drained hosts");
 }
 
 }  // namespace dwcp::node

@@ -38,6 +38,7 @@ Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
   }
   for (unsigned before = 0;;) {
     if (std::string reason = co_await why_again(run); !reason.empty()) co_await plan_again(run, std::move(reason));
+    if (countdowns_.contains(run->id)) co_await follow_clock(run->id);
     const PlanPtr plan = find(run->id);
     const unsigned wave = wave_at_work(*plan, run->going);
     if (plan->state != PlanState::running) co_return;

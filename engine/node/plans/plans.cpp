@@ -5,6 +5,7 @@
 #include "engine/node/plans/plan_cost.hpp"
 #include "engine/node/plans/plan_holds.hpp"
 #include "engine/node/plans/plan_options.hpp"
+#include "engine/node/staging/staged_jobs.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::node {
@@ -21,7 +22,7 @@ Plans::Plans(Cluster& cluster)
       jobs_(node_.jobs()),
       changed_(node_.platform(), node_.platform().control()),
       watch_(jobs_, [this](const Job& job) {
-        if (job.state == JobState::ended) changed_.notify_all();
+        if (job.state == JobState::ended || node_.staged().is_turned_away(job.id)) changed_.notify_all();
       }) {}
 
 Plans::~Plans() = default;
@@ -29,6 +30,7 @@ Plans::~Plans() = default;
 Task<void> Plans::run() {
   const auto body = [this](platform::Scope& scope) -> Task<void> {
     if (node_.has_registry()) scope.spawn(watch_kept());
+    scope.spawn(redirect_staged());
     for (;;) {
       for (; !begun_.empty(); begun_.pop_front()) scope.spawn(carry_out(begun_.front()));
       co_await changed_.wait();
@@ -48,6 +50,7 @@ Task<std::shared_ptr<Plan>> Plans::plan_now(PlanWish wish, bool goes_on) {
     *plan = plan_for(*state, wish, rules);
     if (goes_on) adopt_moving(*plan, *state);
     plan->cost = cost_of(*state, *plan);
+    name_staged_arrivals(*plan, *state, rules);
     plan->staged = order_for({}, wish.options).stage;
     if (wish.options.minimize_cost && !plan->cost && !goes_on)
       throw Error(Errc::bad_value,
@@ -63,11 +66,11 @@ Task<PlanPtr> Plans::make(PlanWish wish, std::string asked_by, Within within) {
   plan->asked_by = std::move(asked_by);
   plan->asked_at = to_text(cluster_.time_of_day());
   if (within) plan->by = to_text(cluster_.time_of_day() + std::chrono::ceil<std::chrono::milliseconds>(*within));
-  if (const auto delay = order_for({}, wish.options).switchover_in)
-    plan->switchover_at = to_text(cluster_.time_of_day() + std::chrono::floor<std::chrono::milliseconds>(*delay));
+  take_schedule(*plan, wish);
   co_await foretell(plan, wish.options);
   const PlanPtr added = add(std::move(*plan));
   wishes_[added->id] = std::move(wish);
+  start_countdown(*added);
   co_return added;
 }
 
@@ -101,6 +104,7 @@ PlanPtr Plans::add(Plan plan) {
         std::ranges::find_if(plans_, [this](const auto& entry) { return !busy_.contains(entry.second->id); });
     if (oldest != plans_.end()) {
       wishes_.erase(oldest->second->id);
+      countdowns_.erase(oldest->second->id);
       plans_.erase(oldest);
     }
   }
@@ -158,21 +162,6 @@ Task<PlanPtr> Plans::begin(std::string id) {
     std::rethrow_exception(failure);
   }
   begun_.push_back(id);
-  changed_.notify_all();
-  co_return find(id);
-}
-
-Task<PlanPtr> Plans::switch_over(std::string id, Duration delay) {
-  const PlanPtr plan = find(id);
-  if (!plan->staged)
-    throw Error(ErrorKind::precondition, "plan '" + id + "' is not staged, and switches over by itself");
-  if (plan->state != PlanState::running)
-    throw Error(ErrorKind::wrong_state, "plan '" + id + "' is not running: it is " + std::string(name_of(plan->state)));
-  if (const auto at = calendar_time(plan->switchover_at); at && *at <= cluster_.time_of_day()) co_return plan;
-  const auto scheduled = std::make_shared<Plan>(*plan);
-  scheduled->switchover_at = to_text(cluster_.time_of_day() + std::chrono::floor<std::chrono::milliseconds>(delay));
-  if (plan->outlives) co_await keep(scheduled);
-  change(id, [&](Plan& its) { its.switchover_at = scheduled->switchover_at; });
   changed_.notify_all();
   co_return find(id);
 }

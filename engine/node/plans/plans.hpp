@@ -1,6 +1,7 @@
 // The plans of this host: what people were shown, and what became of it. A guest that its host of choice does not take
 // goes to the next best one. plans.cpp keeps them, plan_forecast.cpp says how long they take, plan_waves.cpp and
-// plan_moves.cpp carry them out, plan_heirs.cpp goes on with those of agents that died.
+// plan_moves.cpp carry them out, plan_heirs.cpp goes on with those of agents that died. plan_schedule.cpp times the
+// switchovers of staged plans, and plan_redirects.cpp finds other hosts for staged guests.
 #pragma once
 
 #include <deque>
@@ -56,6 +57,8 @@ class Plans {
   Task<PlanPtr> begin(std::string id);
   // Schedules the switchover of a running, staged plan. Throws Error: not_found, refused, and as the registry.
   Task<PlanPtr> switch_over(std::string id, Duration delay);
+  // The same for a time of day, which follows corrections of this host's clock.
+  Task<PlanPtr> switch_over(std::string id, CalendarTime at);
   // What moves is asked to roll back, what has arrived stays there. Throws Error as above.
   PlanPtr cancel(const std::string& id);
   // Throws Error(not_found).
@@ -116,10 +119,31 @@ class Plans {
   void end_move(const Run& run, const std::string& guest, MoveState state, std::string reason);
   Task<Arrival> follow(RunPtr run, std::string guest);
   Task<ClusterMigration> until_ended(RunPtr run, std::string guest);
-  // None: the plan has no switchover yet.
-  std::optional<Duration> until_switchover(const Run& run, const std::string& guest) const;
-  Task<void> pass_on_switchover(RunPtr run, std::string guest, std::optional<CalendarTime>& passed_on);
   void follow_staging(const Run& run, const std::string& guest, const ClusterState& state);
+
+  // ---- plan_schedule.cpp
+  // Moves the schedule from the wish's options into the plan.
+  void take_schedule(Plan& plan, PlanWish& wish) const;
+  // Of a plan that was added or scheduled: a delay runs from now on, whatever happens to the clock.
+  void start_countdown(const Plan& plan);
+  Task<PlanPtr> schedule(std::string id, CalendarTime at, std::optional<Duration> delay);
+  Task<void> follow_clock(std::string id);
+  // These three are none while the plan has no switchover.
+  std::optional<TimePoint> deadline_of(const Plan& plan) const;
+  std::optional<TimePoint> switchover_deadline(const Run& run, const std::string& guest) const;
+  std::optional<Duration> until_switchover(const Run& run, const std::string& guest) const;
+  struct PassedOn {
+    std::optional<CalendarTime> at;
+    TimePoint deadline{};
+  };
+  Task<void> pass_on_switchover(RunPtr run, std::string guest, PassedOn& passed_on);
+
+  // ---- plan_redirects.cpp
+  // For a move of a staged plan, whose migration has been interrupted since `since`.
+  Task<bool> has_better_destination(RunPtr run, std::string guest, TimePoint since);
+  // For this host's staged migrations outside of plans, until cancelled.
+  Task<void> redirect_staged();
+  Task<void> redirect(JobPtr job);
 
   // ---- plan_heirs.cpp
   bool can_keep(const Plan& plan) const;
@@ -141,8 +165,9 @@ class Plans {
   const std::shared_ptr<JobBoard> jobs_;
   platform::Event changed_;
   JobSubscription watch_;
-  std::map<std::uint64_t, PlanPtr> plans_;  // by number
-  std::map<std::string, PlanWish> wishes_;  // of those, by id
+  std::map<std::uint64_t, PlanPtr> plans_;       // by number
+  std::map<std::string, PlanWish> wishes_;       // of those, by id
+  std::map<std::string, TimePoint> countdowns_;  // of those that were scheduled by a delay: its end
   PlanBook book_;
   // Since when the agent that the registry names was not seen to carry out that plan.
   std::map<std::pair<std::string, std::string>, TimePoint> silent_;

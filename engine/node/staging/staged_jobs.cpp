@@ -1,12 +1,10 @@
 #include "engine/node/staging/staged_jobs.hpp"
 
-#include "engine/base/backoff.hpp"
+#include <algorithm>
+
 #include "engine/node/archives/uploads.hpp"
 #include "engine/node/host/local_host.hpp"
 #include "engine/node/recovery/service.hpp"
-#include "engine/node/staging/stored_orders.hpp"
-#include "engine/platform/deadline.hpp"
-#include "engine/platform/state_file.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -14,9 +12,7 @@ namespace {
 using migration::Interruption;
 using migration::StagingState;
 
-constexpr Duration staging_poll = std::chrono::seconds(1), staging_ready_poll = std::chrono::milliseconds(100);
-constexpr Duration restage_delay_first = std::chrono::seconds(2), restage_delay_max = std::chrono::minutes(5);
-constexpr Duration staging_resume_patience = std::chrono::minutes(2);  // for a guest that a rollback has yet to resume
+constexpr Duration staging_poll = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -31,81 +27,31 @@ bool StagedJobs::must_end(const Job& job) const {
   return job.cancel_asked || job.policy.staging->has_expired(node_.platform().now());
 }
 
-Task<void> StagedJobs::store() {
-  while (!is_loaded_) co_await changed_.wait();
-  const auto guard = co_await storing_.lock();
-  platform::Platform& platform = node_.platform();
-  const auto wall_time_of = [&](TimePoint time) {
-    return platform.wall_time() + std::chrono::ceil<std::chrono::seconds>(time - platform.now());
-  };
-  std::vector<StoredOrder> orders;
-  for (const JobId id : stored_) {
-    const JobPtr job = node_.jobs()->find(id);
-    if (!job || job->cancel_asked || is_due(*job)) continue;
-    const migration::Staging& staging = *job->policy.staging;
-    StoredOrder& stored = orders.emplace_back(StoredOrder{job->order, wall_time_of(staging.expires)});
-    if (staging.switchover_at) stored.switchover_at = wall_time_of(*staging.switchover_at);
-  }
-  ByteVector bytes = serialize(orders);
-  co_await platform::write_state_file(platform.storage(), StoredOrder::file, StoredOrder::version, std::move(bytes));
-}
-
-Task<void> StagedJobs::store_or_log() {
-  try {
-    co_await store();
-  } catch (const Error& error) {
-    node_.platform().record("staging.not_stored", {{"reason", error.what()}});
-  }
-}
-
-Task<void> StagedJobs::resume() {
-  platform::Platform& platform = node_.platform();
-  std::vector<StoredOrder> orders;
-  try {
-    const auto bytes = co_await platform::read_state_file(platform.storage(), StoredOrder::file, StoredOrder::version);
-    if (bytes) orders = parse_stored_orders(*bytes).value();
-  } catch (const Error& error) {
-    platform.record("staging.not_resumed", {{"reason", error.what()}});
-  }
-  while (!orders.empty() && !node_.ready()) co_await platform::sleep_for(platform, staging_ready_poll);
-  const TimePoint deadline = platform.now() + staging_resume_patience;
-  for (const StoredOrder& stored : orders) {
-    for (bool again = true; again;) {
-      again = false;
-      try {
-        std::optional<Order> order = resumed_order(stored, platform.wall_time());
-        if (!order) throw Error(Errc::timed_out, "its time limit has passed");
-        const JobPtr job = co_await node_.start(std::move(*order));
-        resumed_.insert(job->id);
-        stored_.insert(job->id);
-        platform.record("staging.resumed", {{"vm", stored.order.vm.text}, {"to", stored.order.to}});
-      } catch (const Error& error) {
-        again = error.code() != Errc::not_found && error.code() != Errc::timed_out && platform.now() < deadline &&
-                !node_.jobs()->under_way(stored.order.vm);
-        if (!again) platform.record("staging.not_resumed", {{"vm", stored.order.vm.text}, {"reason", error.what()}});
-      }
-      if (again) co_await platform::sleep_for(platform, staging_poll);
-    }
-  }
-  is_loaded_ = true;
+StagedJobs::Entry& StagedJobs::entry_of(const Job& job) {
+  if (const auto known = entries_.find(job.id); known != entries_.end()) return known->second;
+  Restaging::Limits limits{.failing = node_.config().agent.session.resume_timeout, .timeout = job.policy.timeout};
+  if (job.order.switchover_timeout) limits.pauses_max = 1;  // that option promises no retry
+  Entry entry{Restaging(limits)};
+  if (const auto at = parse_timestamp(job.order.switchover_at))
+    entry.time_of_day = std::chrono::ceil<std::chrono::seconds>(*at);
   changed_.notify_all();
-  if (!orders.empty()) co_await store_or_log();
+  return entries_.emplace(job.id, entry).first->second;
 }
 
 // A job that the agent's shutdown interrupts stays stored.
 Task<migration::Report> StagedJobs::run(JobPtr job, Attempt attempt) {
-  stored_.insert(job->id);
+  entry_of(*job);
   migration::Report report;
   std::exception_ptr failure;
   try {
     if (!is_due(*job)) co_await store();
     report = co_await repeat(job, std::move(attempt));
-  } catch (const Error&) {
+  } catch (const boost::system::system_error&) {
     failure = std::current_exception();
   }
   if (!node_.is_ending()) {
-    stored_.erase(job->id);
-    resumed_.erase(job->id);
+    entries_.erase(job->id);
+    changed_.notify_all();
     co_await store_or_log();
   }
   if (failure) std::rethrow_exception(failure);
@@ -114,38 +60,35 @@ Task<migration::Report> StagedJobs::run(JobPtr job, Attempt attempt) {
 
 Task<migration::Report> StagedJobs::repeat(JobPtr job, Attempt attempt) {
   platform::Platform& platform = node_.platform();
-  const migration::GuestInfo guest = co_await node_.hypervisor().find(job->order.vm);
+  Entry& entry = entry_of(*job);
   migration::Report report;
   report.vm = job->order.vm;
-  if (guest.state != migration::GuestState::running) report.interruption = Interruption::guest_paused;
-  Bytes wire_before{0};
-  bool has_begun = resumed_.contains(job->id);
-  for (Backoff backoff(restage_delay_first, restage_delay_max);;) {
-    Wait next{StagingState::deferred, {}, TimePoint::max()};
-    if (report.interruption == Interruption::guest_paused) {
-      next.note = "a guest that is not running cannot be staged; staging starts when it runs";
-      next.until = platform.now() + restage_delay_first;
-    } else if (report.interruption == Interruption::unsupported) {
-      next.note = report.reason + "; the whole migration will take place at the switchover";
-    } else {
-      next = {StagingState::interrupted, report.reason + "; staging starts again in " + to_string(backoff.pause()),
-              platform.now() + backoff.pause()};
-    }
-    if (report.interruption != Interruption::none) co_await wait(job, std::move(next));
+  Bytes wire{0};
+  Duration downtime{0};  // the longest pause by a failed switchover
+  for (Wait next;;) {
+    co_await wait(job, next);
     if (must_end(*job)) break;
-
     const TimePoint began = platform.now();
-    report = co_await attempt();
-    report.bytes_wire += wire_before;
-    wire_before = report.bytes_wire;
-    has_begun = has_begun || report.bytes_guest > Bytes(0) || report.interruption == Interruption::destination_busy;
-    const bool is_lost = report.interruption == Interruption::connection;
-    if (report.interruption == Interruption::none || report.outcome != migration::Outcome::rolled_back ||
-        (is_lost && !has_begun) || node_.is_ending())
+    std::exception_ptr thrown;
+    report = co_await try_once(job, attempt, thrown);
+    report.bytes_wire = wire += report.bytes_wire;
+    const bool has_yielded =
+        std::exchange(entry.is_yielding, false) && report.outcome == migration::Outcome::rolled_back;
+    const std::optional<TimePoint> ordered = is_due(*job) ? job->policy.staging->switchover_at : std::nullopt;
+    const std::optional<Duration> delay =
+        has_yielded ? Duration(0) : entry.restaging.delay_after(report, began, platform.now(), ordered);
+    if (ordered && report.interruption != Interruption::guest_paused)
+      report.downtime = downtime = std::max(downtime, report.downtime);
+    if (!delay || node_.is_ending()) {
+      if (thrown) std::rethrow_exception(thrown);
       break;
-    const bool backs_off = is_lost && platform.now() - began < restage_delay_max;
-    backs_off ? backoff.grow() : backoff.reset();
+    }
+    if (has_yielded) report.reason = "the hypervisor's pool of workers has shrunk";
     platform.record("staging.interrupted", {{"vm", job->order.vm.text}, {"reason", report.reason}});
+    entry.is_turned_away = report.interruption == Interruption::destination_closed;
+    next = wait_after(report, *delay);
+    if (report.interruption == Interruption::unsupported && !ordered) next.until = TimePoint::max();
+    show(*job, next);
   }
   if (report.outcome == migration::Outcome::rolled_back && must_end(*job)) {
     const bool has_expired = job->policy.staging->has_expired(platform.now());
@@ -157,49 +100,119 @@ Task<migration::Report> StagedJobs::repeat(JobPtr job, Attempt attempt) {
   co_return report;
 }
 
-// Returns after `what.until` once the guest runs, or when the job must switch over or end.
-Task<void> StagedJobs::wait(JobPtr job, Wait what) {
-  platform::Platform& platform = node_.platform();
-  if (job->state == JobState::waiting) node_.jobs()->begin(job->id, platform.now());
-  while (!is_due(*job) && !must_end(*job)) {
-    migration::Progress progress{.vm = job->order.vm, .note = what.note};
-    progress.staging = status_of(*job->policy.staging, what.state, platform.now());
-    progress.staging->is_active = false;
-    node_.jobs()->progress(job->id, progress);
-    node_.free_slot();
-    const auto& at = job->policy.staging->switchover_at;
-    co_await changed_.wait_until(std::min(platform.now() + staging_poll, at.value_or(TimePoint::max())));
-    std::optional<migration::GuestInfo> guest;
-    try {
-      guest = co_await node_.hypervisor().find(job->order.vm);
-    } catch (const Error&) {
-      continue;  // its daemon may be restarting
-    }
-    const bool is_off = guest->state == migration::GuestState::absent;
-    if (guest->uuid != job->order.uuid || (is_off && !job->order.offline))
-      throw Error(Errc::not_found, "VM '" + job->order.vm.text + "' was shut down or removed while it was staged");
-    if (guest->state == migration::GuestState::running && platform.now() >= what.until) co_return;
+// What the attempt throws, as when the hypervisor's daemon is down, is reported as a fault and left in `thrown`.
+Task<migration::Report> StagedJobs::try_once(JobPtr job, Attempt attempt, std::exception_ptr& thrown) {
+  Entry& entry = entry_of(*job);
+  if (!is_due(*job)) entry.worker_turn = worker_turns_++;
+  migration::Report report;
+  try {
+    // A paused guest may have become a stale copy since the request.
+    if (is_due(*job) && job->state == JobState::running) co_await node_.movable_guest(job->order);
+    report = co_await attempt();
+  } catch (const Error& error) {
+    thrown = std::current_exception();
+    report.vm = job->order.vm;
+    report.reason = Failure(error.code(), error.detail()).message();
+    if (error.code() != Errc::cancelled) report.interruption = Interruption::fault;
   }
+  entry.worker_turn.reset();
+  changed_.notify_all();
+  co_return report;
 }
 
-Task<void> StagedJobs::schedule_switchover(VmId vm, Duration delay) {
-  const JobPtr job = node_.jobs()->under_way(vm);
-  if (!job) throw Error(Errc::not_found, "VM '" + vm.text + "' has no migration in progress on this node");
-  if (!job->policy.staging)
-    throw Error(ErrorKind::precondition,
-                "the migration of VM '" + vm.text + "' is not staged, and switches over by itself");
-  if (is_due(*job)) co_return;
-  const migration::Tuning tuning{.switchover_at = node_.platform().now() + delay};
-  node_.jobs()->tune(job->id, tuning);
-  node_.platform().record("staging.switchover_requested", {{"vm", vm.text}, {"delay_ns", delay}});
-  try {
-    node_.agent().tune(vm, tuning);
-  } catch (const Error&) {
-    // No attempt is running. observe() tells the next one.
+StagedJobs::Wait StagedJobs::wait_after(const migration::Report& report, Duration delay) const {
+  Wait next{StagingState::deferred, report.reason, node_.platform().now() + delay};
+  if (report.interruption == Interruption::unsupported) {
+    next.note += "; the whole migration will take place at the switchover";
+  } else if (report.interruption != Interruption::guest_paused && delay > Duration(0)) {
+    next.state = StagingState::interrupted;
+    next.note += "; the next attempt follows after " + to_string(delay);
   }
-  changed_.notify_all();
+  return next;
+}
+
+// None: the hypervisor's daemon does not answer. Throws Error(not_found) if the guest is gone.
+Task<std::optional<migration::GuestState>> StagedJobs::guest_state(JobPtr job) {
+  migration::GuestInfo guest;
+  try {
+    guest = co_await node_.hypervisor().find(job->order.vm);
+  } catch (const Error&) {
+    co_return std::nullopt;
+  }
+  if (guest.uuid != job->order.uuid || (guest.state == migration::GuestState::absent && !job->order.offline))
+    throw Error(Errc::not_found, "VM '" + job->order.vm.text + "' was shut down or removed while it was staged");
+  co_return guest.state;
+}
+
+std::size_t StagedJobs::workers_before(std::uint64_t turn) const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      entries_, [turn](const auto& entry) { return entry.second.worker_turn && *entry.second.worker_turn < turn; }));
+}
+
+// Why no staged attempt can begin now.
+std::optional<StagedJobs::Wait> StagedJobs::obstacle(std::optional<migration::GuestState> guest) const {
+  if (!guest) return Wait{StagingState::interrupted, "the hypervisor does not answer; staging starts when it does"};
+  if (*guest != migration::GuestState::running)
+    return Wait{StagingState::deferred,
+                "a guest that is not running cannot be staged; staging starts when it runs, or it moves as it is at "
+                "the switchover"};
+  const migration::WorkerPool pool = node_.hypervisor().workers();
+  const std::optional<unsigned> staged_max = pool.staged_max();
+  if (!staged_max || workers_before(worker_turns_) < *staged_max) return std::nullopt;
+  return Wait{StagingState::deferred,
+              "libvirt's max_workers of " + std::to_string(pool.size) + (pool.is_assumed ? " (assumed)" : "") +
+                  " allows " + std::to_string(*staged_max) +
+                  " staged guests; the others are staged when there is room, or migrate at the switchover; run 'dwcp "
+                  "cluster prepare' on '" +
+                  node_.config().agent.node.text + "' to raise it"};
+}
+
+void StagedJobs::show(const Job& job, const Wait& what) {
+  const TimePoint now = node_.platform().now();
+  if (job.state == JobState::waiting) node_.jobs()->begin(job.id, now);
+  migration::Progress progress{.vm = job.order.vm, .note = what.note};
+  progress.staging = status_of(*job.policy.staging, what.state, now);
+  progress.staging->is_active = false;
+  node_.jobs()->progress(job.id, progress);
   node_.free_slot();
-  if (delay > Duration(0)) co_await store();
+  entry_of(job).restaging.note_waiting();
+}
+
+// Returns when the job may make an attempt, or must end. The switchover order and a new destination cut `what` short.
+Task<void> StagedJobs::wait(JobPtr job, Wait what) {
+  platform::Platform& platform = node_.platform();
+  const bool was_due = is_due(*job);
+  const std::string destination = job->order.to;
+  while (!must_end(*job)) {
+    const std::optional<migration::GuestState> guest = co_await guest_state(job);
+    const TimePoint now = platform.now();
+    if (is_due(*job) != was_due || job->order.to != destination) what.until = std::min(what.until, now);
+    const std::optional<Wait> in_the_way = is_due(*job) ? std::nullopt : obstacle(guest);
+    if (must_end(*job) || (!in_the_way && now >= what.until)) break;
+    const bool is_paused = in_the_way && guest && *guest != migration::GuestState::running;
+    show(*job, in_the_way && (is_paused || now >= what.until) ? *in_the_way : what);
+    TimePoint next = now + staging_poll;
+    for (const TimePoint time : {what.until, job->policy.staging->switchover_at.value_or(next)})
+      if (time > now) next = std::min(next, time);
+    co_await changed_.wait_until(next);
+  }
+  entry_of(*job).is_turned_away = false;
+}
+
+bool StagedJobs::is_turned_away(JobId id) const {
+  const auto entry = entries_.find(id);
+  return entry != entries_.end() && entry->second.is_turned_away;
+}
+
+Task<void> StagedJobs::redirect(JobPtr job, std::string to) {
+  if (!is_turned_away(job->id)) co_return;
+  Entry& entry = entry_of(*job);
+  entry.is_turned_away = false;
+  entry.restaging.note_redirection();
+  node_.platform().record("staging.redirected", {{"vm", job->order.vm.text}, {"from", job->order.to}, {"to", to}});
+  node_.jobs()->redirect(job->id, std::move(to));
+  changed_.notify_all();
+  co_await store_or_log();
 }
 
 std::string StagedJobs::warning_for(const Job& job) const {
@@ -213,9 +226,19 @@ std::string StagedJobs::warning_for(const Job& job) const {
 }
 
 void StagedJobs::observe(const Job& job, migration::Progress& progress) {
-  if (!job.policy.staging || !progress.staging) return;
+  const auto found = entries_.find(job.id);
+  if (found == entries_.end()) return;
+  Entry& entry = found->second;
+  if (progress.sent > Bytes(0) || progress.disk_copied > Bytes(0)) entry.restaging.note_transfer();
+  if (!progress.staging) return;
   progress.staging->warning = warning_for(job);
   if (must_end(job)) node_.agent().cancel(job.order.vm);
+  // A size that is only assumed is no reason to discard a copy.
+  const migration::WorkerPool pool = node_.hypervisor().workers();
+  const std::optional<unsigned> staged_max = pool.is_assumed ? std::nullopt : pool.staged_max();
+  if (staged_max && entry.worker_turn && !is_due(job) && workers_before(*entry.worker_turn) >= *staged_max &&
+      node_.agent().cancel(job.order.vm))
+    entry.is_yielding = true;
   const std::optional<TimePoint>& at = job.policy.staging->switchover_at;
   const TimePoint now = node_.platform().now();
   if (!at || progress.staging->switchover_in == *at - std::min(*at, now)) return;

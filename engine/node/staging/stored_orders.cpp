@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "engine/node/messages/control_request.hpp"
+#include "engine/node/staging/time_of_day.hpp"
 
 namespace dwcp::node {
 namespace {
 
 using platform::WallTime;
 
-constexpr std::chrono::seconds switchover_grace = std::chrono::minutes(5), staging_horizon = std::chrono::weeks(1);
 constexpr std::uint64_t unix_seconds_max = std::uint64_t{1} << 40;
 
 std::uint64_t unix_seconds(WallTime time) {
@@ -60,6 +60,8 @@ std::optional<Order> resumed_order(const StoredOrder& stored, WallTime now) {
   order.switchover_in.reset();
   if (stored.switchover_at && now - *stored.switchover_at <= switchover_grace)
     order.switchover_in = time_until(*stored.switchover_at, now);
+  if (order.switchover_in && !stored.order.switchover_in)
+    order.switchover_at = to_text(std::min(*stored.switchover_at, now + staging_horizon));
   if (!order.switchover_in && *order.stage_limit == Duration(0)) return std::nullopt;
   order.stage_limit = std::max<Duration>(*order.stage_limit, std::chrono::seconds(1));
   return order;

@@ -2,6 +2,7 @@
 //
 //   state file "staged-migrations", version 1; for each migration:
 //   request (text, as order_text()), UUID (text), requester (text), expiry i64, switchover i64 (Unix seconds; 0: none)
+//   A scheduled request has `switchover_in_s` if it was scheduled by a delay. Without it, the time is a time of day.
 #pragma once
 
 #include "engine/node/state/job.hpp"

@@ -40,6 +40,7 @@ struct Order {
   bool stage = false;
   // Of a staged migration, both from the request.
   std::optional<Duration> stage_limit = {}, switchover_in = {};
+  std::string switchover_at = {};  // a time of day in RFC 3339, instead of `switchover_in`; empty: none
 };
 
 enum class JobState { waiting, running, ended };

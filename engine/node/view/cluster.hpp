@@ -60,6 +60,9 @@ class Cluster {
   Task<ClusterMigration> switch_over_here(std::string id, Duration delay) {
     return own_.switch_over(std::move(id), delay);
   }
+  Task<ClusterMigration> switch_over_here(std::string id, CalendarTime at) {
+    return own_.switch_over(std::move(id), at);
+  }
   ClusterMigration tune_here(const std::string& id, const migration::Tuning& tuning) { return own_.tune(id, tuning); }
 
   // What is known of that host is old: something was asked of it.

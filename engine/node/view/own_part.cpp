@@ -264,6 +264,12 @@ Task<ClusterMigration> OwnPart::switch_over(std::string id, Duration delay) {
   co_return migration_of(*job);
 }
 
+Task<ClusterMigration> OwnPart::switch_over(std::string id, CalendarTime at) {
+  const JobPtr job = open_job(id);
+  co_await node_.staged().schedule_switchover(job->order.vm, at);
+  co_return migration_of(*job);
+}
+
 Task<ClusterMigration> OwnPart::cancel(std::string id) {
   const JobPtr job = open_job(id);
   node_.cancel(job->order.vm);

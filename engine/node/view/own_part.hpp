@@ -47,6 +47,7 @@ class OwnPart {
   // Asks a migration to roll back. Throws Error: not_found, ownership_conflict when it is too late.
   Task<ClusterMigration> cancel(std::string id);
   Task<ClusterMigration> switch_over(std::string id, Duration delay);
+  Task<ClusterMigration> switch_over(std::string id, CalendarTime at);
   ClusterMigration tune(const std::string& id, const migration::Tuning& tuning);
 
  private:

@@ -25,6 +25,7 @@ Message every_kind(std::size_t index) {
       Asking{VmId("web-1"), Epoch(7)},
   };
   if (index == all.size() + 1) return Staged{};
+  if (index == all.size() + 2) return Schedule{true};
   return index == all.size() ? Check{std::get<Offer>(all.front())} : all.at(index);
 }
 
@@ -123,6 +124,7 @@ TEST(Messages, StandOnTheWireFieldByField) {
       {"Asking", kind(12).put_text("web-1").put<U64>(7).take()}};
   wire.emplace_back("Check", wire.front().second).second.front() = std::byte{13};
   wire.emplace_back("Staged", kind(14).take());
+  wire.emplace_back("Schedule", kind(15).put<std::uint8_t>(1).take());
   ASSERT_EQ(wire.size(), std::variant_size_v<Message>);
   for (std::size_t index = 0; index < wire.size(); ++index) {
     EXPECT_EQ(name_of(every_kind(index)), wire[index].first);

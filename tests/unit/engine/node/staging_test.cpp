@@ -5,6 +5,7 @@
 #include "engine/node/plans/plan_book.hpp"
 #include "engine/node/plans/plan_staging.hpp"
 #include "engine/node/staging/stored_orders.hpp"
+#include "engine/node/staging/time_of_day.hpp"
 #include "engine/node/view/replications.hpp"
 
 namespace dwcp::node {
@@ -48,10 +49,29 @@ TEST(StoredOrders, ASwitchoverThatWasLongMissedDoesNotHappen) {
   EXPECT_EQ(resumed_order(stored, noon + 6min)->switchover_in, std::nullopt);
 }
 
+TEST(StoredOrders, KeepTheKindOfTheirSchedule) {
+  StoredOrder stored = stored_order();
+  stored.switchover_at = noon + 2h;
+  const auto resumed = [&] { return resumed_order(parse_stored_orders(serialize({stored})).value().at(0), noon); };
+  EXPECT_EQ(resumed()->switchover_at, to_text(noon + 2h));
+  stored.order.switchover_in = 0s;
+  EXPECT_EQ(resumed()->switchover_at, "");
+  EXPECT_EQ(resumed()->switchover_in, 2h);
+}
+
+TEST(StagedOrders, TakeATimeOfDayWithinAWeek) {
+  EXPECT_EQ(delay_until(noon + 1h, noon), 1h);
+  EXPECT_EQ(delay_until(noon - 1min, noon), 0s);
+  EXPECT_THROW(delay_until(noon - 1h, noon), Error);
+  EXPECT_THROW(delay_until(noon + std::chrono::days(8), noon), Error);
+}
+
 TEST(StagedOrders, ExcludeWhatCannotBeHeld) {
   for (const std::string options :
        {R"("stage":true,"carry":true)", R"("stage":true,"post_copy":true)", R"("stage":true,"allow_post_copy":true)",
-        R"("stage":true,"stage_limit_s":0)", R"("switchover_in_s":5)"})
+        R"("stage":true,"stage_limit_s":0)", R"("switchover_in_s":5)", R"("switchover_at":"2027-01-01T00:00:00Z")",
+        R"("stage":true,"switchover_at":"22:30")",
+        R"("stage":true,"switchover_at":"2027-01-01T00:00:00Z","switchover_in_s":5)"})
     EXPECT_FALSE(parse_order(R"({"guest":"db",)" + options + "}")) << options;
 }
 
