@@ -10,7 +10,7 @@ dwcp_component(cli_agent
   SOURCES api_client.cpp claim.cpp cluster_view.cpp control_client.cpp control_server.cpp follow.cpp http_local.cpp ${hypervisor} log.cpp
     plan_follow.cpp plan_scenario.cpp plan_view.cpp process.cpp staging.cpp view.cpp ../exit_codes.cpp ../cluster/registry_orders.cpp ../cluster/rule_orders.cpp ../transfer/host.cpp process_figures.cpp json_output.cpp clock.cpp forecast_view.cpp
     fence_check.cpp log_limit.cpp reload.cpp ../cluster/backup.cpp ../cluster/cluster_status.cpp ../cluster/host_setup.cpp ../cluster/edge_status.cpp ../cluster/health_view.cpp ../cluster/pki_requests.cpp
-    ../cluster/cloud_init.cpp ../replication/direct_restore.cpp ../replication/image_files.cpp ../replication/maintenance.cpp ../replication/restore.cpp
+    ../cluster/cloud_init.cpp ../cluster/libvirt_daemon.cpp ../replication/direct_restore.cpp ../replication/image_files.cpp ../replication/maintenance.cpp ../replication/restore.cpp
     ../rollout/requests.cpp ../rollout/view.cpp
     ../replication/recovery.cpp ../replication/replicate.cpp ../replication/sync.cpp ../replication/view.cpp
   PUBLIC dwcp::agent dwcp::reports

@@ -1,14 +1,19 @@
 #include "cli/cluster/host_setup.hpp"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <cstring>
 #include <fstream>
 #include <functional>
 #include <sstream>
 
 #include "agent/native/written_files.hpp"
+#include "cli/cluster/libvirt_daemon.hpp"
 #include "engine/base/printable.hpp"
+#include "engine/node/health/worker_pool.hpp"
 #include "engine/platform/native/child_process.hpp"
+#include "engine/platform/native/replace_file.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -29,6 +34,18 @@ void must_succeed(const std::vector<std::string>& command) {
   if (result.status != 0) throw Error(ErrorKind::program_failed, command.front() + ": " + one_line(result.output));
 }
 
+// Another package's file keeps its mode and owner, and a symbolic link stays one.
+void rewrite_configuration(const fs::path& file, const std::string& text) {
+  struct stat before {};
+  if (::stat(file.c_str(), &before) != 0) {
+    agent::make_folder(file.parent_path());
+    return agent::write_file(file, text, false);
+  }
+  platform::native::replace_file(fs::canonical(file), text, before.st_mode & ALLPERMS);
+  if (::chown(file.c_str(), before.st_uid, before.st_gid) != 0)
+    throw Error(Errc::storage_failed, file.string() + " cannot keep its owner: " + std::strerror(errno));
+}
+
 class HostPreparation {
  public:
   HostPreparation(const HostSetup& setup, bool apply) : setup_(setup), apply_(apply), is_live_(setup.root == "/") {}
@@ -37,6 +54,7 @@ class HostPreparation {
     apparmor();
     sysctls();
     state_directory();
+    for (const LibvirtDaemon& daemon : libvirt_daemons(setup_.root)) worker_pool(daemon);
     service();
     return std::move(changes_);
   }
@@ -96,6 +114,34 @@ class HostPreparation {
             std::to_string(least) + " " + std::to_string(usual) + " " + std::to_string(tcp_buffer_bytes),
             "fill long paths");
     }
+  }
+
+  // Each staged guest occupies a worker. Neither the file's value nor the running daemon's is ever reduced.
+  void worker_pool(const LibvirtDaemon& daemon) {
+    const fs::path& file = daemon.configuration;
+    const std::string text = content_of(file);
+    std::uint32_t configured = 0;
+    try {
+      if (::access(file.c_str(), R_OK) != 0 && errno != ENOENT) throw Error(Errc::storage_failed, std::strerror(errno));
+      configured = configured_workers(text).value_or(0);
+    } catch (const Error& error) {
+      // Listing the changes must not fail: `init` and `join` do that unasked.
+      const std::string problem = file.string() + ": " + error.detail();
+      return change("check max_workers in " + problem, [&] { throw Error(Failure(error.code(), problem)); });
+    }
+    const std::uint32_t wanted = std::max<std::uint32_t>(configured, node::prepared_workers);
+    const bool is_running = is_live_ && daemon.is_listening;
+    const std::optional<std::uint32_t> running = is_running ? running_workers(daemon) : std::nullopt;
+    // A daemon without workers cannot start any.
+    const bool can_resize = running.value_or(0) > 0;
+    if (configured < wanted)
+      change("stage many guests at once: set max_workers = " + std::to_string(wanted) + " in " + file.string() +
+                 (is_running && !can_resize ? "; virt-admin cannot apply it, so restart " + daemon.name : ""),
+             [&] { rewrite_configuration(file, with_workers(text, wanted)); });
+    if (running && can_resize && *running < wanted)
+      change("raise max_workers of the running " + daemon.name + " from " + std::to_string(*running) + " to " +
+                 std::to_string(wanted),
+             [&] { set_running_workers(daemon, wanted); });
   }
 
   void state_directory() {

@@ -1,4 +1,5 @@
-// What a host needs besides the package and its membership: AppArmor, sysctls, the state directory and the service.
+// What a host needs besides the package and its membership: AppArmor, sysctls, the state directory, libvirt's workers
+// and the service.
 #pragma once
 
 #include <filesystem>

@@ -286,7 +286,7 @@ Run setup_cluster(CLI::App& app) {
         ->allow_extra_args(false);
     sub->add_flag("--prepare", options->prepare, "also prepare the host and start its agent, as 'prepare' does");
   }
-  CLI::App* setup = subcommand("prepare", "set up AppArmor, sysctls, the state directory and the service", prepare);
+  CLI::App* setup = subcommand("prepare", "set up AppArmor, sysctls, libvirt's workers, state and service", prepare);
   setup->add_flag("--check", options->check, "only list the changes; exit status 1 if there are any");
   for (CLI::App* sub : {first, third, setup}) {
     sub->add_option("--folder", options->folder, "directory for configuration and certificates")->capture_default_str();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/node/health/tcp_buffers.hpp"
+#include "engine/node/health/worker_pool.hpp"
 #include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/state_file.hpp"
@@ -62,9 +63,13 @@ Task<Findings> HostHealth::check(ClusterStatePtr here) {
   if (!disk_error_.empty())
     found.push_back({Check::disk, Severity::error, "the state directory is not writable: " + disk_error_,
                      "free space on its file system, or repair it"});
+  const auto is_active = [](const ClusterGuest& guest) { return guest.state != Running::off; };
+  const auto active_guests = static_cast<std::size_t>(std::ranges::count_if(*here->guests, is_active));
   if (const std::string& error = here->hosts->front().text; !error.empty())
     found.push_back(
         {Check::hypervisor, Severity::error, "the hypervisor does not respond: " + error, "restart libvirtd"});
+  else if (auto finding = check_worker_pool(node_.hypervisor().workers(), active_guests))
+    found.push_back(std::move(*finding));
   check_certificate(found);
   const mode::Paths& paths = node_.agent().paths();
   for (const NodeId& peer : paths.peers())
