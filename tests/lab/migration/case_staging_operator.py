@@ -1,0 +1,99 @@
+"""A staged guest stays its operator's: its definition, its run state and its memory."""
+import dataclasses
+import time
+from xml.etree import ElementTree
+
+from bare import expect, expect_completed
+from case_balloon import initramfs_with_driver, size_mib
+from hosts import Guest
+from staged import QUIET, stage, start_bare, start_linux, states, succeed, two_hosts, wait_only_on, wait_staging
+
+SERIAL_DELAY_S = 0.1  # a heartbeat from before a pause may be read this much later
+
+
+def definition(host, name):
+    return ElementTree.fromstring(host.virsh("dumpxml", name, "--inactive"))
+
+
+def expect_whole(guest):
+    health = guest.check()
+    expect(health.whole, f"the guest was damaged: {health}")
+
+
+def edits_arrive(short):
+    with two_hosts() as (a, b):
+        start_bare(a, "web")
+        stage(a, "web")
+        edited = definition(a.host, "web")
+        for element in "memory", "currentMemory":
+            edited.find(element).text = str(256 << 10)
+        ElementTree.SubElement(edited, "title").text = "edited while staged"
+        ElementTree.ElementTree(edited).write(a.host.path("/run/edited.xml"))
+        a.host.virsh("define", "/run/edited.xml")
+        expect_completed(a.ask("switchover", "web", "--json"))
+        wait_only_on(b, "web")
+        arrived = definition(b.host, "web")
+        for element in "memory", "currentMemory", "title":
+            expect(arrived.findtext(element) == edited.findtext(element),
+                   f"<{element}> is {arrived.findtext(element)} at the destination, not {edited.findtext(element)}")
+        return "the destination has the memory size and the title that were set after staging"
+
+
+def suspended_guest_stays_paused(short):
+    with two_hosts() as (a, b):
+        guest = start_linux(a, dataclasses.replace(QUIET, beat_ms=2, tick_ms=2))
+        pauses = 3 if short else 10
+        for _ in range(pauses):
+            stage(a, guest.name)
+            a.host.virsh("suspend", guest.name)
+            suspended = time.monotonic()
+            time.sleep(3)
+            succeed(a, "cancel", guest.name)
+            wait_only_on(a, guest.name, "paused")
+            late = [beat.time - suspended for beat in guest.listener.beats if beat.time > suspended + SERIAL_DELAY_S]
+            expect(not late, f"the suspended guest ran: {len(late)} heartbeats, after {late[:5]} s")
+            a.host.virsh("resume", guest.name)
+        expect_whole(guest)
+        return f"no heartbeat in {pauses} pauses"
+
+
+def resumed_guest_runs(short):
+    with two_hosts() as (a, b):
+        guest = start_linux(a)
+        stage(a, guest.name)
+        pauses_s = (0.2,) if short else (0, 0.1, 0.2, 0.5, 2)
+        for pause_s in pauses_s:
+            a.host.virsh("suspend", guest.name)
+            time.sleep(pause_s)
+            a.host.virsh("resume", guest.name)
+            for _ in range(10):  # the agent discards the copy meanwhile
+                time.sleep(0.5)
+                found = states(a.lab, guest.name)
+                expect(found.get("A") == "running", f"resumed after {pause_s} s, the guest is {found}")
+            wait_staging(a, guest.name, "ready")
+        expect_completed(a.ask("switchover", guest.name, "--json"))
+        wait_only_on(b, guest.name)
+        expect_whole(guest)
+        return f"running and staged again after each of {len(pauses_s)} pauses"
+
+
+def no_balloon_while_staged(short):
+    with two_hosts(settings="libvirt: {reclaim_free_memory: true}\n") as (a, b):
+        guest = Guest(a.lab, memory=640, load=QUIET)
+        guest.balloon, guest.initramfs = True, initramfs_with_driver()
+        guest.start(a.host)
+        guest.wait_filled()
+        stage(a, guest.name)
+        for _ in range(10):
+            size = size_mib(a.host, guest)
+            expect(size == guest.memory, f"the staged guest has {size} of {guest.memory} MiB")
+            time.sleep(0.5)
+        expect_completed(a.ask("switchover", guest.name, "--json"))
+        wait_only_on(b, guest.name)
+        size = size_mib(b.host, guest)
+        expect(size == guest.memory, f"the guest arrived with {size} of {guest.memory} MiB")
+        expect_whole(guest)
+        return f"all {size} MiB during the wait and after the switchover"
+
+
+CASES = [edits_arrive, suspended_guest_stays_paused, resumed_guest_runs, no_balloon_while_staged]
