@@ -43,6 +43,7 @@ class Maker {
     agent.incoming_max = file_.limits.incoming;
     out.node.outgoing_max = file_.limits.outgoing;
     out.node.policy = file_.migration;
+    out.node.policy.downtime_is_set = document_.root.contains(config::Json::json_pointer("/migration/max_downtime"));
     out.node.version = build_description();
     for (const auto& [name, addresses] : file_.peers) {
       const std::string at = "/peers/" + config::escape_step(name);

@@ -1,33 +1,19 @@
 // When to switch over, and what to do when the guest dirties memory faster than the path carries it. Pure: measurements
 // in, a decision out.
+//
+// The guest is paused as soon as the backlog (queue, disks and pages) fits into the budget: the downtime limit minus
+// the fixed cost. If the guest's writes keep the backlog from shrinking, the next remedy applies: throttling,
+// escalation, and finally the policy for migrations that do not converge. See docs/decisions/0049-convergence.md.
 #pragma once
 
-#include <deque>
 #include <optional>
 #include <string>
 
 #include "engine/base/units.hpp"
+#include "engine/migration/downtime_model.hpp"
 #include "engine/migration/policy.hpp"
 
 namespace dwcp::migration {
-
-// One look at a running migration.
-struct Measurement {
-  TimePoint time;
-  unsigned rounds = 0;  // as OutgoingStatus
-  Bytes remaining{0};   // dirty in the guest and not yet read from the stream, or waiting as hot pages
-  BitRate dirty_rate{0};
-  unsigned throttle_percent = 0;
-  Bytes guest_bytes_read{0};      // from the stream, since its start
-  Bytes wire_bytes_made{0};       // what the encoder made of them
-  Bytes wire_bytes_acked{0};      // acknowledged by the destination
-  BitRate link{0};                // what the path carries (SenderCounters)
-  Duration rtt{0};                // smoothed, with what waits in the path's queues
-  Duration rtt_min{0};            // without; 0: unknown
-  std::uint64_t retransmits = 0;  // segments that the transport had to repeat, since the start
-  Duration disks_take{0};         // for what has not arrived of disks that travel
-  Bytes zero_bytes_read{0};       // of guest_bytes_read
-};
 
 struct Decision {
   enum class Kind { go_on, throttle, stop_guest, cancel, raise_downtime, post_copy };
@@ -44,6 +30,8 @@ struct Decision {
   bool disks_first = false;        // memory is to wait until they have caught up
   Duration downtime_fixed{0};      // without any dirty page
   Duration downtime_max{0};        // for raise_downtime
+  Duration downtime_excess{0};     // by which the fixed cost lets the switchover exceed the limit
+  Duration round_interval{0};      // rounds should not begin more often
 };
 
 class Convergence {
@@ -55,52 +43,51 @@ class Convergence {
   // journal. `hot_most`: of the pages that may wait for the guest's stop.
   Convergence(Policy policy, Duration fixed_cost, Bytes hot_most = Bytes(0));
   Decision decide(const Measurement& now);
-  // A new limit gets a new allowance of rounds.
+  // The new limit is binding, and gets a new allowance of rounds.
   void set_downtime(Duration limit);
-  // Likewise.
-  void set_policy(const Policy& policy) {
-    policy_ = policy;
-    remaining_to_beat_ = Bytes(0);
-    set_downtime(policy.downtime_max);
-  }
+  // Progress is judged afresh.
+  void set_policy(const Policy& policy);
   // Divides the switchover limit, after an attempt that overran.
   void set_caution(unsigned divisor) { caution_ = divisor; }
 
  private:
-  struct Recent {
-    BitRate goodput;         // acknowledged wire bytes
-    double wire_per_guest;   // what one byte of dirty memory costs on the wire
-    double wire_per_unsent;  // the same for the rest of this round, which may have zero pages
+  // How long the guest's writes have kept the backlog from shrinking.
+  struct Stall {
+    double backlog = 0;  // seconds, at the start of the last round that made progress; 0: none yet
+    Duration time{0};
+    unsigned rounds = 0;
   };
-  Recent recent(const Measurement& now) const;
-  // The newest measurement that is at least so old; the oldest when none is.
-  const Measurement& before(Duration age) const;
-  double chance_of_repeat(double bytes) const;
-  bool line_empties() const;
-  bool guest_fills_line(BitRate path) const;
-  bool bulk_is_under_way(const Measurement& now, double bytes_per_second, double wire_per_guest, double pages_that_fit);
+  struct ThrottleRequest {
+    TimePoint at;
+    unsigned from_percent = 0;
+  };
+
+  bool can_throttle(const Measurement& now) const { return now.throttle_percent < policy_.throttle_max; }
+  double budget_of(const DowntimeEstimate& estimate, const Measurement& now, bool is_steady) const;
+  bool has_become_steady(const DowntimeEstimate& estimate, const Measurement& now, Duration elapsed);
+  Bytes room_for_hot(const DowntimeEstimate& estimate, const Measurement& now, double budget, bool round_began);
+  bool waits_for_queue(const DowntimeEstimate& estimate, const Measurement& now, double budget);
+  void judge_round(const DowntimeEstimate& estimate, const Measurement& now);
+  void apply_remedy(const Measurement& now, Decision& decision);
   bool escalate(Decision& decision);
-  Decision when_dirtying_wins(const Measurement& now, Decision decision);
+  void throttle(const Measurement& now, Decision& decision);
+  void give_up(const Measurement& now, Decision& decision);
 
   Policy policy_;
-  Duration fixed_cost_;
+  DowntimeModel model_;
   Bytes hot_most_;
-  std::deque<Measurement> window_;
-  unsigned round_judged_ = 0;                     // the newest round that throttling was decided on
-  unsigned round_seen_ = 0, rounds_excused_ = 0;  // those said nothing of convergence
-  Bytes remaining_to_beat_{0};
-  unsigned rounds_without_progress_ = 0;
-  struct Asked {
-    TimePoint at;
-    unsigned beside = 0;  // percent that were in force
-  };
-  std::optional<Asked> throttle_asked_;  // and not yet in force
-  std::optional<double> bulk_ends_;      // bytes on the wire, from the start
-  double share_for_hot_ = 0;             // of what fits; 0 until a round has not
   unsigned caution_ = 1;
-  bool escalating_ = false;
-  bool gave_up_ = false;
-  bool told_of_latency_ = false;
+
+  std::optional<TimePoint> last_look_;
+  unsigned round_seen_ = 0, round_judged_ = 0;
+  Duration time_near_budget_{0};
+  Stall stall_;
+  unsigned rounds_counted_ = 1;  // towards Policy::rounds_max, at most one per second
+  std::optional<TimePoint> last_counted_;
+  std::optional<ThrottleRequest> throttle_request_;  // not yet in force
+  std::optional<double> bulk_ends_;                  // bytes on the wire, from the start
+  double share_for_hot_ = 0;                         // of what fits; 0 until a round has not
+  bool escalating_ = false, gave_up_ = false, told_of_fixed_cost_ = false;
 };
 
 }  // namespace dwcp::migration

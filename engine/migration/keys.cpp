@@ -58,14 +58,18 @@ DWCP_TABLE(migration::Policy) {
   using migration::Policy;
   static const auto table =
       ObjectTable<Policy>("policy", "Migration policy.")
-          .optional("downtime", &Policy::downtime_max,
-                    "Downtime limit. Switchover begins when the predicted downtime is below it.")
+          .optional(
+              "downtime", &Policy::downtime_max,
+              "Downtime limit. Switchover begins when the predicted downtime is below it. Unless this key is set, "
+              "the fixed cost of a switchover may extend the limit.")
           .optional("throttle_max", &Policy::throttle_max,
                     "Auto-converge limit: percentage of CPU time that the guest may lose when its dirty rate exceeds "
                     "the path's throughput.",
                     Range{0, 99})
-          .optional("rounds_max", &Policy::rounds_max,
-                    "Number of pre-copy rounds after which `not_converging` applies.", Range{2, 1000})
+          .optional(
+              "rounds_max", &Policy::rounds_max,
+              "Number of pre-copy rounds after which `not_converging` applies. At most one round per second counts.",
+              Range{2, 1000})
           .optional("not_converging", &Policy::when_not_converging,
                     "`stop-guest`: pause the guest and accept the downtime; `cancel`: leave it on the source; `go-on`: "
                     "continue until `timeout`.")
@@ -97,8 +101,10 @@ DWCP_TABLE(migration::Policy) {
 DWCP_TABLE(migration::UsualPolicy) {
   static const auto table =
       ObjectTable<migration::UsualPolicy>("migration", "Default migration policy.")
-          .optional("max_downtime", &migration::UsualPolicy::downtime_max,
-                    "Downtime limit. Switchover begins when the predicted downtime is below it.")
+          .optional(
+              "max_downtime", &migration::UsualPolicy::downtime_max,
+              "Downtime limit. Switchover begins when the predicted downtime is below it. Unless this key is set, "
+              "the fixed cost of a switchover may extend the limit.")
           .optional("timeout", &migration::UsualPolicy::timeout,
                     "Time limit from the start of the migration until the guest is paused. 0ns: no limit.")
           .optional("on_timeout", &migration::UsualPolicy::on_timeout,

@@ -6,7 +6,7 @@
 namespace dwcp::migration {
 
 // Whether and why a failed attempt is repeated.
-enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled };
+enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled, edited };
 
 class Outgoing : public std::enable_shared_from_this<Outgoing> {
  public:

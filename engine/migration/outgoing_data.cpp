@@ -100,7 +100,8 @@ Measurement DataPath::measure() const {
           .rtt_min = path.rtt_min,
           .retransmits = path.segments_retransmitted,
           .disks_take = disks - std::min(disks, path.rtt_min),
-          .zero_bytes_read = sent.zero_read};
+          .zero_bytes_read = sent.zero_read,
+          .rate_may_drop = !sender_ || strategy_.path_is_fast()};
 }
 
 Bytes DataPath::disks_behind() const {
@@ -129,6 +130,10 @@ void DataPath::size_pipeline(const Decision& decision, const Measurement& now, b
     return size_pipe_line(decision, now);
   }
   sender_->hold_back(disks_first);
+  // A staged migration has its own rests. A hypervisor that pauses the guest by itself does not repeat short rounds.
+  const bool is_paced =
+      !attempt_.staged && !attempt_.report.forced_stop && !attempt_.guest->status().switches_by_itself;
+  sender_->pace_rounds(is_paced ? decision.round_interval : Duration(0));
   // On fast paths, strong codecs would take the cores that concurrent migrations need to fill theirs.
   const Agent::State& agent = *attempt_.agent;
   sender_->share_cores(strategy_.path_is_fast() ? agent.outgoing.size() - agent.resting.size() : 1);

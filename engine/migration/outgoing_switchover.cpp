@@ -66,6 +66,17 @@ void Switchover::accept_downtime(Duration forecast) {
   attempt_.watched->may_stand = std::max(attempt_.request.policy.switchover_timeout, 2 * forecast);
 }
 
+void Switchover::note_excess(const Decision& decision) {
+  const Policy& policy = attempt_.request.policy;
+  excess_ = decision.downtime_excess;
+  attempt_.report.downtime_note.clear();
+  if (excess_ == Duration(0)) return;
+  attempt_.report.downtime_note =
+      std::string(has_binding_downtime(policy) ? "the downtime limit of " : "the default downtime limit of ") +
+      to_string(policy.downtime_max) + " was extended to " + to_string(policy.downtime_max + excess_) +
+      ", because the path and the hypervisors alone take " + to_string(decision.downtime_fixed);
+}
+
 Task<void> Switchover::act(const Decision& decision) {
   if (!decision.reason.empty()) attempt_.tell(decision.reason);
   if (decision.kind == Decision::Kind::cancel) throw Error(Errc::not_converging, decision.reason);
@@ -75,10 +86,11 @@ Task<void> Switchover::act(const Decision& decision) {
   if (decision.kind == Decision::Kind::stop_guest) accept_downtime(decision.downtime_predicted);
   const bool held = held_limit_ > Bytes(0) && decision.switchover_limit == Bytes(0);
   if (!attempt_.report.forced_stop && !held) attempt_.report.downtime_predicted = decision.downtime_at_limit;
-  if (decision.kind == Decision::Kind::throttle) {
-    attempt_.report.throttle_percent_max = decision.throttle_percent;
-    co_await attempt_.guest->throttle(decision.throttle_percent);
-  }
+  if (!attempt_.report.forced_stop && !held) note_excess(decision);
+  if (decision.kind == Decision::Kind::throttle) co_await attempt_.guest->throttle(decision.throttle_percent);
+  // What is in force counts: QEMU throttles by its own rule, whether or not it is asked to.
+  attempt_.report.throttle_percent_max =
+      std::max(attempt_.report.throttle_percent_max, attempt_.guest->status().throttle_percent);
   // Post-copy does not wait until little is left: it begins, and only then stops the guest.
   const bool waits_for_post_copy =
       attempt_.request.movement == Movement::post_copy && !post_copy_on_timeout() && !attempt_.watched->held;
@@ -86,7 +98,8 @@ Task<void> Switchover::act(const Decision& decision) {
   Bytes limit = attempt_.report.forced_stop ? Bytes(~std::uint64_t{0}) : decision.switchover_limit;
   // A guest that had to wait may have nothing left to send, by which the path could be judged.
   if (limit == Bytes(0)) limit = held_limit_;
-  held_limit_ = limit > Bytes(0) && (attempt_.staged || !vote_.may_stop_guest()) ? limit : Bytes(0);
+  const bool is_silent = attempt_.session->state() != amst::State::connected;
+  held_limit_ = limit > Bytes(0) && (attempt_.staged || is_silent || !vote_.may_stop_guest()) ? limit : Bytes(0);
   if (held_limit_ > Bytes(0)) limit = Bytes(0);
   if (data_.sender()) {
     data_.sender()->let_hot_pages_wait(decision.room_for_hot);
@@ -132,7 +145,9 @@ void Switchover::notice_stop() {
   if (attempt_.request.policy.overrun_factor > 0)
     attempt_.watched->may_stand = std::max(attempt_.watched->may_stand, 2 * attempt_.request.policy.downtime_max);
   attempt_.session->hurry(attempt_.watched->may_stand);
-  pause_limit_ = pause_limit(attempt_.request.policy, std::max(fixed_, attempt_.fixed_cost()));
+  const Policy& policy = attempt_.request.policy;
+  const Duration allowed = has_binding_downtime(policy) ? Duration(0) : policy.downtime_max + excess_;
+  pause_limit_ = pause_limit(policy, std::max({fixed_, attempt_.fixed_cost(), allowed}));
   attempt_.changed.notify_all();
 }
 
@@ -171,6 +186,7 @@ Policy Switchover::policy_in_force() const {
   }
   if (!attempt_.staged) return policy;
   policy.when_not_converging = WhenNotConverging::go_on;
+  policy.downtime_is_set = true;  // time spent staged is no reason to extend the limit
   policy.downtime_cap = Duration(0);
   return policy;
 }
@@ -188,11 +204,16 @@ bool Switchover::disks_go_first(const Decision& decision, const Measurement& now
 
 void Switchover::set_downtime(Duration limit) {
   attempt_.request.policy.downtime_max = limit;
+  attempt_.request.policy.downtime_is_set = true;
   if (convergence_) convergence_->set_downtime(limit);
 }
 
 Decision Switchover::judge(const Measurement& now) {
-  attempt_.guest->set_downtime(attempt_.time_for_pages());
+  // For a hypervisor that pauses the guest by itself.
+  const Duration budget = attempt_.request.policy.downtime_max + excess_ - fixed_;
+  const bool is_extended = excess_ > Duration(0) && !has_binding_downtime(attempt_.request.policy);
+  attempt_.guest->set_downtime(
+      std::max(attempt_.time_for_pages(), is_extended ? budget / attempt_.caution : Duration(0)));
   const amst::Stats session = attempt_.session->stats();
   if (session.window > Bytes(0) || attempt_.session->state() != amst::State::connected) last_transfer_ = now.time;
   return convergence_->decide(now);

@@ -32,6 +32,7 @@ class Switchover {
   void give_up_waiting(const Decision& decision);
   Duration downtime_if_stopped(const Decision& decision) const;
   void accept_downtime(Duration forecast);
+  void note_excess(const Decision& decision);
   [[noreturn]] void abandon();
 
   Attempt& attempt_;
@@ -41,6 +42,7 @@ class Switchover {
   DiskLag disk_lag_;
   Bytes held_limit_{0};  // the switchover limit that applies once there is a quorum
   Duration fixed_{0}, pause_limit_{0};
+  Duration excess_{0};         // Decision::downtime_excess
   TimePoint last_transfer_{};  // when data was last in flight
   bool timed_out_ = false, told_of_disks_ = false, overran_ = false;
   bool post_copy_demanded_ = false, switched_ = false;

@@ -31,7 +31,7 @@ Bytes PathEstimate::sample(TimePoint now, bool destination_limits) {
   // Behind a repaired loss acknowledgements come in bursts that no path carries.
   const double at_least =
       known == 0 ? rate : std::clamp(static_cast<double>(rate_lately().value), known, growth_most * known);
-  carries_ = rounded(full_ || always_more_ ? smoothed : at_least);
+  carries_ = rounded((full_ || always_more_) && !paced_ ? smoothed : at_least);
   growing_ = rate > steady_growth_most * known ? rounded(rate) : BitRate(0);
   const std::uint64_t growth = hungry_ && batches_ > 0 ? hungry_growth : destination_limits ? full_growth : 0;
   may_carry_ = growth > 0 ? std::min(guess_most, std::max(carries_, may_carry_) * growth) : carries_;
@@ -41,7 +41,7 @@ Bytes PathEstimate::sample(TimePoint now, bool destination_limits) {
   }
   sampled_ = now;
   acknowledgements_ = batches_ = 0;
-  full_ = false;
+  full_ = paced_ = false;
   always_more_ = hungry_ = true;
   return std::exchange(acked_, Bytes(0));
 }

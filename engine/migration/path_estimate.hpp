@@ -24,6 +24,8 @@ class PathEstimate {
   }
   // Somebody had to wait for the path.
   void was_full() { full_ = true; }
+  // The sender has let the path run empty by choice, so the next sample is only a lower bound.
+  void was_paced() { paced_ = true; }
   // `more`: others wait in the session for a stream.
   void acknowledged(Bytes wire, bool more) {
     acked_ += wire;
@@ -66,7 +68,7 @@ class PathEstimate {
   // Since the last sample.
   Bytes acked_{0};
   unsigned acknowledgements_ = 0, batches_ = 0;
-  bool full_ = false, always_more_ = true, hungry_ = true;
+  bool paced_ = false, full_ = false, always_more_ = true, hungry_ = true;
 };
 
 }  // namespace dwcp::migration

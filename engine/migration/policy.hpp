@@ -20,10 +20,12 @@ enum class WhenNotConverging { stop_guest, cancel, go_on };
 //   post_copy  it is moved at once, and fetches the rest of its memory from the source; Movement::post_copy only
 enum class OnTimeout { cancel, stop_guest, post_copy };
 
+constexpr Duration default_downtime = std::chrono::milliseconds(300);
+
 struct Policy {
-  Duration downtime_max = std::chrono::milliseconds(300);  // the switchover begins when this is predicted to hold
-  unsigned throttle_max = 99;                              // percent; 0: never throttle
-  unsigned rounds_max = 30;                                // after these WhenNotConverging applies; >= 2
+  Duration downtime_max = default_downtime;  // the switchover begins when this is predicted to hold
+  unsigned throttle_max = 99;                // percent; 0: never throttle
+  unsigned rounds_max = 30;                  // after these WhenNotConverging applies; >= 2
   WhenNotConverging when_not_converging = WhenNotConverging::stop_guest;
   Duration timeout{0};  // of the whole migration until the guest stops; 0: none
   OnTimeout on_timeout = OnTimeout::cancel;
@@ -44,7 +46,14 @@ struct Policy {
   BitRate bandwidth_max{0};  // while the guest runs at the source; 0: no limit
   // Needs Encoding::engine. `timeout` and `within` count from the switchover request.
   std::optional<Staging> staging = {};
+  // An operator chose `downtime_max`. That is implied if it differs from the default.
+  bool downtime_is_set = false;
 };
+
+// Only the default limit may be exceeded by the fixed cost of a switchover.
+inline bool has_binding_downtime(const Policy& policy) {
+  return policy.downtime_is_set || policy.downtime_max != default_downtime;
+}
 
 // What a host wants of migrations whose order says nothing else. Nobody's guest stands still for longer than its owner
 // allows, unless he asks for it (OnTimeout::stop_guest).

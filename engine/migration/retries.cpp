@@ -5,6 +5,7 @@ namespace dwcp::migration {
 namespace {
 
 constexpr unsigned switchovers_max = 3, caution_step = 4;
+constexpr unsigned edits_max = 5;  // of the guest's definition, which the destination has to check again
 
 // A rollback that the hypervisor refused continues in the background, and must not meet a new attempt.
 Task<bool> is_running(Agent::State& agent, VmId vm) {
@@ -34,7 +35,7 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
   Report former;
   bool may_compress = true;
   std::string direct_failure;
-  for (unsigned caution = 1;;) {
+  for (unsigned caution = 1, edits = 0;;) {
     const auto outgoing = std::make_shared<Outgoing>(agent, request, may_compress, caution);
     outgoing->avoid_direct_path(direct_failure);
     agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
@@ -48,13 +49,15 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     report.bytes_wire += former.bytes_wire;
     report.bytes_resent += former.bytes_resent;
     report.downtime = std::max(report.downtime, former.downtime);
+    report.throttle_percent_max = std::max(report.throttle_percent_max, former.throttle_percent_max);
     report.switchovers_abandoned = former.switchovers_abandoned + (retry == Retry::overrun ? 1 : 0);
     if (report.outcome == Outcome::completed) agent->indexed.erase(vm);
     const auto& staging = request.policy.staging;
     const Duration spent = platform.now() - std::max(began, staging ? staging->switchover_at.value_or(began) : began);
     const bool late = timeout > Duration(0) && spent >= timeout;
     if (retry == Retry::none || late || report.switchovers_abandoned >= switchovers_max) co_return report;
-    if (retry == Retry::overrun || retry == Retry::relayed || retry == Retry::throttled) {
+    if (retry == Retry::edited && ++edits > edits_max) co_return report;
+    if (retry != Retry::encoded && retry != Retry::uncompressed) {
       const bool resumed = co_await is_running(*agent, vm);
       if (!resumed || outgoing->retry() == Retry::none) co_return report;  // or cancelled meanwhile
     }
@@ -70,7 +73,7 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
           request.policy.post_copy_on_demand && request.policy.downtime_cap == Duration(0);
       agent->shares.leave(vm);
       agent->leave_line(vm);
-    } else if (retry != Retry::throttled) {
+    } else if (retry == Retry::encoded || retry == Retry::uncompressed) {
       may_compress = false;
     }
     platform.record("migration.begins_anew", {{"vm", vm.text}, {"reason", report.reason}});

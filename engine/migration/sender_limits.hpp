@@ -11,6 +11,7 @@ constexpr unsigned encodings_per_core = 2;                      // at once
 constexpr Duration stale_after = std::chrono::milliseconds(5);  // pages do not wait longer for a full batch
 constexpr Duration look_at_line_every = std::chrono::milliseconds(5);
 constexpr Duration look_at_bulk_line_every = std::chrono::milliseconds(25);  // a twentieth of it
+constexpr Duration look_for_pause_every = std::chrono::milliseconds(2);      // between paced rounds
 constexpr Duration drain_measured_after = std::chrono::seconds(1);
 constexpr Bytes bulk_batch = MiB(1);
 // What waits in line was encoded for the path as it was, is downtime when the guest stops of itself, and what the guest

@@ -47,6 +47,23 @@ Task<void> StreamSender::State::rest_if_drained() {
   for (resting = drain && !collector.ram_ended(); resting;) co_await changed.wait();
 }
 
+// A held QEMU begins a round as soon as the last one is in its socket, so only not reading slows it down.
+Task<void> StreamSender::State::pace_round(OutgoingGuest& guest) {
+  const auto is_early = [&] {
+    return platform.now() < round_began + round_interval && !collector.ram_ended() && !guest.status().guest_stopped;
+  };
+  if (rounds_paced > 0 && is_early()) {
+    line_up();
+    co_await send_opaque();
+    while (is_early()) {
+      if (under_way() <= bytes_in(rtt, counters.link)) path_estimate.was_paced();
+      co_await platform::sleep_for(platform, look_for_pause_every);
+    }
+  }
+  rounds_paced = collector.turns();
+  round_began = platform.now();
+}
+
 Bytes StreamSender::State::dirty_that_fits() const {
   if (!lookups.empty()) return Bytes(0);
   const Bytes taken = ahead.content_of(under_way() - std::min(under_way(), fits_beside));
@@ -57,6 +74,7 @@ Task<void> StreamSender::State::read_stream(OutgoingGuest& guest) {
   unsigned turns_seen = 0;
   for (bool first = true;; first = false) {
     if (drain) co_await rest_if_drained();
+    if (collector.turns() != rounds_paced) co_await pace_round(guest);
     co_await wait_to_read();
     if (extents) {
       const bool read = co_await read_extent(guest);

@@ -49,6 +49,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   Task<void> wait_for_room(Bytes size);
   Task<void> wait_to_read();
   Task<void> rest_if_drained();
+  Task<void> pace_round(OutgoingGuest& guest);
   Bytes dirty_that_fits() const;
 
   void line_up();
@@ -97,6 +98,9 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   bool in_bulk = true, held_back = false;
   std::optional<Drain> drain;  // while rounds are paced
   bool resting = false;
+  Duration round_interval{0};
+  unsigned rounds_paced = 0;
+  TimePoint round_began{};
   Bytes line_limit = bulk_line_least;  // of what may wait in the session for a stream
   PathEstimate path_estimate;
   Duration rtt = session->path().rtt_min;

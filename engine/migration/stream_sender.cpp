@@ -250,6 +250,8 @@ void StreamSender::read_ahead(Bytes line, Bytes more) {
   state_->changed.notify_all();
 }
 
+void StreamSender::pace_rounds(Duration interval) { state_->round_interval = interval; }
+
 void StreamSender::hold_back(bool held) {
   if (std::exchange(state_->held_back, held) && !held) state_->changed.notify_all();
 }

@@ -51,6 +51,9 @@ class StreamSender {
   // The guest's stream is not read on while what was read of it and has not arrived takes more on the wire than `line`,
   // and `more` until this round ends. The less that is, the smaller are the batches.
   void read_ahead(Bytes line, Bytes more);
+  // While the guest runs, at most one round is read per `interval`, which blocks a hypervisor that would otherwise send
+  // the same pages as fast as it can. 0: no pacing.
+  void pace_rounds(Duration interval);
   // While this holds the guest's stream is not read.
   void hold_back(bool held);
   // This many migrations, including this one, compete for the host's cores.

@@ -32,6 +32,7 @@ constexpr double time_for_pages_least = 0.03;
 constexpr double writes_little = 0.5;  // of what the path carries
 constexpr double progress = 0.9;
 constexpr unsigned patience = 2;
+constexpr double remedy_after = 1, give_up_after = 5;  // seconds without progress
 constexpr double throttle_first = 0.2, throttle_step = 0.1;
 
 constexpr double never = 3600;      // seconds of rounds after the first: whoever has no end by then has none; and
@@ -60,15 +61,16 @@ class Rounds {
     double left = written_in(took);
     if (terms_.by == MovingBy::post_copy && late_ != WhenLate::post_copy) return goes_first(left);
     if (terms_.timeout == Duration(0)) limit_ = now_ + std::max(never, rounds_most * took);
-    double to_beat = 0;
+    double to_beat = 0, progressed_at = now_;
     for (unsigned idle = 0; on_line(left) > time_for_pages_;) {
       if (now_ >= limit_) {
         if (late_ == WhenLate::stop_guest) return stops(left, on_line(left));
         return late_ == WhenLate::post_copy ? goes_first(left) : given_up();
       }
       idle = to_beat == 0 || left < progress * to_beat ? 0 : idle + 1;
-      if (idle >= patience) {
-        if (throttle_ * 100 < terms_.throttle_max) {
+      const bool can_throttle = throttle_ * 100 < terms_.throttle_max;
+      if (idle >= patience && now_ - progressed_at >= (can_throttle ? remedy_after : give_up_after)) {
+        if (can_throttle) {
           const double next = throttle_ == 0 ? throttle_first : throttle_ + throttle_step;
           throttle_ = std::min(next, terms_.throttle_max / 100.0);
           idle = 0;
@@ -83,6 +85,7 @@ class Rounds {
         }
       }
       if (idle == 0) to_beat = left;
+      if (idle == 0) progressed_at = now_;
       const double lasts = std::max(round_least, time_for(left * k_.shrinks.again, left));
       send(left * k_.shrinks.again, lasts);
       left = written_in(lasts);

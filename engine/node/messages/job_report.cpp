@@ -59,7 +59,8 @@ Report report_of(const Job& job, const std::string& host) {
                 .dirty_rate = job.progress.dirty_rate,
                 .bandwidth_max = job.policy.bandwidth_max,
                 .forecast = {result.downtime_predicted, job.policy.downtime_max, initial_forecast_of(job)},
-                .classes = {.overhead = {.out = result.classes.overhead}, .pages = result.classes}};
+                .classes = {.overhead = {.out = result.classes.overhead}, .pages = result.classes},
+                .downtime_note = result.downtime_note};
   if (const auto& totals = result.staged) report.staging = {totals->first_pass, totals->wire, totals->switchover};
   return report;
 }

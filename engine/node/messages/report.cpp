@@ -104,6 +104,7 @@ void Report::describe(fields::Table& field) {
   field("forecast", forecast, "What was predicted.");
   field("classes", classes, "Memory by encoding.");
   field("staging", staging, "Null unless a staged migration was switched over.");
+  field("downtime_note", downtime_note, "Why the switchover was allowed to exceed the downtime limit, if it was.");
 }
 
 }  // namespace dwcp::node::messages

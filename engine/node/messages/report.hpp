@@ -75,6 +75,7 @@ struct Report {
   ReportForecast forecast = {};
   PageClasses classes = {};
   std::optional<StagingTotals> staging = {};
+  std::string downtime_note = {};
   void describe(fields::Table& field);
 };
 

@@ -147,7 +147,7 @@ TEST(WithoutAMajority, AGuestIsNotStoppedUntilThereIsOneAndThenWithinWhatFittedB
   moves.pass(200ms);
   cluster.majority = true;
   ASSERT_TRUE(moves.until([&] { return guest.allowed.back() > Bytes(0); }));
-  EXPECT_THAT(in_ms(moves.call_off().downtime_predicted), Between(300, 345));
+  EXPECT_THAT(in_ms(moves.call_off().downtime_predicted), Between(200, 245)) << "pass-through aims at half the budget";
 }
 
 TEST(WithoutAMajority, PostCopyDoesNotBegin) {
@@ -170,7 +170,7 @@ TEST(HopelessGuests, AreThrottledAndThenStoppedOrLeft) {
                             .when_not_converging = stop ? WhenNotConverging::stop_guest : WhenNotConverging::cancel};
     Leaving& guest = moves.begin();
     moves.pours(KiB(64));
-    for (guest.is.remaining = MiB(16); guest.is.rounds < 10; ++guest.is.rounds) moves.pass(200ms);
+    for (guest.is.remaining = MiB(16); guest.is.rounds < 10; ++guest.is.rounds) moves.pass(3s);
     EXPECT_THAT(guest.throttled, ElementsAre(20, 30));
     ASSERT_THAT(moves.notes(), ElementsAre(HasSubstr("keeps 80 %"), HasSubstr("keeps 70 %"), HasSubstr("remain;")));
     EXPECT_EQ(guest.allowed.back() == without_end, stop);
@@ -180,6 +180,27 @@ TEST(HopelessGuests, AreThrottledAndThenStoppedOrLeft) {
       EXPECT_THAT(moves.notes().back(), testing::EndsWith(to_string(report.downtime_predicted)));
     else
       EXPECT_EQ(report.reason, "does not converge: " + moves.notes().back());
+  }
+}
+
+TEST(Throttling, IsReportedAsTheHypervisorAppliesIt) {
+  Moves moves;
+  moves.begin().is.throttle_percent = 50;
+  moves.pass(200ms);
+  EXPECT_EQ(moves.call_off().throttle_percent_max, 50U);
+}
+
+TEST(DefaultDowntime, IsExtendedByTheFixedCostUnlessItWasTunedAndTheReportSaysSo) {
+  for (const bool tuned : {false, true}) {
+    Moves moves;
+    moves.source->switchover = SwitchoverCost(200ms);
+    moves.begin().is = {.rounds = 2};
+    if (tuned) moves.source->tuners.at(vm)({.downtime_max = default_downtime});
+    moves.pours(KiB(64));
+    moves.pass(2s);
+    const std::string note = moves.call_off().downtime_note;
+    EXPECT_EQ(note.starts_with("the default downtime limit of 300 ms was extended"), !tuned) << note;
+    EXPECT_EQ(note.empty(), tuned) << note;
   }
 }
 

@@ -100,6 +100,20 @@ TEST(Senders, BringTheWholeStreamAndCountIt) {
   }
 }
 
+TEST(Senders, PaceRoundsOfTheSamePagesUntilTheGuestIsPaused) {
+  Sending ends;
+  ends.sender->pace_rounds(100ms);
+  constexpr unsigned rounds = 24;
+  const Bytes round = MiB(1);
+  for (unsigned i = 0; i < rounds; ++i) ends.guest.stream().pages(0, round.value / page_size.value, Fill::text, 1);
+  ends.pass(500ms);
+  EXPECT_THAT(ends.guest.read.value / round.value, Between(5U, 12U)) << "a read may span two of these rounds";
+  ends.guest.is.guest_stopped = true;
+  ends.pass(500ms);
+  EXPECT_GE(ends.guest.read, round * rounds);
+  ends.arrives_whole();
+}
+
 TEST(Senders, NeedChunksOfHalfAMebibyteAndKeepWithinThem) {
   try {
     Sending ends(quick_line, modest, {.chunk_max = KiB(511)});

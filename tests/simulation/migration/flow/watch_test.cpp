@@ -122,7 +122,7 @@ TEST(Watching, NoticesTheStopOnceAndAsksNothingMoreOfTheGuest) {
   EXPECT_THAT(in_ms(report.transfer_time), Between(1000, 1051));
   EXPECT_THAT(report.bytes_acknowledged, Between(KiB(64), KiB(65)));
   EXPECT_THAT(report.bytes_wire, Between(KiB(128), KiB(160)));
-  EXPECT_THAT(in_ms(report.downtime_predicted), Between(300, 345));
+  EXPECT_THAT(in_ms(report.downtime_predicted), Between(200, 245)) << "pass-through aims at half the budget";
 }
 
 TEST(Watching, TakesTheTimeBeforeAnythingOfTheGuestTravelsForTheHypervisors) {

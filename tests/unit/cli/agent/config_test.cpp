@@ -40,6 +40,13 @@ class AgentConfig : public ::testing::Test {
   platform::native::TemporaryFolder folder_;
 };
 
+TEST_F(AgentConfig, ADowntimeLimitThatIsSetIsBindingEvenIfItEqualsTheDefault) {
+  const std::string least = "listen: ['127.0.0.1:4700']\n";
+  EXPECT_FALSE(has_binding_downtime(load(least + "migration: {throttle_max: 50}\n")->node.policy));
+  EXPECT_TRUE(has_binding_downtime(load(least + "migration: {max_downtime: 300ms}\n")->node.policy));
+  EXPECT_TRUE(has_binding_downtime(load(least, {{"DWCP_MIGRATION_MAX_DOWNTIME", "300ms"}})->node.policy));
+}
+
 TEST_F(AgentConfig, TheShortestOneHasSensibleDefaults) {
   const auto settings = load("listen: ['127.0.0.1:4700']\n");
   ASSERT_TRUE(settings) << settings.error().detail;

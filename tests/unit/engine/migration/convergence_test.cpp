@@ -190,7 +190,7 @@ TEST(Convergence, ThrottlesStepByStepThenStopsByPolicySayingSo) {
   Path path(c, BitRate(80'000'000));
   unsigned throttle = 0;
   std::vector<unsigned> steps;
-  for (unsigned round = 1; round < 30; ++round) {
+  for (unsigned round = 1; round < 100; ++round) {
     const Decision d = path.look(round, GiB(1), BitRate(800'000'000), throttle);
     if (d.kind == Decision::Kind::throttle) steps.push_back(throttle = d.throttle_percent);
     if (d.kind == Decision::Kind::stop_guest) {
@@ -206,7 +206,7 @@ TEST(Convergence, ThrottlesStepByStepThenStopsByPolicySayingSo) {
 TEST(Convergence, CancelsWhenPolicySaysSo) {
   Convergence c(Policy{.throttle_max = 0, .when_not_converging = WhenNotConverging::cancel}, 15ms);
   Path path(c, BitRate(80'000'000));
-  for (unsigned round = 1; round < 10; ++round) {
+  for (unsigned round = 1; round < 60; ++round) {
     const Decision d = path.look(round, GiB(1), BitRate(800'000'000));
     EXPECT_NE(d.kind, Decision::Kind::throttle);
     if (d.kind == Decision::Kind::cancel) return;
@@ -235,14 +235,14 @@ TEST(Convergence, AGuestThatKeepsTheLineFullIsThrottledHoweverShortItsRoundsAre)
   Convergence c(Policy{.downtime_max = 100ms}, 15ms);
   Measurement m{.time = TimePoint{}, .remaining = page_size * 4, .link = BitRate(80'000'000), .rtt = 20ms};
   m.wire_bytes_made = m.guest_bytes_read = MiB(1);
-  for (m.rounds = 2; m.rounds < 30; ++m.rounds) {
+  for (m.rounds = 2; m.rounds < 50; ++m.rounds) {
     m.time += 50ms;
     for (Bytes* bytes : {&m.guest_bytes_read, &m.wire_bytes_made, &m.wire_bytes_acked})
       *bytes += bytes_in(50ms, m.link);
     if (c.decide(m).kind == Decision::Kind::throttle) break;
   }
-  EXPECT_GT(m.rounds, 20u) << "for a second it may have been the line alone";
-  EXPECT_LT(m.rounds, 30u);
+  EXPECT_GT(m.rounds, 40u) << "a second until the path counts as saturated, and a second without progress";
+  EXPECT_LT(m.rounds, 50u);
 }
 
 TEST(Convergence, WhenOnlyTheLineHasToEmptyNobodyIsThrottled) {

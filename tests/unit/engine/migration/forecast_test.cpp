@@ -27,8 +27,9 @@ struct Looks {
   Decision next_round(Bytes remaining) {
     ++now.rounds;
     now.remaining = remaining;
-    return after(100ms, MB(1), MB(1), MB(1));
+    return after(round_time, MB(1), MB(1), MB(1));
   }
+  Duration round_time = 100ms;
   Convergence convergence;
   Measurement now{.time = TimePoint{}, .rounds = 1, .link = BitRate(800'000'000), .rtt = 20ms};
 };
@@ -148,6 +149,7 @@ TEST(Forecast, SaysWhyAGuestIsThrottledAndWhyItIsGivenUp) {
   for (const bool stop : {true, false}) {
     Looks looks(Policy{.throttle_max = 20,
                        .when_not_converging = stop ? WhenNotConverging::stop_guest : WhenNotConverging::cancel});
+    looks.round_time = 3s;
     looks.now.dirty_rate = BitRate(900'000'000);
     for (int i = 0; i < 2; ++i) EXPECT_EQ(looks.next_round(MiB(512)).reason, "");
     EXPECT_EQ(looks.next_round(MiB(512)).reason,
@@ -169,6 +171,7 @@ TEST(Forecast, SaysWhyAGuestIsThrottledAndWhyItIsGivenUp) {
 TEST(Forecast, CountsRoundsTowardsTheirLimitUnlessTheyFitOrWaitForDisks) {
   const auto given_up_in = [](Bytes early, Duration disks) {
     Looks looks(Policy{.rounds_max = 5, .when_not_converging = WhenNotConverging::cancel});
+    looks.round_time = 1s;
     looks.now.remaining = GiB(4096);
     looks.look();
     looks.now.disks_take = disks;
@@ -180,16 +183,6 @@ TEST(Forecast, CountsRoundsTowardsTheirLimitUnlessTheyFitOrWaitForDisks) {
   EXPECT_EQ(given_up_in(GiB(2048), 0s), 5u);
   EXPECT_EQ(given_up_in(GiB(2048), 1s), 7u);
   EXPECT_EQ(given_up_in(MB(1), 0s), 7u);
-}
-
-TEST(Forecast, ExcusesNoMoreRoundsOnceTheThrottleIsInForce) {
-  Looks looks(Policy{.rounds_max = 7, .when_not_converging = WhenNotConverging::cancel});
-  for (int i = 0; i < 2; ++i) looks.next_round(GiB(64));
-  ASSERT_EQ(looks.next_round(GiB(64)).kind, Kind::throttle);
-  looks.now.throttle_percent = 20;
-  EXPECT_EQ(looks.next_round(GiB(32)).kind, Kind::go_on);
-  EXPECT_EQ(looks.next_round(GiB(16)).kind, Kind::go_on);
-  EXPECT_EQ(looks.next_round(GiB(8)).kind, Kind::cancel);
 }
 
 TEST(Forecast, ThrottlesNobodyWhoMayBeStoppedThoughHeFillsTheLine) {
@@ -247,12 +240,14 @@ TEST(Forecast, WaitsForALineThatEmptiesHoweverMuchTheGuestWrites) {
 
 TEST(Forecast, GivesNobodyUpWhoIsToGoOn) {
   Looks looks(Policy{.throttle_max = 0, .rounds_max = 5, .when_not_converging = WhenNotConverging::go_on});
+  looks.round_time = 3s;
   for (int round = 0; round < 10; ++round) EXPECT_EQ(looks.next_round(GiB(1)).kind, Kind::go_on);
 }
 
 TEST(Forecast, JudgesARoundBesideTheLastThatMadeProgressOrWasThrottledAndNeverTheFirst) {
   const auto throttled_in = [](std::initializer_list<std::uint64_t> rounds) {
     Looks looks;
+    looks.round_time = 500ms;
     looks.now.remaining = MB(100);
     looks.look();
     std::vector<unsigned> all;

@@ -37,6 +37,16 @@ TEST(PathEstimate, NeedsTimeAndAcknowledgements) {
   EXPECT_FALSE(estimate.due(TimePoint(9s), 100ms));
 }
 
+TEST(PathEstimate, PacedRoundsDoNotLowerIt) {
+  EstimatedPath path;
+  path.second(80_Mbit, true);
+  path.estimate.was_paced();
+  path.second(8_Mbit, true);
+  EXPECT_EQ(path.estimate.carries(), 80_Mbit);
+  path.second(8_Mbit, true);
+  EXPECT_LT(path.estimate.carries(), 80_Mbit);
+}
+
 TEST(PathEstimate, AFullPathIsWhatItCarries) {
   EstimatedPath path;
   path.second(80_Mbit, true);

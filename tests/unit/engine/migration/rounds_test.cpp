@@ -58,21 +58,21 @@ TEST(Rounds, SeveralLooksInOneRoundAreOneRound) {
 
 TEST(Rounds, OneThatMakesProgressStartsTheCountAnew) {
   Hopeless guest(Policy{.throttle_max = 50});
-  guest.decisions_in(2, 1);
-  EXPECT_TRUE(guest.decisions_in(3, 1).empty());
+  guest.decisions_in(2, 5);
+  EXPECT_TRUE(guest.decisions_in(3, 5).empty());
   guest.leaves(MiB(300));
-  EXPECT_TRUE(guest.decisions_in(4, 1).empty());
-  EXPECT_TRUE(guest.decisions_in(5, 1).empty()) << "the first without progress since";
-  EXPECT_EQ(guest.decisions_in(6, 1), std::vector{Kind::throttle});
+  EXPECT_TRUE(guest.decisions_in(4, 5).empty());
+  EXPECT_TRUE(guest.decisions_in(5, 5).empty()) << "the first without progress since";
+  EXPECT_EQ(guest.decisions_in(6, 5), std::vector{Kind::throttle});
 }
 
 TEST(Rounds, ThoseThatAreLargerAndSmallerByTurnsMakeNoProgress) {
   Hopeless guest(Policy{.throttle_max = 50});
-  guest.decisions_in(2, 1);
+  guest.decisions_in(2, 5);
   guest.leaves(MiB(600));
-  EXPECT_TRUE(guest.decisions_in(3, 1).empty());
+  EXPECT_TRUE(guest.decisions_in(3, 5).empty());
   guest.leaves(MiB(512));
-  EXPECT_EQ(guest.decisions_in(4, 1), std::vector{Kind::throttle});
+  EXPECT_EQ(guest.decisions_in(4, 5), std::vector{Kind::throttle});
 }
 
 TEST(Rounds, AGuestThatGetsThereSlowlyIsThrottledWhereItMayBeAndNeverGivenUp) {
@@ -80,7 +80,7 @@ TEST(Rounds, AGuestThatGetsThereSlowlyIsThrottledWhereItMayBeAndNeverGivenUp) {
     Hopeless guest(Policy{.throttle_max = most});
     for (unsigned round = 2, dirty = 512; round < 8; ++round, dirty = dirty * 87 / 100) {
       guest.leaves(MiB(dirty));
-      for (const Kind kind : guest.decisions_in(round, 1)) EXPECT_EQ(kind, Kind::throttle);
+      for (const Kind kind : guest.decisions_in(round, 5)) EXPECT_EQ(kind, Kind::throttle);
     }
     EXPECT_EQ(guest.throttle() > 0, most > 0);
   }
@@ -127,18 +127,11 @@ TEST(Rounds, AGuestThatWritesLittleRunsOnUntilTheBulkHasArrived) {
   }
 }
 
-TEST(Rounds, ThoseInWhichAHypervisorIsAboutToThrottleDoNotCountForAWhile) {
-  Convergence convergence(Policy{.rounds_max = 10, .when_not_converging = WhenNotConverging::cancel}, 15ms);
-  Measurement now{.time = TimePoint{}, .rounds = 2, .remaining = MiB(512), .link = BitRate(800'000'000), .rtt = 20ms};
-  for (; now.rounds < 100 && convergence.decide(now).kind != Kind::cancel; ++now.rounds) now.time += 100ms;
-  EXPECT_NEAR(now.rounds, 10 + 50, 2);
-}
-
 // Also where that is between two steps.
 TEST(Rounds, AGuestIsThrottledAsFarAsItMayBeAndNoFurther) {
   for (const unsigned most : {15u, 45u, 99u}) {
     Hopeless guest(Policy{.throttle_max = most, .when_not_converging = WhenNotConverging::go_on});
-    for (unsigned round = 2; round < 40; ++round) guest.decisions_in(round, 1);
+    for (unsigned round = 2; round < 40; ++round) guest.decisions_in(round, 5);
     EXPECT_EQ(guest.throttle(), most);
   }
 }
@@ -147,7 +140,7 @@ TEST(Rounds, TheyAreGivenUpByTheirNumberAndNotByThatOfLooks) {
   Hopeless guest(Policy{.throttle_max = 0, .when_not_converging = WhenNotConverging::cancel});
   EXPECT_TRUE(guest.decisions_in(2, 50).empty());
   EXPECT_TRUE(guest.decisions_in(3, 50).empty());
-  EXPECT_EQ(guest.decisions_in(4, 1), std::vector{Kind::cancel});
+  EXPECT_EQ(guest.decisions_in(4, 5), std::vector{Kind::cancel});
 }
 
 }  // namespace
