@@ -59,9 +59,9 @@ TEST(SourceCalls, LetPerformStartItsOwnJob) {
 TEST(SourceCalls, ReplaceOnlyTheCookiesDefinitionWhateverItsLength) {
   for (std::size_t length = 0; length < 40; ++length) {
     const std::string edited = "<domain type='kvm'>" + std::string(length, 'x') + "</domain>";
-    ByteVector finish = finish_with("<domain type='kvm'><metadata><domain a=''></domain></metadata></domain>");
-    ASSERT_TRUE(replace_definition(finish, edited).has_value());
-    EXPECT_EQ(finish, finish_with(edited));
+    ByteVector frame = finish_with("<domain type='kvm'><metadata><domain a=''></domain></metadata></domain>");
+    ASSERT_TRUE(replace_definition(frame, edited).has_value());
+    EXPECT_EQ(frame, finish_with(edited));
   }
   ByteVector without = finish_with("");
   EXPECT_TRUE(replace_definition(without, "<domain/>").has_error());
@@ -69,16 +69,16 @@ TEST(SourceCalls, ReplaceOnlyTheCookiesDefinitionWhateverItsLength) {
 }
 
 TEST(SourceCalls, CancelAFinish) {
-  ByteVector finish = finish_with("");
-  cancel_finish(finish);
-  EXPECT_EQ(judge_client_frame(finish), RpcVerdict::finish_cancelled);
+  ByteVector frame = finish_with("");
+  cancel_finish(frame);
+  EXPECT_EQ(judge_client_frame(frame), RpcVerdict::finish_cancelled);
 }
 
 TEST(SourceCalls, DeclineKeepalivesAndNoOtherFeature) {
-  const ByteVector question = call_of_parts(60, {{10}});
-  const ByteVector reply = decline_keepalives(question).value();
+  const ByteVector query = call_of_parts(60, {{10}});
+  const ByteVector reply = decline_keepalives(query).value();
   EXPECT_TRUE(is_reply(reply));
-  EXPECT_EQ(header_of(reply).serial, header_of(question).serial);
+  EXPECT_EQ(header_of(reply).serial, header_of(query).serial);
   EXPECT_EQ(load_be<std::uint32_t>(reply.data() + reply.size() - 4), 0U);
   EXPECT_EQ(decline_keepalives(call_of_parts(60, {{13}})), std::nullopt);
 }
