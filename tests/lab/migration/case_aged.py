@@ -1,7 +1,7 @@
 """Aged guests migrate back and forth with default options, over 100 Mbit/s and 50 ms.
 
-Every migration must complete. On an idle machine none may be throttled, and each must pause the guest for less time than
-QEMU's own migration does. Downtime is the longest gap in the guest's heartbeat.
+Every migration must complete. On an idle machine none may be throttled, and each must pause the guest for less time
+than QEMU's own migration does. Downtime is the longest gap in the guest's heartbeat.
 """
 import contextlib
 import statistics
@@ -40,8 +40,9 @@ def far_apart(workload: str) -> Iterator[AgedGuest]:
 def downtime_of_qemu(guest: AgedGuest) -> float:
     source = guest.host()
     guest.mark()
-    source.virsh("migrate", guest.name, "--live", "--persistent", "--undefinesource", "--parallel", "--parallel-connections", "8",
-                 "--compressed", "--comp-methods", "zstd", guest.lab.other(source).peer_uri, timeout=600)
+    source.virsh("migrate", guest.name, "--live", "--persistent", "--undefinesource",
+                 "--parallel", "--parallel-connections", "8", "--compressed", "--comp-methods", "zstd",
+                 guest.lab.other(source).peer_uri, timeout=600)
     time.sleep(RECOVERY_S)
     return float(guest.gap().seconds)
 
@@ -60,8 +61,9 @@ def move(guest: AgedGuest, agents: Agents, indexed: bool, may_throttle: bool) ->
     health = guest.health()
     expect(health.whole, f"the guest was damaged: {health}")
     done = Move(guest.gap().seconds, report["throttle_percent"], bool(report.get("downtime_note")))
-    print(f"  {guest.workload}: {report['total_time_s']:.1f} s, {report['rounds']} rounds, downtime {done.downtime_s:.3f} s "
-          f"(reported {report['downtime_s']:.3f} s), throttled by {done.throttle_percent} %. {report.get('downtime_note', '')}", flush=True)
+    print(f"  {guest.workload}: {report['total_time_s']:.1f} s, {report['rounds']} rounds, "
+          f"downtime {done.downtime_s:.3f} s (reported {report['downtime_s']:.3f} s), "
+          f"throttled by {done.throttle_percent} %. {report.get('downtime_note', '')}", flush=True)
     expect(may_throttle or done.throttle_percent == 0, f"the guest was throttled: {evidence}")
     return done
 
