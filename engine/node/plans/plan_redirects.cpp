@@ -60,7 +60,7 @@ Task<void> Plans::redirect_staged() {
       co_await changed_.wait();  // a job that is turned away reports every second
       continue;
     }
-    const JobPtr job = *next;
+    const JobPtr& job = *next;
     try {
       co_await redirect(job);
     } catch (const Error& error) {

@@ -182,6 +182,8 @@ void StagedJobs::show(const Job& job, const Wait& what) {
 Task<void> StagedJobs::wait(JobPtr job, Wait what) {
   platform::Platform& platform = node_.platform();
   const bool was_due = is_due(*job);
+  // The order may have become due since `what` was decided.
+  if (was_due) what.until = std::min(what.until, platform.now() + Restaging::delay_max_when_due);
   const std::string destination = job->order.to;
   while (!must_end(*job)) {
     const std::optional<migration::GuestState> guest = co_await guest_state(job);

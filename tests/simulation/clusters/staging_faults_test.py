@@ -2,7 +2,7 @@
 import unittest
 
 from harness import at, outage, star, vm
-from staging_test import UNFULFILLED, Staging, pauses, seconds, stage, writer
+from staging_test import UNFULFILLED, Staging, pauses, seconds, stage
 
 IDLE = {"memory": "1MiB"}  # a host that no guest fits on
 
@@ -65,7 +65,8 @@ class Faults(Staging):
     def test_an_order_survives(self):
         for fault in self.FAULTS:
             for when in (7, 30):  # in the first pass, and in the last drain
-                run = self.play(events=[stage(switchover_in="1s" if when == 7 else "25s")], faults=[at(when + 0.002, **fault)])
+                run = self.play(events=[stage(switchover_in="1s" if when == 7 else "25s")],
+                                faults=[at(when + 0.002, **fault)])
                 self.assertEqual((run.copies("g"), len(run.events("staging.interrupted"))), ({"b": "running"}, 1))
 
     def test_it_ends_with_its_guest(self):
@@ -85,9 +86,11 @@ class Faults(Staging):
 
     def test_an_order_outlasts_the_session_and_is_not_retried_for_ever(self):
         engine = {"streams": 2, "resume_timeout": "60s"}
-        run = self.play(engine=engine, events=[stage(switchover_in="25s")], faults=[at(20, cut={"link": "to-b", "for": "90s"})])
+        run = self.play(engine=engine, events=[stage(switchover_in="25s")],
+                        faults=[at(20, cut={"link": "to-b", "for": "90s"})])
         self.assertEqual((run.copies("g"), len(pauses(run))), ({"b": "running"}, 1))
-        run = self.play(engine=engine, events=[stage(switchover_in="25s")], faults=[at(20, cut={"link": "to-b", "for": "250s"})])
+        run = self.play(engine=engine, events=[stage(switchover_in="25s")],
+                        faults=[at(20, cut={"link": "to-b", "for": "250s"})])
         self.assertEqual((run.copies("g"), pauses(run)), ({"a": "running"}, []))
         self.assertLess(seconds(run.events("node.job_ended"))[0], 200)
 
@@ -98,7 +101,8 @@ class Faults(Staging):
 
     def test_a_plan_turns_to_another_host_if_the_destination_is_gone_at_the_order(self):
         run = self.play(topology=star("abcd", "20Mbit/s", b={"memory": "2GiB"}, d=IDLE),
-                        events=[evacuate(stage=True), at(60, via="a", switchover={})], faults=[outage(40, "crash", "b", 300)],
+                        events=[evacuate(stage=True), at(60, via="a", switchover={})],
+                        faults=[outage(40, "crash", "b", 300)],
                         expect=["evacuation.left_behind == 0"])
         self.assertEqual(run.moves, [("g", "a", "c")])
         self.assertLess(pauses(run)[0], 120)
@@ -110,7 +114,8 @@ class Faults(Staging):
 
 
 class Pauses(Staging):
-    PAUSES = (lambda **keys: {"virsh": {"do": "suspend", "vm": "g", **keys}}, lambda **keys: {"io_error": {"vm": "g", **keys}})
+    PAUSES = (lambda **keys: {"virsh": {"do": "suspend", "vm": "g", **keys}},
+              lambda **keys: {"io_error": {"vm": "g", **keys}})
 
     def test_a_paused_guest_moves_at_the_order_and_stays_paused(self):
         for pause in self.PAUSES:
@@ -138,12 +143,14 @@ class Clocks(Staging):
 
     def test_a_time_of_day_follows_the_clock(self):
         for events in ([stage(switchover_at="200s")], [stage(), at(20, via="c", switchover={"vm": "g", "at": "200s"})],
-                       [evacuate(stage=True, switchover_at="200s")], [evacuate(stage=True), at(20, switchover={"at": "200s"})]):
+                       [evacuate(stage=True, switchover_at="200s")], [evacuate(stage=True),
+                                                                      at(20, switchover={"at": "200s"})]):
             for clock, due in (({"ahead": "100s"}, 100), ({"behind": "100s"}, 300), ({"ahead": "1h"}, 50)):
                 self.assertAlmostEqual(self.paused_at(events, **clock), due + 1, delta=1.5)
 
     def test_a_delay_does_not(self):
-        for events in ([stage(switchover_in="195s")], [stage(switchover_at="120s"), at(20, switchover={"vm": "g", "in": "180s"})],
+        for events in ([stage(switchover_in="195s")],
+                       [stage(switchover_at="120s"), at(20, switchover={"vm": "g", "in": "180s"})],
                        [evacuate(stage=True, switchover_in="195s")],
                        [evacuate(stage=True, switchover_at="120s"), at(20, switchover={"in": "180s"})]):
             for clock in ({"ahead": "1h"}, {"behind": "100s"}):
@@ -152,8 +159,10 @@ class Clocks(Staging):
     def test_both_keep_their_kind_through_a_restart(self):
         for restart in (outage(30, "kill", "a", 3), outage(70, "kill", "a", 3)):
             for event in (stage, lambda **keys: evacuate(stage=True, **keys)):
-                self.assertAlmostEqual(self.paused_at([event(switchover_at="200s")], restart, ahead="100s"), 101, delta=2)
-                self.assertAlmostEqual(self.paused_at([event(switchover_in="195s")], restart, ahead="100s"), 201, delta=2)
+                self.assertAlmostEqual(self.paused_at([event(switchover_at="200s")], restart, ahead="100s"), 101,
+                                       delta=2)
+                self.assertAlmostEqual(self.paused_at([event(switchover_in="195s")], restart, ahead="100s"), 201,
+                                       delta=2)
 
 
 class Drains(Staging):
@@ -171,7 +180,8 @@ class Drains(Staging):
 
     def test_a_plan_redirects_within_its_destinations(self):
         topology = star("abcd", "20Mbit/s", b={"memory": "4GiB"}, c={"memory": "2GiB"})
-        run = self.play(topology=topology, events=[evacuate(stage=True, to=["b", "d"], switchover_in="95s"), evacuate(30, "b")],
+        run = self.play(topology=topology,
+                        events=[evacuate(stage=True, to=["b", "d"], switchover_in="95s"), evacuate(30, "b")],
                         expect=["evacuation.left_behind == 0"])
         self.assertEqual(run.moves, [("g", "a", "d")])
         self.assertAlmostEqual(pauses(run)[0], 100.5, delta=1)

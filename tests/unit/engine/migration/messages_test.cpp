@@ -174,7 +174,7 @@ TEST(Messages, WhatIsCutShortIsToldAsThatAndNotByWhatItLacks) {
   EXPECT_EQ(objection_to_bytes(offer), "protocol error: Offer has a wrong length of 20 bytes");
   EXPECT_EQ(objection_to_bytes(accept), "protocol error: Accept has a wrong length of 5 bytes");
   EXPECT_EQ(objection_to_bytes({}), "protocol error: unknown migration message of kind 0");
-  EXPECT_EQ(objection_to_bytes({std::byte{15}}), "protocol error: unknown migration message of kind 15");
+  EXPECT_EQ(objection_to_bytes({std::byte{16}}), "protocol error: unknown migration message of kind 16");
 }
 
 TEST(Messages, AnAcceptIsWrittenInOneWayOnly) {
