@@ -136,12 +136,13 @@ Task<void> StreamSender::State::encode_and_send(PlannedBatch plan, Bytes content
   unacknowledged += encoded.size;
   in_flight[encoded.id] = encoded.size;
   const amst::ChunkOptions options{.channel = pages_channel, .priority = priority, .tag = encoded.id.value};
-  const TimePoint before = platform.now();
+  const Bytes acknowledged_before = session->stats().payload_acknowledged;
   co_await session->send(options, std::move(encoded.payload));
   turns.sent(encoded.id);
   line_moved.notify_all();
   changed.notify_all();
-  if (platform.now() > before) path_estimate.was_full();  // the session's window was
+  // Only a send that waits for room in the window sees an acknowledgement. A real clock advances during every send.
+  if (session->stats().payload_acknowledged > acknowledged_before) path_estimate.was_full();
   const auto trial = chooser.trial();
   if (!trial || whole.empty() || !in_bulk || comparing) co_return;
   leave.reset();  // nothing waits for what follows
