@@ -108,15 +108,16 @@ def more_guests_than_workers(short):
         expect(max_workers(a.host) == DEFAULT_WORKERS, "the lab's libvirtd does not have the default pool")
         start_bare(a, *names)
         define(a.lab, a.host, "bystander")
-        plan, found = stage_host(a, names, ("ready", "deferred"))
-        ready = list(found.values()).count("ready")
-        expect(DEFAULT_WORKERS // 2 <= ready < DEFAULT_WORKERS, f"{ready} guests are staged: {found}")
+        # Readiness is the subject of thirty_staged; each of the first three states occupies a worker.
+        plan, found = stage_host(a, names, ("ready", "catching_up", "not_ready", "deferred"))
+        staged = len(guests_on(b.host, "--state-paused"))
+        expect(DEFAULT_WORKERS // 2 <= staged < DEFAULT_WORKERS, f"{staged} guests are staged: {found}")
         for command in "start", "suspend", "destroy":  # the first two need an ordinary worker
             a.host.virsh(command, "bystander")
         a.host.virsh("undefine", "bystander")
         succeed(a, "status", "--cluster")
         seconds = switch_over(a, b, plan, names)
-        return f"{ready} of {len(names)} staged, libvirtd answers, the host empty {seconds:.1f} s after the order"
+        return f"{staged} of {len(names)} staged, libvirtd answers, the host empty {seconds:.1f} s after the order"
 
 
 def thirty_staged(short):
