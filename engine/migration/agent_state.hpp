@@ -198,8 +198,9 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
 
   std::map<VmId, std::function<bool()>> outgoing;  // how to cancel each
   std::map<VmId, std::function<void(const Tuning&)>> tuners;
-  std::set<VmId> resting;        // of those, the staged ones after their first pass
-  std::multiset<VmId> deferred;  // guests for which at_once_or_later() is still retrying
+  std::set<VmId> resting;               // of those, the staged ones after their first pass
+  std::map<VmId, TimePoint> switching;  // staged guests whose turn it is to switch over, and since when
+  std::multiset<VmId> deferred;         // guests for which at_once_or_later() is still retrying
   struct Coming {
     VmId vm;
     Epoch epoch;

@@ -237,6 +237,7 @@ Task<void> Outgoing::hand_over() {
   if (attempt_.request.movement == Movement::post_copy && attempt_.watched->pages_follow &&
       settlement == Settlement::destination_runs)
     co_await fetch_rest();
+  attempt_.agent->switching.erase(attempt_.request.vm);
   attempt_.agent->enter_phase(attempt_.entry, "cleanup");
   std::string not_concluded;
   const TimePoint concluding = platform.now();
@@ -299,6 +300,7 @@ Task<void> Outgoing::roll_back(Failure why) {
   DWCP_ASSERT(attempt_.entry.step == Step::intent || attempt_.entry.step == Step::aborted, attempt_.request.vm,
               attempt_.entry.epoch, attempt_.entry.step);
   attempt_.guest.reset();
+  attempt_.agent->switching.erase(attempt_.request.vm);
   attempt_.report.outcome = Outcome::rolled_back;
   attempt_.report.reason = why.message();
   attempt_.agent->enter_phase(attempt_.entry, "rollback", why.message());

@@ -6,6 +6,8 @@ namespace dwcp::migration {
 namespace {
 
 constexpr Duration staged_keepalive = std::chrono::minutes(1);
+constexpr Duration switchover_turn_max = std::chrono::seconds(3);
+constexpr unsigned switchover_turns_least = 2;
 constexpr Duration last_drain_max = std::chrono::milliseconds(400);
 constexpr Duration look_in_last_drain = std::chrono::milliseconds(5), look_in_staging = std::chrono::milliseconds(50),
                    look_in_long_rests = std::chrono::milliseconds(250);
@@ -66,32 +68,50 @@ void Stager::end_first_pass() {
   data_.sender()->read_on(true);
 }
 
-void Stager::begin_last_drain(TimePoint now) {
-  awaits_drain_ = is_held_up_ || (data_.sender()->is_resting() && pacer_.state() == StagingState::ready);
-  is_held_up_ = false;
-  last_drain_began_ = now;
-  data_.sender()->read_on(true);
+bool Stager::destination_answers() const { return is_accepted_ && attempt_.session->state() == amst::State::connected; }
+
+// Switchovers compete for CPUs, so a host's guests would all be paused for as long as the sum takes. As many go
+// together as still keep the downtime limit. A guest that is not ready pauses at some later time, and needs no turn.
+bool Stager::take_turn(TimePoint now) {
+  if (first_pass_ == Duration(0) || pacer_.state() != StagingState::ready) return true;
+  auto& switching = attempt_.agent->switching;
+  std::erase_if(switching, [now](const auto& turn) { return now - turn.second >= switchover_turn_max; });
+  const Duration cost =
+      std::max(attempt_.agent->hypervisor.switchover_typical(), attempt_.agent->switchover.expected());
+  const Duration capacity = attempt_.agent->platform.lanes() * attempt_.request.policy.downtime_max;
+  if (switching.size() >= switchover_turns_least && (std::ssize(switching) + 1) * cost > capacity) return false;
+  switching[attempt_.request.vm] = now;
+  return true;
 }
 
-// One more drain while the guest runs keeps what it wrote during the rest out of the downtime. The destination's answer
-// arrives meanwhile; after an outage, the drain is repeated.
-void Stager::prepare_switchover(const Measurement& now, bool is_drained) {
-  if (!last_drain_began_) {
-    attempt_.agent->resting.erase(attempt_.request.vm);
+// False: the guest stays staged for now. The destination's answer may arrive during the last drain.
+bool Stager::may_switch_over(TimePoint now) {
+  if (!ordered_) {
+    ordered_ = now;
     attempt_.report.staged = {.first_pass = first_pass_, .wire = attempt_.session->stats().bytes_wire};
     attempt_.agent->platform.record("migration.switchover_due", {{"vm", attempt_.request.vm.text}});
+  }
+  const bool was_held_up = std::exchange(is_held_up_, !destination_answers() && now - *ordered_ >= last_drain_max);
+  if (is_held_up_ && !was_held_up) {
+    attempt_.tell("the guest keeps running here until '" + attempt_.entry.partner.text + "' answers");
+    attempt_.agent->switching.erase(attempt_.request.vm);
+    last_drain_began_.reset();
+  }
+  return !is_held_up_ && (last_drain_began_ || take_turn(now));
+}
+
+// One more drain while the guest runs keeps what it wrote during the rest out of the downtime.
+void Stager::prepare_switchover(const Measurement& now, bool is_drained) {
+  if (!last_drain_began_) {
+    last_drain_began_ = now.time;
+    attempt_.agent->resting.erase(attempt_.request.vm);
     attempt_.guest->poll_slowly(false);
-    begin_last_drain(now.time);
+    awaits_drain_ = data_.sender()->is_resting() && pacer_.state() == StagingState::ready;
+    data_.sender()->read_on(true);
     if (awaits_drain_) return;
   }
-  const bool is_late = now.time - *last_drain_began_ >= last_drain_max;
-  if (!is_accepted_ || attempt_.session->state() != amst::State::connected) {
-    if (is_late && !std::exchange(is_held_up_, true))
-      attempt_.tell("the guest keeps running here until '" + attempt_.entry.partner.text + "' answers");
+  if (!destination_answers() || (awaits_drain_ && !is_drained && now.time - *last_drain_began_ < last_drain_max))
     return;
-  }
-  if (is_held_up_) return begin_last_drain(now.time);
-  if (awaits_drain_ && !is_drained && !is_late) return;
   data_.sender()->read_on(false);
   attempt_.staged = false;
   attempt_.started = std::max(attempt_.started, *attempt_.request.policy.staging->switchover_at);
@@ -113,7 +133,8 @@ Task<void> Stager::look(const Decision& decision, const Measurement& now) {
   const bool has_sent_all = guest.rounds > 0 && guest.remaining == Bytes(0);
   link_ = std::max({link_, decision.goodput, attempt_.agent->paths.rate(attempt_.entry.partner)});
   co_await send_schedule();
-  if (is_asked_) co_return prepare_switchover(now, data_.sender()->is_resting() || guest.guest_stopped);
+  if (is_asked_ && may_switch_over(now.time))
+    co_return prepare_switchover(now, data_.sender()->is_resting() || guest.guest_stopped);
   if (first_pass_ == Duration(0)) {
     if (now.rounds <= 1 && !has_sent_all) co_return;
     end_first_pass();
@@ -130,7 +151,7 @@ Task<void> Stager::look(const Decision& decision, const Measurement& now) {
   if (pacer_.look(look)) data_.sender()->read_on(true);
   attempt_.guest->poll_slowly(true);
   tell_of_change();
-  if (now.time < keepalive_due_ || attempt_.session->state() != amst::State::connected) co_return;
+  if (is_asked_ || now.time < keepalive_due_ || attempt_.session->state() != amst::State::connected) co_return;
   keepalive_due_ = now.time + staged_keepalive;
   Message staged = Staged{};
   co_await send(*attempt_.session, std::move(staged));
@@ -151,7 +172,7 @@ void Stager::describe(const Decision& decision, Progress& progress) const {
 }
 
 Duration Stager::look_interval() const {
-  if (is_due()) return is_held_up_ ? look_in_staging : look_in_last_drain;
+  if (is_due()) return ordered_ && !last_drain_began_ ? look_in_staging : look_in_last_drain;
   const bool rests_long = pacer_.state() == StagingState::ready && pacer_.rest() >= 2 * look_in_long_rests;
   const Duration usual = rests_long ? look_in_long_rests : look_in_staging;
   const auto& at = attempt_.request.policy.staging->switchover_at;

@@ -31,7 +31,9 @@ class Stager {
   [[noreturn]] void interrupt(Interruption why, const std::string& reason);
   Task<void> send_schedule();
   void end_first_pass();
-  void begin_last_drain(TimePoint now);
+  bool take_turn(TimePoint now);
+  bool may_switch_over(TimePoint now);
+  bool destination_answers() const;
   void prepare_switchover(const Measurement& now, bool is_drained);
   void tell_of_change();
 
@@ -43,7 +45,7 @@ class Stager {
   Duration first_pass_{0};
   BitRate link_{0};
   TimePoint keepalive_due_{};
-  std::optional<TimePoint> last_drain_began_;
+  std::optional<TimePoint> ordered_, last_drain_began_;
   bool disks_lag_ = false;
   bool is_announced_ = false, is_asked_ = false, is_accepted_ = false;
   bool awaits_drain_ = false;

@@ -48,6 +48,17 @@ class Workers(Staging):
         self.assertAlmostEqual(seconds(run.events("migration.started", vm="g01"))[0], 40, delta=1)
         self.assertAlmostEqual(pauses(run, "g01")[0], 60.5, delta=0.5)
 
+    def test_staged_guests_take_turns_at_their_switchover(self):
+        slow = {"switchover": "150ms"}
+        run = self.play(topology=star("abc", a=slow, b=slow), vms=self.GUESTS,
+                        events=[evacuate(to=["b"], stage=True), at(20, switchover={})])
+        paused = most = 0
+        for record in run.records:
+            paused += {"migration.guest_stopped": 1, "migration.owner": -1}.get(record["event"], 0)
+            most = max(most, paused)
+        self.assertEqual(most, 4)  # two lanes, each with two switchovers in the limit of 300 ms
+        self.assertLess(seconds(run.events("migration.owner"))[len(self.GUESTS) - 1], 25)
+
     def test_ordinary_migrations_keep_within_the_pool(self):
         run = self.with_workers(4, [evacuate(to=["b"])])
         self.assertEqual((self.most_at_once(run), len(run.moves)), (2, len(self.GUESTS)))
