@@ -118,7 +118,14 @@ Task<void> Departure::accept_stream() {
   co_await announce(*pipe);
   stream_ = socket;
   changed_.notify_all();
-  scope_->spawn(alone(platform_, "return path", pipe_to_socket(gate_ ? gated(pipe, gate_) : pipe, socket)));
+  scope_->spawn(alone(platform_, "return path", carry_return_path(gate_ ? gated(pipe, gate_) : pipe, socket)));
+}
+
+Task<void> Departure::carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
+  const auto self = shared_from_this();
+  has_return_path_ = true;
+  const auto ended = std::shared_ptr<void>(nullptr, [self](void*) { self->has_return_path_ = false; });
+  co_await pipe_to_socket(std::move(pipe), std::move(socket));
 }
 
 Task<void> Departure::accept_disks() {
@@ -168,6 +175,12 @@ void Departure::check_ended() {
   if (!definition_.conflict().empty() && !at_rest()) throw Error(ErrorKind::changed, definition_.conflict());
   if (!call_.ended() || call_.failure().empty()) return;
   if (call_.was_aborted()) throw Error(Errc::cancelled, call_.failure());
+  // QEMU cancels by shutting its channel down, and may then report that as a failure. It says the same when the
+  // destination closes the return path.
+  const bool is_shut_down = call_.failure().ends_with("Channel error: Input/output error") ||
+                            call_.failure().ends_with("Unable to write to socket: Broken pipe");
+  if (is_shut_down && ended_before_return_path_.value_or(false))
+    throw Error(Errc::cancelled, "the migration job was aborted on this host (" + call_.failure() + ")");
   // Of a write that failed after it was answered libvirt knows only that the connection broke.
   for (const auto& disk : written_behind_)
     if (const std::string why = disk->why_lost(); !why.empty())
@@ -178,7 +191,9 @@ void Departure::check_ended() {
 Task<void> Departure::throw_if_refused() {
   const auto self = shared_from_this();
   if (at_rest() || called_off_) co_return;
-  if (rpc_closed_ && !has_stats_) co_await has_ended_by(platform_.now() + last_word_patience);
+  // The destination may report the consequence of a failure here before libvirt reports the cause.
+  const bool has_failed_here = ended_before_return_path_.value_or(false) && !stop_.when();
+  if ((rpc_closed_ && !has_stats_) || has_failed_here) co_await has_ended_by(platform_.now() + last_word_patience);
   check_ended();
 }
 

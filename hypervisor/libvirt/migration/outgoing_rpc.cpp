@@ -68,6 +68,8 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
         co_await write_all(*client, *reply);
         continue;
       }
+      // The client is silent while the migration runs, so a call shows that QEMU has ended it.
+      if (has_stats_ && !ended_before_return_path_) ended_before_return_path_ = has_return_path_;
       if (!options_.recover && judge_client_frame(*frame) == RpcVerdict::finish) co_await amend_finish(*frame);
       rpc_closed_ = rpc_closed_ || is_close(*frame);
       co_await pipe->write(*frame);
