@@ -5,6 +5,7 @@
 #include "engine/node/messages/control_report.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
+#include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -12,6 +13,9 @@ namespace {
 
 constexpr Duration until_next_look = std::chrono::milliseconds(500);
 constexpr Duration silence_max = std::chrono::minutes(2);  // of a host about a migration that it began
+// A plan waits this long for a quorum, as during an election, before its agent takes itself for cut off.
+constexpr Duration election_max = std::chrono::seconds(10);
+static_assert(election_max < Plans::heirs_wait);
 
 constexpr unsigned outages_max = 3;  // retries of one move after its destination became unreachable
 constexpr Duration queued_max = std::chrono::hours(24), slot_retry_max = std::chrono::minutes(1);
@@ -39,7 +43,12 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
   }
   do {
     const GuestRules rules = co_await rules_.rules();  // and what else the registry has by now
-    const ClusterStatePtr state = co_await cluster_.whole();
+    ClusterStatePtr state = co_await cluster_.whole();
+    for (const TimePoint deadline = node_.platform().now() + election_max;
+         find(run->id)->outlives && !node_.registry().arbiter().can_decide() && node_.platform().now() < deadline;) {
+      co_await platform::sleep_for(node_.platform(), until_next_look);
+      state = co_await cluster_.whole();
+    }
     if (find(run->id)->state != PlanState::running) co_return;
     if (!is_ours(*find(run->id))) co_return leave_to_heir(run->id);
     const PlannedMove move = move_of(*run, guest);
