@@ -11,6 +11,19 @@ namespace {
 constexpr const char* pauser_extension = ".pauser";
 constexpr int paused_after_api_error = 14;  // VIR_DOMAIN_PAUSED_API_ERROR, which the headers of libvirt 9.0 lack
 
+// Atomic, but not synchronised: the record does not outlive a reboot, and the control executor must not wait for a
+// disk.
+void write_run_record(const std::filesystem::path& path, int value) {
+  const std::filesystem::path fresh = path.string() + ".new";
+  std::ofstream file(fresh);
+  file << "1 " << value << '\n';
+  file.close();
+  std::error_code failed;
+  if (file) std::filesystem::rename(fresh, path, failed);
+  if (!file || failed)
+    throw Error(Errc::storage_failed, "writing " + path.string() + " failed; is its file system full?");
+}
+
 bool is_paused_by_migration(const DomainState& state) {
   return may_be_migrating(state) || state.is_paused_for(paused_after_api_error) ||
          state.is_paused_for(VIR_DOMAIN_PAUSED_UNKNOWN);
@@ -42,7 +55,7 @@ void HeldGuests::set(const VmId& vm, Hold hold) const {
   if (hold == Hold::none)
     remove_file(file_of(vm));
   else
-    replace_file(file_of(vm), "1 " + std::to_string(static_cast<int>(hold)) + "\n");
+    write_run_record(file_of(vm), static_cast<int>(hold));
 }
 
 Hold HeldGuests::of(const VmId& vm) const {
@@ -58,7 +71,7 @@ void HeldGuests::set_pauser(const VmId& vm, Pauser pauser) const {
   if (pauser == Pauser::agent)
     remove_file(file_of(vm, pauser_extension));
   else
-    replace_file(file_of(vm, pauser_extension), "1 " + std::to_string(static_cast<int>(pauser)) + "\n");
+    write_run_record(file_of(vm, pauser_extension), static_cast<int>(pauser));
 }
 
 Pauser HeldGuests::pauser_of(const VmId& vm) const {
