@@ -1,5 +1,6 @@
 #include "cli/agent/staging.hpp"
 
+#include <algorithm>
 #include <iostream>
 #include <map>
 

@@ -81,9 +81,9 @@ std::optional<std::uint32_t> configured_workers(const std::string& text) {
   std::uint32_t workers = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), workers);
   if (error == std::errc() && end == digits.data() + digits.size()) return workers;
-  throw Error(Errc::bad_configuration, "line " + std::to_string(1 + std::count(text.data(), value->data(), '\n')) +
-                                           ": max_workers is '" + printable(std::string(*value)) +
-                                           "'; write a whole number without quotes");
+  const auto line = 1 + std::count(text.begin(), text.begin() + (value->data() - text.data()), '\n');
+  throw Error(Errc::bad_configuration, "line " + std::to_string(line) + ": max_workers is '" +
+                                           printable(std::string(*value)) + "'; write a whole number without quotes");
 }
 
 std::string with_workers(std::string text, std::uint32_t workers) {
