@@ -257,7 +257,7 @@ Task<void> Departure::watch_state() {
     const migration::GuestState state = co_await calls_.insist(platform_, ask);
     if (state == migration::GuestState::running) stop_.seen_running(begun);
     if (state == migration::GuestState::paused && is_gated() && !stop_.is_asked() && !called_off_) set_held(true);
-    if (state == migration::GuestState::paused && !status_.held) stop_.seen_stopped(begun);
+    if (state == migration::GuestState::paused && !status_.held && !awaits_gate()) stop_.seen_stopped(begun);
   }
 }
 

@@ -81,7 +81,6 @@ class Departure : public std::enable_shared_from_this<Departure> {
   bool read_here() const { return options_.movement == migration::Movement::pre_copy; }
   Task<void> accept_rpc();
   Task<void> relay_source_rpc(std::filesystem::path daemon);
-  Task<bool> before_perform();
   Task<void> amend_finish(ByteVector& finish);
   Task<void> check_definition();
   Task<void> carry_rpc(std::shared_ptr<Socket> client);
@@ -104,6 +103,11 @@ class Departure : public std::enable_shared_from_this<Departure> {
   void check_ended();
   bool stops_by_itself() const;
   bool is_gated() const { return gate_ && gate_->holds(); }
+  // Until the destination's first answer it is unknown whether QEMU can pause the guest, and so whose pause it is.
+  bool awaits_gate() const {
+    return gate_ && !awaits_device_ && !gate_->is_acknowledged() && !gate_->lacks_acknowledgement() &&
+           !stop_.is_asked();
+  }
   Duration look_interval() const;
 
   platform::Platform& platform_;

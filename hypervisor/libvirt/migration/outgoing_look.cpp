@@ -92,7 +92,7 @@ Task<bool> Departure::look() {
     rounds_.see(sight.status.rounds, sight.sent, sight.status.remaining, platform_.now());
   }
   if (sight.running) stop_.seen_running(begun);
-  if (sight.stopped && !stop_.when() && !status_.held) {
+  if (sight.stopped && !stop_.when() && !status_.held && !awaits_gate()) {
     stop_.seen_stopped(begun);
     changed_.notify_all();
   }

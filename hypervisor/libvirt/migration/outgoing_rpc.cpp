@@ -1,7 +1,6 @@
 // The calls of libvirt's client during an outgoing migration, on their way to the two daemons.
 #include <boost/asio/basic_stream_socket.hpp>
 
-#include "hypervisor/libvirt/daemon/guests.hpp"
 #include "hypervisor/libvirt/migration/outgoing.hpp"
 #include "hypervisor/libvirt/relay/rpc_frames.hpp"
 #include "hypervisor/libvirt/relay/source_calls.hpp"
@@ -81,6 +80,8 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
 // Finish gives the destination the guest's run state and definition. libvirt knows both only as they were at the start.
 Task<void> Departure::amend_finish(ByteVector& finish) {
   while (is_suspending_) co_await changed_.wait();
+  // A staged guest may have been resumed between its two jobs. The gate tells of every pause since.
+  if (options_.staged && is_gated()) clear_paused_flag(finish);
   if (leaves_paused(finish) || (is_gated() && !stop_.is_asked())) set_held(true);
   if (status_.held) leave_paused(finish);
   stop_.seen_stopped(platform_.now());
@@ -108,18 +109,8 @@ Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
   const auto client = co_await source_listener_->accept();
   source_listener_->close();
   const auto daemon = co_await connect_socket(platform_, std::move(daemon_path), source_daemon_timeout);
-  SourceRelay calls(platform_, client, daemon, [this] { return before_perform(); });
+  SourceRelay calls(platform_, client, daemon, [this] { return definition_.remember_devices(); });
   co_await calls.run();
-}
-
-// A guest that is paused already is not staged, and its migration is about to be cancelled.
-Task<bool> Departure::before_perform() {
-  const auto ask = [vm = vm_](virConnectPtr connection) { return state_of(must_find(connection, vm).get()); };
-  const migration::GuestState state = co_await calls_.run(ask);
-  if (state == migration::GuestState::paused) set_held(true);
-  if (state != migration::GuestState::running) co_return false;
-  co_await definition_.remember_devices();
-  co_return true;
 }
 
 }  // namespace dwcp::libvirt

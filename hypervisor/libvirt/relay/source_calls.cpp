@@ -9,6 +9,7 @@ namespace {
 constexpr std::uint32_t supports_feature_procedure = 60, perform_procedure = 305, confirm_procedure = 307;
 constexpr std::uint32_t keepalive_feature = 10;      // VIR_DRV_FEATURE_PROGRAM_KEEPALIVE
 constexpr std::uint32_t change_protection = 1 << 8;  // VIR_MIGRATE_CHANGE_PROTECTION
+constexpr std::uint32_t paused_flag = 1 << 5;        // VIR_MIGRATE_PAUSED
 constexpr std::size_t xdr_word = 4, procedure_offset = 12, type_offset = 16;
 
 std::uint32_t last_word(ByteSpan frame) { return load_be<std::uint32_t>(frame.data() + frame.size() - xdr_word); }
@@ -18,6 +19,8 @@ void update_length(ByteVector& frame) { store_be(frame.data(), static_cast<std::
 }  // namespace
 
 bool is_perform(ByteSpan frame) { return is_call(frame) && header_of(frame).procedure == perform_procedure; }
+
+bool is_confirm(ByteSpan frame) { return is_call(frame) && header_of(frame).procedure == confirm_procedure; }
 
 // Both calls begin with the domain: its name, its UUID and its ID.
 Result<ByteVector> cancellation_for(ByteVector perform) {
@@ -65,6 +68,11 @@ Result<void> replace_definition(ByteVector& finish, const std::string& domain_xm
   finish.insert(finish.end(), rest.begin(), rest.end());
   update_length(finish);
   return {};
+}
+
+void clear_paused_flag(ByteVector& finish) {
+  std::byte* const flags = finish.data() + finish.size() - 2 * xdr_word;
+  store_be(flags, load_be<std::uint32_t>(flags) & ~paused_flag);
 }
 
 void cancel_finish(ByteVector& finish) { set_last_word(finish, 1); }

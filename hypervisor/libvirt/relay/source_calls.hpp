@@ -14,6 +14,8 @@ namespace dwcp::libvirt {
 
 // Perform3, which runs QEMU's migration.
 bool is_perform(ByteSpan frame);
+// Confirm3, which ends the migration at the source.
+bool is_confirm(ByteSpan frame);
 // The Confirm3 that cancels the migration for which `perform` is the next call. It has the same serial number.
 // Errors: protocol_error.
 Result<ByteVector> cancellation_for(ByteVector perform);
@@ -26,6 +28,8 @@ void start_own_job(ByteVector& perform);
 std::optional<ByteVector> decline_keepalives(ByteSpan frame);
 // Replaces the persistent definition in the cookie of a Finish3. Errors: protocol_error.
 Result<void> replace_definition(ByteVector& finish, const std::string& domain_xml);
+// Makes a Finish3 say that the guest was running.
+void clear_paused_flag(ByteVector& finish);
 // Makes a Finish3 discard the guest at the destination.
 void cancel_finish(ByteVector& finish);
 

@@ -9,7 +9,7 @@
 namespace dwcp::libvirt {
 
 SourceRelay::SourceRelay(platform::Platform& platform, std::shared_ptr<Socket> client, std::shared_ptr<Socket> daemon,
-                         std::function<Task<bool>()> before_perform)
+                         std::function<Task<void>()> before_perform)
     : platform_(platform),
       client_(std::move(client)),
       daemon_(std::move(daemon)),
@@ -31,22 +31,28 @@ Task<void> SourceRelay::run() {
 }
 
 Task<void> SourceRelay::carry_calls() {
+  co_await carry_calls_until_end();
+  ErrorCode ignored;
+  daemon_->shutdown(Socket::shutdown_both, ignored);
+}
+
+Task<void> SourceRelay::carry_calls_until_end() {
+  bool has_performed = false;
   RpcSplitter splitter;
   ByteVector buffer(KiB(64).value);
   while (const std::size_t count = co_await read_some(*client_, buffer)) {
     splitter.feed(ByteSpan(buffer).first(count));
     while (auto frame = splitter.next().value()) {
-      bool replaces_job = false;
-      if (is_perform(*frame)) replaces_job = co_await before_perform_();
-      if (replaces_job) {
+      if (is_confirm(*frame) && !has_performed) co_return;
+      if (is_perform(*frame)) {
+        has_performed = true;
+        co_await before_perform_();
         co_await end_begin_job(*frame);
         start_own_job(*frame);
       }
       co_await write_all(*daemon_, *frame);
     }
   }
-  ErrorCode ignored;
-  daemon_->shutdown(Socket::shutdown_both, ignored);
 }
 
 Task<void> SourceRelay::end_begin_job(ByteVector perform) {

@@ -5,7 +5,7 @@ from xml.etree import ElementTree
 
 from bare import expect, expect_completed
 from case_balloon import initramfs_with_driver, size_mib
-from hosts import Guest
+from hosts import Guest, Wan, wait_until
 from staged import QUIET, stage, start_bare, start_linux, states, succeed, two_hosts, wait_only_on, wait_staging
 
 SERIAL_DELAY_S = 0.1  # a heartbeat from before a pause may be read this much later
@@ -57,6 +57,26 @@ def suspended_guest_stays_paused(short):
         return f"no heartbeat in {pauses} pauses"
 
 
+def suspended_while_staging_begins(short):
+    """The pauses fall between libvirt's Begin and Perform calls, while the destination's QEMU starts."""
+    with two_hosts(Wan("delay=150ms,rate=100Mbit/s")) as (a, b):
+        start_bare(a, "web")
+        delays_s = (0,) if short else (0, 0.3, 0.6, 0.9)
+        for delay_s in delays_s:
+            succeed(a, "migrate", "web", "--to", "B", "--stage", "--detach")
+            wait_until(lambda: "Unbounded" in a.host.virsh("domjobinfo", "web"), 60, "libvirt's job", step=0.02)
+            time.sleep(delay_s)
+            a.host.virsh("suspend", "web")
+            wait_staging(a, "web", "deferred")
+            # A guest that libvirt has resumed and the agent has paused again is "paused (user)".
+            found = a.host.virsh("domstate", "web", "--reason")
+            expect(found == "paused (migrating)", f"suspended after {delay_s} s, the guest is {found}")
+            succeed(a, "cancel", "web")
+            wait_only_on(a, "web", "paused")
+            a.host.virsh("resume", "web")
+        return f"never resumed in {len(delays_s)} pauses"
+
+
 def resumed_guest_runs(short):
     with two_hosts() as (a, b):
         guest = start_linux(a)
@@ -96,4 +116,5 @@ def no_balloon_while_staged(short):
         return f"all {size} MiB during the wait and after the switchover"
 
 
-CASES = [edits_arrive, suspended_guest_stays_paused, resumed_guest_runs, no_balloon_while_staged]
+CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
+         resumed_guest_runs, no_balloon_while_staged]

@@ -47,6 +47,8 @@ TEST(SourceCalls, CancelTheJobOfTheSameDomain) {
   EXPECT_FALSE(is_perform(finish_with("")));
   EXPECT_EQ(cancellation_for(perform).value(),
             call_of_parts(307, {xdr_string("web-1"), uuid_and_id, {0, 0, live_flag | protected_flag, 1}}));
+  EXPECT_TRUE(is_confirm(cancellation_for(perform).value()));
+  EXPECT_FALSE(is_confirm(perform));
   EXPECT_TRUE(cancellation_for(call_of_parts(305, {{4000}})).has_error());
 }
 
@@ -66,6 +68,13 @@ TEST(SourceCalls, ReplaceOnlyTheCookiesDefinitionWhateverItsLength) {
   ByteVector without = finish_with("");
   EXPECT_TRUE(replace_definition(without, "<domain/>").has_error());
   EXPECT_EQ(without, finish_with(""));
+}
+
+TEST(SourceCalls, ClearOnlyThePausedFlag) {
+  ByteVector frame = finish_with("");
+  leave_paused(frame);
+  clear_paused_flag(frame);
+  EXPECT_EQ(frame, finish_with(""));
 }
 
 TEST(SourceCalls, CancelAFinish) {
