@@ -118,7 +118,8 @@ Task<void> Departure::accept_stream() {
   co_await announce(*pipe);
   stream_ = socket;
   changed_.notify_all();
-  scope_->spawn(alone(platform_, "return path", carry_return_path(gate_ ? gated(pipe, gate_) : pipe, socket)));
+  const auto hold = [this] { return hold_completion(); };
+  scope_->spawn(alone(platform_, "return path", carry_return_path(gate_ ? gated(pipe, gate_, hold) : pipe, socket)));
 }
 
 Task<void> Departure::carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket) {
@@ -126,6 +127,13 @@ Task<void> Departure::carry_return_path(std::shared_ptr<migration::Pipe> pipe, s
   has_return_path_ = true;
   const auto ended = std::shared_ptr<void>(nullptr, [self](void*) { self->has_return_path_ = false; });
   co_await pipe_to_socket(std::move(pipe), std::move(socket));
+}
+
+// QEMU completes the migration of a staged guest that anybody pauses. After a rollback it would then refuse to migrate
+// that guest until it has run again, so it hears of the completion only once the switchover is allowed.
+Task<void> Departure::hold_completion() {
+  const auto self = shared_from_this();
+  while (options_.staged && is_gated() && !switchover_allowed_ && !call_.ended()) co_await changed_.wait();
 }
 
 Task<void> Departure::accept_disks() {
@@ -185,6 +193,8 @@ void Departure::check_ended() {
   for (const auto& disk : written_behind_)
     if (const std::string why = disk->why_lost(); !why.empty())
       throw Error(Errc::hypervisor_failed, call_.failure() + " (" + why + ")");
+  if (call_.failure().ends_with("paused due to previous migration"))
+    throw Error(Errc::hypervisor_failed, call_.failure() + "; let it run for a moment (virsh resume, virsh suspend)");
   throw Error(Errc::hypervisor_failed, call_.failure());
 }
 
@@ -203,7 +213,9 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
     co_await changed_.wait();
   }
   const std::size_t count = co_await read_some(*stream_, into);
+  has_read_stream_ = has_read_stream_ || count > 0;
   if (count > 0) co_return count;
+  if (!has_read_stream_) co_await has_ended_by(platform_.now() + stream_end_patience);  // QEMU has refused to start
   // QEMU closes the stream when it is complete, with the guest stopped; or when it gave up, and then libvirt says why.
   const TimePoint deadline = platform_.now() + stream_end_patience;
   for (;;) {

@@ -88,6 +88,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> accept_streams();
   Task<void> accept_stream();
   Task<void> carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
+  Task<void> hold_completion();
   Task<void> carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe);
   Task<void> accept_disks();
   Task<void> write_behind(std::shared_ptr<WriteBehindPipe> disk);
@@ -148,7 +149,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   InBulk in_bulk_ = true;
   TimePoint looked_{};  // when look() last returned
   bool at_rest_ = false, called_off_ = false, rpc_closed_ = false;
-  bool has_return_path_ = false;
+  bool has_return_path_ = false, has_read_stream_ = false, switchover_allowed_ = false;
   std::optional<bool> ended_before_return_path_;  // none: the migration has not ended
 
   MigrationCall call_;

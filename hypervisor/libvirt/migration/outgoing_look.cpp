@@ -106,6 +106,7 @@ Task<bool> Departure::look() {
 void Departure::allow_switchover(Bytes limit) {
   for (const auto& disk : written_behind_)
     if (disk->write_failed()) throw Error(Errc::hypervisor_failed, disk->why_lost());
+  if (limit.value > 0 && !std::exchange(switchover_allowed_, true)) changed_.notify_all();
   // Whoever has it stopped whatever is left need not wait until its disks are copied, and its memory is counted.
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
   const bool ours = !stops_by_itself() || (options_.compress && status_.rounds > compressed_rounds_left_to_qemu);

@@ -7,8 +7,8 @@ namespace {
 
 class GatedPipe final : public migration::Pipe {
  public:
-  GatedPipe(std::shared_ptr<Pipe> pipe, std::shared_ptr<SwitchoverGate> gate)
-      : pipe_(std::move(pipe)), gate_(std::move(gate)) {}
+  GatedPipe(std::shared_ptr<Pipe> pipe, std::shared_ptr<SwitchoverGate> gate, std::function<Task<void>()> before_shut)
+      : pipe_(std::move(pipe)), gate_(std::move(gate)), before_shut_(std::move(before_shut)) {}
 
   std::uint8_t purpose() const override { return pipe_->purpose(); }
   Bytes piece_size() const override { return pipe_->piece_size(); }
@@ -22,6 +22,7 @@ class GatedPipe final : public migration::Pipe {
       if (bytes.empty()) break;
       passed_ = Slice::adopt(gate_->filter(bytes.bytes()));
     }
+    if (gate_->is_shut() && before_shut_) co_await before_shut_();
     co_return std::exchange(passed_, {});
   }
   Task<std::size_t> read_some(MutableByteSpan into) override {
@@ -35,13 +36,15 @@ class GatedPipe final : public migration::Pipe {
  private:
   std::shared_ptr<Pipe> pipe_;
   std::shared_ptr<SwitchoverGate> gate_;
+  std::function<Task<void>()> before_shut_;
   Slice passed_;
 };
 
 }  // namespace
 
-std::shared_ptr<migration::Pipe> gated(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<SwitchoverGate> gate) {
-  return std::make_shared<GatedPipe>(std::move(pipe), std::move(gate));
+std::shared_ptr<migration::Pipe> gated(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<SwitchoverGate> gate,
+                                       std::function<Task<void>()> before_shut) {
+  return std::make_shared<GatedPipe>(std::move(pipe), std::move(gate), std::move(before_shut));
 }
 
 }  // namespace dwcp::libvirt

@@ -18,11 +18,13 @@ class SwitchoverGate {
   bool holds() const { return withholds_ && acknowledged_; }
   // Unless a device delays it, the acknowledgement precedes the answer to the first ping.
   bool lacks_acknowledgement() const { return ponged_ && !acknowledged_; }
+  // The destination has loaded the guest. Once the source's QEMU reads that message, its migration is complete.
+  bool is_shut() const { return shut_; }
 
  private:
   const bool withholds_;
   ByteVector pending_;  // the beginning of a message
-  bool acknowledged_ = false, ponged_ = false;
+  bool acknowledged_ = false, ponged_ = false, shut_ = false;
 };
 
 }  // namespace dwcp::libvirt

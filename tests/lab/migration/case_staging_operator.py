@@ -77,6 +77,22 @@ def suspended_while_staging_begins(short):
         return f"never resumed in {len(delays_s)} pauses"
 
 
+def suspended_guest_moves_at_the_order(short):
+    """QEMU completes the migration of a guest that is paused while its stream is being read."""
+    with two_hosts() as (a, b):
+        names = [f"web{number}" for number in range(2 if short else 6)]
+        start_bare(a, *names)
+        for number, name in enumerate(names):
+            succeed(a, "migrate", name, "--to", "B", "--stage", "--detach")
+            wait_until(lambda: "Iteration" in a.host.virsh("domjobinfo", name), 60, "QEMU's migration", step=0.02)
+            time.sleep(0.1 * number)
+            a.host.virsh("suspend", name)
+            wait_staging(a, name, "deferred")
+            succeed(a, "switchover", name, limit=30)
+            wait_only_on(b, name, "paused")
+        return f"{len(names)} guests arrived paused"
+
+
 def resumed_guest_runs(short):
     with two_hosts() as (a, b):
         guest = start_linux(a)
@@ -117,4 +133,4 @@ def no_balloon_while_staged(short):
 
 
 CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
-         resumed_guest_runs, no_balloon_while_staged]
+         suspended_guest_moves_at_the_order, resumed_guest_runs, no_balloon_while_staged]
