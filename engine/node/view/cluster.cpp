@@ -202,15 +202,23 @@ void Cluster::merge(const ClusterStatePtr& own) {
 
 Task<ClusterMigration> Cluster::migrate(Order order) {
   platform::Platform& platform = node_.platform();
+  bool has_asked_again = false;
   for (const TimePoint until = platform.now() + edge_report_wait;;) {
     const ClusterStatePtr state = co_await whole();
+    std::string source;
     try {
       const ClusterGuest guest = find_guest(*state, order.vm.text);
       order.vm = VmId(guest.uuid);
-      co_return co_await migrate_from(guest.host, order);
+      source = guest.host;
+      co_return co_await migrate_from(source, order);
     } catch (const Error& error) {
-      if (error.code() != Errc::not_found || platform.now() >= until || std::ranges::none_of(*state->hosts, is_edge))
-        throw;
+      if (error.code() != Errc::not_found) throw;
+      // What other hosts have said is up to `old_max` old, and the guest may have moved between two of them since.
+      const bool may_be_stale = !source.empty() && source != name() && !std::exchange(has_asked_again, true);
+      if (!may_be_stale && (platform.now() >= until || std::ranges::none_of(*state->hosts, is_edge))) throw;
+      if (may_be_stale)
+        for (const ClusterHost& host : *state->hosts)
+          if (parts_.contains(host.name)) has_moved(host.name);
     }
     co_await platform::sleep_for(platform, OwnPart::look_least);
   }
