@@ -206,6 +206,8 @@ class OutgoingGuest {
   virtual OutgoingStatus status() const = 0;
   // The guest is stopped, and the stream brought to its end, as soon as at most `limit` is left dirty. 0: not yet.
   virtual Task<void> allow_switchover(Bytes limit) = 0;
+  // Throws the hypervisor's error if the migration has failed. For phases in which no other call would report it.
+  virtual Task<void> throw_if_failed() { co_return; }
   // 0..99: the share of vCPU time that the guest loses, so that it dirties more slowly. A hypervisor that throttles by
   // itself, within MoveOptions::throttle_max, does nothing here; status() says what is in force.
   virtual Task<void> throttle(unsigned percent) = 0;

@@ -94,7 +94,7 @@ Task<void> Switchover::act(const Decision& decision) {
   // Post-copy does not wait until little is left: it begins, and only then stops the guest.
   const bool waits_for_post_copy =
       attempt_.request.movement == Movement::post_copy && !post_copy_on_timeout() && !attempt_.watched->held;
-  if (waits_for_post_copy && !attempt_.report.forced_stop) co_return;
+  if (waits_for_post_copy && !attempt_.report.forced_stop) co_return co_await attempt_.guest->throw_if_failed();
   Bytes limit = attempt_.report.forced_stop ? Bytes(~std::uint64_t{0}) : decision.switchover_limit;
   // A guest that had to wait may have nothing left to send, by which the path could be judged.
   if (limit == Bytes(0)) limit = held_limit_;

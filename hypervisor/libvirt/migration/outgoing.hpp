@@ -167,6 +167,7 @@ class Outgoing final : public migration::OutgoingGuest {
     departure_->allow_switchover(limit);
     co_await departure_->throw_if_refused();
   }
+  Task<void> throw_if_failed() override { return departure_->throw_if_refused(); }
   // QEMU throttles by itself (auto-converge), when the guest's migration was started with a throttle_max.
   Task<void> throttle(unsigned) override { co_return; }
   Task<void> switch_to_post_copy() override { return departure_->switch_to_post_copy(); }

@@ -12,6 +12,7 @@ class PuppetHost::Going final : public OutgoingGuest {
   Task<void> throttle(unsigned percent) override { return guest_->throttle(percent); }
   Task<void> switch_to_post_copy() override { return guest_->switch_to_post_copy(); }
   Task<void> emptied() override { return guest_->emptied(); }
+  Task<void> throw_if_failed() override { return guest_->throw_if_failed(); }
 
  private:
   std::shared_ptr<Leaving> guest_;

@@ -106,6 +106,17 @@ TEST(PostCopies, BeginOnceAfterTheFirstRoundWhenTheDisksHaveCaughtUp) {
   EXPECT_EQ(moves.end().outcome, Outcome::completed);
 }
 
+TEST(PostCopies, EndWhenTheHypervisorFailsBeforeTheFirstRound) {
+  Moves moves;
+  moves.request.movement = Movement::post_copy;
+  Leaving& guest = moves.begin();
+  guest.start_failure = "the daemon has restarted";
+  moves.pass(1s);
+  const auto report = moves.end();
+  EXPECT_EQ(report.outcome, Outcome::rolled_back);
+  EXPECT_EQ(guest.switched, 0u);
+}
+
 TEST(PostCopies, WithATimeAreForGuestsThatHaveNotMadeItByThen) {
   Moves moves;
   moves.request.movement = Movement::post_copy;

@@ -87,6 +87,11 @@ Task<void> Leaving::allow_switchover(Bytes limit) {
   co_return;
 }
 
+Task<void> Leaving::throw_if_failed() {
+  if (!start_failure.empty()) throw Error(Errc::hypervisor_failed, start_failure);
+  co_return;
+}
+
 Task<void> Leaving::throttle(unsigned percent) {
   throttled.push_back(is.throttle_percent = percent);
   co_return;

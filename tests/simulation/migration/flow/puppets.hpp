@@ -41,6 +41,8 @@ struct Leaving final : OutgoingGuest {
   Task<void> throttle(unsigned percent) override;
   Task<void> switch_to_post_copy() override;
   Task<void> emptied() override;
+  Task<void> throw_if_failed() override;
+  std::string start_failure;  // empty: the migration has started
 
   // What is added to it, and its end, are read.
   Composer& stream();
