@@ -34,7 +34,7 @@ ExitCode release(const ReleaseCommand& o) {
       print_json(host.json);
     else if (is_held)
       std::cout << name << " stays in " << maintenance_text(host.figures) << "; wait for that to end, or cancel it"
-                << (has_plan_hold(host.figures.holds) ? "; if the plan's host is gone for good, add --plan ID\n"
+                << (has_plan_hold(host.figures.holds) ? "; if the plan's host is permanently lost, add --plan ID\n"
                                                       : "\n");
     else
       std::cout << name << " accepts guests again" << std::endl;

@@ -24,7 +24,7 @@ struct JobStats {
   }
 };
 
-// The migration's own figures of disks stand still once memory travels. Those of a disk's block job go on: its
+// The migration's own disk counters stop changing once memory travels. Those of a disk's block job go on: its
 // end moves with what the guest writes.
 void see_copies(virDomainPtr domain, const std::vector<std::string>& disks, migration::OutgoingStatus& status) {
   Bytes total{0}, copied{0};
