@@ -18,6 +18,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 EXEMPT = ROOT / "cmake/lint/exempt.txt"
+FORWARDING = Path("cmake/forwarding")  # the released paths of headers that have moved
 BASE_COMMIT = "cc020838"
 PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "dwcp/lint"
 STAMPS_MAX = 2000
@@ -77,7 +78,7 @@ def compiler_flags(files: list[Path]) -> list[str]:
     """Return flags that parse any source without a configured build. Paths that CMake defines get a placeholder."""
     scripts = [path for path in files if path.name == "CMakeLists.txt" or path.suffix == ".cmake"]
     macros = {name for path in scripts for name in re.findall(r'\b(DWCP_\w+)="', path.read_text())}
-    return ["-std=c++20", "-w", f"-I{ROOT}", f"-isystem{ROOT}/build/deps/usr/include",
+    return ["-std=c++20", "-w", f"-I{ROOT}", f"-I{ROOT / FORWARDING}", f"-isystem{ROOT}/build/deps/usr/include",
             f"-isystem{sysconfig.get_path('include')}", "-DBOOST_ASIO_SEPARATE_COMPILATION",
             "-DBOOST_ASIO_NO_DEPRECATED", *(f'-D{name}="{name}"' for name in sorted(macros))]
 
@@ -102,7 +103,7 @@ def with_includes(files: list[Path]) -> list[Path]:
     queue = list(found)
     for path in queue:
         for name in re.findall(r'^#include "(.+)"', path.read_text(errors="replace"), re.MULTILINE):
-            for header in (Path(name), path.parent / name):
+            for header in (Path(name), path.parent / name, FORWARDING / name):
                 if header not in found and header.is_file():
                     found[header] = None
                     queue.append(header)
