@@ -45,7 +45,11 @@ class Move:
 
     @property
     def is_excused(self) -> bool:
-        return self.world.touched(self.began, self.hosts) or self.guest.disrupted_until >= self.began
+        return self.world.touched(self.began, self.hosts) or self.is_disrupted()
+
+    def is_disrupted(self) -> bool:
+        """Whether the guest has stopped or failed since the move began."""
+        return self.guest.disrupted_until >= self.began
 
     def command(self, *arguments: str, host: str = "") -> Result:
         """Runs on the source half of the time, and otherwise on any host."""
@@ -246,7 +250,7 @@ def replicate(step: Step) -> None:
         replica = step.random.choice([host for host in world.hosts if host not in {guest.host, *world.closed}])
         guest.route.add(replica)
     step.note(f"{guest.name} {guest.host} -> {replica}")
-    world.insist(guest.host, "replicate", guest.name, "--to", replica, "--rpo", "2s")
+    world.insist(guest.host, "replicate", guest.name, "--to", replica, "--rpo", "2s", is_moot=move.is_disrupted)
     check_replica(move)
     move.migrate(*any_kind(step))
     check_replica(move)

@@ -132,11 +132,14 @@ class World:
         self.log(summary)
         return Result(process.returncode, output[0], summary[:1500])
 
-    def insist(self, host: str, *arguments: str, done: Collection[int] = (0,)) -> None:
-        """Repeats a command that fails while faults affect the cluster."""
+    def insist(self, host: str, *arguments: str, done: Collection[int] = (0,),
+               is_moot: Callable[[], bool] = lambda: False) -> None:
+        """Repeats a command that fails while faults affect the cluster, until it succeeds or has become moot."""
         def succeeded() -> bool:
             began = time.monotonic()
             result = self.dwcp(host, *arguments)
+            if is_moot():
+                return True
             if result.status not in done and not self.touched(began, self.hosts):
                 raise Violation(f"a command failed without a fault: {result.summary}")
             return result.status in done
