@@ -16,7 +16,7 @@ constexpr Duration look_in_last_drain = std::chrono::milliseconds(5), look_in_st
 
 void Stager::interrupt(Interruption why, const std::string& reason) {
   interruption_ = why;
-  throw Error(Errc::refused, reason);
+  throw Error(ErrorKind::not_supported, reason);
 }
 
 void Stager::check_destination() {
@@ -30,7 +30,8 @@ void Stager::check_guest() {
   const OutgoingStatus guest = attempt_.guest->status();
   if (guest.switches_by_itself)
     interrupt(Interruption::unsupported, "QEMU does not wait for a switchover acknowledgement");
-  if (guest.guest_stopped || guest.held) interrupt(Interruption::guest_paused, "the guest was paused");
+  if (guest.guest_stopped || guest.held)
+    interrupt(Interruption::guest_paused, "a paused guest cannot stay staged; staging starts again when it runs");
 }
 
 // Every failure is worth another attempt, unless somebody wanted the migration to end.
