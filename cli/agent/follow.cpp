@@ -98,6 +98,14 @@ std::string report_of(const node::ClusterMigration& migration) {
   return report.set("outcome", migration.outcome).set("reason", migration.reason).text();
 }
 
+std::string migration_of(ApiClient& client, const std::string& vm) {
+  const auto guest = client.ask(v1::get_guest(vm));
+  if (guest.migration.empty() && client.ask(v1::get_host(guest.host)).state != node::Presence::alive)
+    throw Error(Errc::unreachable, "host '" + guest.host + "' does not answer, so it is unknown whether VM '" + vm +
+                                       "' has a migration; run the command on that host");
+  return guest.migration;
+}
+
 std::optional<std::string> other_host_of(ControlClient& agent, const std::string& socket, const std::string& vm,
                                          const Error& refusal) {
   try {

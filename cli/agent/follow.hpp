@@ -29,6 +29,9 @@ struct Watch {
 // interrupted, and unreachable if the migration's source is silent.
 Migration watch_migration(ApiClient& client, Migration migration, const Watch& watch);
 
+// The ID of the guest's migration; empty if it has none. Throws Error: unreachable if its host does not answer.
+std::string migration_of(ApiClient& client, const std::string& vm);
+
 // Follows a migration that another host runs.
 ExitCode follow_remote(const std::string& socket, const Migration& migration, const FollowOptions& options);
 

@@ -121,7 +121,7 @@ ExitCode request_switchover(const SwitchoverCommand& o) {
   const v1::SwitchoverRequest request{at.empty() ? delay : Duration(0), at};
   ApiClient client(o.socket);
   if (!o.plan.empty()) return switch_plan_over(client, o, request);
-  const std::string id = client.ask(v1::get_guest(o.vm)).migration;
+  const std::string id = migration_of(client, o.vm);
   if (id.empty())
     throw Error(Errc::not_found, "VM '" + o.vm + "' is not staged; stage it with dwcp migrate " + o.vm + " --stage");
   Migration migration = client.ask(v1::switch_over_migration(id).with(request));

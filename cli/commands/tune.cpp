@@ -1,4 +1,6 @@
 #include <iostream>
+
+#include "cli/agent/follow.hpp"
 #include "cli/commands/migration_options.hpp"
 #include "engine/api/messages/hosts.hpp"
 #include "engine/base/printable.hpp"
@@ -19,7 +21,7 @@ ExitCode tune(const TuneCommand& o) {
   if (!changes.bandwidth_max && !changes.downtime_max && !changes.post_copy)
     throw Error(Errc::bad_value, "nothing to change; expected --bandwidth, --max-downtime or --post-copy");
   ApiClient client(o.socket);
-  const std::string id = client.ask(v1::get_guest(o.vm)).migration;
+  const std::string id = migration_of(client, o.vm);
   if (id.empty()) throw Error(Errc::not_found, "VM '" + o.vm + "' has no migration in progress");
   const auto migration = client.ask(v1::tune_migration(id).with(changes));
   if (o.json)

@@ -111,7 +111,7 @@ Task<Response> get_archive(Service& service, CallTo<v1::get_archive> call) {
 
 Task<Response> put_archive(Service& service, CallTo<v1::archive_guest> call) {
   const v1::ArchiveRequest& body = call.body;
-  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  const node::ClusterStatePtr state = co_await service.cluster.current_for(call.names.at("guest"));
   const node::ClusterGuest guest = node::find_guest(*state, call.names.at("guest"));
   if (!is_here(service, call, guest.host)) co_return co_await pass_on(service, call, guest.host);
   co_await refresh_policies(service);

@@ -22,7 +22,7 @@ Task<Response> disk_index(Service& service, CallTo<operation> call) {
   node::Order order = order_of(call, call.query);
   if (order.to.empty()) throw Error(Errc::bad_value, "'to' is missing; name the destination of the migration");
   if (!call.here) {
-    const node::ClusterStatePtr state = co_await service.cluster.whole();
+    const node::ClusterStatePtr state = co_await service.cluster.current_for(order.vm.text);
     const std::string host = node::find_guest(*state, order.vm.text).host;
     if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
   }
@@ -51,7 +51,7 @@ template <const auto& operation>
 Task<Response> forecast_migration(Service& service, CallTo<operation> call) {
   node::Order order = order_of(call, call.query);
   if (!call.here) {
-    const node::ClusterStatePtr state = co_await service.cluster.whole();
+    const node::ClusterStatePtr state = co_await service.cluster.current_for(order.vm.text);
     const std::string host = node::find_guest(*state, order.vm.text).host;
     if (!is_here(service, call, host)) co_return co_await pass_on(service, call, host);
   }

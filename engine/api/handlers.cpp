@@ -37,6 +37,10 @@ Task<node::ClusterStatePtr> state_for(Service& service, const Call& call) {
   return call.here ? service.cluster.here() : service.cluster.whole();
 }
 
+Task<node::ClusterStatePtr> state_for_guest(Service& service, const Call& call) {
+  return call.here ? service.cluster.here() : service.cluster.current_for(call.names.at("guest"));
+}
+
 Documents& documents_for(Service& service, const Call& call) { return call.here ? service.here : service.whole; }
 
 std::string cluster_text(Service& service, const node::ClusterState& state, const Caller& caller) {
@@ -87,7 +91,7 @@ Task<Response> get_host(Service& service, CallTo<v1::get_host> call) {
 }
 
 Task<Response> get_guest(Service& service, CallTo<v1::get_guest> call) {
-  const node::ClusterStatePtr state = co_await state_for(service, call);
+  const node::ClusterStatePtr state = co_await state_for_guest(service, call);
   co_return call.reply(node::find_guest(*state, call.names.at("guest")));
 }
 

@@ -15,6 +15,8 @@ std::string state_text(Service& service, Documents& documents, const node::Clust
 // ---- what several of them need
 Response list_response(SharedText text);
 Task<node::ClusterStatePtr> state_for(Service& service, const Call& call);
+// The same for a route with {guest}, whose host is asked first.
+Task<node::ClusterStatePtr> state_for_guest(Service& service, const Call& call);
 Documents& documents_for(Service& service, const Call& call);
 
 // The problems that this host finds in itself.

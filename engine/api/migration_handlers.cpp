@@ -55,7 +55,7 @@ Task<Response> post_migration(Service& service, CallTo<v1::create_migration> cal
   order.traceparent = find(call.request.headers, "traceparent");
   // The source must store the idempotency key too, in case this agent fails.
   if (!call.here && !find(call.request.headers, forwarded_key_header).empty()) {
-    const node::ClusterStatePtr state = co_await service.cluster.whole();
+    const node::ClusterStatePtr state = co_await service.cluster.current_for(order.vm.text);
     const node::ClusterGuest& guest = node::find_guest(*state, order.vm.text);
     order.vm = VmId(guest.uuid);
     Request request = call.request;

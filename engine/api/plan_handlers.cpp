@@ -71,7 +71,7 @@ Task<Response> post_plan(Service& service, CallTo<v1::create_plan> call) {
   std::string host = service.cluster.name();  // others' guests are moved from here, too
   if (wish.what == node::PlanWish::What::host) host = wish.name;
   if (wish.what == node::PlanWish::What::guest) {
-    const node::ClusterStatePtr state = co_await service.cluster.whole();
+    const node::ClusterStatePtr state = co_await service.cluster.current_for(wish.name);
     host = node::find_guest(*state, wish.name).host;
   }
   if (is_managed_edge(service.cluster.node(), host)) host = service.cluster.name();  // it sees only its own site

@@ -26,7 +26,7 @@ Task<Response> protect_guest(Service& service, CallTo<v1::protect_guest> call) {
     co_await service.cluster.node().registry().restarts().try_again(waiting->uuid);
     co_return call.reply(*waiting);
   }
-  const node::ClusterStatePtr state = co_await state_for(service, call);
+  const node::ClusterStatePtr state = co_await state_for_guest(service, call);
   node::ClusterGuest guest = node::find_guest(*state, call.names.at("guest"));
   if (!is_here(service, call, guest.host)) co_return co_await pass_on(service, call, guest.host);
   node::Restarts& restarts = service.cluster.node().registry().restarts();

@@ -208,7 +208,7 @@ Task<Response> put_replication(Service& service, CallTo<v1::replicate_guest> cal
     throw Error(Errc::bad_value, "'to' is a bucket; use PUT /v1/guests/{guest}/archive");
   node::ReplicationService& replication = service.cluster.node().replication();
   co_await refresh_policies(service);
-  const node::ClusterStatePtr state = co_await service.cluster.whole();
+  const node::ClusterStatePtr state = co_await service.cluster.current_for(call.names.at("guest"));
   const node::ClusterGuest guest = guest_to_replicate(service, *state, call.names.at("guest"));
   const auto wanted = std::make_shared<node::ReplicationPolicy>();
   wanted->guest = guest.uuid;

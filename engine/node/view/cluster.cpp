@@ -1,6 +1,7 @@
 #include "engine/node/view/cluster.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "engine/node/forecasts/forecast.hpp"
 #include "engine/node/host/edge_hosts.hpp"
@@ -172,6 +173,23 @@ Task<ClusterStatePtr> Cluster::whole() {
     if (is_repeat) co_await platform::sleep_for(platform, OwnPart::look_least);
     for (const std::string& host : merger_.in_conflict())
       if (host != name()) has_moved(host);
+  }
+}
+
+Task<ClusterStatePtr> Cluster::current_for(std::string guest) {
+  const TimePoint began = node_.platform().now();
+  for (std::set<std::string> asked;;) {
+    const ClusterStatePtr state = co_await whole();
+    std::set<std::string> hosts;
+    for (const ClusterGuest& one : *state->guests)
+      if (one.uuid == guest || one.name == guest) hosts.insert(one.host);
+    const std::size_t asked_before = asked.size();
+    for (const auto& [host, other] : parts_) {
+      if (other.part.presence != Presence::alive || other.part.asked >= began) continue;
+      // A guest that no host has listed may be on any of them.
+      if ((hosts.empty() || hosts.contains(host)) && asked.insert(host).second) has_moved(host);
+    }
+    if (asked.size() == asked_before) co_return state;
   }
 }
 

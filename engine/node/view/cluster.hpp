@@ -31,6 +31,9 @@ class Cluster {
   // This host's part, and all that is known.
   Task<ClusterStatePtr> here() { return own_.look(); }
   Task<ClusterStatePtr> whole();
+  // As whole(), after asking the host of a guest, which is named by its name or UUID. A cached answer may lack the
+  // guest's newest migration, or place it on the host that it has left.
+  Task<ClusterStatePtr> current_for(std::string guest);
   // As whole(), and waits up to `look_every` for the answers that are still due from live hosts.
   Task<void> refresh();
   // Asks all hosts again that are not known to be alive, and waits at most `limit` for them.
