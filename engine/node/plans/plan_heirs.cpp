@@ -7,6 +7,7 @@
 #include "engine/node/plans/plan_holds.hpp"
 #include "engine/node/plans/plans.hpp"
 #include "engine/node/registry/registry.hpp"
+#include "engine/node/staging/staged_jobs.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -108,6 +109,7 @@ Task<void> Plans::watch_kept() {
       return std::ranges::none_of(plans, [&](const KeptPlan& plan) { return at_work(plan) == entry.first; });
     });
     if (plans.empty() || !node_.ready() || !node_.registry().arbiter().can_decide()) continue;
+    if (!node_.staged().is_loaded()) continue;  // a resumed plan adopts the staged migrations that it finds
     const bool is_due = !silent_.empty() || round % rounds_per_routine_check == 0;
     if (is_due || names.empty()) names = node_.neighbours().names();
     if (std::ranges::none_of(plans, [&](const KeptPlan& plan) {

@@ -167,12 +167,14 @@ Task<Plans::Arrival> Plans::follow(RunPtr run, std::string guest) {
   co_return is_settled&& is_destinations_fault ? Arrival::elsewhere_maybe : Arrival::stays;
 }
 
-// After a restart, the source's agent stages the guest again under a new ID.
+// After a restart, the source's agent stages the guest again under a new ID. If the switchover was due, that migration
+// may have completed before it is seen.
 void Plans::follow_staging(const Run& run, const std::string& guest, const ClusterState& state) {
   const PlannedMove move = move_of(run, guest);
+  const std::string agent_run = move.migration.substr(0, move.migration.rfind('.') + 1);
   const auto found = std::ranges::find_if(*state.migrations, [&](const ClusterMigration& one) {
     return one.uuid == move.uuid && one.from == move.from && (one.to == move.to || one.id == move.migration) &&
-           one.state != JobState::ended;
+           (one.state != JobState::ended || (one.outcome == "completed" && !one.id.starts_with(agent_run)));
   });
   if (found == state.migrations->end()) return;
   const std::string staging = staging_of(*found);
@@ -207,9 +209,9 @@ Task<ClusterMigration> Plans::until_ended(RunPtr run, std::string guest) {
       try {
         co_await cluster_.cancel(migration, find(run->id)->asked_by);
       } catch (const Error&) {
-        // It has ended, or is decided: it arrives.
-        if (run->turned.erase(guest) > 0) called_off = false;
-        changed_.notify_all();
+        // It has ended, is decided, or its source is unreachable. A cancelled plan asks again at the next poll.
+        called_off = false;
+        if (run->turned.erase(guest) > 0) changed_.notify_all();
       }
     }
     ClusterStatePtr state;

@@ -66,7 +66,8 @@ Task<void> Plans::redirect_staged() {
     } catch (const Error& error) {
       node_.platform().record("staging.not_redirected", {{"vm", job->order.vm.text}, {"reason", error.what()}});
     }
-    tried[job->id] = node_.platform().now();
+    // A redirect that ends during an attempt has no effect, and is repeated at the next refusal.
+    if (node_.staged().is_turned_away(job->id)) tried[job->id] = node_.platform().now();
   }
 }
 

@@ -27,7 +27,7 @@ Task<void> StagedJobs::store() {
   const auto wall_time_of = [&](TimePoint time) {
     return platform.wall_time() + std::chrono::ceil<std::chrono::seconds>(time - platform.now());
   };
-  std::vector<StoredOrder> orders;
+  std::vector<StoredOrder> orders = unresumed_;
   for (const auto& [id, entry] : entries_) {
     const JobPtr job = node_.jobs()->find(id);
     if (!job || job->cancel_asked) continue;
@@ -53,37 +53,50 @@ Task<void> StagedJobs::store_or_log() {
   }
 }
 
+// False: the order is worth another try.
+Task<bool> StagedJobs::try_resume(StoredOrder stored, TimePoint deadline) {
+  platform::Platform& platform = node_.platform();
+  try {
+    std::optional<Order> order = resumed_order(stored, platform.wall_time());
+    if (!order) throw Error(Errc::timed_out, "its time limit has passed");
+    const JobPtr job = co_await node_.start(std::move(*order));
+    entry_of(*job).restaging.note_transfer();
+    platform.record("staging.resumed", {{"vm", stored.order.vm.text}, {"to", stored.order.to}});
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found && error.code() != Errc::timed_out && platform.now() < deadline &&
+        !node_.jobs()->under_way(stored.order.vm))
+      co_return false;
+    platform.record("staging.not_resumed", {{"vm", stored.order.vm.text}, {"reason", error.what()}});
+  }
+  co_return true;
+}
+
+// An order that has to wait, as for an unsettled hand-over, stays stored and delays no other.
 Task<void> StagedJobs::resume() {
   platform::Platform& platform = node_.platform();
-  std::vector<StoredOrder> orders;
   try {
     const auto bytes = co_await platform::read_state_file(platform.storage(), StoredOrder::file, StoredOrder::version);
-    if (bytes) orders = parse_stored_orders(*bytes).value();
+    if (bytes) unresumed_ = parse_stored_orders(*bytes).value();
   } catch (const Error& error) {
     platform.record("staging.not_resumed", {{"reason", error.what()}});
   }
-  while (!orders.empty() && !node_.ready()) co_await platform::sleep_for(platform, staging_ready_poll);
+  while (!unresumed_.empty() && !node_.ready()) co_await platform::sleep_for(platform, staging_ready_poll);
   const TimePoint deadline = platform.now() + staging_resume_patience;
-  for (const StoredOrder& stored : orders) {
-    for (bool again = true; again;) {
-      again = false;
-      try {
-        std::optional<Order> order = resumed_order(stored, platform.wall_time());
-        if (!order) throw Error(Errc::timed_out, "its time limit has passed");
-        const JobPtr job = co_await node_.start(std::move(*order));
-        entry_of(*job).restaging.note_transfer();
-        platform.record("staging.resumed", {{"vm", stored.order.vm.text}, {"to", stored.order.to}});
-      } catch (const Error& error) {
-        again = error.code() != Errc::not_found && error.code() != Errc::timed_out && platform.now() < deadline &&
-                !node_.jobs()->under_way(stored.order.vm);
-        if (!again) platform.record("staging.not_resumed", {{"vm", stored.order.vm.text}, {"reason", error.what()}});
-      }
-      if (again) co_await platform::sleep_for(platform, staging_resume_poll);
+  for (;;) {
+    const std::size_t before = unresumed_.size();
+    for (std::size_t i = 0; i < unresumed_.size();) {
+      const bool is_done = co_await try_resume(unresumed_[i], deadline);
+      if (is_done)
+        unresumed_.erase(unresumed_.begin() + static_cast<std::ptrdiff_t>(i));
+      else
+        ++i;
     }
+    is_loaded_ = true;
+    changed_.notify_all();
+    if (unresumed_.size() < before) co_await store_or_log();
+    if (unresumed_.empty()) co_return;
+    co_await platform::sleep_for(platform, staging_resume_poll);
   }
-  is_loaded_ = true;
-  changed_.notify_all();
-  if (!orders.empty()) co_await store_or_log();
 }
 
 // A time of day moves with the clock. A delay does not, so the time that is stored for it changes.

@@ -3,9 +3,11 @@
 
 #include <functional>
 #include <map>
+#include <vector>
 
 #include "engine/node/host/job_board.hpp"
 #include "engine/node/staging/restaging.hpp"
+#include "engine/node/staging/stored_orders.hpp"
 #include "engine/node/state/calendar.hpp"
 #include "engine/platform/mutex.hpp"
 #include "engine/platform/scope.hpp"
@@ -37,6 +39,8 @@ class StagedJobs {
   // ---- schedules.cpp
   // Starts what the agent's last run has left. Returns when all have been requested.
   Task<void> resume();
+  // Each of them has been tried once.
+  bool is_loaded() const { return is_loaded_; }
   // Keeps schedules right when the clock is set, until cancelled.
   Task<void> follow_clock();
   // Both throw Error: not_found, refused for a migration that is not staged, bad_value for a time out of range.
@@ -73,6 +77,7 @@ class StagedJobs {
 
   Task<void> schedule(VmId vm, Duration delay, std::optional<platform::WallTime> time_of_day);
   void set_switchover(const Job& job, TimePoint at);
+  Task<bool> try_resume(StoredOrder stored, TimePoint deadline);
   Task<void> store();
   Task<void> store_or_log();
 
@@ -80,6 +85,7 @@ class StagedJobs {
   platform::Event changed_;
   platform::Mutex storing_;
   std::map<JobId, Entry> entries_;  // of the jobs in run(), and of those that a shutdown has interrupted
+  std::vector<StoredOrder> unresumed_;
   std::uint64_t worker_turns_ = 0, stores_requested_ = 0, stores_written_ = 0;
   bool is_loaded_ = false;
 };

@@ -151,15 +151,13 @@ std::vector<ClusterGuest> OwnPart::guests_of(const Status& status) const {
   std::vector<ClusterGuest> guests;
   for (const GuestStatus& seen : guests_.guests) {
     if (std::ranges::find(status.incoming, seen.vm) != status.incoming.end()) continue;
-    const JobPtr job = jobs_->under_way(seen.vm);
     guests.push_back({.uuid = seen.info.uuid.empty() ? seen.vm.text : seen.info.uuid,
                       .name = seen.vm.text,
                       .host = status.node,
                       .state = running_of(seen.info.state),
                       .memory = seen.info.memory,
                       .vcpus = seen.info.vcpus,
-                      .note = seen.note,
-                      .migration = job ? id_of(job->id) : ""});
+                      .note = seen.note});
   }
   for (const GuestStatus& seen : guests_.guests_off)
     guests.push_back({.uuid = seen.info.uuid.empty() ? seen.vm.text : seen.info.uuid,
@@ -167,6 +165,7 @@ std::vector<ClusterGuest> OwnPart::guests_of(const Status& status) const {
                       .host = status.node,
                       .state = Running::off});
   for (ClusterGuest& guest : guests) {
+    if (const JobPtr job = jobs_->under_way(VmId(guest.name))) guest.migration = id_of(job->id);
     note_protection(guest);
     guest.indexed_on = node_.agent().indexed_on(VmId(guest.name));
     guest.cpu_forecast = loads_.forecast(guest.uuid, guest.vcpus);

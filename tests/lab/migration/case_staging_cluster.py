@@ -1,7 +1,12 @@
 """Staged guests in a cluster: every host can cancel them, and none moves to a host in maintenance."""
+import time
+
 from bare import expect, expect_completed
 from hosts import wait_until
-from staged import stage, staging_states, start_bare, states, succeed, three_hosts, wait_known, wait_only_on
+from staged import (stage, staging_states, start_bare, states, succeed, three_hosts, wait_known, wait_only_on,
+                    wait_staging)
+
+OUTAGE_S = 25  # longer than an agent waits for another's response
 
 
 def cancel_on_any_host(short):
@@ -34,4 +39,23 @@ def drain_redirects(short):
         return "the drain ended, and the guest that was staged for that host moved to the third"
 
 
-CASES = [cancel_on_any_host, drain_redirects]
+def plan_cancelled_in_an_outage(short):
+    """C coordinates the plan, and cannot reach the source when the plan is cancelled."""
+    with three_hosts() as (a, b, c):
+        start_bare(a, "web")
+        wait_known(c, "web")
+        plan = c.ask("evacuate", "A", "B", "--stage", "--detach", "--json")["id"]
+        expect(plan.startswith("C."), f"another host coordinates plan {plan}")
+        wait_staging(a, "web", "ready")
+        a.lab.link.set_port(a.host, up=False)
+        cancel = c.command("cancel", "--plan", plan)
+        time.sleep(OUTAGE_S)
+        a.lab.link.set_port(a.host, up=True)
+        wait_until(lambda: "web" not in staging_states(a), 60, "the source to end the staging", step=0.5)
+        wait_only_on(a, "web")
+        output = "".join(cancel.communicate(timeout=60))
+        expect(cancel.returncode == 0, f"the cancellation exited with {cancel.returncode}: {output}")
+        return f"the source learned of it after {OUTAGE_S} s without a link"
+
+
+CASES = [cancel_on_any_host, drain_redirects, plan_cancelled_in_an_outage]

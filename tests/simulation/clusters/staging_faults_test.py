@@ -124,6 +124,34 @@ class Faults(Staging):
         self.assertAlmostEqual(seconds(run.events("node.job_ended"))[0], 45, delta=1)
 
 
+class Restarts(Staging):
+    def test_a_guest_that_is_shut_off_can_be_switched_over(self):
+        run = self.play(vms={"g": vm("a")}, faults=[at(2, virsh={"do": "shutdown", "vm": "g"})],
+                        events=[evacuate(8, to=["b"], stage=True, offline=True), at(30, via="c", switchover="g")])
+        self.assertEqual(run.moves, [("g", "a", "b")])
+
+    def test_a_plan_of_another_host_notices_a_switchover_that_completed_after_a_restart(self):
+        topology = star("abcd", a={"rack": "r1"}, b={"rack": "r2"}, c={"rack": "r2"}, d={"rack": "r1"})
+        for lasting in (3, 3.7, 4.4):
+            run = self.play(topology=topology, vms={"g": vm("a")}, faults=[outage(29, "kill", "a", lasting)],
+                            events=[at(5, via="c", evacuate={"rack": "r1", "to": ["b"], "stage": True,
+                                                             "switchover_in": "25s"})],
+                            expect=["evacuation.left_behind == 0", "migrations.unfinished >= 0"])
+            self.assertEqual(run.copies("g"), {"b": "running"})
+            self.assertLess(run.records[-1]["time_ns"] / 1e9, 100)
+
+    def test_an_unsettled_hand_over_delays_no_other_order(self):
+        keys = {"vms": {"g": vm("a"), "h": vm("a")},
+                "expect": ["migrations.completed >= 1", "migrations.unfinished >= 0"]}
+        events = [stage(switchover_in="25s"), at(6, migrate={"vm": "h", "to": "c", "stage": True,
+                                                             "switchover_in": "54s"}), at(200, status={})]
+        [decided] = seconds(self.play(events=events, **keys).events("migration.decided", vm="g"))
+        run = self.play(events=events, **keys,
+                        faults=[at(decided + 0.001, cut={"link": "to-b", "for": "100s"}),
+                                outage(decided + 0.001, "kill", "a", 3)])
+        self.assertAlmostEqual(pauses(run, "h")[-1], 61, delta=2)
+
+
 class Pauses(Staging):
     PAUSES = (lambda **keys: {"virsh": {"do": "suspend", "vm": "g", **keys}},
               lambda **keys: {"io_error": {"vm": "g", **keys}})
