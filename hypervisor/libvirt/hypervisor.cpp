@@ -192,10 +192,6 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   };
   const Agreement agreed = co_await calls_.run(agree);
   options.compress = agreed.zstd;
-  const auto rename = [vm, rules = agreed.map](virConnectPtr connection) {
-    return mapped_definitions(connection, vm, rules);
-  };
-  const auto definitions = co_await calls_.run(rename);
   if (!agreed.keeps_state && !described.mapped().description.checkpoints.empty())
     platform_.record("libvirt.checkpoints_dropped",
                      {{"vm", vm.text}, {"reason", "the destination's agent is too old"}});
@@ -208,6 +204,11 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   auto departure = std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths,
                                                described.mapped().qemu, held(), direct, std::move(definition));
   if (!options.recover) co_await departure->read_definition();
+  // After that read, so that an edit is either in these definitions or noticed.
+  const auto rename = [vm, rules = agreed.map](virConnectPtr connection) {
+    return mapped_definitions(connection, vm, rules);
+  };
+  const auto definitions = co_await calls_.run(rename);
   if (agreed.difference) departure->send_disk_differences();
   if (agreed.marks) departure->carry_marks(mark_carrier());
   const DomainFacts facts = read_domain(described.mapped().description.xml).value();

@@ -13,6 +13,7 @@ namespace dwcp::libvirt {
 struct JobSight {
   bool starting = false, copying = false;  // the migration
   bool running = false, stopped = false;   // the guest; neither: it has ended
+  bool resumed_by_libvirt = false;         // at the end of a migration job, whoever had paused it
   migration::OutgoingStatus status;
   Bytes sent{0};     // memory, zero pages included
   Bytes written{0};  // to the streams

@@ -45,7 +45,7 @@ Departure::Departure(platform::Platform& platform, Calls& calls, VmId vm, migrat
   status_.held = held.of(vm_) != Hold::none;
   if (options_.staged) source_listener_.emplace(platform, paths_.source_rpc(), std::nullopt);
   if (!options_.recover) {
-    held.set_pauser(vm_, Pauser::qemu);
+    held.set_pauser(vm_, options_.staged ? Pauser::nobody : Pauser::qemu);
     return;
   }
   // It runs at the destination, and has long stood still here.
@@ -73,6 +73,8 @@ void Departure::start(platform::Scope& scope, migration::Pipes& pipes, const std
 // No memory travels, and so no guest, while the destination lacks a write that QEMU takes for done.
 Task<std::shared_ptr<Socket>> Departure::next_stream() {
   auto socket = co_await stream_listener_.accept();
+  // QEMU can pause a staged guest only from now until the gate holds it.
+  if (options_.staged && !called_off_ && !stop_.is_asked()) held_.set_pauser(vm_, Pauser::qemu);
   if (!read_here()) socket = move_to_lane(platform_, socket);  // the encoder parses its stream on the control thread
   streams_.push_back(socket);
   for (const auto& disk : written_behind_) co_await platform::on(disk->executor(), disk->settle());
@@ -200,6 +202,7 @@ void Departure::check_ended() {
 
 Task<void> Departure::throw_if_refused() {
   const auto self = shared_from_this();
+  if (!restart_reason_.empty() && !called_off_) throw Error(ErrorKind::changed, restart_reason_);
   if (at_rest() || called_off_) co_return;
   // The destination may report the consequence of a failure here before libvirt reports the cause.
   const bool has_failed_here = ended_before_return_path_.value_or(false) && !stop_.when();

@@ -81,6 +81,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   bool read_here() const { return options_.movement == migration::Movement::pre_copy; }
   Task<void> accept_rpc();
   Task<void> relay_source_rpc(std::filesystem::path daemon);
+  Task<void> check_before_perform();
   Task<void> amend_finish(ByteVector& finish);
   Task<void> check_definition();
   Task<void> carry_rpc(std::shared_ptr<Socket> client);
@@ -139,6 +140,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   migration::OutgoingStatus status_;  // but for when the guest stopped
   Stop stop_;
   DefinitionWatch definition_;
+  std::string restart_reason_;  // this attempt cannot complete, but another can; empty: none
   bool has_changed_ = false, is_suspending_ = false;
   Rounds rounds_;
   unsigned syncs_ = 0;  // of the dirty bitmap

@@ -71,7 +71,9 @@ Task<bool> Departure::look() {
   if (sight.stopped && !stop_.is_asked() && !at_rest_ && !called_off_ &&
       (before_stream || is_gated() || is_too_early_for_qemu(sight, downtime_set_ms_)))
     set_held(true);
-  if (sight.running && !called_off_ && !has_stats_) set_held(false);  // resumed before libvirt's job began
+  // Its operator can resume the guest until libvirt's job begins.
+  if (sight.running && !sight.resumed_by_libvirt && !called_off_ && !has_stats_) set_held(false);
+  if (options_.staged && status_.held && sight.resumed_by_libvirt) restart_reason_ = "libvirt resumed the paused guest";
   status_.disk_total = sight.status.disk_total;
   status_.disk_copied = sight.status.disk_copied;
   if (sight.copying) {
@@ -137,6 +139,8 @@ Task<void> Departure::suspend() {
     held.set_pauser(vm, Pauser::agent);
     const Refusal refusal = suspend_domain(domain.get());
     if (refusal && state_of(domain.get()) != migration::GuestState::paused) require(refusal, "pausing the guest");
+    // libvirt's reason now tells this pause from one that an operator makes after a rollback.
+    if (read_state(domain.get()).is_paused_for(VIR_DOMAIN_PAUSED_MIGRATION)) held.set_pauser(vm, Pauser::qemu);
     return true;
   };
   try {

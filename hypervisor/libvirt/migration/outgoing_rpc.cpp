@@ -87,7 +87,10 @@ Task<void> Departure::amend_finish(ByteVector& finish) {
   stop_.seen_stopped(platform_.now());
   co_await check_definition();
   finish_called_ = true;
-  if (!definition_.conflict().empty()) {
+  // Post-copy cannot be rolled back. The destination then drops what it has not checked.
+  const bool in_post_copy = options_.movement == migration::Movement::post_copy && at_rest_;
+  if (!definition_.conflict().empty() && !in_post_copy) {
+    restart_reason_ = definition_.conflict();
     platform_.record("libvirt.finish_cancelled", {{"vm", vm_.text}, {"reason", definition_.conflict()}});
     co_return cancel_finish(finish);
   }
@@ -104,12 +107,19 @@ Task<void> Departure::check_definition() {
   }
 }
 
+// Ending the job of the Begin call would resume a guest that has been paused since. Closing the connection does not.
+Task<void> Departure::check_before_perform() {
+  co_await definition_.remember_devices();
+  const bool is_paused = co_await look();
+  if (is_paused) throw Error(ErrorKind::changed, "the guest was paused while its staging began");
+}
+
 Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
   const auto self = shared_from_this();
   const auto client = co_await source_listener_->accept();
   source_listener_->close();
   const auto daemon = co_await connect_socket(platform_, std::move(daemon_path), source_daemon_timeout);
-  SourceRelay calls(platform_, client, daemon, [this] { return definition_.remember_devices(); });
+  SourceRelay calls(platform_, client, daemon, [this] { return check_before_perform(); });
   co_await calls.run();
 }
 

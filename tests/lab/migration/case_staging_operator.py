@@ -6,7 +6,8 @@ from xml.etree import ElementTree
 from bare import expect, expect_completed
 from case_balloon import initramfs_with_driver, size_mib
 from hosts import Guest, Wan, wait_until
-from staged import QUIET, stage, start_bare, start_linux, states, succeed, two_hosts, wait_only_on, wait_staging
+from staged import (QUIET, stage, staging_states, start_bare, start_linux, states, succeed, two_hosts, wait_only_on,
+                    wait_staging)
 
 SERIAL_DELAY_S = 0.1  # a heartbeat from before a pause may be read this much later
 
@@ -77,6 +78,21 @@ def suspended_while_staging_begins(short):
         return f"never resumed in {len(delays_s)} pauses"
 
 
+def suspended_before_a_failure(short):
+    """libvirt resumes the guest when an ordinary migration fails before it has sent memory."""
+    with two_hosts(Wan("delay=150ms,rate=100Mbit/s")) as (a, b):
+        start_bare(a, "web")
+        for _ in range(1 if short else 4):
+            succeed(a, "migrate", "web", "--to", "B", "--detach")
+            wait_until(lambda: "Unbounded" in a.host.virsh("domjobinfo", "web"), 60, "libvirt's job", step=0.02)
+            a.host.virsh("suspend", "web")
+            a.host.virsh("domjobabort", "web")
+            wait_until(lambda: "web" not in staging_states(a), 60, "the migration to end", step=0.3)
+            wait_only_on(a, "web", "paused", seconds=10)
+            a.host.virsh("resume", "web")
+        return "the guest is paused after the rollback"
+
+
 def suspended_guest_moves_at_the_order(short):
     """QEMU completes the migration of a guest that is paused while its stream is being read."""
     with two_hosts() as (a, b):
@@ -132,5 +148,5 @@ def no_balloon_while_staged(short):
         return f"all {size} MiB during the wait and after the switchover"
 
 
-CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
+CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins, suspended_before_a_failure,
          suspended_guest_moves_at_the_order, resumed_guest_runs, no_balloon_while_staged]
