@@ -98,11 +98,15 @@ std::string report_of(const node::ClusterMigration& migration) {
   return report.set("outcome", migration.outcome).set("reason", migration.reason).text();
 }
 
+void require_answering(ApiClient& client, const std::string& host, const std::string& vm) {
+  if (client.ask(v1::get_host(host)).state != node::Presence::alive)
+    throw Error(Errc::unreachable, "host '" + host + "' does not answer, so it is unknown whether VM '" + vm +
+                                       "' has a migration; run the command on that host");
+}
+
 std::string migration_of(ApiClient& client, const std::string& vm) {
   const auto guest = client.ask(v1::get_guest(vm));
-  if (guest.migration.empty() && client.ask(v1::get_host(guest.host)).state != node::Presence::alive)
-    throw Error(Errc::unreachable, "host '" + guest.host + "' does not answer, so it is unknown whether VM '" + vm +
-                                       "' has a migration; run the command on that host");
+  if (guest.migration.empty()) require_answering(client, guest.host, vm);
   return guest.migration;
 }
 

@@ -29,7 +29,9 @@ struct Watch {
 // interrupted, and unreachable if the migration's source is silent.
 Migration watch_migration(ApiClient& client, Migration migration, const Watch& watch);
 
-// The ID of the guest's migration; empty if it has none. Throws Error: unreachable if its host does not answer.
+// Before a guest is said to have no migration. Throws Error(unreachable) if its host does not answer.
+void require_answering(ApiClient& client, const std::string& host, const std::string& vm);
+// The ID of the guest's migration; empty if it has none. Throws Error likewise.
 std::string migration_of(ApiClient& client, const std::string& vm);
 
 // Follows a migration that another host runs.

@@ -31,10 +31,13 @@ Ended cancel_here(ControlClient& client, const CancelCommand& o) {
 
 Ended cancel_on(const std::string& host, const CancelCommand& o) {
   ApiClient client(o.socket);
-  const std::string id = migration_of(client, o.vm);
-  if (id.empty()) throw Error(Errc::not_found, "VM '" + o.vm + "' runs on node '" + host + "', and has no migration");
-  return {report_of(watch_migration(client, client.ask(v1::cancel_migration(id)), {.quiet = true})),
-          " stays on " + printable(host)};
+  const auto known = client.ask(v1::list_migrations());
+  for (const node::ClusterMigration& migration : known.items)
+    if (migration.state != node::JobState::ended && (migration.guest == o.vm || migration.uuid == o.vm))
+      return {report_of(watch_migration(client, client.ask(v1::cancel_migration(migration.id)), {.quiet = true})),
+              " stays on " + printable(host)};
+  require_answering(client, host, o.vm);
+  throw Error(Errc::not_found, "VM '" + o.vm + "' runs on node '" + host + "', and has no migration");
 }
 
 Ended cancel_wherever(const CancelCommand& o) {

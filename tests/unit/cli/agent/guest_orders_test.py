@@ -107,11 +107,11 @@ class Elsewhere(CommandTest):
 
     def test_the_guests_own_migration_is_called_off(self) -> None:
         over = MOVING | {"state": "ended", "outcome": "cancelled"}
-        moving = {"host": "b", "migration": "7"}
-        answers = ELSEWHERE | {WHERE: moving, "GET /v1/guests/1": moving, "DELETE /v1/migrations/7": over}
+        others = [over | {"id": "5"}, MOVING | {"id": "6", "guest": "h", "uuid": "2"}]
+        answers = ELSEWHERE | {LIST: {"migrations": [*others, MOVING]}, "GET /v1/guests/1": {"host": "b"}, "DELETE /v1/migrations/7": over}
         for name in ("g", "1"):
             self.shows(f"cancel {name}", answers)
-        self.shows("cancel g", ELSEWHERE | {"GET /v1/hosts/b": {"state": "alive"}}, USAGE, "not found")
+        self.shows("cancel g", answers | {LIST: {"migrations": others}, "GET /v1/hosts/b": {"state": "alive"}}, USAGE, "not found")
 
     def test_a_silent_host_may_have_a_migration(self) -> None:
         for words in ("cancel g", "switchover g", "tune g --post-copy"):
