@@ -41,7 +41,7 @@ Interruption Stager::interruption(const Failure& failure) const {
                          (attempt_.guest && attempt_.guest->status().guest_ended);
   if (!attempt_.request.policy.staging || is_wanted) return Interruption::none;
   if (interruption_ != Interruption::none) return interruption_;
-  if (attempt_.staged && attempt_.guest && attempt_.guest->status().held) return Interruption::guest_paused;
+  if (attempt_.began_staged && attempt_.guest && attempt_.guest->status().held) return Interruption::guest_paused;
   if (attempt_.staged && failure.code == Errc::version_mismatch) return Interruption::unsupported;
   if (failure.code == Errc::refused && failure.detail.ends_with(too_many_incoming))
     return Interruption::destination_busy;

@@ -24,7 +24,7 @@ std::optional<Duration> Restaging::delay_after(const migration::Report& report, 
   if (report.outcome != migration::Outcome::rolled_back || why == Interruption::none) return std::nullopt;
   if (std::exchange(last_, why) != why) last_since_ = now;
   if (report.bytes_guest > Bytes(0) || report.switchovers_abandoned > 0) note_transfer();
-  // These two end only an attempt that is still staged, so they do not repeat after the order.
+  // These two end only an attempt that began before the order, so they do not repeat after it.
   if (why == Interruption::guest_paused || why == Interruption::unsupported) return ordered ? Duration(0) : delay_first;
   if (why == Interruption::destination_busy) note_waiting();
   const bool is_permanent = why == Interruption::fault && now - last_since_ >= refusal_max;

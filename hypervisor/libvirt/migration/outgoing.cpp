@@ -182,6 +182,7 @@ Task<void> Departure::write_behind(std::shared_ptr<WriteBehindPipe> disk) {
 
 void Departure::check_ended() {
   if (called_off_) throw Error(Errc::cancelled, "the migration of guest '" + vm_.text + "' was cancelled");
+  if (!restart_reason_.empty()) throw Error(ErrorKind::changed, restart_reason_);
   if (!definition_.conflict().empty() && !at_rest()) throw Error(ErrorKind::changed, definition_.conflict());
   if (!call_.ended() || call_.failure().empty()) return;
   if (call_.was_aborted()) throw Error(Errc::cancelled, call_.failure());
@@ -202,8 +203,7 @@ void Departure::check_ended() {
 
 Task<void> Departure::throw_if_refused() {
   const auto self = shared_from_this();
-  if (!restart_reason_.empty() && !called_off_) throw Error(ErrorKind::changed, restart_reason_);
-  if (at_rest() || called_off_) co_return;
+  if ((at_rest() && restart_reason_.empty()) || called_off_) co_return;
   // The destination may report the consequence of a failure here before libvirt reports the cause.
   const bool has_failed_here = ended_before_return_path_.value_or(false) && !stop_.when();
   if ((rpc_closed_ && !has_stats_) || has_failed_here) co_await has_ended_by(platform_.now() + last_word_patience);

@@ -111,7 +111,9 @@ Task<void> Departure::check_definition() {
 Task<void> Departure::check_before_perform() {
   co_await definition_.remember_devices();
   const bool is_paused = co_await look();
-  if (is_paused) throw Error(ErrorKind::changed, "the guest was paused while its staging began");
+  if (!is_paused) co_return;
+  restart_reason_ = "the guest was paused while its staging began";
+  throw Error(ErrorKind::changed, restart_reason_);
 }
 
 Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {

@@ -78,6 +78,18 @@ def suspended_while_staging_begins(short):
         return f"never resumed in {len(delays_s)} pauses"
 
 
+def suspended_while_a_due_staging_begins(short):
+    """The order becomes due, and the guest is suspended, before libvirt's Perform call."""
+    with two_hosts(Wan("delay=150ms,rate=100Mbit/s")) as (a, b):
+        start_bare(a, "web")
+        succeed(a, "migrate", "web", "--to", "B", "--stage", "--at", "1s", "--detach")
+        wait_until(lambda: "Unbounded" in a.host.virsh("domjobinfo", "web"), 60, "libvirt's job", step=0.02)
+        time.sleep(0.6)
+        a.host.virsh("suspend", "web")
+        wait_only_on(b, "web", "paused", seconds=40)
+        return "the guest arrived paused"
+
+
 def suspended_before_a_failure(short):
     """libvirt resumes the guest when an ordinary migration fails before it has sent memory."""
     with two_hosts(Wan("delay=150ms,rate=100Mbit/s")) as (a, b):
@@ -148,5 +160,6 @@ def no_balloon_while_staged(short):
         return f"all {size} MiB during the wait and after the switchover"
 
 
-CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins, suspended_before_a_failure,
-         suspended_guest_moves_at_the_order, resumed_guest_runs, no_balloon_while_staged]
+CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
+         suspended_while_a_due_staging_begins, suspended_before_a_failure, suspended_guest_moves_at_the_order,
+         resumed_guest_runs, no_balloon_while_staged]
