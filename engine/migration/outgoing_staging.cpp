@@ -34,12 +34,13 @@ void Stager::check_guest() {
     interrupt(Interruption::guest_paused, "a paused guest cannot stay staged; staging starts again when it runs");
 }
 
-// Every failure is worth another attempt, unless somebody wanted the migration to end.
+// Every failure is worth another attempt, unless somebody wanted the migration to end, or the operator must act first.
 Interruption Stager::interruption(const Failure& failure) const {
   const bool is_wanted = attempt_.cancelled || failure.code == Errc::cancelled ||
                          failure.code == Errc::not_converging ||
                          (attempt_.guest && attempt_.guest->status().guest_ended);
-  if (!attempt_.request.policy.staging || is_wanted) return Interruption::none;
+  const bool needs_operator = kind_of(failure.code) == kind_of(code_of(ErrorKind::precondition));
+  if (!attempt_.request.policy.staging || is_wanted || needs_operator) return Interruption::none;
   if (interruption_ != Interruption::none) return interruption_;
   if (attempt_.began_staged && attempt_.guest && attempt_.guest->status().held) return Interruption::guest_paused;
   if (attempt_.staged && failure.code == Errc::version_mismatch) return Interruption::unsupported;

@@ -197,7 +197,7 @@ void Departure::check_ended() {
     if (const std::string why = disk->why_lost(); !why.empty())
       throw Error(Errc::hypervisor_failed, call_.failure() + " (" + why + ")");
   if (call_.failure().ends_with("paused due to previous migration"))
-    throw Error(Errc::hypervisor_failed, call_.failure() + "; let it run for a moment (virsh resume, virsh suspend)");
+    throw Error(ErrorKind::precondition, call_.failure() + "; let it run for a moment (virsh resume, virsh suspend)");
   throw Error(Errc::hypervisor_failed, call_.failure());
 }
 

@@ -33,6 +33,27 @@ def has_migration(world: World, guest: Guest) -> bool:
     return False
 
 
+def leave_postmigrate(world: World, guest: Guest) -> None:
+    """QEMU refuses to migrate a paused guest whose completed migration was rolled back, also for virsh, until the guest
+    has run. This is the documented remedy (docs/real-hosts.md)."""
+    def status() -> str | None:
+        if (state := judge.state_on(world, guest.host, guest)) != PAUSED:
+            return None if state == judge.UNKNOWN else state
+        answer = world.virsh[guest.host](f"qemu-monitor-command {guest.name} query-status")
+        return ("postmigrate" if "postmigrate" in answer.text else PAUSED) if answer.ok else None
+
+    def repeat(command: str, during: str) -> None:
+        while world.wait(status, lambda: f"QEMU does not tell the state of {guest.name}") == during:
+            answer = world.operate(guest.host, f"{command} {guest.name}")
+            if not answer.ok and not world.was_down(LIBVIRTD, guest.host, began):
+                raise Violation(f"libvirt refuses to {command} {guest.name}: {answer.text}")
+    began = time.monotonic()
+    if world.wait(status, lambda: f"QEMU does not tell the state of {guest.name}") == "postmigrate":
+        repeat("resume", during="postmigrate")
+        repeat("suspend", during=RUNNING)
+        guest.expect(guest.state)
+
+
 class Move:
     """One attempt to move a guest that the step has claimed."""
 
@@ -92,6 +113,8 @@ class Move:
         judge.check_heartbeat(guest)
         if guest.host != self.source:
             self.world.count("migrations")
+        elif self.is_excused or self.to in allowed:
+            leave_postmigrate(self.world, guest)
         if guest.host in allowed:
             return
         if guest.host != self.source or not self.is_excused:
