@@ -121,6 +121,24 @@ def suspended_guest_moves_at_the_order(short):
         return f"{len(names)} guests arrived paused"
 
 
+def refusal_by_qemu_is_final(short):
+    """A migration to a file leaves QEMU as a rollback at the very end does."""
+    with two_hosts() as (a, b):
+        start_bare(a, "web")
+        a.host.virsh("suspend", "web")
+        a.host.virsh("qemu-monitor-command", "web", "--hmp", "migrate file:/var/lib/libvirt/qemu/web.state")
+        expect("postmigrate" in a.host.virsh("qemu-monitor-command", "web", "query-status"), "QEMU has not migrated")
+        succeed(a, "migrate", "web", "--to", "B", "--stage", "--detach")
+        report = a.ask("switchover", "web", "--json", limit=60)
+        expect(report["outcome"] == "rolled_back" and "virsh resume" in report["reason"], f"{report}")
+        wait_only_on(a, "web", "paused")
+        a.host.virsh("resume", "web")
+        a.host.virsh("suspend", "web")
+        expect_completed(a.migrate("web", b.host))
+        wait_only_on(b, "web", "paused")
+        return "the switchover ends with the remedy, and the remedy works"
+
+
 def resumed_guest_runs(short):
     with two_hosts() as (a, b):
         guest = start_linux(a)
@@ -162,4 +180,4 @@ def no_balloon_while_staged(short):
 
 CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
          suspended_while_a_due_staging_begins, suspended_before_a_failure, suspended_guest_moves_at_the_order,
-         resumed_guest_runs, no_balloon_while_staged]
+         refusal_by_qemu_is_final, resumed_guest_runs, no_balloon_while_staged]
