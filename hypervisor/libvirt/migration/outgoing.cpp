@@ -11,6 +11,7 @@
 #include "hypervisor/libvirt/relay/gated_pipe.hpp"
 #include "hypervisor/libvirt/relay/lanes.hpp"
 #include "hypervisor/libvirt/relay/stream_order.hpp"
+#include "hypervisor/libvirt/relay/unblock.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -108,8 +109,27 @@ Task<void> Departure::accept_streams() {
 // Its end is that of the migration: the guest stands still, or it was given up.
 Task<void> Departure::carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe) {
   const auto self = shared_from_this();
-  co_await relay(platform_, std::move(socket), lane_view(platform_, std::move(pipe)), &in_bulk_);
+  std::exception_ptr failure;
+  try {
+    co_await relay(platform_, socket, lane_view(platform_, std::move(pipe)), &in_bulk_);
+  } catch (const boost::system::system_error& error) {
+    if (error.code() == asio::error::operation_aborted) throw;
+    failure = std::current_exception();
+  }
+  if (failure) {
+    std::vector<std::shared_ptr<Socket>> streams{std::move(socket)};
+    co_await unblock_qemu(platform_, std::move(streams), next_look());
+    std::rethrow_exception(failure);
+  }
+  socket.reset();
   if (!call_.ended() && !called_off_) co_await look();
+}
+
+// Returns when QEMU has answered again, or cannot be blocked by its timer, which stops with the guest.
+Task<void> Departure::next_look() {
+  const TimePoint began = platform_.now();
+  while (looked_ <= began && !call_.ended() && !stop_.when() && platform_.now() - began < stream_end_patience)
+    co_await changed_.wait_until(platform_.now() + look_every);
 }
 
 Task<void> Departure::accept_stream() {
@@ -345,7 +365,12 @@ Task<void> Departure::call_off() {
   // A QEMU that waits for the greeting of a disk's server answers nothing, and libvirt aborts no job meanwhile.
   close_disks();
   // Nor does one that is blocked in its last round.
-  if (!call_.ended() && !at_rest() && !stop_.when()) co_await calls_.insist(platform_, abort);
+  if (!call_.ended() && !at_rest() && !stop_.when()) {
+    std::vector<std::shared_ptr<Socket>> streams;
+    for (const auto& stream : streams_)
+      if (auto socket = stream.lock()) streams.push_back(std::move(socket));
+    co_await unblock_qemu(platform_, std::move(streams), calls_.insist(platform_, abort));
+  }
   close_sockets();
   while (is_suspending_) co_await changed_.wait();  // it must not pause the guest after the rollback
   const bool ended = co_await has_ended_by(platform_.now() + call_off_patience);

@@ -91,6 +91,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
   Task<void> hold_completion();
   Task<void> carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe);
+  Task<void> next_look();
   Task<void> accept_disks();
   Task<void> write_behind(std::shared_ptr<WriteBehindPipe> disk);
   Task<void> watch();

@@ -1,12 +1,15 @@
 """The path between the hosts goes away in the middle."""
 import json
+import re
 import threading
+import time
 
 from hosts import Failed, Load, Wan, wait_until
 from stage import Stage
 
 LINK = "delay=5ms,rate=100Mbit/s"
 LOAD = Load(fill=128, zero=10, text=30, dirty=2, working_set=8)  # some 10 s on that link
+STALL_S = 16
 
 
 def for_ten_seconds(short):
@@ -55,4 +58,30 @@ def of_a_carried_one(short):
         return f"{report['total_time_s']:.0f} s; {stage.must_be_whole()}"
 
 
-CASES = [for_ten_seconds, for_good, of_a_carried_one]
+def in_a_later_round(short):
+    """After the first round, a stalled stream blocks QEMU's main loop (hypervisor/libvirt/relay/unblock.hpp)."""
+    load = Load(fill=32, zero=0, text=0, dirty=40, working_set=24)
+    endings = [(kind, cancels) for kind in ("--carry", "--encode") for cancels in (False, True)]
+    for kind, cancels in endings[:1] if short else endings:
+        settings = f"session:\n  resume_timeout: {120 if cancels else STALL_S}s\n"
+        with Stage(link=Wan(LINK), load=load, settings=settings) as stage:
+            agent, source = stage.agents[stage.lab.a], stage.lab.a
+            command = agent.command("migrate", "vm1", "--to", "B", kind, "--max-downtime", "20ms", "--json")
+            wait_until(lambda: re.search(r"Iteration: +[2-9]", source.virsh("domjobinfo", "vm1")), 90, "round 2")
+            stage.lab.link.cut()
+            if cancels:
+                time.sleep(STALL_S)
+                agent.ask("cancel", "vm1", "--json", limit=25)
+            command.communicate(timeout=60)
+            time.sleep(7)  # QEMU's timer has a period of 5 s
+            stage.lab.link.restore()
+            if source.virsh("domstate", "vm1") != "running":
+                log = source.path("/var/log/libvirt/qemu/vm1.log").read_text(errors="replace")
+                raise Failed(f"{kind}: the guest is {source.virsh('domstate', 'vm1', '--reason')}: {log[-400:]}")
+            stage.settle()
+            gap = stage.guest.gap().seconds
+            stage.must_be_whole()
+    return f"the guest runs on; QEMU had blocked it for {gap:.0f} s"
+
+
+CASES = [for_ten_seconds, for_good, of_a_carried_one, in_a_later_round]
