@@ -1,6 +1,6 @@
-// With auto-converge, QEMU 9.2 and newer synchronises its dirty bitmap from a timer. After a stream has stalled for five
-// seconds, that timer blocks the main loop until the stream moves. If the migration fails instead, the timer outlives
-// it and aborts QEMU. So a stalled stream is read before it is closed.
+// With auto-converge, QEMU 9.2 and newer synchronises its dirty bitmap from a timer. After a stream has stalled for
+// five seconds, that timer blocks the main loop until the stream moves. If the migration fails instead, the timer
+// outlives it and aborts QEMU. So a stalled stream is read before it is closed.
 #pragma once
 
 #include <memory>
