@@ -147,7 +147,9 @@ void Switchover::notice_stop() {
   attempt_.session->hurry(attempt_.watched->may_stand);
   const Policy& policy = attempt_.request.policy;
   const Duration allowed = has_binding_downtime(policy) ? Duration(0) : policy.downtime_max + excess_;
-  pause_limit_ = pause_limit(policy, std::max({fixed_, attempt_.fixed_cost(), allowed}));
+  // A hypervisor may pause a small guest before anything has been acknowledged, and so before the first prediction.
+  const Duration unpredicted = attempt_.fixed_cost() + attempt_.session->path().rtt_min * 3 / 2;
+  pause_limit_ = pause_limit(policy, std::max({fixed_, unpredicted, allowed}));
   attempt_.changed.notify_all();
 }
 
@@ -162,10 +164,10 @@ Task<void> Switchover::wait_until_prepared() {
       co_await attempt_.changed.wait();
       continue;
     }
-    const bool bounded =
-        pause_limit_ < attempt_.watched->may_stand && !attempt_.report.forced_stop && !attempt_.watched->held;
+    const bool bounded = pause_limit_ < attempt_.watched->may_stand - time_for_path() && !attempt_.report.forced_stop &&
+                         !attempt_.watched->held;
     const Duration limit = attempt_.watched->held ? standstill_max
-                           : bounded              ? pause_limit_
+                           : bounded              ? pause_limit_ + time_for_path()
                                                   : attempt_.watched->may_stand;
     if (attempt_.agent->platform.now() < *attempt_.stopped + limit)
       co_await attempt_.changed.wait_until(*attempt_.stopped + limit);
@@ -175,6 +177,13 @@ Task<void> Switchover::wait_until_prepared() {
       throw Error(Errc::timed_out,
                   "the guest has been paused for " + to_string(limit) + " and the destination is not prepared");
   }
+}
+
+// The part of the pause that does not count towards its bound. A retry leaves as few pages as the hypervisor allows, so
+// the default limit yields for as long as the path is delivering them.
+Duration Switchover::time_for_path() const {
+  if (attempt_.caution == 1 || has_binding_downtime(attempt_.request.policy)) return Duration(0);
+  return std::max(last_delivery_, *attempt_.stopped) - *attempt_.stopped;
 }
 
 Policy Switchover::policy_in_force() const {
@@ -216,21 +225,23 @@ Decision Switchover::judge(const Measurement& now) {
       std::max(attempt_.time_for_pages(), is_extended ? budget / attempt_.caution : Duration(0)));
   const amst::Stats session = attempt_.session->stats();
   if (session.window > Bytes(0) || attempt_.session->state() != amst::State::connected) last_transfer_ = now.time;
+  if (session.window > Bytes(0) && attempt_.session->state() == amst::State::connected) last_delivery_ = now.time;
   return convergence_->decide(now);
 }
 
 void Switchover::abandon() {
   overran_ = true;
   const Duration limit = attempt_.request.policy.downtime_max;
+  const Duration paused = pause_limit_ + time_for_path();
   const Duration idle = attempt_.agent->platform.now() - std::max(last_transfer_, *attempt_.stopped);
   const std::string cause = idle > pause_limit_ / 2
                                 ? "saving and loading the guest's devices alone took more than " + to_string(idle)
                                 : "data was still in flight";
   attempt_.agent->platform.record("migration.switchover_abandoned",
-                                  {{"vm", attempt_.request.vm.text}, {"paused_ns", pause_limit_}});
-  throw Error(Errc::timed_out, "the switchover was abandoned after " + to_string(pause_limit_) +
+                                  {{"vm", attempt_.request.vm.text}, {"paused_ns", paused}});
+  throw Error(Errc::timed_out, "the switchover was abandoned after " + to_string(paused) +
                                    ", with a downtime limit of " + to_string(limit) + ": " + cause + "; try " +
-                                   downtime_option(2 * pause_limit_) + ", or --escalate");
+                                   downtime_option(2 * paused) + ", or --escalate");
 }
 
 }  // namespace dwcp::migration

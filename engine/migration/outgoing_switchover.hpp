@@ -33,6 +33,7 @@ class Switchover {
   Duration downtime_if_stopped(const Decision& decision) const;
   void accept_downtime(Duration forecast);
   void note_excess(const Decision& decision);
+  Duration time_for_path() const;
   [[noreturn]] void abandon();
 
   Attempt& attempt_;
@@ -44,6 +45,7 @@ class Switchover {
   Duration fixed_{0}, pause_limit_{0};
   Duration excess_{0};         // Decision::downtime_excess
   TimePoint last_transfer_{};  // when data was last in flight
+  TimePoint last_delivery_{};  // the same, on a path that was up
   bool timed_out_ = false, told_of_disks_ = false, overran_ = false;
   bool post_copy_demanded_ = false, switched_ = false;
 };

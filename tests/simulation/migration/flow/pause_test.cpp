@@ -55,6 +55,39 @@ TEST(BoundedPause, EndsAfterThreeAttemptsAndNamesALimit) {
   EXPECT_EQ(moves.from.states[vm], GuestState::running);
 }
 
+TEST(BoundedPause, AllowsForTheRoundTripsOfAPathThatHasCarriedNothing) {
+  sim::WireOptions far = slow_line;
+  far.delay = 250ms;
+  Moves moves(far);
+  moves.request.policy = UsualPolicy();
+  moves.begin();
+  moves.stop_guest();
+  moves.pass(1500ms);
+  moves.to.load();
+  EXPECT_EQ(moves.end().outcome, Outcome::completed);
+  EXPECT_EQ(moves.report->switchovers_abandoned, 0U);
+}
+
+TEST(BoundedPause, OfTheDefaultLimitYieldsToABusyPathInARetry) {
+  for (const bool is_set : {false, true}) {
+    Moves moves;
+    moves.request.policy = UsualPolicy();
+    moves.request.policy.downtime_is_set = is_set;
+    moves.begin();
+    for (std::size_t attempt = 1; attempt <= 2; ++attempt) {
+      ASSERT_TRUE(moves.until([&] { return moves.from.out.size() == attempt; }));
+      moves.pours(bytes_in(3s, slow_line.rate));
+      moves.stop_guest();
+    }
+    moves.pass(3s);
+    EXPECT_EQ(moves.from.states[vm], is_set ? GuestState::running : GuestState::paused);
+    if (is_set) continue;
+    moves.to.load();
+    EXPECT_EQ(moves.end().outcome, Outcome::completed);
+    EXPECT_EQ(moves.report->switchovers_abandoned, 1U);
+  }
+}
+
 TEST(BoundedPause, SparesAGuestThatAnOperatorPaused) {
   Moves moves;
   moves.request.policy = UsualPolicy();
