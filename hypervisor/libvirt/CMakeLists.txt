@@ -3,19 +3,19 @@ dwcp_component(libvirt
   SOURCES hypervisor.cpp host_queries.cpp
           xml/domain_xml.cpp xml/next_definition.cpp xml/xml_resources.cpp
           host/device_names.cpp host/host_files.cpp host/image_file.cpp host/image_header.cpp host/objections.cpp host/room.cpp
-          host/selinux.cpp host/shared_marks.cpp
+          host/selinux.cpp host/shared_marks.cpp host/descriptor_passing.cpp host/tripwire.cpp
           offer/description.cpp offer/mapping.cpp
           daemon/backups.cpp daemon/calls.cpp daemon/capabilities.cpp daemon/cpu_baseline.cpp daemon/daemon_watch.cpp daemon/domain.cpp
           daemon/events.cpp daemon/guests.cpp daemon/host.cpp daemon/inventory.cpp daemon/migration_call.cpp daemon/migration_job.cpp
           daemon/orphaned_qemu.cpp daemon/pool_volumes.cpp daemon/processors.cpp daemon/qemu_process.cpp daemon/statistics.cpp
-          daemon/uris.cpp daemon/workers.cpp
+          daemon/hand_over_fence.cpp daemon/uris.cpp daemon/workers.cpp
           disks/disk_choice.cpp disks/disk_records.cpp disks/disk_users.cpp disks/encrypted_image.cpp disks/host_disks.cpp disks/media.cpp
           guest/balloons.cpp guest/checkpoints.cpp guest/guest_clock.cpp guest/guest_looks.cpp guest/held_guests.cpp guest/host_start.cpp
           checks/checks.cpp checks/firmware_state.cpp checks/offers.cpp
           failover/failover.cpp failover/guest_history.cpp failover/restart.cpp
           relay/approval.cpp relay/direct_sockets.cpp relay/gated_pipe.cpp relay/lanes.cpp relay/nbd_requests.cpp relay/relay.cpp
           relay/rpc_frames.cpp relay/rpc_tunnel.cpp relay/sockets.cpp relay/source_calls.cpp relay/source_relay.cpp relay/sparse_pipe.cpp
-          relay/stream_order.cpp relay/switchover_gate.cpp relay/unblock.cpp relay/write_behind.cpp relay/write_behind_pipe.cpp
+          relay/stream_order.cpp relay/stream_spool.cpp relay/switchover_gate.cpp relay/unblock.cpp relay/write_behind.cpp relay/write_behind_pipe.cpp
           difference/frames.cpp difference/local_blocks.cpp difference/mirror_splitter.cpp difference/pipe_end.cpp difference/receiver.cpp
           difference/sender.cpp
           migration/definition_watch.cpp migration/direct_offer.cpp migration/incoming.cpp migration/indexing_pipe.cpp

@@ -10,6 +10,7 @@
 #include "hypervisor/libvirt/checks/checks.hpp"
 #include "hypervisor/libvirt/checks/offers.hpp"
 #include "hypervisor/libvirt/daemon/daemon_watch.hpp"
+#include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
 #include "hypervisor/libvirt/daemon/uris.hpp"
 #include "hypervisor/libvirt/failover/failover.hpp"
 #include "hypervisor/libvirt/guest/balloons.hpp"
@@ -94,6 +95,8 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   Task<void> settle_in(VmId vm, std::shared_ptr<Landing> landing);
   Task<void> resume_left(VmId vm, std::shared_ptr<Departure> departure);
   Task<void> go_on(VmId vm);
+  Task<void> unfence(VmId vm);
+  Task<Start> restore_run_state(VmId vm);
   Task<Leaving> inspect(VmId vm, MoveOptions options) {
     return calls_.run([=, this, secret = token(platform_), mark = token(platform_)](virConnectPtr connection) {
       Leaving leaving = describe_guest(connection, calls_, disks_, vm, options, secret, mark);
@@ -299,11 +302,23 @@ Task<void> LibvirtHypervisor::go_on(VmId vm) {
   if (history().is_quarantined(vm)) co_return;
   // After a restart of the agent, by the word of its journal. One that is defined and off has run: a guest that came is
   // let run once its journal says that it belongs here, and this is only called then. It has ended since.
+  const Start start = co_await restore_run_state(vm);
+  if (start.outcome == Start::Outcome::never && !start.defined) throw Error(Errc::not_found, "guest '" + vm.text + "'");
+}
+
+Task<void> LibvirtHypervisor::unfence(VmId vm) {
+  const auto call = [vm](virConnectPtr connection) { return lift_fence(connection, vm); };
+  const Refusal refusal = co_await calls_.insist(platform_, call);
+  if (refusal) platform_.record("libvirt.fence_failed", {{"vm", vm.text}, {"reason", refusal->message}});
+}
+
+Task<Start> LibvirtHypervisor::restore_run_state(VmId vm) {
+  co_await unfence(vm);
   const auto begin = [vm, this](virConnectPtr connection) { return held().restore(connection, vm); };
   const Start start = co_await calls_.insist(platform_, begin);
   if (start.outcome == Start::Outcome::cannot)
     throw Error(Errc::hypervisor_failed, "resuming guest '" + vm.text + "': " + start.why);
-  if (start.outcome == Start::Outcome::never && !start.defined) throw Error(Errc::not_found, "guest '" + vm.text + "'");
+  co_return start;
 }
 
 Task<void> LibvirtHypervisor::resume_landed(VmId vm, std::shared_ptr<Landing> landing) {
@@ -330,10 +345,7 @@ Task<void> LibvirtHypervisor::resume_left(VmId vm, std::shared_ptr<Departure> de
   co_await departure->call_off();
   if (const auto now = departures_.find(vm); now != departures_.end() && now->second == departure)
     departures_.erase(now);
-  const auto begin = [vm, this](virConnectPtr connection) { return held().restore(connection, vm); };
-  const Start start = co_await calls_.insist(platform_, begin);
-  if (start.outcome == Start::Outcome::cannot)
-    throw Error(Errc::hypervisor_failed, "resuming guest '" + vm.text + "': " + start.why);
+  const Start start = co_await restore_run_state(vm);
   if (start.outcome != Start::Outcome::runs)
     throw Error(Errc::not_found, "guest '" + vm.text + "' was destroyed on this host during its migration");
 }
@@ -371,6 +383,7 @@ Task<void> LibvirtHypervisor::switch_off(VmId vm) {
     held().set(vm, Hold::none);
   };
   co_await calls_.insist(platform_, end);
+  co_await unfence(vm);
   if (const auto found = departures_.find(vm); found != departures_.end()) {
     const auto departure = found->second;
     co_await departure->call_off();

@@ -7,6 +7,8 @@
 #include "hypervisor/libvirt/daemon/domain.hpp"
 #include "hypervisor/libvirt/daemon/drill_name.hpp"
 #include "hypervisor/libvirt/daemon/orphaned_qemu.hpp"
+#include "hypervisor/libvirt/daemon/qemu_process.hpp"
+#include "hypervisor/libvirt/host/tripwire.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -109,6 +111,9 @@ void end_guest(virConnectPtr connection, const VmId& vm) {
   const GuestState state = state_of(domain.get());
   if (state == GuestState::running)
     throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is running and cannot be discarded");
+  // A fenced QEMU cannot handle SIGTERM, and libvirt would wait 15 s for that.
+  if (const auto qemu = process_of(vm); qemu && is_process_stopped(qemu->id))
+    kill_guest_process({qemu->id, vm, uuid_of(domain.get())});
   if (state == GuestState::paused && virDomainDestroy(domain.get()) < 0) {
     // The daemon discards one that was on its way in by itself when its connection closes.
     const virErrorPtr last = virGetLastError();

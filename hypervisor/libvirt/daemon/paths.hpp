@@ -14,7 +14,7 @@ namespace dwcp::libvirt {
 struct Paths {
   Paths(const std::filesystem::path& runtime, const std::string& token) : folder(runtime / "moves" / token) {}
   std::filesystem::path rpc() const { return folder / "libvirt"; }        // at the source: the destination's daemon
-  std::filesystem::path source_rpc() const { return folder / "source"; }  // its own daemon, while a guest is staged
+  std::filesystem::path source_rpc() const { return folder / "source"; }  // its own daemon
   std::filesystem::path stream() const { return folder / "qemu"; }
   std::filesystem::path disks() const { return folder / "disks"; }
 

@@ -44,7 +44,7 @@ Departure::Departure(platform::Platform& platform, Calls& calls, VmId vm, migrat
     direct_.emplace(qemu.value().id, *direct.to, multifd_channels(options_.link), options_.dscp).record(paths_.folder);
   status_.direct = direct_.has_value();
   status_.held = held.of(vm_) != Hold::none;
-  if (options_.staged) source_listener_.emplace(platform, paths_.source_rpc(), std::nullopt);
+  if (!options_.recover) source_listener_.emplace(platform, paths_.source_rpc(), std::nullopt);
   if (!options_.recover) {
     held.set_pauser(vm_, options_.staged ? Pauser::nobody : Pauser::qemu);
     return;
@@ -111,7 +111,7 @@ Task<void> Departure::carry_stream(std::shared_ptr<Socket> socket, std::shared_p
   const auto self = shared_from_this();
   std::exception_ptr failure;
   try {
-    co_await relay(platform_, socket, lane_view(platform_, std::move(pipe)), &in_bulk_);
+    co_await relay(platform_, socket, lane_view(platform_, std::move(pipe)), &in_bulk_, spools_.add(socket));
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;
     failure = std::current_exception();
@@ -138,7 +138,7 @@ Task<void> Departure::accept_stream() {
   const auto pipe =
       pipes_->open({.purpose = static_cast<std::uint8_t>(Purpose::return_path), .urgent = true, .compress = false});
   co_await announce(*pipe);
-  stream_ = socket;
+  stream_ = spools_.add(socket);
   changed_.notify_all();
   const auto hold = [this] { return hold_completion(); };
   scope_->spawn(alone(platform_, "return path", carry_return_path(gate_ ? gated(pipe, gate_, hold) : pipe, socket)));
@@ -235,7 +235,7 @@ Task<std::size_t> Departure::read_stream(MutableByteSpan into) {
     check_ended();
     co_await changed_.wait();
   }
-  const std::size_t count = co_await read_some(*stream_, into);
+  const std::size_t count = co_await stream_->read_some(into);
   has_read_stream_ = has_read_stream_ || count > 0;
   if (count > 0) co_return count;
   if (!has_read_stream_) co_await has_ended_by(platform_.now() + stream_end_patience);  // QEMU has refused to start
@@ -281,7 +281,8 @@ Task<void> Departure::watch() {
   }
 }
 
-// QEMU answers no query during its last round, but libvirt knows that the guest is paused.
+// QEMU answers no query during its last round, but libvirt knows that the guest is paused. If libvirt says that
+// it runs, QEMU is waiting for a stalled stream.
 Task<void> Departure::watch_state() {
   const auto self = shared_from_this();
   const auto ask = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).state; };
@@ -291,6 +292,8 @@ Task<void> Departure::watch_state() {
     if (!has_stats_ || status_.held || begun - looked_ < 3 * look_interval()) continue;
     const migration::GuestState state = co_await calls_.insist(platform_, ask);
     if (state == migration::GuestState::running) stop_.seen_running(begun);
+    if (state == migration::GuestState::running && options_.throttle_max > 0 && syncs_ > 1 && looked_ < begun)
+      spools_.absorb();
     if (state == migration::GuestState::paused && is_gated() && !stop_.is_asked() && !called_off_) set_held(true);
     if (state == migration::GuestState::paused && !status_.held && !awaits_gate()) stop_.seen_stopped(begun);
   }

@@ -13,6 +13,7 @@
 #include "hypervisor/libvirt/migration/stop.hpp"
 #include "hypervisor/libvirt/relay/direct_sockets.hpp"
 #include "hypervisor/libvirt/relay/relay.hpp"
+#include "hypervisor/libvirt/relay/stream_spool.hpp"
 #include "hypervisor/libvirt/relay/switchover_gate.hpp"
 #include "hypervisor/libvirt/relay/write_behind_pipe.hpp"
 #include "hypervisor/libvirt/replication/mark_carrier.hpp"
@@ -79,9 +80,11 @@ class Departure : public std::enable_shared_from_this<Departure> {
  private:
   // QEMU's stream: by the engine.
   bool read_here() const { return options_.movement == migration::Movement::pre_copy; }
+  bool in_post_copy() const { return options_.movement == migration::Movement::post_copy && at_rest_; }
   Task<void> accept_rpc();
   Task<void> relay_source_rpc(std::filesystem::path daemon);
   Task<void> check_before_perform();
+  Task<pid_t> process_to_fence(pid_t qemu);
   Task<void> amend_finish(ByteVector& finish);
   Task<void> check_definition();
   Task<void> carry_rpc(std::shared_ptr<Socket> client);
@@ -133,9 +136,10 @@ class Departure : public std::enable_shared_from_this<Departure> {
   std::shared_ptr<Socket> rpc_client_;
   std::string why_rpc_ended_;                                     // empty: the destination's daemon is reached
   std::vector<std::weak_ptr<Socket>> streams_, disk_sockets_;     // that QEMU opened
-  std::shared_ptr<Socket> stream_;                                // of pre-copy
   std::vector<std::shared_ptr<WriteBehindPipe>> written_behind_;  // the disks opened before the first stream
   std::vector<std::shared_ptr<const migration::Compressing>> stream_pipes_;
+  StreamSpools spools_{platform_};
+  std::shared_ptr<StreamSpool> stream_;  // of pre-copy
   platform::Event changed_;
 
   migration::OutgoingStatus status_;  // but for when the guest stopped

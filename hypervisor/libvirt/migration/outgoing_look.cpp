@@ -27,6 +27,7 @@ bool is_too_early_for_qemu(const JobSight& sight, std::int64_t limit_ms) {
 
 migration::OutgoingStatus Departure::status() const {
   migration::OutgoingStatus status = status_;
+  status.remaining += spools_.size();
   status.compresses = options_.compress;
   status.switches_by_itself = !gate_ || awaits_device_ || gate_->lacks_acknowledgement();
   status.guest_stopped = stop_.when().has_value();
@@ -115,7 +116,8 @@ void Departure::allow_switchover(Bytes limit) {
   const bool device_is_ready = !awaits_device_ || gate_->is_acknowledged();
   const bool aims_lower = is_gated() && !options_.staged && aims_low(options_.downtime, status_.rounds);
   const Bytes aim = aims_lower ? limit / low_aim_divisor : limit;
-  const bool fits = ours && device_is_ready && has_stats_ && limit.value > 0 && rounds_.left_at(platform_.now()) <= aim;
+  const bool fits = ours && device_is_ready && has_stats_ && limit.value > 0 &&
+                    rounds_.left_at(platform_.now()) + spools_.size() <= aim;
   if (status_.held || stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   if (!definition_.conflict().empty()) return;
   stop_.asked(platform_.now());

@@ -1,6 +1,7 @@
 // The calls of libvirt's client during an outgoing migration, on their way to the two daemons.
 #include <boost/asio/basic_stream_socket.hpp>
 
+#include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
 #include "hypervisor/libvirt/migration/outgoing.hpp"
 #include "hypervisor/libvirt/relay/rpc_frames.hpp"
 #include "hypervisor/libvirt/relay/source_calls.hpp"
@@ -88,8 +89,7 @@ Task<void> Departure::amend_finish(ByteVector& finish) {
   co_await check_definition();
   finish_called_ = true;
   // Post-copy cannot be rolled back. The destination then drops what it has not checked.
-  const bool in_post_copy = options_.movement == migration::Movement::post_copy && at_rest_;
-  if (!definition_.conflict().empty() && !in_post_copy) {
+  if (!definition_.conflict().empty() && !in_post_copy()) {
     restart_reason_ = definition_.conflict();
     platform_.record("libvirt.finish_cancelled", {{"vm", vm_.text}, {"reason", definition_.conflict()}});
     co_return cancel_finish(finish);
@@ -116,12 +116,32 @@ Task<void> Departure::check_before_perform() {
   throw Error(ErrorKind::changed, restart_reason_);
 }
 
+// libvirt never resumes the source of post-copy, and its QEMU must go on sending. But QEMU may have completed pre-copy
+// before it saw the request for post-copy.
+Task<pid_t> Departure::process_to_fence(pid_t qemu) {
+  if (!in_post_copy()) co_return qemu;
+  const auto ask = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).owes_pages; };
+  const bool owes_pages = co_await calls_.insist(platform_, ask);
+  co_return owes_pages ? 0 : qemu;
+}
+
 Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
   const auto self = shared_from_this();
   const auto client = co_await source_listener_->accept();
   source_listener_->close();
   const auto daemon = co_await connect_socket(platform_, std::move(daemon_path), source_daemon_timeout);
-  SourceRelay calls(platform_, client, daemon, [this] { return check_before_perform(); });
+  const auto report_unfenced = [this](const std::string& reason) {
+    platform_.record("libvirt.fence_failed", {{"vm", vm_.text}, {"reason", reason}});
+  };
+  // After connecting, so that a daemon that ends during the probe also fails the migration.
+  const auto probe = [vm = vm_](virConnectPtr connection) { return probe_fence(connection, vm); };
+  const FenceProbe fence = co_await calls_.run(probe);
+  if (fence.qemu == 0) report_unfenced(fence.obstacle);
+  SourceRelay::Hooks hooks;
+  if (options_.staged) hooks.before_own_job = [this] { return check_before_perform(); };
+  hooks.process_to_fence = [this, qemu = fence.qemu] { return process_to_fence(qemu); };
+  hooks.on_fence_refused = report_unfenced;
+  SourceRelay calls(platform_, client, daemon, std::move(hooks));
   co_await calls.run();
 }
 

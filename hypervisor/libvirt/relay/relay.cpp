@@ -5,6 +5,7 @@
 #include "engine/platform/buffer_pool.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
+#include "hypervisor/libvirt/relay/stream_spool.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -15,9 +16,9 @@ constexpr std::byte announcement{1};
 // A pause this long ends a piece. In bulk it is most likely QEMU's wait for a CPU; later, waiting is downtime.
 constexpr Duration pause_in_bulk = std::chrono::milliseconds(20), pause_near_end = std::chrono::milliseconds(1);
 
-Task<void> fill_piece(Socket& socket, MutableByteSpan into, std::size_t& size, bool& ended) {
+Task<void> fill_piece(StreamSpool& stream, MutableByteSpan into, std::size_t& size, bool& ended) {
   while (size < into.size() && !ended) {
-    const std::size_t count = co_await read_some(socket, into.subspan(size));
+    const std::size_t count = co_await stream.read_some(into.subspan(size));
     ended = count == 0;
     size += count;
   }
@@ -29,13 +30,13 @@ Task<void> until_unchanged(platform::Platform& platform, const std::size_t& size
 
 // QEMU's socket holds less than a large piece. Reads on until `into` is full, or QEMU has paused.
 // Sets `ended` at the end of the stream: Asio reports that once, and another read could wait forever.
-Task<std::size_t> gather(platform::Platform& platform, Socket& socket, MutableByteSpan into, const InBulk* in_bulk,
+Task<std::size_t> gather(platform::Platform& platform, StreamSpool& stream, MutableByteSpan into, const InBulk* in_bulk,
                          bool& ended) {
   using namespace asio::experimental::awaitable_operators;
-  std::size_t size = co_await read_some(socket, into);
+  std::size_t size = co_await stream.read_some(into);
   if (size == 0) co_return 0;
   const Duration pause = in_bulk != nullptr && *in_bulk ? pause_in_bulk : pause_near_end;
-  const auto first = co_await (shielded(platform::outcome_of(fill_piece(socket, into, size, ended))) ||
+  const auto first = co_await (shielded(platform::outcome_of(fill_piece(stream, into, size, ended))) ||
                                until_unchanged(platform, size, pause));
   if (const auto* filled = std::get_if<0>(&first); filled && filled->failure) std::rethrow_exception(filled->failure);
   co_return size;
@@ -65,7 +66,9 @@ Task<void> take_announcement(migration::Pipe& pipe) {
 }
 
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,
-                          std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk) {
+                          std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk,
+                          std::shared_ptr<StreamSpool> spool) {
+  if (!spool) spool = std::make_shared<StreamSpool>(platform, socket);
   // What was sent is read into again: memory that is in the processor's cache, and that the kernel need not clear.
   std::optional<platform::BufferPool> buffers;
   for (bool ended = false; !ended;) {
@@ -74,7 +77,7 @@ Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> 
     platform::Buffer buffer = co_await buffers->acquire();
     const MutableByteSpan room = buffer.bytes().first(piece.value);
     Task<std::size_t> read =
-        piece > relay_buffer ? gather(platform, *socket, room, in_bulk, ended) : read_some(*socket, room);
+        piece > relay_buffer ? gather(platform, *spool, room, in_bulk, ended) : spool->read_some(room);
     const std::size_t count = co_await std::move(read);
     if (count == 0) break;
     Slice bytes = std::move(buffer).freeze(count);
@@ -103,9 +106,9 @@ Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr
 }
 
 Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe,
-                 const InBulk* in_bulk) {
+                 const InBulk* in_bulk, std::shared_ptr<StreamSpool> spool) {
   std::function<Task<void>(platform::Scope&)> body = [&](platform::Scope& scope) -> Task<void> {
-    scope.spawn(socket_to_pipe(platform, socket, pipe, in_bulk));
+    scope.spawn(socket_to_pipe(platform, socket, pipe, in_bulk, spool));
     co_await pipe_to_socket(pipe, socket);
   };
   co_await platform::on(socket->get_executor(), platform::in_scope(platform, std::move(body)));

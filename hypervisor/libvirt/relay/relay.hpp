@@ -8,6 +8,8 @@
 
 namespace dwcp::libvirt {
 
+class StreamSpool;
+
 // Runs a task beside others that its failure must not end: the failure is recorded. Not its cancellation.
 Task<void> alone(platform::Platform& platform, std::string what, Task<void> task);
 
@@ -32,12 +34,13 @@ Task<void> take_announcement(migration::Pipe& pipe);
 using InBulk = std::atomic<bool>;
 
 // Of two announced sides. A broken socket ends its direction, and what the peer still sends is read and dropped.
-// Runs on the socket's executor, where `pipe` must be usable (lanes.hpp).
+// Runs on the socket's executor, where `pipe` must be usable (lanes.hpp). `spool` is that of the socket.
 Task<void> relay(platform::Platform& platform, std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe,
-                 const InBulk* in_bulk = nullptr);
+                 const InBulk* in_bulk = nullptr, std::shared_ptr<StreamSpool> spool = nullptr);
 // One direction of it.
 Task<void> socket_to_pipe(platform::Platform& platform, std::shared_ptr<Socket> socket,
-                          std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk = nullptr);
+                          std::shared_ptr<migration::Pipe> pipe, const InBulk* in_bulk = nullptr,
+                          std::shared_ptr<StreamSpool> spool = nullptr);
 Task<void> pipe_to_socket(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
 
 }  // namespace dwcp::libvirt

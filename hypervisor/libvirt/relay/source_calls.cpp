@@ -6,7 +6,9 @@
 namespace dwcp::libvirt {
 namespace {
 
-constexpr std::uint32_t supports_feature_procedure = 60, perform_procedure = 305, confirm_procedure = 307;
+constexpr std::uint32_t supports_feature_procedure = 60, perform_procedure = 305, confirm_procedure = 307,
+                        fd_associate_procedure = 443;
+constexpr std::uint32_t call_with_descriptors = 4;   // VIR_NET_CALL_WITH_FDS
 constexpr std::uint32_t keepalive_feature = 10;      // VIR_DRV_FEATURE_PROGRAM_KEEPALIVE
 constexpr std::uint32_t change_protection = 1 << 8;  // VIR_MIGRATE_CHANGE_PROTECTION
 constexpr std::uint32_t paused_flag = 1 << 5;        // VIR_MIGRATE_PAUSED
@@ -16,26 +18,46 @@ std::uint32_t last_word(ByteSpan frame) { return load_be<std::uint32_t>(frame.da
 void set_last_word(ByteVector& frame, std::uint32_t value) { store_be(frame.data() + frame.size() - xdr_word, value); }
 void update_length(ByteVector& frame) { store_be(frame.data(), static_cast<std::uint32_t>(frame.size())); }
 
+// These calls begin with the domain: its name, its UUID and its ID.
+Result<ByteVector> call_on_same_domain(ByteVector call, std::uint32_t procedure, ByteSpan arguments) {
+  constexpr std::size_t uuid_and_id = 20;
+  XdrReader body(MutableByteSpan(call).subspan(rpc_header_size));
+  body.bytes();
+  body.skip(uuid_and_id);
+  if (body.failed() || body.left() < xdr_word)
+    return Failure(Errc::protocol_error, "libvirt's Perform call cannot be read");
+  call.resize(call.size() - body.left());
+  call.insert(call.end(), arguments.begin(), arguments.end());
+  store_be(call.data() + procedure_offset, procedure);
+  update_length(call);
+  return call;
+}
+
 }  // namespace
 
 bool is_perform(ByteSpan frame) { return is_call(frame) && header_of(frame).procedure == perform_procedure; }
 
 bool is_confirm(ByteSpan frame) { return is_call(frame) && header_of(frame).procedure == confirm_procedure; }
 
-// Both calls begin with the domain: its name, its UUID and its ID.
+bool is_cancelling_confirm(ByteSpan frame) { return is_confirm(frame) && last_word(frame) != 0; }
+
 Result<ByteVector> cancellation_for(ByteVector perform) {
-  constexpr std::size_t uuid_and_id = 20;
-  XdrReader body(MutableByteSpan(perform).subspan(rpc_header_size));
-  body.bytes();
-  body.skip(uuid_and_id);
-  if (body.failed() || body.left() < xdr_word)
-    return Failure(Errc::protocol_error, "libvirt's Perform call cannot be read");
   const std::uint32_t flags = last_word(perform);
-  perform.resize(perform.size() - body.left());
-  store_be(perform.data() + procedure_offset, confirm_procedure);
-  for (const std::uint32_t value : {0U, 0U, flags, 1U}) append_xdr_word(perform, value);  // no parameters, no cookie
-  update_length(perform);
-  return perform;
+  // No parameters and no cookie.
+  return call_on_same_domain(std::move(perform), confirm_procedure, xdr_words({0, 0, flags, 1}));
+}
+
+Result<ByteVector> association_for(ByteVector perform, std::string_view group) {
+  ByteVector arguments;
+  append_xdr_string(arguments, group);
+  append_xdr_word(arguments, 0);  // flags
+  Result<ByteVector> call = call_on_same_domain(std::move(perform), fd_associate_procedure, arguments);
+  if (!call) return call;
+  const ByteVector descriptors = xdr_words({1});
+  call->insert(call->begin() + rpc_header_size, descriptors.begin(), descriptors.end());
+  store_be(call->data() + type_offset, call_with_descriptors);
+  update_length(*call);
+  return call;
 }
 
 void start_own_job(ByteVector& perform) { set_last_word(perform, last_word(perform) & ~change_protection); }

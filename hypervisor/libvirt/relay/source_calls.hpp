@@ -16,9 +16,14 @@ namespace dwcp::libvirt {
 bool is_perform(ByteSpan frame);
 // Confirm3, which ends the migration at the source.
 bool is_confirm(ByteSpan frame);
+// A Confirm3 after which the guest stays at the source.
+bool is_cancelling_confirm(ByteSpan frame);
 // The Confirm3 that cancels the migration for which `perform` is the next call. It has the same serial number.
 // Errors: protocol_error.
 Result<ByteVector> cancellation_for(ByteVector perform);
+// The virDomainFDAssociate call that gives the same domain a group of one descriptor, which must follow the frame. It
+// has the same serial number. Errors: protocol_error.
+Result<ByteVector> association_for(ByteVector perform, std::string_view group);
 // Makes a Perform3 start a job of its own, instead of continuing that of Begin3.
 void start_own_job(ByteVector& perform);
 

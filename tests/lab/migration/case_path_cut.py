@@ -84,4 +84,29 @@ def in_a_later_round(short):
     return f"the guest runs on; QEMU had blocked it for {gap:.0f} s"
 
 
-CASES = [for_ten_seconds, for_good, of_a_carried_one, in_a_later_round]
+def guest_runs_through_a_stall(short):
+    """QEMU would block the guest until the path returns (hypervisor/libvirt/relay/stream_spool.hpp)."""
+    load = Load(fill=32, zero=0, text=0, dirty=40, working_set=24)
+    gaps = []
+    with Stage(link=Wan(LINK), load=load, libvirt="11") as stage:
+        for kind in ("--carry", "--encode") if short else ("--carry", "--encode", "--encode", "--carry"):
+            source = stage.here()
+            agent = stage.agents[source]
+            command = agent.begin("vm1", stage.lab.other(source), kind, "--max-downtime", "20ms")
+            wait_until(lambda: re.search(r"Iteration: +[2-9]", source.virsh("domjobinfo", "vm1")), 90, "round 2")
+            stage.guest.mark()
+            stage.lab.link.cut()
+            time.sleep(STALL_S)
+            beats = len(stage.guest.listener.beats)
+            wait_until(lambda: len(stage.guest.listener.beats) > beats + 100, 20, f"{kind}: heartbeats in the outage")
+            gaps.append(f"{kind} {stage.guest.gap().seconds:.2f} s")
+            agent.ask("tune", "vm1", "--max-downtime", "10s", "--json")
+            stage.lab.link.restore()
+            report = json.loads(command.communicate(timeout=120)[0])
+            if report["outcome"] != "completed" or stage.settle() is source:
+                raise Failed(f"{kind}: {report}\n{stage.logs()}")
+            stage.must_be_whole()
+    return f"longest pause in the outage: {', '.join(gaps)}"
+
+
+CASES = [for_ten_seconds, for_good, of_a_carried_one, in_a_later_round, guest_runs_through_a_stall]

@@ -29,9 +29,9 @@ def logs_kept_on_failure(lab):
 
 
 @contextlib.contextmanager
-def two_hosts(link=None, settings="", programs=None):
+def two_hosts(link=None, settings="", programs=None, libvirt="11"):
     """Yields the agents of A and B. They have no registry."""
-    with Lab(link, libvirt="11") as lab, logs_kept_on_failure(lab), Agents(lab, settings, programs) as agents:
+    with Lab(link, libvirt=libvirt) as lab, logs_kept_on_failure(lab), Agents(lab, settings, programs) as agents:
         yield agents[lab.a], agents[lab.b]
 
 

@@ -24,6 +24,9 @@ class ServiceUnit(unittest.TestCase):
         done = subprocess.run(["setpriv", f"--bounding-set=-all,{names}", "--inh-caps=-all", sys.executable, "-c", AS_OWNER],
                               capture_output=True, text=True, check=True)
         self.assertEqual(done.stdout.split(), ["1", "1"])
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE, user=1) as qemu:
+            subprocess.run(["setpriv", f"--bounding-set=-all,{names}", "--inh-caps=-all", sys.executable, "-c",
+                            f"import os; os.kill({qemu.pid}, 0)"], check=True)
 
     @unittest.skipUnless(shutil.which("systemd-analyze"), "needs systemd-analyze")
     def test_is_as_exposed_as_the_documents_say(self) -> None:

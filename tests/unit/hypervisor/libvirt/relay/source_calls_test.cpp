@@ -52,6 +52,13 @@ TEST(SourceCalls, CancelTheJobOfTheSameDomain) {
   EXPECT_TRUE(cancellation_for(call_of_parts(305, {{4000}})).has_error());
 }
 
+TEST(SourceCalls, AssociateOneDescriptorWithTheSameDomain) {
+  ByteVector expected = call_of_parts(443, {{1}, xdr_string("web-1"), uuid_and_id, xdr_string("group"), {0}});
+  store_be(expected.data() + 16, std::uint32_t{4});
+  EXPECT_EQ(association_for(perform_with(live_flag), "group").value(), expected);
+  EXPECT_TRUE(association_for(call_of_parts(305, {{4000}}), "group").has_error());
+}
+
 TEST(SourceCalls, LetPerformStartItsOwnJob) {
   ByteVector perform = perform_with(live_flag | protected_flag);
   start_own_job(perform);
