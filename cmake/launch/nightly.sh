@@ -54,8 +54,8 @@ run_chaos() {
 
 run_nightly() {
   local -A commands=([asan]="test --asan" [tsan]="test --tsan" [slow]="test --slow" [fuzz]="fuzz --time 10min" [lab]="test --lab"
-    [stress]="test --lab stress --seeds 1..10 --migrations 1000" [chaos]="test --chaos")
-  local all=(asan tsan slow fuzz lab stress chaos "${integration_parts[@]}") part command began result results=() status=0
+    [stress]="test --lab stress --seeds 1..10 --migrations 1000" [reverts]="test --lab stress --reverts" [chaos]="test --chaos")
+  local all=(asan tsan slow fuzz lab stress reverts chaos "${integration_parts[@]}") part command began result results=() status=0
   for part in "${integration_parts[@]}"; do commands[$part]="test --integration $part"; done
   [[ $# -gt 0 ]] || set -- "${all[@]}"
   for part in "$@"; do

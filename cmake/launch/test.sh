@@ -60,6 +60,13 @@ run_lab() {
 run_stress() {
   [[ $EUID -eq 0 ]] || fail "the lab makes hosts out of namespaces, and needs root; as root run: ./dwcp test --lab stress $*"
   "$root/dwcp" build
+  if [[ " $* " =~ \ --(far|reverts) ]]; then
+    lock_build
+    ensure_packages program test
+    configure release DWCP_BUILD_TESTS=ON
+    build release dwcp_wan
+    exec 9>&-
+  fi
   DWCP_PROGRAM=$program exec /usr/bin/python3 -B "$root/tests/lab/stress/run" "$@"
 }
 

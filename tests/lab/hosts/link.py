@@ -2,6 +2,7 @@
 import os
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 from . import cache, state
 from .host import DEVICE
@@ -34,10 +35,12 @@ class Veth:
 
 
 class Switch:
-    """Between three hosts, as fast as the machine copies, or each port as `rate` says, both ways (tc's words: "50mbit")."""
+    """Between three hosts, as fast as the machine copies, or each port as `rate` says, both ways (tc's words: "50mbit").
+    With `far`, the last host is behind a Wan with those options."""
 
-    def __init__(self, rate=""):
+    def __init__(self, rate="", far=""):
         self.rate = rate
+        self._wan = Wan(far) if far else None
 
     def join(self, folder: Path, *hosts, limit: float):
         namespace = self._namespace = state.namespace_of(folder.name, "switch")
@@ -47,7 +50,12 @@ class Switch:
         run([*inside, "set", "bridge", "up"])
         for host in hosts:
             port = f"to-{host.name}"
-            run(["ip", "link", "add", DEVICE, "netns", host.namespace, "type", "veth", "peer", "name", port, "netns", namespace])
+            if self._wan and host is hosts[-1]:
+                self._wan.join(folder, host, SimpleNamespace(namespace=namespace), limit)
+                run([*inside, "set", DEVICE, "down"])
+                run([*inside, "set", DEVICE, "name", port])
+            else:
+                run(["ip", "link", "add", DEVICE, "netns", host.namespace, "type", "veth", "peer", "name", port, "netns", namespace])
             run([*inside, "set", port, "master", "bridge", "up"])
             for end in ((host.namespace, DEVICE), (namespace, port)) if self.rate else ():
                 hold_to(self.rate, *end, "32k")
@@ -61,7 +69,8 @@ class Switch:
         run(["ip", "-n", self._namespace, "link", "set", f"to-{host.name}", *(["master", "bridge"] if up else ["nomaster"])])
 
     def leave(self):
-        pass  # as a Veth's
+        if self._wan:
+            self._wan.leave()
 
     def cut(self, direction="both"):
         raise Failed("only a Wan can be cut")

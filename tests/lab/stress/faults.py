@@ -3,9 +3,7 @@ import contextlib
 import signal
 import time
 from collections.abc import Iterator
-
-from case_registry import Scene
-from hosts import Failed
+from http.client import HTTPException
 
 from .moves import POST_COPY, REPLICATION
 from .operators import VIRSH
@@ -17,13 +15,15 @@ GRACE_S = 3.0  # for the agents to exchange their guest lists again
 
 def is_healthy(world: World) -> bool:
     try:
-        for agent in world.agents.values():
-            hosts = agent.ask("cluster", "status", "--json")["hosts"]
+        for name, agent in world.agents.items():
+            hosts, registry = agent.get("/v1/hosts")["hosts"], agent.get("/v1/registry")
             if [host["state"] for host in hosts] != ["alive"] * len(world.hosts):
                 return False
-            if not agent.status()["ready"] or Scene.votes(agent) != len(world.hosts):
+            if [host["part"] for host in registry["hosts"]] != ["votes"] * len(world.hosts):
                 return False
-    except Failed:
+            if registry["no_majority_s"] is not None or not (world.status(name) or {}).get("ready"):
+                return False
+    except (OSError, HTTPException, ValueError, KeyError):
         return False
     return True
 

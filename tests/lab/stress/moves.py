@@ -4,8 +4,6 @@ import time
 from collections import Counter
 from collections.abc import Callable
 
-from hosts import Failed
-
 from . import judge
 from .guests import IMAGES, OFF, PAUSED, RUNNING, Guest, writes_in
 from .schedule import MOVER, Skip, Step, action
@@ -22,10 +20,8 @@ def is_free(guest: Guest) -> bool:
 
 def has_migration(world: World, guest: Guest) -> bool:
     """Whether an agent may still act on the guest. This delays a verdict, and is no part of it."""
-    for agent in world.agents.values():
-        try:
-            status = agent.status()
-        except Failed:
+    for host in world.hosts:
+        if not (status := world.status(host)):
             return True
         active = [job for job in status["migrations"] if job["state"] != "ended"]
         if not status["ready"] or f'"{guest.name}"' in json.dumps([active, status["unsettled"], status["incoming"]]):

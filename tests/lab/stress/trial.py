@@ -32,6 +32,7 @@ class Settings(NamedTuple):
     rest: float
     logs: Path
     keeps_all_logs: bool
+    far: str
 
 
 class Outcome(NamedTuple):
@@ -117,7 +118,7 @@ def keep_logs(lab: Lab, target: Path) -> None:
 def run(seed: int, settings: Settings) -> Outcome:
     agents.READY_LIMIT = AGENT_START_S
     logs = settings.logs / f"seed-{seed}-{time.strftime('%Y%m%d-%H%M%S')}-{os.getpid()}"
-    with Lab(Switch(), name=f"stress{os.getpid()}", libvirt="11", limit=LAB_LIMIT_S) as lab:
+    with Lab(Switch(far=settings.far), name=f"stress{os.getpid()}", libvirt="11", limit=LAB_LIMIT_S) as lab:
         try:
             members = joined(lab, program=settings.program)
             guests.install_firmware(lab)

@@ -1,5 +1,7 @@
 """What all actions share: hosts, guests, the record of faults, the log, and bounded waits."""
+import json
 import math
+import socket
 import subprocess
 import threading
 import time
@@ -114,6 +116,18 @@ class World:
         if answer.timed_out:
             raise Violation(f"libvirtd of {host} does not answer `virsh {command}`")
         return answer
+
+    def status(self, host: str) -> dict[str, Any] | None:
+        """As `dwcp status --json`, without the cost of a process. None if the agent does not answer."""
+        try:
+            with socket.socket(socket.AF_UNIX) as control:
+                control.settimeout(WAIT_S)
+                control.connect(str(self.lab[host].path("/run/dwcp/control.sock")))
+                control.sendall(b'{"dwcp": 1, "id": 1, "do": "status"}\n')
+                with control.makefile() as answers:
+                    return dict(json.loads(answers.readline())["status"])
+        except (OSError, ValueError, KeyError):
+            return None
 
     def dwcp(self, host: str, *arguments: str) -> Result:
         """Runs a command, which must end."""
