@@ -54,7 +54,7 @@ class StalledStream : public ::testing::Test {
 TEST_F(StalledStream, ArrivesWholeHoweverReadsAndSpoolingAlternate) {
   run([](StalledStream& self) -> Task<void> {
     StreamSpool spool(self.platform, self.stream);
-    std::minstd_rand random(1);
+    std::minstd_rand random(1);  // NOLINT(bugprone-random-generator-seed): the test must repeat
     for (int i = 0; i < 300; ++i) {
       co_await self.write(1 + random() % 900);
       if (random() % 2 == 0) spool.absorb(Duration(0));
