@@ -110,7 +110,12 @@ Task<void> carry_pipes(std::shared_ptr<Arrival> arrival) {
 }
 
 Task<void> answer_all(Agent::State& agent, amst::Session& session) {
-  for (;;) co_await answer(agent, session, co_await receive(session));
+  for (;;) {
+    const Message message = co_await receive(session);
+    // These can cross a refusal, whose reason the source has yet to read.
+    if (!std::holds_alternative<StreamEnd>(message) && !std::holds_alternative<Schedule>(message))
+      co_await answer(agent, session, message);
+  }
 }
 
 }  // namespace
