@@ -30,6 +30,8 @@ struct Attempt {
   Duration fixed_cost() const;
   Duration time_for_pages() const;
   MoveOptions options() const;
+  // A guest that needs throttling must then start again, unstaged and through the agents.
+  bool cannot_throttle() const { return began_staged || report.direct; }
 
   std::shared_ptr<Agent::State> agent;
   std::weak_ptr<void> owner;

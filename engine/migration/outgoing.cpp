@@ -127,10 +127,10 @@ Task<void> Outgoing::move() {
   platform::Platform& platform = attempt_.agent->platform;
   if (attempt_.agent->config.arbiter) expected_deciding_ = attempt_.agent->cluster_takes;
   attempt_.agent->enter_phase(attempt_.entry, "transfer");
-  switchover_.begin();
   share_.limit_rate();
   hde::KeptWindow window = handshake_.take_window();
   co_await data_.start(std::move(window));
+  switchover_.begin();
   attempt_.agent->line.begin(attempt_.request.vm, data_.began());
   attempt_.agent->on_line[attempt_.request.vm] = attempt_.session;
   std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
@@ -368,7 +368,7 @@ Retry Outgoing::retry() const {
   if (strategy_.begins_anew(failure_)) return Retry::encoded;
   if (strategy_.compression_failed(failure_)) return Retry::uncompressed;
   const bool resumed = !attempt_.cancelled && attempt_.report.outcome == Outcome::rolled_back;
-  if (resumed && attempt_.began_staged && failure_ == Errc::not_converging && policy().throttle_max > 0)
+  if (resumed && attempt_.cannot_throttle() && failure_ == Errc::not_converging && policy().throttle_max > 0)
     return Retry::throttled;
   if (resumed && kind_of(failure_) == kind_of(code_of(ErrorKind::changed))) return Retry::edited;
   return resumed && switchover_.overran() ? Retry::overrun : Retry::none;

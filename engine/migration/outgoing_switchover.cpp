@@ -189,7 +189,7 @@ Duration Switchover::time_for_path() const {
 Policy Switchover::policy_in_force() const {
   Policy policy = attempt_.request.policy;
   // A guest that needs throttling starts again as an ordinary migration.
-  if (attempt_.began_staged && std::exchange(policy.throttle_max, 0U) > 0) {
+  if (attempt_.cannot_throttle() && std::exchange(policy.throttle_max, 0U) > 0) {
     policy.when_not_converging = WhenNotConverging::cancel;
     policy.downtime_cap = Duration(0);
   }

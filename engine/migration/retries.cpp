@@ -63,6 +63,8 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     }
     if (retry == Retry::relayed) {
       direct_failure = "it failed (" + report.reason + ")";
+    } else if (retry == Retry::throttled && report.direct) {
+      direct_failure = "the guest needs throttling";
     } else if (retry == Retry::overrun) {
       caution *= caution_step;
       // With this policy the user prefers a long pause to a guest that stays.

@@ -116,6 +116,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   }
 
   platform::native::NativePlatform& platform_;
+  const std::shared_ptr<const StreamGuard> guard_ = std::make_shared<StreamGuard>();
   Config config_;
   std::filesystem::path daemon_;
   std::string uri_;
@@ -198,10 +199,11 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   if (!agreed.keeps_state && !described.mapped().description.checkpoints.empty())
     platform_.record("libvirt.checkpoints_dropped",
                      {{"vm", vm.text}, {"reason", "the destination's agent is too old"}});
-  record_throttle(platform_, vm, options.throttle_max);
   if (agreed.deflates && !options.staged) co_await balloons_.inflate(vm, described.mapped().description.balloon_size);
   const DirectChoice direct =
       direct_.accept(options, described.mapped().description.direct, pipes.is_encrypted(), agreed);
+  if (direct.to) options.throttle_max = 0;  // the agent could not read a stalled stream (relay/unblock.hpp)
+  record_throttle(platform_, vm, options.throttle_max);
   const Description& offered = described.mapped().description;
   DefinitionWatch::Terms definition{vm, offered.xml, offered.pending_xml, agreed.map, state() / "late-edits"};
   auto departure = std::make_shared<Departure>(platform_, calls_, vm, options, agreed.copy, paths,
@@ -212,6 +214,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
     return mapped_definitions(connection, vm, rules);
   };
   const auto definitions = co_await calls_.run(rename);
+  departure->guard_streams(guard_);
   if (agreed.difference) departure->send_disk_differences();
   if (agreed.marks) departure->carry_marks(mark_carrier());
   const DomainFacts facts = read_domain(described.mapped().description.xml).value();

@@ -9,16 +9,35 @@
 #include "engine/base/error.hpp"
 
 namespace dwcp::libvirt {
+namespace {
 
-int try_send_descriptor(int socket, int descriptor) {
+// One byte, with room for one descriptor.
+struct DescriptorMessage : msghdr {
+  DescriptorMessage() : msghdr{} {
+    msg_iov = &payload;
+    msg_iovlen = 1;
+    msg_control = control.data();
+    msg_controllen = control.size();
+  }
+
   char byte = 0;
   iovec payload{&byte, 1};
-  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof descriptor)> control{};
-  msghdr message{};
-  message.msg_iov = &payload;
-  message.msg_iovlen = 1;
-  message.msg_control = control.data();
-  message.msg_controllen = control.size();
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control{};
+};
+
+}  // namespace
+
+int try_receive_descriptor(int socket) {
+  DescriptorMessage message;
+  int descriptor = -1;
+  if (::recvmsg(socket, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) != 1) return descriptor;
+  if (const cmsghdr* const rights = CMSG_FIRSTHDR(&message))
+    std::memcpy(&descriptor, CMSG_DATA(rights), sizeof descriptor);
+  return descriptor;
+}
+
+int try_send_descriptor(int socket, int descriptor) {
+  DescriptorMessage message;
   cmsghdr* const rights = CMSG_FIRSTHDR(&message);
   rights->cmsg_level = SOL_SOCKET;
   rights->cmsg_type = SCM_RIGHTS;

@@ -7,6 +7,8 @@ namespace dwcp::libvirt {
 
 // Sends a copy of the descriptor with one byte, without waiting. Returns 0, or errno.
 int try_send_descriptor(int socket, int descriptor);
+// The counterpart. Returns -1 if no descriptor waits.
+int try_receive_descriptor(int socket);
 
 // A connected pair, of which one end is meant for another process. Throws Error(hypervisor_failed).
 class SocketPair {

@@ -44,8 +44,8 @@ Departure::Departure(platform::Platform& platform, Calls& calls, VmId vm, migrat
     direct_.emplace(qemu.value().id, *direct.to, multifd_channels(options_.link), options_.dscp).record(paths_.folder);
   status_.direct = direct_.has_value();
   status_.held = held.of(vm_) != Hold::none;
-  if (!options_.recover) source_listener_.emplace(platform, paths_.source_rpc(), std::nullopt);
   if (!options_.recover) {
+    source_listener_.emplace(platform, paths_.source_rpc(), std::nullopt);
     held.set_pauser(vm_, options_.staged ? Pauser::nobody : Pauser::qemu);
     return;
   }
@@ -288,6 +288,7 @@ Task<void> Departure::watch_state() {
   const auto ask = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).state; };
   while (!call_.ended() && !called_off_ && !stop_.when()) {
     co_await changed_.wait_until(platform_.now() + look_interval());
+    if (options_.throttle_max > 0 && !in_bulk_ && !status_.held) spools_.set_guard(guard_);
     const TimePoint begun = platform_.now();
     if (!has_stats_ || status_.held || begun - looked_ < 3 * look_interval()) continue;
     const migration::GuestState state = co_await calls_.insist(platform_, ask);
@@ -297,6 +298,8 @@ Task<void> Departure::watch_state() {
     if (state == migration::GuestState::paused && is_gated() && !stop_.is_asked() && !called_off_) set_held(true);
     if (state == migration::GuestState::paused && !status_.held && !awaits_gate()) stop_.seen_stopped(begun);
   }
+  // QEMU's timer stops with the guest, and draining would delay its resume.
+  if (stop_.when()) spools_.set_guard(nullptr);
 }
 
 // While QEMU is told to begin, the guest may be stopped at any moment, and then only the journal may decide.

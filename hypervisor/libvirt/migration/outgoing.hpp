@@ -4,6 +4,7 @@
 #include "engine/migration/compressing.hpp"
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/daemon/calls.hpp"
+#include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
 #include "hypervisor/libvirt/daemon/migration_call.hpp"
 #include "hypervisor/libvirt/daemon/paths.hpp"
 #include "hypervisor/libvirt/guest/held_guests.hpp"
@@ -30,6 +31,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
 
   // `carrier` outlives the departure; null: none.
   void carry_marks(MarkCarrier* carrier) { carrier_ = carrier; }
+  void guard_streams(std::shared_ptr<const StreamGuard> guard) { guard_ = std::move(guard); }
   void send_disk_differences() { disk_purpose_ = Purpose::disk_difference; }
   // Both QEMUs use `switchover-ack`. `of_device`: it means that a VFIO device is ready, and is awaited and passed on.
   void expect_acknowledgement(bool of_device) {
@@ -84,7 +86,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> accept_rpc();
   Task<void> relay_source_rpc(std::filesystem::path daemon);
   Task<void> check_before_perform();
-  Task<pid_t> process_to_fence(pid_t qemu);
+  Task<pid_t> process_to_fence(FenceProbe fence);
+  void report_unfenced(const std::string& reason);
   Task<void> amend_finish(ByteVector& finish);
   Task<void> check_definition();
   Task<void> carry_rpc(std::shared_ptr<Socket> client);
@@ -138,6 +141,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   std::vector<std::weak_ptr<Socket>> streams_, disk_sockets_;     // that QEMU opened
   std::vector<std::shared_ptr<WriteBehindPipe>> written_behind_;  // the disks opened before the first stream
   std::vector<std::shared_ptr<const migration::Compressing>> stream_pipes_;
+  std::shared_ptr<const StreamGuard> guard_;
   StreamSpools spools_{platform_};
   std::shared_ptr<StreamSpool> stream_;  // of pre-copy
   platform::Event changed_;

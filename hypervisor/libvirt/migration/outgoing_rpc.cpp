@@ -118,11 +118,16 @@ Task<void> Departure::check_before_perform() {
 
 // libvirt never resumes the source of post-copy, and its QEMU must go on sending. But QEMU may have completed pre-copy
 // before it saw the request for post-copy.
-Task<pid_t> Departure::process_to_fence(pid_t qemu) {
-  if (!in_post_copy()) co_return qemu;
+Task<pid_t> Departure::process_to_fence(FenceProbe fence) {
+  if (fence.qemu == 0) report_unfenced(fence.obstacle);
+  if (!in_post_copy()) co_return fence.qemu;
   const auto ask = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).owes_pages; };
   const bool owes_pages = co_await calls_.insist(platform_, ask);
-  co_return owes_pages ? 0 : qemu;
+  co_return owes_pages ? 0 : fence.qemu;
+}
+
+void Departure::report_unfenced(const std::string& reason) {
+  platform_.record("libvirt.fence_failed", {{"vm", vm_.text}, {"reason", reason}});
 }
 
 Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
@@ -130,17 +135,13 @@ Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
   const auto client = co_await source_listener_->accept();
   source_listener_->close();
   const auto daemon = co_await connect_socket(platform_, std::move(daemon_path), source_daemon_timeout);
-  const auto report_unfenced = [this](const std::string& reason) {
-    platform_.record("libvirt.fence_failed", {{"vm", vm_.text}, {"reason", reason}});
-  };
   // After connecting, so that a daemon that ends during the probe also fails the migration.
   const auto probe = [vm = vm_](virConnectPtr connection) { return probe_fence(connection, vm); };
   const FenceProbe fence = co_await calls_.run(probe);
-  if (fence.qemu == 0) report_unfenced(fence.obstacle);
   SourceRelay::Hooks hooks;
   if (options_.staged) hooks.before_own_job = [this] { return check_before_perform(); };
-  hooks.process_to_fence = [this, qemu = fence.qemu] { return process_to_fence(qemu); };
-  hooks.on_fence_refused = report_unfenced;
+  hooks.process_to_fence = [this, fence] { return process_to_fence(fence); };
+  hooks.on_fence_refused = [this](const std::string& reason) { report_unfenced(reason); };
   SourceRelay calls(platform_, client, daemon, std::move(hooks));
   co_await calls.run();
 }

@@ -55,6 +55,24 @@ void StreamSpool::absorb(Duration stall) {
   size_ += filled;
 }
 
+void StreamSpool::set_guard(const StreamGuard* guard) {
+  if (const auto lease = std::exchange(lease_, nullptr)) lease->waive();
+  try {
+    if (guard && socket_->is_open()) lease_ = guard->lease(socket_->native_handle());
+  } catch (const Error& error) {
+    asio::post(platform_.control(), [&platform = platform_, reason = error.detail()] {
+      platform.record("libvirt.guard_failed", {{"reason", "dwcp-guard is gone (" + reason + "); restart the agent"}});
+    });
+  }
+}
+
+void StreamSpools::set_guard(const std::shared_ptr<const StreamGuard>& guard) {
+  if (std::exchange(is_guarded_, guard != nullptr) == (guard != nullptr)) return;
+  for (const auto& weak : spools_)
+    if (const auto spool = weak.lock())
+      asio::post(spool->executor(), [spool, guard] { spool->set_guard(guard.get()); });
+}
+
 std::shared_ptr<StreamSpool> StreamSpools::add(std::shared_ptr<Socket> socket) {
   auto spool = std::make_shared<StreamSpool>(platform_, std::move(socket));
   spools_.push_back(spool);
@@ -62,6 +80,9 @@ std::shared_ptr<StreamSpool> StreamSpools::add(std::shared_ptr<Socket> socket) {
 }
 
 void StreamSpools::absorb() {
+  if (is_full() && !std::exchange(reported_full_, true))
+    platform_.record("libvirt.spool_failed",
+                     {{"reason", "the buffer of a stalled stream is full; QEMU blocks the guest"}});
   if (is_full()) return;
   for (const auto& weak : spools_)
     if (const auto spool = weak.lock())

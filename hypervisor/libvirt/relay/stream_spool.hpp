@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "hypervisor/libvirt/host/stream_guard.hpp"
 #include "hypervisor/libvirt/relay/sockets.hpp"
 
 namespace dwcp::libvirt {
@@ -22,6 +23,8 @@ class StreamSpool {
   Task<std::size_t> read_some(MutableByteSpan into);
   // Spools up to `step` without waiting, if nobody has read for `stall`.
   void absorb(Duration stall);
+  // Has the stream drained if it closes from now on. Null: no longer.
+  void set_guard(const StreamGuard* guard);
   Bytes size() const { return Bytes(size_); }
   Executor executor() const;
 
@@ -30,6 +33,7 @@ class StreamSpool {
 
   platform::Platform& platform_;
   const std::shared_ptr<Socket> socket_;
+  std::unique_ptr<StreamLease> lease_;
   std::deque<ByteVector> pieces_;
   std::size_t taken_ = 0;  // of the first piece
   std::atomic<std::size_t> size_ = 0;
@@ -51,12 +55,15 @@ class StreamSpools {
   std::shared_ptr<StreamSpool> add(std::shared_ptr<Socket> socket);
   // Call it repeatedly while QEMU does not answer. Does nothing once is_full().
   void absorb();
+  // For the streams that exist.
+  void set_guard(const std::shared_ptr<const StreamGuard>& guard);
   Bytes size() const;
   bool is_full() const { return size() >= limits_.size; }
 
  private:
   platform::Platform& platform_;
   const Limits limits_;
+  bool is_guarded_ = false, reported_full_ = false;
   std::vector<std::weak_ptr<StreamSpool>> spools_;
 };
 

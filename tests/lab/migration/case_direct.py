@@ -4,6 +4,7 @@ import json
 import time
 
 import case_kills
+import case_path_cut
 from hosts import Failed, Load, Wan, wait_until
 from stage import Stage
 
@@ -86,6 +87,26 @@ def cut_while_paused(_short):
         return f"{report['outcome']} -> {stage.settle().name}; {report['direct_obstacle']}"
 
 
+def busy_guest(_short):
+    """With auto-converge, a cut in a later round would block QEMU and then abort it. Throttling needs the relay."""
+    with Stage(link=Wan(case_path_cut.LINK), load=case_path_cut.BUSY, libvirt="11") as stage:
+        restart(stage)
+        source = stage.agents[stage.lab.a]
+        command = source.begin("vm1", stage.lab.b, "--max-downtime", "20ms")
+        case_path_cut.wait_for_later_round(stage.lab.a, "vm1")
+        stage.lab.link.cut()
+        time.sleep(case_path_cut.STALL_S)
+        source.command("cancel", "vm1").communicate(timeout=60)
+        command.communicate(timeout=60)
+        time.sleep(case_path_cut.TIMER_S)
+        stage.lab.link.restore()
+        expect(stage, stage.settle() is stage.lab.a, "the cancelled migration completed")
+        report = stage.move("--max-downtime", "1s", "--escalate", "10s")
+        expect(stage, not report["direct"] and "throttling" in report["direct_obstacle"], report)
+        stage.must_be_whole()
+        return f"completed through the agents in {report['total_time_s']:.0f} s"
+
+
 def source_agent_stays_down(_short):
     with direct_stage(case_kills.LINK) as stage:
         in_progress(stage)
@@ -102,4 +123,4 @@ def kills(short):
         return "; ".join(case_kills.one(stage, *step) for step in [*steps, (1.5, case_kills.kill_qemu)])
 
 
-CASES = [there_and_back, falls_back, cut_while_paused, source_agent_stays_down, kills]
+CASES = [there_and_back, falls_back, cut_while_paused, busy_guest, source_agent_stays_down, kills]

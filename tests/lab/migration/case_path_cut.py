@@ -9,7 +9,14 @@ from stage import Stage
 
 LINK = "delay=5ms,rate=100Mbit/s"
 LOAD = Load(fill=128, zero=10, text=30, dirty=2, working_set=8)  # some 10 s on that link
+BUSY = Load(fill=32, zero=0, text=0, dirty=40, working_set=24)
 STALL_S = 16
+TIMER_S = 7  # QEMU's auto-converge timer has a period of 5 s
+
+
+def wait_for_later_round(host, name):
+    wait_until(lambda: re.search(r"Iteration: +([2-9]|\d\d)", host.virsh("domjobinfo", name)), 90, "round 2",
+               step=0.3)
 
 
 def for_ten_seconds(short):
@@ -60,20 +67,19 @@ def of_a_carried_one(short):
 
 def in_a_later_round(short):
     """After the first round, a stalled stream blocks QEMU's main loop (hypervisor/libvirt/relay/unblock.hpp)."""
-    load = Load(fill=32, zero=0, text=0, dirty=40, working_set=24)
     endings = [(kind, cancels) for kind in ("--carry", "--encode") for cancels in (False, True)]
     for kind, cancels in endings[:1] if short else endings:
         settings = f"session:\n  resume_timeout: {120 if cancels else STALL_S}s\n"
-        with Stage(link=Wan(LINK), load=load, settings=settings) as stage:
+        with Stage(link=Wan(LINK), load=BUSY, settings=settings) as stage:
             agent, source = stage.agents[stage.lab.a], stage.lab.a
             command = agent.command("migrate", "vm1", "--to", "B", kind, "--max-downtime", "20ms", "--json")
-            wait_until(lambda: re.search(r"Iteration: +[2-9]", source.virsh("domjobinfo", "vm1")), 90, "round 2")
+            wait_for_later_round(source, "vm1")
             stage.lab.link.cut()
             if cancels:
                 time.sleep(STALL_S)
                 agent.ask("cancel", "vm1", "--json", limit=25)
             command.communicate(timeout=60)
-            time.sleep(7)  # QEMU's timer has a period of 5 s
+            time.sleep(TIMER_S)
             stage.lab.link.restore()
             if source.virsh("domstate", "vm1") != "running":
                 log = source.path("/var/log/libvirt/qemu/vm1.log").read_text(errors="replace")
@@ -86,14 +92,13 @@ def in_a_later_round(short):
 
 def guest_runs_through_a_stall(short):
     """QEMU would block the guest until the path returns (hypervisor/libvirt/relay/stream_spool.hpp)."""
-    load = Load(fill=32, zero=0, text=0, dirty=40, working_set=24)
     gaps = []
-    with Stage(link=Wan(LINK), load=load, libvirt="11") as stage:
+    with Stage(link=Wan(LINK), load=BUSY, libvirt="11") as stage:
         for kind in ("--carry", "--encode") if short else ("--carry", "--encode", "--encode", "--carry"):
             source = stage.here()
             agent = stage.agents[source]
             command = agent.begin("vm1", stage.lab.other(source), kind, "--max-downtime", "20ms")
-            wait_until(lambda: re.search(r"Iteration: +[2-9]", source.virsh("domjobinfo", "vm1")), 90, "round 2")
+            wait_for_later_round(source, "vm1")
             stage.guest.mark()
             stage.lab.link.cut()
             time.sleep(STALL_S)
