@@ -32,7 +32,6 @@ class GuardLoop {
 
  private:
   using Clock = std::chrono::steady_clock;
-  static constexpr auto drain_time = std::chrono::seconds(1);
   static constexpr int deadline_check_ms = 20;
   static constexpr std::size_t entries_max = 4096;
 
@@ -56,8 +55,9 @@ class GuardLoop {
       return received >= 0 || (polled.revents & POLLHUP) == 0;
     }
     if (received < 0) return false;
-    const bool is_waived = discard(polled.fd) > 0;
-    if (is_waived)
+    const ssize_t count = discard(polled.fd);
+    const std::chrono::seconds drain_time(count > 0 ? buffer_.at(static_cast<std::size_t>(count) - 1) : 0);
+    if (drain_time.count() == 0)
       ::close(received);
     else
       add({received, POLLIN, 0}, {Kind::stream, Clock::now() + drain_time});
@@ -81,7 +81,7 @@ class GuardLoop {
   std::array<pollfd, entries_max> polled_{};
   std::array<Entry, entries_max> entries_{};
   std::size_t count_ = 0;
-  std::array<char, 65536> buffer_{};
+  std::array<std::uint8_t, 65536> buffer_{};
 };
 
 // systemd sends SIGTERM to what a dead agent leaves behind, and waits.
@@ -101,7 +101,10 @@ class GuardLoop {
 
 }  // namespace
 
-void StreamLease::waive() const { ::send(pair_.ours(), "", 1, MSG_DONTWAIT | MSG_NOSIGNAL); }
+void StreamLease::set_drain_time(std::chrono::seconds time) const {
+  const auto seconds = static_cast<std::uint8_t>(time.count());
+  ::send(pair_.ours(), &seconds, 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
 
 StreamGuard::StreamGuard() {
   const pid_t child = ::fork();
@@ -114,9 +117,10 @@ StreamGuard::StreamGuard() {
   requests_.close_theirs();
 }
 
-std::unique_ptr<StreamLease> StreamGuard::lease(int stream) const {
+std::unique_ptr<StreamLease> StreamGuard::lease(int stream, std::chrono::seconds drain_time) const {
   auto lease = std::make_unique<StreamLease>();
   lease->pair_.enclose(stream);
+  lease->set_drain_time(drain_time);
   requests_.enclose(lease->pair_.theirs());
   lease->pair_.close_theirs();
   return lease;

@@ -74,6 +74,8 @@ void Departure::start(platform::Scope& scope, migration::Pipes& pipes, const std
 // No memory travels, and so no guest, while the destination lacks a write that QEMU takes for done.
 Task<std::shared_ptr<Socket>> Departure::next_stream() {
   auto socket = co_await stream_listener_.accept();
+  // Asio takes only assigned sockets out of its reactor when they close, which the guard's copy makes necessary.
+  socket->assign(asio::local::stream_protocol(), socket->release());
   // QEMU can pause a staged guest only from now until the gate holds it.
   if (options_.staged && !called_off_ && !stop_.is_asked()) held_.set_pauser(vm_, Pauser::qemu);
   if (!read_here()) socket = move_to_lane(platform_, socket);  // the encoder parses its stream on the control thread
@@ -93,6 +95,7 @@ Task<void> Departure::accept_streams() {
     // the first, with the order that these must have.
     const bool in_bulk = first != parallel;
     const Purpose purpose = parallel && !first ? Purpose::parallel : Purpose::stream;
+    if (purpose == Purpose::parallel && !called_off_) guard_channel(socket);
     auto pipe =
         pipes_->open({.purpose = static_cast<std::uint8_t>(purpose),
                       .urgent = !in_bulk && !order,
@@ -106,6 +109,14 @@ Task<void> Departure::accept_streams() {
   }
 }
 
+void Departure::guard_channel(const std::shared_ptr<Socket>& socket) {
+  try {
+    if (guard_) channels_.add(socket, *guard_);
+  } catch (const Error& error) {
+    platform_.record("libvirt.guard_failed", {{"vm", vm_.text}, {"reason", error.detail()}});
+  }
+}
+
 // Its end is that of the migration: the guest stands still, or it was given up.
 Task<void> Departure::carry_stream(std::shared_ptr<Socket> socket, std::shared_ptr<migration::Pipe> pipe) {
   const auto self = shared_from_this();
@@ -116,6 +127,7 @@ Task<void> Departure::carry_stream(std::shared_ptr<Socket> socket, std::shared_p
     if (error.code() == asio::error::operation_aborted) throw;
     failure = std::current_exception();
   }
+  channels_.drain(socket);
   if (failure) {
     std::vector<std::shared_ptr<Socket>> streams{std::move(socket)};
     co_await unblock_qemu(platform_, std::move(streams), next_look());
@@ -355,8 +367,9 @@ void Departure::close_sockets() {
   if (source_listener_) source_listener_->close();
   stream_listener_.close();
   close_disks();
+  channels_.drain_all();
   for (const auto& stream : streams_)
-    if (const auto socket = stream.lock()) disconnect(platform_, *socket);
+    if (const auto socket = stream.lock(); socket && !channels_.contains(socket)) disconnect(platform_, *socket);
   if (direct_) direct_->shut_down();
   if (rpc_client_) rpc_client_->close(ignored);
 }
@@ -377,6 +390,9 @@ Task<void> Departure::call_off() {
       if (auto socket = stream.lock()) streams.push_back(std::move(socket));
     co_await unblock_qemu(platform_, std::move(streams), calls_.insist(platform_, abort));
   }
+  close_sockets();
+  co_await has_ended_by(platform_.now() + MultifdChannels::drain_time);
+  channels_.forget_all();
   close_sockets();
   while (is_suspending_) co_await changed_.wait();  // it must not pause the guest after the rollback
   const bool ended = co_await has_ended_by(platform_.now() + call_off_patience);

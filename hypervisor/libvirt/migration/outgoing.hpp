@@ -13,6 +13,7 @@
 #include "hypervisor/libvirt/migration/rounds.hpp"
 #include "hypervisor/libvirt/migration/stop.hpp"
 #include "hypervisor/libvirt/relay/direct_sockets.hpp"
+#include "hypervisor/libvirt/relay/multifd_channels.hpp"
 #include "hypervisor/libvirt/relay/relay.hpp"
 #include "hypervisor/libvirt/relay/stream_spool.hpp"
 #include "hypervisor/libvirt/relay/switchover_gate.hpp"
@@ -93,6 +94,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> carry_rpc(std::shared_ptr<Socket> client);
   Task<std::shared_ptr<Socket>> next_stream();
   Task<void> accept_streams();
+  void guard_channel(const std::shared_ptr<Socket>& socket);
   Task<void> accept_stream();
   Task<void> carry_return_path(std::shared_ptr<migration::Pipe> pipe, std::shared_ptr<Socket> socket);
   Task<void> hold_completion();
@@ -142,6 +144,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   std::vector<std::shared_ptr<WriteBehindPipe>> written_behind_;  // the disks opened before the first stream
   std::vector<std::shared_ptr<const migration::Compressing>> stream_pipes_;
   std::shared_ptr<const StreamGuard> guard_;
+  MultifdChannels channels_;
   StreamSpools spools_{platform_};
   std::shared_ptr<StreamSpool> stream_;  // of pre-copy
   platform::Event changed_;

@@ -62,10 +62,8 @@ std::shared_ptr<Socket> move_to_lane(platform::Platform& platform, std::shared_p
 
 void disconnect(platform::Platform& platform, Socket& socket) {
   ErrorCode ignored;
-  if (socket.get_executor() == platform.control())
-    socket.close(ignored);
-  else
-    ::shutdown(socket.native_handle(), SHUT_RDWR);
+  ::shutdown(socket.native_handle(), SHUT_RDWR);  // the stream guard may hold a copy
+  if (socket.get_executor() == platform.control()) socket.close(ignored);
 }
 
 std::shared_ptr<migration::Pipe> lane_view(platform::Platform& platform, std::shared_ptr<migration::Pipe> pipe) {

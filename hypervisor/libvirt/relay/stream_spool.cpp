@@ -61,7 +61,7 @@ void StreamSpool::set_guard(const StreamGuard* guard) {
     if (guard && socket_->is_open()) lease_ = guard->lease(socket_->native_handle());
   } catch (const Error& error) {
     asio::post(platform_.control(), [&platform = platform_, reason = error.detail()] {
-      platform.record("libvirt.guard_failed", {{"reason", "dwcp-guard is gone (" + reason + "); restart the agent"}});
+      platform.record("libvirt.guard_failed", {{"reason", reason}});
     });
   }
 }

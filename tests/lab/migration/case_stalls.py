@@ -67,4 +67,5 @@ def outage_and_agent_crash(short):
         return f"{len(guests)} guests are intact after {crashes} outages and crashes"
 
 
+outage_and_agent_crash.limit_s = 1800
 CASES = [outage_and_agent_crash]
