@@ -64,7 +64,7 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
     splitter.feed(ByteSpan(buffer).first(count));
     while (auto frame = splitter.next().value()) {
       // The client waits for each reply before its next call, so no other reply is being written.
-      if (const std::optional<ByteVector> reply = decline_keepalives(*frame)) {
+      if (const std::optional<ByteVector> reply = answer_for_destination(*frame)) {
         co_await write_all(*client, *reply);
         continue;
       }

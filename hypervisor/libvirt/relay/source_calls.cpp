@@ -18,6 +18,18 @@ std::uint32_t last_word(ByteSpan frame) { return load_be<std::uint32_t>(frame.da
 void set_last_word(ByteVector& frame, std::uint32_t value) { store_be(frame.data() + frame.size() - xdr_word, value); }
 void update_length(ByteVector& frame) { store_be(frame.data(), static_cast<std::uint32_t>(frame.size())); }
 
+constexpr std::uint32_t migration_parameters_feature = 13, event_callback_feature = 14, close_callback_feature = 15;
+
+std::optional<ByteVector> feature_reply(ByteSpan frame, std::uint32_t feature, bool is_supported) {
+  if (!is_call(frame) || header_of(frame).procedure != supports_feature_procedure ||
+      frame.size() != rpc_header_size + xdr_word || last_word(frame) != feature)
+    return std::nullopt;
+  ByteVector reply(frame.begin(), frame.end());
+  store_be(reply.data() + type_offset, static_cast<std::uint32_t>(RpcType::reply));
+  set_last_word(reply, is_supported ? 1 : 0);
+  return reply;
+}
+
 // These calls begin with the domain: its name, its UUID and its ID.
 Result<ByteVector> call_on_same_domain(ByteVector call, std::uint32_t procedure, ByteSpan arguments) {
   constexpr std::size_t uuid_and_id = 20;
@@ -62,14 +74,12 @@ Result<ByteVector> association_for(ByteVector perform, std::string_view group) {
 
 void start_own_job(ByteVector& perform) { set_last_word(perform, last_word(perform) & ~change_protection); }
 
-std::optional<ByteVector> decline_keepalives(ByteSpan frame) {
-  if (!is_call(frame) || header_of(frame).procedure != supports_feature_procedure ||
-      frame.size() != rpc_header_size + xdr_word || last_word(frame) != keepalive_feature)
-    return std::nullopt;
-  ByteVector reply(frame.begin(), frame.end());
-  store_be(reply.data() + type_offset, static_cast<std::uint32_t>(RpcType::reply));
-  set_last_word(reply, 0);
-  return reply;
+std::optional<ByteVector> decline_keepalives(ByteSpan frame) { return feature_reply(frame, keepalive_feature, false); }
+
+std::optional<ByteVector> answer_for_destination(ByteSpan frame) {
+  for (const std::uint32_t feature : {keepalive_feature, event_callback_feature, close_callback_feature})
+    if (auto reply = feature_reply(frame, feature, false)) return reply;
+  return feature_reply(frame, migration_parameters_feature, true);
 }
 
 // The cookie is XML that libvirt has written, so the text is spliced: a parser would drop comments from <metadata>.

@@ -31,6 +31,9 @@ void start_own_job(ByteVector& perform);
 
 // The reply "no" if the frame asks whether the daemon has keepalives. The agents' session detects a lost path instead.
 std::optional<ByteVector> decline_keepalives(ByteSpan frame);
+// The same, and the replies to the other feature queries that need no round trip: a migration uses no callbacks, and
+// every supported libvirt has migration parameters.
+std::optional<ByteVector> answer_for_destination(ByteSpan frame);
 // Replaces the persistent definition in the cookie of a Finish3. Errors: protocol_error.
 Result<void> replace_definition(ByteVector& finish, const std::string& domain_xml);
 // Makes a Finish3 say that the guest was running.

@@ -99,5 +99,12 @@ TEST(SourceCalls, DeclineKeepalivesAndNoOtherFeature) {
   EXPECT_EQ(decline_keepalives(call_of_parts(60, {{13}})), std::nullopt);
 }
 
+TEST(SourceCalls, AnswerOnlyTheKnownFeatureQueriesForTheDestination) {
+  for (const std::uint32_t feature : {10U, 13U, 14U, 15U})
+    EXPECT_EQ(answer_for_destination(call_of_parts(60, {{feature}})).value().back(), std::byte(feature == 13));
+  EXPECT_EQ(answer_for_destination(call_of_parts(60, {{12}})), std::nullopt);
+  EXPECT_EQ(answer_for_destination(call_of_parts(66, {{13}})), std::nullopt);
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt
