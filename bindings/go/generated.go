@@ -1424,6 +1424,8 @@ type Guest struct {
 	CPUForecast *Range `json:"cpu_forecast"`
 	// Hosts that had an index of its shared disks at the last dry run.
 	IndexedOn []string `json:"indexed_on"`
+	// Its host's index of its disks: `building`, `ready`, `failed`, or empty.
+	DiskIndex string `json:"disk_index"`
 }
 
 // GuestDrill: The drill's result appears in the guest's replication.

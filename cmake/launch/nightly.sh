@@ -42,7 +42,7 @@ run_chaos() {
   [[ $# -eq 0 || $* == --short ]] || fail "unknown option '$*'; expected --short"
   [[ $# -eq 0 ]] || divisor=10
   for share in chaos/three-hosts:500 chaos/random-faults:500 chaos/cluster:800 chaos/fenced-cluster:200 edge/random-faults:100 failover/random-faults:500 cloud/random-faults:500 \
-    failover/bad-storage:700 cloud/bad-storage:700 cloud/returning-writer:600 chaos/disk-lookups:1000 chaos/staging:1000 \
+    failover/bad-storage:700 cloud/bad-storage:700 cloud/returning-writer:600 chaos/disk-lookups:1000 chaos/source-lookups:1000 chaos/staging:1000 \
     chaos/operator-and-libvirt:500; do
     scenario=${share%:*}
     output=$("$root/dwcp" explore "$root/scenarios/$scenario.yaml" --seeds "1..$((${share#*:} / divisor))" --time 60min \

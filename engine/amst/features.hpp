@@ -15,5 +15,7 @@ constexpr std::uint64_t feature_disk_lookups = 32;
 constexpr std::uint64_t feature_staging = 64;
 // The source of a staged migration asks the destination before it switches over.
 constexpr std::uint64_t feature_switchover_check = 128;
+// A source with an index of its own may send locations instead of keys.
+constexpr std::uint64_t feature_located_lookups = 256;
 
 }  // namespace dwcp::amst

@@ -37,7 +37,7 @@ void Governor::activate(const char* reason, TimePoint now) {
 
 void Governor::expect_hits(TimePoint now) {
   recent_hits_ = hits_expected;
-  activate("the destination has an index", now);
+  activate("the disks have an index", now);
 }
 
 void Governor::sampled(std::size_t pages, std::size_t hits, TimePoint now) {

@@ -19,7 +19,7 @@ class Governor {
   // Of a batch, from its first query to its last answer.
   Duration latency() const { return latency_; }
 
-  // The destination has an index, so the first pages need no sample.
+  // One of the hosts has an index, so the first pages need no sample.
   void expect_hits(TimePoint now);
   void sampled(std::size_t pages, std::size_t hits, TimePoint now);
   void resolved(std::size_t pages, std::size_t found, Duration took, TimePoint now);

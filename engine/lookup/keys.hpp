@@ -11,6 +11,10 @@ constexpr std::size_t block_size = 4096;
 constexpr unsigned key_bits = 48;
 using Key = std::uint64_t;
 
+// A disk's number and a block's, in 48 bits.
+using Location = std::uint64_t;
+constexpr Location nowhere = ~Location{0};
+
 inline Key key_of(const Hash128& block) { return block.high >> (64 - key_bits); }
 // The keys of the nonzero pages among `pages`: at most `count_max`, from the start.
 std::vector<Key> keys_of_pages(ByteSpan pages, std::size_t count_max);

@@ -34,6 +34,64 @@ hde::PageKey get_address(FieldReader& in, const hde::PageKey& previous) {
   return {block, PageIndex(get_48(in))};
 }
 
+constexpr std::uint8_t located_flag = 0x80;
+constexpr std::size_t named_disks_max = 256;
+constexpr std::uint8_t whole_location = 0, no_location = 1, same_location = 128;
+
+// A byte for each: the distance from the previous one plus `same_location`, or one of the two marks.
+void put_locations(FieldWriter& out, std::span<const Location> locations) {
+  Location previous = 0;
+  for (const Location location : locations) {
+    const std::uint64_t near = location - previous + same_location;
+    if (location == nowhere)
+      out.put(no_location);
+    else if (near > no_location && near <= 0xff)
+      out.put(static_cast<std::uint8_t>(near));
+    else
+      put_48(out.put(whole_location), location);
+    if (location != nowhere) previous = location;
+  }
+}
+
+std::vector<Location> get_locations(FieldReader& in, std::size_t count) {
+  std::vector<Location> locations(count, nowhere);
+  Location previous = 0;
+  for (Location& location : locations)
+    if (const auto mark = in.get<std::uint8_t>(); mark != no_location)
+      location = previous = mark == whole_location ? get_48(in) : (previous + mark - same_location) << 16 >> 16;
+  return locations;
+}
+
+void put_hashes(FieldWriter& out, const Query& query, const WantedPage& page) {
+  if (query.is_located) {
+    if (query.step <= Step::edges) out.put(static_cast<std::uint16_t>(page.key));
+  } else {
+    if (query.step <= Step::edges) put_48(out, page.key);
+    if (query.step >= Step::edges) put_48(out, page.edges.head);
+    if (query.step >= Step::edges) put_48(out, page.edges.tail);
+  }
+  if (query.step == Step::pieces)
+    for (const std::uint16_t hash : page.pieces) out.put(hash);
+}
+
+void get_hashes(FieldReader& in, const Query& query, WantedPage& page) {
+  if (query.step <= Step::edges) page.key = query.is_located ? in.get<std::uint16_t>() : get_48(in);
+  if (query.step >= Step::edges && !query.is_located) page.edges = {get_48(in), get_48(in)};
+  if (query.step == Step::pieces)
+    for (std::uint16_t& hash : page.pieces) hash = in.get<std::uint16_t>();
+}
+
+void get_trailer(FieldReader& in, Query& query) {
+  if (query.is_located) {
+    query.locations = get_locations(in, query.pages.size() * (query.step == Step::exact ? 1 : 2));
+    while (query.step == Step::hello && in.ok() && !in.at_end() && query.disks.size() < named_disks_max)
+      query.disks.emplace_back(in.get_text());
+  } else if (query.step == Step::exact && !in.at_end()) {
+    query.probe.resize(shift_count);
+    for (Key& key : query.probe) key = get_48(in);
+  }
+}
+
 template <std::size_t size>
 void get_array(FieldReader& in, std::array<std::byte, size>& into) {
   std::ranges::copy(in.get_bytes(size), into.begin());
@@ -54,19 +112,18 @@ std::vector<security::GmacTag> proofs_of(const security::GmacKey& key, std::span
 
 ByteVector encode(const Query& query) {
   FieldWriter out;
-  out.put(query.id).put(static_cast<std::uint8_t>(query.step)).put(static_cast<std::uint16_t>(query.pages.size()));
+  const unsigned step = static_cast<unsigned>(query.step) | (query.is_located ? located_flag : 0U);
+  out.put(query.id).put(static_cast<std::uint8_t>(step)).put(static_cast<std::uint16_t>(query.pages.size()));
   if (query.step == Step::sample) out.put(query.time_left_ms);
   if (query.step >= Step::exact) out.put(query.version).put_bytes(query.proof_key);
   if (query.step >= Step::edges) out.put(query.shift);
   const WantedPage* previous = nullptr;
   for (const WantedPage& page : query.pages) {
     if (query.step >= Step::exact) put_address(out, page.address, std::exchange(previous, &page));
-    if (query.step <= Step::edges) put_48(out, page.key);
-    if (query.step >= Step::edges) put_48(out, page.edges.head);
-    if (query.step >= Step::edges) put_48(out, page.edges.tail);
-    if (query.step == Step::pieces)
-      for (const std::uint16_t hash : page.pieces) out.put(hash);
+    put_hashes(out, query, page);
   }
+  put_locations(out, query.locations);
+  for (const std::string& disk : query.disks) out.put_text(disk);
   for (const Key key : query.probe) put_48(out, key);
   return out.take();
 }
@@ -75,9 +132,12 @@ Result<Query> decode_query(ByteSpan bytes) {
   FieldReader in(bytes);
   Query query;
   query.id = in.get<std::uint64_t>();
-  query.step = static_cast<Step>(in.get<std::uint8_t>());
+  const auto step = in.get<std::uint8_t>();
+  query.step = static_cast<Step>(step & ~located_flag);
+  query.is_located = (step & located_flag) != 0;
   const auto count = in.get<std::uint16_t>();
-  if (query.step > Step::pieces || count > (query.step == Step::hello ? 0 : hde::max_batch_pages))
+  if (query.step > Step::pieces || (query.step == Step::sample && query.is_located) ||
+      count > (query.step == Step::hello ? 0 : hde::max_batch_pages))
     return invalid("the head of a page lookup");
   if (query.step == Step::sample) query.time_left_ms = in.get<std::uint32_t>();
   if (query.step >= Step::exact) {
@@ -89,14 +149,9 @@ Result<Query> decode_query(ByteSpan bytes) {
   hde::PageKey address;
   for (WantedPage& page : query.pages) {
     if (query.step >= Step::exact) page.address = address = get_address(in, address);
-    if (query.step <= Step::edges) page.key = get_48(in);
-    if (query.step >= Step::edges) page.edges.head = get_48(in);
-    if (query.step >= Step::edges) page.edges.tail = get_48(in);
-    if (query.step == Step::pieces)
-      for (std::uint16_t& hash : page.pieces) hash = in.get<std::uint16_t>();
+    get_hashes(in, query, page);
   }
-  if (query.step == Step::exact && !in.at_end()) query.probe.resize(shift_count);
-  for (Key& key : query.probe) key = get_48(in);
+  get_trailer(in, query);
   if (!in.ok() || !in.at_end() || query.shift >= shift_count || !has_ascending_addresses(query) ||
       (query.step >= Step::exact && query.version == 0))
     return invalid("a page lookup");

@@ -33,6 +33,11 @@ struct Query {
   security::GmacKey proof_key = {};
   std::uint8_t shift = 0;
   std::vector<Key> probe = {};  // of `exact`: none, or one edge of one page for each shift
+  // The source has used its own index. Pages then have no edges, and their keys only the bits of `check_mask`.
+  bool is_located = false;
+  std::vector<Location> locations = {};      // what the index has for keys_to_find()
+  std::vector<std::string> disks = {};       // of a located hello: the names of the disks that locations count
+  static constexpr Key check_mask = 0xffff;  // spares a group's proof when one of its blocks has changed
   friend bool operator==(const Query&, const Query&) = default;
 };
 
@@ -43,10 +48,11 @@ struct Answer {
   static constexpr std::size_t pages_per_proof = 32;
 
   std::uint64_t id = 0;
-  std::vector<Match> matches = {};             // for each page of the query
-  std::vector<PieceMask> masks = {};           // for each `part`
-  std::vector<security::GmacTag> proofs = {};  // over the applied pages, in order
-  std::uint64_t probe_hits = 0;                // by shift; to a hello: 1 if there is an index already
+  std::vector<Match> matches = {};                                           // for each page of the query
+  std::vector<PieceMask> masks = {};                                         // for each `part`
+  std::vector<security::GmacTag> proofs = {};                                // over the applied pages, in order
+  std::uint64_t probe_hits = 0;                                              // by shift; to a hello: these flags
+  static constexpr std::uint64_t has_stored_index = 1, has_only_copies = 2;  // the second only to a located one
   friend bool operator==(const Answer&, const Answer&) = default;
 };
 

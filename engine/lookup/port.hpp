@@ -24,6 +24,7 @@ struct Disk {
   std::string identity;  // the same for the same storage in a later migration
   Bytes size{0}, allocated{0};
   bool is_copied = false;  // by this migration; otherwise it is shared
+  std::string name = {};   // the same on both hosts, such as "vda"
 };
 
 // The disks may change at any time, and a read may return anything.
@@ -37,7 +38,7 @@ class Disks {
   virtual const std::vector<Disk>& list() const = 0;
   // Indexes use the directory "lookup/".
   virtual platform::Storage& index_storage() = 0;
-  // The ranges' contents, one after the other. Calls may overlap.
+  // The contents of whole blocks, one range after the other. Calls may overlap.
   virtual Task<Slice> read(std::size_t disk, std::vector<Range> ranges) = 0;
   // The result ends after `offset`.
   virtual Task<Allocation> allocated(std::size_t disk, std::uint64_t offset) = 0;

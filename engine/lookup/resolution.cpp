@@ -75,7 +75,7 @@ class Resolver {
   bool match_whole(const WantedPage& page, ByteSpan candidate) {
     if (candidate.empty()) return false;
     const Hash128 hash = hash128(candidate);
-    if (key_of(hash) != page.key) return false;
+    if ((key_of(hash) & (query_.is_located ? Query::check_mask : ~Key{0})) != page.key) return false;
     result_.pages.push_back({page.address, hash, candidate});
     return true;
   }

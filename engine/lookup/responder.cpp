@@ -80,10 +80,26 @@ Task<void> Responder::greet() {
   has_stored_index_ = exists;
 }
 
+void Responder::renumber_disks(Query& query) {
+  const std::vector<Disk>& disks = disks_->list();
+  for (const std::string& name : query.disks)
+    disk_numbers_.push_back(static_cast<std::size_t>(std::ranges::find(disks, name, &Disk::name) - disks.begin()));
+  for (Location& location : query.locations) {
+    const std::size_t disk = disk_at(location) < disk_numbers_.size() ? disk_numbers_[disk_at(location)] : disks.size();
+    location = disk < disks.size() ? location_of(disk, offset_at(location) / block_size) : nowhere;
+  }
+}
+
+std::uint64_t Responder::hello_flags(const Query& hello) const {
+  if (has_stored_index_) return Answer::has_stored_index;
+  return hello.is_located && disks_->list().front().is_copied ? Answer::has_only_copies : 0;
+}
+
 void Responder::take(ByteSpan query) {
   Query parsed = decode_query(query).value();
   if (parsed.step == Step::hello && std::exchange(was_greeted_, true))
     throw Error(Errc::protocol_error, "the source begins its page lookups twice");
+  renumber_disks(parsed);
   if (parsed.step != Step::hello) memory_began_ = true;
   if (parsed.step == Step::sample) {
     round_ends_ = platform_.now() + std::chrono::milliseconds(parsed.time_left_ms);
@@ -176,17 +192,18 @@ Task<void> Responder::resolve_all(std::vector<Query> queries) {
   std::vector<Key> keys;
   std::vector<std::size_t> ends;
   for (const Query& query : job->queries) {
-    const std::vector<Key> own = keys_to_find(query);
+    const std::vector<Key> own = query.is_located ? std::vector<Key>() : keys_to_find(query);
     keys.insert(keys.end(), own.begin(), own.end());
     ends.push_back(keys.size());
   }
   job->locations.assign(keys.size(), nowhere);
   const auto find = [&]() -> Task<void> { job->locations = co_await index_->find(keys); };
-  if (failures_ < failures_max) co_await tolerate(find());
+  if (failures_ < failures_max && !keys.empty()) co_await tolerate(find());
   std::vector<Location> wanted;
   std::uint64_t last_reading = 0;
   for (std::size_t query = 0, begin = 0; query < ends.size(); begin = ends[query++]) {
     job->found.push_back(std::span(job->locations).subspan(begin, ends[query] - begin));
+    if (job->queries[query].is_located) job->found.back() = job->queries[query].locations;
     const std::vector<Location> own = blocks_to_read(job->queries[query], job->found.back());
     wanted.insert(wanted.end(), own.begin(), own.end());
     if (!own.empty()) last_reading = job->queries[query].id;
@@ -199,7 +216,8 @@ Task<void> Responder::resolve_all(std::vector<Query> queries) {
   };
   co_await platform_.compute().run("lookup", std::move(work));
   for (std::size_t query = 0; query < job->queries.size(); ++query) {
-    if (job->queries[query].step == Step::hello) job->results[query].answer.probe_hits = has_stored_index_ ? 1 : 0;
+    if (job->queries[query].step == Step::hello)
+      job->results[query].answer.probe_hits = hello_flags(job->queries[query]);
     if (!job->results[query].pages.empty() && platform_.maybe("lookup.key_collides"))
       simulate_collision(job->queries[query], job->results[query]);
     resolutions_.push_back(std::move(job->results[query]));

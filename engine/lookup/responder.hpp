@@ -24,6 +24,8 @@ class Responder {
 
  private:
   Task<void> greet();
+  void renumber_disks(Query& query);
+  std::uint64_t hello_flags(const Query& hello) const;
   Task<void> maintain_index();
   Task<void> scan_shared_disks();
   bool scan_pays() const;
@@ -42,6 +44,7 @@ class Responder {
   platform::Event changed_;
   Bytes read_size_;
   std::uint64_t last_sample_ = 0;  // the source samples while it looks nothing up, so earlier queries get no reads
+  std::vector<std::size_t> disk_numbers_;  // this host's, for the source's
   std::deque<Query> queries_;
   std::deque<Resolution> resolutions_;
   bool stopped_ = false, was_greeted_ = false, memory_began_ = false, has_stored_index_ = false;

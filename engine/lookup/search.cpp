@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/lookup/resolution.hpp"
+
 namespace dwcp::lookup {
 namespace {
 
@@ -15,7 +17,8 @@ bool may_answer(Step step, Match match) {
 
 }  // namespace
 
-Search::Search(std::vector<hde::PageIn> pages, Version version) : version_(version) {
+Search::Search(std::vector<hde::PageIn> pages, Version version, std::shared_ptr<const BlockTable> table)
+    : version_(version), table_(std::move(table)) {
   pages_.reserve(pages.size());
   for (const hde::PageIn& page : pages) pages_.push_back({page, page.content.empty() ? State::closed : State::missed});
 }
@@ -24,8 +27,34 @@ void Search::begin(Step step, const security::GmacKey& key, State wanted) {
   query_ = {
       .step = step, .version = static_cast<std::uint32_t>(version_.value), .proof_key = key, .shift = query_.shift};
   asked_.clear();
+  probed_.reset();
   for (std::size_t page = 0; page < pages_.size(); ++page)
     if (pages_[page].state == wanted) asked_.push_back(page);
+}
+
+const Query& Search::locate() {
+  searched_ = asked_.size();
+  if (!table_) return query_;
+  std::vector<Key> keys = keys_to_find(query_);
+  const std::size_t per_page = query_.step == Step::exact ? 1 : 2;
+  for (Key& edge : std::span(keys).subspan(query_.step == Step::exact ? searched_ : 0)) edge = short_edge(edge);
+  const std::vector<Location> found = table_->find(keys);
+  for (std::size_t shift = 0; shift < query_.probe.size(); ++shift)
+    if (found[searched_ + shift] != nowhere) probe_hits_ |= std::uint64_t{1} << shift;
+  std::size_t kept = 0;
+  for (std::size_t index = 0; index < searched_; ++index) {
+    const auto own = std::span(found).subspan(index * per_page, per_page);
+    if (own.front() == nowhere && own.back() == nowhere) continue;
+    query_.locations.insert(query_.locations.end(), own.begin(), own.end());
+    const WantedPage page = query_.pages[index];
+    query_.pages[kept] = {page.address, page.key & Query::check_mask, {}, page.pieces};
+    asked_[kept++] = asked_[index];
+  }
+  asked_.resize(kept);
+  query_.pages.resize(kept);
+  query_.probe.clear();
+  query_.is_located = true;
+  return query_;
 }
 
 const Query& Search::exact(const security::GmacKey& key) {
@@ -35,13 +64,13 @@ const Query& Search::exact(const security::GmacKey& key) {
     page.hash = hash128(page.in.content);
     query_.pages.push_back({page.in.key, key_of(page.hash)});
   }
-  if (asked_.size() < probed_batch_least) return query_;
+  if (asked_.size() < probed_batch_least) return locate();
   probed_ = asked_[hash64(key) % asked_.size()];
   for (std::size_t shift = 0; shift < shift_count; ++shift) {
-    const Edges edges = edges_of(pages_[probed_].in.content, shift);
+    const Edges edges = edges_of(pages_[*probed_].in.content, shift);
     query_.probe.push_back(edges.tail != 0 ? edges.tail : edges.head);  // many blocks begin with the same header
   }
-  return query_;
+  return locate();
 }
 
 const Query& Search::edges(const security::GmacKey& key, std::size_t shift) {
@@ -54,7 +83,7 @@ const Query& Search::edges(const security::GmacKey& key, std::size_t shift) {
     asked_.push_back(index);
     query_.pages.push_back({page.in.key, key_of(page.hash), edges});
   }
-  return query_;
+  return locate();
 }
 
 const Query& Search::pieces(const security::GmacKey& key) {
@@ -64,7 +93,7 @@ const Query& Search::pieces(const security::GmacKey& key) {
     const hde::PageIn& page = pages_[index].in;
     query_.pages.push_back({page.key, 0, edges_of(page.content, query_.shift), piece_hashes(page.content, seed)});
   }
-  return query_;
+  return locate();
 }
 
 Search::Outcome Search::take(const Answer& answer) {
@@ -87,7 +116,7 @@ Search::Outcome Search::take(const Answer& answer) {
     contents.push_back(match == Match::part ? ByteSpan(page.base) : page.in.content);
   }
   const std::vector<security::GmacTag> proofs = proofs_of(query_.proof_key, contents);
-  Outcome outcome{asked_.size()};
+  Outcome outcome{searched_};
   for (std::size_t index = 0; index < applied.size(); ++index) {
     Page& page = *applied[index];
     const std::size_t group = index / Answer::pages_per_proof;
@@ -96,7 +125,7 @@ Search::Outcome Search::take(const Answer& answer) {
     if (page.state == State::part) page.hash = hash128(page.base);
     ++(is_proven ? outcome.found : outcome.refuted);
   }
-  if (!query_.probe.empty() && pages_[probed_].state == State::missed) outcome.probe_hits = answer.probe_hits;
+  if (probed_ && pages_[*probed_].state == State::missed) outcome.probe_hits = table_ ? probe_hits_ : answer.probe_hits;
   return outcome;
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "engine/hde/encoder.hpp"
+#include "engine/lookup/block_table.hpp"
 #include "engine/lookup/messages.hpp"
 
 namespace dwcp::lookup {
@@ -17,12 +18,14 @@ class Search {
   };
 
   // The pages ascend, and their contents outlive the search. The destination applies matches in `version`.
-  Search(std::vector<hde::PageIn> pages, Version version);
+  // With a table, queries are located, and leave out the pages that it lacks.
+  Search(std::vector<hde::PageIn> pages, Version version, std::shared_ptr<const BlockTable> table = {});
 
-  // The caller sets Query::id. A query may have no pages.
+  // The caller sets Query::id. A query without pages need not be sent: its answer is empty.
   const Query& exact(const security::GmacKey& key);
   const Query& edges(const security::GmacKey& key, std::size_t shift);
   const Query& pieces(const security::GmacKey& key);
+  std::size_t searched() const { return searched_; }
   // Throws Error(protocol_error) if the answer does not fit the last query.
   Outcome take(const Answer& answer);
 
@@ -39,12 +42,16 @@ class Search {
   };
 
   void begin(Step step, const security::GmacKey& key, State wanted);
+  const Query& locate();
 
   std::vector<Page> pages_;
   const Version version_;
+  const std::shared_ptr<const BlockTable> table_;
   Query query_;
   std::vector<std::size_t> asked_;  // the query's pages
-  std::size_t probed_ = 0;
+  std::size_t searched_ = 0;        // pages, also those that the table lacks
+  std::optional<std::size_t> probed_;
+  std::uint64_t probe_hits_ = 0;  // in the table
 };
 
 }  // namespace dwcp::lookup

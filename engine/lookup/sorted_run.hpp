@@ -6,10 +6,6 @@
 
 namespace dwcp::lookup {
 
-// A disk's number and a block's, in 48 bits.
-using Location = std::uint64_t;
-constexpr Location nowhere = ~Location{0};
-
 class Entry {
  public:
   Entry() = default;

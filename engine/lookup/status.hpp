@@ -1,6 +1,7 @@
-// The stored index of a guest's shared disks on another host.
+// The state of an index of a guest's disks.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,7 @@ struct IndexStatus {
   Bytes indexed{0}, allocated{0};  // of the disks; the first only while it is being built
   std::uint32_t sample_hits = 0;
   std::string problem = {};
+  std::optional<double> share = {};  // of the nonzero pages that a source has found in its own index
 };
 
 }  // namespace dwcp::lookup

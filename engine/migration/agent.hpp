@@ -221,6 +221,14 @@ class Agent {
   Movement movement_to(const NodeId& node, const Request& request) const;
   // The hosts that had an index of the guest's disks at its last dry run to them.
   std::vector<std::string> indexed_on(const VmId& vm) const;
+  // Indexes the disks of this host's guests until it is cancelled, if the path to a peer is slow enough for lookups.
+  struct Peer {
+    NodeId node;
+    std::vector<platform::Endpoint> paths;
+  };
+  using ListPeers = std::function<std::vector<Peer>()>;
+  Task<void> keep_disk_indexes(ListPeers peers);
+  lookup::IndexStatus disk_index(const VmId& vm) const;
   const NodeId& node() const;
   // For other transfers that share links with migrations.
   LinkShares& link_shares();

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "engine/lookup/index_service.hpp"
+#include "engine/lookup/indexer.hpp"
 #include "engine/migration/agent.hpp"
 #include "engine/migration/kept_windows.hpp"
 #include "engine/migration/ledger.hpp"
@@ -218,6 +219,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   std::optional<amst::Acceptor> acceptor;
   std::exception_ptr fatal;  // of a task, that ends the agent
   platform::Event task_failed;
+  std::unique_ptr<lookup::Indexer> indexer;  // null: this host keeps no index
   lookup::IndexService indexes{platform, scope};
   platform::Scope scope;  // everything that the agent started; last member: ends first
 };

@@ -25,7 +25,8 @@ struct EncodingConfig {
   // Of pages that the guest writes in round after round, and that wait for its stop; never more than fits into the
   // downtime. 0: each travels as it comes.
   Bytes hot_pages = MiB(128);
-  bool disk_lookups = true;  // the destination reads pages from the guest's disks, where that pays
+  bool disk_lookups = true;          // the destination reads pages from the guest's disks, where that pays
+  Bytes index_per_second = MiB(32);  // that a host reads to index its guests' disks; 0: it keeps no index
 
   friend bool operator==(const EncodingConfig&, const EncodingConfig&) = default;
 };

@@ -40,7 +40,10 @@ DWCP_TABLE(migration::EncodingConfig) {
           .optional(
               "disk_lookups", &Encoding::disk_lookups,
               "Whether the destination reads memory pages from the guest's disks instead of receiving them, where "
-              "that is faster. Either host can turn this off.");
+              "that is faster. Either host can turn this off.")
+          .optional("index_per_second", &Encoding::index_per_second,
+                    "How much this host may read per second to index its guests' disks for lookups, in the background. "
+                    "0B turns that index off.");
   return table;
 }
 

@@ -3,11 +3,15 @@
 #include <algorithm>
 #include <cstring>
 
+#include "engine/amst/features.hpp"
+#include "engine/lookup/resolution.hpp"
+
 namespace dwcp::migration {
 namespace {
 
 constexpr Bytes unresolved_max = MiB(64), backlog_least = MiB(4);
-constexpr std::size_t queued_batches_max = 256;
+constexpr std::size_t queued_batches_max = 256, joined_batches_max = 1024, ready_batches_max = 4;
+constexpr Duration backlog_long = std::chrono::seconds(2);
 constexpr Duration backlog_time = std::chrono::milliseconds(300);  // beyond the latency, so that the link stays busy
 // A later round is looked up only while sending its rest would take longer than this, and three latencies.
 constexpr Duration later_round_least = std::chrono::milliseconds(200);
@@ -20,15 +24,43 @@ constexpr BitRate plain_assumed(200'000'000);
 
 }  // namespace
 
+void LookupQueue::use_index(const lookup::TableSource& index) {
+  if ((session_->peer().features & amst::feature_located_lookups) != 0)
+    index_ = index;
+  else
+    platform_.record("migration.lookup_failed",
+                     {{"reason", "the destination's agent is too old for this host's index"}});
+}
+
+void LookupQueue::take_greeting(const lookup::Answer& answer) {
+  is_offered_ = true;
+  if (answer.probe_hits != 0) index_.reset();
+  if ((answer.probe_hits & lookup::Answer::has_stored_index) != 0) governor_.expect_hits(platform_.now());
+  if (index_) scope_->spawn(load_table());
+  record_change();
+}
+
+// Pages are sent meanwhile, but the destination's hypervisor usually takes longer to start.
+Task<void> LookupQueue::load_table() {
+  const TimePoint began = platform_.now();
+  try {
+    table_ = co_await index_.value().load();
+    platform_.record("migration.index_loaded", {{"took_ns", platform_.now() - began}});
+    governor_.expect_hits(platform_.now());
+    record_change();
+  } catch (const Error& error) {
+    platform_.record("migration.lookup_failed", {{"reason", error.what()}});
+    index_.reset();
+  }
+}
+
 Task<void> LookupQueue::run() {
   std::function<Task<void>(platform::Scope&)> body = [this](platform::Scope& scope) -> Task<void> {
     scope_ = &scope;
     client_.start(scope);
-    client_.ask({}, [this](const lookup::Answer& answer) {
-      is_offered_ = true;
-      if (answer.probe_hits != 0) governor_.expect_hits(platform_.now());
-      record_change();
-    });
+    lookup::Query hello{.is_located = index_.has_value()};
+    if (index_) hello.disks = index_->disks;
+    client_.ask(std::move(hello), std::bind_front(&LookupQueue::take_greeting, this));
     while (!finish_by_) co_await changed_.wait();
     while (unresolved_ > Bytes(0) && platform_.now() < *finish_by_) co_await changed_.wait_until(*finish_by_);
     abandon_all();
@@ -88,10 +120,22 @@ bool LookupQueue::is_looking_up() const {
              : plain_ > BitRate(0) && unread_ > bytes_in(later_round_least + 3 * governor_.latency(), plain_);
 }
 
+// It shrinks towards the end of the round: QEMU throttles a guest whose second round is not read.
+Bytes LookupQueue::backlog_max() const {
+  return std::max({backlog_least, bytes_in(backlog_time + governor_.latency(), plain_),
+                   is_first_round_ ? std::min(backlog_allowed_, unread_ / 4) : Bytes(0)});
+}
+
 bool LookupQueue::has_room() const {
   if (!is_looking_up()) return empty();
-  const Bytes backlog = std::max(backlog_least, bytes_in(backlog_time + governor_.latency(), plain_));
-  return items_.size() < queued_batches_max && unresolved_ < unresolved_max && to_send() < backlog;
+  return items_.size() < queued_batches_max && joined_.size() < joined_batches_max && unresolved_ < unresolved_max &&
+         to_send() < backlog_max();
+}
+
+bool LookupQueue::may_starve_link() const {
+  if (!is_looking_up() && !(governor_.is_active() && is_first_round_)) return false;
+  return plain_ == BitRate(0) ||
+         remainders_ < std::min(std::max(backlog_max(), backlog_allowed_) / 2, bytes_in(backlog_long, plain_));
 }
 
 Bytes LookupQueue::expected_of(Bytes content) const {
@@ -105,7 +149,7 @@ void LookupQueue::add(Batch batch) {
     for (hde::PageIn& page : item->batch.pages) page.version = Version(2 * page.version.value);
   items_.push_back(item);
   if (is_looking_up() && content > Bytes(0)) {
-    item->search.emplace(item->batch.pages, item->batch.pages.front().version - Version(1));
+    item->search.emplace(item->batch.pages, item->batch.pages.front().version - Version(1), table_);
     item->answered = std::make_unique<platform::Event>(platform_, platform_.control());
     unresolved_ += item->unresolved = content;
     scope_->spawn(search(item));
@@ -119,11 +163,19 @@ void LookupQueue::add(Batch batch) {
 }
 
 void LookupQueue::sample(const Batch& batch) {
+  if (index_ && !table_) return;
   for (const hde::PageIn& page : batch.pages) {
     if (page.content.empty() || ++pages_seen_ % sample_interval != 0 || client_.unanswered() >= samples_unanswered_max)
       continue;
     sample_.pages.push_back({{}, lookup::key_of(hash128(page.content))});
     if (sample_.pages.size() < sample_size) continue;
+    if (table_) {
+      const auto misses = std::ranges::count(table_->find(lookup::keys_to_find(sample_)), lookup::nowhere);
+      governor_.sampled(sample_size, sample_size - static_cast<std::size_t>(misses), platform_.now());
+      record_change();
+      sample_.pages.clear();
+      continue;
+    }
     const Duration left = plain_ == BitRate(0) ? Duration(0) : transfer_time(unread_, plain_);
     sample_.time_left_ms =
         static_cast<std::uint32_t>(std::min<Duration>(left, std::chrono::days(1)) / std::chrono::milliseconds(1));
@@ -144,10 +196,11 @@ Task<lookup::Search::Outcome> LookupQueue::exchange(ItemPtr item, MakeQuery make
   platform_.entropy(key);  // after the guest has written the pages, so it cannot aim at a collision
   std::function<WorkList()> prepare = [item, query, make, key] {
     *query = make(key);
-    return WorkList{{WorkKind::hash, 0, page_size * query->pages.size()}};
+    return WorkList{{WorkKind::hash, 0, page_size * item->search->searched()}};
   };
   co_await platform_.compute().run("lookup", std::move(prepare));
-  if (query->pages.empty() || item->is_abandoned || finish_by_) co_return *outcome;
+  if (item->is_abandoned || finish_by_) co_return *outcome;
+  if (query->pages.empty()) co_return item->search->take(lookup::Answer());
   client_.ask(std::move(*query), [item](lookup::Answer answer) {
     item->answer = std::move(answer);
     item->answered->notify_all();
@@ -193,23 +246,40 @@ Task<void> LookupQueue::search(ItemPtr item) {
   }
   unresolved_ -= item->unresolved;
   item->is_ready = true;
+  release_buffers();
   record_change();
   changed_.notify_all();
 }
 
+// A batch of which one page is left holds its whole stream buffer.
+void LookupQueue::release_buffers() {
+  while (items_.size() > ready_batches_max && std::all_of(items_.begin(), items_.begin() + ready_batches_max,
+                                                          [](const ItemPtr& one) { return one->is_ready; }))
+    joined_.push_back(join_front());
+}
+
 Batch LookupQueue::take(Bytes content) {
+  batch_content_ = content;
+  if (joined_.empty()) joined_.push_back(join_front());
+  Batch first = std::move(joined_.front());
+  joined_.pop_front();
+  remainders_ -= first.content();
+  return first;
+}
+
+Batch LookupQueue::join_front() {
   Batch joined;
   if (!items_.front()->search) {
     joined = std::move(items_.front()->batch);
     items_.pop_front();
-    remainders_ -= joined.content();
     return joined;
   }
   std::vector<ItemPtr> sources;  // keep the contents alive until they are copied
   std::vector<ByteSpan*> parts;
   std::optional<hde::PageKey> last;
   Bytes gathered{0};
-  while (has_ready() && items_.front()->search && gathered < content && joined.pages.size() < hde::max_batch_pages) {
+  while (is_front_ready() && items_.front()->search && gathered < batch_content_ &&
+         joined.pages.size() < hde::max_batch_pages) {
     Item& item = *items_.front();
     const hde::PageIn& page = item.batch.pages[item.taken];
     if (std::exchange(last, page.key) >= page.key) break;
@@ -223,7 +293,6 @@ Batch LookupQueue::take(Bytes content) {
     sources.push_back(std::move(items_.front()));
     items_.pop_front();
   }
-  remainders_ -= gathered;
   governor_.sent(gathered.value / page_size.value);
   for (hde::PageIn& page : joined.pages)
     if (!page.content.empty()) parts.push_back(&page.content);

@@ -7,6 +7,7 @@
 
 #include "engine/lookup/governor.hpp"
 #include "engine/lookup/search.hpp"
+#include "engine/lookup/table_loader.hpp"
 #include "engine/migration/lookup_client.hpp"
 #include "engine/migration/page_collector.hpp"
 
@@ -18,6 +19,8 @@ class LookupQueue {
   LookupQueue(platform::Platform& platform, std::shared_ptr<amst::Session> session, platform::Event& changed)
       : platform_(platform), session_(session), client_(platform, std::move(session)), changed_(changed) {}
 
+  // Before run(). A destination that has a fresher index uses that instead.
+  void use_index(const lookup::TableSource& index);
   // Without it nothing is looked up. Returns after finish(), when the queue is empty.
   Task<void> run();
   // Called several times a second. `plain`: the rate at which pages are sent without lookups; 0: unknown.
@@ -25,6 +28,9 @@ class LookupQueue {
   // Of the round, from the next batch on. A hypervisor may pause its guest when a round ends, so the queue drains
   // before.
   void set_unread(Bytes unread, bool is_first_round);
+  // Pages that must be sent lie together, and so do those on the disks. In the first round, so much content may wait
+  // for the link, so that lookups go on meanwhile.
+  void allow_backlog(Bytes content) { backlog_allowed_ = content; }
   // The guest is paused, or its stream has ended: no query follows.
   void finish();
 
@@ -33,9 +39,11 @@ class LookupQueue {
   // Then the queue, and not the encoder's backlog, limits how far the stream is read.
   bool is_looking_up() const;
   bool has_room() const;
+  // Lookups are at work, and have not left the link a long backlog.
+  bool may_starve_link() const;
   void add(Batch batch);
-  bool empty() const { return items_.empty(); }
-  bool has_ready() const { return !empty() && items_.front()->is_ready; }
+  bool empty() const { return items_.empty() && joined_.empty(); }
+  bool has_ready() const { return !joined_.empty() || is_front_ready(); }
   // Joins the remainders of ready batches, up to about `content`.
   Batch take(Bytes content);
 
@@ -57,6 +65,12 @@ class LookupQueue {
   using ItemPtr = std::shared_ptr<Item>;
   using MakeQuery = std::function<const lookup::Query&(const security::GmacKey&)>;
 
+  void take_greeting(const lookup::Answer& answer);
+  Task<void> load_table();
+  bool is_front_ready() const { return !items_.empty() && items_.front()->is_ready; }
+  Bytes backlog_max() const;
+  Batch join_front();
+  void release_buffers();
   Task<void> search(ItemPtr item);
   Task<lookup::Search::Outcome> exchange(ItemPtr item, MakeQuery make);
   void sample(const Batch& batch);
@@ -71,6 +85,10 @@ class LookupQueue {
   platform::Scope* scope_ = nullptr;
   lookup::Governor governor_;
   lookup::ShiftEstimate shift_;
+  std::optional<lookup::TableSource> index_;  // none: the destination looks the keys up
+  std::shared_ptr<const lookup::BlockTable> table_;
+  std::deque<Batch> joined_;  // they precede the items, and hold no stream buffer
+  Bytes batch_content_ = KiB(256), backlog_allowed_{0};
   std::deque<ItemPtr> items_;
   lookup::Query sample_{.step = lookup::Step::sample};
   std::uint64_t pages_seen_ = 0;

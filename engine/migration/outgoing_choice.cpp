@@ -16,6 +16,7 @@ constexpr unsigned compressing_cores_max = 4;  // more would take too much from 
 // for further guests.
 constexpr BitRate encoded_per_core(600'000'000);
 constexpr BitRate looked_up_per_core(1'200'000'000);  // most pages are hashed, and not compressed
+constexpr BitRate located_per_core(2'400'000'000);    // and a sample has shown it
 constexpr std::size_t encoding_cores_max = 2;
 constexpr unsigned transport_cores = 1;  // for the hypervisor's migration thread, TLS and the sockets
 
@@ -37,6 +38,11 @@ bool is_outrun(const Agent::State& agent, const mode::Detector* path) {
   return path && path->rate() > BitRate(0) && path->rate() < most;
 }
 
+bool is_mostly_cached(const Agent::State& agent, const VmId& vm) {
+  const lookup::IndexStatus index = agent.indexer ? agent.indexer->status(vm) : lookup::IndexStatus();
+  return index.state == lookup::IndexState::ready && index.share >= 0.5;
+}
+
 // A gigabit line is a datacenter's, and yet fewer bytes are there sooner. Who names a mode is taken at their word.
 bool encoding_keeps_up(const Agent::State& agent, const Request& request, const mode::Detector* path,
                        unsigned busy_cores = 0) {
@@ -46,7 +52,9 @@ bool encoding_keeps_up(const Agent::State& agent, const Request& request, const 
   const auto indexed = agent.indexed.find(request.vm);
   const bool has_index =
       indexed != agent.indexed.end() && request.destination_node && indexed->second.contains(*request.destination_node);
-  const BitRate per_core = has_index ? looked_up_per_core : encoded_per_core;
+  const BitRate per_core = is_mostly_cached(agent, request.vm) ? located_per_core
+                           : has_index                         ? looked_up_per_core
+                                                               : encoded_per_core;
   const unsigned all = agent.platform.compute().cores(), cores = all - std::min(busy_cores + transport_cores, all - 1);
   return path->rate() < per_core * std::min(cores / std::max<std::size_t>(guests, 1), encoding_cores_max);
 }
@@ -106,7 +114,8 @@ Task<void> Strategy::choose() {
     return encoding_keeps_up(*attempt_.agent, attempt_.request, attempt_.agent->paths.find(attempt_.entry.partner),
                              busy_cores);
   };
-  bool encoding_pays = line_limits() && keeps_up(0);
+  // Where CPUs have limited the probe, they would limit pass-through as well.
+  bool encoding_pays = (line_limits() || is_mostly_cached(*attempt_.agent, attempt_.request.vm)) && keeps_up(0);
   if (encoding_pays && path_is_fast() && may_choose()) {
     const unsigned busy_cores = co_await cores_of_guest();
     encoding_pays = keeps_up(busy_cores);

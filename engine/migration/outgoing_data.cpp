@@ -200,6 +200,9 @@ Task<void> DataPath::start(hde::KeptWindow window) {
   platform::Platform& platform = attempt_.agent->platform;
   if (attempt_.movement == Movement::pre_copy)
     sender_ = std::make_unique<StreamSender>(platform, attempt_.session, attempt_.encoding, std::move(window));
+  if (sender_ && attempt_.agent->indexer)
+    if (const auto index = attempt_.agent->indexer->table_for(attempt_.request.vm, attempt_.entry.uuid))
+      sender_->use_index(*index);
   MoveOptions agreed = attempt_.options();
   attempt_.pipes->allow_compression(attempt_.encoding.compress);
   if (const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner); path && !path->rate_is_least())

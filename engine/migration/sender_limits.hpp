@@ -26,6 +26,7 @@ constexpr Duration growth_time = std::chrono::milliseconds(150);
 // A codec that takes a quarter of a second for a batch holds up all behind it, so it is for paths that have been as
 // slow for a while, not for those that are only beginning.
 constexpr hde::Codec quick_enough = hde::Codec::zstd9;
+constexpr hde::Codec beside_lookups = hde::Codec::zstd3;
 
 // Fleet simulations save events by sending several batches as one of `size`. On a slow link that would delay
 // feedback, and with few CPUs it would change the choice of codec.

@@ -56,6 +56,7 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   void admit(Batch batch);
   void on_acknowledged(Bytes size);
   void observe_link();
+  void limit_codec(hde::Codec codec);
   // A batch is closed by the page that reaches the limit, and must fit a chunk whatever the codec makes of it.
   Bytes chunk_room() const { return session->chunk_max() - hde::batch_overhead_max - page_size; }
   Bytes batch_max() const { return std::min(bulk_batch, chunk_room()); }
@@ -75,7 +76,8 @@ struct StreamSender::State : std::enable_shared_from_this<State> {
   platform::BufferPool pool;
   BatchPlanner planner;
   hde::CodecChooser chooser;
-  platform::Event changed;     // anything below
+  hde::Codec strongest = quick_enough;  // that the path allows
+  platform::Event changed;              // anything below
   platform::Event line_moved;  // for batches that wait to be sent: all that is read and planned would wake them too
 
   StreamIntake intake;

@@ -167,7 +167,15 @@ void StreamSender::State::on_acknowledged(Bytes size) {
   changed.notify_all();
 }
 
+// While lookups starve the link, its goodput says nothing of its capacity, and a strong codec would take their CPUs.
+void StreamSender::State::limit_codec(hde::Codec codec) {
+  strongest = codec;
+  chooser.limit(lookups.may_starve_link() ? std::min(codec, beside_lookups) : codec);
+}
+
 void StreamSender::State::observe_link() {
+  limit_codec(strongest);
+  if (lookups.is_looking_up() && waiting.empty() && encoding == 0 && !lookups.has_ready()) path_estimate.was_paced();
   // A short drain ends before it has filled the path.
   if (drain && (resting || platform.now() - drain->began() < drain_measured_after))
     return path_estimate.skip(platform.now());
@@ -175,7 +183,7 @@ void StreamSender::State::observe_link() {
   if (!path_estimate.due(platform.now(), stats.rtt)) return;
   const Bytes acked = path_estimate.sample(platform.now(), stats.held_by_peer > stats.unreleased / 2);
   counters.link = path_estimate.carries();
-  chooser.limit(in_bulk && path_estimate.steady(platform.now()) ? hde::Codec::zstd18 : quick_enough);
+  limit_codec(in_bulk && path_estimate.steady(platform.now()) ? hde::Codec::zstd18 : quick_enough);
   chooser.observe_link(path_estimate.may_carry());
   // Of all sessions of this process: beside others each byte looks dearer than it is, and is compressed more.
   const Duration lanes = lanes_time(platform);
@@ -202,6 +210,8 @@ StreamSender::StreamSender(platform::Platform& platform, std::shared_ptr<amst::S
 }
 
 StreamSender::~StreamSender() = default;
+
+void StreamSender::use_index(const lookup::TableSource& index) { state_->lookups.use_index(index); }
 
 void StreamSender::share_cores(std::size_t migrations) { state_->chooser.share_cores(migrations); }
 
@@ -242,7 +252,7 @@ void StreamSender::work_in_bulk() {
 
 void StreamSender::keep_line_short(Duration waiting) {
   state_->in_bulk = false;
-  state_->chooser.limit(quick_enough);
+  state_->limit_codec(quick_enough);
   state_->line_limit = std::max(bytes_in(waiting, state_->counters.link), short_line_least);
 }
 
@@ -278,6 +288,7 @@ void StreamSender::steer_lookups(const OutgoingStatus& guest, BitRate path) {
   const BitRate link = std::max(path, state_->counters.link);
   const Bytes per_second = state_->ahead.content_of(bytes_in(std::chrono::seconds(1), link));
   if (state_->rounds_read() > 0) state_->lookups.set_unread(guest.remaining, false);
+  state_->lookups.allow_backlog(guest.switches_by_itself ? Bytes(0) : state_->config.memory / 3);
   if (guest.guest_stopped) state_->lookups.finish();
   state_->lookups.observe(rate_of(per_second, std::chrono::seconds(1)));
 }

@@ -17,6 +17,10 @@
 #include "engine/migration/messages.hpp"
 #include "engine/platform/platform.hpp"
 
+namespace dwcp::lookup {
+struct TableSource;
+}
+
 namespace dwcp::migration {
 
 struct SenderCounters {
@@ -38,6 +42,8 @@ class StreamSender {
                hde::KeptWindow window);
   ~StreamSender();
 
+  // Before run(): this host's index of the guest's disks.
+  void use_index(const lookup::TableSource& index);
   // Sends the whole stream. Calls `on_end` with what the destination checks it against, when every byte has been handed
   // to the session; returns when every page is acknowledged. Throws what the guest, the session and the stream's reader
   // throw; then everything that it started has ended.

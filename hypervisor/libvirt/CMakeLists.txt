@@ -25,3 +25,4 @@ dwcp_component(libvirt
 target_include_directories(dwcp_libvirt INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/cmake/forwarding>)
 dwcp_warm(dwcp_libvirt)
 add_subdirectory(replication)
+add_subdirectory(lookups)

@@ -19,10 +19,10 @@
 #include "hypervisor/libvirt/guest/host_start.hpp"
 #include "hypervisor/libvirt/host/objections.hpp"
 #include "hypervisor/libvirt/host_queries.hpp"
+#include "hypervisor/libvirt/lookups/host_lookups.hpp"
 #include "hypervisor/libvirt/migration/incoming.hpp"
 #include "hypervisor/libvirt/migration/negotiation.hpp"
 #include "hypervisor/libvirt/migration/outgoing.hpp"
-#include "hypervisor/libvirt/replication/host_replication.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -38,12 +38,13 @@ constexpr Duration last_page_patience = std::chrono::hours(24);
 // Each of many guests that switch over together has calls in progress, and none may wait for a thread.
 constexpr std::size_t call_threads = 64;
 
-class LibvirtHypervisor final : public HostQueries, public Failover, public HostReplication {
+class LibvirtHypervisor final : public HostQueries, public Failover, public HostReplication, public HostLookups {
  public:
   LibvirtHypervisor(platform::native::NativePlatform& platform, Config config)
       : HostQueries(platform),
         Failover(platform, config.runtime),
         HostReplication(platform, config, *this),
+        HostLookups(static_cast<HostReplication&>(*this)),
         platform_(platform),
         config_(std::move(config)),
         daemon_(daemon_socket(config_)),

@@ -15,7 +15,7 @@ CachedDisk::CachedDisk(platform::Platform& platform, std::string uuid, std::shar
       image_(std::move(image)),
       read_time_(std::move(read_time)),
       list_{{config().name, config().block() * config().blocks(), config().block() * config().blocks_filled(),
-             is_copied}} {}
+             is_copied, config().name}} {}
 
 ByteVector CachedDisk::contents_of(std::span<const lookup::Range> ranges) const {
   const ReplicaImage bytes(uuid_, config(), *image_, list_.front().size);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "engine/cache/port.hpp"
+#include "engine/lookup/source_port.hpp"
 #include "engine/migration/restarting.hpp"
 #include "engine/platform/event.hpp"
 #include "engine/platform/scope.hpp"
@@ -40,6 +41,7 @@ class GuestHost::Trouble {
 class GuestHost::Port final : public migration::Hypervisor,
                               public migration::Restarting,
                               public cache::Caching,
+                              public lookup::Indexing,
                               public GuestHost::ReplicationPort {
  public:
   Port(std::shared_ptr<State> state, platform::Platform& platform)
@@ -75,6 +77,9 @@ class GuestHost::Port final : public migration::Hypervisor,
   migration::WorkerPool workers() const override { return {.size = state_->options.workers}; }
   platform::Storage& cache_storage() override { return platform_.storage(); }
   Task<std::shared_ptr<cache::ImageScan>> scan_image(std::string image) override;
+  platform::Storage& digest_storage() override { return platform_.storage(); }
+  Task<std::vector<lookup::IndexableGuest>> indexable_guests() override;
+  Task<std::vector<std::uint64_t>> memory_keys(VmId vm, std::size_t sample) override;
 
  private:
   migration::GuestInfo look_up(const VmId& vm) const;

@@ -1,6 +1,7 @@
 // What can be known of a guest that stays: how much it writes, and what its memory and its disks hold.
 #include <algorithm>
 
+#include "engine/lookup/keys.hpp"
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/model/port.hpp"
 
@@ -39,6 +40,36 @@ migration::MemorySample sample_of(const Guest& guest, TimePoint from, TimePoint 
 }
 
 }  // namespace
+
+Task<std::vector<lookup::IndexableGuest>> GuestHost::Port::indexable_guests() {
+  std::vector<lookup::IndexableGuest> guests;
+  for (const auto& [vm, resident] : state_->residents) {
+    const auto& blueprint = state_->blueprint(resident.listed);
+    if (!blueprint->config().cached.exists() || blueprint->uses_extents()) continue;
+    const std::string uuid = state_->uuid(resident.listed);
+    const GuestDisk& disk = resident.guest->disks().front();
+    resident.guest->sync_disks(state_->now());
+    auto contents =
+        std::make_shared<CachedDisk>(platform_, uuid, blueprint, disk.image(), false,
+                                     std::bind_front(&State::begin_image_operation, state_, ImageOperation::read));
+    const std::string revision = std::to_string(hash64(std::as_bytes(std::span(disk.image()->holds()))));
+    guests.push_back({vm, uuid});
+    guests.back().layers.push_back({disk.config().name, uuid, revision, std::move(contents)});
+  }
+  co_return guests;
+}
+
+Task<std::vector<std::uint64_t>> GuestHost::Port::memory_keys(VmId vm, std::size_t sample) {
+  const Guest& guest = *state_->resident(vm).guest;
+  const std::uint64_t frames = guest.blueprint().memory().value / page_size.value;
+  std::vector<lookup::Key> keys;
+  ByteVector page(page_size.value);
+  for (std::uint64_t frame = 0; frame < frames; frame += sample == 0 ? 1 : frames / sample | 1) {
+    guest.blueprint().generate(Frame(frame), guest.version(Frame(frame)), PageBytes(page.data(), page.size()));
+    std::ranges::copy(lookup::keys_of_pages(page, 1), std::back_inserter(keys));
+  }
+  co_return keys;
+}
 
 Task<void> GuestHost::Port::begin_query(VmId vm) {
   co_await trouble_.worker();

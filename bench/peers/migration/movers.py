@@ -4,8 +4,11 @@ import re
 import subprocess
 import time
 
-from hosts import Failed, Guest
+from hosts import Failed, Guest, wait_until
 from phases import phases
+
+QUICK_INDEX = "encoding: {index_per_second: 1GiB}\n"  # only shortens the wait before a run
+NO_INDEX = "encoding: {index_per_second: 0B}\n"
 
 
 class Stopped(Exception):
@@ -70,7 +73,7 @@ class Dwcp:
     """`dwcp migrate` between two agents of tests/lab/migration: defaults but for names, addresses and folders."""
 
     def __init__(self, program: str, name="dwcp", about="DWCP", *flags, lanes: int | None = None, direct: bool = False,
-                 index: bool = True, settings: str = ""):
+                 index: str = "own", settings: str = QUICK_INDEX):
         self.index, self.settings = index, settings
         self.program, self.name, self.about, self.flags = program, name, about, flags
         self.lanes, self.direct = lanes, direct
@@ -88,7 +91,11 @@ class Dwcp:
         self._agents.__enter__()
         if self.index and guest.disk and guest.disk.shared:
             began = time.monotonic()
-            self._agents[lab.a].ask("migrate", guest.name, "--to", lab.b.name, "--dry-run", "--index", "--json", limit=600)
+            source = self._agents[lab.a]
+            if self.index == "own":
+                wait_until(lambda: "migration.index_ready" in source.log(), 600, "the source's index", step=0.5)
+            else:
+                source.ask("migrate", guest.name, "--to", lab.b.name, "--dry-run", "--index", "--json", limit=600)
             self._prepared = {"index_s": time.monotonic() - began}
         self._before = {"source": {}, "destination": {}}
         self._before = self.stages(lab)
@@ -126,6 +133,7 @@ def movers(program: str, plain_text: bool = False, lanes: int | None = None, dir
         Dwcp(program, lanes=lanes, direct=direct),
         Dwcp(program, "encoded", "DWCP --encode", "--encode", lanes=lanes),
         Dwcp(program, "carried", "DWCP --carry", "--carry", lanes=lanes),
-        Dwcp(program, "unindexed", "DWCP, no index", lanes=lanes, index=False),
-        Dwcp(program, "no-lookups", "DWCP, no lookups", lanes=lanes, index=False, settings="encoding: {disk_lookups: false}\n"),
+        Dwcp(program, "requested", "DWCP --index", lanes=lanes, index="requested", settings=NO_INDEX),
+        Dwcp(program, "unindexed", "DWCP, no index", lanes=lanes, index="", settings=NO_INDEX),
+        Dwcp(program, "no-lookups", "DWCP, no lookups", lanes=lanes, index="", settings="encoding: {disk_lookups: false}\n"),
     ]

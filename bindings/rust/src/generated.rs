@@ -1956,6 +1956,8 @@ pub struct Guest {
     pub cpu_forecast: Option<Range>,
     /// Hosts that had an index of its shared disks at the last dry run.
     pub indexed_on: Vec<String>,
+    /// Its host's index of its disks: `building`, `ready`, `failed`, or empty.
+    pub disk_index: String,
 }
 
 /// The drill's result appears in the guest's replication.

@@ -31,6 +31,7 @@ void describe(Table& field, node::ClusterGuest& guest) {
   field("duplicates", guest.duplicates, "Split brain: hosts with a second copy, running or paused by dwcp.");
   field("cpu_forecast", guest.cpu_forecast, "Mean busy CPUs over the next 30 minutes; null until measured.");
   field("indexed_on", guest.indexed_on, "Hosts that had an index of its shared disks at the last dry run.");
+  field("disk_index", guest.disk_index, "Its host's index of its disks: `building`, `ready`, `failed`, or empty.");
 }
 
 void describe(Table& field, node::ClusterPath& path) {

@@ -32,6 +32,13 @@ Task<std::vector<platform::Endpoint>> find(migration::FindPeer configured, std::
   co_return paths.empty() ? neighbours->paths(peer.text) : std::move(paths);
 }
 
+std::vector<migration::Agent::Peer> peers_of(const Neighbours& neighbours) {
+  std::vector<migration::Agent::Peer> peers;
+  for (const std::string& name : neighbours.names())
+    if (auto paths = neighbours.paths(name); !paths.empty()) peers.push_back({NodeId(name), std::move(paths)});
+  return peers;
+}
+
 // The agent asks them whenever an offer comes, and whenever it connects to a node.
 NodeConfig with(NodeConfig config, std::shared_ptr<const Door> door, std::shared_ptr<const Neighbours> neighbours,
                 Registry* registry) {
@@ -140,6 +147,7 @@ Task<void> Node::run() {
   agent_scope_.spawn(neighbours_->run());
   if (registry_) agent_scope_.spawn(run_registry());
   agent_scope_.spawn(agent_.run());
+  agent_scope_.spawn(agent_.keep_disk_indexes([this] { return peers_of(*neighbours_); }));
   if (replication_) agent_scope_.spawn(replication_->run());
   job_scope_.spawn(staged_->resume());
   job_scope_.spawn(staged_->follow_clock());

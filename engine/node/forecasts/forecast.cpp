@@ -41,6 +41,15 @@ Task<std::optional<double>> share_in_index(MigrationHost& node, Order order) {
   co_return std::min(1.0, result.index.sample_hits / static_cast<double>(request.sample.size()));
 }
 
+std::string why_uncounted(const lookup::IndexStatus& own) {
+  if (own.state == lookup::IndexState::ready) return "the disks are indexed, but the memory has not been sampled";
+  if (own.state == lookup::IndexState::failed)
+    return "the source's index has failed (" + own.problem + "); use --index";
+  if (own.state != lookup::IndexState::building) return "the shared disks have no index; use --index";
+  return "the source has indexed " + to_string(own.indexed) + " of " + to_string(own.allocated) +
+         "; wait, or use --index";
+}
+
 // The known backlog. Writes since the last snapshot have not been counted yet.
 std::optional<Bytes> replica_lacks(MigrationHost& node, const std::string& uuid, const NodeId& host) {
   const ReplicationPolicy* policy = node.has_registry() ? node.replication().policies().active(uuid) : nullptr;
@@ -188,7 +197,10 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   };
   co_await platform::in_scope(node_.platform(), std::move(both));
   const std::vector<migration::HeldDisk> disks = co_await node_.hypervisor().disks(order.vm);
+  const lookup::IndexStatus own_index = node_.agent().disk_index(order.vm);
   std::optional<double> in_index;
+  if (said.precheck.index.state != lookup::IndexState::unusable && own_index.state == lookup::IndexState::ready)
+    in_index = own_index.share;
   if (said.precheck.index.state == lookup::IndexState::ready) in_index = co_await share_in_index(node_, order);
   look_at_paths();
   GuestSeen seen = seen_[order.vm].guest;
@@ -208,8 +220,8 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
   said.takes = node_.agent().switchover_takes();
   if (!inputs.path)
     said.unknown.push_back("the throughput to " + quoted_name(order.to) + " has not been measured; use --try-path");
-  if (said.precheck.index.state == lookup::IndexState::none && inputs.movement == Movement::pre_copy)
-    said.made_of.push_back({"read from disk", "not counted: the shared disks have no index there; use --index"});
+  if (said.precheck.index.state == lookup::IndexState::none && !in_index && inputs.movement == Movement::pre_copy)
+    said.made_of.push_back({"read from disk", "not counted: " + why_uncounted(own_index)});
   const Ask ask = [&](const Order& other) {
     const pba::MovingTerms terms = terms_without_time(node_.policy_of(other), node_.config().policy);
     return beside_others(inputs_of(other, seen, beside).forecast(terms), inputs_of(other, seen, 0).forecast(terms),

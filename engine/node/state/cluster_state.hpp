@@ -62,6 +62,7 @@ struct ClusterGuest {
   std::vector<std::string> duplicates = {};             // hosts with a second copy, running or quarantined
   std::optional<pba::Range<double>> cpu_forecast = {};  // busy CPUs; none: not measured
   std::vector<std::string> indexed_on = {};             // hosts with an index of its shared disks
+  std::string disk_index = {};                          // the state of its own host's index; empty: none
   friend bool operator==(const ClusterGuest&, const ClusterGuest&) = default;
 };
 

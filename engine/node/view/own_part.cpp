@@ -168,6 +168,8 @@ std::vector<ClusterGuest> OwnPart::guests_of(const Status& status) const {
     if (const JobPtr job = jobs_->under_way(VmId(guest.name))) guest.migration = id_of(job->id);
     note_protection(guest);
     guest.indexed_on = node_.agent().indexed_on(VmId(guest.name));
+    if (const auto index = node_.agent().disk_index(VmId(guest.name)).state; index > lookup::IndexState::none)
+      guest.disk_index = name_of(index);
     guest.cpu_forecast = loads_.forecast(guest.uuid, guest.vcpus);
   }
   std::ranges::sort(guests, {}, &ClusterGuest::name);

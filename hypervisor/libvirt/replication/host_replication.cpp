@@ -8,7 +8,6 @@
 #include "hypervisor/libvirt/replication/image_scan.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 #include "hypervisor/libvirt/replication/preserved.hpp"
-#include "hypervisor/libvirt/replication/readable_disks.hpp"
 #include "hypervisor/libvirt/replication/replica.hpp"
 #include "hypervisor/libvirt/replication/snapshots.hpp"
 #include "hypervisor/libvirt/replication/spool_storage.hpp"
@@ -240,19 +239,6 @@ Task<std::shared_ptr<replication::Disks>> HostReplication::read_replica(std::str
   co_return result;
 }
 
-std::shared_ptr<lookup::Disks> HostReplication::disks_for_lookups(std::vector<Disk> disks,
-                                                                  const std::vector<std::string>& copied) {
-  // An index would tell about the plain text.
-  std::erase_if(disks, [](const Disk& disk) {
-    return disk.removable || is_encrypted(disk) || disk.encryption.in_backing_chain ||
-           (disk.format != "raw" && disk.format != "qcow2");
-  });
-  if (disks.empty()) return nullptr;
-  disks.resize(std::min(disks.size(), lookup::Disks::disks_max));
-  const auto copies = std::ranges::stable_partition(
-      disks, [&](const Disk& disk) { return std::ranges::count(copied, disk.target) == 0; });
-  const std::size_t shared = disks.size() - copies.size();
-  return replicas::open_for_lookups(parts(), parts().spool, std::move(disks), shared);
-}
+replicas::Context& HostReplication::context() { return parts(); }
 
 }  // namespace dwcp::libvirt

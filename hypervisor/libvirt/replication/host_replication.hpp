@@ -2,7 +2,6 @@
 #pragma once
 
 #include "engine/cache/port.hpp"
-#include "engine/lookup/port.hpp"
 #include "engine/replication/port.hpp"
 #include "hypervisor/libvirt/config.hpp"
 #include "hypervisor/libvirt/xml/disk.hpp"
@@ -11,6 +10,9 @@ namespace dwcp::libvirt {
 
 class Failover;
 class MarkCarrier;
+namespace replicas {
+class Context;
+}
 
 class HostReplication : public replication::Replicating, public cache::Caching {
  public:
@@ -53,8 +55,7 @@ class HostReplication : public replication::Replicating, public cache::Caching {
   // One image of a replica as disk 0, decrypted. It takes no lock, so the engine may have the image open, but idle.
   // Null if there is no such image, or if it has another size.
   Task<std::shared_ptr<replication::Disks>> read_replica(std::string uuid, std::string disk, Bytes size);
-  // Of an incoming guest, without removable and encrypted disks. `copied`: targets. Null if none is left.
-  std::shared_ptr<lookup::Disks> disks_for_lookups(std::vector<Disk> disks, const std::vector<std::string>& copied);
+  replicas::Context& context();
 
  private:
   struct Parts;

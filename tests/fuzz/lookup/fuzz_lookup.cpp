@@ -22,6 +22,7 @@ void check_query(ByteSpan bytes) {
   if (decode_query(encode(*query)).value() != *query) std::abort();
   std::vector<Location> found = keys_to_find(*query);
   for (Location& location : found) location = location % 2 == 0 ? nowhere : 0;
+  if (query->is_located) found = query->locations;
   const auto blocks = std::make_shared<Blocks>();
   blocks->at.emplace(0, content());
   const Resolution resolution = resolve(*query, found, blocks);
@@ -50,6 +51,9 @@ std::vector<ByteVector> examples() {
   const WantedPage page{{0, PageIndex(3)}, key_of(hash128(content())), {1, 3}, piece_hashes(content(), 0)};
   for (const Step step : {Step::sample, Step::exact, Step::edges, Step::pieces})
     all.push_back(encode(Query{.id = 1, .step = step, .pages = {page}, .version = 1, .shift = 5}));
+  all.push_back(encode(Query{.is_located = true, .disks = {"vda", "vdb"}}));
+  all.push_back(encode(Query{
+      .step = Step::edges, .pages = {page}, .version = 1, .shift = 5, .is_located = true, .locations = {0, nowhere}}));
   return all;
 }
 

@@ -1,1 +1,1 @@
-dwcp_test(lookup SOURCES governor_test.cpp index_test.cpp search_test.cpp LIBS dwcp::lookup dwcp::native)
+dwcp_test(lookup SOURCES governor_test.cpp index_test.cpp indexer_test.cpp search_test.cpp LIBS dwcp::lookup dwcp::native)

@@ -16,7 +16,9 @@ inline ByteVector random_blocks(std::size_t count, std::uint64_t seed) {
 class MemoryDisk final : public Disks {
  public:
   MemoryDisk(platform::Storage& storage, std::size_t blocks)
-      : bytes(random_blocks(blocks, 1)), storage_(storage), list_{{"vda", Bytes(bytes.size()), Bytes(bytes.size())}} {}
+      : bytes(random_blocks(blocks, 1)),
+        storage_(storage),
+        list_{{"vda", Bytes(bytes.size()), Bytes(bytes.size()), false, "vda"}} {}
 
   const std::vector<Disk>& list() const override { return list_; }
   platform::Storage& index_storage() override { return storage_; }

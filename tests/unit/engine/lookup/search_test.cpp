@@ -28,7 +28,11 @@ class DiskLookupTest : public platform::native::NativeTest {
       std::vector<hde::PageIn> pages;
       for (std::size_t page = 0; page < page_count; ++page)
         pages.push_back({{0, PageIndex(page)}, Version(2), memory_page(page)});
-      search_.emplace(std::move(pages), Version(1));
+      search_.emplace(std::move(pages), Version(1), table_);
+      if (table_) {
+        responder_->take(encode(Query{.id = 1, .is_located = true, .disks = {"only at the source", "vda"}}));
+        co_await responder_->next();
+      }
       co_await body();
       scope.cancel();
     };
@@ -44,6 +48,15 @@ class DiskLookupTest : public platform::native::NativeTest {
     for (const LocalPage& page : resolution.pages)
       applied_[page.address.index.value].assign(page.content.begin(), page.content.end());
     co_return search_->take(decode_answer(encode(resolution.answer)).value());
+  }
+
+  void index_at_source(std::size_t disk) {
+    table_ = std::make_shared<BlockTable>(1000);
+    for (std::size_t block = 0; block < 256; ++block) {
+      const Edges edges = edges_of(disk_->block(block), 0);
+      for (const Key key : {key_of(hash128(disk_->block(block))), short_edge(edges.head), short_edge(edges.tail)})
+        table_->insert(Entries(1, Entry(key, location_of(disk, block))));
+    }
   }
 
   MutableByteSpan memory_page(std::size_t page) { return std::span(memory_).subspan(page * block_size, block_size); }
@@ -74,6 +87,7 @@ class DiskLookupTest : public platform::native::NativeTest {
   ByteVector memory_ = random_blocks(page_count, 2);
   std::map<std::size_t, ByteVector> applied_;
   std::shared_ptr<Responder> responder_;
+  std::shared_ptr<BlockTable> table_;
   std::optional<Search> search_;
   std::uint64_t last_id_ = 10;
   const security::GmacKey key_{std::byte{7}};
@@ -163,6 +177,49 @@ TEST_F(DiskLookupTest, AnAlignedPageThatChangedGetsItsBlockAsABase) {
     co_await exchange(search_->pieces(key_));
     EXPECT_EQ(checked_holdings(), 1u);
     EXPECT_FALSE(search_->held(3).value().base.empty());
+  });
+}
+
+TEST_F(DiskLookupTest, ALocatedQueryNamesOnlyHitsAndAStaleOneCostsOnePage) {
+  cache_blocks();
+  memory_page(5)[100] ^= std::byte{1};
+  index_at_source(1);
+  disk_->bytes[37 * block_size + 9] ^= std::byte{1};
+  respond([&]() -> Task<void> {
+    const Query& query = search_->exact(key_);
+    EXPECT_EQ(query.pages.size(), page_count - 1);
+    EXPECT_EQ(decode_query(encode(query)).value(), query);
+    EXPECT_LT(encode(query).size(), 6 * page_count);
+    const Search::Outcome outcome = co_await exchange(query);
+    EXPECT_EQ(outcome.asked, page_count);
+    EXPECT_EQ(checked_holdings(), page_count - 2);
+  });
+}
+
+TEST_F(DiskLookupTest, LocationsOnADiskThatTheDestinationLacksAreMisses) {
+  cache_blocks();
+  for (const std::size_t disk : {0U, 200U}) {
+    index_at_source(disk);
+    respond([&]() -> Task<void> {
+      co_await exchange(search_->exact(key_));
+      EXPECT_EQ(checked_holdings(), 0u);
+      EXPECT_TRUE(disk_->reads.empty());
+    });
+  }
+}
+
+TEST_F(DiskLookupTest, TheSourceLocatesAShiftedPool) {
+  constexpr std::size_t shift = 26;
+  fill_pool(shift);
+  memory_page(9)[3000] ^= std::byte{1};
+  index_at_source(1);
+  respond([&]() -> Task<void> {
+    EXPECT_TRUE(search_->exact(key_).pages.empty());
+    EXPECT_EQ(search_->take(Answer()).probe_hits, std::uint64_t{1} << shift);
+    co_await exchange(search_->edges(key_, shift));
+    EXPECT_EQ(checked_holdings(), page_count - 1);
+    co_await exchange(search_->pieces(key_));
+    EXPECT_EQ(checked_holdings(), page_count);
   });
 }
 

@@ -1,0 +1,110 @@
+"""Guests migrate with the index that their agents have made, while their shared disks change under it.
+
+Each disk is a copy of its guest's memory, and each guest checks that memory itself.
+"""
+import json
+import os
+import random
+import shutil
+import threading
+
+from aged.guest import own_kernel, share_storage
+from agents import Agents
+from bare import expect, expect_completed
+from hosts import Disk, Guest, Lab, Load, Wan, initramfs, kernel, wait_until
+from staged import logs_kept_on_failure
+
+MIB = 1 << 20
+LOAD = Load(fill=24, zero=0, text=0, dirty=0, check=2, beat_ms=50, tick_ms=50)
+MEMORY_MIB, DISK_MIB = 128, 260  # less data gets no index
+
+
+class SharedDisk(Disk):
+    """Raw, or qcow2 on top of a raw or a compressed image."""
+    shared = True
+
+    def __init__(self, directory, name, kind):
+        super().__init__(name, DISK_MIB, "raw" if kind == "raw" else "qcow2")
+        self.kind, self.file, self.raw = kind, directory / f"{name}.{self.format}", directory / f"{name}.raw"
+
+    @property
+    def path(self):
+        return str(self.file)
+
+    def fill(self, guest):
+        host, dump = guest.host(), "/var/lib/libvirt/qemu/memory"
+        command = {"execute": "pmemsave", "arguments": {"val": 0, "size": MEMORY_MIB * MIB, "filename": dump}}
+        host.virsh("qemu-monitor-command", guest.name, json.dumps(command))
+        self.raw.write_bytes(host.path(dump).read_bytes() + os.urandom(MIB) * DISK_MIB)
+        below = ["-F", "raw", "-b", self.raw]
+        if self.kind == "compressed":
+            below = ["-F", "qcow2", "-b", self.raw.with_suffix(".packed")]
+            host.run(["qemu-img", "convert", "-c", "-f", "raw", "-O", "qcow2", "-o", "compression_type=zstd",
+                      self.raw, below[-1]])
+        if self.kind != "raw":
+            host.run(["qemu-img", "create", "-q", "-f", "qcow2", *below, self.file])
+        host.path("/run/disk.xml").write_text(self.xml())
+        host.virsh("attach-device", guest.name, "/run/disk.xml", "--live", "--config")
+
+
+def overwrite_blocks(disks, stop):
+    draw = random.Random(1)
+    while not stop.wait(0.02):
+        with open(draw.choice(disks).raw, "r+b") as image:
+            os.pwrite(image.fileno(), draw.randbytes(8), draw.randrange(MEMORY_MIB * MIB))
+
+
+def wait_indexed(agent):
+    wait_until(lambda: all(guest["disk_index"] == "ready" for guest in agent.get("/v1/guests")["guests"]),
+               240, f"host {agent.host.name} to index the disks", step=1)
+
+
+def move_all(guests, source, target):
+    """Returns the MiB that the destination read from each guest's disk."""
+    clients = [source.command("migrate", guest.name, "--to", target.host.name, "--json") for guest in guests]
+    reports = [json.loads(client.communicate(timeout=300)[0]) for client in clients]
+    for report in reports:
+        expect_completed(report)
+    return [report["classes"].get("disk", {}).get("bytes_in", 0) // MIB for report in reports]
+
+
+def many_guests(short):
+    with Lab(Wan("delay=10ms,rate=200Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
+        directory = share_storage(lab)
+        kinds = "raw", "overlay", "compressed", "raw"
+        guests = [Guest(lab, f"vm{number}", MEMORY_MIB, LOAD) for number in range(len(kinds))]
+        disks = [SharedDisk(directory, guest.name, kind) for guest, kind in zip(guests, kinds)]
+        # These hosts change the owners of files, which other labs must not see.
+        boot = [shutil.copy(file, directory) for file in (own_kernel(), initramfs.initramfs(kernel.kernel()))]
+        for guest, disk in zip(guests, disks):
+            guest.kernel, guest.initramfs = boot
+            guest.start(lab.a)
+            guest.wait_filled()
+            disk.fill(guest)
+        stop, found = threading.Event(), []
+        writer = threading.Thread(target=overwrite_blocks, args=(disks, stop))
+        with Agents(lab) as agents:
+            source, target = agents[lab.a], agents[lab.b]
+            writer.start()
+            try:
+                for _ in range(2 if short else 20):
+                    wait_indexed(source)
+                    found += move_all(guests, source, target)
+                    source, target = target, source
+                loads = (source.log() + target.log()).count('"migration.index_loaded"')
+                expect(loads >= len(found), f"only {loads} of {len(found)} migrations used the source's index")
+                shutil.rmtree(next(source.host.folder.glob("agent/**/lookup-layers")))
+                move_all(guests, source, target)
+            finally:
+                stop.set()
+                writer.join()
+        for guest in guests:
+            health = guest.check()
+            expect(health.whole, f"{guest.name} is damaged: {health}")
+        # On a busy machine, lookups rightly stop when sending is faster.
+        best = [max(found[number::len(guests)]) for number in range(len(guests))]
+        expect(min(best) > LOAD.fill, f"too few MiB were read from disk: {found}")
+        return f"{len(found)} migrations read {min(found)} to {max(found)} MiB from disk"
+
+
+CASES = [many_guests]
