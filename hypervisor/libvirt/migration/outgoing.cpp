@@ -17,6 +17,7 @@ namespace dwcp::libvirt {
 namespace {
 
 constexpr Duration look_every = std::chrono::milliseconds(100);
+constexpr Duration timer_blocks_after = std::chrono::seconds(4);  // five after a sync, which a look sees late
 constexpr Duration call_off_patience = std::chrono::minutes(2);
 constexpr Duration last_word_patience = std::chrono::seconds(3);
 constexpr Duration stream_end_patience = std::chrono::seconds(10);
@@ -305,8 +306,9 @@ Task<void> Departure::watch_state() {
     if (!has_stats_ || status_.held || begun - looked_ < 3 * look_interval()) continue;
     const migration::GuestState state = co_await calls_.insist(platform_, ask);
     if (state == migration::GuestState::running) stop_.seen_running(begun);
-    if (state == migration::GuestState::running && options_.throttle_max > 0 && syncs_ > 1 && looked_ < begun)
-      spools_.absorb();
+    // Spooling for a QEMU that is merely slow would let it add rounds faster than they are sent.
+    const bool timer_may_block = options_.throttle_max > 0 && syncs_ > 1 && begun - synced_ > timer_blocks_after;
+    if (state == migration::GuestState::running && timer_may_block && looked_ < begun) spools_.absorb();
     if (state == migration::GuestState::paused && is_gated() && !stop_.is_asked() && !called_off_) set_held(true);
     if (state == migration::GuestState::paused && !status_.held && !awaits_gate()) stop_.seen_stopped(begun);
   }

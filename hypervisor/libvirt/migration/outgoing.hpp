@@ -156,6 +156,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   bool has_changed_ = false, is_suspending_ = false;
   Rounds rounds_;
   unsigned syncs_ = 0;  // of the dirty bitmap
+  TimePoint synced_{};  // when the look began that saw the last one
   std::shared_ptr<SwitchoverGate> gate_;
   bool awaits_device_ = false, polls_slowly_ = false, round_ends_soon_ = false;
   std::int64_t downtime_set_ms_ = 0;  // QEMU's limit

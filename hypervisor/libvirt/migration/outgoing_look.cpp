@@ -85,6 +85,7 @@ Task<bool> Departure::look() {
     // A gated QEMU synchronises its bitmap thousands of times a second while nothing is dirty.
     const unsigned synced =
         sight.status.rounds - std::min(sight.status.rounds, std::exchange(syncs_, sight.status.rounds));
+    if (synced > 0) synced_ = begun;
     status_.rounds =
         is_gated() ? status_.rounds + std::min(synced, status_.rounds == 0 ? 2U : 1U) : sight.status.rounds;
     status_.sent = sight.sent;
