@@ -11,6 +11,7 @@
 #include "engine/migration/compressing.hpp"
 #include "engine/migration/extent_chunks.hpp"
 #include "engine/migration/extents.hpp"
+#include "engine/migration/idle_pipe.hpp"
 #include "engine/migration/page_sample.hpp"
 #include "engine/migration/pipe_reader.hpp"
 #include "engine/migration/sparse_pipe.hpp"
@@ -88,6 +89,7 @@ struct PipeBoard::Side {
 
 class PipeBoard::Line final : public Pipe,
                               public Compressing,
+                              public IdlePipe,
                               public SampledPipe,
                               public SparsePipe,
                               public std::enable_shared_from_this<Line> {
@@ -107,7 +109,9 @@ class PipeBoard::Line final : public Pipe,
   Task<std::size_t> read_some(MutableByteSpan into) override;
   Task<Slice> take() override;
   Task<void> write(ByteSpan bytes) override { return give(Slice::copy_of(bytes)); }
-  Task<void> give(Slice bytes) override;
+  Task<void> give(Slice bytes) override { return enqueue(std::move(bytes), false); }
+  Task<void> give_repetitive(Slice bytes) override { return enqueue(std::move(bytes), true); }
+  bool is_drained() const override { return side_->failed || (unsent_.empty() && !side_->under_way.contains(id_)); }
   Task<void> end() override;
   bool compresses() const override { return compresses_; }
   void set_sample(PageSample& sample) override { sample_ = &sample; }
@@ -123,10 +127,12 @@ class PipeBoard::Line final : public Pipe,
     hde::WireCodec codec = hde::WireCodec::stored;
     Slice bytes;
   };
-  Task<Packed> pack(Slice bytes);
+  Task<void> enqueue(Slice bytes, bool is_repetitive);
+  hde::Codec choose_codec();
+  Task<Packed> pack(Slice bytes, bool is_repetitive);
 
   bool may_begin_another(std::uint64_t offset) const;
-  Task<void> send_in_turn(PipePiece piece, Slice bytes, bool compress);
+  Task<void> send_in_turn(PipePiece piece, Slice bytes, bool compress, bool is_repetitive);
   Task<void> send(const PipePiece& piece, Slice bytes);
 
   std::shared_ptr<Side> side_;
@@ -174,7 +180,7 @@ Task<Slice> PipeBoard::Line::take() {
   co_return std::exchange(head_, {});
 }
 
-Task<void> PipeBoard::Line::give(Slice bytes) {
+Task<void> PipeBoard::Line::enqueue(Slice bytes, bool is_repetitive) {
   if (ended_) throw Error(Errc::internal, "pipe " + std::to_string(id_) + " is written to after its end");
   while (!bytes.empty()) {
     while (side_->holds_back(id_, traits_)) co_await side_->room.wait();
@@ -189,7 +195,7 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
                     .filler = platform::is_filler(first.bytes().data())};
     written_ += piece.size;
     if (!traits_.urgent) side_->written += Bytes(piece.size);
-    const bool worthwhile = traits_.compress && side_->may_compress;
+    const bool worthwhile = (traits_.compress || is_repetitive) && side_->may_compress;
     compresses_ = compresses_ && worthwhile;
     const bool compress =
         worthwhile && (piece.filler ? sample_ != nullptr : ignores_rate_ || may_shrink(first.bytes()));
@@ -200,7 +206,7 @@ Task<void> PipeBoard::Line::give(Slice bytes) {
     while (!may_begin_another(piece.offset)) co_await changed_.wait();
     side_->check();
     unsent_.insert(piece.offset);
-    side_->packing->spawn(send_in_turn(piece, std::move(first), compress));
+    side_->packing->spawn(send_in_turn(piece, std::move(first), compress, is_repetitive));
   }
 }
 
@@ -212,7 +218,7 @@ bool PipeBoard::Line::may_begin_another(std::uint64_t offset) const {
 
 // Several are compressed at once, but none overtakes another: the session's window could be full of pieces that the
 // reader cannot take before one which waits for room in it.
-Task<void> PipeBoard::Line::send_in_turn(PipePiece piece, Slice bytes, bool compress) {
+Task<void> PipeBoard::Line::send_in_turn(PipePiece piece, Slice bytes, bool compress, bool is_repetitive) {
   const auto self = shared_from_this();
   const auto leave = std::shared_ptr<void>(nullptr, [self, offset = piece.offset](void*) {
     self->unsent_.erase(offset);
@@ -220,7 +226,7 @@ Task<void> PipeBoard::Line::send_in_turn(PipePiece piece, Slice bytes, bool comp
   });
   try {
     if (compress) {
-      Packed packed = co_await pack(bytes);
+      Packed packed = co_await pack(bytes, is_repetitive);
       piece.codec = packed.codec;
       if (piece.codec != hde::WireCodec::stored) bytes = std::move(packed.bytes);
     }
@@ -239,19 +245,23 @@ Task<void> PipeBoard::Line::end() {
   co_await send(piece, {});
 }
 
-Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
-  struct Job {
-    Slice in;
-    hde::Codec codec;
-    Packed packed{};
-  };
+hde::Codec PipeBoard::Line::choose_codec() {
   chooser_.observe_link(side_->link > BitRate(0) ? side_->link : side_->session->path().delivery_rate);
   if (traits_.disk) {
     const amst::Stats session = side_->session->stats();
     chooser_.observe_line(session.window - std::min(session.window, session.held_by_peer), side_->bulk_limit);
   }
   compresses_ = ignores_rate_ || chooser_.best() != hde::Codec::none;
-  auto job = std::make_shared<Job>(Job{std::move(bytes), ignores_rate_ ? hde::Codec::zstd3 : chooser_.choose()});
+  return ignores_rate_ ? hde::Codec::zstd3 : chooser_.choose();
+}
+
+Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes, bool is_repetitive) {
+  struct Job {
+    Slice in;
+    hde::Codec codec;
+    Packed packed{};
+  };
+  auto job = std::make_shared<Job>(Job{std::move(bytes), is_repetitive ? hde::Codec::zstd3 : choose_codec()});
   if (job->codec == hde::Codec::none) co_return Packed{};
   std::function<platform::WorkList()> work = [job, sample = sample_] {
     job->packed.bytes = compressed(job->codec, job->in, sample);
@@ -261,8 +271,9 @@ Task<PipeBoard::Line::Packed> PipeBoard::Line::pack(Slice bytes) {
   };
   const Duration cpu = co_await side_->platform.compute().run("encode", std::move(work));
   const bool shrank = job->packed.codec != hde::WireCodec::stored;
-  chooser_.observe_codec(job->codec, Bytes(job->in.size()), Bytes(shrank ? job->packed.bytes.size() : job->in.size()),
-                         cpu);
+  if (!is_repetitive)
+    chooser_.observe_codec(job->codec, Bytes(job->in.size()), Bytes(shrank ? job->packed.bytes.size() : job->in.size()),
+                           cpu);
   co_return std::move(job->packed);
 }
 

@@ -15,7 +15,7 @@ dwcp_component(libvirt
           failover/failover.cpp failover/guest_history.cpp failover/restart.cpp
           relay/approval.cpp relay/direct_sockets.cpp relay/gated_pipe.cpp relay/lanes.cpp relay/nbd_requests.cpp relay/relay.cpp
           relay/rpc_frames.cpp relay/rpc_tunnel.cpp relay/sockets.cpp relay/source_calls.cpp relay/source_relay.cpp relay/sparse_pipe.cpp
-          relay/stream_order.cpp relay/stream_spool.cpp relay/switchover_gate.cpp relay/unblock.cpp relay/write_behind.cpp relay/write_behind_pipe.cpp
+          relay/round_pacer.cpp relay/stream_order.cpp relay/stream_spool.cpp relay/switchover_gate.cpp relay/unblock.cpp relay/write_behind.cpp relay/write_behind_pipe.cpp
           difference/frames.cpp difference/local_blocks.cpp difference/mirror_splitter.cpp difference/pipe_end.cpp difference/receiver.cpp
           difference/sender.cpp
           migration/definition_watch.cpp migration/direct_offer.cpp migration/incoming.cpp migration/indexing_pipe.cpp

@@ -104,6 +104,7 @@ Task<void> Departure::accept_streams() {
                       .gathered = purpose == Purpose::parallel && socket->get_executor() != platform_.control()});
     if (auto tells = std::dynamic_pointer_cast<migration::Compressing>(pipe)) stream_pipes_.push_back(std::move(tells));
     co_await announce(*pipe);
+    if (purpose == Purpose::parallel && gate_) pipe = pacer_->pace(pipe);
     if (order) pipe = first ? order->following(pipe) : order->leading(socket, pipe);
     if (first && gate_) pipe = gated(pipe, gate_);
     scope_->spawn(alone(platform_, "stream", carry_stream(std::move(socket), pipe)));

@@ -15,6 +15,7 @@
 #include "hypervisor/libvirt/relay/direct_sockets.hpp"
 #include "hypervisor/libvirt/relay/multifd_channels.hpp"
 #include "hypervisor/libvirt/relay/relay.hpp"
+#include "hypervisor/libvirt/relay/round_pacer.hpp"
 #include "hypervisor/libvirt/relay/stream_spool.hpp"
 #include "hypervisor/libvirt/relay/switchover_gate.hpp"
 #include "hypervisor/libvirt/relay/write_behind_pipe.hpp"
@@ -158,6 +159,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   unsigned syncs_ = 0;  // of the dirty bitmap
   TimePoint synced_{};  // when the look began that saw the last one
   std::shared_ptr<SwitchoverGate> gate_;
+  const std::shared_ptr<RoundPacer> pacer_ = std::make_shared<RoundPacer>(platform_);
   bool awaits_device_ = false, polls_slowly_ = false, round_ends_soon_ = false;
   std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
   bool has_stats_ = false;

@@ -95,6 +95,7 @@ Task<bool> Departure::look() {
     if (options_.compress) status_.spared = std::max(status_.spared, sight.status.spared);
     rounds_.see(sight.status.rounds, sight.sent, sight.status.remaining, platform_.now());
   }
+  if (sight.stopped || (awaits_device_ && gate_->is_acknowledged())) pacer_->release();
   if (sight.running) stop_.seen_running(begun);
   if (sight.stopped && !stop_.when() && !status_.held && !awaits_gate()) {
     stop_.seen_stopped(begun);
@@ -122,6 +123,7 @@ void Departure::allow_switchover(Bytes limit) {
   if (status_.held || stop_.when() || stop_.is_asked() || !(whatever_is_left || fits)) return;
   if (!definition_.conflict().empty()) return;
   stop_.asked(platform_.now());
+  pacer_->release();
   is_suspending_ = true;
   scope_->spawn(alone(platform_, "stop", suspend()));
 }

@@ -24,12 +24,16 @@ def forwarded_evacuation(short):
 
 
 def idle_guest_in_slow_pass_through(short):
-    """A held QEMU fills the link with the synchronisation packets of empty rounds."""
+    """The sync packets of a held QEMU's empty rounds must not fill the link."""
     with two_hosts() as (a, b):
         start_bare(a, "web")
-        report = a.migrate("web", b.host, "--carry", "--bandwidth", "400kbit/s", "--max-downtime", "5s", limit=240)
+        a.host.virsh("suspend", "web")
+        needed = a.migrate("web", b.host, "--carry")["bytes_wire"]  # a paused guest has no empty rounds
+        b.host.virsh("resume", "web")
+        report = b.migrate("web", a.host, "--carry", "--bandwidth", "400kbit/s", "--max-downtime", "5s", limit=240)
         expect_completed(report)
-        return f"{report['total_time_s']:.0f} s, {report['rounds']} rounds, {report['downtime_s']:.1f} s of downtime"
+        expect(report["bytes_wire"] < 2 * needed, f"{report['bytes_wire']} bytes were sent for a guest of {needed}")
+        return f"{report['bytes_wire'] / needed:.2f} times a paused guest's bytes, {report['downtime_s']:.1f} s of downtime"
 
 
 CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through]
