@@ -27,13 +27,14 @@ def idle_guest_in_slow_pass_through(short):
     """The sync packets of a held QEMU's empty rounds must not fill the link."""
     with two_hosts() as (a, b):
         start_bare(a, "web")
-        a.host.virsh("suspend", "web")
-        needed = a.migrate("web", b.host, "--carry")["bytes_wire"]  # a paused guest has no empty rounds
-        b.host.virsh("resume", "web")
-        report = b.migrate("web", a.host, "--carry", "--bandwidth", "400kbit/s", "--max-downtime", "5s", limit=240)
+        unprobed = "--carry", "--mode", "datacenter"
+        report = a.migrate("web", b.host, *unprobed, "--bandwidth", "400kbit/s", "--max-downtime", "5s", limit=240)
         expect_completed(report)
-        expect(report["bytes_wire"] < 2 * needed, f"{report['bytes_wire']} bytes were sent for a guest of {needed}")
-        return f"{report['bytes_wire'] / needed:.2f} times a paused guest's bytes, {report['downtime_s']:.1f} s of downtime"
+        b.host.virsh("suspend", "web")  # a paused guest has no empty rounds
+        sent, needed = report["bytes_wire"], b.migrate("web", a.host, *unprobed)["bytes_wire"]
+        result = f"{sent} bytes for a guest of {needed}, in {report['total_time_s']:.0f} s"
+        expect(sent < 1.5 * needed, result)
+        return f"{result}, {report['downtime_s']:.1f} s of downtime"
 
 
 CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through]
