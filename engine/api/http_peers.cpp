@@ -13,7 +13,7 @@
 #include "engine/api/transport_channel.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/edge/network.hpp"
-#include "engine/migration/peer_paths.hpp"
+#include "engine/migration/path/peer_paths.hpp"
 #include "engine/node/messages/control_request.hpp"
 #include "engine/node/view/cluster.hpp"
 #include "engine/platform/deadline.hpp"

@@ -7,7 +7,7 @@
 
 #include "engine/base/units.hpp"
 #include "engine/hde/literals.hpp"
-#include "engine/migration/messages.hpp"
+#include "engine/migration/wire/messages.hpp"
 
 namespace dwcp::migration {
 

@@ -1,8 +1,8 @@
 // Sessions that reach the agent's port and are no migration's.
 #include "engine/amst/edge_gate.hpp"
 #include "engine/migration/agent_state.hpp"
-#include "engine/migration/standstill.hpp"
-#include "engine/migration/stream_chunks.hpp"
+#include "engine/migration/handover/standstill.hpp"
+#include "engine/migration/wire/stream_chunks.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::migration {

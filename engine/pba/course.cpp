@@ -27,7 +27,7 @@ constexpr double rest_of_round = 0.7, line_of_time = 0.2;
 constexpr double settles = 5;
 constexpr double burst_most = 1.5;  // times what it wrote in a tenth of a second
 
-// As engine/migration/convergence.cpp.
+// As engine/migration/source/convergence/convergence.cpp.
 constexpr double time_for_pages_least = 0.03;
 constexpr double writes_little = 0.5;  // of what the path carries
 constexpr double progress = 0.9;

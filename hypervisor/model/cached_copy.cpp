@@ -1,7 +1,7 @@
 #include "hypervisor/model/cached_copy.hpp"
 
 #include "engine/cache/fingerprint.hpp"
-#include "engine/migration/sparse_pipe.hpp"
+#include "engine/migration/pipes/sparse_pipe.hpp"
 
 namespace dwcp::model {
 namespace {

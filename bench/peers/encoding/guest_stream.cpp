@@ -5,7 +5,7 @@
 namespace dwcp::bench {
 namespace {
 
-// As in engine/migration/page_collector.hpp and stream_sender.cpp, and in QEMU's stream.
+// As in engine/migration/source/pipeline/read/page_collector.hpp and stream_sender.cpp, and in QEMU's stream.
 constexpr std::size_t buffer_bytes = MiB(2).value, too_little_room = 64 * 1024;
 constexpr std::size_t content_limit = MiB(1).value;
 constexpr std::size_t page_head = 8, zero_record = 9;

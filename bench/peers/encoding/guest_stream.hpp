@@ -1,5 +1,5 @@
-// Batches as the migration's source cuts them from the guest's stream (engine/migration/page_collector.hpp): pages lie
-// in buffers of 2 MiB, each behind its address.
+// Batches as the migration's source cuts them from the guest's stream
+// (engine/migration/source/pipeline/read/page_collector.hpp): pages lie in buffers of 2 MiB, each behind its address.
 #pragma once
 
 #include <vector>

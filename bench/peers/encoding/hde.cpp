@@ -15,7 +15,7 @@
 namespace dwcp::bench {
 namespace {
 
-// As in engine/migration/stream_sender.cpp and agent.hpp.
+// As in engine/migration/source/pipeline/stream_sender.cpp and agent.hpp.
 constexpr Bytes retained = MiB(192) * 2;
 
 Slice in_one_piece(const hde::Encoded& encoded) {

@@ -5,7 +5,7 @@
 namespace dwcp::bench {
 namespace {
 
-// As in engine/migration/stream_sender.cpp and agent.hpp.
+// As in engine/migration/source/pipeline/stream_sender.cpp and agent.hpp.
 constexpr double line_least = 3 << 20, line_seconds = 0.5, line_round_trips = 2;
 constexpr std::size_t encodings_at_once = 2;
 constexpr std::uint64_t guest_bytes_max = 192u << 20;

@@ -1,5 +1,6 @@
 // Virtual time of one encoder core, one link and one decoder core, which batches pass one after the other. What a batch
-// takes of each is given; how many may be under way is bounded as in engine/migration/stream_sender.cpp.
+// takes of each is given; how many may be under way is bounded as in
+// engine/migration/source/pipeline/stream_sender.cpp.
 #pragma once
 
 #include <cstdint>

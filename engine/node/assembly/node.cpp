@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "engine/edge/network.hpp"
-#include "engine/migration/peer_paths.hpp"
+#include "engine/migration/path/peer_paths.hpp"
 #include "engine/node/assembly/edge_destination.hpp"
 #include "engine/node/forecasts/forecast.hpp"
 #include "engine/node/ha/lease_relay.hpp"

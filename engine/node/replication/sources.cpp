@@ -1,7 +1,7 @@
 #include "engine/node/replication/sources.hpp"
 
-#include "engine/migration/link_shares.hpp"
-#include "engine/migration/peer_paths.hpp"
+#include "engine/migration/path/link_shares.hpp"
+#include "engine/migration/path/peer_paths.hpp"
 #include "engine/replication/round.hpp"
 
 namespace dwcp::node {

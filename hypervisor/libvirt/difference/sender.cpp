@@ -1,7 +1,7 @@
 #include <deque>
 
 #include "engine/cache/fingerprint.hpp"
-#include "engine/migration/sparse_pipe.hpp"
+#include "engine/migration/pipes/sparse_pipe.hpp"
 #include "hypervisor/libvirt/difference/mirror_splitter.hpp"
 #include "hypervisor/libvirt/difference/pipe_end.hpp"
 

@@ -1,7 +1,7 @@
 // A guest on its way out: libvirt's migration, with its sockets in the agent's hands.
 #pragma once
 
-#include "engine/migration/compressing.hpp"
+#include "engine/migration/pipes/compressing.hpp"
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/daemon/calls.hpp"
 #include "hypervisor/libvirt/daemon/hand_over_fence.hpp"

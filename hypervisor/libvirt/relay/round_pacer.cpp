@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "engine/migration/idle_pipe.hpp"
+#include "engine/migration/pipes/idle_pipe.hpp"
 
 namespace dwcp::libvirt {
 namespace {

@@ -1,8 +1,8 @@
 // What peers may have of a host at once: one more is refused with words, and what was there before goes on.
 #include <gmock/gmock.h>
 
-#include "engine/migration/pipe_board.hpp"
-#include "engine/migration/stream_chunks.hpp"
+#include "engine/migration/pipes/pipe_board.hpp"
+#include "engine/migration/wire/stream_chunks.hpp"
 #include "tests/simulation/migration/peers.hpp"
 
 namespace dwcp::migration::test {

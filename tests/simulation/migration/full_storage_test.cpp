@@ -1,7 +1,7 @@
 // A destination that cannot write its journal takes no guest, and goes on deciding about others.
 #include <gmock/gmock.h>
 
-#include "engine/migration/ledger.hpp"
+#include "engine/migration/handover/ledger.hpp"
 #include "tests/simulation/migration/peers.hpp"
 
 namespace dwcp::migration::test {

@@ -1,8 +1,8 @@
 // What must hold when the wrong one answers, or says what is not so, or dies just then.
 #include <gmock/gmock.h>
 
-#include "engine/migration/pipe_board.hpp"
-#include "engine/migration/stream_sender.hpp"
+#include "engine/migration/pipes/pipe_board.hpp"
+#include "engine/migration/source/pipeline/stream_sender.hpp"
 #include "tests/simulation/migration/peers.hpp"
 
 namespace dwcp::migration::test {

@@ -1,5 +1,5 @@
 // Sessions on an agent's port that are no migration's: passed on whole, beside migrations that go on as ever.
-#include "engine/migration/stream_chunks.hpp"
+#include "engine/migration/wire/stream_chunks.hpp"
 #include "tests/simulation/migration/peers.hpp"
 
 namespace dwcp::migration::test {

@@ -1,5 +1,5 @@
 // What migrations, and probes before them, make known of a path.
-#include "engine/migration/path_probe.hpp"
+#include "engine/migration/path/path_probe.hpp"
 
 #include <gmock/gmock.h>
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/migration/agent.hpp"
-#include "engine/migration/messages.hpp"
+#include "engine/migration/wire/messages.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 #include "engine/qemu_stream/reader.hpp"

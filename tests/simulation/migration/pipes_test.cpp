@@ -1,5 +1,5 @@
 // Byte streams between the hypervisors of one migration: in order, whole, in both directions, through outages.
-#include "engine/migration/pipe_board.hpp"
+#include "engine/migration/pipes/pipe_board.hpp"
 #include "tests/simulation/amst/two_nodes.hpp"
 
 namespace dwcp::migration::test {

@@ -1,7 +1,7 @@
 // A guest that stands still, and hypervisors that do not say so, or take their time.
 #include <gmock/gmock.h>
 
-#include "engine/migration/watch_over.hpp"
+#include "engine/migration/handover/watch_over.hpp"
 #include "tests/simulation/migration/peers.hpp"
 #include "tests/simulation/migration/two_hosts.hpp"
 #include "tests/simulation/migration/verdicts/court.hpp"

@@ -1,5 +1,5 @@
 // The pipes of a session: what they put on the wire, who is held back, and how they end.
-#include "engine/migration/pipe_board.hpp"
+#include "engine/migration/pipes/pipe_board.hpp"
 #include "tests/simulation/migration/flow/puppets.hpp"
 
 namespace dwcp::migration::flow_test {

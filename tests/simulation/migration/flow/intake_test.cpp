@@ -1,7 +1,7 @@
 // The guest's stream on its way to batches and opaque pieces, and what is done to these before they are sent.
-#include "engine/migration/codec_trial.hpp"
-#include "engine/migration/opaque_cutter.hpp"
-#include "engine/migration/stream_intake.hpp"
+#include "engine/migration/source/pipeline/encode/codec_trial.hpp"
+#include "engine/migration/source/pipeline/read/stream_intake.hpp"
+#include "engine/migration/source/pipeline/send/opaque_cutter.hpp"
 #include "sim/work_model.hpp"
 #include "tests/simulation/migration/flow/puppets.hpp"
 

@@ -1,8 +1,8 @@
 // How a host comes to know a path: in passing, by a probe, by a trial; and where a node is.
-#include "engine/migration/path_probe.hpp"
-#include "engine/migration/path_watch.hpp"
-#include "engine/migration/peer_paths.hpp"
-#include "engine/migration/stream_chunks.hpp"
+#include "engine/migration/path/path_probe.hpp"
+#include "engine/migration/path/path_watch.hpp"
+#include "engine/migration/path/peer_paths.hpp"
+#include "engine/migration/wire/stream_chunks.hpp"
 #include "engine/platform/deadline.hpp"
 #include "tests/simulation/migration/flow/moves.hpp"
 

@@ -1,6 +1,6 @@
 // The bounded pause, and the estimates that keep a switchover within its limit.
-#include "engine/migration/convergence.hpp"
-#include "engine/migration/pass_counter.hpp"
+#include "engine/migration/source/convergence/convergence.hpp"
+#include "engine/migration/source/convergence/pass_counter.hpp"
 #include "tests/simulation/migration/flow/moves.hpp"
 
 namespace dwcp::migration::flow_test {

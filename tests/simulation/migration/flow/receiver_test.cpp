@@ -1,7 +1,7 @@
 // The destination's half of the data path, given chunks in orders and with contents that a test chooses.
 #include "engine/hde/encoder.hpp"
-#include "engine/migration/stream_chunks.hpp"
-#include "engine/migration/stream_receiver.hpp"
+#include "engine/migration/destination/stream_receiver.hpp"
+#include "engine/migration/wire/stream_chunks.hpp"
 #include "tests/simulation/migration/flow/puppets.hpp"
 
 namespace dwcp::migration::flow_test {

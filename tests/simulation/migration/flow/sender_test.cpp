@@ -1,9 +1,9 @@
 // The source's half of the data path: how far it reads, what it sends when, and what it tells.
 #include <numeric>
 
-#include "engine/migration/stream_chunks.hpp"
-#include "engine/migration/stream_receiver.hpp"
-#include "engine/migration/stream_sender.hpp"
+#include "engine/migration/destination/stream_receiver.hpp"
+#include "engine/migration/source/pipeline/stream_sender.hpp"
+#include "engine/migration/wire/stream_chunks.hpp"
 #include "tests/simulation/migration/flow/puppets.hpp"
 
 namespace dwcp::migration::flow_test {

@@ -1,7 +1,7 @@
 // What the journal of ownership takes of a disk, and what it does when that fails.
 #include <gtest/gtest.h>
 
-#include "engine/migration/ledger.hpp"
+#include "engine/migration/handover/ledger.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 #include "sim/world.hpp"

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "engine/migration/agent.hpp"
-#include "engine/migration/ledger.hpp"
-#include "engine/migration/messages.hpp"
+#include "engine/migration/handover/ledger.hpp"
+#include "engine/migration/wire/messages.hpp"
 
 namespace dwcp::migration::test {
 

@@ -14,7 +14,7 @@ endif()
 # With a bug in the source's half of the engine: as tests/planted does it, and found by seeds.cpp.
 set(bug ${PROJECT_SOURCE_DIR}/tests/planted/bugs/uses_an_epoch_twice.cmake)
 set(plant ${PROJECT_SOURCE_DIR}/tests/planted/plant.cmake)
-set(source ${PROJECT_SOURCE_DIR}/engine/migration/outgoing.cpp)
+set(source ${PROJECT_SOURCE_DIR}/engine/migration/source/outgoing.cpp)
 set(planted ${CMAKE_CURRENT_BINARY_DIR}/planted/outgoing.cpp)
 add_custom_command(OUTPUT ${planted}
   COMMAND ${CMAKE_COMMAND} -D SOURCE=${source} -D BUG=${bug} -D TO=${planted} -P ${plant}

@@ -1,8 +1,8 @@
-#include "engine/migration/convergence.hpp"
+#include "engine/migration/source/convergence/convergence.hpp"
 
 #include <gtest/gtest.h>
 
-#include "engine/migration/disk_lag.hpp"
+#include "engine/migration/source/convergence/disk_lag.hpp"
 
 namespace dwcp::migration {
 namespace {

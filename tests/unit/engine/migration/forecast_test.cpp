@@ -1,7 +1,7 @@
 // The figures and the words of a decision, each from a few measurements.
 #include <gtest/gtest.h>
 
-#include "engine/migration/convergence.hpp"
+#include "engine/migration/source/convergence/convergence.hpp"
 
 namespace dwcp::migration::forecast_test {
 namespace {

@@ -1,5 +1,5 @@
 // Pages that come in round after round wait; whatever waits, the newest version of each arrives last.
-#include "engine/migration/hot_pages.hpp"
+#include "engine/migration/source/pipeline/read/hot_pages.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,5 @@
 // What the journal of ownership keeps, what it forgets, and what it refuses.
-#include "engine/migration/ledger.hpp"
+#include "engine/migration/handover/ledger.hpp"
 
 #include "tests/unit/engine/platform/native/harness.hpp"
 

@@ -1,4 +1,4 @@
-#include "engine/migration/line_turns.hpp"
+#include "engine/migration/path/line_turns.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/migration/link_shares.hpp"
+#include "engine/migration/path/link_shares.hpp"
 
 #include <gtest/gtest.h>
 

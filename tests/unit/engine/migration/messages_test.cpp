@@ -1,4 +1,4 @@
-#include "engine/migration/messages.hpp"
+#include "engine/migration/wire/messages.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // The rules by which a destination answers a Commit, and what a ledger's entries mean.
 #include <gtest/gtest.h>
 
-#include "engine/migration/ledger.hpp"
+#include "engine/migration/handover/ledger.hpp"
 
 namespace dwcp::migration {
 namespace {

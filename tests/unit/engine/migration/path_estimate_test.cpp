@@ -1,4 +1,4 @@
-#include "engine/migration/path_estimate.hpp"
+#include "engine/migration/path/path_estimate.hpp"
 
 #include <gtest/gtest.h>
 

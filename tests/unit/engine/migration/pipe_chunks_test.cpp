@@ -1,5 +1,5 @@
 // A piece of a pipe on the wire, and what is said of bytes that are none.
-#include "engine/migration/pipe_chunks.hpp"
+#include "engine/migration/pipes/pipe_chunks.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,9 +1,9 @@
 // How far a guest's stream is read ahead, and in what pieces the devices' state goes.
-#include "engine/migration/read_ahead.hpp"
+#include "engine/migration/source/pipeline/read_ahead.hpp"
 
 #include <gtest/gtest.h>
 
-#include "engine/migration/opaque_cutter.hpp"
+#include "engine/migration/source/pipeline/send/opaque_cutter.hpp"
 
 namespace dwcp::migration {
 namespace {

@@ -1,4 +1,4 @@
-#include "engine/migration/repairs.hpp"
+#include "engine/migration/destination/repairs.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,7 +1,7 @@
 // A round is judged once, however often the migration is looked at while it lasts.
 #include <gtest/gtest.h>
 
-#include "engine/migration/convergence.hpp"
+#include "engine/migration/source/convergence/convergence.hpp"
 
 namespace dwcp::migration {
 namespace {

@@ -1,7 +1,7 @@
 // A held QEMU sends the same hot pages every 30 ms, and the predicted downtime stays just above 300 ms.
 #include <gtest/gtest.h>
 
-#include "engine/migration/convergence.hpp"
+#include "engine/migration/source/convergence/convergence.hpp"
 
 namespace dwcp::migration::short_rounds_test {
 namespace {

@@ -1,8 +1,8 @@
-#include "engine/migration/stage_pacer.hpp"
+#include "engine/migration/source/convergence/stage_pacer.hpp"
 
 #include <gtest/gtest.h>
 
-#include "engine/migration/drain.hpp"
+#include "engine/migration/source/pipeline/read/drain.hpp"
 
 namespace dwcp::migration {
 namespace {

@@ -1,4 +1,4 @@
-#include "engine/migration/standstill.hpp"
+#include "engine/migration/handover/standstill.hpp"
 
 #include <gtest/gtest.h>
 

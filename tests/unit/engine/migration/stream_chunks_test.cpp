@@ -1,4 +1,4 @@
-#include "engine/migration/stream_chunks.hpp"
+#include "engine/migration/wire/stream_chunks.hpp"
 
 #include <gtest/gtest.h>
 

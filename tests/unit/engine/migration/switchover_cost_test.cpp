@@ -1,4 +1,4 @@
-#include "engine/migration/switchover_cost.hpp"
+#include "engine/migration/source/convergence/switchover_cost.hpp"
 
 #include <gtest/gtest.h>
 

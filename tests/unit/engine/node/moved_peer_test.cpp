@@ -1,7 +1,7 @@
 // A peer is looked for when a connection to it begins: its name may not have been known, or have another address now.
 #include <gmock/gmock.h>
 
-#include "engine/migration/ledger.hpp"
+#include "engine/migration/handover/ledger.hpp"
 #include "tests/unit/engine/node/two_nodes.hpp"
 
 namespace dwcp::node::test {

@@ -1,7 +1,7 @@
 // Nodes that end, in order or not, and what the next life finds.
 #include <gmock/gmock.h>
 
-#include "engine/migration/ledger.hpp"
+#include "engine/migration/handover/ledger.hpp"
 #include "tests/unit/engine/node/two_nodes.hpp"
 
 namespace dwcp::node::test {

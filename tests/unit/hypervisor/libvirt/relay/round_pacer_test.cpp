@@ -1,6 +1,6 @@
 #include "hypervisor/libvirt/relay/round_pacer.hpp"
 
-#include "engine/migration/idle_pipe.hpp"
+#include "engine/migration/pipes/idle_pipe.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"

@@ -1,0 +1,4 @@
+// Forwarding header: keeps the released include path working.
+#pragma once
+
+#include "engine/migration/pipes/pipe_chunks.hpp"

@@ -1,0 +1,89 @@
+#include "engine/migration/handover/pause_rules.hpp"
+#include "engine/migration/source/outgoing.hpp"
+
+namespace dwcp::migration {
+namespace {
+
+constexpr unsigned switchovers_max = 3, caution_step = 4;
+constexpr unsigned edits_max = 5;  // of the guest's definition, which the destination has to check again
+
+// A rollback that the hypervisor refused continues in the background, and must not meet a new attempt.
+Task<bool> is_running(Agent::State& agent, VmId vm) {
+  try {
+    const GuestInfo guest = co_await agent.hypervisor.find(vm);
+    co_return guest.state == GuestState::running && !agent.deferred.contains(vm);
+  } catch (const Error&) {
+    co_return false;
+  }
+}
+
+}  // namespace
+
+// Runs attempts until one succeeds, or fails in a way that another attempt cannot avoid.
+Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
+  const VmId vm = request.vm;
+  platform::Platform& platform = agent->platform;
+  const TimePoint began = platform.now();
+  const Duration timeout = request.policy.timeout, within = request.policy.within;
+  const auto leave = std::shared_ptr<void>(nullptr, [agent, vm](void*) {
+    agent->outgoing.erase(vm);
+    agent->tuners.erase(vm);
+    agent->resting.erase(vm);
+    agent->shares.leave(vm);
+    agent->leave_line(vm);
+  });
+  Report former;
+  bool may_compress = true;
+  std::string direct_failure;
+  for (unsigned caution = 1, edits = 0;;) {
+    const auto outgoing = std::make_shared<Outgoing>(agent, request, may_compress, caution);
+    outgoing->avoid_direct_path(direct_failure);
+    agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
+    agent->tuners[vm] = [outgoing](const Tuning& tuning) { outgoing->tune(tuning); };
+    const auto over = std::shared_ptr<void>(nullptr, [outgoing](void*) { outgoing->leave(); });
+    Report report = co_await outgoing->run();
+    const Retry retry = outgoing->retry();
+    request.policy = outgoing->policy();
+    report.downtime_limit = request.policy.downtime_max;
+    report.total_time = platform.now() - began;
+    report.bytes_wire += former.bytes_wire;
+    report.bytes_resent += former.bytes_resent;
+    report.downtime = std::max(report.downtime, former.downtime);
+    report.throttle_percent_max = std::max(report.throttle_percent_max, former.throttle_percent_max);
+    report.switchovers_abandoned = former.switchovers_abandoned + (retry == Retry::overrun ? 1 : 0);
+    if (report.outcome == Outcome::completed) agent->indexed.erase(vm);
+    const auto& staging = request.policy.staging;
+    const Duration spent = platform.now() - std::max(began, staging ? staging->switchover_at.value_or(began) : began);
+    const bool late = timeout > Duration(0) && spent >= timeout;
+    if (retry == Retry::none || late || report.switchovers_abandoned >= switchovers_max) co_return report;
+    if (retry == Retry::edited && ++edits > edits_max) co_return report;
+    if (retry != Retry::encoded && retry != Retry::uncompressed) {
+      const bool resumed = co_await is_running(*agent, vm);
+      if (!resumed || outgoing->retry() == Retry::none) co_return report;  // or cancelled meanwhile
+    }
+    if (retry == Retry::relayed) {
+      direct_failure = "it failed (" + report.reason + ")";
+    } else if (retry == Retry::throttled && report.direct) {
+      direct_failure = "the guest needs throttling";
+    } else if (retry == Retry::overrun) {
+      caution *= caution_step;
+      // With this policy the user prefers a long pause to a guest that stays.
+      if (request.policy.when_not_converging == WhenNotConverging::stop_guest &&
+          report.switchovers_abandoned + 1 == switchovers_max)
+        request.policy.overrun_factor = 0;
+      request.policy.post_copy_on_demand =
+          request.policy.post_copy_on_demand && request.policy.downtime_cap == Duration(0);
+      agent->shares.leave(vm);
+      agent->leave_line(vm);
+    } else if (retry == Retry::encoded || retry == Retry::uncompressed) {
+      may_compress = false;
+    }
+    platform.record("migration.begins_anew", {{"vm", vm.text}, {"reason", report.reason}});
+    if (timeout > Duration(0)) request.policy.timeout = timeout - spent;
+    if (within > Duration(0)) request.policy.within = std::max(within - spent, Duration(1));
+    if (retry == Retry::encoded) request.encoding = Encoding::engine;
+    former = std::move(report);
+  }
+}
+
+}  // namespace dwcp::migration
