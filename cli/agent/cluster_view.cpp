@@ -84,6 +84,9 @@ class ClusterView {
                        (guest.memory > Bytes(0) ? dim("  " + size(guest)) : "") +
                        protection(guest.restarts, guest.tie, style_));
       lines_.push_back("  " + dim(printable(guest.uuid)));
+      if (const std::string index = printable(guest.disk_index); !index.empty())
+        lines_.push_back("  disk index " +
+                         (index == "failed" ? bad(index) + dim("; migrate --dry-run says why") : index));
       if (const std::string note = printable(guest.note); !note.empty()) lines_.push_back("  " + bad("! ") + note);
     }
     add(replication_table(s_.replications, style_));

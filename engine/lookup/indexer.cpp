@@ -28,7 +28,7 @@ Task<void> Indexer::survey() {
   for (IndexableGuest& one : listed) {
     for (const Layer& layer : one.layers) {
       Image& image = images_[digest_file_name(layer.identity)];
-      image.layer = layer;
+      image.layer = image.scan ? image.scan->layer() : layer;  // a scan may have learned its size
       image.used_at = now;
     }
     Guest& guest = guests_[one.vm];
@@ -113,8 +113,8 @@ Task<void> Indexer::scan(Image& image) {
   if (!image.scan) image.scan = std::make_unique<LayerScan>(platform_, host_.digest_storage(), layer);
   Bytes read{0};
   try {
-    image.problem.clear();
     read = co_await image.scan->step(std::min(per_second_, scan_step_max));
+    image.problem.clear();
   } catch (const Error& error) {
     image.problem = error.what();
     image.retry_at = platform_.now() + refresh_least;
@@ -148,7 +148,7 @@ Task<bool> Indexer::work() {
   has_worked_ = true;
   const auto unsampled = std::ranges::find_if(guests_, [this](const auto& one) {
     return one.second.seen_at == surveyed_at_ && platform_.now() >= one.second.sample_due &&
-           status(one.first).state == IndexState::ready;
+           has_table(one.second.listed);
   });
   if (unsampled != guests_.end()) {
     co_await sample(unsampled->second);
@@ -169,7 +169,8 @@ IndexStatus Indexer::status(const VmId& vm) const {
                           : image.scan  ? image.scan->summary().scanned
                                         : Bytes(0);
     status.indexed += indexed;
-    status.allocated += image.digests ? indexed : std::max(indexed, layer.contents->list().front().allocated);
+    status.allocated +=
+        image.digests ? indexed : std::max(indexed, image.layer.value_or(layer).contents->list().front().allocated);
     if (!image.digests) status.state = has_worked_ ? IndexState::building : IndexState::none;
     if (!image.problem.empty()) status.problem = image.problem;
   }
@@ -177,15 +178,22 @@ IndexStatus Indexer::status(const VmId& vm) const {
   return status;
 }
 
-// With only a part of the digests, the destination's own scan may find more.
+// While a part of the digests is still to come, the destination's own scan may find more.
+bool Indexer::has_table(const IndexableGuest& guest) const {
+  bool has_digests = false;
+  for (const Layer& layer : guest.layers) {
+    const Image& image = images_.at(digest_file_name(layer.identity));
+    if (!image.digests && image.problem.empty()) return false;
+    has_digests = has_digests || image.digests.has_value();
+  }
+  return has_digests;
+}
+
 std::optional<TableSource> Indexer::table_for(const VmId& vm, const std::string& uuid) const {
   const auto guest = guests_.find(vm);
-  if (guest == guests_.end() || guest->second.listed.uuid != uuid) return std::nullopt;
+  if (guest == guests_.end() || guest->second.listed.uuid != uuid || !has_table(guest->second.listed))
+    return std::nullopt;
   const IndexableGuest& listed = guest->second.listed;
-  const auto has_digests = [this](const Layer& layer) {
-    return images_.at(digest_file_name(layer.identity)).digests.has_value();
-  };
-  if (listed.layers.empty() || !std::ranges::all_of(listed.layers, has_digests)) return std::nullopt;
   return TableSource{disk_names(listed),
                      [&platform = platform_, &host = host_, listed] { return load_table(platform, host, listed); }};
 }

@@ -25,7 +25,7 @@ class Indexer {
   Task<bool> work();
 
   IndexStatus status(const VmId& vm) const;
-  // None unless all of its layers have digests.
+  // None unless all of its readable layers have digests.
   std::optional<TableSource> table_for(const VmId& vm, const std::string& uuid) const;
 
  private:
@@ -48,6 +48,7 @@ class Indexer {
 
   Task<void> read_summary(std::string name, Image& image);
   Task<void> delete_unused();
+  bool has_table(const IndexableGuest& guest) const;
   Image* most_urgent();
   Task<void> scan(Image& image);
   Task<void> sample(Guest& guest);

@@ -18,6 +18,7 @@ class LayerScan {
 
   // Reads about `most`, and returns how much. The image is closed afterwards, so that its volume can be deactivated.
   Task<Bytes> step(Bytes most);
+  const Layer& layer() const { return layer_; }
   bool is_done() const { return is_done_; }
   const DigestSummary& summary() const { return summary_; }
 

@@ -172,10 +172,10 @@ Task<void> LibvirtHypervisor::check_incoming(VmId vm, GuestOffer offer) {
 
 Task<std::shared_ptr<lookup::Disks>> LibvirtHypervisor::shared_disks(VmId vm, GuestOffer offer) {
   const auto find = [vm, offer, this](virConnectPtr connection) {
-    return disks_kept_in_place(connection, calls_, disks_, vm, offer, config_.map);
+    return without_copied_disks(connection, calls_, disks_, vm, offer, config_.map);
   };
-  std::vector<Disk> disks = co_await calls_.run(find);
-  co_return disks_for_lookups(std::move(disks), {});
+  const Description guest = co_await calls_.run(find);
+  co_return disks_for_lookups(guest.xml, guest.disks, {});
 }
 
 Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoing(VmId vm, MoveOptions options,
@@ -225,7 +225,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   history().set_migrating(vm, true);
   const bool whole = !options.recover && all_written_are_copied(facts, agreed);
   co_return std::make_unique<Outgoing>(std::move(departure), scope_, whole,
-                                       !described.mapped().description.disks.empty());
+                                       !offered.disks.empty() || !facts.remote_disks.empty());
 }
 
 Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incoming(VmId vm, GuestOffer offer,
@@ -249,7 +249,7 @@ Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incomin
   agreed.difference = blocks != nullptr;
   landing->reuse(blocks);
   if (offer.options.movement == migration::Movement::pre_copy)
-    landing->set_readable_disks(disks_for_lookups(description.disks, agreed.copy));
+    landing->set_readable_disks(disks_for_lookups(description.xml, description.disks, agreed.copy));
   // After post-copy, the guest runs before this host can track its writes.
   agreed.marks = mark_carrier() && offer.options.movement != migration::Movement::post_copy;
   if (agreed.marks) landing->accept_marks(mark_carrier());

@@ -108,12 +108,12 @@ Description admit_guest(virConnectPtr connection, Calls& calls, const VmId& vm, 
   return description;
 }
 
-std::vector<Disk> disks_kept_in_place(virConnectPtr connection, Calls& calls, const HostDisks& disks, const VmId& vm,
-                                      const migration::GuestOffer& offer, const std::vector<std::string>& own_rules) {
+Description without_copied_disks(virConnectPtr connection, Calls& calls, const HostDisks& disks, const VmId& vm,
+                                 const migration::GuestOffer& offer, const std::vector<std::string>& own_rules) {
   Description description = admit_guest(connection, calls, vm, offer, own_rules);
   const Agreement agreed = disks.check(connection, vm, description, offer.options.copy_disks);
   std::erase_if(description.disks, [&](const Disk& disk) { return std::ranges::count(agreed.copy, disk.target) > 0; });
-  return std::move(description.disks);
+  return description;
 }
 
 void record_throttle(platform::Platform& platform, const VmId& vm, unsigned throttle_max) {

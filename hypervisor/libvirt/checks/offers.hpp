@@ -28,9 +28,9 @@ std::vector<std::pair<std::string, std::string>> mapped_definitions(virConnectPt
 // Checks everything but the disks. Returns the description in this host's names, with the rules that gave them.
 Description admit_guest(virConnectPtr connection, Calls& calls, const VmId& vm, const migration::GuestOffer& offer,
                         const std::vector<std::string>& own_rules);
-// The disks that a migration would not copy, after the same checks.
-std::vector<Disk> disks_kept_in_place(virConnectPtr connection, Calls& calls, const HostDisks& disks, const VmId& vm,
-                                      const migration::GuestOffer& offer, const std::vector<std::string>& own_rules);
+// The same, with only the disks that a migration would not copy.
+Description without_copied_disks(virConnectPtr connection, Calls& calls, const HostDisks& disks, const VmId& vm,
+                                 const migration::GuestOffer& offer, const std::vector<std::string>& own_rules);
 
 // 16 random hexadecimal digits.
 std::string token(platform::Platform& platform);

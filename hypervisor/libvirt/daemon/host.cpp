@@ -7,10 +7,19 @@ namespace {
 
 using Secret = std::unique_ptr<virSecret, decltype(&virSecretFree)>;
 
-Secret look_up_secret(virConnectPtr connection, const std::string& uuid, const std::string& volume) {
-  return {uuid.empty() ? virSecretLookupByUsage(connection, VIR_SECRET_USAGE_TYPE_VOLUME, volume.c_str())
+Secret look_up_secret(virConnectPtr connection, const std::string& uuid, const std::string& usage,
+                      int type = VIR_SECRET_USAGE_TYPE_VOLUME) {
+  return {uuid.empty() ? virSecretLookupByUsage(connection, type, usage.c_str())
                        : virSecretLookupByUUIDString(connection, uuid.c_str()),
           virSecretFree};
+}
+
+std::string read_secret(const Secret& secret, const std::string& what) {
+  std::size_t size = 0;
+  const std::unique_ptr<unsigned char, decltype(&std::free)> value(
+      secret ? virSecretGetValue(secret.get(), &size, 0) : nullptr, std::free);
+  if (!value || size == 0) throw_last(ErrorKind::not_enabled, what);
+  return {value.get(), value.get() + size};
 }
 
 }  // namespace
@@ -59,12 +68,17 @@ std::optional<std::string> secret_uuid(virConnectPtr connection, const std::stri
 
 std::string secret_value(virConnectPtr connection, const std::string& uuid, const std::string& volume,
                          const std::string& what) {
-  const Secret secret = look_up_secret(connection, uuid, volume);
-  std::size_t size = 0;
-  const std::unique_ptr<unsigned char, decltype(&std::free)> value(
-      secret ? virSecretGetValue(secret.get(), &size, 0) : nullptr, std::free);
-  if (!value || size == 0) throw_last(ErrorKind::not_enabled, what);
-  return {value.get(), value.get() + size};
+  return read_secret(look_up_secret(connection, uuid, volume), what);
+}
+
+std::string storage_secret(virConnectPtr connection, bool is_ceph, const std::string& uuid, const std::string& usage,
+                           const std::string& what) {
+  const int type = is_ceph ? VIR_SECRET_USAGE_TYPE_CEPH : VIR_SECRET_USAGE_TYPE_ISCSI;
+  const Secret secret = look_up_secret(connection, uuid, usage, type);
+  const int found = secret ? virSecretGetUsageType(secret.get()) : type;
+  if (found != type && found != VIR_SECRET_USAGE_TYPE_NONE)
+    throw Error(ErrorKind::not_enabled, what + ": it has another usage");
+  return read_secret(secret, what);
 }
 
 Refusal define_secret(virConnectPtr connection, const std::string& xml, const std::string& value) {

@@ -27,6 +27,9 @@ std::optional<std::string> secret_uuid(virConnectPtr connection, const std::stri
 // Throws Error(not_enabled), beginning with `what`, if the secret is missing, private or empty.
 std::string secret_value(virConnectPtr connection, const std::string& uuid, const std::string& volume,
                          const std::string& what);
+// The same for the secret of a Ceph user, or else of an iSCSI user. A secret of another usage counts as missing.
+std::string storage_secret(virConnectPtr connection, bool is_ceph, const std::string& uuid, const std::string& usage,
+                           const std::string& what);
 Refusal define_secret(virConnectPtr connection, const std::string& xml, const std::string& value);
 
 // A transient storage pool, which exists as long as this object. A pool of the same name is destroyed first.

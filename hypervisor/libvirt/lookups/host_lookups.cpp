@@ -21,6 +21,12 @@ void keep_readable(std::vector<Disk>& disks) {
   disks.resize(std::min(disks.size(), lookup::Disks::disks_max));
 }
 
+std::vector<NetworkDisk> network_disks_beside(const std::vector<Disk>& local, const std::string& xml) {
+  std::vector<NetworkDisk> disks = network_disks_of(xml);
+  disks.resize(std::min(disks.size(), lookup::Disks::disks_max - local.size()));
+  return disks;
+}
+
 struct FoundLayer {
   ReadableDisk disk;
   std::string revision;
@@ -43,6 +49,8 @@ std::vector<FoundGuest> active_guests(virConnectPtr connection, Inventory& inven
       find_volumes(connection, facts);
       found.disks = std::move(facts.disks);
       keep_readable(found.disks);
+      for (const NetworkDisk& disk : network_disks_beside(found.disks, domain.definitions.front()))
+        found.layers.push_back({readable(disk, true), {}});
     } catch (const Error& error) {
       found.guest.problem = error.detail();
     }
@@ -87,7 +95,7 @@ Task<std::vector<lookup::IndexableGuest>> HostLookups::indexable_guests() {
     if (!found.disks.empty()) co_await context.with_disks(job);
     Bytes allocated{0};
     for (const FoundLayer& layer : found.layers) {
-      allocated += layer.disk.listed.allocated;
+      allocated += layer.disk.network ? worth_an_index : layer.disk.listed.allocated;
       found.guest.layers.push_back({layer.disk.listed.name, layer.disk.listed.identity, layer.revision,
                                     open_for_lookups(context, digest_storage(), {layer.disk})});
     }
@@ -110,19 +118,20 @@ Task<std::vector<std::uint64_t>> HostLookups::memory_keys(VmId vm, std::size_t s
   co_return keys;
 }
 
-std::shared_ptr<lookup::Disks> HostLookups::disks_for_lookups(std::vector<Disk> disks,
+std::shared_ptr<lookup::Disks> HostLookups::disks_for_lookups(const std::string& xml, std::vector<Disk> disks,
                                                               const std::vector<std::string>& copied) {
   keep_readable(disks);
-  if (disks.empty()) return nullptr;
-  std::vector<ReadableDisk> readable;
+  std::vector<ReadableDisk> all;
   for (const Disk& disk : disks) {
     const Bytes allocated = disk.beneath.empty() ? disk.allocation : disk.capacity;  // backing files are not counted
     const bool is_copied = std::ranges::count(copied, disk.target) > 0;
-    readable.push_back(
+    all.push_back(
         {{disk.target + " " + disk.path, disk.capacity, allocated, is_copied, disk.target}, {disk.path, disk.format}});
   }
-  std::ranges::stable_partition(readable, [](const ReadableDisk& disk) { return !disk.listed.is_copied; });
-  return open_for_lookups(replication_.context(), digest_storage(), readable);
+  for (const NetworkDisk& disk : network_disks_beside(disks, xml)) all.push_back(readable(disk, false));
+  if (all.empty()) return nullptr;
+  std::ranges::stable_partition(all, [](const ReadableDisk& disk) { return !disk.listed.is_copied; });
+  return open_for_lookups(replication_.context(), digest_storage(), all);
 }
 
 }  // namespace dwcp::libvirt

@@ -16,7 +16,8 @@ class HostLookups : public lookup::Indexing {
   Task<std::vector<std::uint64_t>> memory_keys(VmId vm, std::size_t sample) override;
 
   // Of an incoming guest. `copied`: targets. Null if it has none.
-  std::shared_ptr<lookup::Disks> disks_for_lookups(std::vector<Disk> disks, const std::vector<std::string>& copied);
+  std::shared_ptr<lookup::Disks> disks_for_lookups(const std::string& xml, std::vector<Disk> disks,
+                                                   const std::vector<std::string>& copied);
 
  private:
   HostReplication& replication_;

@@ -13,7 +13,6 @@ constexpr std::size_t version_at = 4, backing_at = 8, cluster_bits_at = 20, size
 constexpr std::uint32_t backing_format_extension = 0xe2792aca;
 constexpr std::uint64_t harmless_features = 1 | 8;  // stale reference counts; another compression type
 constexpr std::uint64_t entry_offset_mask = 0x00fffffffffffe00, compressed_flag = std::uint64_t{1} << 62, zero_flag = 1;
-constexpr std::uint64_t image_size_max = std::uint64_t{1} << 52;  // that a lookup's location can name
 constexpr std::size_t table_pages_max = 4096, places_per_allocation = 4096;
 
 }  // namespace

@@ -13,6 +13,8 @@
 
 namespace dwcp::libvirt {
 
+constexpr std::uint64_t image_size_max = std::uint64_t{1} << 52;  // that a lookup's location can name
+
 struct ImageName {
   std::filesystem::path path;
   std::string format;

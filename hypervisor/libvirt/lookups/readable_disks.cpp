@@ -1,8 +1,8 @@
 #include "hypervisor/libvirt/lookups/readable_disks.hpp"
 
 #include "engine/platform/mutex.hpp"
-#include "hypervisor/libvirt/lookups/image_chain.hpp"
-#include "hypervisor/libvirt/replication/images.hpp"
+#include "hypervisor/libvirt/daemon/host.hpp"
+#include "hypervisor/libvirt/lookups/nbd_reader.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -11,83 +11,96 @@ namespace {
 // Shared storage bypasses the page cache, which would be stale when the guest runs here.
 class DiskReader {
  public:
-  DiskReader(replicas::Context& context, ReadableDisk disk)
-      : context_(context), disk_(std::move(disk)), mutex_(context.platform, context.platform.control()) {}
+  DiskReader(replicas::Context& context, ReadableDisk disk, Bytes& allocated)
+      : context_(context),
+        disk_(std::move(disk)),
+        allocated_(allocated),
+        mutex_(context.platform, context.platform.control()) {}
 
   Task<void> read(const std::vector<lookup::Range>& ranges, MutableByteSpan into) {
-    const std::shared_ptr<ImageChain> chain = co_await open();
+    const Access access = co_await open();
     std::vector<ImageChain::Unread> unread;
-    if (chain) {
-      const std::function<void()> job = [&] { unread = chain->read(ranges, into); };
+    if (access.chain) {
+      const std::function<void()> job = [&] { unread = access.chain->read(ranges, into); };
       co_await context_.with_disks(job);
-    } else {
+      if (!unread.empty()) report_indirect(disk_.image.path.string() + " or a backing image has compressed clusters");
+    } else if (access.server) {
       for (const lookup::Range& range : ranges)
         unread.push_back({range.offset, std::exchange(into, into.subspan(range.length)).first(range.length)});
+    } else {
+      std::ranges::fill(into, std::byte{0});
     }
-    if (unread.empty()) co_return;
-    report_indirect(disk_.image.path.string() + " or a backing image has compressed clusters");
-    const Call call = [&](replicas::NbdClient& client) { read_from_server(client, unread); };
-    co_await with_server(call);
+    if (!unread.empty()) co_await access.server->read(unread);
   }
 
   Task<lookup::Allocation> allocated(std::uint64_t offset) {
-    const std::shared_ptr<ImageChain> chain = co_await open();
-    lookup::Allocation allocation;
+    const Access access = co_await open();
+    lookup::Allocation allocation{{}, image_size_max};
     const std::function<void()> job = [&] {
-      allocation = disk_.is_layer ? chain->layers().front().allocated(offset) : chain->allocated(offset);
+      allocation = disk_.is_layer ? access.chain->layers().front().allocated(offset) : access.chain->allocated(offset);
     };
-    const Call call = [&](replicas::NbdClient& client) {
-      const replicas::ExtentPage page = client.extents(offset);
-      allocation.end = page.end;
-      for (const replicas::Extent& extent : page.extents) allocation.ranges.push_back({extent.offset, extent.length});
-    };
-    Task<void> task = chain ? context_.with_disks(job) : with_server(call);
-    co_await std::move(task);
+    if (access.chain)
+      co_await context_.with_disks(job);
+    else if (access.server)
+      allocation = co_await access.server->allocated(offset);
     co_return allocation;
   }
 
   Task<void> close() {
     const auto guard = co_await mutex_.lock();
     if (!std::exchange(is_open_, false)) co_return;
-    std::shared_ptr<ImageChain> chain = std::move(chain_);
-    const std::function<void()> job = [&] {
-      chain.reset();
-      server_.reset();
-    };
+    Access access = std::exchange(access_, {});
+    const std::function<void()> job = [&] { access.chain.reset(); };
     co_await context_.with_disks(job);
+    if (access.server) co_await access.server->close();
   }
 
  private:
-  using Call = std::function<void(replicas::NbdClient&)>;
+  using Mode = replicas::OpenImage::Mode;
+  // With neither, the disk reads as empty, so that lookups continue on the guest's other disks.
+  struct Access {
+    std::shared_ptr<ImageChain> chain;  // null: only qemu-nbd can read the image
+    std::shared_ptr<NbdReader> server;
+  };
 
-  static void read_from_server(replicas::NbdClient& client, const std::vector<ImageChain::Unread>& parts) {
-    std::vector<replicas::Extent> extents;
-    extents.reserve(parts.size());
-    for (const ImageChain::Unread& part : parts) extents.push_back({part.offset, part.into.size()});
-    ByteVector contents;
-    client.read(extents, contents);
-    ByteSpan rest = contents;
-    for (const ImageChain::Unread& part : parts) {
-      std::ranges::copy(rest.first(part.into.size()), part.into.begin());
-      rest = rest.subspan(part.into.size());
-    }
-  }
-
-  // Null: only qemu-nbd can read the image.
-  Task<std::shared_ptr<ImageChain>> open() {
-    if (is_open_) co_return chain_;
+  Task<Access> open() {
+    if (is_open_) co_return access_;
     const auto guard = co_await mutex_.lock();
-    const std::function<void()> job = [this] {
-      chain_ = std::make_shared<ImageChain>(disk_.image, !disk_.listed.is_copied);
-    };
+    if (is_open_) co_return access_;
     try {
-      if (!is_open_) co_await context_.with_disks(job);
+      Task<void> opening = disk_.network ? connect(*disk_.network) : open_image();
+      co_await std::move(opening);
     } catch (const Error& error) {
       if (disk_.is_layer) throw;
-      report_indirect(error.detail());
+      if (disk_.network)
+        context_.platform.record("migration.lookup_failed", {{"reason", error.detail()}});
+      else
+        report_indirect(error.detail());
     }
     is_open_ = true;
-    co_return chain_;
+    co_return access_;
+  }
+
+  Task<void> open_image() {
+    const bool is_direct = !disk_.listed.is_copied;
+    access_.server = std::make_shared<NbdReader>(context_, replicas::Image{disk_.image.path, disk_.image.format},
+                                                 is_direct ? Mode::read_direct : Mode::read);
+    const std::function<void()> job = [&] { access_.chain = std::make_shared<ImageChain>(disk_.image, is_direct); };
+    co_await context_.with_disks(job);
+  }
+
+  Task<void> connect(const NetworkDisk& disk) {
+    const std::string name = "network disk " + disk.target;
+    if (!disk.obstacle.empty()) throw Error(Errc::storage_failed, name + " is not read, because " + disk.obstacle);
+    replicas::Image image{.path = name, .format = "raw", .network = disk.options};
+    const auto read_secret = [disk, name](virConnectPtr connection) {
+      return storage_secret(connection, disk.protocol == "rbd", disk.secret_uuid, disk.secret_usage,
+                            "reading the secret of " + name);
+    };
+    if (disk.has_secret()) image.passphrase = co_await context_.with_libvirt(read_secret);
+    const auto server = std::make_shared<NbdReader>(context_, image, Mode::read_direct);
+    allocated_ = co_await server->size();
+    access_.server = server;
   }
 
   void report_indirect(const std::string& reason) {
@@ -95,26 +108,11 @@ class DiskReader {
       context_.platform.record("libvirt.reads_through_nbd", {{"reason", reason}});
   }
 
-  Task<void> with_server(const Call& call) {
-    using replicas::OpenImage;
-    const auto guard = co_await mutex_.lock();
-    const std::function<void()> job = [&] {
-      auto server = std::move(server_);  // one that has failed is not kept
-      if (!server)
-        server =
-            std::make_unique<OpenImage>(context_, replicas::Image{disk_.image.path, disk_.image.format},
-                                        disk_.listed.is_copied ? OpenImage::Mode::read : OpenImage::Mode::read_direct);
-      call(server->client());
-      server_ = std::move(server);
-    };
-    co_await context_.with_disks(job);
-  }
-
   replicas::Context& context_;
   const ReadableDisk disk_;
-  platform::Mutex mutex_;  // of opening, closing and the server
-  std::shared_ptr<ImageChain> chain_;
-  std::unique_ptr<replicas::OpenImage> server_;
+  Bytes& allocated_;       // as listed
+  platform::Mutex mutex_;  // of opening and closing
+  Access access_;
   bool is_open_ = false, has_reported_ = false;
 };
 
@@ -122,10 +120,9 @@ class ReadableDisks final : public lookup::Disks {
  public:
   ReadableDisks(replicas::Context& context, platform::Storage& spool, const std::vector<ReadableDisk>& disks)
       : spool_(spool) {
-    for (const ReadableDisk& disk : disks) {
-      list_.push_back(disk.listed);
-      readers_.emplace_back(context, disk);
-    }
+    list_.reserve(disks.size());  // the readers refer to it
+    for (const ReadableDisk& disk : disks)
+      readers_.emplace_back(context, disk, list_.emplace_back(disk.listed).allocated);
   }
 
   const std::vector<lookup::Disk>& list() const override { return list_; }
@@ -157,6 +154,11 @@ class ReadableDisks final : public lookup::Disks {
 };
 
 }  // namespace
+
+ReadableDisk readable(const NetworkDisk& disk, bool is_layer) {
+  const std::string identity = disk.obstacle.empty() ? disk.options : disk.target + ": " + disk.obstacle;
+  return {{identity, Bytes(image_size_max), Bytes(0), false, disk.target}, {}, is_layer, disk};
+}
 
 std::shared_ptr<lookup::Disks> open_for_lookups(replicas::Context& context, platform::Storage& spool,
                                                 const std::vector<ReadableDisk>& disks) {

@@ -14,9 +14,14 @@ namespace {
 constexpr int benchmark_attempts_max = 100;
 constexpr auto connect_interval = std::chrono::milliseconds(5);
 constexpr int connect_attempts_max = 6000;
+constexpr auto network_silence_max = std::chrono::seconds(10);
 constexpr std::uint64_t cluster_size_max = MiB(2).value;
 
 nlohmann::json layer_options(const Image& image, std::vector<std::string>& passphrases) {
+  if (!image.network.empty()) {
+    passphrases.push_back(image.passphrase);
+    return {{"driver", "raw"}, {"file", nlohmann::json::parse(image.network)}};
+  }
   nlohmann::json options{
       {"driver", image.format},
       {"file",
@@ -83,15 +88,19 @@ OpenImage::OpenImage(const Context& context, const Image& image, Mode mode) : pa
   std::vector<std::string> command{"qemu-nbd", "--socket", socket,
                                    mode == Mode::read_direct ? "--cache=none" : "--cache=writeback",
                                    mode == Mode::write ? "--discard=unmap" : "--read-only"};
-  if (mode == Mode::read_direct) command.emplace_back("--aio=native");
+  if (mode == Mode::read_direct && image.network.empty()) command.emplace_back("--aio=native");
   command.push_back(image_argument(image, passphrases, mode != Mode::write));
   server_ = std::make_unique<Tool>(command, passphrases);
+  NbdClient::Export from{socket, image.path.string()};
+  if (!image.network.empty()) from.silence_max = network_silence_max;
   for (int attempt = 1; !client_; ++attempt) {
     std::this_thread::sleep_for(connect_interval);
     try {
-      client_ = std::make_unique<NbdClient>(NbdClient::Export{socket, image.path.string()});
-    } catch (const Error&) {
-      if (!server_->has_exited() && attempt < connect_attempts_max) continue;
+      client_ = std::make_unique<NbdClient>(from);
+    } catch (const Error& error) {
+      // qemu-nbd listens before it opens the image, which can hang.
+      const bool is_silent = error.detail().ends_with(std::generic_category().message(ETIMEDOUT));
+      if (!is_silent && !server_->has_exited() && attempt < connect_attempts_max) continue;
       remove_file(socket);
       if (server_->has_exited()) throw_server_error(*server_);
       throw;

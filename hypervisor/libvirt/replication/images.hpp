@@ -12,6 +12,8 @@ struct Image {
   std::string format;
   std::string passphrase = {};                // empty: not encrypted
   std::shared_ptr<const Image> backing = {};  // null: as the image's header says; without a path: none
+  // Of a raw network disk: its protocol's options as JSON. `path` then only names it, and `passphrase` is its secret.
+  std::string network = {};
 };
 
 // These block. An encrypted image is created as qcow2, because unwritten space in a raw one does not read as zeros.

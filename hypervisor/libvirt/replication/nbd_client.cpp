@@ -10,7 +10,6 @@
 namespace dwcp::libvirt::replicas {
 namespace {
 
-constexpr int silence_max_ms = 120'000;
 constexpr std::size_t requests_max = 16;  // as many as QEMU serves at once
 constexpr std::uint64_t payload_max = MiB(4).value, range_max = GiB(1).value, page_range = GiB(64).value;
 constexpr std::size_t page_extents = 4096;
@@ -36,7 +35,8 @@ int collect_status(void* data, const char* context, std::uint64_t /*offset*/, st
 
 }  // namespace
 
-NbdClient::NbdClient(const Export& from) : subject_(from.subject), handle_(nbd_create(), nbd_close) {
+NbdClient::NbdClient(const Export& from)
+    : subject_(from.subject), silence_max_(from.silence_max), handle_(nbd_create(), nbd_close) {
   const std::string context = from.bitmap.empty() ? LIBNBD_CONTEXT_BASE_ALLOCATION : "qemu:dirty-bitmap:" + from.bitmap;
   // QEMU serves unaligned requests, whatever block size it advertises.
   if (nbd_set_strict_mode(handle(), nbd_get_strict_mode(handle()) & ~std::uint32_t{LIBNBD_STRICT_ALIGN}) < 0 ||
@@ -61,7 +61,7 @@ void NbdClient::fail(int error) {
 }
 
 void NbdClient::poll() {
-  const int events = nbd_poll(handle(), silence_max_ms);
+  const int events = nbd_poll(handle(), static_cast<int>(silence_max_.count()));
   if (events == 0) fail(ETIMEDOUT);
   if (events < 0 && nbd_get_errno() != EINTR) fail();
 }
@@ -92,6 +92,12 @@ void NbdClient::read(const std::vector<Extent>& extents, ByteVector& into) {
     if (extent.length > 0) submit(nbd_aio_pread(handle(), next, extent.length, extent.offset, {}, 0));
     next += extent.length;
   }
+  await();
+}
+
+void NbdClient::read(const std::vector<Read>& reads) {
+  for (const auto& [offset, into] : reads)
+    if (!into.empty()) submit(nbd_aio_pread(handle(), into.data(), into.size(), offset, {}, 0));
   await();
 }
 

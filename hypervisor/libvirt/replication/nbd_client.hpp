@@ -22,11 +22,17 @@ class NbdClient {
     fs::path socket;
     std::string subject;  // for messages
     std::string name = {}, bitmap = {};
+    std::chrono::milliseconds silence_max = std::chrono::minutes(2);
+  };
+  struct Read {
+    std::uint64_t offset;
+    MutableByteSpan into;
   };
   explicit NbdClient(const Export& from);
 
   Bytes size() const { return size_; }
   void read(const std::vector<Extent>& extents, ByteVector& into);
+  void read(const std::vector<Read>& reads);
   void write(const std::vector<DiskWrite>& writes);
   void flush();
   // What Export::bitmap marks or, without one, what may be nonzero. A connection serves only one of them, because QEMU
@@ -42,6 +48,7 @@ class NbdClient {
   void await(std::size_t remaining = 0);
 
   std::string subject_;
+  std::chrono::milliseconds silence_max_;
   std::unique_ptr<nbd_handle, void (*)(nbd_handle*)> handle_;
   std::deque<std::uint64_t> in_flight_;
   Bytes size_{0};

@@ -20,28 +20,45 @@ MEMORY_MIB, DISK_MIB = 128, 260  # less data gets no index
 
 
 class SharedDisk(Disk):
-    """Raw, or qcow2 on top of a raw or a compressed image."""
+    """Raw, raw behind an NBD server, or qcow2 on top of a raw or a compressed image."""
     shared = True
 
-    def __init__(self, directory, name, kind):
-        super().__init__(name, DISK_MIB, "raw" if kind == "raw" else "qcow2")
+    def __init__(self, directory, name, kind, mib=DISK_MIB):
+        super().__init__(name, mib, "raw" if kind in ("raw", "nbd") else "qcow2")
         self.kind, self.file, self.raw = kind, directory / f"{name}.{self.format}", directory / f"{name}.raw"
+        other_data = os.urandom(MIB)
+        with open(self.raw, "wb") as image:
+            image.seek(MEMORY_MIB * MIB)
+            image.writelines([other_data] * mib)
 
     @property
     def path(self):
         return str(self.file)
 
-    def fill(self, guest):
+    def xml(self):
+        if self.kind != "nbd":
+            return super().xml()
+        return ("<disk type='network'><driver name='qemu' type='raw' cache='none'/><target dev='vda' bus='virtio'/>"
+                "<source protocol='nbd' name='disk'><host name='127.0.0.1'/></source></disk>")
+
+    def copy_memory(self, guest):
         host, dump = guest.host(), "/var/lib/libvirt/qemu/memory"
         command = {"execute": "pmemsave", "arguments": {"val": 0, "size": MEMORY_MIB * MIB, "filename": dump}}
         host.virsh("qemu-monitor-command", guest.name, json.dumps(command))
-        self.raw.write_bytes(host.path(dump).read_bytes() + os.urandom(MIB) * DISK_MIB)
+        with open(self.raw, "r+b") as image:
+            image.write(host.path(dump).read_bytes())
+
+    def attach(self, guest):
+        host = guest.host()
+        for server in guest.lab.hosts.values() if self.kind == "nbd" else ():
+            server.run(["qemu-nbd", "--fork", "--persistent", "--shared=0", "--bind=127.0.0.1", "--export-name=disk",
+                        "--image-opts", f"driver=file,locking=off,filename={self.raw}"])
         below = ["-F", "raw", "-b", self.raw]
         if self.kind == "compressed":
             below = ["-F", "qcow2", "-b", self.raw.with_suffix(".packed")]
             host.run(["qemu-img", "convert", "-c", "-f", "raw", "-O", "qcow2", "-o", "compression_type=zstd",
                       self.raw, below[-1]])
-        if self.kind != "raw":
+        if self.format != "raw":
             host.run(["qemu-img", "create", "-q", "-f", "qcow2", *below, self.file])
         host.path("/run/disk.xml").write_text(self.xml())
         host.virsh("attach-device", guest.name, "/run/disk.xml", "--live", "--config")
@@ -68,19 +85,26 @@ def move_all(guests, source, target):
     return [report["classes"].get("disk", {}).get("bytes_in", 0) // MIB for report in reports]
 
 
+def start_guests(lab, directory, count):
+    guests = [Guest(lab, f"vm{number}", MEMORY_MIB, LOAD) for number in range(count)]
+    # These hosts change the owners of files, which other labs must not see.
+    boot = [shutil.copy(file, directory) for file in (own_kernel(), initramfs.initramfs(kernel.kernel()))]
+    for guest in guests:
+        guest.kernel, guest.initramfs = boot
+        guest.start(lab.a)
+        guest.wait_filled()
+    return guests
+
+
 def many_guests(short):
     with Lab(Wan("delay=10ms,rate=200Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
         directory = share_storage(lab)
-        kinds = "raw", "overlay", "compressed", "raw"
-        guests = [Guest(lab, f"vm{number}", MEMORY_MIB, LOAD) for number in range(len(kinds))]
+        kinds = "raw", "overlay", "compressed", "nbd"
+        guests = start_guests(lab, directory, len(kinds))
         disks = [SharedDisk(directory, guest.name, kind) for guest, kind in zip(guests, kinds)]
-        # These hosts change the owners of files, which other labs must not see.
-        boot = [shutil.copy(file, directory) for file in (own_kernel(), initramfs.initramfs(kernel.kernel()))]
         for guest, disk in zip(guests, disks):
-            guest.kernel, guest.initramfs = boot
-            guest.start(lab.a)
-            guest.wait_filled()
-            disk.fill(guest)
+            disk.copy_memory(guest)
+            disk.attach(guest)
         stop, found = threading.Event(), []
         writer = threading.Thread(target=overwrite_blocks, args=(disks, stop))
         with Agents(lab) as agents:
@@ -107,4 +131,34 @@ def many_guests(short):
         return f"{len(found)} migrations read {min(found)} to {max(found)} MiB from disk"
 
 
-CASES = [many_guests]
+def move_one(disk_mib, is_stale):
+    with Lab(Wan("delay=10ms,rate=20Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
+        directory = share_storage(lab)
+        guest, = start_guests(lab, directory, 1)
+        disk = SharedDisk(directory, guest.name, "raw", disk_mib)
+        if not is_stale:
+            disk.copy_memory(guest)
+        disk.attach(guest)
+        with Agents(lab, "encoding: {index_per_second: 2GiB}\n") as agents:
+            wait_indexed(agents[lab.a])
+            if is_stale:
+                disk.copy_memory(guest)
+            found, = move_all([guest], agents[lab.a], agents[lab.b])
+            load, = (json.loads(line) for line in agents[lab.a].log().splitlines() if "migration.index_loaded" in line)
+        health = guest.check()
+        expect(health.whole, f"the guest is damaged: {health}")
+        expect(found > LOAD.fill / 2, f"only {found} MiB were read from disk")
+        return f"{found} MiB were read from disk; the index loaded in {load['took_ns'] / 1e9:.2f} s"
+
+
+def stale(short):
+    """The disk is rewritten after it was indexed, so the destination's scan must take over."""
+    return move_one(DISK_MIB, is_stale=True)
+
+
+def large_disk(short):
+    """Its digests exceed the table, so the source loads those of the guest's memory."""
+    return move_one(20 * 1024, is_stale=False)
+
+
+CASES = [many_guests, stale, large_disk]

@@ -155,6 +155,13 @@ TEST(ClusterView, FindsOneGuestAnywhere) {
   EXPECT_TRUE(only_guest(sent(state), "nobody").guests.empty());
 }
 
+TEST(ClusterView, ShowsTheStateOfAGuestsIndex) {
+  OrderedJson state = cluster_of(1, 1);
+  EXPECT_THAT(render_guests(sent(state), terminal), Not(HasSubstr("index")));
+  state["guests"][0]["disk_index"] = "building";
+  EXPECT_THAT(render_guests(sent(state), terminal), HasSubstr("index building"));
+}
+
 TEST(ClusterView, TellsWhyAGuestRunsNowhere) {
   OrderedJson state = cluster_of(2, 1);
   state["hosts"][1] = host("host-1", "dead", 1);

@@ -155,7 +155,8 @@ TEST_F(IndexerTest, AnUnreadableImageFailsOnlyItsGuest) {
   own_->fails = true;
   work_until_idle();
   EXPECT_EQ(indexer_->status(web_).state, IndexState::failed);
-  EXPECT_FALSE(indexer_->table_for(web_, "1"));
+  EXPECT_TRUE(indexer_->table_for(web_, "1"));
+  EXPECT_EQ(find({key_in(*template_, 5), key_in(*own_, 7)}), (Locations{5, nowhere}));
   EXPECT_EQ(indexer_->status(VmId("db")).state, IndexState::ready);
 }
 

@@ -8,6 +8,7 @@ if(TARGET dwcp_libvirt)
             daemon/inventory_test.cpp guest/held_guests_test.cpp migration/definition_watch_test.cpp relay/source_calls_test.cpp
             relay/source_relay_test.cpp relay/stalled_stream_test.cpp host/tripwire_test.cpp host/stream_guard_test.cpp
     LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check nlohmann_json::nlohmann_json)
-  dwcp_test(libvirt_lookups SOURCES lookups/guest_memory_test.cpp lookups/image_chain_test.cpp LIBS dwcp::libvirt dwcp::native)
+  dwcp_test(libvirt_lookups SOURCES lookups/guest_memory_test.cpp lookups/image_chain_test.cpp lookups/network_disks_test.cpp
+    LIBS dwcp::libvirt dwcp::native nlohmann_json::nlohmann_json)
   dwcp_test(libvirt_difference SOURCES difference/difference_test.cpp LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check)
 endif()

@@ -148,7 +148,9 @@ void LookupQueue::add(Batch batch) {
   if (is_offered_)
     for (hde::PageIn& page : item->batch.pages) page.version = Version(2 * page.version.value);
   items_.push_back(item);
+  content_seen_ += content;
   if (is_looking_up() && content > Bytes(0)) {
+    if (table_may_be_stale()) sample(item->batch);
     item->search.emplace(item->batch.pages, item->batch.pages.front().version - Version(1), table_);
     item->answered = std::make_unique<platform::Event>(platform_, platform_.control());
     unresolved_ += item->unresolved = content;
@@ -174,6 +176,13 @@ void LookupQueue::sample(const Batch& batch) {
   }
 }
 
+// The start of a guest's memory is mostly its kernel, so misses there say little.
+bool LookupQueue::table_may_be_stale() const {
+  constexpr double few_hits = 0.08;
+  return table_ && is_first_round_ && governor_.hit_share() < few_hits &&
+         content_seen_ > std::max(unread_ / 6, found_.in * 8);
+}
+
 // A sample also lets the destination scan its disks. If the table finds little, that scan may replace it.
 void LookupQueue::look_up_sample() {
   std::size_t own_hits = 0;
@@ -182,15 +191,14 @@ void LookupQueue::look_up_sample() {
     own_hits = sample_size - static_cast<std::size_t>(misses);
     governor_.sampled(sample_size, own_hits, platform_.now());
     record_change();
-    const bool may_be_stale = page_size * pages_seen_ > std::max(unread_ / 8, found_.in * 4);
-    if (governor_.is_active() || !is_first_round_ || !may_be_stale) return;
+    if (!table_may_be_stale()) return;
   }
   const Duration left = plain_ == BitRate(0) ? Duration(0) : transfer_time(unread_, plain_);
   sample_.time_left_ms =
       static_cast<std::uint32_t>(std::min<Duration>(left, std::chrono::days(1)) / std::chrono::milliseconds(1));
   client_.ask(sample_, [this, own_hits](const lookup::Answer& answer) {
     const auto hits = static_cast<std::size_t>(std::ranges::count(answer.matches, lookup::Match::candidate));
-    if (table_ && (governor_.is_active() || hits < own_hits + sample_size / 2)) return;
+    if (table_ && (!table_may_be_stale() || hits < own_hits + sample_size / 2)) return;
     if (std::exchange(table_, nullptr))
       platform_.record("migration.lookup_failed", {{"reason", "this host's index is stale; using the destination's"}});
     index_.reset();

@@ -75,6 +75,7 @@ class LookupQueue {
   Task<lookup::Search::Outcome> exchange(ItemPtr item, MakeQuery make);
   void sample(const Batch& batch);
   void look_up_sample();
+  bool table_may_be_stale() const;
   void abandon_all();
   void record_change();
   Bytes expected_of(Bytes content) const;
@@ -93,7 +94,7 @@ class LookupQueue {
   std::deque<ItemPtr> items_;
   lookup::Query sample_{.step = lookup::Step::sample};
   std::uint64_t pages_seen_ = 0;
-  Bytes unread_{0}, unresolved_{0}, remainders_{0};
+  Bytes content_seen_{0}, unread_{0}, unresolved_{0}, remainders_{0};
   BitRate plain_{0};
   hde::ClassTotals found_;
   std::optional<TimePoint> finish_by_;
