@@ -2,7 +2,7 @@
 set(scenario hand-over)
 set(kind one_owner)
 set(component migration)
-set(file_1 outgoing.cpp)
+set(file_1 source/outgoing.cpp)
 set(replaced_1 [==[  if (!answered) settlement = co_await attempt_.agent->settle(attempt_.entry);
 ]==])
 set(planted_1 [==[  if (!answered) {

@@ -2,7 +2,7 @@
 set(scenario hand-over)
 set(kind one_owner)
 set(component migration)
-set(file_1 outgoing.cpp)
+set(file_1 source/outgoing.cpp)
 set(replaced_1 [==[  co_await attempt_.agent->ledger->record(committed);
 ]==])
 set(planted_1 [==[  attempt_.agent->scope.spawn(attempt_.agent->ledger->record(committed));
