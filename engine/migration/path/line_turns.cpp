@@ -47,6 +47,10 @@ void LineTurns::begin(const VmId& vm, TimePoint now) {
   found->second.began = found->second.arrivals.began = found->second.arrivals.since = now;
 }
 
+void LineTurns::set_limit(const VmId& vm, BitRate limit) {
+  if (const auto found = members_.find(vm); found != members_.end()) found->second.limit = limit;
+}
+
 void LineTurns::Arrivals::see(const Look& look, TimePoint now) {
   if (now - since < std::max(arrives_over, look.rtt_least)) return;
   rate = rate_of(look.arrived - std::min(look.arrived, before), now - since);
@@ -99,6 +103,8 @@ BitRate LineTurns::rate_to(const std::string& host) const {
 
 bool LineTurns::holds_up(const Member& other, const Member& member, std::optional<BitRate> known, Duration rtt,
                          TimePoint now) const {
+  const bool is_at_limit = other.limit > BitRate(0) && other.arrivals.rate >= other.limit * 9 / 10;
+  if (is_at_limit && !queue_stands(other.look) && (!known || other.limit <= *known / 2)) return false;
   // A connection that is made while a queue stands knows no shorter way.
   if (other.look.rtt_least > Duration(0)) rtt = std::min(rtt, other.look.rtt_least);
   if (!known && !other.full && !member.full) {

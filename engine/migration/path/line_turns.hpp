@@ -52,6 +52,8 @@ class LineTurns {
   void go(const VmId& vm, TimePoint now);
   void begin(const VmId& vm, TimePoint now);
   void see(const VmId& vm, const Look& look, TimePoint now);
+  // Its own bandwidth limit; 0: none. A migration that only this limit slows down holds up no other.
+  void set_limit(const VmId& vm, BitRate limit);
   void leave(const VmId& vm) { members_.erase(vm); }
 
   // `known`: what the line to that host is known to carry; `rtt`: its least round trip. Precondition: it has asked.
@@ -79,6 +81,7 @@ class LineTurns {
     bool full = false;                            // the line was, since it began
     std::uint64_t looks = 0, looks_at_queue = 0;  // at others, while it waited
     BitRate best{0};                              // that arrived of them meanwhile
+    BitRate limit{0};
   };
   static bool comes_before(const Member& a, const Member& b);
   // Whether `other`, who is on the line, has `member` wait.

@@ -33,6 +33,7 @@ void LinkShare::take_share(const Measurement& now) {
       attempt_.agent->leave_line(attempt_.request.vm);
     return;
   }
+  attempt_.agent->line.set_limit(attempt_.request.vm, attempt_.request.policy.bandwidth_max);
   const OutgoingStatus guest = attempt_.guest->status();
   if (now.guest_bytes_read < tells_the_ratio && guest.disk_copied == Bytes(0)) return limit_rate();
   const bool known = now.guest_bytes_read >= tells_the_ratio;  // disks go first

@@ -62,6 +62,26 @@ TEST(LineTurns, OnAFastLineOnlyTheFirstBurstIsWaitedFor) {
   EXPECT_TRUE(line.may_go(second));
 }
 
+TEST(LineTurns, AMigrationAtItsOwnLimitHoldsUpNoOther) {
+  Line line;
+  line.ask(first);
+  line.ask(second);
+  line.begin(first);
+  line.see(first, megabits(3), 3 * rtt);  // as on a busy host
+  line.now += 1s;
+  for (int look = 0; look < 2; ++look) line.see(first, megabits(3), rtt);
+  EXPECT_FALSE(line.may_go(second));
+  line.turns.set_limit(first, megabits(6));
+  EXPECT_FALSE(line.may_go(second)) << "the link may be what limits it";
+  line.turns.set_limit(first, megabits(3));
+  EXPECT_TRUE(line.may_go(second));
+  line.known = megabits(4);
+  EXPECT_FALSE(line.may_go(second)) << "it leaves too little";
+  line.known.reset();
+  line.see(first, megabits(3), 3 * rtt);
+  EXPECT_FALSE(line.may_go(second)) << "the link is full";
+}
+
 TEST(LineTurns, OthersHaveTheirOwnLine) {
   Line line(megabits(8));
   line.ask(first);
