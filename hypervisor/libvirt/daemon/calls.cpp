@@ -62,11 +62,14 @@ std::string uuid_of(virDomainPtr domain) {
 
 Calls::Calls(std::string uri) : Calls(std::move(uri), threads) {}
 
-Calls::Calls(std::string uri, std::size_t thread_count) : uri_(std::move(uri)), pool_(thread_count) {
+Calls::Calls(std::string uri, std::size_t thread_count) : Calls(std::move(uri), thread_count, Lazy()) {
+  idle_.push_back(open_connection(uri_));
+}
+
+Calls::Calls(std::string uri, std::size_t thread_count, Lazy) : uri_(std::move(uri)), pool_(thread_count) {
   // Errors are read where they happen; libvirt would print them as well.
   virSetErrorFunc(nullptr, [](void*, virErrorPtr) {});
   if (virInitialize() < 0) throw_last(Errc::internal, "libvirt cannot be initialised");
-  idle_.push_back(open_connection(uri_));
 }
 
 Calls::~Calls() { pool_.join(); }

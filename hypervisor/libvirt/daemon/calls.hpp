@@ -54,6 +54,9 @@ class Calls {
 
   explicit Calls(std::string uri);
   Calls(std::string uri, std::size_t thread_count);
+  // The constructors above connect, and so block. This one leaves that to the first call.
+  struct Lazy {};
+  Calls(std::string uri, std::size_t thread_count, Lazy lazy);
   ~Calls();
 
   // Runs call(connection) and returns what it returned, or rethrows. When the daemon turns out to have gone since the

@@ -24,7 +24,11 @@ std::string random_hex(std::size_t bytes) {
 }
 
 Context::Context(platform::Platform& host, Config settings, const std::string& uri)
-    : platform(host), config(std::move(settings)), reserve(config.replication.reserve), inventory(uri), calls(uri) {}
+    : platform(host),
+      config(std::move(settings)),
+      reserve(config.replication.reserve),
+      inventory(uri),
+      calls(uri, Calls::threads, Calls::Lazy()) {}
 
 Task<void> Context::with_disks(const std::function<void()>& job) {
   return disk_threads.run([job] {
