@@ -9,6 +9,7 @@
 #include "cli/agent/view.hpp"
 #include "cli/replication/view.hpp"
 #include "engine/base/printable.hpp"
+#include "engine/node/state/inventory.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -198,6 +199,8 @@ class ClusterView {
     std::string remark;
     if (!is_alive)
       remark = silence(host);
+    else if (host.has_figures && node::is_hypervisor_down(host.text, known))
+      remark = "hypervisor does not respond";
     else if (host.has_figures && !known.ready)
       remark = "not ready";
     else if (!known.takes_guests)

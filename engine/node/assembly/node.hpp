@@ -7,6 +7,7 @@
 
 #include "engine/node/host/door.hpp"
 #include "engine/node/host/local_host.hpp"
+#include "engine/node/host/stall_guard.hpp"
 #include "engine/node/state/config.hpp"
 #include "engine/node/state/status.hpp"
 #include "engine/platform/scope.hpp"
@@ -95,6 +96,7 @@ class Node : public MigrationHost {
   std::string name_of(const std::vector<platform::Endpoint>& peer) const;
   std::string note_on(const VmId& vm) const;
   GuestStatus status_of(const VmId& vm, migration::GuestInfo info) const;
+  Task<void> read_guests(std::shared_ptr<Status> result, StallGuard::Progress progress);
   std::vector<Status::Path> paths() const;
 
   platform::Platform& platform_;
@@ -113,6 +115,7 @@ class Node : public MigrationHost {
   std::exception_ptr agent_failure_;
   bool ending_ = false;
   platform::Scope job_scope_, agent_scope_;  // last: they end first
+  StallGuard guest_reads_{platform_, agent_scope_, std::chrono::seconds(10)};
 };
 
 }  // namespace dwcp::node

@@ -25,6 +25,14 @@ std::string wait_text(const migration::HandOver& over, const std::string& peer) 
   return "received, waiting for the source to commit";
 }
 
+void set_guests(Status& status, Status guests) {
+  status.guests = std::move(guests.guests);
+  status.guests_left_off = guests.guests_left_off;
+  status.guests_unknown = std::move(guests.guests_unknown);
+  status.guests_off = std::move(guests.guests_off);
+  status.resources = guests.resources;
+}
+
 }  // namespace
 
 std::string Node::note_on(const VmId& vm) const {
@@ -44,27 +52,39 @@ GuestStatus Node::status_of(const VmId& vm, migration::GuestInfo info) const {
   return guest;
 }
 
+Task<void> Node::read_guests(std::shared_ptr<Status> result, StallGuard::Progress progress) {
+  Status& status = *result;
+  std::vector<VmId> names = co_await hypervisor_.list();
+  progress();
+  std::ranges::sort(names);
+  status.guests_left_off = names.size() - std::min(names.size(), Status::guests_max);
+  names.resize(std::min(names.size(), Status::guests_max));
+  for (const VmId& vm : names) {
+    const migration::GuestInfo info = co_await hypervisor_.find(vm);
+    progress();
+    if (info.state == migration::GuestState::absent) continue;  // it went since it was listed
+    status.guests.push_back(status_of(vm, info));
+  }
+  std::vector<VmId> off = co_await hypervisor_.list_off();
+  progress();
+  std::ranges::sort(off);
+  const std::size_t room = Status::guests_max - status.guests.size();
+  status.guests_left_off += off.size() - std::min(off.size(), room);
+  off.resize(std::min(off.size(), room));
+  for (const VmId& vm : off) {
+    const migration::GuestInfo info = co_await hypervisor_.find(vm);
+    progress();
+    if (info.state == migration::GuestState::absent) status.guests_off.push_back({vm, info, {}, false, {}});
+  }
+  status.resources = co_await hypervisor_.resources();
+}
+
 Task<void> Node::add_guests(Status& status) {
+  const auto result = std::make_shared<Status>();
+  StallGuard::Read read = std::bind_front(&Node::read_guests, this, result);
   try {
-    std::vector<VmId> names = co_await hypervisor_.list();
-    std::ranges::sort(names);
-    status.guests_left_off = names.size() - std::min(names.size(), Status::guests_max);
-    names.resize(std::min(names.size(), Status::guests_max));
-    for (const VmId& vm : names) {
-      const migration::GuestInfo info = co_await hypervisor_.find(vm);
-      if (info.state == migration::GuestState::absent) continue;  // it went since it was listed
-      status.guests.push_back(status_of(vm, info));
-    }
-    std::vector<VmId> off = co_await hypervisor_.list_off();
-    std::ranges::sort(off);
-    const std::size_t room = Status::guests_max - status.guests.size();
-    status.guests_left_off += off.size() - std::min(off.size(), room);
-    off.resize(std::min(off.size(), room));
-    for (const VmId& vm : off) {
-      const migration::GuestInfo info = co_await hypervisor_.find(vm);
-      if (info.state == migration::GuestState::absent) status.guests_off.push_back({vm, info, {}, false, {}});
-    }
-    status.resources = co_await hypervisor_.resources();
+    co_await guest_reads_.run(std::move(read));
+    set_guests(status, std::move(*result));
   } catch (const Error& error) {
     status.guests_unknown = Failure(error.code(), error.detail()).message();
   }
@@ -124,11 +144,7 @@ Task<Status> Node::status() {
   Status guests;
   co_await add_guests(guests);
   Status status = without_guests();
-  status.guests = std::move(guests.guests);
-  status.guests_left_off = guests.guests_left_off;
-  status.guests_unknown = std::move(guests.guests_unknown);
-  status.guests_off = std::move(guests.guests_off);
-  status.resources = guests.resources;
+  set_guests(status, std::move(guests));
   co_return status;
 }
 

@@ -6,6 +6,7 @@
 #include "engine/itp/rule_words.hpp"
 #include "engine/node/host/edge_hosts.hpp"
 #include "engine/node/messages/control_report.hpp"
+#include "engine/node/state/inventory.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/pba/load_forecast.hpp"
 
@@ -18,6 +19,7 @@ std::string objection_of(const ClusterHost& host) {
   if (!host.figures) return "is not known yet";
   if (host.presence == Presence::dead) return "is dead";
   if (host.presence != Presence::alive) return "does not answer";
+  if (is_hypervisor_down(host)) return "cannot reach its hypervisor";
   if (!host.figures->ready) return "is not ready yet";
   if (is_edge(host)) return "is an edge host that --to does not name";
   return host.figures->takes_guests ? "" : "takes no guests";
@@ -128,12 +130,11 @@ FleetView fleet_view(const ClusterState& cluster, const GuestRules& rules, const
   for (const ClusterGuest& guest : *cluster.guests) {
     const auto at = hosts.find(guest.host);
     if (guest.state == Running::off || at == hosts.end()) continue;
-    itp::FleetGuest one{
-        .name = guest.name,
-        .host = at->second,
-        .memory = guest.memory,
-        .vcpus = guest.state == Running::running ? guest.vcpus : 0,
-        .may_move = why_it_stays(guest).empty() && (*cluster.hosts)[at->second].presence == Presence::alive};
+    itp::FleetGuest one{.name = guest.name,
+                        .host = at->second,
+                        .memory = guest.memory,
+                        .vcpus = guest.state == Running::running ? guest.vcpus : 0,
+                        .may_move = why_it_stays(guest).empty() && has_current_inventory((*cluster.hosts)[at->second])};
     if (guest.cpu_forecast)
       one.cpu_load =
           std::clamp<double>(pba::planning_load(guest.cpu_forecast->likely, guest.cpu_forecast->most), 0, one.vcpus);

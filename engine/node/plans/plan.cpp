@@ -9,6 +9,7 @@
 #include "engine/node/plans/plan_book.hpp"
 #include "engine/node/plans/plan_cost.hpp"
 #include "engine/node/plans/plan_options.hpp"
+#include "engine/node/state/inventory.hpp"
 #include "engine/node/view/cluster.hpp"
 
 namespace dwcp::node {
@@ -52,9 +53,12 @@ Plan plan_emptying(const ClusterState& cluster, std::string subject, const std::
   plan.subject = std::move(subject);
   const std::set<std::string_view> emptied(hosts.begin(), hosts.end());
   // The guests of one that does not answer stay.
-  for (const ClusterHost& host : *cluster.hosts)
-    if (emptied.contains(host.name))
-      (host.presence == Presence::alive ? plan.emptied : plan.silent).push_back(host.name);
+  for (const ClusterHost& host : *cluster.hosts) {
+    if (!emptied.contains(host.name)) continue;
+    (has_current_inventory(host) ? plan.emptied : plan.silent).push_back(host.name);
+    if (is_hypervisor_down(host))
+      plan.summary += (plan.summary.empty() ? "" : "; ") + host.name + " cannot list its guests: " + host.text;
+  }
   const FleetView view = ranked_view(cluster, rules, options);
   for (const ClusterGuest& guest : *cluster.guests) {
     if (!emptied.contains(guest.host)) continue;
@@ -294,7 +298,10 @@ NextHost next_host(const ClusterState& cluster, const GuestRules& rules, const P
   FleetView view = fleet_view(others, rules, tried);
   const std::optional<Index> row = view.row(move.uuid);
   if (!row) return {"", "no host has it any more"};
-  if (!view.fleet.guests[*row].may_move) return {"", why_it_stays(*view.guests[*row])};
+  if (!view.fleet.guests[*row].may_move) {
+    const std::string why = why_it_stays(*view.guests[*row]);
+    return {"", why.empty() ? "its host does not answer" : why};
+  }
   if (tried.empty()) {
     const auto planned = std::ranges::find(view.fleet.hosts, move.to, &itp::FleetHost::name);
     if (planned != view.fleet.hosts.end() &&

@@ -5,6 +5,7 @@
 
 #include "engine/node/forecasts/admission.hpp"
 #include "engine/node/messages/control_report.hpp"
+#include "engine/node/state/inventory.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -201,10 +202,9 @@ LateArrivals late_arrivals(const ClusterState& cluster, const Plan& plan) {
 }
 
 bool waits_for_host(const ClusterState& cluster, const PlannedMove& move, TimePoint now) {
-  constexpr Duration outage_max = std::chrono::seconds(90);
   return std::ranges::any_of(*cluster.hosts, [&](const ClusterHost& host) {
-    return host.presence != Presence::alive && (host.name == move.from || host.name == move.to) && host.known &&
-           now - *host.known < outage_max;
+    return !has_current_inventory(host) && (host.name == move.from || host.name == move.to) && host.known &&
+           now - *host.known < host_outage_max;
   });
 }
 

@@ -18,6 +18,7 @@ EarlierPlan as_earlier(const Plan& plan, std::string reason, Duration now);
 // have all of the guest long before this one has the rest.
 bool is_sooner_elsewhere(const ClusterState& cluster, const GuestRules& rules, const PlannedMove& move);
 
+constexpr Duration host_outage_max = std::chrono::seconds(90);
 // Whether the source or destination of a move stopped answering so recently that it may be expected back.
 bool waits_for_host(const ClusterState& cluster, const PlannedMove& move, TimePoint now);
 

@@ -64,13 +64,17 @@ Task<void> Plans::move(RunPtr run, std::string guest) {
         change_move(*run, guest, [](PlannedMove& its) { its.state = MoveState::planned; });
         continue;
       }
-      if (tried.empty() && waits_for_host(*state, move, node_.platform().now())) {
+      // An agent keeps answering while its hypervisor is down, so the age of its report does not end this wait.
+      const TimePoint now = node_.platform().now();
+      if (tried.empty() && waits_for_host(*state, move, now) &&
+          now - run->blocked_since.try_emplace({move.from, move.to}, now).first->second < host_outage_max) {
         co_await platform::sleep_for(node_.platform(), until_next_look);
         continue;
       }
       if (!is_over(move)) end_move(*run, guest, MoveState::failed, next.why);
       co_return;
     }
+    run->blocked_since.erase({move.from, move.to});
     if (next.to != move.to)
       change_move(*run, guest, [&](PlannedMove& its) {
         its.to = next.to;

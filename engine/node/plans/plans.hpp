@@ -96,6 +96,7 @@ class Plans {
     Going going = {};
     std::set<std::string> turned = {};  // of those: who is called off, to go elsewhere
     SwitchoverRanks ranks = {};
+    std::map<std::pair<std::string, std::string>, TimePoint> blocked_since = {};  // by source and destination
   };
   using RunPtr = std::shared_ptr<Run>;
 

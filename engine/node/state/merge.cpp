@@ -4,6 +4,8 @@
 #include <map>
 #include <tuple>
 
+#include "engine/node/state/inventory.hpp"
+
 namespace dwcp::node {
 namespace {
 
@@ -113,7 +115,7 @@ void Merger::mark_duplicates(std::vector<ClusterGuest>& guests, const std::vecto
   std::map<std::string_view, std::vector<const HostPart*>> running;
   std::map<std::string_view, std::vector<std::string>> stale;
   for (const HostPart& part : parts) {
-    if (!part.said || part.presence != Presence::alive) continue;
+    if (!part.said || part.presence != Presence::alive || is_hypervisor_down(host_of(part))) continue;
     for (const std::string& uuid : part.copies) running[uuid].push_back(&part);
     for (const ClusterGuest& guest : *part.said->guests) {
       if (guest.state == Running::running && guest.uuid != guest.name) running[guest.uuid].push_back(&part);

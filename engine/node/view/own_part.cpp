@@ -30,6 +30,14 @@ std::map<std::string, Duration> cpu_times_of(const Status& status) {
   return times;
 }
 
+// Guests do not vanish with their hypervisor's daemon.
+void keep_last_known(Status before, Status& now) {
+  now.guests = std::move(before.guests);
+  now.guests_off = std::move(before.guests_off);
+  now.guests_left_off = before.guests_left_off;
+  for (GuestStatus& guest : now.guests) guest.note = "last known state: the hypervisor does not respond";
+}
+
 }  // namespace
 
 OwnPart::OwnPart(Node& node, Calendar calendar)
@@ -57,6 +65,7 @@ Task<void> OwnPart::run() {
     Status seen;
     co_await node_.add_guests(seen);
     loads_.observe(begun, cpu_times_of(seen));
+    if (!seen.guests_unknown.empty()) keep_last_known(std::move(guests_), seen);
     guests_ = std::move(seen);
     looked_ = begun;
     took_ = platform.now() - begun;

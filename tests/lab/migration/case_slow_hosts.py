@@ -1,10 +1,12 @@
 """Orders and migrations that only take long must not fail."""
+import json
 import os
 import signal
 import time
 
 from bare import expect, expect_completed
-from staged import start_bare, succeed, two_hosts, wait_only_on
+from hosts import wait_until
+from staged import start_bare, succeed, two_hosts, wait_known, wait_only_on
 
 
 def forwarded_evacuation(short):
@@ -37,4 +39,49 @@ def idle_guest_in_slow_pass_through(short):
         return f"{result}, {report['downtime_s']:.1f} s of downtime"
 
 
-CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through]
+def hypervisor_error(observer, name):
+    return observer.get(f"/v1/hosts/{name}").get("text")
+
+
+def expect_outage_reported(broken, other, names):
+    host = broken.host.name
+    here = broken.command("status", "--here", "--json").communicate(timeout=30)[0]
+    expect("guests_unknown" in here, f"the status hides the outage: {here}")
+    for agent in broken, other:
+        wait_until(lambda agent=agent: hypervisor_error(agent, host), 30, "the outage to be reported", step=0.3)
+        state = json.loads(succeed(agent, "status", "--cluster", "--json", limit=30))
+        expect({guest["name"] for guest in state["guests"]} == set(names), f"guests have vanished: {state['guests']}")
+        client = agent.command("evacuate", host)
+        output = client.communicate(timeout=60)
+        expect(client.returncode != 0, f"a host with running guests counts as drained: {output}")
+
+
+def libvirtd_outage(short):
+    """A hanging or stopped libvirtd must neither block the status nor make its host look empty."""
+    names, outages = [f"web{number}" for number in range(2 if short else 6)], 2 if short else 20
+    with two_hosts() as (source, target):
+        start_bare(source, *names)
+        for outage in range(outages):
+            host = source.host
+            for agent in source, target:
+                wait_known(agent, *names)
+            pid = host.path("/run/libvirtd.pid").read_text().strip()
+            hangs = outage % 2 == 0
+            host.run(["kill", "-STOP" if hangs else "-KILL", pid])
+            try:
+                expect_outage_reported(source, target, names)
+            finally:
+                if hangs:
+                    host.run(["kill", "-CONT", pid])
+                else:
+                    host.start_libvirtd()
+            wait_until(lambda agent=source: not hypervisor_error(agent, agent.host.name), 60, "the recovery", step=0.3)
+            succeed(source, "evacuate", host.name)
+            for name in names:
+                wait_only_on(target, name)
+            succeed(source, "release", host.name)
+            source, target = target, source
+    return f"{outages} outages were reported, and {len(names)} guests moved after each"
+
+
+CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through, libvirtd_outage]

@@ -3,3 +3,6 @@ dwcp_test(node SOURCES certificates_test.cpp control_request_test.cpp etcd_watch
     trusted_peers_test.cpp address_table_test.cpp reconcile_test.cpp tcp_buffers_test.cpp worker_pool_check_test.cpp guest_loads_test.cpp window_test.cpp
     maintenance_test.cpp
   LIBS dwcp::node dwcp::native dwcp::model nlohmann_json::nlohmann_json)
+if(TARGET dwcp::sim)
+  dwcp_test(stall_guard SOURCES stall_guard_test.cpp LIBS dwcp::node dwcp::sim)
+endif()

@@ -156,6 +156,20 @@ TEST(Migrations, SayInTheirIdsWhereTheyBegan) {
   for (const char* none : {"", "x", "x.y", ".1"}) EXPECT_EQ(host_in(none), "") << none;
 }
 
+TEST(Duplicates, IgnoreTheLastKnownGuestsOfAHostWithoutHypervisor) {
+  Merger merger;
+  for (const int time : {0, 3}) {
+    HostPart stale = part("a", time, {guest("1", "a")});
+    ClusterState said = *stale.said;
+    ClusterHost host = said.hosts->front();
+    host.text = "timed out";
+    said.hosts = share<ClusterHost>({host});
+    stale.said = std::make_shared<const ClusterState>(said);
+    EXPECT_TRUE(merger.merge({stale, part("b", time, {guest("1", "b")})}).guests->at(0).duplicates.empty());
+    EXPECT_TRUE(merger.in_conflict().empty());
+  }
+}
+
 TEST(Duplicates, AreReportedOnceBothHostsHaveBeenAskedAgain) {
   Merger merger;
   const auto merge_at = [&](int time) {

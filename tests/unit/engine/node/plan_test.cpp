@@ -51,6 +51,18 @@ TEST(Plan, SendsEachWhereRoomIsAndNamesThoseWhoStay) {
   EXPECT_THROW(plan_placement(cluster, "nobody"), Error);
 }
 
+TEST(Plan, AHostWithoutHypervisorIsNeitherDrainedNorADestination) {
+  ClusterHost broken{.name = "b", .presence = Presence::alive, .text = "timed out", .figures = HostFigures()};
+  broken.figures->ready = true;
+  ClusterState cluster;
+  cluster.hosts = share<ClusterHost>({known("a", GiB(20)), broken});
+  cluster.guests = share<ClusterGuest>({running("web", GiB(1))});
+  const Plan plan = plan_evacuation(cluster, "b");
+  EXPECT_TRUE(plan.emptied.empty());
+  EXPECT_THAT(plan.silent, testing::ElementsAre("b"));
+  EXPECT_TRUE(plan_evacuation(cluster, "a").moves.empty());
+}
+
 TEST(Plan, RebalancesByForecastLoad) {
   ClusterState cluster;
   cluster.hosts = share<ClusterHost>({known("a", GiB(60)), known("b", GiB(60))});
