@@ -13,6 +13,7 @@
 .set pages_end, 0x9000
 .set sector_values, 0x600
 .set has_disk, 0x700
+.set disk_has_interrupted, 0x701
 .set acpi, 0xb000
 
 .macro put port, value
@@ -41,7 +42,7 @@ boot:
   mov %ax, %ss
   mov $0x7000, %sp
   movl $0xf0000000 + interrupt, 0x70 * 4
-  movl $0xf0000000 + interrupt, 0x76 * 4
+  movl $0xf0000000 + disk_interrupt, 0x76 * 4
   movl $0xf0000000 + interrupt, 0x77 * 4
   movl $0xf0000000 + interrupt, 0x0f * 4
   mov $0x1b, %ecx               # disable the local APIC, so that the PICs reach the CPU
@@ -180,13 +181,20 @@ update_sector:
   incw (%di)
   mov $0x30, %cl
   call command
+  movb $0, disk_has_interrupted
   mov (%di), %ax
   mov $0x1f0, %dx
   mov $256, %cx
 2:
   out %ax, %dx
   loop 2b
-  jmp await_disk
+3:                              # only the interrupt ends a write: QEMU clears BSY while a failed one awaits its retry
+  cli
+  cmpb $0, disk_has_interrupted
+  jne await_disk
+  sti
+  hlt
+  jmp 3b
 
 read_sector:                    # returns its last word in ax, and its entry of sector_values in di
   mov $0x20, %cl
@@ -233,6 +241,8 @@ await_disk:
 2:
   ret
 
+disk_interrupt:
+  movb $1, disk_has_interrupted
 interrupt:
   push %ax
   in $0x71, %al
