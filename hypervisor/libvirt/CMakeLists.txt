@@ -8,7 +8,7 @@ dwcp_component(libvirt
           daemon/backups.cpp daemon/calls.cpp daemon/capabilities.cpp daemon/cpu_baseline.cpp daemon/daemon_watch.cpp daemon/domain.cpp
           daemon/events.cpp daemon/guests.cpp daemon/host.cpp daemon/inventory.cpp daemon/migration_call.cpp daemon/migration_job.cpp
           daemon/orphaned_qemu.cpp daemon/pool_volumes.cpp daemon/processors.cpp daemon/qemu_process.cpp daemon/statistics.cpp
-          daemon/hand_over_fence.cpp daemon/uris.cpp daemon/workers.cpp
+          daemon/hand_over_fence.cpp daemon/post_copy.cpp daemon/uris.cpp daemon/workers.cpp
           disks/disk_choice.cpp disks/disk_records.cpp disks/disk_users.cpp disks/encrypted_image.cpp disks/host_disks.cpp disks/media.cpp
           guest/balloons.cpp guest/checkpoints.cpp guest/guest_clock.cpp guest/guest_looks.cpp guest/held_guests.cpp guest/host_start.cpp
           checks/checks.cpp checks/firmware_state.cpp checks/offers.cpp

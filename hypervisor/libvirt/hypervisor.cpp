@@ -11,6 +11,7 @@
 #include "hypervisor/libvirt/checks/offers.hpp"
 #include "hypervisor/libvirt/daemon/daemon_watch.hpp"
 #include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
+#include "hypervisor/libvirt/daemon/post_copy.hpp"
 #include "hypervisor/libvirt/daemon/uris.hpp"
 #include "hypervisor/libvirt/failover/failover.hpp"
 #include "hypervisor/libvirt/guest/balloons.hpp"
@@ -144,6 +145,8 @@ Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
     hold_state(connection, held(), vm, offline);
   };
   if (!options.recover) co_await calls_.insist(platform_, hold);
+  const auto end_post_copy = [vm](virConnectPtr connection) { remove_if_delivered(connection, vm); };
+  if (options.recover) co_await calls_.insist(platform_, end_post_copy);
   const GuestInfo guest = co_await find(vm);
   Leaving leaving = co_await inspect(vm, options);
   leaving.description.was_off = held().is_off(vm);

@@ -3,6 +3,7 @@
 #include <boost/asio/basic_stream_socket.hpp>
 
 #include "engine/platform/deadline.hpp"
+#include "hypervisor/libvirt/daemon/domain.hpp"
 #include "hypervisor/libvirt/daemon/guests.hpp"
 #include "hypervisor/libvirt/host/selinux.hpp"
 #include "hypervisor/libvirt/migration/indexing_pipe.hpp"
@@ -299,7 +300,18 @@ void Landing::drop() {
 }
 
 Task<void> Landing::quiet(Duration patience) {
+  const TimePoint deadline = platform_.now() + patience;
   if (tunnel_) co_await tunnel_->quiet(patience);
+  // A post-copy job outlives its connection, and its daemon.
+  const auto ask = [vm = vm_](virConnectPtr connection) {
+    const Domain domain = look_up(connection, vm);
+    return domain && is_migrating_in(domain.get());
+  };
+  while (post_copy() && !dropped_ && platform_.now() < deadline) {
+    const bool is_fetching = co_await calls_.insist(platform_, ask);
+    if (!is_fetching) break;
+    co_await platform::sleep_for(platform_, std::chrono::milliseconds(200));
+  }
 }
 
 }  // namespace dwcp::libvirt

@@ -6,6 +6,7 @@
 #include "engine/platform/deadline.hpp"
 #include "hypervisor/libvirt/daemon/guests.hpp"
 #include "hypervisor/libvirt/daemon/migration_job.hpp"
+#include "hypervisor/libvirt/daemon/post_copy.hpp"
 #include "hypervisor/libvirt/daemon/uris.hpp"
 #include "hypervisor/libvirt/difference/pipes.hpp"
 #include "hypervisor/libvirt/relay/gated_pipe.hpp"
@@ -346,8 +347,16 @@ Task<void> Departure::emptied() {
   while (!call_.ended() && why_rpc_ended_.empty()) co_await changed_.wait();
   // The call of a migration that is complete ends just after its connection to the destination.
   const bool ended = co_await has_ended_by(platform_.now() + last_word_patience);
-  if (!ended) throw Error(Errc::session_lost, why_rpc_ended_);
-  check_ended();
+  if (ended) co_return check_ended();
+  // If only the destination's daemon is gone, the two QEMUs continue.
+  const auto poll = [vm = vm_](virConnectPtr connection) { return remove_if_delivered(connection, vm); };
+  while (destination_closed_rpc_) {
+    const PostCopyState state = co_await calls_.insist(platform_, poll);
+    if (state == PostCopyState::delivered) co_return close_sockets();
+    if (state != PostCopyState::sending) break;
+    co_await platform::sleep_for(platform_, look_every);
+  }
+  throw Error(Errc::session_lost, why_rpc_ended_);
 }
 
 // g++ 12 lays the frame of a coroutine out wrongly that awaits a bool in a condition and has no variable of its own.

@@ -165,7 +165,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   bool has_stats_ = false;
   InBulk in_bulk_ = true;
   TimePoint looked_{};  // when look() last returned
-  bool at_rest_ = false, called_off_ = false, rpc_closed_ = false;
+  bool at_rest_ = false, called_off_ = false, rpc_closed_ = false, destination_closed_rpc_ = false;
   bool has_return_path_ = false, has_read_stream_ = false, switchover_allowed_ = false;
   std::optional<bool> ended_before_return_path_;  // none: the migration has not ended
 

@@ -43,6 +43,7 @@ Task<void> Departure::carry_rpc(std::shared_ptr<Socket> client) {
         if (finish_called_) co_await definition_.save_late_edit();
         co_await write_all(*client, ByteSpan(buffer).first(count));
       }
+      destination_closed_rpc_ = true;
       scope.cancel();
     };
     co_await platform::in_scope(platform_, std::move(body));

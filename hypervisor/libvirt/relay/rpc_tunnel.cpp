@@ -42,9 +42,12 @@ Task<void> RpcTunnel::run() {
   }
   ended_ = true;
   close();
-  if (!refused) co_return;
+  // In post-copy the answer to Finish takes as long as the pages do, so the source has no deadline for it.
+  const bool source_waits = finish_ != FinishCall::pauses && finish_serial_ && !pipe_broken_;
+  if (!refused && !source_waits) co_return;
   // The source's libvirt would wait for ever for the answer.
-  platform_.record("libvirt.call_refused", {{"vm", approval_.vm}, {"reason", why_ended_}});
+  if (refused) platform_.record("libvirt.call_refused", {{"vm", approval_.vm}, {"reason", why_ended_}});
+  if (source_waits) pipe_broken_ = true;
   co_await pipe_->end();
 }
 

@@ -2,7 +2,7 @@
 if(TARGET dwcp_libvirt)
   dwcp_test(libvirt
     SOURCES relay/approval_test.cpp guest/balloons_test.cpp migration/course_test.cpp offer/mapping_test.cpp migration/direct_test.cpp relay/lanes_test.cpp offer/description_test.cpp disks/disk_choice_test.cpp disks/disk_files_test.cpp
-            xml/domain_xml_test.cpp checks/firmware_state_test.cpp failover/guest_history_test.cpp daemon/guests_test.cpp disks/host_disks_test.cpp guest/host_start_test.cpp relay/local_strangers_test.cpp
+            xml/domain_xml_test.cpp checks/firmware_state_test.cpp failover/guest_history_test.cpp daemon/guests_test.cpp daemon/post_copy_test.cpp disks/host_disks_test.cpp guest/host_start_test.cpp relay/local_strangers_test.cpp
             mutation_test.cpp relay/nbd_requests_test.cpp host/objections_test.cpp daemon/orphaned_qemu_test.cpp failover/restart_test.cpp migration/rounds_test.cpp relay/rpc_frames_test.cpp relay/rpc_tunnel_test.cpp host/sharing_test.cpp relay/sockets_test.cpp
             relay/sparse_pipe_test.cpp relay/round_pacer_test.cpp relay/stream_order_test.cpp relay/switchover_gate_test.cpp guest/guest_clock_test.cpp guest/guest_looks_test.cpp relay/write_behind_test.cpp relay/write_behind_pipe_test.cpp
             daemon/inventory_test.cpp guest/held_guests_test.cpp migration/definition_watch_test.cpp relay/source_calls_test.cpp

@@ -154,6 +154,18 @@ TEST_F(Tunnel, ADaemonThatDiesInACallIsNoticedAtOnce) {
   });
 }
 
+TEST_F(Tunnel, TheSourceOfPostCopyLearnsThatTheDaemonDied) {
+  run(FinishCall::waits, [](Tunnel& self) -> Task<void> {
+    self.client->says(finish_call(flag_live));
+    co_await self.tunnel->finish_called();
+    co_await self.tunnel->let_finish();
+    co_await self.called();
+    self.daemon->close();
+    while (!self.tunnel->ended()) co_await platform::sleep_for(self.platform, std::chrono::milliseconds(1));
+    EXPECT_TRUE(self.client->told_of_end);
+  });
+}
+
 TEST_F(Tunnel, NobodyWaitsForASourceThatCannotFinish) {
   run(FinishCall::pauses, [](Tunnel& self) -> Task<void> {
     platform::Scope scope(self.platform, self.platform.control());
