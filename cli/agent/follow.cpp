@@ -20,8 +20,9 @@ void print_result(const std::string& report) { JsonObject().set("schema", result
 
 // The last state of a host that is gone stays for ever.
 void require_answer(ApiClient& client, const std::string& host) {
-  constexpr Duration silence_max = std::chrono::seconds(10);
   const v1::Host known = client.ask(v1::get_host(host));
+  // Unless gossip has lost it too, it may only be slow to list its guests.
+  const Duration silence_max = std::chrono::seconds(known.state == node::Presence::dead ? 10 : 60);
   if (known.state == node::Presence::alive || !known.known_ago || *known.known_ago < silence_max) return;
   throw Error(Errc::unreachable, "the agent of " + printable(host) +
                                      ", which migrates the guest, does not answer. The guest keeps running; the "

@@ -201,7 +201,7 @@ class Orders(unittest.TestCase):
             self.order(words, USAGE, "no guest 'g' here", [there_asked(words), {"do": "status"}], there | here)
         full = there | {"POST /v1/migrations": (409, {"code": REFUSED, "detail": "d is full"})}
         self.assertEqual(json.loads(self.order("migrate g --to d --json", FAILED, "d is full", None, full).stdout)["outcome"], "failed")
-        gone = there | {"GET /v1/migrations/7": moving, "GET /v1/hosts/c": {"name": "c", "state": "suspect", "known_s_ago": 11}}
+        gone = there | {"GET /v1/migrations/7": moving, "GET /v1/hosts/c": {"name": "c", "state": "dead", "known_s_ago": 11}}
         self.order("migrate g --to d", FAILED, "the agent of c, which migrates the guest, does not answer", None, gone)
 
     def test_of_what_an_agent_tells(self) -> None:

@@ -66,14 +66,15 @@ class Waiting : public ::testing::Test {
 TEST_F(Waiting, AfterTenLooksWithoutNewsWhoMovesTheGuestIsLookedAt) {
   for (const std::string host :
        {R"({"state":"alive","known_s_ago":99})", R"({"state":"suspect"})", R"({"state":"suspect","known_s_ago":"?"})",
-        R"({"state":"suspect","known_s_ago":9.9})"}) {
+        R"({"state":"dead","known_s_ago":9.9})", R"({"state":"suspect","known_s_ago":59.9})"}) {
     EXPECT_EQ(end_of_move(in_turn({{10, moving_}, {1, host}, {10, moving_}, {1, host}, {1, moved_}})), "0") << host;
     EXPECT_EQ(asked_, in_turn({{10, look_}, {1, "GET /v1/hosts/c"}, {10, look_}, {1, "GET /v1/hosts/c"}, {1, look_}}));
     EXPECT_EQ(time_.waits_ms, std::vector<int>(21, 300));
   }
-  EXPECT_EQ(end_of_move(in_turn({{10, moving_}, {1, R"({"state":"suspect","known_s_ago":10})"}, {1, moved_}})),
-            "unreachable: the agent of c, which migrates the guest, does not answer. The guest keeps running; the "
-            "migration is resolved when the agent is back");
+  for (const std::string host : {R"({"state":"dead","known_s_ago":10})", R"({"state":"suspect","known_s_ago":60})"})
+    EXPECT_EQ(end_of_move(in_turn({{10, moving_}, {1, host}, {1, moved_}})),
+              "unreachable: the agent of c, which migrates the guest, does not answer. The guest keeps running; the "
+              "migration is resolved when the agent is back");
 }
 
 TEST_F(Waiting, NewsOfAMigrationShowThatItsHostAnswers) {
