@@ -78,8 +78,9 @@ Task<std::shared_ptr<Socket>> Departure::next_stream() {
   auto socket = co_await stream_listener_.accept();
   // Asio takes only assigned sockets out of its reactor when they close, which the guard's copy makes necessary.
   socket->assign(asio::local::stream_protocol(), socket->release());
-  // QEMU can pause a staged guest only from now until the gate holds it.
-  if (options_.staged && !called_off_ && !stop_.is_asked()) held_.set_pauser(vm_, Pauser::qemu);
+  // QEMU undoes its own pause unless it completes, so with a gate, hold_completion() records it early enough.
+  if (options_.staged && !called_off_ && !stop_.is_asked() && !(read_here() && awaits_gate()))
+    held_.set_pauser(vm_, Pauser::qemu);
   if (!read_here()) socket = move_to_lane(platform_, socket);  // the encoder parses its stream on the control thread
   streams_.push_back(socket);
   for (const auto& disk : written_behind_) co_await platform::on(disk->executor(), disk->settle());
@@ -170,6 +171,7 @@ Task<void> Departure::carry_return_path(std::shared_ptr<migration::Pipe> pipe, s
 // that guest until it has run again, so it hears of the completion only once the switchover is allowed.
 Task<void> Departure::hold_completion() {
   const auto self = shared_from_this();
+  if (options_.staged && !is_gated() && !stop_.is_asked() && !call_.ended()) held_.set_pauser(vm_, Pauser::qemu);
   while (options_.staged && is_gated() && !switchover_allowed_ && !call_.ended()) co_await changed_.wait();
 }
 

@@ -78,6 +78,27 @@ def suspended_while_staging_begins(short):
         return f"never resumed in {len(delays_s)} pauses"
 
 
+def suspended_before_the_first_answer(short):
+    """The destination's agent dies when QEMU begins to send, so the source never learns whether QEMU is held."""
+    with two_hosts(Wan("delay=150ms,rate=100Mbit/s")) as (a, b):
+        start_bare(a, "web")
+        log, crashes = a.host.path("/var/log/libvirt/qemu/web.log"), 2 if short else 20
+        for _ in range(crashes):
+            offset = len(log.read_text())
+            succeed(a, "migrate", "web", "--to", "B", "--stage", "--detach")
+            wait_until(lambda at=offset: "initiating migration" in log.read_text()[at:], 60, "QEMU to send", step=0.005)
+            b.kill()
+            time.sleep(1)
+            a.host.virsh("suspend", "web")
+            b.start()
+            succeed(a, "cancel", "web")
+            found = a.host.virsh("domstate", "web", "--reason")
+            expect(found.startswith("paused"), f"the suspended guest is {found}")
+            wait_only_on(a, "web", "paused")
+            a.host.virsh("resume", "web")
+        return f"it stayed paused in {crashes} rollbacks"
+
+
 def suspended_while_a_due_staging_begins(short):
     """The order becomes due, and the guest is suspended, before libvirt's Perform call."""
     with two_hosts(Wan("delay=150ms,rate=100Mbit/s")) as (a, b):
@@ -179,5 +200,6 @@ def no_balloon_while_staged(short):
 
 
 CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
+         suspended_before_the_first_answer,
          suspended_while_a_due_staging_begins, suspended_before_a_failure, suspended_guest_moves_at_the_order,
          refusal_by_qemu_is_final, resumed_guest_runs, no_balloon_while_staged]
