@@ -15,6 +15,8 @@ constexpr BitRate ahead_from(4'000'000'000);
 constexpr Bytes ahead_below = MiB(2);
 constexpr Bytes filler_queue_long = KiB(256);
 constexpr Duration filler_poll_max = std::chrono::milliseconds(20);
+// The rate may rise during a wait, which at a very low rate would last for hours.
+constexpr Duration pacing_wait_max = std::chrono::milliseconds(20);
 
 // On the lane.
 Task<Look> write_piece(std::shared_ptr<DataStream> stream, ChunkEncoder* batch, Bytes piece) {
@@ -55,7 +57,7 @@ Task<void> DataStreams::write(Stream stream) {
       } else if (!sending_.queue().ready()) {
         co_await sending_.wait_for_work(stream);
       } else if (const Duration pause = pacer_.delay(life_.now()); pause > Duration(0)) {
-        co_await platform::sleep_for(life_.platform, pause);
+        co_await platform::sleep_for(life_.platform, std::min(pause, pacing_wait_max));
       } else {
         backoff = Duration(0);
         ChunkEncoder batch = sending_.take_batch(*stream);
@@ -87,7 +89,7 @@ Task<void> DataStreams::write_batch(const Stream& stream, ChunkEncoder& batch) {
   const Executor lane = stream->transport->executor();
   while (!batch.done() && stream->open) {
     if (const Duration pause = pacer_.delay(life_.now()); pause > Duration(0)) {
-      co_await platform::sleep_for(life_.platform, pause);
+      co_await platform::sleep_for(life_.platform, std::min(pause, pacing_wait_max));
       continue;
     }
     if (pacer_.rate() == BitRate(0)) {

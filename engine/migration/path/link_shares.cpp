@@ -16,6 +16,8 @@ constexpr unsigned probe_every = 4;
 constexpr double memory = 0.6;  // of what was carried before, which comes in bursts
 // However late others are: a migration that gets next to nothing would be given up, or have its guest throttled.
 constexpr std::uint64_t least_part = 20;  // of an equal share
+// A path that has carried only handshakes, or idle guests, appears to have a few bit/s.
+constexpr BitRate estimated_share_min{128'000};
 
 constexpr double background_weight = 0.05, background_slack_most = 2;
 
@@ -186,7 +188,8 @@ BitRate LinkShares::limit(const Member& member, BitRate share, const std::vector
   BitRate equal = any;
   for (const std::size_t line : links) equal = std::min(equal, BitRate(shared[line].rate.value / members_.size()));
   const double slack = member.wish.background ? std::min(slack_, background_slack_most) : slack_;
-  return std::max({times(share, slack), equal / least_part, BitRate(1)});
+  return std::max(
+      {times(share, slack), equal / least_part, is_named(member.wish.to) ? BitRate(1) : estimated_share_min});
 }
 
 }  // namespace dwcp::migration

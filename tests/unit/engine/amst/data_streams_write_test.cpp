@@ -81,6 +81,22 @@ TEST(StreamsWrite, AtARateAChunkLeavesInPiecesOfTenMilliseconds) {
   EXPECT_EQ(line.take(), "1") << "the rest leaves at once when the rate is lifted";
 }
 
+TEST(StreamsWrite, AWaitForAVeryLowRateEndsWhenTheRateRises) {
+  for (const Bytes size : {Bytes(100), KiB(16)})  // the stream waits between two chunks, or inside one
+    for (const BitRate raised : {BitRate(0), BitRate(80'000'000)}) {
+      Rig rig;
+      rig->streams.set_rate(BitRate(4));
+      Line& line = rig.join(2, 0);
+      rig.send(size);
+      rig.send(size);
+      rig.pass(1s);
+      EXPECT_LT(line.written, 2 * size.value);
+      rig->streams.set_rate(raised);
+      rig.pass(30ms);
+      EXPECT_GT(line.written, 2 * size.value) << raised.value;
+    }
+}
+
 TEST(StreamsWrite, AtARateASmallChunkCostsItsSizeAndWhatWaitsCanBeOvertaken) {
   Rig rig;
   rig->streams.set_rate(BitRate(8'000'000));

@@ -365,5 +365,16 @@ TEST(LinkShares, a_line_must_leave_something_to_migrations) {
             "a reserve of 20 Mbit/s leaves no bandwidth for migrations; expected less than 10 Mbit/s");
 }
 
+TEST(LinkShares, APathThatCarriedOnlyHandshakesStarvesNoMigration) {
+  LinkShares shares({});
+  const VmId starting("starting"), staged("staged");
+  shares.join(starting, {.to = "b"});
+  shares.join(staged, {.to = "b", .background = true});
+  const LinkShares::Standing standing{.left = MiB(1), .carried = Bytes(10)};
+  shares.look(staged, standing, TimePoint{});
+  for (Duration time = 1s; time < 10min; time += 1s)
+    ASSERT_GE(shares.look(staged, standing, TimePoint{} + time), BitRate(100'000));
+}
+
 }  // namespace
 }  // namespace dwcp::migration
