@@ -2,14 +2,26 @@
 // they take no longer than forecast. Then no other begins before the rest is planned again.
 #include <algorithm>
 
+#include "engine/node/plans/plan_holds.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
+#include "engine/node/state/inventory.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::node {
 namespace {
 
 constexpr Duration look_at_plan_every = std::chrono::seconds(1), look_elsewhere_every = std::chrono::seconds(5);
+
+// Evacuated hosts that may run guests which the cluster view does not show.
+std::vector<std::string> unverified_hosts(const ClusterState& cluster, const Plan& plan) {
+  std::vector<std::string> names;
+  for (const ClusterHost& host : *cluster.hosts)
+    if (!has_current_inventory(host) && host.presence != Presence::dead &&
+        std::ranges::count(plan.emptied, host.name) > 0)
+      names.push_back(host.name);
+  return names;
+}
 
 }  // namespace
 
@@ -57,10 +69,24 @@ Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
 Task<bool> Plans::include_late_arrivals(RunPtr run) {
   const PlanPtr plan = find(run->id);
   if (plan->emptied.empty() || plan->earlier.size() > planned_again_max) co_return false;
-  for (const std::string& host : plan->emptied)
-    if (host != cluster_.name()) cluster_.has_moved(host);
-  const ClusterStatePtr state = co_await cluster_.whole();
-  const LateArrivals late = late_arrivals(*state, *plan);
+  // A move that failed has already waited for its host.
+  const bool has_failed = std::ranges::count(plan->moves, MoveState::failed, &PlannedMove::state) > 0;
+  const TimePoint deadline = node_.platform().now() + (has_failed ? Duration(0) : host_outage_max);
+  ClusterStatePtr state;
+  for (;;) {
+    for (const std::string& host : plan->emptied)
+      if (host != cluster_.name()) cluster_.has_moved(host);
+    state = co_await cluster_.whole();
+    if (find(run->id)->state != PlanState::running) co_return false;
+    const std::vector<std::string> unverified = unverified_hosts(*state, *plan);
+    if (unverified.empty()) break;
+    if (node_.platform().now() >= deadline) {
+      change(run->id, [&unverified](Plan& its) { leave_out(its, unverified); });
+      break;
+    }
+    co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
+  }
+  const LateArrivals late = late_arrivals(*state, *find(run->id));
   if (late.pending)
     co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
   else if (!late.guest.empty())

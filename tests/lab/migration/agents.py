@@ -91,11 +91,14 @@ class Agent:
 
     def get(self, target):
         """A document of the HTTP API."""
+        return self.request("GET", target)
+
+    def request(self, method, target, body=None):
         connection = http.client.HTTPConnection("dwcp")
         with socket.socket(socket.AF_UNIX) as connection.sock:
             connection.sock.settimeout(60)
             connection.sock.connect(str(self.host.path("/run/dwcp/control.sock")))
-            connection.request("GET", target)
+            connection.request(method, target, body and json.dumps(body), {"Content-Type": "application/json"} if body else {})
             return json.load(connection.getresponse())
 
     def with_kind(self, options):

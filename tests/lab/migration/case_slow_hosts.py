@@ -84,4 +84,33 @@ def libvirtd_outage(short):
     return f"{outages} outages were reported, and {len(names)} guests moved after each"
 
 
-CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through, libvirtd_outage]
+def outage_at_the_end_of_an_evacuation(short):
+    """Guests that the plan does not know of are on the host, and its libvirtd is down. The last outage is permanent."""
+    names, outages = [f"web{number}" for number in range(1 if short else 4)], 1 if short else 20
+    with two_hosts() as (source, target):
+        start_bare(target, *names)
+        for outage in range(outages + (not short)):
+            host, is_permanent = source.host, outage == outages
+            path = "/v1/plans/" + source.request("POST", "/v1/plans", {"evacuate": host.name})["id"]
+            if not is_permanent:
+                succeed(target, "evacuate", target.host.name)
+                succeed(target, "release", target.host.name)
+            host.run(["kill", "-KILL", host.path("/run/libvirtd.pid").read_text().strip()])
+            wait_until(lambda: hypervisor_error(source, source.host.name), 30, "the outage to be reported", step=0.3)
+            source.request("POST", path + "/run")
+            time.sleep(3)
+            expect(source.get(path)["state"] == "running", f"the plan did not wait: {source.get(path)}")
+            if not is_permanent:
+                host.start_libvirtd()
+            wait_until(lambda path=path: source.get(path)["state"] == "ended", 150, "the plan to end", step=0.3)
+            plan = source.get(path)
+            expect(bool(plan.get("silent_hosts")) == is_permanent, f"the plan's verdict on the host is wrong: {plan}")
+            if is_permanent:
+                host.start_libvirtd()
+            for name in names:
+                wait_only_on(target, name)
+            succeed(source, "release", host.name)
+    return f"{outages} plans waited for libvirtd, and then moved {len(names)} guests"
+
+
+CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through, libvirtd_outage, outage_at_the_end_of_an_evacuation]
