@@ -136,9 +136,9 @@ Task<void> Indexer::scan(Image& image) {
 Task<void> Indexer::sample(Guest& guest) {
   guest.sample_due = platform_.now() + resample_after;
   try {
-    const double share = co_await share_on_disks(platform_, host_, guest.listed);
-    if (!std::exchange(guest.share, share))
-      platform_.record("migration.index_ready", {{"vm", guest.listed.vm.text}, {"share", share}});
+    const LocatedSample found = co_await locate_sample(platform_, host_, guest.listed);
+    if (!std::exchange(guest.sample, found))
+      platform_.record("migration.index_ready", {{"vm", guest.listed.vm.text}, {"share", found.share}});
   } catch (const Error& error) {
     platform_.record("migration.index_failed", {{"vm", guest.listed.vm.text}, {"reason", error.what()}});
   }
@@ -162,7 +162,8 @@ Task<bool> Indexer::work() {
 IndexStatus Indexer::status(const VmId& vm) const {
   const auto guest = guests_.find(vm);
   if (guest == guests_.end()) return {.state = IndexState::none};
-  IndexStatus status{.state = IndexState::ready, .problem = guest->second.listed.problem, .share = guest->second.share};
+  IndexStatus status{.state = IndexState::ready, .problem = guest->second.listed.problem};
+  if (const auto& found = guest->second.sample) status.share = found->share;
   for (const Layer& layer : guest->second.listed.layers) {
     const Image& image = images_.at(digest_file_name(layer.identity));
     const Bytes indexed = image.digests ? image.digests->scanned
@@ -194,8 +195,10 @@ std::optional<TableSource> Indexer::table_for(const VmId& vm, const std::string&
   if (guest == guests_.end() || guest->second.listed.uuid != uuid || !has_table(guest->second.listed))
     return std::nullopt;
   const IndexableGuest& listed = guest->second.listed;
-  return TableSource{disk_names(listed),
-                     [&platform = platform_, &host = host_, listed] { return load_table(platform, host, listed); }};
+  const LocatedSample found = guest->second.sample.value_or(LocatedSample());
+  return TableSource{disk_names(listed), [&platform = platform_, &host = host_, listed, found] {
+                       return load_table(platform, host, listed, found);
+                     }};
 }
 
 }  // namespace dwcp::lookup

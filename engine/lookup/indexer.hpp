@@ -43,7 +43,7 @@ class Indexer {
   struct Guest {
     IndexableGuest listed;
     TimePoint seen_at{}, sample_due{};
-    std::optional<double> share;
+    std::optional<LocatedSample> sample;
   };
 
   Task<void> read_summary(std::string name, Image& image);

@@ -35,6 +35,8 @@ struct DigestSummary {
   Bytes scanned{0};
   std::uint64_t blocks = 0;
   std::uint64_t end = header_size;  // of the file's segments
+
+  bool operator==(const DigestSummary&) const = default;
 };
 
 // Damage is thrown as Error(checksum_mismatch). The arguments of a call outlive it.

@@ -9,6 +9,20 @@ namespace dwcp::lookup {
 namespace {
 
 constexpr std::size_t entries_per_block = 3, pages_sampled = 2048;
+constexpr std::size_t full_read_factor = 4;
+// A guest that had cached little at its sample may have cached much more since, in other segments.
+constexpr double sampled_share_min = 0.5, sampled_share_loss_max = 0.05;
+
+std::vector<Key> spread_sample(const std::vector<Key>& keys) {
+  std::vector<Key> sample;
+  for (std::size_t at = 0; at < keys.size(); at += keys.size() / pages_sampled + 1) sample.push_back(keys[at]);
+  return sample;
+}
+
+double share_found(const BlockTable& table, const std::vector<Key>& keys) {
+  if (keys.empty()) return 0;
+  return 1 - static_cast<double>(std::ranges::count(table.find(keys), nowhere)) / static_cast<double>(keys.size());
+}
 
 class TableLoader {
  public:
@@ -26,7 +40,7 @@ class TableLoader {
       const DigestFile file(std::move(opened));
       const DigestSummary summary = co_await file.read_summary();
       const auto disk = static_cast<std::size_t>(std::ranges::find(disks, layer.disk) - disks.begin());
-      layers_.push_back({name, file, disk, summary.end});
+      layers_.push_back({name, file, disk, summary});
       blocks += summary.blocks;
     }
     co_return blocks;
@@ -48,11 +62,26 @@ class TableLoader {
 
   Task<void> add_all_segments(Part part) {
     for (std::size_t layer = 0; layer < layers_.size(); ++layer)
-      for (std::uint64_t offset = DigestSummary::header_size; offset < layers_[layer].end;) {
-        const std::uint64_t next = co_await add_segment(layer, offset, part);
-        if (job_->hits > 0) cached_.push_back({job_->hits, layer, offset});
-        offset = next;
-      }
+      for (std::uint64_t offset = DigestSummary::header_size; offset < layers_[layer].summary.end;)
+        offset = co_await add_segment(layer, offset, part);
+  }
+
+  Task<void> add_sampled_segments(const LocatedSample& sample) {
+    for (std::size_t layer = 0; layer < layers_.size(); ++layer) {
+      const auto sampled = sample.by_file.find(layers_[layer].name);
+      if (sampled == sample.by_file.end() || sampled->second.summary != layers_[layer].summary) continue;
+      for (const std::uint64_t offset : sampled->second.offsets) co_await add_segment(layer, offset, Part::wanted_keys);
+    }
+  }
+
+  LocatedSample as_sample(const std::vector<Key>& keys) const {
+    LocatedSample sample{.share = share_found(*table(), keys)};
+    for (const CachedSegment& segment : cached_) {
+      LocatedSample::Segments& segments = sample.by_file[layers_[segment.layer].name];
+      segments.summary = layers_[segment.layer].summary;
+      segments.offsets.push_back(segment.offset);
+    }
+    return sample;
   }
 
   // A database's buffer pool holds blocks of the files that are also in the page cache.
@@ -69,7 +98,7 @@ class TableLoader {
     std::string name;
     DigestFile file;
     std::size_t disk;
-    std::uint64_t end;
+    DigestSummary summary;
   };
   struct CachedSegment {
     std::size_t hits, layer;
@@ -99,8 +128,9 @@ class TableLoader {
 
   Task<std::uint64_t> add_segment(std::size_t layer, std::uint64_t offset, Part part) {
     std::exception_ptr damage;
+    std::uint64_t next = 0;
     try {
-      offset = co_await layers_[layer].file.read(offset, part != Part::wanted_keys, job_->segment);
+      next = co_await layers_[layer].file.read(offset, part != Part::wanted_keys, job_->segment);
     } catch (const Error& error) {
       if (error.code() != Errc::checksum_mismatch) throw;
       damage = std::current_exception();
@@ -118,7 +148,8 @@ class TableLoader {
       return WorkList{{WorkKind::match, 0, Bytes((job->segment.keys.size() + job->entries.size()) * sizeof(Entry))}};
     };
     co_await platform_.compute().run("index", std::move(work));
-    co_return offset;
+    if (job_->hits > 0) cached_.push_back({job_->hits, layer, offset});
+    co_return next;
   }
 
   platform::Platform& platform_;
@@ -138,7 +169,7 @@ std::vector<std::string> disk_names(const IndexableGuest& guest) {
 }
 
 Task<std::shared_ptr<const BlockTable>> load_table(platform::Platform& platform, Indexing& host, IndexableGuest guest,
-                                                   std::size_t entries_max) {
+                                                   LocatedSample sample, std::size_t entries_max) {
   TableLoader loader(platform, host.digest_storage());
   const std::uint64_t blocks = co_await loader.open(guest);
   if (blocks == 0) throw Error(Errc::not_found, "the digests of the guest's disks are gone, and will be rebuilt");
@@ -146,22 +177,25 @@ Task<std::shared_ptr<const BlockTable>> load_table(platform::Platform& platform,
   std::vector<Key> wanted;
   if (!fits) wanted = co_await host.memory_keys(guest.vm, 0);
   const std::size_t capacity = fits ? blocks * entries_per_block : wanted.size() + entries_max / entries_per_block;
+  const std::vector<Key> probes = spread_sample(wanted);
   co_await loader.create(capacity, std::move(wanted));
+  if (blocks > full_read_factor * entries_max / entries_per_block) co_await loader.add_sampled_segments(sample);
+  const bool is_enough =
+      share_found(*loader.table(), probes) >= std::max(sampled_share_min, sample.share - sampled_share_loss_max);
   const TableLoader::Part part = fits ? TableLoader::Part::all : TableLoader::Part::wanted_keys;
-  co_await loader.add_all_segments(part);
+  if (!is_enough) co_await loader.add_all_segments(part);
   co_await loader.add_edges_of_cached_segments();
   co_return loader.table();
 }
 
-Task<double> share_on_disks(platform::Platform& platform, Indexing& host, IndexableGuest guest) {
+Task<LocatedSample> locate_sample(platform::Platform& platform, Indexing& host, IndexableGuest guest) {
   const std::vector<Key> sample = co_await host.memory_keys(guest.vm, pages_sampled);
-  if (sample.empty()) co_return 0;
+  if (sample.empty()) co_return LocatedSample();
   TableLoader loader(platform, host.digest_storage());
   co_await loader.open(guest);
   co_await loader.create(sample.size(), sample);
   co_await loader.add_all_segments(TableLoader::Part::wanted_keys);
-  const auto misses = std::ranges::count(loader.table()->find(sample), nowhere);
-  co_return 1 - static_cast<double>(misses) / static_cast<double>(sample.size());
+  co_return loader.as_sample(sample);
 }
 
 }  // namespace dwcp::lookup

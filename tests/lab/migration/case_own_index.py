@@ -8,10 +8,12 @@ import random
 import shutil
 import threading
 
+import released
 from aged.guest import own_kernel, share_storage
 from agents import Agents
 from bare import expect, expect_completed
 from hosts import Disk, Guest, Lab, Load, Wan, initramfs, kernel, wait_until
+from padded_index import pad
 from staged import logs_kept_on_failure
 
 MIB = 1 << 20
@@ -131,7 +133,7 @@ def many_guests(short):
         return f"{len(found)} migrations read {min(found)} to {max(found)} MiB from disk"
 
 
-def move_one(disk_mib, is_stale):
+def move_one(disk_mib, is_stale, padded_to=0):
     with Lab(Wan("delay=10ms,rate=20Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
         directory = share_storage(lab)
         guest, = start_guests(lab, directory, 1)
@@ -143,6 +145,11 @@ def move_one(disk_mib, is_stale):
             wait_indexed(agents[lab.a])
             if is_stale:
                 disk.copy_memory(guest)
+            if padded_to:
+                agents[lab.a].kill()
+                pad(next(lab.a.folder.glob("agent/**/lookup-layers/*")), padded_to)
+                agents[lab.a].start()
+                wait_until(lambda: "migration.index_ready" in agents[lab.a].log(), 240, "a sample", step=1)
             found, = move_all([guest], agents[lab.a], agents[lab.b])
             load, = (json.loads(line) for line in agents[lab.a].log().splitlines() if "migration.index_loaded" in line)
         health = guest.check()
@@ -161,4 +168,35 @@ def large_disk(short):
     return move_one(20 * 1024, is_stale=False)
 
 
-CASES = [many_guests, stale, large_disk]
+def terabyte(short):
+    return move_one(DISK_MIB, is_stale=False, padded_to=10**12)
+
+
+def released_agent(short):
+    """Only the new agent has a background index, so both directions must use the destination's."""
+    old = released.program(commit=released.BEFORE_OWN_INDEX)
+    with Lab(Wan("delay=10ms,rate=100Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
+        directory = share_storage(lab)
+        kinds, found = ("raw", "overlay"), []
+        guests = start_guests(lab, directory, len(kinds))
+        for guest, kind in zip(guests, kinds):
+            disk = SharedDisk(directory, guest.name, kind)
+            disk.copy_memory(guest)
+            disk.attach(guest)
+        with Agents(lab, programs={"B": old}) as agents:
+            source, target = agents[lab.a], agents[lab.b]
+            wait_indexed(source)
+            for _ in range(2 if short else 20):
+                source.ask("migrate", guests[0].name, "--to", target.host.name, "--dry-run", "--index", "--json",
+                           limit=120)
+                found.append(move_all(guests, source, target)[0])
+                source, target = target, source
+        for guest in guests:
+            health = guest.check()
+            expect(health.whole, f"{guest.name} is damaged: {health}")
+        expect(min(max(found[::2]), max(found[1::2])) > LOAD.fill / 2, f"too few MiB were read from disk: {found}")
+        return f"{len(found) * len(guests)} migrations; the indexed guest read {min(found)} to {max(found)} MiB"
+
+
+released_agent.limit_s = 1200 + released.LIMIT_S
+CASES = [many_guests, stale, large_disk, terabyte, released_agent]

@@ -18,6 +18,7 @@ from hosts.process import run  # noqa: E402
 COMMIT = "2d530bf"
 LATEST = "cc020838"
 BEFORE_LOOKUPS = "a435e2f0"  # and before staging
+BEFORE_OWN_INDEX = "b44435ff"
 ROOT = cache.repository
 LIMIT_S = 5400
 

@@ -55,8 +55,13 @@ class IndexerTest : public platform::native::NativeTest, public Indexing {
   std::vector<Location> find(const std::vector<Key>& keys, std::size_t guest = 0,
                              std::size_t entries_max = table_entries_default) {
     std::shared_ptr<const BlockTable> table;
-    run([&]() -> Task<void> { table = co_await load_table(platform_, *this, guests_[guest], entries_max); });
+    run([&]() -> Task<void> { table = co_await load_table(platform_, *this, guests_[guest], sample_, entries_max); });
     return table->find(keys);
+  }
+  void sample(std::vector<Key> memory) {
+    work_until_idle();
+    memory_ = std::move(memory);
+    run([this]() -> Task<void> { sample_ = co_await locate_sample(platform_, *this, guests_[0]); });
   }
   static Key key_in(const MemoryDisk& disk, std::size_t block) { return key_of(hash128(disk.block(block))); }
 
@@ -67,6 +72,7 @@ class IndexerTest : public platform::native::NativeTest, public Indexing {
   std::vector<IndexableGuest> guests_{{web_, "1", {{"vda", "template", "r", template_}, {"vdb", "own", "r", own_}}},
                                       {VmId("db"), "2", {{"vda", "template", "r", template_}}}};
   std::vector<Key> memory_{key_in(*template_, 3), key_in(*template_, 63), 77, 78};
+  LocatedSample sample_;
   std::optional<Indexer> indexer_{std::in_place, platform_, *this, GiB(1)};
 };
 
@@ -119,6 +125,33 @@ TEST_F(IndexerTest, ATableForLargeDisksHoldsOnlyWhatIsInMemoryAndEdgesNearIt) {
   const auto edge = [](const MemoryDisk& disk) { return short_edge(edges_of(disk.block(1), 0).tail); };
   EXPECT_EQ(find({memory_[0], memory_[1], 77, key_in(*template_, 4), edge(*template_), edge(*own_)}, 0, 100),
             (Locations{3, 63, nowhere, nowhere, 1, nowhere}));
+}
+
+TEST_F(IndexerTest, OfHugeDisksOnlySampledSegmentsAreReadWhileTheyHoldTheMemory) {
+  sample(keys_of_pages(template_->bytes, 100));
+  const Key elsewhere = key_in(*own_, 0);
+  memory_.push_back(elsewhere);
+  EXPECT_EQ(find({memory_[9], elsewhere}, 0, 30), (Locations{9, nowhere}));
+  EXPECT_EQ(find({memory_[9], elsewhere}, 0, 100), (Locations{9, location_of(1, 0)}));
+  for (std::size_t block = 1; block < 8; ++block) memory_.push_back(key_in(*own_, block));
+  EXPECT_EQ(find({memory_[9], elsewhere}, 0, 30), (Locations{9, location_of(1, 0)}));
+}
+
+TEST_F(IndexerTest, ASampleOfAYoungGuestDoesNotLimitTheTable) {
+  sample({key_in(*template_, 3), 76, 77, 78});
+  memory_[1] = key_in(*own_, 2);
+  EXPECT_EQ(find({memory_[0], memory_[1]}, 0, 30), (Locations{3, location_of(1, 2)}));
+}
+
+TEST_F(IndexerTest, ASampleOfReplacedDigestsIsIgnored) {
+  const auto disk = std::make_shared<SparseDisk>(platform_.storage());
+  guests_ = {{web_, "1", {{"vda", "image", "r", disk}}}};
+  sample({key_in(disk->data, 9)});
+  std::filesystem::remove(folder_.path() / digest_file_name("image"));
+  guests_[0].layers[0].contents = template_;
+  work_until_idle();
+  memory_ = {key_in(*template_, 40)};
+  EXPECT_EQ(find(memory_, 0, 3), Locations{40});
 }
 
 TEST_F(IndexerTest, AScanContinuesAfterARestart) {
