@@ -13,5 +13,6 @@ if(DWCP_SYSTEM_PYTHON)
       COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:dwcp_program>)
     set_tests_properties(cli.${name} PROPERTIES TIMEOUT 300)
   endforeach()
+  set_tests_properties(cli.advise PROPERTIES RUN_SERIAL ON)  # its simulations use all cores
   add_test(NAME cli.service_unit COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/service_unit_test.py)
 endif()
