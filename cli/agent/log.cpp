@@ -14,8 +14,8 @@ std::string quantity(T value) {
   return config::Binding<T>::show(value);
 }
 
-constexpr std::array<std::string_view, 4> details = {"migration.progress", "amst.stream_joined", "node.request_refused",
-                                                     "libvirt.call"};
+constexpr std::array<std::string_view, 5> details = {"migration.progress", "amst.stream_joined", "node.request_refused",
+                                                     "libvirt.call", "migration.index_updated"};
 
 std::string plain(const platform::Field& field) {
   return std::visit(

@@ -110,16 +110,16 @@ Indexer::Image* Indexer::most_urgent() {
 Task<void> Indexer::scan(Image& image) {
   const TimePoint began = platform_.now();
   const Layer layer = image.layer.value();
-  if (!image.scan) image.scan = std::make_unique<LayerScan>(platform_, host_.digest_storage(), layer);
+  if (!image.scan) {
+    image.scan = std::make_unique<LayerScan>(platform_, host_.digest_storage(), layer);
+    image.changed = {};
+  }
   Bytes read{0};
   try {
     read = co_await image.scan->step(std::min(per_second_, scan_step_max));
     image.problem.clear();
   } catch (const Error& error) {
-    image.problem = error.what();
-    image.retry_at = platform_.now() + refresh_least;
-    image.scan.reset();
-    platform_.record("migration.index_failed", {{"image", layer.identity}, {"reason", image.problem}});
+    record_failure(image, error);
   }
   if (!image.scan) co_return co_await layer.contents->close();
   if (image.scan->is_done()) {
@@ -129,6 +129,52 @@ Task<void> Indexer::scan(Image& image) {
     for (auto& [vm, guest] : guests_)
       if (std::ranges::count(guest.listed.layers, layer.identity, &Layer::identity) > 0) guest.sample_due = {};
   }
+  co_await pay_for(read, began);
+}
+
+void Indexer::note_write(const VmId& vm, const std::string& disk, Range range) {
+  const auto guest = guests_.find(vm);
+  if (guest == guests_.end()) return;
+  const std::vector<Layer>& layers = guest->second.listed.layers;
+  const auto top = std::ranges::find(layers, disk, &Layer::disk);
+  if (top != layers.end()) images_.at(digest_file_name(top->identity)).changed.add(range);
+}
+
+Indexer::Image* Indexer::next_to_update() {
+  Image* first = nullptr;
+  for (auto& [name, image] : images_) {
+    if (!image.layer || !image.digests || image.scan || image.changed.empty()) continue;
+    if (platform_.now() < image.retry_at || !has_room_for_updates(*image.digests)) continue;
+    if (first == nullptr || image.updated_at < first->updated_at) first = &image;
+  }
+  return first;
+}
+
+Task<void> Indexer::update(Image& image) {
+  const TimePoint began = image.updated_at = platform_.now();
+  const Layer layer = image.layer.value();
+  LayerUpdate done;
+  try {
+    done = co_await update_layer(platform_, host_.digest_storage(), layer, image.changed,
+                                 std::min(per_second_, scan_step_max));
+    image.digests = done.summary;
+    platform_.record("migration.index_updated", {{"image", layer.identity}, {"bytes", done.read}});
+    image.problem.clear();
+  } catch (const Error& error) {
+    record_failure(image, error);
+  }
+  co_await layer.contents->close();
+  co_await pay_for(done.read, began);
+}
+
+void Indexer::record_failure(Image& image, const Error& error) {
+  image.problem = error.what();
+  image.retry_at = platform_.now() + refresh_least;
+  image.scan.reset();
+  platform_.record("migration.index_failed", {{"image", image.layer.value().identity}, {"reason", image.problem}});
+}
+
+Task<void> Indexer::pay_for(Bytes read, TimePoint began) {
   const TimePoint paid = began + from_seconds(static_cast<double>(read.value) / static_cast<double>(per_second_.value));
   if (paid > platform_.now()) co_await platform::sleep_for(platform_, paid - platform_.now());
 }
@@ -154,9 +200,14 @@ Task<bool> Indexer::work() {
     co_await sample(unsampled->second);
     co_return true;
   }
-  Image* const image = most_urgent();
-  if (image != nullptr) co_await scan(*image);
-  co_return image != nullptr;
+  // They take turns, so that neither starves the other.
+  Image *const to_update = next_to_update(), *const to_scan = most_urgent();
+  was_updating_ = to_update != nullptr && (to_scan == nullptr || !was_updating_);
+  if (was_updating_)
+    co_await update(*to_update);
+  else if (to_scan != nullptr)
+    co_await scan(*to_scan);
+  co_return was_updating_ || to_scan != nullptr;
 }
 
 IndexStatus Indexer::status(const VmId& vm) const {

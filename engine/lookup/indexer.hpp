@@ -4,6 +4,7 @@
 #include <map>
 
 #include "engine/lookup/layer_scan.hpp"
+#include "engine/lookup/layer_update.hpp"
 #include "engine/lookup/status.hpp"
 #include "engine/lookup/table_loader.hpp"
 
@@ -15,7 +16,9 @@ class Indexer {
   static constexpr Duration refresh_least = std::chrono::minutes(15), keep_unused = std::chrono::days(7);
 
   Indexer(platform::Platform& platform, Indexing& host, Bytes per_second)
-      : platform_(platform), host_(host), per_second_(per_second) {}
+      : platform_(platform), host_(host), per_second_(per_second) {
+    host.listen_to_writes(on_written_);
+  }
 
   // Lists the guests and their digests, and deletes those that have long been unused. Throws Error.
   Task<void> survey();
@@ -31,9 +34,10 @@ class Indexer {
  private:
   struct Image {
     std::optional<Layer> layer;  // none: no guest uses it now
-    TimePoint used_at{}, retry_at{};
+    TimePoint used_at{}, retry_at{}, updated_at{};
     std::optional<DigestSummary> digests;
     std::unique_ptr<LayerScan> scan;
+    ChangedBlocks changed;
     std::string problem;
 
     Bytes allocated() const { return digests ? digests->scanned : layer->contents->list().front().allocated; }
@@ -50,7 +54,12 @@ class Indexer {
   Task<void> delete_unused();
   bool has_table(const IndexableGuest& guest) const;
   Image* most_urgent();
+  void note_write(const VmId& vm, const std::string& disk, Range range);
+  Image* next_to_update();
+  Task<void> update(Image& image);
   Task<void> scan(Image& image);
+  void record_failure(Image& image, const Error& error);
+  Task<void> pay_for(Bytes read, TimePoint began);
   Task<void> sample(Guest& guest);
 
   platform::Platform& platform_;
@@ -58,8 +67,10 @@ class Indexer {
   const Bytes per_second_;
   std::map<std::string, Image> images_;  // by file name
   std::map<VmId, Guest> guests_;
+  const std::shared_ptr<Indexing::OnWritten> on_written_ =
+      std::make_shared<Indexing::OnWritten>(std::bind_front(&Indexer::note_write, this));
   TimePoint surveyed_at_{};
-  bool has_listed_files_ = false, has_worked_ = false;
+  bool has_listed_files_ = false, has_worked_ = false, was_updating_ = false;
 };
 
 }  // namespace dwcp::lookup

@@ -37,6 +37,12 @@ struct DigestSummary {
   std::uint64_t end = header_size;  // of the file's segments
 
   bool operator==(const DigestSummary&) const = default;
+  // Whether this is the file of `earlier`, with nothing but updates appended.
+  bool extends(DigestSummary earlier) const {
+    earlier.blocks = std::max(earlier.blocks, blocks);
+    earlier.end = std::max(earlier.end, end);
+    return *this == earlier;
+  }
 };
 
 // Damage is thrown as Error(checksum_mismatch). The arguments of a call outlive it.

@@ -30,6 +30,16 @@ class Indexing {
   virtual Task<std::vector<IndexableGuest>> indexable_guests() = 0;
   // The keys of the guest's nonzero pages: of all, or of about `sample` pages if that is not 0.
   virtual Task<std::vector<std::uint64_t>> memory_keys(VmId vm, std::size_t sample) = 0;
+
+  // Replication reports what its dirty bitmaps show, and the indexer listens.
+  using OnWritten = std::function<void(const VmId& vm, const std::string& disk, Range range)>;
+  void listen_to_writes(std::weak_ptr<OnWritten> listener) { listener_ = std::move(listener); }
+  void report_write(const VmId& vm, const std::string& disk, Range range) const {
+    if (const auto listener = listener_.lock()) (*listener)(vm, disk, range);
+  }
+
+ private:
+  std::weak_ptr<OnWritten> listener_;
 };
 
 }  // namespace dwcp::lookup

@@ -69,8 +69,10 @@ class TableLoader {
   Task<void> add_sampled_segments(const LocatedSample& sample) {
     for (std::size_t layer = 0; layer < layers_.size(); ++layer) {
       const auto sampled = sample.by_file.find(layers_[layer].name);
-      if (sampled == sample.by_file.end() || sampled->second.summary != layers_[layer].summary) continue;
+      if (sampled == sample.by_file.end() || !layers_[layer].summary.extends(sampled->second.summary)) continue;
       for (const std::uint64_t offset : sampled->second.offsets) co_await add_segment(layer, offset, Part::wanted_keys);
+      for (std::uint64_t offset = sampled->second.summary.end; offset < layers_[layer].summary.end;)
+        offset = co_await add_segment(layer, offset, Part::wanted_keys);
     }
   }
 
@@ -179,10 +181,13 @@ Task<std::shared_ptr<const BlockTable>> load_table(platform::Platform& platform,
   const std::size_t capacity = fits ? blocks * entries_per_block : wanted.size() + entries_max / entries_per_block;
   const std::vector<Key> probes = spread_sample(wanted);
   co_await loader.create(capacity, std::move(wanted));
-  if (blocks > full_read_factor * entries_max / entries_per_block) co_await loader.add_sampled_segments(sample);
+  const bool is_huge = blocks > full_read_factor * entries_max / entries_per_block;
+  if (is_huge) co_await loader.add_sampled_segments(sample);
   const bool is_enough =
       share_found(*loader.table(), probes) >= std::max(sampled_share_min, sample.share - sampled_share_loss_max);
   const TableLoader::Part part = fits ? TableLoader::Part::all : TableLoader::Part::wanted_keys;
+  if (is_huge && !is_enough)
+    platform.record("migration.index_read_in_full", {{"vm", guest.vm.text}, {"blocks", blocks}});
   if (!is_enough) co_await loader.add_all_segments(part);
   co_await loader.add_edges_of_cached_segments();
   co_return loader.table();

@@ -69,8 +69,12 @@ Task<void> SnapshotPass::list_changes(std::size_t disk, std::uint64_t end, std::
   const TimePoint began = platform_.now();
   for (std::uint64_t offset = 0; offset < end;) {
     const ExtentPage page = co_await snapshot_->changed(disk, offset);
-    for (const Extent& extent : page.extents)
-      if (extent.offset < end) changed({extent.offset, std::min(extent.length, end - extent.offset)});
+    for (const Extent& extent : page.extents) {
+      if (extent.offset >= end) continue;
+      const Extent within{extent.offset, std::min(extent.length, end - extent.offset)};
+      changed(within);
+      if (source_.on_written) source_.on_written(snapshot_->manifest().disks[disk].name, within);
+    }
     offset = page.end;
   }
   read_deadline_ += platform_.now() - began;  // or a pass over a huge disk might never read

@@ -34,6 +34,8 @@ struct Source {
   std::string warning = {};  // of the last snapshot
   // The sink's newest recovery point. Only mark and time are known of one from an earlier run of the agent.
   std::optional<Instant> newest_point = {};
+  // Called with what each pass finds in the dirty bitmaps. May be empty.
+  std::function<void(const std::string& disk, Extent)> on_written = {};
 
   // Throws Error(ownership_conflict) if must_yield().
   void check_turn() const {

@@ -1,5 +1,6 @@
 #include "engine/node/replication/worker.hpp"
 
+#include "engine/lookup/source_port.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -16,7 +17,12 @@ ReplicationWorker::ReplicationWorker(ReplicationContext& context, ReplicationPol
              [this] { return context_.is_migrating(policy.vm) || !is_wanted(); }},
       loop(context.platform, context.hypervisor(), source, *this, backoff_max),
       context_(context),
-      spool_(std::move(spool)) {}
+      spool_(std::move(spool)) {
+  if (const auto* indexing = dynamic_cast<const lookup::Indexing*>(&context.node.hypervisor()))
+    source.on_written = [indexing, vm = policy.vm](const std::string& disk, replication::Extent extent) {
+      indexing->report_write(vm, disk, {extent.offset, extent.length});
+    };
+}
 
 bool ReplicationWorker::is_wanted() const {
   const ReplicationPolicy* stored = stored_policy();

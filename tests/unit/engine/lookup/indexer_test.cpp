@@ -120,6 +120,50 @@ TEST_F(IndexerTest, OnlyChangedImagesAreReadAgainOnceTheirDigestsAreOld) {
   EXPECT_EQ(find({key_in(*own_, 2)}), Locations{location_of(1, 2)});
 }
 
+TEST_F(IndexerTest, ReportedWritesAreIndexedWithoutAScan) {
+  work_until_idle();
+  const Key untouched = key_in(*template_, 3);
+  template_->bytes = random_blocks(64, 11);
+  own_->bytes = random_blocks(8, 10);
+  report_write(web_, "vda", {40 * block_size, 1});
+  report_write(web_, "vdb", {0, GiB(1).value});
+  report_write(web_, "vdz", {0, 1});
+  report_write(VmId("unknown"), "vda", {0, 1});
+  work_until_idle();
+  EXPECT_EQ(template_->reads, (std::vector<std::uint64_t>{0, 32 * block_size}));
+  EXPECT_EQ(find({key_in(*template_, 40), key_in(*own_, 7), untouched, key_in(*template_, 3)}),
+            (Locations{40, location_of(1, 7), 3, nowhere}));
+}
+
+TEST_F(IndexerTest, AnUpdateKeepsTheSampleValidAndIsReadWithIt) {
+  sample(keys_of_pages(template_->bytes, 100));
+  template_->bytes = random_blocks(64, 11);
+  report_write(web_, "vda", {0, 1});
+  work_until_idle();
+  const std::vector<Key> added{key_in(*template_, 2), key_in(*own_, 0)};
+  memory_.insert(memory_.end(), added.begin(), added.end());
+  EXPECT_EQ(find(added, 0, 30), (Locations{2, nowhere}));
+}
+
+TEST_F(IndexerTest, AFailedUpdateKeepsTheDigests) {
+  work_until_idle();
+  own_->fails = true;
+  report_write(web_, "vdb", {0, 1});
+  work_until_idle();
+  EXPECT_EQ(indexer_->status(web_).state, IndexState::failed);
+  EXPECT_EQ(find({key_in(*own_, 7)}), Locations{location_of(1, 7)});
+}
+
+TEST(ChangedBlocks, ABusySegmentDoesNotStarveTheOthers) {
+  constexpr std::uint64_t granule = ChangedBlocks::granule, span = DigestSegment::span;
+  ChangedBlocks changed;
+  changed.add({span - 3 * granule, 3 * granule + 1});
+  EXPECT_EQ(changed.take(Bytes(2 * granule)).at(0).end(), span - granule);
+  EXPECT_EQ(changed.take(MiB(1)).at(0).end(), span + granule);
+  EXPECT_EQ(changed.take(Bytes(1)).at(0).end(), span);
+  EXPECT_TRUE(changed.empty());
+}
+
 TEST_F(IndexerTest, ATableForLargeDisksHoldsOnlyWhatIsInMemoryAndEdgesNearIt) {
   work_until_idle();
   const auto edge = [](const MemoryDisk& disk) { return short_edge(edges_of(disk.block(1), 0).tail); };
