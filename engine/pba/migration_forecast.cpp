@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "engine/pba/course.hpp"
+#include "engine/pba/usual_memory.hpp"
 
 namespace dwcp::pba {
 namespace {
@@ -14,8 +15,8 @@ constexpr double time_less = 1.12, time_more = 1.2, downtime_less = 1.4, downtim
 constexpr double given_up_off = 3;  // when it is seen that there is no end
 // What is known of a guest is of another time: as factors, too.
 constexpr double writes_off = 1.3, shrinks_off = 1.1;
-constexpr Shrinks usual{0.45, 0.4};
-constexpr double usual_off = 2.2, usual_blank = 0.3;
+constexpr Shrinks usual = usual_shrinks;
+constexpr double usual_off = usual_shrinks_off, usual_blank = 0.3;
 // CUBIC and BBR both leave something of a path that loses; so much is seen of it at a percent.
 constexpr double loss_most = 0.5;
 

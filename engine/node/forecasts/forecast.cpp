@@ -243,6 +243,8 @@ std::optional<pba::MigrationForecast> Forecaster::at_begin(const Job& job) const
   if (const BitRate rate = job.progress.dirty_rate; !seen.writes && rate > BitRate(0))
     seen.writes = migration::GuestWrites{rate, rate, rate};
   seen.disks = std::max(seen.disks, job.progress.disk_total);
+  if (const lookup::IndexStatus own = node_.agent().disk_index(job.order.vm); own.state == lookup::IndexState::ready)
+    seen.in_index = own.share;
   const std::vector<JobPtr> jobs = node_.jobs()->all();
   const auto beside = static_cast<unsigned>(std::ranges::count_if(jobs, [&](const JobPtr& other) {
     return other->state == JobState::running && other->id != job.id && other->order.to == job.order.to;

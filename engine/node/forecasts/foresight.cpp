@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "engine/pba/transfer_rate.hpp"
+#include "engine/pba/usual_memory.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -61,7 +62,11 @@ std::string take_lookups(const PastMoves& past, const Way& way, const GuestSeen&
   // A sample has only the pages that equal a block, and a migration finds shifted ones, too.
   const double share = std::min(
       share_most, seen.in_index > 0 ? std::max(*seen.in_index, remembered) : seen.in_index.value_or(remembered));
-  if (way.movement != Movement::pre_copy || !guest.shrinks || share == 0) return {};
+  if (way.movement != Movement::pre_copy || share == 0) return {};
+  if (!guest.shrinks) {
+    guest.shrinks = pba::usual_shrinks;
+    guest.shrinks_off = pba::usual_shrinks_off;
+  }
   guest.shrinks->first *= 1 - share;
   guest.shrinks_off *= seen.in_index ? sampled_off : remembered_off;
   return std::to_string(std::lround(100 * share)) + " % of its nonzero pages, " +
