@@ -227,8 +227,10 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   departures_[vm] = departure;
   history().set_migrating(vm, true);
   const bool whole = !options.recover && all_written_are_copied(facts, agreed);
+  const bool starts_early = agreed.copy.empty() && !options.staged && !facts.memory_plugged;
   co_return std::make_unique<Outgoing>(std::move(departure), scope_, whole,
-                                       !offered.disks.empty() || !facts.remote_disks.empty());
+                                       !offered.disks.empty() || !facts.remote_disks.empty(),
+                                       starts_early ? std::optional(vm) : std::nullopt);
 }
 
 Task<std::unique_ptr<migration::IncomingGuest>> LibvirtHypervisor::start_incoming(VmId vm, GuestOffer offer,

@@ -123,7 +123,12 @@ void GuestHost::Port::spawn(const VmId& vm, Task<void> task) {
 
 Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(VmId vm, migration::MoveOptions options,
                                                                                 migration::Pipes& pipes) {
-  if (state_->options.setup_time > Duration(0)) co_await platform::sleep_for(platform_, state_->options.setup_time);
+  // Only with disk lookups can the engine use the setup time.
+  const Duration setup = state_->options.setup_time;
+  const bool overlaps_setup = setup > Duration(0) && options.movement == Movement::pre_copy &&
+                              state_->resident(vm).guest->blueprint().config().cached.exists() &&
+                              leaving_disks(state_->resident(vm), options).empty();
+  if (setup > Duration(0) && !overlaps_setup) co_await platform::sleep_for(platform_, setup);
   co_await trouble_.worker();
   State::Resident& resident = state_->resident(vm);
   const auto& giving = resident.giving;
@@ -162,6 +167,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> GuestHost::Port::start_outgoing(
   }
   resident.outgoing = std::make_shared<OutgoingStream>(resident.guest, state_->now());
   auto outgoing = std::make_unique<Outgoing>(state_, platform_, vm, resident.outgoing, std::move(mirror), all_travel);
+  if (overlaps_setup) outgoing->delay_stream(setup);
   outgoing->set_indexed(options.agreed.ends_with(index_word));
   co_return outgoing;
 }

@@ -3,6 +3,7 @@
 
 #include "engine/cache/port.hpp"
 #include "engine/lookup/source_port.hpp"
+#include "engine/migration/ram_access.hpp"
 #include "engine/migration/restarting.hpp"
 #include "engine/platform/event.hpp"
 #include "engine/platform/scope.hpp"
@@ -105,7 +106,9 @@ class GuestHost::Port final : public migration::Hypervisor,
 };
 
 // By pre-copy.
-class GuestHost::Outgoing final : public migration::OutgoingGuest, public migration::ExtentSource {
+class GuestHost::Outgoing final : public migration::OutgoingGuest,
+                                  public migration::ExtentSource,
+                                  public migration::RamAccess {
  public:
   // `mirror`: of the disks that travel; null: none does. `all_travel`: no other stays.
   Outgoing(std::shared_ptr<State> state, platform::Platform& platform, VmId vm, std::shared_ptr<OutgoingStream> stream,
@@ -134,6 +137,9 @@ class GuestHost::Outgoing final : public migration::OutgoingGuest, public migrat
     if (is_indexed_) stream_->extents().look_up();
   }
   void set_indexed(bool indexed) { is_indexed_ = indexed; }
+  migration::RamReader ram_reader(Bytes memory) override;
+  // The stream begins only after `setup`.
+  void delay_stream(Duration setup) { begins_at_ = platform_.now() + setup; }
 
  private:
   const bool all_travel_;
@@ -156,6 +162,7 @@ class GuestHost::Outgoing final : public migration::OutgoingGuest, public migrat
   };
   mutable std::optional<Seen> seen_;
   bool is_indexed_ = false;
+  TimePoint begins_at_{};
 };
 
 class GuestHost::Incoming final : public migration::IncomingGuest {

@@ -23,6 +23,18 @@ bool GuestHost::Outgoing::caches_disks() const {
   return found != state_->residents.end() && found->second.guest->blueprint().config().cached.exists();
 }
 
+migration::RamReader GuestHost::Outgoing::ram_reader(Bytes /*memory*/) {
+  if (platform_.now() >= begins_at_) return nullptr;
+  return [guest = resident().guest](std::uint64_t offset, MutableByteSpan into) {
+    if ((offset + into.size()) / page_size.value > guest->blueprint().ram_frames())
+      throw Error(Errc::storage_failed, "the guest's first RAM block is too small");
+    for (std::size_t at = 0; at < into.size(); at += page_size.value) {
+      const Frame frame((offset + at) / page_size.value);
+      guest->blueprint().generate(frame, guest->version(frame), PageBytes(&into[at], page_size.value));
+    }
+  };
+}
+
 Task<std::size_t> GuestHost::Outgoing::read_some(MutableByteSpan into) {
   std::size_t count = 0;
   std::function<bool()> read = [&] {
@@ -44,6 +56,7 @@ Task<std::optional<migration::MemoryExtent>> GuestHost::Outgoing::next_extent(By
 }
 
 Task<void> GuestHost::Outgoing::read_with(std::function<bool()> read) {
+  if (platform_.now() < begins_at_) co_await platform::sleep_for(platform_, begins_at_ - platform_.now());
   if (mirror_) co_await mirror_->in_step();
   for (;;) {
     resident();
@@ -72,6 +85,7 @@ migration::OutgoingStatus GuestHost::Outgoing::status() const {
 }
 
 migration::OutgoingStatus GuestHost::Outgoing::status_now() const {
+  if (platform_.now() < begins_at_) return {};
   migration::OutgoingStatus status = stream_->status();
   // The engine knows its platform's time, and guests the world's: they begin at different moments.
   if (status.guest_stopped) status.stopped_at = platform_.now() - (state_->now() - status.stopped_at);

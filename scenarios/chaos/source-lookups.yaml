@@ -6,7 +6,7 @@ mode: internet
 
 topology:
   hosts:
-    a: {}
+    a: {setup: 200ms}
     b: {}
   links:
     - {name: wan, between: [a, b], rate: 20Mbit/s, delay: 5ms}

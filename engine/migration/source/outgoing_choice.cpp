@@ -2,6 +2,7 @@
 
 #include "engine/migration/path/path_probe.hpp"
 #include "engine/migration/pipes/compressing.hpp"
+#include "engine/migration/source/copy_time.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/memory_budget.hpp"
 
@@ -11,13 +12,6 @@ namespace {
 constexpr Duration worth_beginning_anew = std::chrono::seconds(3);  // that the rest would take as it goes
 constexpr std::uint64_t probe_share = 64;  // of the guest's memory, at most, goes into knowing the path
 
-constexpr unsigned compressing_cores_max = 4;  // more would take too much from the guests
-// Of a path that encoded memory keeps full, for each core. One guest's pages are planned in turn: further cores are
-// for further guests.
-constexpr BitRate encoded_per_core(600'000'000);
-constexpr BitRate looked_up_per_core(1'200'000'000);  // most pages are hashed, and not compressed
-constexpr BitRate located_per_core(2'400'000'000);    // and a sample has shown it
-constexpr std::size_t encoding_cores_max = 2;
 constexpr unsigned transport_cores = 1;  // for the hypervisor's migration thread, TLS and the sockets
 
 bool is_left_open(const Agent::State& agent, const Request& request) {
@@ -38,25 +32,29 @@ bool is_outrun(const Agent::State& agent, const mode::Detector* path) {
   return path && path->rate() > BitRate(0) && path->rate() < most;
 }
 
-bool is_mostly_cached(const Agent::State& agent, const VmId& vm) {
-  const lookup::IndexStatus index = agent.indexer ? agent.indexer->status(vm) : lookup::IndexStatus();
-  return index.state != lookup::IndexState::building && index.share >= 0.5;
-}
-
-// A gigabit line is a datacenter's, and yet fewer bytes are there sooner. Who names a mode is taken at their word.
-bool encoding_keeps_up(const Agent::State& agent, const Request& request, const mode::Detector* path,
-                       unsigned busy_cores = 0) {
-  if (request.mode || !path || path->insisted()) return false;
-  const std::size_t guests =
-      agent.outgoing.size() - agent.resting.size() + (agent.outgoing.contains(request.vm) ? 0 : 1);
+// Of the guest's nonzero pages. An index that the destination has built on request comes without a sample.
+double share_on_disk(const Agent::State& agent, const Request& request) {
+  constexpr double share_assumed = 0.5;
+  const lookup::IndexStatus index = agent.indexer ? agent.indexer->status(request.vm) : lookup::IndexStatus();
+  const double sampled = index.state == lookup::IndexState::building ? 0 : index.share.value_or(0);
   const auto indexed = agent.indexed.find(request.vm);
   const bool has_index =
       indexed != agent.indexed.end() && request.destination_node && indexed->second.contains(*request.destination_node);
-  const BitRate per_core = is_mostly_cached(agent, request.vm) ? located_per_core
-                           : has_index                         ? looked_up_per_core
-                                                               : encoded_per_core;
-  const unsigned all = agent.platform.compute().cores(), cores = all - std::min(busy_cores + transport_cores, all - 1);
-  return path->rate() < per_core * std::min(cores / std::max<std::size_t>(guests, 1), encoding_cores_max);
+  return std::max(sampled, has_index ? share_assumed : 0);
+}
+
+// None if the operator has named a mode, or the path is unknown.
+std::optional<CopyTimes> copy_times(const Agent::State& agent, const Request& request, const NodeId& partner,
+                                    unsigned busy_cores = 0) {
+  const mode::Detector* path = agent.paths.find(partner);
+  if (request.mode || !path || path->insisted()) return std::nullopt;
+  const std::size_t guests =
+      agent.outgoing.size() - agent.resting.size() + (agent.outgoing.contains(request.vm) ? 0 : 1);
+  const unsigned cores = agent.platform.compute().cores();
+  return predict_copy_times({.link = path->rate(),
+                             .idle_cores = cores - std::min(busy_cores + transport_cores, cores - 1),
+                             .migrations = std::max<std::size_t>(guests, 1),
+                             .on_disk = share_on_disk(agent, request)});
 }
 
 // Of a path that was tried for a datacenter's, and is one: its mode follows a dwell time later.
@@ -110,17 +108,31 @@ Task<void> Strategy::choose() {
   const bool in_doubt = path_is_fast() && is_outrun(*attempt_.agent, path) && path->rate_is_least();
   if (!attempt_.request.mode && (in_doubt || !attempt_.agent->paths.mode(attempt_.entry.partner)))
     probe_filled_line_ = co_await probe_path(*attempt_.agent, *attempt_.session, attempt_.memory / probe_share);
-  const auto keeps_up = [this](unsigned busy_cores) {
-    return encoding_keeps_up(*attempt_.agent, attempt_.request, attempt_.agent->paths.find(attempt_.entry.partner),
-                             busy_cores);
+  if (!path_is_fast() || !may_choose()) co_return;
+  const bool encodes = co_await encoding_finishes_first();
+  if (!encodes) attempt_.movement = Movement::carried;
+}
+
+Task<bool> Strategy::encoding_finishes_first() {
+  // A probe that CPUs have limited gives only a lower bound, so encoding must then win by a margin.
+  static constexpr double margin = 1.25;
+  const auto predict = [this](unsigned busy_cores) {
+    return copy_times(*attempt_.agent, attempt_.request, attempt_.entry.partner, busy_cores);
   };
-  // Where CPUs have limited the probe, they would limit pass-through as well.
-  bool encoding_pays = (line_limits() || is_mostly_cached(*attempt_.agent, attempt_.request.vm)) && keeps_up(0);
-  if (encoding_pays && path_is_fast() && may_choose()) {
+  const auto wins = [this](const CopyTimes& times) {
+    return line_limits() ? times.encoding_wins() : times.with_lookups * margin < times.pass_through;
+  };
+  std::optional<CopyTimes> times = predict(0);
+  if (times && wins(*times)) {
     const unsigned busy_cores = co_await cores_of_guest();
-    encoding_pays = keeps_up(busy_cores);
+    times = predict(busy_cores);
   }
-  if (path_is_fast() && !encoding_pays) attempt_.movement = Movement::carried;
+  if (!times) co_return false;
+  attempt_.agent->platform.record("migration.times_per_gib", {{"vm", attempt_.request.vm.text},
+                                                              {"encoded_ns", times->encoded},
+                                                              {"with_lookups_ns", times->with_lookups},
+                                                              {"pass_through_ns", times->pass_through}});
+  co_return wins(*times);
 }
 
 // A path that carries far less than it did, as after a failure of the better one.
@@ -168,8 +180,9 @@ void Strategy::check_index_memory() {
 
 Movement Agent::movement_to(const NodeId& node, const Request& request) const {
   // A lower bound will be probed again, and is the best guess until then.
-  const bool carried = is_left_open(*state_, request) && is_fast(*state_, request, node) &&
-                       !encoding_keeps_up(*state_, request, state_->paths.find(node));
+  const std::optional<CopyTimes> times = copy_times(*state_, request, node);
+  const bool carried =
+      is_left_open(*state_, request) && is_fast(*state_, request, node) && !(times && times->encoding_wins());
   return carried ? Movement::carried : request.movement;
 }
 

@@ -28,6 +28,7 @@ class Strategy {
  private:
   bool may_choose() const;
   bool line_limits() const;  // the measured rate is the link's, not a CPU's
+  Task<bool> encoding_finishes_first();
   Task<unsigned> cores_of_guest();
   void check_index_memory();
 

@@ -202,7 +202,7 @@ Task<void> DataPath::start(hde::KeptWindow window) {
     sender_ = std::make_unique<StreamSender>(platform, attempt_.session, attempt_.encoding, std::move(window));
   if (sender_ && attempt_.agent->indexer)
     if (const auto index = attempt_.agent->indexer->table_for(attempt_.request.vm, attempt_.entry.uuid))
-      sender_->use_index(*index);
+      sender_->use_index(*index, attempt_.memory);
   MoveOptions agreed = attempt_.options();
   attempt_.pipes->allow_compression(attempt_.encoding.compress);
   if (const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner); path && !path->rate_is_least())

@@ -9,6 +9,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "hypervisor/libvirt/daemon/qemu_process.hpp"
+
 namespace dwcp::libvirt {
 namespace {
 
@@ -21,6 +23,20 @@ bool is_device(const std::string& name) {
   if (!name.starts_with("/dev/")) return !name.empty() && (!name.starts_with('/') || name.starts_with("/sys/"));
   return !name.starts_with("/dev/hugepages") && !name.starts_with("/dev/shm/") && name != "/dev/zero";
 }
+
+std::string maps_in(const std::filesystem::path& process) {
+  std::ostringstream maps;
+  maps << std::ifstream(process / "maps").rdbuf();
+  return maps.str();
+}
+
+struct OpenRam {
+  OpenRam(const std::filesystem::path& process, Bytes size)
+      : memory(process / "mem", O_RDONLY), address(address_of_ram(maps_in(process), size)) {}
+
+  replicas::Descriptor memory;
+  std::uint64_t address;
+};
 
 }  // namespace
 
@@ -38,6 +54,28 @@ std::vector<lookup::Range> ram_mappings(const std::string& maps) {
   return ranges;
 }
 
+std::uint64_t address_of_ram(const std::string& maps, Bytes size) {
+  const std::vector<lookup::Range> mappings = ram_mappings(maps);
+  if (std::ranges::count(mappings, size.value, &lookup::Range::length) != 1)
+    throw Error(Errc::storage_failed, "the guest's memory is not a single block of " + to_string(size));
+  return std::ranges::find(mappings, size.value, &lookup::Range::length)->offset;
+}
+
+migration::RamReader reader_of_ram(VmId vm, Bytes memory) {
+  const auto opened = std::make_shared<std::unique_ptr<OpenRam>>();
+  return [vm = std::move(vm), memory, opened](std::uint64_t offset, MutableByteSpan into) {
+    std::unique_ptr<OpenRam>& ram = *opened;
+    if (!ram) {
+      const std::optional<QemuProcess> qemu = process_of(vm);
+      if (!qemu) throw Error(Errc::not_found, "guest '" + vm.text + "' does not run on this host");
+      ram = std::make_unique<OpenRam>("/proc/" + std::to_string(qemu->id), memory);
+    }
+    const ssize_t count =
+        ::pread(ram->memory.get(), into.data(), into.size(), static_cast<off_t>(ram->address + offset));
+    if (count != std::ssize(into)) replicas::throw_io_error("reading a guest's memory", count < 0 ? errno : EIO);
+  };
+}
+
 GuestMemory::GuestMemory(pid_t process, std::size_t sample)
     : process_(process),
       directory_("/proc/" + std::to_string(process)),
@@ -46,9 +84,7 @@ GuestMemory::GuestMemory(pid_t process, std::size_t sample)
       buffer_((sample == 0 ? run_pages : 1) * lookup::block_size) {
   if (::getpagesize() != lookup::block_size)
     throw Error(Errc::storage_failed, "a guest's memory can be read only on hosts with 4 KiB pages");
-  std::ostringstream maps;
-  maps << std::ifstream(directory_ / "maps").rdbuf();
-  unread_ = ram_mappings(maps.str());
+  unread_ = ram_mappings(maps_in(directory_));
   std::uint64_t pages = 0;
   for (const lookup::Range& range : unread_) pages += range.length / lookup::block_size;
   stride_ = (sample == 0 ? run_pages : pages / sample | 1) * lookup::block_size;  // odd, for pages of any alignment

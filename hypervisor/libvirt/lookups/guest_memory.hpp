@@ -5,12 +5,19 @@
 
 #include "engine/lookup/keys.hpp"
 #include "engine/lookup/port.hpp"
+#include "engine/migration/ram_access.hpp"
 #include "hypervisor/libvirt/replication/files.hpp"
 
 namespace dwcp::libvirt {
 
 // The mappings in /proc/PID/maps that may be guest RAM: large, writable, not executable, and of no device.
 std::vector<lookup::Range> ram_mappings(const std::string& maps);
+
+// The address of the only such mapping of exactly `size`.
+std::uint64_t address_of_ram(const std::string& maps, Bytes size);
+
+// Its calls fail unless the guest has all its memory in one RAM block, which QEMU then sends first.
+migration::RamReader reader_of_ram(VmId vm, Bytes memory);
 
 // Only resident pages are read, so nothing is allocated or swapped in.
 class GuestMemory {

@@ -2,12 +2,14 @@
 #pragma once
 
 #include "engine/migration/pipes/compressing.hpp"
+#include "engine/migration/ram_access.hpp"
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/daemon/calls.hpp"
 #include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
 #include "hypervisor/libvirt/daemon/migration_call.hpp"
 #include "hypervisor/libvirt/daemon/paths.hpp"
 #include "hypervisor/libvirt/guest/held_guests.hpp"
+#include "hypervisor/libvirt/lookups/guest_memory.hpp"
 #include "hypervisor/libvirt/migration/definition_watch.hpp"
 #include "hypervisor/libvirt/migration/direct_offer.hpp"
 #include "hypervisor/libvirt/migration/rounds.hpp"
@@ -173,10 +175,16 @@ class Departure : public std::enable_shared_from_this<Departure> {
 };
 
 // The engine's handle: dropping it before the stream's end calls the migration off.
-class Outgoing final : public migration::OutgoingGuest {
+class Outgoing final : public migration::OutgoingGuest, public migration::RamAccess {
  public:
-  Outgoing(std::shared_ptr<Departure> departure, platform::Scope& scope, bool shares_no_disk, bool has_disks)
-      : departure_(std::move(departure)), scope_(scope), shares_no_disk_(shares_no_disk), has_disks_(has_disks) {}
+  // `ram_of`: the guest, if its RAM may be sent ahead of its stream.
+  Outgoing(std::shared_ptr<Departure> departure, platform::Scope& scope, bool shares_no_disk, bool has_disks,
+           std::optional<VmId> ram_of)
+      : departure_(std::move(departure)),
+        scope_(scope),
+        shares_no_disk_(shares_no_disk),
+        has_disks_(has_disks),
+        ram_of_(std::move(ram_of)) {}
   ~Outgoing() override;
   Task<std::size_t> read_some(MutableByteSpan into) override { return departure_->read_stream(into); }
   migration::OutgoingStatus status() const override { return departure_->status(); }
@@ -195,11 +203,13 @@ class Outgoing final : public migration::OutgoingGuest {
   bool shares_no_disk() const override { return shares_no_disk_; }
   bool caches_disks() const override { return has_disks_; }
   void poll_slowly(bool slowly) override { departure_->poll_slowly(slowly); }
+  migration::RamReader ram_reader(Bytes memory) override { return ram_of_ ? reader_of_ram(*ram_of_, memory) : nullptr; }
 
  private:
   std::shared_ptr<Departure> departure_;
   platform::Scope& scope_;
   const bool shares_no_disk_, has_disks_;
+  const std::optional<VmId> ram_of_;
 };
 
 }  // namespace dwcp::libvirt

@@ -119,6 +119,8 @@ def many_guests(short):
                     source, target = target, source
                 loads = (source.log() + target.log()).count('"migration.index_loaded"')
                 expect(loads >= len(found), f"only {loads} of {len(found)} migrations used the source's index")
+                early = (source.log() + target.log()).count('"migration.head_start"')
+                expect(early > 0, "no migration sent pages while QEMU started")
                 shutil.rmtree(next(source.host.folder.glob("agent/**/lookup-layers")))
                 move_all(guests, source, target)
             finally:
@@ -130,7 +132,7 @@ def many_guests(short):
         # On a busy machine, lookups rightly stop when sending is faster.
         best = [max(found[number::len(guests)]) for number in range(len(guests))]
         expect(min(best) > LOAD.fill, f"too few MiB were read from disk: {found}")
-        return f"{len(found)} migrations read {min(found)} to {max(found)} MiB from disk"
+        return f"{len(found)} migrations read {min(found)} to {max(found)} MiB from disk; {early} had a head start"
 
 
 def move_one(disk_mib, is_stale, padded_to=0):

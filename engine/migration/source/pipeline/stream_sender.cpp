@@ -20,6 +20,15 @@ struct StreamSender::State : StageContext {
       encode.adapt_to_path(*carried);
   }
 
+  void start_lookups(OutgoingGuest& guest, platform::Scope& scope) {
+    scope.spawn(lookups.run());
+    auto* const ram = dynamic_cast<RamAccess*>(&guest);
+    if (ram == nullptr || indexed_memory == Bytes(0)) return;
+    if (RamReader reader = ram->ram_reader(indexed_memory))
+      scope.spawn(read.send_head_start(std::move(reader), indexed_memory));
+  }
+
+  Bytes indexed_memory{0};  // 0: this host has no index
   ReadAhead ahead;
   SendStage send{*this};
   EncodeStage encode{*this, send};
@@ -49,7 +58,10 @@ StreamSender::StreamSender(platform::Platform& platform, std::shared_ptr<amst::S
 
 StreamSender::~StreamSender() = default;
 
-void StreamSender::use_index(const lookup::TableSource& index) { state_->lookups.use_index(index); }
+void StreamSender::use_index(const lookup::TableSource& index, Bytes memory) {
+  state_->lookups.use_index(index);
+  state_->indexed_memory = memory;
+}
 
 void StreamSender::share_cores(std::size_t migrations) { state_->encode.chooser().share_cores(migrations); }
 
@@ -64,7 +76,7 @@ Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(Stre
     const bool looks_up = state->config.disk_lookups && guest.caches_disks() &&
                           (state->session->peer().features & amst::feature_disk_lookups) != 0;
     if (looks_up && extents) extents->allow_lookups();
-    if (looks_up && !extents) scope.spawn(state->lookups.run());
+    if (looks_up && !extents) state->start_lookups(guest, scope);
     scope.spawn(state->plan.run(scope, std::bind_front(&State::observe_link, state.get())));
     co_await state->read.run(guest);
     while (!state->plan.is_drained()) co_await state->changed.wait();

@@ -42,8 +42,8 @@ class StreamSender {
                hde::KeptWindow window);
   ~StreamSender();
 
-  // Before run(): this host's index of the guest's disks.
-  void use_index(const lookup::TableSource& index);
+  // Before run(): this host's index of the guest's disks, and the guest's size.
+  void use_index(const lookup::TableSource& index, Bytes memory);
   // Sends the whole stream. Calls `on_end` with what the destination checks it against, when every byte has been handed
   // to the session; returns when every page is acknowledged. Throws what the guest, the session and the stream's reader
   // throw; then everything that it started has ended.

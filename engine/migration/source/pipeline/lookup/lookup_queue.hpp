@@ -34,6 +34,8 @@ class LookupQueue {
   // The guest is paused, or its stream has ended: no query follows.
   void finish();
 
+  // Null until this host's index is loaded.
+  const std::shared_ptr<const lookup::BlockTable>& table() const { return table_; }
   // The destination may yet say that it has an index.
   bool awaits_offer() const { return scope_ != nullptr && !is_offered_ && !finish_by_; }
   // Then the queue, and not the encoder's backlog, limits how far the stream is read.

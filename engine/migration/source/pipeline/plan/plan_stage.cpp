@@ -2,8 +2,8 @@
 
 namespace dwcp::migration {
 
-void PlanStage::pull(Bytes content) {
-  queue_.push_back(input_.take(content));
+void PlanStage::push(Batch batch) {
+  queue_.push_back(std::move(batch));
   ahead_.read(queue_.back().content());
 }
 

@@ -22,7 +22,8 @@ class PlanStage {
   // `before_each` is called before a batch is taken.
   Task<void> run(platform::Scope& scope, std::function<void()> before_each);
   // Queues the input's ready batches as one, of up to about `content`.
-  void pull(Bytes content);
+  void pull(Bytes content) { push(input_.take(content)); }
+  void push(Batch batch);
   void end_input() { has_input_ended_ = true; }
 
   bool has_room() const { return queue_.size() < batches_waiting_max; }

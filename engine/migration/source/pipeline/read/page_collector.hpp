@@ -69,6 +69,8 @@ class PageCollector final : public qemu_stream::Visitor {
   // batch holds two versions of a page, and at hde::max_batch_pages. Hot ones come when they wait no longer: with the
   // end of RAM at the latest.
   std::vector<Batch> take_batches();
+  // For pages that precede the stream.
+  Version reserve_version() { return std::exchange(next_version_, next_version_ + Version(1)); }
   // How often the order of pages has turned back.
   unsigned turns() const { return turns_; }
   // A hypervisor that may not switch over sends these when no page is dirty.

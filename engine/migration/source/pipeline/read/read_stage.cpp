@@ -37,11 +37,16 @@ Task<bool> ReadStage::read_bytes(OutgoingGuest& guest, bool is_first) {
   }
   const Bytes batch = ahead_.batch() < bulk_batch && !lookups.is_looking_up() ? ahead_.batch() : Bytes(0);
   const std::size_t count = co_await guest.read_some(intake_.room(batch, context_.batch_max()));
-  if (is_first) next_.send.path() = PathEstimate(now());  // the hypervisor may have taken its time, or copied disks
+  if (is_first) {
+    head_start_.stop();
+    next_.send.begin_measuring();  // the hypervisor may have taken its time, or copied disks
+  }
   intake_.took(count);
   const bool round_ends =
       collector_.turns() != rounds_seen_ || (rounds_seen_ == 0 && collector_.main_memory_unread() == Bytes(0));
-  if (count == 0 || extents_ || intake_.has_batch() || (round_ends && lookups.is_looking_up())) pass_on_batches();
+  if (count == 0 || extents_ || intake_.has_batch() || head_start_.needs_prefix() ||
+      (round_ends && lookups.is_looking_up()))
+    pass_on_batches();
   if (std::exchange(rounds_seen_, collector_.turns()) != collector_.turns()) {
     ahead_.round_ended(now());
     lookups.set_unread(Bytes(0), false);
@@ -71,6 +76,8 @@ void ReadStage::pass_on_batches() {
   std::vector<Batch> batches = intake_.take_batches();
   if (extents_) batches = extents_->take_batches(collector_.ram_ended());
   for (Batch& batch : batches) {
+    head_start_.drop_sent_pages(batch);
+    if (!extents_ && batch.pages.empty()) continue;
     memory_read_ += batch.memory();
     zero_read_ += batch.memory() - batch.content();
     const bool passes = next_.lookups.empty();
@@ -100,6 +107,7 @@ Task<void> ReadStage::flush_stale_batches() {
 
 bool ReadStage::may_read() {
   constexpr Bytes read_before_offer = KiB(256);
+  if (head_start_.needs_prefix()) return true;
   SendStage& send = next_.send;
   const bool may_grow = rounds() == 0 || send.link() == BitRate(0);
   const BitRate growing = may_grow ? send.path().growing(now()) : BitRate(0);

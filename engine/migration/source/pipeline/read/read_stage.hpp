@@ -6,6 +6,7 @@
 #include "engine/migration/source/pipeline/plan/plan_stage.hpp"
 #include "engine/migration/source/pipeline/read/drain.hpp"
 #include "engine/migration/source/pipeline/read/extent_intake.hpp"
+#include "engine/migration/source/pipeline/read/head_start.hpp"
 #include "engine/migration/source/pipeline/read/stream_intake.hpp"
 #include "engine/migration/source/pipeline/send/opaque_sender.hpp"
 
@@ -28,6 +29,10 @@ class ReadStage {
   // Before run(), in fleet simulations.
   void use_extents(ExtentSource& source) { extents_.emplace(source, context_.config, context_.batch_max()); }
   bool uses_extents() const { return extents_.has_value(); }
+  // Called before run(), and runs beside it.
+  Task<void> send_head_start(RamReader read, Bytes memory) {
+    return head_start_.run(std::move(read), memory, collector_.reserve_version());
+  }
   // Both run side by side, until the stream ends.
   Task<void> run(OutgoingGuest& guest);
   Task<void> flush_stale_batches();
@@ -45,7 +50,7 @@ class ReadStage {
   bool may_fill_path() const;
   unsigned rounds() const { return extents_ ? extents_->turns() : collector_.turns(); }
   HotSet hot() { return extents_ ? extents_->hot().waiting() : collector_.waiting(); }
-  Bytes memory_read() const { return memory_read_ + next_.opaque.memory_sent(); }
+  Bytes memory_read() const { return memory_read_ + head_start_.sent() + next_.opaque.memory_sent(); }
   Bytes zero_read() const { return zero_read_; }
   // What the pages that are read and not yet encoded will take on the wire.
   Bytes wire_to_come() const { return ahead_.to_come() + ahead_.wire_of(next_.lookups.to_send()); }
@@ -71,6 +76,7 @@ class ReadStage {
   StreamIntake intake_;
   PageCollector& collector_ = intake_.collector();
   std::optional<ExtentIntake> extents_;
+  HeadStart head_start_{context_, next_.lookups, next_.plan};
   Bytes memory_read_{0}, zero_read_{0};
   Bytes fits_{0}, fits_beside_{0};  // dirty_within(), and what was under way then
   std::optional<Drain> drain_;      // of a staged migration

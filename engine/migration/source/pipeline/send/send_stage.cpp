@@ -39,8 +39,15 @@ void SendStage::release(Bytes size) {
   unacknowledged_ -= size;
   acknowledged_ += size;
   path_.acknowledged(size, context_.session->stats().queued > Bytes(0));
+  if (unmeasured_ > Bytes(0)) path_.skip(context_.platform.now());
+  unmeasured_ -= std::min(unmeasured_, size);
   queue_moved_.notify_all();
   context_.changed.notify_all();
+}
+
+void SendStage::begin_measuring() {
+  path_ = PathEstimate(context_.platform.now());
+  unmeasured_ = unacknowledged_;
 }
 
 void SendStage::work_in_bulk() {

@@ -32,6 +32,8 @@ class SendStage {
   bool is_in_bulk() const { return is_in_bulk_; }
   Bytes queue_limit() const { return queue_limit_; }
 
+  // What is in flight now has waited at the destination, and its acknowledgements will come in a burst.
+  void begin_measuring();
   // If a sample is due, takes it and returns the bytes that were acknowledged since the last one.
   std::optional<Bytes> sample_path();
   PathEstimate& path() { return path_; }
@@ -47,7 +49,7 @@ class SendStage {
   SendOrder order_;
   PathEstimate path_;
   std::map<hde::BatchId, Bytes> in_flight_;
-  Bytes made_{0}, unacknowledged_{0}, acknowledged_{0};
+  Bytes made_{0}, unacknowledged_{0}, acknowledged_{0}, unmeasured_{0};
   Bytes queue_limit_ = bulk_line_least;
   BitRate link_{0};
   bool is_in_bulk_ = true;

@@ -22,5 +22,13 @@ TEST(GuestMemory, TakesNoDeviceOrCodeForRam) {
   EXPECT_EQ(starts, "147");
 }
 
+TEST(GuestMemory, FindsRamOnlyIfOneMappingHasTheGuestsSize) {
+  const std::string one = "100000000-140000000 rw-p 00000000 00:00 0 \n";
+  const std::string two = one + "200000000-240000000 rw-p 00000000 00:00 0 \n";
+  EXPECT_EQ(address_of_ram(one, GiB(1)), GiB(4).value);
+  EXPECT_THROW(address_of_ram(two, GiB(1)), Error);
+  EXPECT_THROW(address_of_ram(two, GiB(2)), Error);
+}
+
 }  // namespace
 }  // namespace dwcp::libvirt

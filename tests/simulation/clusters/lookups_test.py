@@ -1,0 +1,32 @@
+"""The index that whole agents keep by themselves. The checkers compare every page."""
+import unittest
+
+from harness import ScenarioTest, at, vm
+
+MIB = 1 << 20
+DISK = {"size": "32MiB", "filled": "50%", "writes": 1}
+
+
+class OwnIndex(ScenarioTest):
+    defaults = {"mode": "internet"}
+
+    def test_pages_leave_while_the_hypervisor_starts(self):
+        guests = {"web": vm("a", "24MiB", page_cache="30%", disks={"vda": {**DISK, "shared": True}})}
+        link = {"name": "wan", "between": ["a", "b"], "rate": "20Mbit/s", "delay": "20ms"}
+        quick, slow = (self.play(topology={"hosts": {"a": {"setup": setup}, "b": {}}, "links": [link]}, vms=guests,
+                                 cluster=None, events=[at(20, migrate={"vm": "web", "to": "b"})])
+                       for setup in ("1ms", "1s"))
+        self.assertGreater(slow.events("migration.head_start")[0]["bytes"], MIB / 2)
+        (first,), (second,) = quick.result["migrations"], slow.result["migrations"]
+        self.assertLess(second["total_time_s"], first["total_time_s"] + 0.8)
+        self.assertLess(second["bytes_wire"], first["bytes_wire"] * 1.1)
+
+    def test_replication_keeps_the_index_current(self):
+        run = self.play(vms={"web": vm("a", "4MiB", page_cache="50%", disks={"vda": DISK}, replicate={"to": "c"})},
+                        events=[at(90, status={})])
+        self.assertEqual(len(run.events("migration.image_indexed")), 1)
+        self.assertTrue(0 < sum(update["bytes"] for update in run.events("migration.index_updated")) < 8 * MIB)
+
+
+if __name__ == "__main__":
+    unittest.main()
