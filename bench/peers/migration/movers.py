@@ -3,8 +3,10 @@ import json
 import re
 import subprocess
 import time
+from contextlib import ExitStack
 
-from hosts import Failed, Guest, wait_until
+import own_index
+from hosts import Failed, Guest
 from phases import phases
 
 QUICK_INDEX = "encoding: {index_per_second: 1GiB}\n"  # only shortens the wait before a run
@@ -73,7 +75,8 @@ class Dwcp:
     """`dwcp migrate` between two agents of tests/lab/migration: defaults but for names, addresses and folders."""
 
     def __init__(self, program: str, name="dwcp", about="DWCP", *flags, lanes: int | None = None, direct: bool = False,
-                 index: str = "own", settings: str = QUICK_INDEX):
+                 index: str = "own", settings: str = QUICK_INDEX, padded_to: int = 0):
+        self.padded_to, self._padding = padded_to, ExitStack()
         self.index, self.settings = index, settings
         self.program, self.name, self.about, self.flags = program, name, about, flags
         self.lanes, self.direct = lanes, direct
@@ -93,16 +96,20 @@ class Dwcp:
             began = time.monotonic()
             source = self._agents[lab.a]
             if self.index == "own":
-                wait_until(lambda: "migration.index_ready" in source.log(), 600, "the source's index", step=0.5)
+                self._prepared.setdefault("index_cost", own_index.index_cost(source))
             else:
                 source.ask("migrate", guest.name, "--to", lab.b.name, "--dry-run", "--index", "--json", limit=600)
-            self._prepared = {"index_s": time.monotonic() - began}
+            self._prepared["index_s"] = time.monotonic() - began
+            if self.padded_to:
+                self._padding.enter_context(own_index.padded(source, self.padded_to))
         self._before = {"source": {}, "destination": {}}
         self._before = self.stages(lab)
 
     def carry(self, guest, lab, seconds: float):
         flags = [*self.flags, *(["--copy-storage"] if copies_disk(guest) else [])]
         report = json.loads(finish(self._agents[lab.a].begin(guest.name, lab.b, *flags), seconds, "dwcp migrate"))
+        if "index_cost" in self._prepared:
+            report["source_peak_bytes"] = own_index.peak_memory(self._agents[lab.a])
         return {**report, **self._prepared, "phases": phases(self._agents[lab.a].log(), report)}
 
     def stages(self, lab):
@@ -119,6 +126,7 @@ class Dwcp:
             except Failed:
                 agent.kill()
         self._agents = None
+        self._padding.close()
 
 
 def movers(program: str, plain_text: bool = False, lanes: int | None = None, direct: bool = False):
@@ -134,6 +142,8 @@ def movers(program: str, plain_text: bool = False, lanes: int | None = None, dir
         Dwcp(program, "encoded", "DWCP --encode", "--encode", lanes=lanes),
         Dwcp(program, "carried", "DWCP --carry", "--carry", lanes=lanes),
         Dwcp(program, "requested", "DWCP --index", lanes=lanes, index="requested", settings=NO_INDEX),
+        Dwcp(program, "index-20g", "DWCP, 20 GB index", lanes=lanes, padded_to=20 * 10**9),
+        Dwcp(program, "index-1t", "DWCP, 1 TB index", lanes=lanes, padded_to=10**12),
         Dwcp(program, "unindexed", "DWCP, no index", lanes=lanes, index="", settings=NO_INDEX),
         Dwcp(program, "no-lookups", "DWCP, no lookups", lanes=lanes, index="", settings="encoding: {disk_lookups: false}\n"),
     ]

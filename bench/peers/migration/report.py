@@ -144,6 +144,9 @@ def stages(case, memory: int):
     if found := case["told"].get("classes", {}).get("disk", {}).get("bytes_in"):
         before = case["told"].get("index_s")
         yield f"    {'lookups':<12} {size(found)} read from disk" + (f"; the index took {span(before)} beforehand" if before else "")
+    if cost := case["told"].get("index_cost"):
+        yield (f"    {'index':<12} first run: {size(cost['read_bytes'])} read, {cost['cpu_s']:.1f} CPU s, {size(cost['stored_bytes'])} stored; "
+               f"the source's agent peaked at {size(case['told']['source_peak_bytes'])}")
     if phases := case["told"].get("phases"):
         yield f"    {'phases':<12} " + ", ".join(f"{name} {span(seconds)}" for name, seconds in phases.items())
     both = sum(sum(side.values()) for side in case["stages"].values())
