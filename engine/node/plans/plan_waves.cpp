@@ -17,10 +17,20 @@ constexpr Duration look_at_plan_every = std::chrono::seconds(1), look_elsewhere_
 std::vector<std::string> unverified_hosts(const ClusterState& cluster, const Plan& plan) {
   std::vector<std::string> names;
   for (const ClusterHost& host : *cluster.hosts)
-    if (!has_current_inventory(host) && host.presence != Presence::dead &&
-        std::ranges::count(plan.emptied, host.name) > 0)
-      names.push_back(host.name);
+    if (!has_current_inventory(host) && std::ranges::count(plan.emptied, host.name) > 0) names.push_back(host.name);
   return names;
+}
+
+bool are_all_dead(const ClusterState& cluster, const std::vector<std::string>& names) {
+  return std::ranges::all_of(*cluster.hosts, [&names](const ClusterHost& host) {
+    return host.presence == Presence::dead || std::ranges::count(names, host.name) == 0;
+  });
+}
+
+void leave_behind(Plan& plan, const ClusterState& cluster, const std::string& name) {
+  for (const ClusterGuest& guest : *cluster.guests)
+    if (guest.name == name && std::ranges::count(plan.emptied, guest.host) > 0)
+      plan.stay.push_back({guest.name, guest.uuid, "it arrived too late; evacuate the host again", guest.host});
 }
 
 }  // namespace
@@ -68,7 +78,7 @@ Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
 // A migration that started before a host was closed still arrives there. Returns false if the hosts are drained.
 Task<bool> Plans::include_late_arrivals(RunPtr run) {
   const PlanPtr plan = find(run->id);
-  if (plan->emptied.empty() || plan->earlier.size() > planned_again_max) co_return false;
+  if (plan->emptied.empty()) co_return false;
   // A move that failed has already waited for its host.
   const bool has_failed = std::ranges::count(plan->moves, MoveState::failed, &PlannedMove::state) > 0;
   const TimePoint deadline = node_.platform().now() + (has_failed ? Duration(0) : host_outage_max);
@@ -80,7 +90,7 @@ Task<bool> Plans::include_late_arrivals(RunPtr run) {
     if (find(run->id)->state != PlanState::running) co_return false;
     const std::vector<std::string> unverified = unverified_hosts(*state, *plan);
     if (unverified.empty()) break;
-    if (node_.platform().now() >= deadline) {
+    if (node_.platform().now() >= deadline || are_all_dead(*state, unverified)) {
       change(run->id, [&unverified](Plan& its) { leave_out(its, unverified); });
       break;
     }
@@ -89,6 +99,8 @@ Task<bool> Plans::include_late_arrivals(RunPtr run) {
   const LateArrivals late = late_arrivals(*state, *find(run->id));
   if (late.pending)
     co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
+  else if (!late.guest.empty() && plan->earlier.size() > planned_again_max)
+    change(run->id, [&](Plan& its) { leave_behind(its, *state, late.guest); });
   else if (!late.guest.empty())
     co_await plan_again(run, late.guest + " arrived during the evacuation");
   co_return late.pending || !late.guest.empty();

@@ -29,6 +29,7 @@ Agents::Agents(const std::vector<HostWanted>& hosts, const std::map<std::string,
   for (const HostWanted& wanted : hosts) {
     Host& host = hosts_[wanted.name];
     host.rack = wanted.rack;
+    host.discovery = wanted.discovery;
     host.credentials = ass::test::credentials(wanted.name);
     host.machine = &world_.add_host(wanted.name);
     host.link = &world_.add_link(*host.machine, router, wire);
@@ -68,6 +69,7 @@ Task<void> Agents::live(std::string name, platform::Platform& platform) {
   config.outgoing_max = 1;
   config.version = "test";
   config.place.rack = host.rack;
+  config.discovery = host.discovery;
   config.registry.emplace();
   for (const auto& [other, its] : hosts_)
     if (other != name) config.peers[other] = {world_.endpoint(*its.machine, agents_port)};

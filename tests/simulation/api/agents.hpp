@@ -17,6 +17,7 @@ class Agents {
   struct HostWanted {
     std::string name, rack;
     Bytes memory = GiB(2);
+    bool discovery = false;
   };
   // `guests`: name by name, with the host where each begins; all have so much memory.
   Agents(const std::vector<HostWanted>& hosts, const std::map<std::string, std::string>& guests, Bytes guest_memory);
@@ -51,6 +52,7 @@ class Agents {
     sim::Program* program = nullptr;
     std::shared_ptr<security::CredentialStore> credentials = {};
     std::string rack;
+    bool discovery = false;
     std::weak_ptr<Server> server = {};  // of the present life
   };
   Task<void> live(std::string name, platform::Platform& platform);

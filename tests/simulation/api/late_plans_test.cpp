@@ -147,6 +147,24 @@ TEST_F(LatePlansOfRacks, GuestsOfAllItsHostsGoElsewhere) {
   EXPECT_LT(ended["took_s"], 90);
 }
 
+TEST(Evacuations, DoNotCountAHostAsDrainedThatHasDiedMeanwhile) {
+  Agents agents({{"full", "r1", GiB(2), true}, {"empty", "r1", GiB(2), true}, {"wide", "r2", GiB(2), true}},
+                {{"vm", "full"}}, MiB(16));
+  agents.decide_together();
+  const Json order = {{"evacuate_rack", "r1"}, {"migration", {{"stage", true}}}};
+  const Json planned = agents.ask("full", "POST", "/v1/plans", order);
+  const std::string plan = "/v1/plans/" + planned["id"].get<std::string>();
+  agents.ask("full", "POST", plan + "/run");
+  agents.run_for(3s);
+  agents.kill("empty");
+  agents.run_for(2min);
+  agents.ask("full", "POST", plan + "/switchover", Json::object());
+  ASSERT_TRUE(agents.until([&] { return agents.host_of("vm") == "wide"; }, 10min));
+  agents.run_for(15s);
+  const Json ended = agents.ask("full", "GET", plan);
+  EXPECT_EQ(ended["silent_hosts"], Json::array({"empty"})) << ended;
+}
+
 TEST_F(LatePlansOfRacks, ALaterWaveStillWaitsForThoseThatMakeRoom) {
   for (const std::string rule : {"keep vm-1 in next", "apart vm-1 vm-3"})
     agents.ask("full", "POST", "/v1/rules", {{"rule", rule}});
