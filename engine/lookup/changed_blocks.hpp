@@ -5,6 +5,7 @@
 #include <map>
 
 #include "engine/lookup/layer_digests.hpp"
+#include "engine/lookup/port.hpp"
 
 namespace dwcp::lookup {
 
