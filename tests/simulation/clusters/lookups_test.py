@@ -21,6 +21,16 @@ class OwnIndex(ScenarioTest):
         self.assertLess(second["total_time_s"], first["total_time_s"] + 0.8)
         self.assertLess(second["bytes_wire"], first["bytes_wire"] * 1.1)
 
+    def test_lookups_continue_while_queries_wait_behind_pages(self):
+        guests = {"web": vm("a", "48MiB", page_cache="30%", disks={"vda": {**DISK, "shared": True}})}
+        for setup, queue in ("1ms", "64KiB"), ("1s", "1MiB"):
+            link = {"name": "wan", "between": ["a", "b"], "rate": "10Mbit/s", "delay": "1ms", "queue": queue}
+            with self.subTest(setup=setup):
+                run = self.play(topology={"hosts": {"a": {"setup": setup}, "b": {}}, "links": [link]}, vms=guests,
+                                cluster=None, events=[at(20, migrate={"vm": "web", "to": "b"})])
+                self.assertEqual([change["active"] for change in run.events("migration.lookups")], [True])
+                self.assertLess(run.result["migrations"][0]["bytes_wire"], 8 * MIB)
+
     def test_replication_keeps_the_index_current(self):
         run = self.play(vms={"web": vm("a", "4MiB", page_cache="50%", disks={"vda": DISK}, replicate={"to": "c"})},
                         events=[at(90, status={})])

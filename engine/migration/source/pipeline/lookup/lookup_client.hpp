@@ -1,7 +1,6 @@
 // Sends the source's lookups, and hands each answer to whoever waits for it.
 #pragma once
 
-#include <deque>
 #include <map>
 
 #include "engine/amst/session.hpp"
@@ -24,19 +23,26 @@ class LookupClient {
   void forget_all();
 
   std::size_t unanswered() const { return waiting_.size(); }
-  // Since the last answer, or since the oldest query if that is later.
-  Duration silence() const { return waiting_.empty() ? Duration(0) : platform_.now() - heard_; }
+  // The oldest unanswered query has not reached the destination. On a slow link it waits behind a second of pages.
+  bool is_in_transit() const;
+  // Since the last answer, or since the oldest query arrived if that is later.
+  Duration silence() const;
   Bytes sent() const { return sent_; }
 
  private:
+  struct Pending {
+    OnAnswer on_answer;
+    Slice unsent;
+    std::optional<TimePoint> arrived_at = {};
+  };
+
   Task<void> send_queries();
   Task<void> receive_answers();
 
   platform::Platform& platform_;
   const std::shared_ptr<amst::Session> session_;
   platform::Event queued_;
-  std::deque<Slice> outbox_;
-  std::map<std::uint64_t, OnAnswer> waiting_;
+  std::map<std::uint64_t, Pending> waiting_;
   std::uint64_t last_id_ = 0;
   TimePoint heard_{};
   Bytes sent_{0};

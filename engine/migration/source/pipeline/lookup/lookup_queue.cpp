@@ -73,7 +73,8 @@ Task<void> LookupQueue::run() {
 void LookupQueue::observe(BitRate plain) {
   plain_ = plain;
   if (!is_offered_) return;
-  const bool waits = !empty() && !has_ready();
+  // Pages would wait for the link as long as a query does, so only the destination's delay counts against lookups.
+  const bool waits = !empty() && !has_ready() && !client_.is_in_transit();
   if (waits && client_.silence() > std::max(silence_least, silent_round_trips * session_->stats().rtt))
     governor_.suspend("the destination does not answer", platform_.now());
   const bool was_active = governor_.is_active();
