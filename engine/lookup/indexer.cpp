@@ -159,6 +159,8 @@ Task<void> Indexer::update(Image& image) {
                                  std::min(per_second_, scan_step_max));
     image.digests = done.summary;
     platform_.record("migration.index_updated", {{"image", layer.identity}, {"bytes", done.read}});
+    if (!has_room_for_updates(done.summary))
+      platform_.record("migration.index_updates_paused", {{"image", layer.identity}});
     image.problem.clear();
   } catch (const Error& error) {
     record_failure(image, error);
