@@ -7,6 +7,7 @@ from contextlib import ExitStack
 
 import own_index
 from hosts import Failed, Guest
+from migration import released
 from phases import phases
 
 QUICK_INDEX = "encoding: {index_per_second: 1GiB}\n"  # only shortens the wait before a run
@@ -88,7 +89,8 @@ class Dwcp:
 
     def ready(self, guest, lab):
         from migration.agents import Agents  # it takes the program from the environment when it is loaded
-        self._agents = Agents(lab, self.settings, lanes=None if self.lanes is None else dict.fromkeys(lab.hosts, self.lanes))
+        self._agents = Agents(lab, self.settings, dict.fromkeys(lab.hosts, self.program),
+                              lanes=None if self.lanes is None else dict.fromkeys(lab.hosts, self.lanes))
         for agent in self._agents.of.values():
             agent.direct = self.direct
         self._agents.__enter__()
@@ -129,6 +131,17 @@ class Dwcp:
         self._padding.close()
 
 
+class Released(Dwcp):
+    """The latest release, built from this repository's history, with the index that it needs to be asked for."""
+
+    def __init__(self) -> None:
+        super().__init__("", "released", "DWCP released", index="requested", settings="")
+
+    def missing(self) -> str | None:
+        self.program = str(released.program(commit=released.BEFORE_OWN_INDEX))
+        return super().missing()
+
+
 def movers(program: str, plain_text: bool = False, lanes: int | None = None, direct: bool = False):
     tls = () if plain_text else ("--tls",)
     parallel = (*tls, "--parallel", "--parallel-connections", "8")
@@ -142,6 +155,7 @@ def movers(program: str, plain_text: bool = False, lanes: int | None = None, dir
         Dwcp(program, "encoded", "DWCP --encode", "--encode", lanes=lanes),
         Dwcp(program, "carried", "DWCP --carry", "--carry", lanes=lanes),
         Dwcp(program, "requested", "DWCP --index", lanes=lanes, index="requested", settings=NO_INDEX),
+        Released(),
         Dwcp(program, "index-20g", "DWCP, 20 GB index", lanes=lanes, padded_to=20 * 10**9),
         Dwcp(program, "index-1t", "DWCP, 1 TB index", lanes=lanes, padded_to=10**12),
         Dwcp(program, "unindexed", "DWCP, no index", lanes=lanes, index="", settings=NO_INDEX),
