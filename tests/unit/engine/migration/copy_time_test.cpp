@@ -25,7 +25,7 @@ TEST(CopyTime, LookupsWinWhereCpusAreScarceButNotBeyondTheStorage) {
 }
 
 TEST(CopyTime, ConcurrentGuestsShareTheLinkAndTheStorage) {
-  for (const BitRate link : {Mbit(100), Mbit(10'000)}) {
+  for (const BitRate link : {BitRate(100'000'000), BitRate(10'000'000'000)}) {
     const CopyTimes alone = predict_copy_times({link, 64, 1, 0.9}), together = predict_copy_times({link, 64, 4, 0.9});
     EXPECT_NEAR(to_seconds(together.with_lookups), 4 * to_seconds(alone.with_lookups), 1e-6);
   }
