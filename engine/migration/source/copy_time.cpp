@@ -18,14 +18,14 @@ Duration per_gibibyte(double seconds_per_bit) {
 }  // namespace
 
 CopyTimes predict_copy_times(const CopyConditions& conditions) {
-  const auto migrations = static_cast<double>(conditions.migrations);
-  const double link = std::max(static_cast<double>(conditions.link.value) / migrations, link_rate_min);
+  const double link = std::max(static_cast<double>(conditions.link.value), link_rate_min);
   const std::size_t whole_cores = conditions.idle_cores / conditions.migrations;
-  const double cores = whole_cores > 0 ? static_cast<double>(whole_cores) : conditions.idle_cores / migrations;
+  const double cores = whole_cores > 0 ? static_cast<double>(whole_cores)
+                                       : conditions.idle_cores / static_cast<double>(conditions.migrations);
   const auto encoded = [&](double found) {
     const double cpu = (1 - found) / core_encodes + found / core_looks_up;
     return std::max({(1 - found) * compressed_share / link, cpu / std::min<double>(cores, encoding_cores_max),
-                     found * migrations / storage_reads});
+                     found / storage_reads});
   };
   const double relay_cores = std::min<double>(cores, compressing_cores_max);
   const double plain = std::max(1 / link, 1 / (core_relays * relay_cores));

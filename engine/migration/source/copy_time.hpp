@@ -13,7 +13,7 @@ constexpr unsigned encoding_cores_max = 2;
 struct CopyConditions {
   BitRate link{0};
   unsigned idle_cores = 1;     // of the source, >= 1
-  std::size_t migrations = 1;  // that share them, the link and the storage, >= 1
+  std::size_t migrations = 1;  // that share them, >= 1
   double on_disk = 0;          // the share of nonzero pages that lookups find
 };
 

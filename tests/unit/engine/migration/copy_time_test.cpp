@@ -13,7 +13,7 @@ TEST(CopyTime, WithoutLookupsEncodingWinsWhileItFillsTheLink) {
   EXPECT_TRUE(encodes(500, 1, 0));
   EXPECT_FALSE(encodes(1000, 1, 0));
   EXPECT_TRUE(encodes(1000, 2, 0));
-  EXPECT_FALSE(encodes(2000, 2, 0, 2));
+  EXPECT_FALSE(encodes(1000, 2, 0, 2));
   EXPECT_FALSE(encodes(2500, 64, 0));
 }
 
@@ -22,14 +22,6 @@ TEST(CopyTime, LookupsWinWhereCpusAreScarceButNotBeyondTheStorage) {
   EXPECT_TRUE(encodes(1000, 1, 0.85, 4));
   EXPECT_TRUE(encodes(2500, 1, 0.85));
   EXPECT_FALSE(encodes(10'000, 64, 1));
-}
-
-TEST(CopyTime, ConcurrentGuestsShareTheLinkAndTheStorage) {
-  for (const BitRate link : {BitRate(100'000'000), BitRate(10'000'000'000)}) {
-    const CopyTimes alone = predict_copy_times({link, 64, 1, 0.9}), together = predict_copy_times({link, 64, 4, 0.9});
-    EXPECT_NEAR(to_seconds(together.with_lookups), 4 * to_seconds(alone.with_lookups), 1e-6);
-  }
-  EXPECT_TRUE(encodes(2500, 64, 0, 4));
 }
 
 TEST(CopyTime, MoreResourcesNeverPredictALongerCopy) {
