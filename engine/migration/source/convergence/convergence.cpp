@@ -37,6 +37,10 @@ constexpr Bytes whatever_is_left{~std::uint64_t{0}};
 
 Duration seconds(double s) { return from_seconds(std::min(s, 1e9)); }
 
+bool has_draining_queue(const DowntimeEstimate& estimate) {
+  return estimate.queue > queue_worth_waiting && estimate.queue_is_draining;
+}
+
 // The downtime if the guest is paused as soon as `limit` allows it.
 Duration downtime_at(Bytes limit, const DowntimeEstimate& estimate, const Measurement& now, double budget) {
   const bool fits = estimate.queue + estimate.disks + estimate.pages <= budget;
@@ -86,10 +90,12 @@ double Convergence::budget_of(const DowntimeEstimate& estimate, const Measuremen
 }
 
 // Steady: the pages have mostly been within the largest budget for a while, so more rounds will gain little. The end of
-// a long round is within it too, but for no longer than the limit.
+// a long round is within it too, but for no longer than the limit. While a queue drains, the next round has not had its
+// turn, so that time does not count.
 bool Convergence::has_become_steady(const DowntimeEstimate& estimate, const Measurement& now, Duration elapsed) {
   const Duration needed = std::max(time_to_steady, policy_.downtime_max * 3 / 2);
   const bool is_near = now.rounds > 1 && estimate.pages + estimate.disks <= budget_of(estimate, now, true);
+  if (is_near && has_draining_queue(estimate)) elapsed = Duration(0);
   time_near_budget_ = std::clamp(time_near_budget_ + (is_near ? elapsed : -elapsed), Duration(0), 2 * needed);
   return time_near_budget_ >= needed;
 }
@@ -112,7 +118,7 @@ Bytes Convergence::room_for_hot(const DowntimeEstimate& estimate, const Measurem
 bool Convergence::waits_for_queue(const DowntimeEstimate& estimate, const Measurement& now, double budget) {
   const auto made = static_cast<double>(now.wire_bytes_made.value);
   if (!bulk_ends_ || estimate.pages > budget / caution_) bulk_ends_ = made + estimate.pages * estimate.rate;
-  if (estimate.queue > queue_worth_waiting && estimate.queue_is_draining) return true;
+  if (has_draining_queue(estimate)) return true;
   const double bulk_in_flight = std::min(*bulk_ends_, made) - static_cast<double>(now.wire_bytes_acked.value);
   // The last chunks may be on a stalled stream. A guest that writes nothing loses nothing by waiting for them.
   const double rate = estimate.path_is_stalled && now.dirty_rate == BitRate(0) ? estimate.rate_lately : estimate.rate;

@@ -67,6 +67,18 @@ TEST(Convergence, DisksThatAreBehindCountAsDowntimeAndGoFirstOnceTheBulkIsOver) 
   EXPECT_NEAR(static_cast<double>(near.switchover_limit.value), 0.2 * 100e6, 1e3);
 }
 
+TEST(Convergence, TheDefaultLimitIsNotExtendedForTheTimeInWhichTheFirstRoundDrains) {
+  Convergence c(Policy{}, 150ms);
+  const BitRate link(100'000'000);
+  const Bytes bulk = bytes_in(1s, link);
+  Measurement now{.time = TimePoint{}, .rounds = 2, .remaining = bytes_in(150ms, link), .link = link, .rtt = 50ms};
+  now.guest_bytes_read = now.wire_bytes_made = bulk;
+  for (; now.wire_bytes_acked < bulk; now.wire_bytes_acked += bytes_in(50ms, link), now.time += 50ms) c.decide(now);
+  EXPECT_LT(c.decide(now).switchover_limit, now.remaining);
+  for (int look = 0; look < 10; ++look, ++now.rounds, now.time += 50ms) c.decide(now);
+  EXPECT_GE(c.decide(now).switchover_limit, now.remaining);
+}
+
 TEST(Convergence, AQuietGuestIsNotPausedWhileItsLastChunksAreStalled) {
   Convergence c(Policy{.downtime_max = 300ms}, 10ms);
   Measurement now{.time = TimePoint{},
