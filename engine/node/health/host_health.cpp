@@ -15,6 +15,8 @@ using Check = Finding::Check;
 using Severity = Finding::Severity;
 
 constexpr Duration disk_probe_interval = std::chrono::seconds(10);
+// Every agent start and every election has a moment without a leader.
+constexpr Duration election_grace = std::chrono::seconds(3);
 constexpr std::size_t fences_tested = 2;  // by each host: BMCs accept few sessions
 
 }  // namespace
@@ -100,9 +102,12 @@ void HostHealth::check_registry(Findings& found) {
   else if (status.part == acp::Part::none)
     found.push_back({Check::quorum, Severity::warning, "no registry is known",
                      "start the other agents; in a new cluster, run 'dwcp cluster begin' on one host"});
-  if (status.no_majority_since)
-    found.push_back({Check::quorum, Severity::error,
-                     "no quorum for " + to_string(node_.platform().now() - *status.no_majority_since),
+  if (!status.no_majority_since) return;
+  const Duration without_quorum = node_.platform().now() - *status.no_majority_since;
+  if (without_quorum < election_grace)
+    found.push_back({Check::quorum, Severity::warning, "no leader is known yet", "check again in a few seconds"});
+  else
+    found.push_back({Check::quorum, Severity::error, "no quorum for " + to_string(without_quorum),
                      "bring the voters back, or run 'dwcp cluster recover' if they are permanently lost"});
 }
 

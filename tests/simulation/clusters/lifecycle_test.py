@@ -67,6 +67,12 @@ class Health(Lifecycle):
         for check, faults in causes.items():
             self.assertIn(check, self.play(faults=faults, events=[at(30, doctor="a")]).findings())
 
+    def test_a_host_that_is_finding_its_leader_has_no_error(self):
+        run = self.play(faults=[outage(10, "kill", "c", 5)] + [outage(14, "kill", host, 2) for host in "ab"],
+                        events=[at(15.5, doctor="c")])
+        self.assertIn("quorum", run.findings("warning"))
+        self.assertNotIn("quorum", run.findings())
+
     def test_missing_spare_capacity_is_a_warning(self):
         small = {"memory": "6MiB"}
         run = self.play(topology=star("abc", a=small, c=small), vms={"web": protected("b", memory="8MiB")},
