@@ -1,9 +1,9 @@
 # libvirt and pugixml are found at configure time; without them this target does not exist (CMakeLists.txt of the root).
 dwcp_component(libvirt
   SOURCES hypervisor.cpp host_queries.cpp
-          xml/domain_xml.cpp xml/next_definition.cpp xml/xml_resources.cpp
+          xml/blockers.cpp xml/domain_xml.cpp xml/next_definition.cpp xml/xml_resources.cpp
           host/device_names.cpp host/host_files.cpp host/image_file.cpp host/image_header.cpp host/objections.cpp host/room.cpp
-          host/selinux.cpp host/shared_marks.cpp host/descriptor_passing.cpp host/tripwire.cpp host/stream_guard.cpp
+          host/libvirt_setup.cpp host/selinux.cpp host/shared_marks.cpp host/descriptor_passing.cpp host/tripwire.cpp host/stream_guard.cpp
           offer/description.cpp offer/mapping.cpp
           daemon/backups.cpp daemon/calls.cpp daemon/capabilities.cpp daemon/cpu_baseline.cpp daemon/daemon_watch.cpp daemon/domain.cpp
           daemon/events.cpp daemon/guests.cpp daemon/host.cpp daemon/inventory.cpp daemon/migration_call.cpp daemon/migration_job.cpp

@@ -1,12 +1,16 @@
 #include "hypervisor/libvirt/checks/checks.hpp"
 
+#include <net/if.h>
+
 #include <algorithm>
 #include <pugixml.hpp>
 
 #include "hypervisor/libvirt/daemon/domain.hpp"
 #include "hypervisor/libvirt/daemon/host.hpp"
 #include "hypervisor/libvirt/daemon/qemu_process.hpp"
+#include "hypervisor/libvirt/host/libvirt_setup.hpp"
 #include "hypervisor/libvirt/host/objections.hpp"
+#include "hypervisor/libvirt/xml/blockers.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -117,6 +121,11 @@ void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts
   if (std::ssize(facts.immobile) > std::ranges::count_if(facts.vfio, may_migrate))
     stays("it uses " + facts.immobile.front());
   const Domain domain = must_find(connection, vm);
+  if (const auto blocker = migration_blocker(read_xml(domain.get(), 0)); !blocker.empty()) stays(blocker);
+  if (forces_migration_tls())
+    stays(
+        "qemu.conf has migrate_tls_force = 1, and QEMU reaches the agent over a local socket without TLS; "
+        "set it to 0 and restart libvirtd");
   if (const unsigned count = snapshot_count(domain.get()); count > 0)
     stays("it has " + std::to_string(count) +
           " snapshots in libvirt, which cannot be migrated; remove each with virsh snapshot-delete " + vm.text +
@@ -137,6 +146,9 @@ void check_landing(virConnectPtr connection, const std::string& host_uuid, const
            "in libvirtd.conf on one of them (generate it with uuidgen) and restart its libvirtd");
   check_is_new(connection, vm, facts->uuid);
   check_surroundings(connection, vm, *facts, memory);
+  for (const std::string& nic : required_host_nics(offered.xml))
+    if (nic.size() < IF_NAMESIZE && if_nametoindex(nic.c_str()) == 0 && errno == ENODEV && !has_qemu_hook())
+      refuse("there is no network device '" + nic + "', which a NIC of the guest uses; create it");
   check_pending(connection, vm, offered.pending_xml);
 }
 

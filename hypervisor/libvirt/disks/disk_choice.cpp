@@ -91,6 +91,7 @@ void apply_choice(DomainFacts& facts, const migration::MoveOptions& options) {
 }
 
 Verdict judge(const Disk& disk, const Sight& sight, bool copy_storage, bool eject) {
+  if (!sight.exists && sight.may_appear && disk.wish == DiskWish::keep && !disk.removable) return {Fate::stays};
   if (disk.use == DiskUse::read_only) return judge_read_only(disk, sight, eject);
   if (disk.use == DiskUse::shareable) return judge_shareable(disk, sight);
   if (!sight.exists) return judge_missing(disk, copy_storage);

@@ -19,6 +19,7 @@ void apply_choice(DomainFacts& facts, const migration::MoveOptions& options);
 struct Sight {
   bool exists = false;  // something lies there under the disk's path
   Sharing sharing = Sharing::unknown;
+  bool may_appear = false;  // a libvirt hook may activate it when QEMU starts
 };
 
 enum class Fate { travels, stays, ejected, refused };

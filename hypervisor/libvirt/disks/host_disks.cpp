@@ -16,6 +16,7 @@
 #include "hypervisor/libvirt/host/device_names.hpp"
 #include "hypervisor/libvirt/host/host_files.hpp"
 #include "hypervisor/libvirt/host/image_file.hpp"
+#include "hypervisor/libvirt/host/libvirt_setup.hpp"
 #include "hypervisor/libvirt/host/objections.hpp"
 #include "hypervisor/libvirt/xml/next_definition.hpp"
 
@@ -175,9 +176,10 @@ Sight HostDisks::look(const Disk& disk) const {
   const fs::path real = real_path(disk.path);
   std::error_code failed;
   const fs::file_status seen = fs::status(real, failed);
-  if (seen.type() == fs::file_type::not_found) return {.exists = false, .sharing = Sharing::apart};
+  if (seen.type() == fs::file_type::not_found)
+    return {.exists = false, .sharing = Sharing::apart, .may_appear = has_qemu_hook()};
   if (disk.file) return {.exists = true, .sharing = look_for_mark(disk, real)};
-  return {.exists = true, .sharing = compare_names(device_facts_of(real).names, disk.names)};
+  return {.exists = true, .sharing = compare_devices(device_facts_of(real), {disk.names, disk.network})};
 }
 
 void HostDisks::check_place(const Disk& disk, const Description& offered, const std::vector<DiskUser>& users,

@@ -10,6 +10,9 @@
 #include <algorithm>
 #include <array>
 #include <fstream>
+#include <set>
+
+#include "engine/base/checksum.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -39,6 +42,13 @@ std::string network_of(const fs::path& device) {
   if (place.find("/rport-") != std::string::npos) return "fc";
   if (const std::string transport = read_line(device / "device/transport"); !transport.empty() && transport != "pcie")
     return "nvme-" + transport;
+  // With native multipath, the parent is an NVMe subsystem, which has a link to each controller.
+  std::error_code ignored;
+  for (const auto& controller : fs::directory_iterator(device / "device", ignored)) {
+    if (!controller.path().filename().string().starts_with("nvme")) continue;
+    const std::string transport = read_line(controller.path() / "transport");
+    if (!transport.empty() && transport != "pcie") return "nvme-" + transport;
+  }
   const std::string name = device.filename().string();
   for (const char* kind : {"rbd", "nbd", "drbd"})
     if (name.starts_with(kind)) return kind;
@@ -60,24 +70,43 @@ void add_hardware(const fs::path& device, const std::string& suffix, DeviceFacts
   if (facts.network.empty()) facts.network = network_of(device);
 }
 
-void add_device(const fs::path& device, const std::string& suffix, int depth, DeviceFacts& facts) {
+// `bases` collects the names of the devices at the bottom of the stack; an empty one for a device without a name.
+void add_device(const fs::path& device, const std::string& suffix, int depth, DeviceFacts& facts,
+                std::set<std::string>& bases) {
   if (const std::string partition = read_line(device / "partition"); !partition.empty())
-    return add_device(device.parent_path(), suffix + " part " + partition, depth, facts);
+    return add_device(device.parent_path(), suffix + " part " + partition, depth, facts, bases);
   const std::string mapped = read_line(device / "dm/uuid");
   if (!mapped.empty()) facts.names.push_back("dm " + mapped + suffix);
   // Of several paths to one LUN each has the LUN's name. What else lies on a device is a part of it, and has its own.
   const bool is_path = mapped.starts_with("mpath-");
   std::error_code ignored;
   bool has_slaves = false;
-  if (depth < stacked_max)
+  // The disk beneath a DRBD device is only this host's replica.
+  if (depth < stacked_max && !device.filename().string().starts_with("drbd"))
     for (const auto& slave : fs::directory_iterator(device / "slaves", ignored)) {
       has_slaves = true;
       DeviceFacts below;
-      add_device(fs::canonical(slave.path(), ignored), suffix, depth + 1, below);
+      add_device(fs::canonical(slave.path(), ignored), suffix, depth + 1, below, bases);
       if (facts.network.empty()) facts.network = below.network;
-      if (is_path) facts.names.insert(facts.names.end(), below.names.begin(), below.names.end());
+      for (const std::string& name : below.names)
+        if (is_path && std::ranges::count(facts.names, name) == 0) facts.names.push_back(name);
     }
-  if (!has_slaves) add_hardware(device, suffix, facts);
+  if (has_slaves) return;
+  add_hardware(device, suffix, facts);
+  DeviceFacts whole;  // one host may reach a partition through the kernel, and another through kpartx
+  add_hardware(device, "", whole);
+  bases.insert(whole.names.empty() ? "" : whole.names.back());
+}
+
+// One name for any number of devices.
+std::string base_name(const std::set<std::string>& bases) {
+  std::uint64_t digest = 0;
+  bool is_unique = true;
+  for (const std::string& name : bases) {
+    digest = hash64(as_bytes(name), digest);
+    is_unique = is_unique && (name.starts_with("wwid ") || name.starts_with("rbd "));
+  }
+  return (is_unique ? "base unique " : "base ambiguous ") + std::to_string(digest);
 }
 
 // By its kernel a loop device is known through the file that it shows.
@@ -128,7 +157,9 @@ DeviceFacts device_facts(dev_t device, const fs::path& sys, const fs::path& proc
     if (facts.network.empty()) facts.names.push_back("label loop " + file);  // no other kernel has that file
     return facts;
   }
-  add_device(folder, "", 0, facts);
+  std::set<std::string> bases;
+  add_device(folder, "", 0, facts, bases);
+  if (!of_kind(facts.names, "dm").empty()) facts.names.push_back(base_name(bases));
   return facts;
 }
 
@@ -148,6 +179,17 @@ Sharing compare_names(const std::vector<std::string>& here, const std::vector<st
   const auto ours = of_kind(here, "kernel"), theirs = of_kind(there, "kernel");
   const bool one_kernel = !ours.empty() && !theirs.empty() && boot_of(ours.front()) == boot_of(theirs.front());
   return one_kernel ? Sharing::apart : Sharing::unknown;
+}
+
+Sharing compare_devices(DeviceFacts here, const DeviceFacts& there) {
+  const auto ours = of_kind(here.names, "base"), theirs = of_kind(there.names, "base");
+  const bool both_remote = !here.network.empty() && !there.network.empty();
+  // Older agents name no base.
+  const bool same_storage =
+      theirs.empty() ? both_remote : ours == theirs && (both_remote || theirs.front().starts_with("base unique "));
+  if (!same_storage)
+    for (const std::string& uuid : of_kind(there.names, "dm")) std::erase(here.names, uuid);
+  return compare_names(here.names, there.names);
 }
 
 }  // namespace dwcp::libvirt

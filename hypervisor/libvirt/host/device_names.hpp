@@ -25,5 +25,7 @@ DeviceFacts device_facts_of(const std::filesystem::path& path);
 
 // Whether two hosts that call a device so mean the same one.
 Sharing compare_names(const std::vector<std::string>& here, const std::vector<std::string>& there);
+// The same, but a device-mapper UUID counts only on the same storage: a clone of a disk has its volumes' UUIDs.
+Sharing compare_devices(DeviceFacts here, const DeviceFacts& there);
 
 }  // namespace dwcp::libvirt

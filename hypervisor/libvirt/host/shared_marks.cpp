@@ -152,11 +152,12 @@ Sharing look_for_mark(const Disk& disk, const fs::path& path) {
 }
 
 FileStamp stamp_of(const fs::path& file) {
-  struct stat seen {};
-  if (::stat(file.c_str(), &seen) != 0) return {};
-  return {.inode = seen.st_ino,
-          .size = Bytes(static_cast<std::uint64_t>(seen.st_size)),
-          .modified_ns = std::int64_t{seen.st_mtim.tv_sec} * 1'000'000'000 + seen.st_mtim.tv_nsec};
+  struct statx seen {};
+  // NFS caches attributes for up to a minute, during which another host may write to the file.
+  if (::statx(AT_FDCWD, file.c_str(), AT_STATX_FORCE_SYNC, STATX_INO | STATX_SIZE | STATX_MTIME, &seen) != 0) return {};
+  return {.inode = seen.stx_ino,
+          .size = Bytes(seen.stx_size),
+          .modified_ns = std::int64_t{seen.stx_mtime.tv_sec} * 1'000'000'000 + seen.stx_mtime.tv_nsec};
 }
 
 std::string network_file_system(const fs::path& path) {

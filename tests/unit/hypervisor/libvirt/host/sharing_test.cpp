@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "hypervisor/libvirt/host/device_names.hpp"
+#include "hypervisor/libvirt/host/libvirt_setup.hpp"
 #include "hypervisor/libvirt/host/shared_marks.hpp"
 
 namespace dwcp::libvirt {
@@ -85,6 +86,30 @@ TEST_F(Marks, OfAFormerLifeGoAndNoOthers) {
   EXPECT_EQ(files_in("state"), 0u);
 }
 
+using LibvirtSetup = Folders;
+
+TEST_F(LibvirtSetup, HasAHookOnlyIfItIsExecutable) {
+  for (const char* name : {"etc/libvirt/hooks/qemu", "etc/libvirt/hooks/qemu.d/volumes"}) {
+    const fs::path hook = write(name);
+    EXPECT_FALSE(has_qemu_hook(root_));
+    fs::permissions(hook, fs::perms::owner_all);
+    EXPECT_TRUE(has_qemu_hook(root_));
+    fs::remove(hook);
+  }
+}
+
+TEST_F(LibvirtSetup, ForcesTlsOnlyOnceTheDaemonHasReadTheSetting) {
+  const auto started = fs::last_write_time(write("run/libvirt/qemu/driver.pid"));
+  const auto forces = [&](const std::string& text, int age_s) {
+    fs::last_write_time(write("etc/libvirt/qemu.conf", text), started - std::chrono::seconds(age_s));
+    return forces_migration_tls(root_);
+  };
+  EXPECT_FALSE(forces_migration_tls(root_));
+  EXPECT_TRUE(forces("#migrate_tls_force = 0\r\n\tmigrate_tls_force = 1 # policy\r\n", 1));
+  EXPECT_FALSE(forces("#migrate_tls_force = 1\nmigrate_tls_force=0", 1));
+  EXPECT_FALSE(forces("migrate_tls_force = 1", -1));
+}
+
 // sysfs as kernels show it, as far as device_facts() reads it.
 class Devices : public Folders {
  protected:
@@ -132,6 +157,57 @@ TEST_F(Devices, SeveralPathsToOneLunHaveItsNameAndAVolumeOnItHasNot) {
   EXPECT_THAT(facts(253, 1).names, Contains("dm LVM-abc"));
   EXPECT_THAT(facts(253, 1).names, ::testing::Not(Contains("wwid naa.6001405aaaa")));
   EXPECT_EQ(facts(253, 1).network, "fc") << "what it lies on is reached so";
+}
+
+TEST_F(Devices, OfMultipathNvmeAreRemoteIfAControllerIs) {
+  add("259:1", "virtual/nvme-subsystem/nvme-subsys0/nvme0n1");
+  const fs::path subsystem = root_ / "sys/devices/virtual/nvme-subsystem/nvme-subsys0";
+  fs::create_directory_symlink(subsystem, subsystem / "nvme0n1/device");
+  write(subsystem / "nvme0/transport", "pcie\n");
+  EXPECT_EQ(facts(259, 1).network, "");
+  write(subsystem / "nvme0/transport", "tcp\n");
+  EXPECT_EQ(facts(259, 1).network, "nvme-tcp");
+}
+
+TEST_F(Devices, OfDrbdAreRemoteAlthoughTheirBackingDiskIsLocal) {
+  add("147:0", "virtual/block/drbd0");
+  write("sys/devices/virtual/block/drbd0/slaves/sda/device/wwid", "naa.1\n");
+  EXPECT_EQ(facts(147, 0).network, "drbd");
+}
+
+TEST_F(Devices, WithManyPathsListEachNameOnce) {
+  add("253:0", "dm-0");
+  write("sys/devices/dm-0/dm/uuid", "mpath-31");
+  for (char path = 'a'; path <= 'p'; ++path)
+    write(std::string("sys/devices/dm-0/slaves/sd") + path + "/device/wwid", "naa.1");
+  EXPECT_THAT(facts(253, 0).names, Contains("wwid naa.1").Times(1));
+}
+
+TEST_F(Devices, WithEqualVolumeUuidsAreOneOnlyOnTheSameStorage) {
+  unsigned hosts = 0;
+  const auto volume_on = [&](const std::string& bus, const std::string& wwid) {
+    const std::string host = std::to_string(++hosts), volume = "sys/devices/dm-" + host;
+    write("proc/sys/kernel/random/boot_id", "boot-" + host);
+    add("253:" + host, "dm-" + host);
+    write(volume + "/dm/uuid", "LVM-abc");
+    const fs::path disk = write("sys/devices/" + bus + host + "/sda/wwid", wwid).parent_path();
+    fs::create_directories(root_ / volume / "slaves");
+    fs::create_directory_symlink(disk, root_ / volume / "slaves/sda");
+    return facts(253, hosts);
+  };
+  const auto compare = [&](const char* bus, const char* here, const char* there) {
+    return compare_devices(volume_on(bus, here), volume_on(bus, there));
+  };
+  EXPECT_EQ(compare("pci", "naa.1", "naa.2"), Sharing::unknown) << "cloned hosts";
+  EXPECT_EQ(compare("pci", "t10.ATA QEMU", "t10.ATA QEMU"), Sharing::unknown) << "cloned virtual hosts";
+  EXPECT_EQ(compare("pci", "", ""), Sharing::unknown);
+  EXPECT_EQ(compare("rport-", "naa.1", "naa.2"), Sharing::unknown) << "a cloned LUN";
+  EXPECT_EQ(compare("rport-", "naa.1", "naa.1"), Sharing::one);
+  EXPECT_EQ(compare("rport-", "t10.ARRAY 7", "t10.ARRAY 7"), Sharing::one);
+  EXPECT_EQ(compare("pci", "naa.1", "naa.1"), Sharing::one) << "a shared SAS enclosure";
+  const std::vector<std::string> of_older_agent{"kernel other 253:0", "dm LVM-abc"};
+  EXPECT_EQ(compare_devices(volume_on("pci", "naa.1"), {of_older_agent, ""}), Sharing::unknown);
+  EXPECT_EQ(compare_devices(volume_on("rport-", "naa.1"), {of_older_agent, "fc"}), Sharing::one);
 }
 
 TEST_F(Devices, AreKnownToTheirKernelByNumber) {

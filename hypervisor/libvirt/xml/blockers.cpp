@@ -1,0 +1,34 @@
+#include "hypervisor/libvirt/xml/blockers.hpp"
+
+#include <pugixml.hpp>
+
+namespace dwcp::libvirt {
+
+std::string migration_blocker(const std::string& xml) {
+  pugi::xml_document document;
+  document.load_buffer(xml.data(), xml.size());
+  const auto find = [&](const char* path) { return document.child("domain").select_node(path).node(); };
+  if (const auto device = find("devices/shmem[not(@role='master')]"))
+    return "its shared memory device '" + std::string(device.attribute("name").value()) +
+           "' lacks role='master'; detach the device first";
+  if (find("cpu/feature[@name='invtsc' and (@policy='require' or @policy='force')]") &&
+      !find("clock/timer[@name='tsc' and @frequency>0]"))
+    return "its CPU has invtsc without a fixed frequency; add <timer name='tsc' frequency='HZ'/> and restart the guest";
+  if (const auto security = find("launchSecurity[@type='sev' or @type='sev-snp']"))
+    return "QEMU cannot migrate encrypted memory (launchSecurity " + std::string(security.attribute("type").value()) +
+           "); shut the guest down and define it on the destination";
+  return {};
+}
+
+std::vector<std::string> required_host_nics(const std::string& xml) {
+  pugi::xml_document document;
+  document.load_buffer(xml.data(), xml.size());
+  std::vector<std::string> names;
+  for (const auto& found :
+       document.select_nodes("domain/devices/interface[@type='direct']/source[not(@network)]/@dev | "
+                             "domain/devices/interface[@type='ethernet']/target[@managed='no']/@dev"))
+    names.emplace_back(found.attribute().value());
+  return names;
+}
+
+}  // namespace dwcp::libvirt

@@ -1,0 +1,16 @@
+// What a domain's XML shows of the refusals that libvirt and QEMU make only once a migration has begun. QEMU's own list
+// of blockers needs a QMP command, which would taint the guest.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace dwcp::libvirt {
+
+// Why no host can take this guest, with a remedy; empty if the XML shows no reason.
+std::string migration_blocker(const std::string& xml);
+
+// The host's network devices that libvirt does not create: the parents of macvtap NICs, and unmanaged tap devices.
+std::vector<std::string> required_host_nics(const std::string& xml);
+
+}  // namespace dwcp::libvirt
