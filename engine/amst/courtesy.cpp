@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 namespace dwcp::amst {
 namespace {
@@ -17,6 +18,7 @@ constexpr double beyond_best = 2;                          // no rate is more th
 constexpr double forget = 0.97;                            // of the reference, each time that the queue begins to stand
 constexpr Duration count_for = std::chrono::milliseconds(1500);
 constexpr unsigned idle_most = 4;
+constexpr double burst_factor = 2;                          // of the mean rate
 constexpr Duration short_again = std::chrono::seconds(10);  // then a long queue is a new one
 constexpr Duration short_for = std::chrono::seconds(1);     // until losses are the path's own
 
@@ -31,6 +33,7 @@ void Courtesy::begin(Doing doing, const Look& look, TimePoint now) {
   since_ = stepped_at_ = short_since_ = counted_from_ = now;
   carried_then_ = counted_ = look.carried;
   idle_ = 0;
+  window_ = {.looked = now, .carried = look.carried};
   again_then_ = look.sent_again;
   step_ = faster_first;
   minding_ = Minding::growing;
@@ -71,7 +74,7 @@ void Courtesy::look(const Look& look, TimePoint now) {
     case Doing::measuring:
       idle_ = look.busy ? 0 : idle_ + 1;
       if (idle_ > idle_most) return begin(Doing::nothing, look, now);
-      count(look, now);
+      if (!count(look, now)) return begin(Doing::nothing, look, now);
       if (now - since_ < at_first) return;
       if (carried_ < static_cast<double>(rate_least.value)) return begin(Doing::nothing, look, now);
       best_ = carried_;
@@ -85,15 +88,25 @@ void Courtesy::look(const Look& look, TimePoint now) {
   }
 }
 
-void Courtesy::count(const Look& look, TimePoint now) {
-  if (now - counted_from_ < count_for) return;
+// False after a window in which the sender mostly had nothing to send, and sent in bursts. Its mean rate is then the
+// sender's and not the path's, and must not become a limit.
+bool Courtesy::count(const Look& look, TimePoint now) {
+  const Duration elapsed = now - std::exchange(window_.looked, now);
+  const Bytes carried = look.carried - std::exchange(window_.carried, look.carried);
+  window_.peak = std::max(window_.peak, rate_of(carried, elapsed));
+  if (!look.busy) window_.idle += elapsed;
+  if (now - counted_from_ < count_for) return true;
   carried_ = static_cast<double>(rate_of(look.carried - counted_, now - counted_from_).value);
+  const bool is_sender_limited =
+      2 * window_.idle > now - counted_from_ && static_cast<double>(window_.peak.value) > burst_factor * carried_;
   counted_ = look.carried;
   counted_from_ = now;
+  window_ = {.looked = now, .carried = look.carried};
+  return !is_sender_limited;
 }
 
 void Courtesy::mind(const Look& look, TimePoint now) {
-  count(look, now);
+  if (!count(look, now)) return begin(Doing::nothing, look, now);
   // What stands still is not to be held back as well. And a path that is so much shorter is another one.
   if ((look.busy && carried_ <= 0) || 2 * look.rtt < rtt_then_) return begin(Doing::nothing, look, now);
   best_ = std::max(best_, carried_);

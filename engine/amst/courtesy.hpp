@@ -57,7 +57,7 @@ class Courtesy {
   void on_short_queue(const Look& look, TimePoint now, Duration passed);
   void remember(Duration rtt, TimePoint now);
   Duration rtt_base() const { return std::min(rtt_least_[0], rtt_least_[1]); }
-  void count(const Look& look, TimePoint now);
+  bool count(const Look& look, TimePoint now);
   bool is_near(const Look& look) const;
   bool queue_is_long(const Look& look) const;
   bool is_lossy(const Look& look) const;
@@ -67,6 +67,12 @@ class Courtesy {
   Bytes carried_then_{0}, again_then_{0};
   Bytes counted_{0};
   TimePoint counted_from_{};
+  struct Window {  // since counted_from_
+    TimePoint looked{};
+    Bytes carried{0};  // at that look
+    BitRate peak{0};   // between two looks
+    Duration idle{0};
+  } window_;
   unsigned idle_ = 0;     // looks in a row, while measuring
   double rate_ = 0;       // bit/s, the limit while minding
   double carried_ = 0;    // bit/s, lately

@@ -58,6 +58,7 @@ class DataStreams {
   // One rate for all of them; 0: none.
   void set_rate(BitRate rate) { pacer_.set_rate(rate, life_.now()); }
   BitRate rate() const { return pacer_.rate(); }
+  bool waits_for_rate() { return pacer_.delay(life_.now()) > Duration(0); }
   // Ends those in order that others have taken the place of, as far as nothing is out on them.
   void finish_spare();
   // On the stream's lane. Empty, or why the host refuses.

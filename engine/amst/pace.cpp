@@ -45,7 +45,8 @@ void Pace::leave_room() {
   look.delivered = sample.delivery_rate;
   look.rtt = sample.rtt_smoothed;
   look.rtt_min = sample.rtt_min;
-  look.busy = sending_.queue().ready() && life_.connected();
+  // Small chunks leave the queue at once, and wait for the limit in their streams.
+  look.busy = (sending_.queue().ready() || (leaves_room() && streams_.waits_for_rate())) && life_.connected();
   // Whoever divides the line among sessions has said what others are to have; and a path that may not be filled tells
   // nothing of itself.
   look.disturbed = life_.disturbed() || wanted_ != life_.config.rate_limit;

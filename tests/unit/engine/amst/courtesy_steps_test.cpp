@@ -61,6 +61,19 @@ TEST(CourtesySteps, APauseOfMoreThanFourLooksEndsTheMeasurement) {
   EXPECT_EQ(path.after(1), 100);
 }
 
+TEST(CourtesySteps, TheMeanRateOfASenderThatIsMostlyIdleBecomesNoLimit) {
+  for (const int looks_at_full_rate : {0, Stepped::of_a_measurement}) {
+    Stepped path(looks_at_full_rate);
+    for (int second = 0; second < 10; ++second) {
+      path.each = Bytes(3'125'000);
+      const double limit = path.after(1, 150ms);
+      EXPECT_TRUE(limit == 0 || limit > 80) << limit << " Mbit/s in second " << second;
+      path.each = Bytes(10'000);
+      path.after_idle(3);
+    }
+  }
+}
+
 TEST(CourtesySteps, BeginsAtTwoMillisecondsAndTwoMegabits) {
   EXPECT_EQ(Stepped(0).after(13, 2ms), 100);
   EXPECT_EQ(Stepped(0).after(13, 2ms - 1ns), 0);
