@@ -12,7 +12,7 @@ import causes
 from aged import AgedGuest
 from guest_shapes import Shape
 from hosts import Failed, Guest, Load, wait_until
-from movers import Dwcp, Stopped
+from movers import Dwcp, Released, Stopped
 from processors import GUEST, Processors
 from system_disk import SystemDisk
 
@@ -83,7 +83,7 @@ def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, 
             case["downtime_s"] = max(guest.gap().seconds for guest in guests)
             for guest in guests:
                 if case.get("whole", True):
-                    look_after(guest, lab, case, first and isinstance(mover, Dwcp))
+                    look_after(guest, lab, case, first and isinstance(mover, Dwcp) and not isinstance(mover, Released))
     except (Failed, causes.NoProfile) as failure:
         case.update(outcome="failed", why=str(failure))
     finally:
