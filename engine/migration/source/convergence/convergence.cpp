@@ -110,6 +110,8 @@ Bytes Convergence::room_for_hot(const DowntimeEstimate& estimate, const Measurem
     else if (share_for_hot_ > 0)
       share_for_hot_ = estimate.writes_little ? 0 : share_for_hot_near;
   }
+  // On a path with room to spare, holding pages back only moves them into the pause.
+  if (estimate.writes_little && estimate.queue == 0) share_for_hot_ = 0;
   return std::min(hot_most_, Bytes(static_cast<std::uint64_t>(share_for_hot_ * fit)));
 }
 

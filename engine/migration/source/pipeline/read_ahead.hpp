@@ -50,6 +50,9 @@ class ReadAhead {
   bool has_room(Bytes under_way) const { return under_way + to_come() < limit(); }
   // Contents of a batch, so that the limit is several for each stream: it is kept to within one of them.
   Bytes batch() const { return std::max(batch_least, content_of(limit() / batches)); }
+  // The pause lasts until its largest batch has crossed one stream. Its pages often lack an acknowledged delta base, so
+  // they do not shrink as the last rounds did.
+  Bytes batch_during_pause() const { return std::max(batch_least, limit() / batches); }
 
  private:
   static constexpr Bytes remembered = KiB(512), batch_least = KiB(32);

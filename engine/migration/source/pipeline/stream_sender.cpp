@@ -11,7 +11,8 @@ struct StreamSender::State : StageContext {
   State(platform::Platform& host, std::shared_ptr<amst::Session> to, EncodingConfig encoding, hde::KeptWindow window)
       : StageContext(host, std::move(to), encoding), plan(*this, lookups, encode, send, ahead, std::move(window)) {}
 
-  void observe_link() {
+  void adapt(const OutgoingGuest& guest) {
+    encode.set_guest_paused(!send.is_in_bulk() && guest.status().guest_stopped);
     encode.set_link_starved(lookups.may_starve_link());
     if (plan.waits_for_lookups()) send.path().was_paced();
     if (!read.may_fill_path())
@@ -77,7 +78,7 @@ Task<void> StreamSender::run(OutgoingGuest& guest, std::function<Task<void>(Stre
                           (state->session->peer().features & amst::feature_disk_lookups) != 0;
     if (looks_up && extents) extents->allow_lookups();
     if (looks_up && !extents) state->start_lookups(guest, scope);
-    scope.spawn(state->plan.run(scope, std::bind_front(&State::observe_link, state.get())));
+    scope.spawn(state->plan.run(scope, std::bind_front(&State::adapt, state.get(), std::cref(guest))));
     co_await state->read.run(guest);
     while (!state->plan.is_drained()) co_await state->changed.wait();
     const hde::Digest digest = state->plan.planner().encoder().digest();

@@ -79,6 +79,15 @@ TEST(Convergence, TheDefaultLimitIsNotExtendedForTheTimeInWhichTheFirstRoundDrai
   EXPECT_GE(c.decide(now).switchover_limit, now.remaining);
 }
 
+TEST(Convergence, NoPagesOfAQuietGuestAreHeldBackFromAnIdlePath) {
+  const auto room_at = [](BitRate dirty_rate) {
+    Convergence c(Policy{}, 150ms, MiB(64));
+    return Path(c, BitRate(100'000'000)).look(2, MiB(4), dirty_rate).room_for_hot;
+  };
+  EXPECT_EQ(room_at(BitRate(5'000'000)), Bytes(0));
+  EXPECT_GT(room_at(BitRate(200'000'000)), Bytes(0));
+}
+
 TEST(Convergence, AQuietGuestIsNotPausedWhileItsLastChunksAreStalled) {
   Convergence c(Policy{.downtime_max = 300ms}, 10ms);
   Measurement now{.time = TimePoint{},

@@ -63,5 +63,14 @@ TEST(DeviceState, GoesInPiecesForSeveralStreams) {
   EXPECT_EQ(cutter.size_of(qemu_stream::Part::tail), KiB(2304).value);
 }
 
+TEST(ReadAhead, BatchesOfThePauseDoNotCountOnDeltas) {
+  ReadAhead ahead;
+  const Bytes without_deltas = ahead.batch();
+  ahead.read(MiB(2));
+  ahead.encoded(MiB(2), KiB(30));
+  EXPECT_GT(ahead.batch(), without_deltas);
+  EXPECT_EQ(ahead.batch_during_pause(), without_deltas);
+}
+
 }  // namespace
 }  // namespace dwcp::migration

@@ -65,9 +65,13 @@ void EncodeStage::set_link_starved(bool is_starved) {
   limit_codec(strongest_);
 }
 
+void EncodeStage::set_guest_paused(bool is_paused) {
+  if (std::exchange(is_guest_paused_, is_paused) != is_paused) limit_codec(strongest_);
+}
+
 void EncodeStage::limit_codec(hde::Codec strongest) {
   strongest_ = strongest;
-  chooser_.limit(is_link_starved_ ? std::min(strongest, beside_lookups) : strongest);
+  chooser_.limit(is_link_starved_ || is_guest_paused_ ? std::min(strongest, beside_lookups) : strongest);
 }
 
 }  // namespace dwcp::migration

@@ -26,6 +26,8 @@ class EncodeStage {
   void prefer_quick_codecs();
   // The goodput of a starved link says nothing of its capacity, and a strong codec would take the lookups' CPUs.
   void set_link_starved(bool is_starved);
+  // In a short pause, a strong codec takes longer than the bytes that it saves.
+  void set_guest_paused(bool is_paused);
   hde::CodecChooser& chooser() { return chooser_; }
   const hde::ClassStats& classes() const { return classes_; }
 
@@ -40,7 +42,7 @@ class EncodeStage {
   hde::ClassStats classes_;
   Duration transport_cpu_{0};  // at the last sample of the path
   unsigned batches_ = 0;
-  bool is_comparing_ = false, is_link_starved_ = false;
+  bool is_comparing_ = false, is_link_starved_ = false, is_guest_paused_ = false;
 };
 
 }  // namespace dwcp::migration

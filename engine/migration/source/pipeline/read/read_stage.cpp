@@ -35,7 +35,8 @@ Task<bool> ReadStage::read_bytes(OutgoingGuest& guest, bool is_first) {
     pass_on_batches();
     intake_.begin(co_await pool_.acquire());
   }
-  const Bytes batch = ahead_.batch() < bulk_batch && !lookups.is_looking_up() ? ahead_.batch() : Bytes(0);
+  const Bytes wanted = rounds() > 0 && guest.status().guest_stopped ? ahead_.batch_during_pause() : ahead_.batch();
+  const Bytes batch = wanted < bulk_batch && !lookups.is_looking_up() ? wanted : Bytes(0);
   const std::size_t count = co_await guest.read_some(intake_.room(batch, context_.batch_max()));
   if (is_first) {
     head_start_.stop();
