@@ -63,7 +63,7 @@ TEST(DeviceState, GoesInPiecesForSeveralStreams) {
   EXPECT_EQ(cutter.size_of(qemu_stream::Part::tail), KiB(2304).value);
 }
 
-TEST(ReadAhead, BatchesOfThePauseDoNotCountOnDeltas) {
+TEST(ReadingAhead, BatchesOfThePauseDoNotCountOnDeltas) {
   ReadAhead ahead;
   const Bytes without_deltas = ahead.batch();
   ahead.read(MiB(2));
