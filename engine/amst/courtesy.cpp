@@ -33,7 +33,7 @@ void Courtesy::begin(Doing doing, const Look& look, TimePoint now) {
   since_ = stepped_at_ = short_since_ = counted_from_ = now;
   carried_then_ = counted_ = look.carried;
   idle_ = 0;
-  window_ = {.looked = now, .carried = look.carried};
+  window_ = {.looked = now, .carried = look.carried, .sent_again = look.sent_again};
   again_then_ = look.sent_again;
   step_ = faster_first;
   minding_ = Minding::growing;
@@ -97,11 +97,12 @@ bool Courtesy::count(const Look& look, TimePoint now) {
   if (!look.busy) window_.idle += elapsed;
   if (now - counted_from_ < count_for) return true;
   carried_ = static_cast<double>(rate_of(look.carried - counted_, now - counted_from_).value);
-  const bool is_sender_limited =
-      2 * window_.idle > now - counted_from_ && static_cast<double>(window_.peak.value) > burst_factor * carried_;
+  // Repaired losses make bursts too.
+  const bool is_sender_limited = look.sent_again == window_.sent_again && 2 * window_.idle > now - counted_from_ &&
+                                 static_cast<double>(window_.peak.value) > burst_factor * carried_;
   counted_ = look.carried;
   counted_from_ = now;
-  window_ = {.looked = now, .carried = look.carried};
+  window_ = {.looked = now, .carried = look.carried, .sent_again = look.sent_again};
   return !is_sender_limited;
 }
 

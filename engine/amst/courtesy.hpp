@@ -69,8 +69,9 @@ class Courtesy {
   TimePoint counted_from_{};
   struct Window {  // since counted_from_
     TimePoint looked{};
-    Bytes carried{0};  // at that look
-    BitRate peak{0};   // between two looks
+    Bytes carried{0};     // at that look
+    Bytes sent_again{0};  // at its start
+    BitRate peak{0};      // between two looks
     Duration idle{0};
   } window_;
   unsigned idle_ = 0;     // looks in a row, while measuring
