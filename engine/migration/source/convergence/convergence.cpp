@@ -105,13 +105,13 @@ Bytes Convergence::room_for_hot(const DowntimeEstimate& estimate, const Measurem
   const double fit = estimate.dirty_bytes_in(budget) / caution_;
   // Also when the queue is empty: a guest that has fallen quiet begins no further round.
   if (now.rounds > 1 && (round_began || now.wire_bytes_made == now.wire_bytes_acked)) {
-    if (static_cast<double>(now.remaining.value) > fit)
+    // For a guest that writes little, holding back pages that an extended limit admits only moves them into the pause.
+    const double most = estimate.writes_little ? budget_of(estimate, now, true) : budget;
+    if (static_cast<double>(now.remaining.value) > estimate.dirty_bytes_in(most) / caution_)
       share_for_hot_ = share_for_hot_far;
     else if (share_for_hot_ > 0)
       share_for_hot_ = estimate.writes_little ? 0 : share_for_hot_near;
   }
-  // On a path with room to spare, holding pages back only moves them into the pause.
-  if (estimate.writes_little && estimate.queue == 0) share_for_hot_ = 0;
   return std::min(hot_most_, Bytes(static_cast<std::uint64_t>(share_for_hot_ * fit)));
 }
 

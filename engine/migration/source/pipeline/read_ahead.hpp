@@ -52,7 +52,7 @@ class ReadAhead {
   Bytes batch() const { return std::max(batch_least, content_of(limit() / batches)); }
   // The pause lasts until its largest batch has crossed one stream. Its pages often lack an acknowledged delta base, so
   // they do not shrink as the last rounds did.
-  Bytes batch_during_pause() const { return std::max(batch_least, limit() / batches); }
+  Bytes batch_during_pause() const { return std::clamp(limit() / batches, batch_least, batch()); }
 
  private:
   static constexpr Bytes remembered = KiB(512), batch_least = KiB(32);

@@ -12,7 +12,8 @@ struct StreamSender::State : StageContext {
       : StageContext(host, std::move(to), encoding), plan(*this, lookups, encode, send, ahead, std::move(window)) {}
 
   void adapt(const OutgoingGuest& guest) {
-    encode.set_guest_paused(!send.is_in_bulk() && guest.status().guest_stopped);
+    // Lookups leave the link underestimated, so the codec chooser would pick too strong a codec for the pause.
+    encode.set_guest_paused(lookups.saved() > Bytes(0) && !send.is_in_bulk() && guest.status().guest_stopped);
     encode.set_link_starved(lookups.may_starve_link());
     if (plan.waits_for_lookups()) send.path().was_paced();
     if (!read.may_fill_path())
