@@ -24,7 +24,7 @@ dwcp_component(node
     forecasts/admission.cpp forecasts/forecast.cpp forecasts/past_reports.cpp
     assembly/edge_destination.cpp assembly/node.cpp assembly/order_policy.cpp assembly/status.cpp
     view/cluster.cpp view/guest_loads.cpp view/own_part.cpp view/replications.cpp
-    plans/fleet_view.cpp plans/plan.cpp plans/plan_again.cpp plans/plan_book.cpp plans/plan_cost.cpp plans/plan_forecast.cpp plans/plan_heirs.cpp plans/plan_holds.cpp plans/plan_moves.cpp plans/plan_options.cpp plans/plan_redirects.cpp plans/plan_schedule.cpp plans/plan_staging.cpp plans/plan_times.cpp plans/plan_turns.cpp plans/plan_waves.cpp plans/plans.cpp plans/replica_placement.cpp plans/rule_book.cpp
+    plans/fleet_view.cpp plans/plan.cpp plans/plan_again.cpp plans/plan_book.cpp plans/plan_cost.cpp plans/plan_forecast.cpp plans/plan_heirs.cpp plans/plan_holds.cpp plans/plan_leftovers.cpp plans/plan_moves.cpp plans/plan_options.cpp plans/plan_redirects.cpp plans/plan_schedule.cpp plans/plan_staging.cpp plans/plan_times.cpp plans/plan_turns.cpp plans/plan_waves.cpp plans/plans.cpp plans/replica_placement.cpp plans/rule_book.cpp
     health/cluster_health.cpp health/host_health.cpp health/replication_health.cpp
     control/control_session.cpp control/line_splitter.cpp
   PUBLIC dwcp::acp_domain dwcp::acp_etcd dwcp::acp_realm dwcp::archive dwcp::ass dwcp::edge dwcp::fields dwcp::foresight dwcp::itp dwcp::migration dwcp::pba dwcp::replication

@@ -63,7 +63,9 @@ Plan plan_emptying(const ClusterState& cluster, std::string subject, const std::
   for (const ClusterGuest& guest : *cluster.guests) {
     if (!emptied.contains(guest.host)) continue;
     std::string why = why_it_stays(guest);
-    if (why.empty() && !view.fleet.guests[*view.row(guest.uuid)].may_move) why = "its host does not answer";
+    if (why.empty() && !view.fleet.guests[*view.row(guest.uuid)].may_move)
+      why = std::ranges::count(plan.silent, guest.host) > 0 ? "its host does not answer"
+                                                            : "another migration or plan is moving it";
     if (!why.empty()) plan.stay.push_back({guest.name, guest.uuid, std::move(why), guest.host});
   }
   std::vector<Index> rows;

@@ -196,8 +196,7 @@ LateArrivals late_arrivals(const ClusterState& cluster, const Plan& plan) {
   for (const PlannedMove& move : plan.moves) covered.insert(move.uuid);
   for (const StayingGuest& guest : plan.stay) covered.insert(guest.uuid);
   for (const ClusterGuest& guest : *cluster.guests)
-    if (guest.state == Running::running && hosts.contains(guest.host) && !covered.contains(guest.uuid))
-      late.guest = guest.name;
+    if (hosts.contains(guest.host) && !covered.contains(guest.uuid)) late.guest = guest.name;
   return late;
 }
 

@@ -39,7 +39,7 @@ void go_on_with(Plan& plan, Going& going, Plan rest, EarlierPlan earlier);
 // Guests on the evacuated hosts that the plan does not cover.
 struct LateArrivals {
   bool pending = false;  // one is still migrating there
-  std::string guest;     // one that runs there; empty: none
+  std::string guest;     // one that is there; empty: none
 };
 LateArrivals late_arrivals(const ClusterState& cluster, const Plan& plan);
 

@@ -2,36 +2,14 @@
 // they take no longer than forecast. Then no other begins before the rest is planned again.
 #include <algorithm>
 
-#include "engine/node/plans/plan_holds.hpp"
 #include "engine/node/plans/plan_options.hpp"
 #include "engine/node/plans/plans.hpp"
-#include "engine/node/state/inventory.hpp"
 #include "engine/platform/scope.hpp"
 
 namespace dwcp::node {
 namespace {
 
 constexpr Duration look_at_plan_every = std::chrono::seconds(1), look_elsewhere_every = std::chrono::seconds(5);
-
-// Evacuated hosts that may run guests which the cluster view does not show.
-std::vector<std::string> unverified_hosts(const ClusterState& cluster, const Plan& plan) {
-  std::vector<std::string> names;
-  for (const ClusterHost& host : *cluster.hosts)
-    if (!has_current_inventory(host) && std::ranges::count(plan.emptied, host.name) > 0) names.push_back(host.name);
-  return names;
-}
-
-bool are_all_dead(const ClusterState& cluster, const std::vector<std::string>& names) {
-  return std::ranges::all_of(*cluster.hosts, [&names](const ClusterHost& host) {
-    return host.presence == Presence::dead || std::ranges::count(names, host.name) == 0;
-  });
-}
-
-void leave_behind(Plan& plan, const ClusterState& cluster, const std::string& name) {
-  for (const ClusterGuest& guest : *cluster.guests)
-    if (guest.name == name && std::ranges::count(plan.emptied, guest.host) > 0)
-      plan.stay.push_back({guest.name, guest.uuid, "it arrived too late; evacuate the host again", guest.host});
-}
 
 }  // namespace
 
@@ -73,37 +51,6 @@ Task<void> Plans::lead(RunPtr run, platform::Scope& scope) {
     begin_moves(run, wave, scope);
     co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
   }
-}
-
-// A migration that started before a host was closed still arrives there. Returns false if the hosts are drained.
-Task<bool> Plans::include_late_arrivals(RunPtr run) {
-  const PlanPtr plan = find(run->id);
-  if (plan->emptied.empty()) co_return false;
-  // A move that failed has already waited for its host.
-  const bool has_failed = std::ranges::count(plan->moves, MoveState::failed, &PlannedMove::state) > 0;
-  const TimePoint deadline = node_.platform().now() + (has_failed ? Duration(0) : host_outage_max);
-  ClusterStatePtr state;
-  for (;;) {
-    for (const std::string& host : plan->emptied)
-      if (host != cluster_.name()) cluster_.has_moved(host);
-    state = co_await cluster_.whole();
-    if (find(run->id)->state != PlanState::running) co_return false;
-    const std::vector<std::string> unverified = unverified_hosts(*state, *plan);
-    if (unverified.empty()) break;
-    if (node_.platform().now() >= deadline || are_all_dead(*state, unverified)) {
-      change(run->id, [&unverified](Plan& its) { leave_out(its, unverified); });
-      break;
-    }
-    co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
-  }
-  const LateArrivals late = late_arrivals(*state, *find(run->id));
-  if (late.pending)
-    co_await changed_.wait_until(node_.platform().now() + look_at_plan_every);
-  else if (!late.guest.empty() && plan->earlier.size() > planned_again_max)
-    change(run->id, [&](Plan& its) { leave_behind(its, *state, late.guest); });
-  else if (!late.guest.empty())
-    co_await plan_again(run, late.guest + " arrived during the evacuation");
-  co_return late.pending || !late.guest.empty();
 }
 
 // Empty: it goes on as it is. Else those are being called off that are sooner elsewhere.
@@ -172,45 +119,51 @@ void Plans::ask_anew(const Plan& plan) {
       if (!move.migration.empty() && host != cluster_.name()) cluster_.has_moved(host);
 }
 
-Task<void> Plans::plan_again(RunPtr run, std::string reason) {
-  EarlierPlan earlier = as_earlier(*find(run->id), std::move(reason), node_.platform().now() - run->began);
-  while (!run->turned.empty()) co_await changed_.wait();  // then they are among those that have not begun
+Task<std::shared_ptr<Plans::Replanned>> Plans::replan(RunPtr run) {
   const GuestRules rules = co_await rules_.rules();
   ask_anew(*find(run->id));
-  const ClusterStatePtr state = co_await cluster_.whole();
-  const auto rest = std::make_shared<Plan>();
-  const auto failure = std::make_shared<Failure>();
-  std::function<WorkList()> job = [rest, failure, state, rules, wish = wishes_.at(run->id), plan = find(run->id),
+  const auto result = std::make_shared<Replanned>();
+  result->state = co_await state_for_planning();
+  std::function<WorkList()> job = [result, rules, wish = wishes_.at(run->id), plan = find(run->id),
                                    going = run->going] {
     try {
-      *rest = plan_rest(*state, wish, rules, *plan, going);
+      result->rest = plan_rest(*result->state, wish, rules, *plan, going);
     } catch (const Error& error) {  // no host says any more that it stands in that rack
-      *failure = Failure(error.code(), error.detail());
+      result->failure = Failure(error.code(), error.detail());
     }
     return WorkList();
   };
   co_await node_.platform().compute().run("plan", std::move(job));
+  co_return result;
+}
+
+Task<void> Plans::plan_again(RunPtr run, std::string reason) {
+  EarlierPlan earlier = as_earlier(*find(run->id), std::move(reason), node_.platform().now() - run->began);
+  while (!run->turned.empty()) co_await changed_.wait();  // then they are among those that have not begun
+  const std::shared_ptr<Replanned> result = co_await replan(run);
+  const auto rest = std::make_shared<Plan>(std::move(result->rest));
+  const Failure& failure = result->failure;
   // A new plan would leave guests behind that the old one can still move when the host is back.
   std::set<std::string> replanned;
   for (const PlannedMove& move : rest->moves) replanned.insert(move.uuid);
   const auto waits = [&](const PlannedMove& move) {
     return move.state == MoveState::planned && !replanned.contains(move.uuid) &&
-           waits_for_host(*state, move, node_.platform().now());
+           waits_for_host(*result->state, move, node_.platform().now());
   };
-  if (!failure->code && std::ranges::any_of(find(run->id)->moves, waits)) co_return;
+  if (!failure.code && std::ranges::any_of(find(run->id)->moves, waits)) co_return;
   rest->earlier.push_back(earlier);
-  if (!failure->code) co_await foretell(rest, wishes_.at(run->id).options);
+  if (!failure.code) co_await foretell(rest, wishes_.at(run->id).options);
   if (find(run->id)->state != PlanState::running) co_return;
   earlier.until = node_.platform().now() - run->began;
   node_.platform().record("plans.planned_again", {{"plan", run->id}, {"reason", earlier.reason}});
   change(run->id, [&](Plan& its) {
-    if (!failure->code) return go_on_with(its, run->going, std::move(*rest), std::move(earlier));
+    if (!failure.code) return go_on_with(its, run->going, std::move(*rest), std::move(earlier));
     its.earlier.push_back(earlier);
     for (PlannedMove& move : its.moves)
       if (!is_over(move)) move.over.reset();
     its.over.reset();
     its.keeps.reset();
-    its.forecast = "the plan continues unchanged, and its duration is not known: " + failure->detail;
+    its.forecast = "the plan continues unchanged, and its duration is not known: " + failure.detail;
   });
 }
 

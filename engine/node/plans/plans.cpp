@@ -13,6 +13,20 @@ namespace {
 
 bool is_over(const Plan& plan) { return plan.state == PlanState::ended || plan.state == PlanState::cancelled; }
 
+// Reachable hosts that report a running migration whose destination already has the guest.
+std::set<std::string> sources_of_arrived_guests(const ClusterState& cluster) {
+  std::set<std::string> sources;
+  for (const ClusterMigration& migration : *cluster.migrations) {
+    if (migration.state == JobState::ended) continue;
+    const auto guest = std::ranges::find(*cluster.guests, migration.uuid, &ClusterGuest::uuid);
+    const auto source = std::ranges::find(*cluster.hosts, migration.from, &ClusterHost::name);
+    if (guest != cluster.guests->end() && guest->host == migration.to && source != cluster.hosts->end() &&
+        source->presence == Presence::alive)
+      sources.insert(migration.from);
+  }
+  return sources;
+}
+
 }  // namespace
 
 Plans::Plans(Cluster& cluster)
@@ -39,10 +53,23 @@ Task<void> Plans::run() {
   co_await platform::in_scope(node_.platform(), body);
 }
 
+// A guest that has just arrived is still migrating in the cached report of its source, and could not be planned.
+Task<ClusterStatePtr> Plans::state_for_planning() {
+  constexpr Duration wait_max = std::chrono::seconds(3), poll_interval = std::chrono::milliseconds(200);
+  for (const TimePoint deadline = node_.platform().now() + wait_max;;) {
+    const ClusterStatePtr state = co_await cluster_.whole();
+    const std::set<std::string> sources = sources_of_arrived_guests(*state);
+    if (sources.empty() || node_.platform().now() >= deadline) co_return state;
+    co_await platform::sleep_for(node_.platform(), poll_interval);
+    for (const std::string& host : sources)
+      if (host != cluster_.name()) cluster_.has_moved(host);
+  }
+}
+
 // `goes_on`: with what an agent that died had begun.
 Task<std::shared_ptr<Plan>> Plans::plan_now(PlanWish wish, bool goes_on) {
   const GuestRules rules = co_await rules_.rules();
-  const ClusterStatePtr state = co_await cluster_.whole();
+  const ClusterStatePtr state = co_await state_for_planning();
   // Large clusters take a second, in which guests on their way are not to wait.
   const auto plan = std::make_shared<Plan>();
   std::function<WorkList()> job = [plan, wish = std::move(wish), state, rules, goes_on] {

@@ -73,6 +73,7 @@ class Plans {
   void trace_by(Tracing tracing) { tracing_ = std::move(tracing); }
 
  private:
+  Task<ClusterStatePtr> state_for_planning();
   Task<std::shared_ptr<Plan>> plan_now(PlanWish wish, bool goes_on);
   PlanPtr add(Plan plan);
   void show() const;
@@ -105,9 +106,18 @@ class Plans {
   Task<void> lead(RunPtr run, platform::Scope& scope);
   void begin_moves(const RunPtr& run, unsigned wave, platform::Scope& scope);
   void ask_anew(const Plan& plan);  // the hosts between which it has moved guests
-  Task<bool> include_late_arrivals(RunPtr run);
   Task<std::string> why_again(RunPtr run);
+  struct Replanned {
+    ClusterStatePtr state;
+    Plan rest;  // empty after a failure
+    Failure failure;
+  };
+  Task<std::shared_ptr<Replanned>> replan(RunPtr run);  // leaves the running plan unchanged
   Task<void> plan_again(RunPtr run, std::string reason);
+
+  // ---- plan_leftovers.cpp
+  Task<bool> include_late_arrivals(RunPtr run);
+  Task<bool> reconsider_staying(RunPtr run, ClusterStatePtr state);
 
   // ---- plan_moves.cpp
   PlannedMove move_of(const Run& run, const std::string& guest) const;
