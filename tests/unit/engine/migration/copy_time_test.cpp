@@ -18,7 +18,9 @@ TEST(CopyTime, WithoutLookupsEncodingWinsWhileItFillsTheLink) {
 }
 
 TEST(CopyTime, LookupsWinWhereCpusAreScarceButNotBeyondTheStorage) {
-  EXPECT_TRUE(encodes(1000, 1, 0.3));
+  EXPECT_FALSE(encodes(1000, 1, 0.3));
+  EXPECT_TRUE(encodes(1000, 2, 0.3));
+  EXPECT_TRUE(encodes(1000, 1, 0.6));
   EXPECT_TRUE(encodes(1000, 1, 0.85, 4));
   EXPECT_TRUE(encodes(2500, 1, 0.85));
   EXPECT_FALSE(encodes(10'000, 64, 1));
