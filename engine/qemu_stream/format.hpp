@@ -59,6 +59,7 @@ constexpr std::uint64_t mask = 0xfff;
 
 // A stream that goes beyond one of these is refused.
 constexpr std::size_t blocks_max = 1024;
+constexpr std::size_t side_sections_max = 1024;
 constexpr std::size_t machine_name_max = 1024;
 constexpr std::size_t capabilities_max = 256;
 constexpr std::size_t name_max = 255;  // the length is one byte

@@ -142,6 +142,7 @@ Result<void> Reader::begin_section(Mark mark, ByteSpan token) {
 
 Result<void> Reader::on_ram_section_id(ByteSpan token) {
   section_id_ = load_be<std::uint32_t>(token.data());
+  if (section_id_ != layout_.section_id && side_sections_.contains(section_id_)) return continue_side(token);
   if (section_id_ != layout_.section_id)
     return bad("continuation of section " + std::to_string(section_id_) + ", which was not started; RAM is " +
                std::to_string(layout_.section_id));

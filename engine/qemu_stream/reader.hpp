@@ -5,14 +5,17 @@
 // The opaque bytes fall into three parts, one after the other:
 //   prefix   up to and including RAM's START section with the block list (then on_ram_layout),
 //   between  commands between RAM's sections (a ping, QEMU 10's announcement of the switchover): the destination may
-//            write them at any boundary between its own RAM sections, before RAM's end,
+//            write them at any boundary between its own RAM sections, before RAM's end. Side sections are treated
+//            alike,
 //   tail     after RAM's END section (then on_ram_end came before): device state, end mark, description.
 // RAM's own PART and END sections, their end marks and footers are not passed on: Writer makes new ones.
 #pragma once
 
 #include <array>
+#include <map>
 
 #include "engine/qemu_stream/format.hpp"
+#include "engine/qemu_stream/side_section.hpp"
 
 namespace dwcp::qemu_stream {
 
@@ -34,8 +37,8 @@ class Visitor {
   virtual void on_section_end() = 0;
   // RAM's END section ended; no further pages, and the tail follows.
   virtual void on_ram_end() = 0;
-  // Before any page was read, `section` began, which does not delimit itself and is not RAM (dirty bitmaps, VFIO,
-  // virtio-mem). All that follows, pages and all, comes as Part::tail without an on_ram_end.
+  // Before any page was read, `section` began, which does not delimit itself and is not RAM or a side section (VFIO,
+  // pseries, s390x). All that follows, pages and all, comes as Part::tail without an on_ram_end.
   virtual void on_unreadable(std::string_view section) = 0;
 };
 
@@ -43,7 +46,11 @@ class Visitor {
 struct ReaderOptions {
   // Blocks on huge pages, when the post-copy capability is on: QEMU then lists their page size too.
   std::vector<std::string> huge_page_blocks;
+  // Whether the sections of side_section.hpp are read. Otherwise they are unreadable, as for agents up to 0.3.0.
+  bool side_sections = false;
 };
+
+inline ReaderOptions with_side_sections(bool enabled = true) { return {{}, enabled}; }
 
 class Reader {
  public:
@@ -103,6 +110,12 @@ class Reader {
   Result<void> next_block();
   Result<void> on_start_end(ByteSpan);
 
+  Result<void> on_side_instance(ByteSpan);
+  Result<void> continue_side(ByteSpan id);
+  void expect_side(SideSection::Next);
+  Result<void> on_side_field(ByteSpan);
+  Result<void> on_side_footer(ByteSpan);
+
   Result<void> on_ram_section_id(ByteSpan);
   Result<void> on_record(ByteSpan);
   Result<void> on_record_block_length(ByteSpan);
@@ -129,6 +142,7 @@ class Reader {
   bool ignore_shared_ = false;         // the x-ignore-shared capability is on
   Mark section_ = Mark::section_full;  // which kind of section is being read
   std::uint32_t section_id_ = 0;
+  std::map<std::uint32_t, SideSection> side_sections_;  // by id
   bool ram_started_ = false;
   bool pages_seen_ = false;
   Bytes blocks_left_{0};

@@ -121,6 +121,13 @@ Result<void> Reader::on_name_length(ByteSpan token) {
 Result<void> Reader::on_name(ByteSpan token) {
   const std::string_view name = as_text(token);
   if (!is_printable(name)) return bad("a section whose name is not printable");
+  if (const auto side = options_.side_sections ? SideSection::named(name) : std::nullopt) {
+    if (side_sections_.size() == side_sections_max) return unsupported("more than 1024 sections beside RAM's");
+    side_sections_.insert_or_assign(section_id_, *side);
+    opaque(token);
+    expect(8, &Reader::on_side_instance);
+    return {};
+  }
   if (name != ram_section_name || section_ == Mark::section_full) return unreadable(token);
   if (ram_started_) return bad("RAM's section starts a second time");
   opaque(token);

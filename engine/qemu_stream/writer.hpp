@@ -28,7 +28,7 @@ class Writer {
   // All functions append to `out`; after an error nothing more can be written. Errors: what Reader::feed gives for
   // opaque bytes; protocol_error for calls out of order.
 
-  // Opaque bytes, cut anywhere. A command between RAM's sections is held until it is complete (64 KiB at most).
+  // Opaque bytes, cut anywhere. A command or side section between RAM's sections is held until it is complete.
   Result<void> write_opaque(Part part, ByteSpan bytes, ByteVector& out);
   // One PART section. An empty batch writes nothing. Errors also: bad_value for a block or page that the block list
   // does not have, or bytes that are not a page.

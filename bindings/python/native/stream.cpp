@@ -56,7 +56,7 @@ class Notes final : public qemu_stream::Visitor {
 class PythonStreamReader {
  public:
   explicit PythonStreamReader(std::vector<std::string> huge_page_blocks)
-      : reader_(notes_, {std::move(huge_page_blocks)}) {}
+      : reader_(notes_, {.huge_page_blocks = std::move(huge_page_blocks), .side_sections = true}) {}
 
   std::vector<StreamPage> feed(const py::object& bytes) {
     const HeldBuffer buffer(bytes);

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Captures migration streams of a small guest, as fixtures for the tests.
 
-  capture.py QEMU OUT [--machine pc] [--paused] [--return-path] [--ignore-shared]
+  capture.py QEMU OUT [--machine pc] [--paused] [--return-path] [--ignore-shared] [--side-sections]
 
 QEMU is a qemu-system-x86_64 (7.2 to 10) or a wrapper around one; OUT ends in .zst. The guest has 16 MiB and a firmware
 of a few instructions that counts up one word in each page from 64 KiB to 576 KiB: it dirties memory without end, and
@@ -18,6 +18,10 @@ import threading
 import time
 
 RAM_MIB = 16
+# Without KVM, QEMU 10.0 aborts the migration of a running guest whose first memory backend is smaller than its RAM.
+SIDE_DEVICES = ["-m", "maxmem=1G", "-object", "memory-backend-ram,id=unplugged,size=16M",
+                "-device", "virtio-mem-pci,memdev=unplugged", "-blockdev", "null-co,node-name=one",
+                "-blockdev", "null-co,node-name=two"]
 
 
 def firmware() -> bytes:
@@ -43,7 +47,7 @@ def firmware() -> bytes:
 class Guest:
     """A QEMU with that firmware, and its QMP connection. Its files are in a directory of its own."""
 
-    def __init__(self, qemu, machine="pc", paused=False, incoming=None, shared_memory=False):
+    def __init__(self, qemu, machine="pc", paused=False, incoming=None, shared_memory=False, more=()):
         self.directory = tempfile.TemporaryDirectory(prefix="qemu-stream-")
         rom = self.path("rom")
         with open(rom, "wb") as f:
@@ -53,7 +57,7 @@ class Guest:
         if shared_memory:
             command += ["-object", f"memory-backend-ram,id=m,size={RAM_MIB}M,share=on"]
             machine += ",memory-backend=m"
-        command += ["-machine", machine]
+        command += ["-machine", machine, *more]
         if paused or incoming:
             command.append("-S")
         if incoming:
@@ -81,7 +85,7 @@ class Guest:
                     raise RuntimeError("QEMU did not start")
                 time.sleep(0.05)
 
-    def command(self, name, **arguments):
+    def command(self, name, /, **arguments):
         self.qmp.write(json.dumps({"execute": name, "arguments": arguments}) + "\n")
         self.qmp.flush()
         for line in self.qmp:
@@ -170,9 +174,15 @@ def main():
     parser.add_argument("--paused", action="store_true", help="the guest never runs")
     parser.add_argument("--return-path", action="store_true")
     parser.add_argument("--ignore-shared", action="store_true", help="capability x-ignore-shared, RAM is shared")
+    parser.add_argument("--side-sections", action="store_true", help="virtio-mem and three dirty bitmaps")
     arguments = parser.parse_args()
-    guest = Guest(arguments.qemu, arguments.machine, arguments.paused, shared_memory=arguments.ignore_shared)
+    guest = Guest(arguments.qemu, arguments.machine, arguments.paused, shared_memory=arguments.ignore_shared,
+                  more=SIDE_DEVICES if arguments.side_sections else ())
     try:
+        if arguments.side_sections:
+            guest.set_capabilities("dirty-bitmaps")
+            for node, name in ("one", "monday"), ("one", "tuesday"), ("two", "monday"):
+                guest.command("block-dirty-bitmap-add", node=node, name=name)
         if arguments.return_path:
             guest.set_capabilities("return-path")
         if arguments.ignore_shared:

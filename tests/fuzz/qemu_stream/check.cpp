@@ -35,7 +35,7 @@ std::string Recorder::opaque(Part part) const {
 }
 
 void read(ByteSpan stream, const std::function<std::size_t()>& next_length, Reading& into) {
-  Reader reader(into.recorder);
+  Reader reader(into.recorder, with_side_sections());
   while (!stream.empty()) {
     const std::size_t length = std::min(std::max<std::size_t>(next_length(), 1), stream.size());
     into.outcome = reader.feed(stream.first(length));
@@ -54,7 +54,7 @@ namespace {
 
 // A batch of at most `batch` pages goes on its way when it is full, or when something else has to be written.
 struct Rewriter {
-  Writer writer = Writer();
+  Writer writer = Writer(with_side_sections());
   std::vector<PageRecord> pending = {};
   ByteVector out = {};
 

@@ -66,7 +66,7 @@ TEST_P(Capture, HoldsEveryPageOfTheGuest) {
   ASSERT_NE(layout, reading.recorder.events.end());
   EXPECT_EQ(layout->layout.blocks.front().length, MiB(16));
   std::uint64_t pages = 0;
-  for (const RamBlock& block : layout->layout.blocks) pages += block.pages();
+  for (const RamBlock& block : layout->layout.blocks) pages += block.name.ends_with("unplugged") ? 0 : block.pages();
   EXPECT_EQ(final_memory(reading.recorder).size(), pages);
 }
 
