@@ -2,9 +2,9 @@
 
 #include <fstream>
 #include <pugixml.hpp>
-#include <sstream>
 
 #include "hypervisor/libvirt/host/device_names.hpp"
+#include "hypervisor/libvirt/host/libvirt_setup.hpp"
 #include "hypervisor/libvirt/host/shared_marks.hpp"
 #include "hypervisor/libvirt/offer/description.hpp"
 
@@ -61,23 +61,8 @@ std::string tpm_state_directory(const pugi::xml_node& domain, const pugi::xml_no
 }
 
 bool is_declared_shared(const std::filesystem::path& path, const std::string& qemu_conf) {
-  std::vector<std::filesystem::path> directories;
-  std::istringstream text(qemu_conf);
-  std::string word, setting;
-  for (char c; text >> c;) {
-    if (c == '=') {
-      setting = word;
-    } else if (c == '#') {
-      std::getline(text, word);
-    } else if (c == '"' || c == '\'') {
-      std::getline(text, word, c);
-      if (setting.ends_with("shared_filesystems")) directories.emplace_back(word);
-    } else {
-      word += c;
-      continue;
-    }
-    word.clear();
-  }
+  const std::vector<std::string> names = setting_values(qemu_conf, "shared_filesystems");
+  const std::vector<std::filesystem::path> directories(names.begin(), names.end());
   return may_lie_at(path, directories);
 }
 

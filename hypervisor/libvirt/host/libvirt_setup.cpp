@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <fstream>
-#include <string>
+#include <sstream>
 
 namespace dwcp::libvirt {
 
@@ -24,13 +24,34 @@ bool forces_migration_tls(const std::filesystem::path& root) {
   std::error_code missing;  // a missing file has the earliest time
   const auto started = std::filesystem::last_write_time(root / "run/libvirt/qemu/driver.pid", missing);
   if (std::filesystem::last_write_time(config, missing) > started) return false;
-  std::ifstream lines(config);
-  for (std::string line; std::getline(lines, line);) {
-    line.resize(std::min(line.size(), line.find('#')));
-    std::erase_if(line, [](char c) { return c == ' ' || c == '\t' || c == '\r'; });
-    if (line.starts_with("migrate_tls_force=")) return line.ends_with("=1");  // libvirt takes the first
+  std::string text;
+  std::getline(std::ifstream(config), text, '\0');
+  return setting_values(text, "migrate_tls_force") == std::vector<std::string>{"1"};
+}
+
+std::vector<std::string> setting_values(const std::string& config, std::string_view name) {
+  std::vector<std::string> values;
+  std::istringstream text(config);
+  std::string word, comment;
+  bool is_wanted = false, in_list = false;
+  for (char c = 0; text >> c;) {
+    if (c == '#') {
+      std::getline(text, comment);
+    } else if (c == '=') {
+      is_wanted = word == name;
+    } else if (c == '[' || c == ']') {
+      in_list = c == '[';
+      if (is_wanted && !in_list) break;
+    } else if (const bool is_quote = c == '"' || c == '\'';
+               is_quote || std::isalnum(static_cast<unsigned char>(c)) != 0) {
+      word.assign(1, c);
+      if (is_quote) std::getline(text, word, c);
+      while (!is_quote && (std::isalnum(text.peek()) != 0 || text.peek() == '_')) word += static_cast<char>(text.get());
+      if (is_wanted) values.push_back(word);
+      if (is_wanted && !in_list) break;
+    }
   }
-  return false;
+  return values;
 }
 
 }  // namespace dwcp::libvirt

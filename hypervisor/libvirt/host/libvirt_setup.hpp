@@ -2,6 +2,8 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
+#include <vector>
 
 namespace dwcp::libvirt {
 
@@ -10,5 +12,9 @@ bool has_qemu_hook(const std::filesystem::path& root = "/");
 
 // Whether the running daemon has read `migrate_tls_force = 1`. False if qemu.conf is unreadable or has changed since.
 bool forces_migration_tls(const std::filesystem::path& root = "/");
+
+// The value of a setting in the text of qemu.conf, or the items of its list. As for libvirt, the first assignment
+// counts.
+std::vector<std::string> setting_values(const std::string& config, std::string_view name);
 
 }  // namespace dwcp::libvirt
