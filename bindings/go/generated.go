@@ -1320,6 +1320,8 @@ type Forecast struct {
 	SetupS float64 `json:"setup_s"`
 	// Hypervisor overhead within the downtime.
 	SwitchoverS float64 `json:"switchover_s"`
+	// Optimisations that will be lost, each with its cause.
+	Warnings []string `json:"warnings"`
 }
 
 // ForecastOptions: The migration options to forecast, as in a migration request.
@@ -2432,6 +2434,8 @@ type Report struct {
 	Staging *StagingTotals `json:"staging"`
 	// Why the switchover was allowed to exceed the downtime limit, if it was.
 	DowntimeNote string `json:"downtime_note"`
+	// Optimisations that were lost, each with its cause.
+	Warnings []string `json:"warnings"`
 }
 
 // ReportForecast: Predictions, for comparison with a migration's result.

@@ -55,9 +55,11 @@ ExitCode tell_end(const std::string& report, const FollowOptions& options) {
     std::cout << reports::render_migration(result, reports::style_of(STDOUT_FILENO)) << std::flush;
   if (result.outcome != "completed" && !options.json && !result.reason.empty())
     std::cerr << "dwcp: " << result.reason << std::endl;
-  if (const auto whole = fields::try_decode<node::messages::Report>(report);
-      whole && !whole->downtime_note.empty() && result.outcome == "completed" && !options.json)
-    std::cerr << "dwcp: " << printable(whole->downtime_note) << '\n';
+  if (const auto whole = fields::try_decode<node::messages::Report>(report); whole && !options.json) {
+    if (!whole->downtime_note.empty() && result.outcome == "completed")
+      std::cerr << "dwcp: " << printable(whole->downtime_note) << '\n';
+    for (const std::string& warning : whole->warnings) std::cerr << "dwcp: warning: " << printable(warning) << '\n';
+  }
   return exit_code_for(result.outcome);
 }
 

@@ -31,6 +31,7 @@ class ForecastView {
     wrapped(printable(f_.text) + ".");
     if (const std::string why = printable(f_.unchecked); !why.empty())
       wrapped("The destination was not checked: " + why + ".");
+    for (const std::string& warning : f_.warnings) wrapped("Warning: " + printable(warning) + ".");
     line("");
     std::string from;
     for (const node::KnownFrom& source : f_.made_of)

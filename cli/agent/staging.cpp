@@ -15,6 +15,9 @@ namespace {
 
 constexpr Duration cancel_poll = std::chrono::milliseconds(200), switchover_poll = std::chrono::milliseconds(20);
 
+constexpr std::string_view staging_cost =
+    "under KVM, staging slows a guest: it loses its huge-page mappings, and its writes are tracked\n";
+
 bool is_settled_state(const std::string& state) {
   return state == "ready" || state == "not_ready" || state == "deferred";
 }
@@ -64,7 +67,8 @@ ExitCode follow_staging(const std::string& socket, Migration migration, const Fo
   } else {
     if (is_ready)
       std::cout << vm << " is staged on " << printable(migration.to) << ": " << to_string(progress.bytes_remaining)
-                << " remain, and the expected downtime is " << to_string(progress.downtime_predicted) << '\n';
+                << " remain, and the expected downtime is " << to_string(progress.downtime_predicted) << '\n'
+                << staging_cost;
     else
       std::cout << vm << " is not ready for a quick switchover: " << printable(progress.note) << '\n';
     std::cout << next_step(progress.staging.value(), vm) << '\n';
@@ -92,7 +96,8 @@ ExitCode tell_staged(const Answer<node::Plan>& plan, bool json) {
               << (plan.switchover_at.empty() ? "dwcp switchover --plan " + id + " moves them"
                                              : "they switch over at " + local_time_text(plan.switchover_at))
               << ", dwcp cancel --plan " << id << " drops them\n"
-              << "replication of staged guests pauses, and libvirt refuses their backups and snapshots" << '\n';
+              << "replication of staged guests pauses, and libvirt refuses their backups and snapshots" << '\n'
+              << staging_cost;
     std::map<std::string, unsigned> deferred;  // by reason
     for (const node::PlannedMove& move : plan.moves)
       if (move.staging == "deferred" && !move.reason.empty()) ++deferred[move.reason];

@@ -17,5 +17,7 @@ constexpr std::uint64_t feature_staging = 64;
 constexpr std::uint64_t feature_switchover_check = 128;
 // A source with an index of its own may send locations instead of keys.
 constexpr std::uint64_t feature_located_lookups = 256;
+// Memory is encoded although QEMU's stream has side sections (engine/qemu_stream/side_section.hpp).
+constexpr std::uint64_t feature_side_sections = 512;
 
 }  // namespace dwcp::amst

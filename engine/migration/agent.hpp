@@ -108,6 +108,7 @@ struct Report {
   std::optional<StagingTotals> staged = {};
   Interruption interruption = Interruption::none;
   std::string downtime_note = {};  // why the switchover was allowed to exceed the downtime limit; empty: it was not
+  std::vector<std::string> warnings = {};  // optimisations that were lost, each with its cause
 };
 
 enum class Phase { starting, copying, switching_over, fetching };
@@ -169,6 +170,8 @@ struct Precheck {
   std::string refusal = {};
   std::string skipped = {};  // why the destination did not run its checks
   lookup::IndexStatus index = {};
+  std::vector<std::string> warnings = {};  // those of Report that are known beforehand
+  bool passes_through = false;             // whatever the path is like
 };
 
 class Agent {

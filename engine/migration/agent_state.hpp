@@ -39,6 +39,8 @@ struct Arrival {
   std::shared_ptr<StreamReceiver> receiver;  // while the guest's memory comes
   bool all_here = false;                     // only this host's hypervisor is awaited
   bool called_off = false;                   // by the source, maybe before there is anything to cancel
+  const IncomingGuest* guest = nullptr;      // while it is loaded
+  Bytes memory{0};
 };
 
 // What a peer's answer to the source's word (`committed`, `aborted`) makes of the hand-over; nothing when it is no

@@ -125,6 +125,8 @@ struct GuestOffer {
   GuestInfo guest;
   MoveOptions options;
   std::string description;  // of the source's hypervisor for the destination's, opaque to the engine
+  // Why the engine will not see the pages in this guest's stream; empty if no reason is known. Stays at the source.
+  std::string encoding_obstacle = {};
   static constexpr std::size_t description_max = 48 * 1024;  // bytes
 };
 
@@ -250,6 +252,8 @@ class IncomingGuest {
   virtual bool shares_no_disk() const { return false; }
   // Its disks that this host can read, at least one; null: none.
   virtual std::shared_ptr<lookup::Disks> readable_disks() { return nullptr; }
+  // This host's hypervisor is still starting the guest's process, so the source cannot send yet.
+  virtual bool is_starting() const { return false; }
 };
 
 // An offer for a dry run. It is valid while `lease` exists.

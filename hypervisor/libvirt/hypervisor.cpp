@@ -151,17 +151,16 @@ Task<GuestOffer> LibvirtHypervisor::describe(VmId vm, MoveOptions options) {
   Leaving leaving = co_await inspect(vm, options);
   leaving.description.was_off = held().is_off(vm);
   leaving.description.direct = direct_.offers(options, leaving.qemu);
-  std::string text = offer_text(vm, leaving.description);
+  GuestOffer offer = make_offer(vm, guest, options, leaving.description);
   leaving_[vm] = std::move(leaving);
   refused_.erase(vm);  // the one that is here leaves
-  GuestOffer offer{guest, options, std::move(text)};
   co_return offer;
 }
 
 Task<std::optional<migration::Preview>> LibvirtHypervisor::preview(VmId vm, MoveOptions options) {
   const GuestInfo guest = co_await find(vm);
   const Leaving leaving = co_await inspect(vm, options);
-  migration::Preview result{{guest, options, offer_text(vm, leaving.description)}, leaving.marks};
+  migration::Preview result{make_offer(vm, guest, options, leaving.description), leaving.marks};
   co_return result;
 }
 

@@ -1815,6 +1815,8 @@ pub struct Forecast {
     pub setup_s: f64,
     /// Hypervisor overhead within the downtime.
     pub switchover_s: f64,
+    /// Optimisations that will be lost, each with its cause.
+    pub warnings: Vec<String>,
 }
 
 /// The migration options to forecast, as in a migration request.
@@ -3160,6 +3162,8 @@ pub struct Report {
     pub staging: Option<StagingTotals>,
     /// Why the switchover was allowed to exceed the downtime limit, if it was.
     pub downtime_note: String,
+    /// Optimisations that were lost, each with its cause.
+    pub warnings: Vec<String>,
 }
 
 /// Predictions, for comparison with a migration's result.

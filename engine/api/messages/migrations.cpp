@@ -89,6 +89,7 @@ void Forecast::describe(fields::Table& field) {
   field("memory_shrinks_to", memory_shrinks_to, "Encoded size as a fraction of the original; null if unknown.");
   field("setup_s", setup, "Hypervisor overhead before the first page and after switchover.");
   field("switchover_s", switchover, "Hypervisor overhead within the downtime.");
+  field("warnings", warnings, "Optimisations that will be lost, each with its cause.");
 }
 
 void DiskIndex::describe(fields::Table& field) {
@@ -119,7 +120,8 @@ Forecast forecast_message(const node::Foretold& foretold) {
                    .memory_blank = foretold.blank,
                    .memory_shrinks_to = foretold.shrinks,
                    .setup = foretold.takes.setup,
-                   .switchover = foretold.takes.hypervisors};
+                   .switchover = foretold.takes.hypervisors,
+                   .warnings = foretold.precheck.warnings};
   std::ranges::replace(message.movement, '-', '_');
   if (const auto& known = foretold.said) {
     message.ends = known->ends;

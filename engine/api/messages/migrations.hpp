@@ -63,6 +63,7 @@ struct Forecast {
   std::optional<BitRate> writes = {};
   std::optional<double> memory_blank = {}, memory_shrinks_to = {};
   Duration setup{0}, switchover{0};
+  std::vector<std::string> warnings = {};
   void describe(fields::Table& field);
 };
 

@@ -1,5 +1,7 @@
 #include "engine/migration/destination/apply_stage.hpp"
 
+#include "engine/amst/features.hpp"
+
 namespace dwcp::migration {
 
 void ApplyStage::Sink::page(const hde::PageKey& key, Version version, ByteSpan content) {
@@ -20,6 +22,7 @@ ApplyStage::ApplyStage(platform::Platform& platform, std::shared_ptr<amst::Sessi
       session_(std::move(session)),
       decoder_(hde::DecoderConfig{.window_budget = match_window}, window),
       bases_(delta_cache, sink_),
+      writer_(qemu_stream::with_side_sections((session_->peer().features & amst::feature_side_sections) != 0)),
       decoding_(platform, platform.control()),
       output_(platform, platform.control()) {}
 

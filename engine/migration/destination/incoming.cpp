@@ -64,13 +64,16 @@ Task<void> expect_progress(platform::Platform& platform, std::shared_ptr<Arrival
   for (;;) {
     co_await platform::sleep_for(platform, standstill_max / 2);
     const amst::Stats session = arrival->session->stats();
+    const bool is_starting = arrival->guest != nullptr && arrival->guest->is_starting();
     const Standstill::Look look{
         .moved = session.payload_received.value + session.payload_acknowledged.value + session.messages_received,
         .waiting = !arrival->all_here,
-        .connected = arrival->session->state() == amst::State::connected};
+        .connected = arrival->session->state() == amst::State::connected,
+        .limit = is_starting ? start_time_max(arrival->memory) : standstill_max};
     if (!standstill.too_long(look, platform.now())) continue;
-    arrival->session->abort(
-        Failure(Errc::timed_out, "the source is connected but has sent nothing for " + to_string(standstill_max)));
+    const char* const why = is_starting ? "the destination's QEMU has not started within "
+                                        : "the source is connected but has sent nothing for ";
+    arrival->session->abort(Failure(Errc::timed_out, why + to_string(look.limit)));
     co_return;
   }
 }
@@ -233,8 +236,11 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
   const auto leave = std::shared_ptr<void>(nullptr, [self = shared_from_this(), arrival, key](void*) {
     arrival->receiver.reset();
     arrival->all_here = false;
+    arrival->guest = nullptr;
     if (const auto it = self->incoming.find(key); it != self->incoming.end()) it->second = [] {};
   });
+  arrival->guest = guest.get();
+  arrival->memory = offer.guest.guest.memory;
   // It is not told when they begin to follow.
   if (offer.guest.options.movement == Movement::post_copy) arrival->session->hold_on(in_between_patience);
   Message accept = accepted;

@@ -14,6 +14,12 @@ void Attempt::tell(std::string reason) {
   note = std::move(reason);
 }
 
+void Attempt::warn(const std::string& warning) {
+  if (std::ranges::count(report.warnings, warning) > 0) return;
+  report.warnings.push_back(warning);
+  tell(warning);
+}
+
 Task<void> Attempt::while_in_time(Task<void> step) {
   const Duration timeout = request.policy.timeout;
   if (timeout == Duration(0)) co_return co_await std::move(step);

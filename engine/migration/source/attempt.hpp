@@ -6,6 +6,10 @@
 
 namespace dwcp::migration {
 
+inline std::string unencoded_warning(const std::string& obstacle) {
+  return "memory is sent without deltas or disk lookups: " + obstacle;
+}
+
 struct Attempt {
   Attempt(std::shared_ptr<Agent::State> state, Request wanted, unsigned divisor)
       : agent(std::move(state)),
@@ -22,6 +26,8 @@ struct Attempt {
   void heed_user() const;
   // Logs a policy decision, and shows it in the progress.
   void tell(std::string reason);
+  // The same for a lost optimisation, which the report lists too. Repetitions are ignored.
+  void warn(const std::string& warning);
   // Runs `step` within the migration's timeout.
   Task<void> while_in_time(Task<void> step);
   // Runs `step`, and throws as soon as the user cancels.
@@ -52,7 +58,8 @@ struct Attempt {
   std::unique_ptr<OutgoingGuest> guest;
   Bytes memory{0};
   GuestInfo described;
-  std::string agreed;  // IncomingGuest::agreed()
+  std::string encoding_obstacle;  // as in GuestOffer
+  std::string agreed;             // IncomingGuest::agreed()
   const std::shared_ptr<Watched> watched = std::make_shared<Watched>();
   std::string note;           // the last one
   Progress told;              // the last one

@@ -79,6 +79,7 @@ Task<void> Outgoing::begin() {
   attempt_.setup = platform.now() - attempt_.started;
   attempt_.watched->held = guest.guest.state == GuestState::paused;
   attempt_.described = guest.guest;
+  attempt_.encoding_obstacle = guest.encoding_obstacle;
   const std::string uuid = guest.guest.uuid;
   attempt_.report.memory = attempt_.memory = guest.guest.memory;
   const Epoch highest = co_await vote_.highest_epoch(uuid);
@@ -368,6 +369,7 @@ Retry Outgoing::retry() const {
   if (strategy_.begins_anew(failure_)) return Retry::encoded;
   if (strategy_.compression_failed(failure_)) return Retry::uncompressed;
   const bool resumed = !attempt_.cancelled && attempt_.report.outcome == Outcome::rolled_back;
+  if (resumed && data_.needs_pass_through() && attempt_.agent->hypervisor.carries()) return Retry::pass_through;
   if (resumed && attempt_.cannot_throttle() && failure_ == Errc::not_converging && policy().throttle_max > 0)
     return Retry::throttled;
   if (resumed && kind_of(failure_) == kind_of(code_of(ErrorKind::changed))) return Retry::edited;

@@ -6,7 +6,7 @@
 namespace dwcp::migration {
 
 // Whether and why a failed attempt is repeated.
-enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled, edited };
+enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled, edited, pass_through };
 
 class Outgoing : public std::enable_shared_from_this<Outgoing> {
  public:
@@ -16,6 +16,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
 
   // Before run(). An empty reason allows the direct path.
   void avoid_direct_path(std::string reason) { attempt_.report.direct_obstacle = std::move(reason); }
+  void warn(const std::string& warning) { attempt_.warn(warning); }
   Task<Report> run();
   bool cancel();
   void tune(const Tuning& tuning);

@@ -102,6 +102,7 @@ Task<unsigned> Strategy::cores_of_guest() {
 }
 
 Task<void> Strategy::choose() {
+  check_encodable();
   check_index_memory();
   if (!may_choose() && attempt_.movement != Movement::carried) co_return;
   const mode::Detector* path = attempt_.agent->paths.find(attempt_.entry.partner);
@@ -166,6 +167,14 @@ bool Strategy::direct_path_failed(ErrorCode failure) const {
          (failure == Errc::hypervisor_failed || failure == Errc::refused);
 }
 
+void Strategy::check_encodable() {
+  if (attempt_.movement != Movement::pre_copy || attempt_.encoding_obstacle.empty()) return;
+  attempt_.warn(unencoded_warning(attempt_.encoding_obstacle));
+  if (!may_choose()) return;
+  attempt_.movement = Movement::carried;
+  pass_through_only_ = true;
+}
+
 // Encoding needs an index of all pages. Pass-through needs none.
 void Strategy::check_index_memory() {
   const Bytes needed = index_memory(attempt_.memory), available = attempt_.agent->platform.memory_available();
@@ -173,7 +182,7 @@ void Strategy::check_index_memory() {
   const std::string shortage =
       "encoding this guest needs " + to_string(needed) + " of memory, and the source has " + to_string(available);
   if (!may_choose()) throw Error(Errc::out_of_budget, shortage + "; use --carry");
-  attempt_.tell(shortage + "; using pass-through");
+  attempt_.warn(shortage + "; using pass-through");
   attempt_.movement = Movement::carried;
   pass_through_only_ = true;
 }

@@ -30,6 +30,7 @@ class Strategy {
   bool line_limits() const;  // the measured rate is the link's, not a CPU's
   Task<bool> encoding_finishes_first();
   Task<unsigned> cores_of_guest();
+  void check_encodable();
   void check_index_memory();
 
   Attempt& attempt_;

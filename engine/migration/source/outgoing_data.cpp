@@ -178,7 +178,16 @@ void DataPath::size_pipe_line(const Decision& decision, const Measurement& now) 
   attempt_.pipes->set_bulk_limit(pipe_line_);
 }
 
+void DataPath::collect_warnings() {
+  if (!sender_) return;
+  if (const std::string why = sender_->encoding_obstacle(); !why.empty() && attempt_.encoding_obstacle.empty())
+    attempt_.warn(unencoded_warning(why));
+  if (const std::string& why = sender_->index_obstacle(); !why.empty())
+    attempt_.warn("the source's disk index is not used: " + why);
+}
+
 void DataPath::fill_report() {
+  collect_warnings();
   attempt_.report.movement = attempt_.movement;
   if (!attempt_.session) return;
   if (sender_) {
@@ -242,6 +251,7 @@ void DataPath::follow_comparison() {
 void DataPath::poll() {
   passes_.observe(attempt_.guest->status(), attempt_.agent->platform.now());
   follow_comparison();
+  collect_warnings();
   if (!sender_) look_at_pipes();
 }
 

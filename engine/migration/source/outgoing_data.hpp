@@ -25,8 +25,10 @@ class DataPath {
   void watch_transfer(const Measurement& now);
   void size_pipeline(const Decision& decision, const Measurement& now, bool disks_first);
   void fill_report();
+  bool needs_pass_through() const { return sender_ && sender_->needs_pass_through(); }
 
  private:
+  void collect_warnings();
   // The pipes' queue limit on a path that is not known to be fast or slow. It covers scheduling delays.
   static constexpr Bytes pipe_line_usual = MiB(1);
 

@@ -22,6 +22,8 @@ void Stager::interrupt(Interruption why, const std::string& reason) {
 void Stager::check_destination() {
   if (attempt_.staged && (attempt_.session->peer().features & amst::feature_staging) == 0)
     interrupt(Interruption::unsupported, "the agent of '" + attempt_.entry.partner.text + "' is too old for staging");
+  if (attempt_.staged && !attempt_.encoding_obstacle.empty())
+    interrupt(Interruption::unsupported, "staging is not possible: " + attempt_.encoding_obstacle);
 }
 
 // QEMU completes the migration of a guest that anybody pauses.
@@ -29,7 +31,10 @@ void Stager::check_guest() {
   if (!attempt_.staged || is_due()) return;
   const OutgoingStatus guest = attempt_.guest->status();
   if (guest.switches_by_itself)
-    interrupt(Interruption::unsupported, "QEMU does not wait for a switchover acknowledgement");
+    interrupt(Interruption::unsupported,
+              "QEMU does not wait for a switchover acknowledgement; staging needs a machine type of 11.0 or older");
+  if (const std::string why = data_.sender()->encoding_obstacle(); !why.empty())
+    interrupt(Interruption::unsupported, why);
   if (guest.guest_stopped || guest.held)
     interrupt(Interruption::guest_paused, "a paused guest cannot stay staged; staging starts again when it runs");
 }
@@ -43,7 +48,8 @@ Interruption Stager::interruption(const Failure& failure) const {
   if (!attempt_.request.policy.staging || is_wanted || needs_operator) return Interruption::none;
   if (interruption_ != Interruption::none) return interruption_;
   if (attempt_.began_staged && attempt_.guest && attempt_.guest->status().held) return Interruption::guest_paused;
-  if (attempt_.staged && failure.code == Errc::version_mismatch) return Interruption::unsupported;
+  if (attempt_.staged && (failure.code == Errc::version_mismatch || data_.needs_pass_through()))
+    return Interruption::unsupported;
   if (failure.code == Errc::refused && failure.detail.ends_with(too_many_incoming))
     return Interruption::destination_busy;
   if (failure.code == Errc::refused && is_maintenance_refusal(failure.detail)) return Interruption::destination_closed;

@@ -71,9 +71,11 @@ Task<void> Monitor::until_next_look(const Decision& last) {
 // A destination that is there and takes nothing would have the guest copied for ever.
 void Monitor::notice_standstill() {
   const amst::Stats session = attempt_.session->stats();
+  const bool is_starting = data_.sender() && data_.sender()->is_ahead_of_stream();
   const Standstill::Look look{.moved = session.payload_acknowledged.value + session.messages_received,
                               .waiting = !attempt_.stopped && session.window > Bytes(0),
-                              .connected = attempt_.session->state() == amst::State::connected};
+                              .connected = attempt_.session->state() == amst::State::connected,
+                              .limit = is_starting ? start_time_max(attempt_.memory) : standstill_max};
   const TimePoint now = attempt_.agent->platform.now();
   if (attempt_.agent->partner_is_dead(attempt_.entry))
     throw Error(Errc::session_lost, "node '" + attempt_.entry.partner.text + "' is confirmed dead");
@@ -83,8 +85,7 @@ void Monitor::notice_standstill() {
     silent_since_ = now;
   if (!standstill_) standstill_.emplace(now);
   if (standstill_->too_long(look, now))
-    throw Error(Errc::timed_out,
-                "the destination is connected, but has accepted no data for " + to_string(standstill_max));
+    throw Error(Errc::timed_out, "the destination is connected, but has accepted no data for " + to_string(look.limit));
 }
 
 void Monitor::tell_progress(const Decision& decision, const Measurement& now) {

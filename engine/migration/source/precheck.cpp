@@ -1,6 +1,6 @@
 #include "engine/amst/features.hpp"
 #include "engine/lookup/messages.hpp"
-#include "engine/migration/agent_state.hpp"
+#include "engine/migration/source/attempt.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::migration {
@@ -87,6 +87,12 @@ Task<Precheck> Agent::check(Request request, lookup::IndexRequest index) {
     result.refusal = error.detail();
   }
   if (!preview) co_return result;
+  if (const std::string& why = preview->offer.encoding_obstacle;
+      !why.empty() && request.movement == Movement::pre_copy) {
+    result.warnings.push_back(unencoded_warning(why));
+    result.passes_through = request.encoding == Encoding::by_path && state->hypervisor.carries();
+    if (result.passes_through) request.movement = preview->offer.options.movement = Movement::carried;
+  }
   Check question{{request.vm, Epoch(0), state->config.node, preview->offer, Bytes(0), Bytes(0)}};
   question.offer.version = version_for(request.movement);
   if (state->config.encoding.disk_lookups) question.index = as_text(lookup::encode(index));

@@ -35,9 +35,11 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
   Report former;
   bool may_compress = true;
   std::string direct_failure;
+  std::vector<std::string> warnings;  // for all further attempts
   for (unsigned caution = 1, edits = 0;;) {
     const auto outgoing = std::make_shared<Outgoing>(agent, request, may_compress, caution);
     outgoing->avoid_direct_path(direct_failure);
+    for (const std::string& warning : warnings) outgoing->warn(warning);
     agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
     agent->tuners[vm] = [outgoing](const Tuning& tuning) { outgoing->tune(tuning); };
     const auto over = std::shared_ptr<void>(nullptr, [outgoing](void*) { outgoing->leave(); });
@@ -77,6 +79,10 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
       agent->leave_line(vm);
     } else if (retry == Retry::encoded || retry == Retry::uncompressed) {
       may_compress = false;
+      if (retry == Retry::uncompressed) warnings.push_back("QEMU's own compression is off: " + report.reason);
+    } else if (retry == Retry::pass_through) {
+      request.movement = Movement::carried;
+      warnings.push_back(unencoded_warning(report.reason));
     }
     platform.record("migration.begins_anew", {{"vm", vm.text}, {"reason", report.reason}});
     if (timeout > Duration(0)) request.policy.timeout = timeout - spent;

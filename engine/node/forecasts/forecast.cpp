@@ -196,6 +196,7 @@ Task<Foretold> Forecaster::forecast(Order order, Look look, unsigned beside) {
     said.precheck = co_await node_.precheck(order);
   };
   co_await platform::in_scope(node_.platform(), std::move(both));
+  if (said.precheck.passes_through) order.movement = Movement::carried;
   const std::vector<migration::HeldDisk> disks = co_await node_.hypervisor().disks(order.vm);
   const lookup::IndexStatus own_index = node_.agent().disk_index(order.vm);
   std::optional<double> in_index;

@@ -60,7 +60,8 @@ Report report_of(const Job& job, const std::string& host) {
                 .bandwidth_max = job.policy.bandwidth_max,
                 .forecast = {result.downtime_predicted, job.policy.downtime_max, initial_forecast_of(job)},
                 .classes = {.overhead = {.out = result.classes.overhead}, .pages = result.classes},
-                .downtime_note = result.downtime_note};
+                .downtime_note = result.downtime_note,
+                .warnings = result.warnings};
   if (const auto& totals = result.staged) report.staging = {totals->first_pass, totals->wire, totals->switchover};
   return report;
 }

@@ -76,6 +76,7 @@ struct Report {
   PageClasses classes = {};
   std::optional<StagingTotals> staging = {};
   std::string downtime_note = {};
+  std::vector<std::string> warnings = {};
   void describe(fields::Table& field);
 };
 

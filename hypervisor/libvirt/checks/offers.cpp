@@ -11,6 +11,7 @@
 #include "hypervisor/libvirt/daemon/pool_volumes.hpp"
 #include "hypervisor/libvirt/host/objections.hpp"
 #include "hypervisor/libvirt/offer/mapping.hpp"
+#include "hypervisor/libvirt/xml/blockers.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -55,6 +56,11 @@ std::string offer_text(const VmId& vm, const Description& description) {
               "the description of guest '" + vm.text + "' has " + std::to_string(text.size()) +
                   " bytes; the limit is " + std::to_string(migration::GuestOffer::description_max) +
                   (description.checkpoints.empty() ? "" : "; delete old checkpoints (virsh checkpoint-delete)"));
+}
+
+migration::GuestOffer make_offer(const VmId& vm, const migration::GuestInfo& guest,
+                                 const migration::MoveOptions& options, const Description& description) {
+  return {guest, options, offer_text(vm, description), encoding_blocker(description.xml)};
 }
 
 void hold_state(virConnectPtr connection, const HeldGuests& held, const VmId& vm, bool offline) {

@@ -19,6 +19,8 @@ Leaving describe_guest(virConnectPtr connection, Calls& calls, HostDisks& disks,
                        const migration::MoveOptions& options, const std::string& token, const std::string& mark);
 // Throws if it exceeds GuestOffer::description_max.
 std::string offer_text(const VmId& vm, const Description& description);
+migration::GuestOffer make_offer(const VmId& vm, const migration::GuestInfo& guest,
+                                 const migration::MoveOptions& options, const Description& description);
 // Records whether the guest is paused or off. One that is off is started paused, so that QEMU can copy its disks.
 void hold_state(virConnectPtr connection, const HeldGuests& held, const VmId& vm, bool offline);
 // The migration parameters that rename the guest's resources.

@@ -131,6 +131,7 @@ std::string to_text(const Agreement& a) {
   if (a.marks) json["marks"] = marks_format;
   if (a.deflates) json["deflates"] = true;
   if (a.acknowledges) json["acknowledges"] = true;
+  if (a.reads_bitmaps) json["reads_bitmaps"] = true;
   if (a.difference) json["difference"] = difference_format;
   return json.dump();
 }
@@ -156,6 +157,7 @@ Result<Agreement> parse_agreement(const std::string& text) {
     a.marks = json.value("marks", Json()) == marks_format;
     a.deflates = json.value("deflates", false);
     a.acknowledges = json.value("acknowledges", false);
+    a.reads_bitmaps = json.value("reads_bitmaps", false);
     a.difference = json.value("difference", Json()) == difference_format;
     a.keeps_state = json.contains("map");
     a.map = json.value("map", a.map);

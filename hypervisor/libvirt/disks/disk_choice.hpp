@@ -41,10 +41,11 @@ struct Agreement {
   std::vector<std::string> map = {};  // the rules of the request, then the destination's own
   // If the direct path was offered: the endpoint where QEMU will listen, or why it will not.
   std::string direct = {}, direct_obstacle = {};
-  bool difference = false;    // it has a replica, and accepts Purpose::disk_difference
-  bool marks = false;         // it accepts Purpose::marks
-  bool deflates = false;      // it has recorded Description::balloon_size
-  bool acknowledges = false;  // its QEMU sends the switchover acknowledgement
+  bool difference = false;     // it has a replica, and accepts Purpose::disk_difference
+  bool marks = false;          // it accepts Purpose::marks
+  bool deflates = false;       // it has recorded Description::balloon_size
+  bool acknowledges = false;   // its QEMU sends the switchover acknowledgement
+  bool reads_bitmaps = false;  // the checkpoints' bitmaps in the stream do not end encoding
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

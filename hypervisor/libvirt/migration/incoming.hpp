@@ -44,6 +44,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   // Pre-copy: the guest is loaded, defined and paused. Post-copy: it is ready to be started, with what came of it. Of a
   // broken post-copy that goes on: its last page has come.
   Task<void> finish();
+  bool is_starting() const { return tunnel_ && tunnel_->is_preparing() && process_of(vm_).has_value(); }
   bool finished() const { return finished_; }
   // QEMU counts on the same: of several connections it writes no zeros where it has received nothing before
   // (migration/multifd-zero-page.c), and an incoming one loads no ROM into memory (rom_reset).
@@ -107,6 +108,7 @@ class Incoming final : public migration::IncomingGuest {
   Task<void> write(ByteSpan stream) override { return landing_->write_stream(stream); }
   Task<void> watch() override { return landing_->watch(); }
   Task<void> finish() override { return landing_->finish(); }
+  bool is_starting() const override { return landing_->is_starting(); }
   std::string agreed() const override { return agreed_; }
   bool shares_no_disk() const override { return shares_no_disk_; }
   std::shared_ptr<lookup::Disks> readable_disks() override { return landing_->readable_disks(); }

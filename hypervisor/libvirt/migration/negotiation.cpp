@@ -5,8 +5,21 @@
 #include "hypervisor/libvirt/checks/checks.hpp"
 #include "hypervisor/libvirt/daemon/uris.hpp"
 #include "hypervisor/libvirt/host/objections.hpp"
+#include "hypervisor/libvirt/xml/blockers.hpp"
 
 namespace dwcp::libvirt {
+namespace {
+
+// Throws as check_staging().
+void check_can_wait(const Description& guest, const Agreement& agreed) {
+  check_staging(read_domain(guest.xml).value(), agreed.acknowledges);
+  if (const std::string why = staging_blocker(guest.xml); !why.empty()) throw Error(Errc::version_mismatch, why);
+  // The stream would show this too, but QEMU no longer stores a bitmap once its migration has been aborted.
+  if (!guest.checkpoints.empty() && !agreed.copy.empty() && !agreed.reads_bitmaps)
+    throw Error(Errc::version_mismatch, "the destination's agent is too old to stage a guest with backup checkpoints");
+}
+
+}  // namespace
 
 Admission Negotiation::admit(virConnectPtr connection, const VmId& vm, const migration::GuestOffer& offer,
                              const std::vector<std::string>& own_rules) const {
@@ -23,6 +36,7 @@ Admission Negotiation::admit(virConnectPtr connection, const VmId& vm, const mig
     agreed.zstd = zstd;
     agreed.keeps_state = true;
     agreed.acknowledges = acknowledges_switchover(connection);
+    agreed.reads_bitmaps = true;
     agreed.map = description.map;
     checkpoints.expect(vm, uuid, description.checkpoints);
     host_start.expect(vm, uuid, description.autostart);
@@ -50,7 +64,7 @@ Agreement Negotiation::accept(virConnectPtr connection, const VmId& vm, const Le
   if (!agreed.keeps_state && (!options.map.empty() || held.of(vm) != Hold::none))
     refuse("the destination's agent is too old for --map, and for guests that are paused or shut off; upgrade it");
   agreed.acknowledges = agreed.acknowledges && acknowledges_switchover(connection);
-  if (options.staged) check_staging(read_domain(leaving.description.xml).value(), agreed.acknowledges);
+  if (options.staged) check_can_wait(leaving.description, agreed);
   if (held.is_off(vm)) held.set(vm, Hold::off);
   disks.leaves(connection, vm, leaving.description.disks, agreed);
   host_start.suspend(connection, vm);  // libvirt refuses that change during the migration

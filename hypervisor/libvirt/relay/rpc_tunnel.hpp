@@ -55,6 +55,8 @@ class RpcTunnel : public std::enable_shared_from_this<RpcTunnel> {
   void give_up();
   // Returns when that is so, or `patience` is over.
   Task<void> quiet(Duration patience);
+  // The daemon is working on a call that precedes Finish.
+  bool is_preparing() const { return under_way_ > 0 && !ended_ && !finish_serial_ && !given_up_; }
 
  private:
   Task<void> carry_calls();

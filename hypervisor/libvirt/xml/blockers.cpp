@@ -20,6 +20,28 @@ std::string migration_blocker(const std::string& xml) {
   return {};
 }
 
+std::string encoding_blocker(const std::string& xml) {
+  pugi::xml_document document;
+  document.load_buffer(xml.data(), xml.size());
+  // QEMU has the guest unplug a teamed VF, so its state does not travel.
+  if (document.select_node("domain/devices/*[(self::hostdev[@type='pci' or @type='mdev'] or "
+                           "self::interface[@type='hostdev']) and not(teaming/@type='transient')]"))
+    return "the guest has a VFIO device";
+  const std::string machine = document.child("domain").child("os").child("type").attribute("machine").value();
+  if (machine.starts_with("pseries") || machine.starts_with("s390")) return "the guest has the machine type " + machine;
+  return {};
+}
+
+std::string staging_blocker(const std::string& xml) {
+  pugi::xml_document document;
+  document.load_buffer(xml.data(), xml.size());
+  if (document.select_node("domain/devices/*/teaming[@type='transient']"))
+    return "QEMU would unplug the guest's teamed VF until the switchover";
+  if (document.select_node("domain/devices/interface[@type='vdpa']"))
+    return "QEMU would run the guest's vDPA NIC in software until the switchover";
+  return {};
+}
+
 std::vector<std::string> required_host_nics(const std::string& xml) {
   pugi::xml_document document;
   document.load_buffer(xml.data(), xml.size());

@@ -10,6 +10,12 @@ namespace dwcp::libvirt {
 // Why no host can take this guest, with a remedy; empty if the XML shows no reason.
 std::string migration_blocker(const std::string& xml);
 
+// Why QEMU's stream will have a section that hides the guest's pages; empty if the XML shows no reason.
+std::string encoding_blocker(const std::string& xml);
+
+// Why a migration that waits for its switchover would harm the guest's network; empty if the XML shows no reason.
+std::string staging_blocker(const std::string& xml);
+
 // The host's network devices that libvirt does not create: the parents of macvtap NICs, and unmanaged tap devices.
 std::vector<std::string> required_host_nics(const std::string& xml);
 

@@ -1,5 +1,7 @@
 """Hosts with libvirt hooks, cached file attributes, and settings that refuse migrations."""
 import signal
+import socket
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 from aged import share_storage
@@ -106,4 +108,26 @@ def cached_attributes(short):
     return "the disk was recognised as shared"
 
 
-CASES = [predicted_refusals, activated_by_hooks, cached_attributes]
+def slow_qemu_start(short):
+    """QEMU waits for a client before its monitor answers, as it would for the preallocation of terabytes."""
+    path, delay = "/var/lib/libvirt/serial/start", 10 if short else 470
+
+    def release(host, after):
+        wait_until(host.path(path).exists, 120, "QEMU to start")
+        time.sleep(after)
+        with socket.socket(socket.AF_UNIX) as client:
+            client.connect(str(host.path(path)))
+
+    shape = Shape("", domain="<q:commandline xmlns:q='http://libvirt.org/schemas/domain/qemu/1.0'>"
+                             f"<q:arg value='-chardev'/><q:arg value='socket,id=start,path={path},server=on,wait=on'/>"
+                             "</q:commandline>")
+    with Lab(libvirt="11") as lab, Agents(lab) as agents, ThreadPoolExecutor(2) as pool:
+        releases = pool.map(release, (lab.a, lab.b), (0.5, delay))
+        shape.start(lab)
+        expect_completed(agents[lab.a].migrate("vm", lab.b, limit=delay + 200))
+        list(releases)
+        shape.verify(lab, lab.b)
+    return f"QEMU took {delay} s to start"
+
+
+CASES = [predicted_refusals, activated_by_hooks, cached_attributes, slow_qemu_start]

@@ -35,14 +35,9 @@ class Shape:
     kind: str = "qemu"
 
     def start(self, lab):
-        rom = lab.folder / "ticking.rom"
-        if not rom.exists():
-            subprocess.run(["as", "--32", Path(__file__).with_name("ticking_firmware.S"), "-o", f"{rom}.o"], check=True)
-            subprocess.run(["ld", "-m", "elf_i386", "-Ttext", "0", "-e", "0", "--oformat", "binary", f"{rom}.o",
-                            "-o", rom], check=True)
         for host in lab.hosts.values():
             shell(host, self.both)
-        firmware = self.firmware or f"<loader type='rom'>{rom}</loader>"
+        firmware = self.firmware or f"<loader type='rom'>{ticking_rom(lab)}</loader>"
         lab.a.path("/run/vm.xml").write_text(f"""<domain type='{self.kind}'><name>vm</name>
 <memory unit='MiB'>128</memory>{self.domain}<features><acpi/></features>
 <os><type arch='x86_64' machine='{self.machine}'>hvm</type>{firmware}</os>
@@ -65,6 +60,15 @@ class Shape:
             self.wait_for_ticks(host)
         output = "".join(serial(one) for one in lab.hosts.values()).replace(".", "")
         expect(self.firmware or output == "B", f"the guest rebooted, or its memory is damaged: {output[:20]}")
+
+
+def ticking_rom(lab):
+    rom = lab.folder / "ticking.rom"
+    if not rom.exists():
+        subprocess.run(["as", "--32", Path(__file__).with_name("ticking_firmware.S"), "-o", f"{rom}.o"], check=True)
+        subprocess.run(["ld", "-m", "elf_i386", "-Ttext", "0", "-e", "0", "--oformat", "binary", f"{rom}.o",
+                        "-o", rom], check=True)
+    return rom
 
 
 def serial(host):

@@ -75,6 +75,14 @@ class StreamSender {
   // told less and less of it while its stream is read on, until the next call.
   Bytes dirty_within(Bytes limit);
   SenderCounters counters() const;
+  // Why the stream is only compressed, and its pages and rounds are not seen. Empty if they are.
+  std::string encoding_obstacle() const;
+  // Why this host's index is not used. Empty if it is, or if there is none.
+  const std::string& index_obstacle() const;
+  // Only a head start has been sent, which the destination cannot acknowledge before its hypervisor has started.
+  bool is_ahead_of_stream() const;
+  // Whether run() has failed because of what the stream contains.
+  bool needs_pass_through() const;
   // After run().
   hde::KeptWindow kept_window() const;
 

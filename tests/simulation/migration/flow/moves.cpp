@@ -22,6 +22,7 @@ class PuppetHost::Coming final : public IncomingGuest {
  public:
   Coming(PuppetHost& host, VmId name) : host_(host), name_(std::move(name)) {}
   Task<void> write(ByteSpan) override { co_return; }
+  bool is_starting() const override { return host_.is_starting; }
   Task<void> finish() override {
     while (!host_.complete_) co_await host_.loaded_.wait();
     host_.states[name_] = GuestState::paused;
@@ -37,7 +38,7 @@ Task<std::vector<VmId>> PuppetHost::list() { co_return std::vector<VmId>(); }
 Task<GuestInfo> PuppetHost::find(VmId name) { co_return GuestInfo{states[name], memory, 1}; }
 
 Task<GuestOffer> PuppetHost::describe(VmId name, MoveOptions options) {
-  GuestOffer offer{{states[name] = GuestState::running, memory, 1}, std::move(options), ""};
+  GuestOffer offer{{states[name] = GuestState::running, memory, 1}, std::move(options), "", encoding_obstacle};
   co_return offer;
 }
 

@@ -32,7 +32,8 @@ class PuppetHost final : public Hypervisor {
   OutgoingStatus at_first{.rounds = 1, .remaining = MiB(1)};
   Bytes memory = MiB(32);
   Duration switchover = 20ms;
-  bool can_carry = true, can_compress = false;
+  std::string encoding_obstacle;
+  bool can_carry = true, can_compress = false, is_starting = false;
   std::map<VmId, GuestState> states;
 
  private:

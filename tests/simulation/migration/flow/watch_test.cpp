@@ -403,5 +403,19 @@ TEST(Watching, FillsTheLineAgainWhenTheSwitchoverIsFarAgain) {
   EXPECT_GT(moves.session().stats().queued, MiB(1));
 }
 
+TEST(SlowStart, IsAwaitedLongerForALargerGuestButNotForever) {
+  for (const auto& [memory, awaited] : {std::pair(MiB(32), 29min), std::pair(GiB(256), 46min)}) {
+    Moves moves;
+    moves.from.memory = memory;
+    moves.from.at_first = {};
+    moves.to.is_starting = true;
+    moves.know_path(Mbit(10), 20ms);
+    moves.begin();
+    moves.pass(awaited);
+    ASSERT_FALSE(moves.report) << moves.report->reason;
+    EXPECT_THAT(moves.end(7min).reason, ::testing::HasSubstr("not started"));
+  }
+}
+
 }  // namespace
 }  // namespace dwcp::migration::flow_test

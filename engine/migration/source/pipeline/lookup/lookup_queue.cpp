@@ -28,8 +28,13 @@ void LookupQueue::use_index(const lookup::TableSource& index) {
   if ((session_->peer().features & amst::feature_located_lookups) != 0)
     index_ = index;
   else
-    platform_.record("migration.lookup_failed",
-                     {{"reason", "the destination's agent is too old for this host's index"}});
+    drop_index("the destination's agent is too old for this host's index");
+}
+
+void LookupQueue::drop_index(std::string reason) {
+  platform_.record("migration.lookup_failed", {{"reason", reason}});
+  index_obstacle_ = std::move(reason);
+  index_.reset();
 }
 
 void LookupQueue::take_greeting(const lookup::Answer& answer) {
@@ -49,8 +54,7 @@ Task<void> LookupQueue::load_table() {
     governor_.expect_hits(platform_.now());
     record_change();
   } catch (const Error& error) {
-    platform_.record("migration.lookup_failed", {{"reason", error.what()}});
-    index_.reset();
+    drop_index(error.what());
   }
 }
 
@@ -200,8 +204,7 @@ void LookupQueue::look_up_sample() {
   client_.ask(sample_, [this, own_hits](const lookup::Answer& answer) {
     const auto hits = static_cast<std::size_t>(std::ranges::count(answer.matches, lookup::Match::candidate));
     if (table_ && (!table_may_be_stale() || hits < own_hits + sample_size / 2)) return;
-    if (std::exchange(table_, nullptr))
-      platform_.record("migration.lookup_failed", {{"reason", "this host's index is stale; using the destination's"}});
+    if (std::exchange(table_, nullptr)) drop_index("this host's index is stale; using the destination's");
     index_.reset();
     governor_.sampled(answer.matches.size(), hits, platform_.now());
     record_change();

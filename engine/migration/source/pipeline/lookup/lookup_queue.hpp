@@ -36,6 +36,7 @@ class LookupQueue {
 
   // Null until this host's index is loaded.
   const std::shared_ptr<const lookup::BlockTable>& table() const { return table_; }
+  const std::string& index_obstacle() const { return index_obstacle_; }
   // The destination may yet say that it has an index.
   bool awaits_offer() const { return scope_ != nullptr && !is_offered_ && !finish_by_; }
   // Then the queue, and not the encoder's backlog, limits how far the stream is read.
@@ -69,6 +70,7 @@ class LookupQueue {
 
   void take_greeting(const lookup::Answer& answer);
   Task<void> load_table();
+  void drop_index(std::string reason);
   bool is_front_ready() const { return !items_.empty() && items_.front()->is_ready; }
   Bytes backlog_max() const;
   Batch join_front();
@@ -91,6 +93,7 @@ class LookupQueue {
   lookup::ShiftEstimate shift_;
   std::optional<lookup::TableSource> index_;  // none: the destination looks the keys up
   std::shared_ptr<const lookup::BlockTable> table_;
+  std::string index_obstacle_;
   std::deque<Batch> joined_;  // they precede the items, and hold no stream buffer
   Bytes batch_content_ = KiB(256), backlog_allowed_{0};
   std::deque<ItemPtr> items_;

@@ -75,6 +75,7 @@ Task<bool> ReadStage::read_extent(OutgoingGuest& guest) {
 
 void ReadStage::pass_on_batches() {
   std::vector<Batch> batches = intake_.take_batches();
+  if (needs_pass_through()) throw Error(Errc::unsupported_stream, encoding_obstacle());
   if (extents_) batches = extents_->take_batches(collector_.ram_ended());
   for (Batch& batch : batches) {
     head_start_.drop_sent_pages(batch);
@@ -87,6 +88,18 @@ void ReadStage::pass_on_batches() {
   }
   if (rounds() == 0) next_.lookups.set_unread(collector_.main_memory_unread(), true);
   context_.changed.notify_all();
+}
+
+std::string ReadStage::encoding_obstacle() const {
+  const std::string& section = collector_.unreadable();
+  if (section.empty()) return {};
+  return "QEMU's stream has the section '" + section + "', which " +
+         (qemu_stream::SideSection::named(section) ? "the destination's older agent" : "dwcp") + " cannot read";
+}
+
+// The pages of a head start have no place in an opaque stream.
+bool ReadStage::needs_pass_through() const {
+  return intake_.has_rejected() || (!collector_.unreadable().empty() && head_start_.sent() > Bytes(0));
 }
 
 Task<void> ReadStage::flush() {

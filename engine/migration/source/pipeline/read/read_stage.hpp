@@ -2,6 +2,7 @@
 // reaches the hypervisor.
 #pragma once
 
+#include "engine/amst/features.hpp"
 #include "engine/migration/hypervisor.hpp"
 #include "engine/migration/source/pipeline/plan/plan_stage.hpp"
 #include "engine/migration/source/pipeline/read/drain.hpp"
@@ -45,6 +46,9 @@ class ReadStage {
   bool is_resting() const { return is_resting_; }
   void let_hot_pages_wait(Bytes room);
   Bytes dirty_within(Bytes limit);
+  std::string encoding_obstacle() const;
+  bool is_ahead_of_stream() const { return head_start_.needs_prefix(); }
+  bool needs_pass_through() const;
 
   // A short drain ends before it has filled the path.
   bool may_fill_path() const;
@@ -73,7 +77,8 @@ class ReadStage {
   const Downstream next_;
   const Duration rtt_ = context_.session->path().rtt_min;
   platform::BufferPool pool_;
-  StreamIntake intake_;
+  StreamIntake intake_{
+      qemu_stream::with_side_sections((context_.session->peer().features & amst::feature_side_sections) != 0)};
   PageCollector& collector_ = intake_.collector();
   std::optional<ExtentIntake> extents_;
   HeadStart head_start_{context_, next_.lookups, next_.plan};

@@ -31,7 +31,9 @@ void StreamIntake::took(std::size_t count) {
 
 void StreamIntake::parse() {
   if (!buffer_ || buffer_->unfed() == Bytes(0)) return;
-  if (auto fed = reader_.feed(buffer_->take_unfed()); !fed) throw Error(fed.error());
+  const Result<void> fed = reader_.feed(buffer_->take_unfed());
+  has_rejected_ = !fed;
+  if (!fed) throw Error(fed.error());
 }
 
 std::vector<Batch> StreamIntake::take_batches() {

@@ -11,6 +11,7 @@ namespace dwcp::migration {
 class StreamIntake {
  public:
   StreamIntake() : reader_(collector_) {}
+  explicit StreamIntake(qemu_stream::ReaderOptions options) : reader_(collector_, std::move(options)) {}
   StreamIntake(const StreamIntake&) = delete;
   StreamIntake& operator=(const StreamIntake&) = delete;
 
@@ -28,6 +29,8 @@ class StreamIntake {
   std::vector<Batch> take_batches();
   // The stream has ended.
   void finish();
+  // The reader has rejected some bytes. An early end does not count.
+  bool has_rejected() const { return has_rejected_; }
 
   PageCollector& collector() { return collector_; }
   const PageCollector& collector() const { return collector_; }
@@ -38,6 +41,7 @@ class StreamIntake {
   PageCollector collector_;
   qemu_stream::Reader reader_;
   std::unique_ptr<StreamBuffer> buffer_;
+  bool has_rejected_ = false;
   Bytes batch_{0};
   Bytes gathered_{0};  // of the stream, since batches were taken
 };

@@ -16,6 +16,22 @@ TEST(Blockers, AreFoundOnlyWhereLibvirtOrQemuWouldRefuse) {
   EXPECT_EQ(blocker("<cpu><feature policy='disable' name='invtsc'/></cpu>"), "");
 }
 
+TEST(Blockers, OfEncodingAndOfStagingDependOnTheDevice) {
+  const auto blocks = [](const std::string& device, const std::string& machine = "q35") {
+    const std::string xml =
+        "<domain><os><type machine='" + machine + "'/></os><devices>" + device + "</devices></domain>";
+    return std::pair(!encoding_blocker(xml).empty(), !staging_blocker(xml).empty());
+  };
+  const std::pair neither(false, false), encoding(true, false), staging(false, true);
+  EXPECT_EQ(blocks("<hostdev type='usb'/><interface type='bridge'><teaming type='persistent'/></interface>"), neither);
+  EXPECT_EQ(blocks("<hostdev type='mdev'/>"), encoding);
+  EXPECT_EQ(blocks("<interface type='hostdev'/>"), encoding);
+  EXPECT_EQ(blocks("", "pseries-10.0"), encoding);
+  EXPECT_EQ(blocks("", "s390-ccw-virtio-10.0"), encoding);
+  EXPECT_EQ(blocks("<interface type='hostdev'><teaming type='transient'/></interface>"), staging);
+  EXPECT_EQ(blocks("<interface type='vdpa'/>"), staging);
+}
+
 TEST(Blockers, OnlyNicsThatLibvirtDoesNotProvideAreRequired) {
   EXPECT_THAT(required_host_nics(R"(<domain><devices>
       <interface type='direct'><source dev='eno1'/><target dev='macvtap0'/></interface>
