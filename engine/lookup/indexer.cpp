@@ -249,9 +249,10 @@ std::optional<TableSource> Indexer::table_for(const VmId& vm, const std::string&
     return std::nullopt;
   const IndexableGuest& listed = guest->second.listed;
   const LocatedSample found = guest->second.sample.value_or(LocatedSample());
-  return TableSource{disk_names(listed), [&platform = platform_, &host = host_, listed, found] {
-                       return load_table(platform, host, listed, found);
-                     }};
+  return TableSource{
+      disk_names(listed),
+      [&platform = platform_, &host = host_, listed, found] { return load_table(platform, host, listed, found); },
+      std::bind_front(measure_table, std::ref(host_), vm)};
 }
 
 }  // namespace dwcp::lookup

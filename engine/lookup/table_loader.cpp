@@ -193,6 +193,11 @@ Task<std::shared_ptr<const BlockTable>> load_table(platform::Platform& platform,
   co_return loader.table();
 }
 
+Task<double> measure_table(Indexing& host, VmId vm, std::shared_ptr<const BlockTable> table) {
+  const std::vector<Key> sample = co_await host.memory_keys(vm, pages_sampled);
+  co_return share_found(*table, sample);
+}
+
 Task<LocatedSample> locate_sample(platform::Platform& platform, Indexing& host, IndexableGuest guest) {
   const std::vector<Key> sample = co_await host.memory_keys(guest.vm, pages_sampled);
   if (sample.empty()) co_return LocatedSample();

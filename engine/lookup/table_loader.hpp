@@ -12,6 +12,8 @@ namespace dwcp::lookup {
 struct TableSource {
   std::vector<std::string> disks;  // the table's locations count them in this order
   std::function<Task<std::shared_ptr<const BlockTable>>()> load;
+  // The share of the guest's present memory that a table finds, by a sample; may be null.
+  std::function<Task<double>(std::shared_ptr<const BlockTable>)> measure = {};
 };
 
 // Where a sample of a guest's nonzero pages was found.
@@ -36,5 +38,8 @@ Task<std::shared_ptr<const BlockTable>> load_table(platform::Platform& platform,
                                                    LocatedSample sample,
                                                    std::size_t entries_max = table_entries_default);
 Task<LocatedSample> locate_sample(platform::Platform& platform, Indexing& host, IndexableGuest guest);
+
+// For TableSource::measure.
+Task<double> measure_table(Indexing& host, VmId vm, std::shared_ptr<const BlockTable> table);
 
 }  // namespace dwcp::lookup

@@ -154,6 +154,7 @@ void LookupQueue::add(Batch batch) {
     for (hde::PageIn& page : item->batch.pages) page.version = Version(2 * page.version.value);
   items_.push_back(item);
   content_seen_ += content;
+  if (table_finds_little() && !finish_by_ && !std::exchange(has_measured_table_, true)) scope_->spawn(measure_table());
   if (is_looking_up() && content > Bytes(0)) {
     if (table_may_be_stale()) sample(item->batch);
     item->search.emplace(item->batch.pages, item->batch.pages.front().version - Version(1), table_);
@@ -182,10 +183,23 @@ void LookupQueue::sample(const Batch& batch) {
 }
 
 // The start of a guest's memory is mostly its kernel, so misses there say little.
-bool LookupQueue::table_may_be_stale() const {
+bool LookupQueue::table_finds_little() const {
   constexpr double few_hits = 0.08;
   return table_ && is_first_round_ && governor_.hit_share() < few_hits &&
          content_seen_ > std::max(unread_ / 6, found_.in * 8);
+}
+
+// A large heap also causes a long run of misses. A sample of all memory tells the two cases apart.
+Task<void> LookupQueue::measure_table() {
+  constexpr double useful_share = 0.125;
+  const auto measure = index_ ? index_->measure : nullptr;
+  double share = 0;
+  try {
+    if (measure) share = co_await measure(table_);
+  } catch (const Error& error) {
+    platform_.record("migration.lookup_failed", {{"reason", error.detail()}});
+  }
+  sample_found_little_ = share < useful_share;
 }
 
 // A sample also lets the destination scan its disks. If the table finds little, that scan may replace it.

@@ -79,7 +79,9 @@ class LookupQueue {
   Task<lookup::Search::Outcome> exchange(ItemPtr item, MakeQuery make);
   void sample(const Batch& batch);
   void look_up_sample();
-  bool table_may_be_stale() const;
+  bool table_finds_little() const;
+  Task<void> measure_table();
+  bool table_may_be_stale() const { return sample_found_little_ && table_finds_little(); }
   void abandon_all();
   void record_change();
   Bytes expected_of(Bytes content) const;
@@ -104,6 +106,7 @@ class LookupQueue {
   hde::ClassTotals found_;
   std::optional<TimePoint> finish_by_;
   bool is_first_round_ = true, is_offered_ = false, was_active_ = false;
+  bool has_measured_table_ = false, sample_found_little_ = false;
 };
 
 }  // namespace dwcp::migration
