@@ -132,6 +132,11 @@ struct TracingSection {
   bool log = false;
 };
 
+struct MigrationHooksSection {
+  std::vector<std::string> prepare = {}, resume = {}, release = {}, rollback = {};
+  Duration timeout = std::chrono::seconds(10);
+};
+
 struct AgentFile {
   std::string node, cluster;
   std::vector<std::string> listen;
@@ -157,6 +162,7 @@ struct AgentFile {
   CacheSection cache = {};
   EdgeSection edge = {};
   std::map<std::string, BucketSection> buckets = {};
+  MigrationHooksSection migration_hooks = {};
 };
 
 const config::Shape& agent_file_shape();

@@ -261,6 +261,19 @@ DWCP_TABLE(TracingSection) {
   return table;
 }
 
+DWCP_TABLE(MigrationHooksSection) {
+  using T = MigrationHooksSection;
+  static const auto table =
+      ObjectTable<T>("migration_hooks",
+                     "Entries of `hooks` that run at each event, in order (docs/migration-hooks.md).")
+          .optional("prepare", &T::prepare, "On the destination, before its checks. A failure refuses the migration.")
+          .optional("resume", &T::resume, "On the destination, as soon as the guest runs there.")
+          .optional("release", &T::release, "On the source, after its copy of the guest is gone.")
+          .optional("rollback", &T::rollback, "On both hosts, after an attempt that left the guest on its source.")
+          .optional("timeout", &T::timeout, "For all programs of one event together; at most 20s.");
+  return table;
+}
+
 DWCP_TABLE(AgentFile) {
   static const auto table =
       ObjectTable<AgentFile>("agent", "One file for each host.")
@@ -303,7 +316,8 @@ DWCP_TABLE(AgentFile) {
           .optional("hooks", &AgentFile::hooks,
                     "Programs that `dwcp rollout`, `dwcp replicate --hook` and `dwcp drill --check` may run on this "
                     "host, by name: "
-                    "`{dns: /usr/local/sbin/update-dns}`.");
+                    "`{dns: /usr/local/sbin/update-dns}`.")
+          .optional("migration_hooks", &AgentFile::migration_hooks, "Which of `hooks` run around every migration.");
   return table;
 }
 

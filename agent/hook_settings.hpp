@@ -1,4 +1,4 @@
-// What rollouts and failovers need from the host: its hook programs and time zones.
+// What migrations, rollouts and failovers need from the host: its hook programs and time zones.
 #pragma once
 
 #include "agent/edge_role.hpp"

@@ -59,6 +59,7 @@ install(FILES ${PROJECT_SOURCE_DIR}/cli/agent/dwcp-agent.service DESTINATION lib
 install(FILES ${PROJECT_SOURCE_DIR}/hypervisor/libvirt/apparmor/libvirt-qemu DESTINATION ${data}/dwcp/apparmor
   COMPONENT host EXCLUDE_FROM_ALL)
 install(DIRECTORY monitoring DESTINATION ${data}/dwcp COMPONENT host EXCLUDE_FROM_ALL PATTERN README.md EXCLUDE)
+install(PROGRAMS hooks/ovn hooks/route DESTINATION ${data}/dwcp/hooks COMPONENT host EXCLUDE_FROM_ALL)
 install(FILES completion/dwcp.bash DESTINATION ${data}/bash-completion/completions RENAME dwcp COMPONENT host EXCLUDE_FROM_ALL)
 install(FILES completion/_dwcp DESTINATION ${data}/zsh/vendor-completions COMPONENT host EXCLUDE_FROM_ALL)
 install(TARGETS dwcp_program RUNTIME DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/dwcp COMPONENT workbench EXCLUDE_FROM_ALL)

@@ -2434,7 +2434,7 @@ type Report struct {
 	Staging *StagingTotals `json:"staging"`
 	// Why the switchover was allowed to exceed the downtime limit, if it was.
 	DowntimeNote string `json:"downtime_note"`
-	// Optimisations that were lost, each with its cause.
+	// Lost optimisations and failed migration hooks, each with its cause.
 	Warnings []string `json:"warnings"`
 }
 

@@ -19,5 +19,7 @@ constexpr std::uint64_t feature_switchover_check = 128;
 constexpr std::uint64_t feature_located_lookups = 256;
 // Memory is encoded although QEMU's stream has side sections (engine/qemu_stream/side_section.hpp).
 constexpr std::uint64_t feature_side_sections = 512;
+// A migration's destination may add warnings to the source's report.
+constexpr std::uint64_t feature_warnings = 1024;
 
 }  // namespace dwcp::amst

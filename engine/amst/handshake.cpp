@@ -80,7 +80,8 @@ wire::Terms terms_of(const SessionConfig& config, const Self& self, const platfo
   if (self.credentials) terms.features &= ~wire::feature_chunk_checksums;
   if (config.rdma && platform.has_rdma()) terms.features |= wire::feature_rdma;
   terms.features |= feature_packed_pieces | feature_large_pieces | feature_disk_lookups | feature_staging |
-                    feature_switchover_check | feature_located_lookups | feature_side_sections | wire::feature_probes;
+                    feature_switchover_check | feature_located_lookups | feature_side_sections | feature_warnings |
+                    wire::feature_probes;
   terms.chunk_max = config.chunk_max;
   terms.receive_window = config.receive_window;
   terms.heartbeat = config.heartbeat;

@@ -21,9 +21,10 @@ constexpr std::uint64_t feature_chunk_checksums = 1;
 constexpr std::uint64_t feature_rdma = 2;
 // Data streams may carry probes between their chunks.
 constexpr std::uint64_t feature_probes = 8;
-constexpr std::uint64_t features_known =
-    feature_chunk_checksums | feature_rdma | feature_packed_pieces | feature_probes | feature_large_pieces |
-    feature_disk_lookups | feature_staging | feature_switchover_check | feature_located_lookups | feature_side_sections;
+constexpr std::uint64_t features_known = feature_chunk_checksums | feature_rdma | feature_packed_pieces |
+                                         feature_probes | feature_large_pieces | feature_disk_lookups |
+                                         feature_staging | feature_switchover_check | feature_located_lookups |
+                                         feature_side_sections | feature_warnings;
 
 struct VersionRange {
   std::uint16_t low = version_min, high = version_max;

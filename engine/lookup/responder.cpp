@@ -67,6 +67,7 @@ Task<bool> Responder::tolerate(Task<void> step) {
     co_return true;
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;
+    if (failures_ == 0) first_failure_ = error.what();
     if (++failures_ <= failures_max)
       platform_.record("migration.lookup_failed", {{"vm", vm_.text}, {"reason", error.what()}});
   }

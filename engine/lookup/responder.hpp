@@ -16,6 +16,7 @@ class Responder {
   // stop().
   static Task<void> run(std::shared_ptr<Responder> self);
   void stop();
+  const std::string& first_failure() const { return first_failure_; }
 
   // Throws Error(protocol_error).
   void take(ByteSpan query);
@@ -51,6 +52,7 @@ class Responder {
   TimePoint round_ends_{};  // without lookups, as the source expects it
   Duration scan_time_{0};   // of both readers together
   unsigned failures_ = 0;
+  std::string first_failure_;
 };
 
 }  // namespace dwcp::lookup

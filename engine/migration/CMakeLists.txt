@@ -2,14 +2,15 @@ dwcp_component(migration
   SOURCES
     agent.cpp kept_windows.cpp memory_sample.cpp others.cpp page_sample.cpp
     destination/apply_stage.cpp destination/incoming.cpp destination/incoming_staging.cpp destination/lookup_server.cpp
-    destination/repairs.cpp destination/stream_receiver.cpp
-    handover/guests.cpp handover/ledger.cpp handover/recovery.cpp handover/verdicts.cpp handover/watch_over.cpp
+    destination/answers.cpp destination/repairs.cpp destination/stream_receiver.cpp
+    handover/guests.cpp handover/hooks.cpp handover/ledger.cpp handover/recovery.cpp handover/verdicts.cpp handover/watch_over.cpp
     path/line_turns.cpp path/link_shares.cpp path/path_estimate.cpp path/path_probe.cpp path/path_trial.cpp path/path_watch.cpp
     path/peer_paths.cpp
     pipes/pipe_board.cpp pipes/pipe_chunks.cpp pipes/pipe_reader.cpp
     source/attempt.cpp source/copy_time.cpp source/index_upkeep.cpp source/outgoing.cpp source/outgoing_choice.cpp source/outgoing_data.cpp
     source/outgoing_offer.cpp source/outgoing_share.cpp source/outgoing_staging.cpp source/outgoing_switchover.cpp
-    source/outgoing_verdict.cpp source/outgoing_watch.cpp source/post_copy_rest.cpp source/precheck.cpp source/retries.cpp
+    source/outgoing_verdict.cpp source/outgoing_warnings.cpp source/outgoing_watch.cpp
+    source/post_copy_rest.cpp source/precheck.cpp source/retries.cpp
     source/convergence/convergence.cpp source/convergence/downtime_model.cpp source/convergence/stage_pacer.cpp
     source/convergence/switchover_cost.cpp
     source/pipeline/stream_sender.cpp

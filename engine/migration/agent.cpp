@@ -40,6 +40,7 @@ Task<void> Agent::run() {
     state->acceptor.emplace(state->platform, state->config.listen, state->self(), state->config.session,
                             state->take_http);
   co_await state->recover();
+  if (!state->config.hooks.empty()) co_await state->hooks.recover();
   state->ready = true;
   state->platform.record("agent.ready", {{"node", state->config.node.text}});
   std::exception_ptr ended;
@@ -113,6 +114,12 @@ Bytes Agent::State::budget(const VmId& vm, std::string_view of, Bytes wanted) {
                                                {"granted_bytes", granted},
                                                {"available_bytes", available}});
   return granted;
+}
+
+std::string Agent::State::cache_warning(Bytes granted, Bytes wanted, Bytes guest_memory) const {
+  if (granted >= std::min(wanted, guest_memory)) return {};
+  return "node '" + config.node.text + "' is short of memory, so its delta cache has " + to_string(granted) +
+         " instead of " + to_string(wanted);
 }
 
 void Agent::State::keep_window(const NodeId& peer, const WindowName& name, hde::KeptWindow window) {

@@ -15,6 +15,7 @@
 #include "engine/lookup/status.hpp"
 #include "engine/migration/arbiter.hpp"
 #include "engine/migration/encoding_config.hpp"
+#include "engine/migration/hook_config.hpp"
 #include "engine/migration/hypervisor.hpp"
 #include "engine/migration/link_config.hpp"
 #include "engine/migration/policy.hpp"
@@ -46,6 +47,7 @@ struct AgentConfig {
   // Decides hand-overs to hosts that have one, too; outlives the agent. Null: the two journals do.
   Arbiter* arbiter = nullptr;
   std::map<std::string, LinkConfig> links = {};  // that migrations out of here share, by name
+  HookConfig hooks = {};
 };
 
 // Who encodes the memory of a guest that moves by pre-copy.
@@ -108,7 +110,7 @@ struct Report {
   std::optional<StagingTotals> staged = {};
   Interruption interruption = Interruption::none;
   std::string downtime_note = {};  // why the switchover was allowed to exceed the downtime limit; empty: it was not
-  std::vector<std::string> warnings = {};  // optimisations that were lost, each with its cause
+  std::vector<std::string> warnings = {};  // lost optimisations and failed hooks, each with its cause
 };
 
 enum class Phase { starting, copying, switching_over, fetching };

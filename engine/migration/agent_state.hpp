@@ -8,6 +8,7 @@
 #include "engine/lookup/indexer.hpp"
 #include "engine/migration/agent.hpp"
 #include "engine/migration/destination/stream_receiver.hpp"
+#include "engine/migration/handover/hooks.hpp"
 #include "engine/migration/handover/ledger.hpp"
 #include "engine/migration/kept_windows.hpp"
 #include "engine/migration/path/line_turns.hpp"
@@ -30,6 +31,9 @@ constexpr std::string_view hand_over_unknown = "; its journal has no record of i
 // Ends the reason of a Refuse when the destination has too many incoming migrations. It is part of the protocol.
 constexpr std::string_view too_many_incoming = " incoming migrations at once";
 
+// Ends the reason of a dry run's Refuse if a hook might remove the obstacle. It is part of the protocol.
+constexpr std::string_view prepare_hook_skipped = "; its prepare hook may change that, and does not run in a dry run";
+
 // What a destination has of one session.
 struct Arrival {
   Arrival(platform::Platform& platform, std::shared_ptr<amst::Session> s)
@@ -41,6 +45,8 @@ struct Arrival {
   bool called_off = false;                   // by the source, maybe before there is anything to cancel
   const IncomingGuest* guest = nullptr;      // while it is loaded
   Bytes memory{0};
+  Hooks::Handle hooks;
+  std::vector<std::string> warnings;  // for the source's report
 };
 
 // What a peer's answer to the source's word (`committed`, `aborted`) makes of the hand-over; nothing when it is no
@@ -169,6 +175,9 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   // (memory_budget.hpp). Records that.
   Bytes budget(const VmId& vm, std::string_view of, Bytes wanted);
 
+  // Empty unless a delta cache was reduced to less than the guest could use.
+  std::string cache_warning(Bytes granted, Bytes wanted, Bytes guest_memory) const;
+
   // For the next migration to or from `peer`, as long as the configuration says; not where memory is short.
   void keep_window(const NodeId& peer, const WindowName& name, hde::KeptWindow window);
   Task<void> forget_windows_later();
@@ -223,6 +232,7 @@ struct Agent::State : std::enable_shared_from_this<Agent::State> {
   platform::Event task_failed;
   std::unique_ptr<lookup::Indexer> indexer;  // null: this host keeps no index
   lookup::IndexService indexes{platform, scope};
+  Hooks hooks{*this, platform};
   platform::Scope scope;  // everything that the agent started; last member: ends first
 };
 

@@ -127,6 +127,7 @@ struct GuestOffer {
   std::string description;  // of the source's hypervisor for the destination's, opaque to the engine
   // Why the engine will not see the pages in this guest's stream; empty if no reason is known. Stays at the source.
   std::string encoding_obstacle = {};
+  bool is_prepared_by_hook = false;                          // set by the destination's agent for its own hypervisor
   static constexpr std::size_t description_max = 48 * 1024;  // bytes
 };
 
@@ -322,6 +323,8 @@ class Hypervisor {
   // As last read from the daemon; never waits. It changes when the daemon is reconfigured. Callers of start_outgoing()
   // keep within WorkerPool::outgoing_max().
   virtual WorkerPool workers() const { return {}; }
+  // The guest's definition as its source has it, for hooks; empty: this hypervisor has none.
+  virtual std::string definition_in(const GuestOffer& /*offer*/) const { return {}; }
 };
 
 }  // namespace dwcp::migration

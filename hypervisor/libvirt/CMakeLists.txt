@@ -1,7 +1,7 @@
 # libvirt and pugixml are found at configure time; without them this target does not exist (CMakeLists.txt of the root).
 dwcp_component(libvirt
   SOURCES hypervisor.cpp host_queries.cpp
-          xml/blockers.cpp xml/domain_xml.cpp xml/next_definition.cpp xml/xml_resources.cpp
+          xml/blockers.cpp xml/cpu_features.cpp xml/domain_xml.cpp xml/huge_pages.cpp xml/next_definition.cpp xml/xml_resources.cpp
           host/device_names.cpp host/host_files.cpp host/image_file.cpp host/image_header.cpp host/objections.cpp host/room.cpp
           host/libvirt_setup.cpp host/selinux.cpp host/shared_marks.cpp host/descriptor_passing.cpp host/tripwire.cpp host/stream_guard.cpp
           offer/description.cpp offer/mapping.cpp
@@ -11,7 +11,7 @@ dwcp_component(libvirt
           daemon/hand_over_fence.cpp daemon/post_copy.cpp daemon/uris.cpp daemon/workers.cpp
           disks/disk_choice.cpp disks/disk_records.cpp disks/disk_users.cpp disks/encrypted_image.cpp disks/host_disks.cpp disks/media.cpp
           guest/balloons.cpp guest/checkpoints.cpp guest/guest_clock.cpp guest/guest_looks.cpp guest/held_guests.cpp guest/host_start.cpp
-          checks/checks.cpp checks/firmware_state.cpp checks/offers.cpp
+          checks/checks.cpp checks/firmware_state.cpp checks/host_cpu.cpp checks/offers.cpp
           failover/failover.cpp failover/guest_history.cpp failover/restart.cpp
           relay/approval.cpp relay/direct_sockets.cpp relay/gated_pipe.cpp relay/lanes.cpp relay/nbd_requests.cpp relay/relay.cpp
           relay/rpc_frames.cpp relay/rpc_tunnel.cpp relay/sockets.cpp relay/source_calls.cpp relay/source_relay.cpp relay/sparse_pipe.cpp

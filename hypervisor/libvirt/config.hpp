@@ -41,6 +41,7 @@ struct Config {
   DirectConfig direct = {};
   ReplicationConfig replication = {};
   bool reclaim_free_memory = false;  // of outgoing guests, with their balloons
+  bool compare_cpus = true;          // of outgoing guests that use their host's CPU
 };
 
 }  // namespace dwcp::libvirt

@@ -4,6 +4,7 @@
 #include "hypervisor/libvirt/daemon/cpu_baseline.hpp"
 #include "hypervisor/libvirt/daemon/processors.hpp"
 #include "hypervisor/libvirt/guest/guest_looks.hpp"
+#include "hypervisor/libvirt/offer/description.hpp"
 
 namespace dwcp::libvirt {
 
@@ -27,6 +28,9 @@ class HostQueries : public migration::Hypervisor {
   Duration setup_typical() const override { return setup_of_qemu; }
   Task<std::optional<migration::CpuModel>> cpu_baseline(std::vector<std::string> cpus) override {
     return calls().run([cpus](virConnectPtr connection) { return std::optional(cpu_baseline_of(connection, cpus)); });
+  }
+  std::string definition_in(const migration::GuestOffer& offer) const override {
+    return parse_description(offer.description).value().xml;
   }
 
  protected:

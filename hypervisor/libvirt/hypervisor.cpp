@@ -34,6 +34,7 @@ using migration::GuestState;
 using migration::MoveOptions;
 
 constexpr Duration conclude_patience = std::chrono::seconds(15);
+constexpr BitRate exit_rate_least(32'000'000'000);  // at which the kernel frees the memory of an exiting QEMU
 constexpr Duration vanish_patience = std::chrono::seconds(20);
 constexpr Duration last_page_patience = std::chrono::hours(24);
 // Each of many guests that switch over together has calls in progress, and none may wait for a thread.
@@ -101,10 +102,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   Task<Start> restore_run_state(VmId vm);
   Task<Leaving> inspect(VmId vm, MoveOptions options) {
     return calls_.run([=, this, secret = token(platform_), mark = token(platform_)](virConnectPtr connection) {
-      Leaving leaving = describe_guest(connection, calls_, disks_, vm, options, secret, mark);
-      if (!options.recover)
-        leaving.description.balloon_size = balloons_.size_to_restore(connection, vm, options.staged);
-      return leaving;
+      return negotiation_.describe(connection, vm, options, secret, mark);
     });
   }
   Task<void> define_checkpoints(VmId vm) {
@@ -129,7 +127,7 @@ class LibvirtHypervisor final : public HostQueries, public Failover, public Host
   PendingCheckpoints checkpoints_{state() / "checkpoints"};
   Balloons balloons_{platform_, calls_, state() / "balloons", config_.reclaim_free_memory};
   Calls calls_;  // which use them
-  const Negotiation negotiation_{calls_, disks_, held(), host_start_, checkpoints_, balloons_};
+  const Negotiation negotiation_{calls_, disks_, held(), host_start_, checkpoints_, balloons_, config_.compare_cpus};
   DaemonWatch watch_;
 
   std::map<VmId, Leaving> leaving_;
@@ -221,6 +219,7 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   if (agreed.difference) departure->send_disk_differences();
   if (agreed.marks) departure->carry_marks(mark_carrier());
   const DomainFacts facts = read_domain(described.mapped().description.xml).value();
+  departure->set_memory(facts.memory);
   if (agreed.acknowledges) departure->expect_acknowledgement(!facts.vfio.empty());
   departure->start(scope_, pipes, daemon_, definitions);
   departures_[vm] = departure;
@@ -415,7 +414,8 @@ Task<void> LibvirtHypervisor::take_away(VmId vm) {
   }
   if (const auto found = departures_.find(vm); found != departures_.end()) {
     const auto departure = found->second;
-    const bool concluded = co_await departure->conclude(conclude_patience);
+    const Duration freeing = transfer_time(departure->memory(), exit_rate_least);
+    const bool concluded = co_await departure->conclude(conclude_patience + freeing);
     if (!concluded) {
       // Its libvirt has not heard from the other: the guest goes before that can be taken for a failure.
       co_await remove(vm);

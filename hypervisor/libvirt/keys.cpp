@@ -56,6 +56,8 @@ DWCP_TABLE(libvirt::Config) {
           .optional("reclaim_free_memory", &Config::reclaim_free_memory,
                     "Inflate an outgoing guest's balloon, so that its free memory is not sent, and deflate it "
                     "afterwards. Applies to guests whose `memballoon` has `autodeflate='on'`.")
+          .optional("compare_cpus", &Config::compare_cpus,
+                    "Move a running host-passthrough guest only to a host that has all CPU features of this one.")
           .optional("map", &Config::map,
                     "This host's names for the resources of incoming guests, as in `--map`: `bridge:br0=br1`, "
                     "`network:a=b`, `pool:a=b`, `path:/from=/to`. Give all hosts of a site the same list.")

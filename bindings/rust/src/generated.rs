@@ -3162,7 +3162,7 @@ pub struct Report {
     pub staging: Option<StagingTotals>,
     /// Why the switchover was allowed to exceed the downtime limit, if it was.
     pub downtime_note: String,
-    /// Optimisations that were lost, each with its cause.
+    /// Lost optimisations and failed migration hooks, each with its cause.
     pub warnings: Vec<String>,
 }
 

@@ -2,6 +2,7 @@
 #include "engine/base/assert.hpp"
 #include "engine/base/epochs.hpp"
 #include "engine/migration/agent_state.hpp"
+#include "engine/migration/destination/answers.hpp"
 #include "engine/migration/destination/edge_checks.hpp"
 #include "engine/migration/destination/incoming_staging.hpp"
 #include "engine/migration/destination/stream_receiver.hpp"
@@ -38,24 +39,6 @@ Failure check_epoch(const VmId& vm, Epoch said, Epoch highest) {
 Refuse refusal(const Failure& failure) {
   const bool plain = failure.code == Errc::refused;
   return {static_cast<std::uint32_t>(failure.code.value()), plain ? failure.detail : failure.message()};
-}
-
-// After the answer the source closes the session; until then it may say more.
-Task<void> answer(Agent::State& agent, amst::Session& session, const Message& message) {
-  check_edge_message(agent, session.peer(), message);
-  Message reply;
-  if (const auto* commit = std::get_if<Commit>(&message))
-    reply = co_await agent.on_commit(*commit, session.peer().node);
-  else if (const auto* abort = std::get_if<Abort>(&message))
-    reply = co_await agent.on_abort(*abort, session.peer().node);
-  else if (const auto* asking = std::get_if<Asking>(&message))
-    co_return co_await agent.on_asking(*asking, session.peer().node);
-  else
-    throw Error(Errc::protocol_error,
-                std::string(name_of(message)) + " is not a message that the destination expects in this phase");
-  if (amst::EdgeGate* gate = amst::edge_gate(agent.platform); gate && std::holds_alternative<Running>(reply))
-    gate->end_permit(session.peer().node, std::get<Commit>(message).vm);
-  co_await send(session, std::move(reply));
 }
 
 // A source that is there and sends nothing would keep a session, and the place of a migration, that others could have.
@@ -112,15 +95,6 @@ Task<void> carry_pipes(std::shared_ptr<Arrival> arrival) {
   co_await arrival->session->parted();
 }
 
-Task<void> answer_all(Agent::State& agent, amst::Session& session) {
-  for (;;) {
-    const Message message = co_await receive(session);
-    // These can cross a refusal, whose reason the source has yet to read.
-    if (!std::holds_alternative<StreamEnd>(message) && !std::holds_alternative<Schedule>(message))
-      co_await answer(agent, session, message);
-  }
-}
-
 }  // namespace
 
 Task<void> Agent::State::serve(std::shared_ptr<amst::Session> session, ByteVector opening) {
@@ -145,8 +119,8 @@ Task<void> Agent::State::serve(std::shared_ptr<amst::Session> session, ByteVecto
     else if (const auto* check = std::get_if<Check>(&first))
       co_await answer_check(session, *check);
     else
-      co_await answer(*this, *session, first);
-    co_await answer_all(*this, *session);
+      co_await answer_source(*this, *arrival, first);
+    co_await answer_all(*this, *arrival);
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;
     if (error.code() != Errc::session_closed)
@@ -227,6 +201,8 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
   if (offer.guest.options.movement == Movement::pre_copy) {
     const Bytes delta_cache = budget(offer.vm, "delta_cache", offer.delta_cache);
     const Bytes match_window = budget(offer.vm, "match_window", offer.match_window);
+    if (std::string warning = cache_warning(delta_cache, offer.delta_cache, offer.guest.guest.memory); !warning.empty())
+      arrival->warnings.push_back(std::move(warning));
     arrival->receiver = std::make_shared<StreamReceiver>(platform, arrival->session, delta_cache, match_window, window);
     if (const auto disks = config.encoding.disk_lookups ? guest->readable_disks() : nullptr)
       scope.spawn(arrival->receiver->look_up_on(disks, offer.vm, offer.guest.guest.uuid));
@@ -254,6 +230,8 @@ Task<void> Agent::State::load(std::shared_ptr<Arrival> arrival, Offer offer, Ent
       loading.spawn(guest->watch());
       co_await arrival->receiver->run(*guest);
       arrival->all_here = true;
+      if (const std::string why = arrival->receiver->lookup_failure(); !why.empty())
+        arrival->warnings.push_back("disk lookups failed on node '" + config.node.text + "': " + why);
       keep_window(source, {offer.vm, offer.epoch}, arrival->receiver->kept_window());
     }
     co_await guest->finish();
@@ -288,6 +266,9 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
     co_await admit(offer, key.from);
     incoming.emplace(key, [arrival] { arrival->called_off = true; });
     admitted = true;
+    co_await hooks.finish_previous(offer.vm);
+    arrival->hooks = co_await hooks.begin(entry, offer.guest);
+    offer.guest.is_prepared_by_hook = !config.hooks.prepare.empty();
     co_await ledger->record(entry);
     begun = true;
     co_await load(arrival, offer, entry);

@@ -20,6 +20,7 @@ class LookupServer {
   // Until it is cancelled. Precondition: is_open().
   Task<void> run(Apply apply);
   void stop();
+  std::string failure() const { return responder_ ? responder_->first_failure() : ""; }
 
  private:
   const std::shared_ptr<amst::Session> session_;

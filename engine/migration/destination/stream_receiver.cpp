@@ -189,6 +189,8 @@ StreamReceiver::StreamReceiver(platform::Platform& platform, std::shared_ptr<ams
 
 StreamReceiver::~StreamReceiver() { state_->lookups.stop(); }
 
+std::string StreamReceiver::lookup_failure() const { return state_->lookups.failure(); }
+
 Task<void> StreamReceiver::look_up_on(std::shared_ptr<lookup::Disks> disks, VmId vm, const std::string& uuid) {
   return state_->lookups.open(state_->platform, std::move(disks), std::move(vm), uuid);
 }

@@ -32,6 +32,8 @@ class StreamReceiver {
   // Before run(): answers the source's lookups from the guest's disks. The task must be started, in a scope that
   // outlives the migration.
   Task<void> look_up_on(std::shared_ptr<lookup::Disks> disks, VmId vm, const std::string& uuid);
+  // The first failure of those disks; empty: none.
+  std::string lookup_failure() const;
   // After run().
   hde::KeptWindow kept_window() const;
   void stream_ends(const StreamEnd& end);

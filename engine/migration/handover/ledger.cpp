@@ -151,6 +151,7 @@ Task<void> Ledger::write(Entry entry) {
   const bool begins = entry.step == Step::intent;
   co_await journal_.append(bytes, begins ? room_for_the_rest() + room_after(entry, bytes) : Bytes(0));
   apply(entry);
+  if (on_change_) on_change_();
   if (++records_ < records_before_compaction && !platform_.maybe("ledger.compact_early")) co_return;
   records_ = 0;
   co_await compact();

@@ -12,6 +12,7 @@
 // after `prepared`: from then on each goes by the cluster's verdict alone.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -92,6 +93,8 @@ class Ledger {
   Task<void> record(Entry entry);
   // The source is not to hand the guest over, whatever was written: it runs here, or the cluster says so.
   Task<void> withdraw(Entry entry);
+  // `on_change` is called after each durable entry.
+  void observe(std::function<void()> on_change) { on_change_ = std::move(on_change); }
 
   // The newest entry of each guest, in any role.
   std::vector<Entry> latest() const;
@@ -131,6 +134,7 @@ class Ledger {
   // source may not have heard yet that it runs here.
   std::map<Key, Entry> entries_;
   std::size_t records_ = 0;
+  std::function<void()> on_change_;
 };
 
 bool is_settled(const Entry&);

@@ -65,6 +65,8 @@ struct Attempt {
   Progress told;              // the last one
   bool staged = false;        // the guest must not be paused or handed over
   bool began_staged = false;  // it is never throttled: QEMU would have to be told at the start
+  Hooks::Handle hooks;
+  bool warnings_follow = false;  // from the destination
   bool all_sent = false, prepared = false, cancelled = false;
 };
 

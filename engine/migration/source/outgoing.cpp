@@ -2,6 +2,7 @@
 
 #include "engine/amst/edge_gate.hpp"
 #include "engine/base/assert.hpp"
+#include "engine/migration/source/outgoing_warnings.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::migration {
@@ -57,6 +58,7 @@ Task<Report> Outgoing::run() {
   } else {
     co_await hand_over();
   }
+  if (attempt_.report.outcome != Outcome::undecided) co_await add_closing_warnings(attempt_);
   attempt_.report.total_time = platform.now() - began;
   data_.fill_report();
   platform.record("migration.ended", {{"vm", attempt_.report.vm.text},
@@ -82,6 +84,7 @@ Task<void> Outgoing::begin() {
   attempt_.encoding_obstacle = guest.encoding_obstacle;
   const std::string uuid = guest.guest.uuid;
   attempt_.report.memory = attempt_.memory = guest.guest.memory;
+  co_await attempt_.agent->hooks.finish_previous(attempt_.request.vm);
   const Epoch highest = co_await vote_.highest_epoch(uuid);
   attempt_.entry = {attempt_.request.vm,
                     Epoch(highest.value + 1),
@@ -114,6 +117,7 @@ Task<void> Outgoing::begin() {
   attempt_.agent->enter_phase(attempt_.entry, "negotiate");
   co_await attempt_.while_in_time(attempt_.until_cancelled(reach()));
   co_await share_.take_turn();
+  attempt_.hooks = co_await attempt_.agent->hooks.begin(attempt_.entry, terms.guest);
   co_await attempt_.while_in_time(negotiate(std::move(terms)));
 }
 
@@ -217,6 +221,7 @@ Task<void> Outgoing::hand_over() {
                                                             receive(*attempt_.session));
     const auto settled = settled_by(answer, attempt_.entry);
     answered = settled.has_value();
+    if (const auto* running = std::get_if<Running>(&answer)) attempt_.warnings_follow = running->warnings_follow;
     settlement = settled.value_or(settlement);
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;

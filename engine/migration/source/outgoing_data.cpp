@@ -184,6 +184,11 @@ void DataPath::collect_warnings() {
     attempt_.warn(unencoded_warning(why));
   if (const std::string& why = sender_->index_obstacle(); !why.empty())
     attempt_.warn("the source's disk index is not used: " + why);
+  if (const std::string& why = sender_->head_start_obstacle(); !why.empty())
+    attempt_.warn("memory was not sent while the destination's QEMU started: " + why);
+  const std::string of_cache = attempt_.agent->cache_warning(
+      attempt_.encoding.delta_cache, attempt_.agent->config.encoding.delta_cache, attempt_.memory);
+  if (!of_cache.empty()) attempt_.warn(of_cache);
 }
 
 void DataPath::fill_report() {

@@ -32,7 +32,9 @@ void Stager::check_guest() {
   const OutgoingStatus guest = attempt_.guest->status();
   if (guest.switches_by_itself)
     interrupt(Interruption::unsupported,
-              "QEMU does not wait for a switchover acknowledgement; staging needs a machine type of 11.0 or older");
+              "QEMU does not wait for a switchover acknowledgement; from machine type 11.1 on, run virt-xml " +
+                  attempt_.request.vm.text +
+                  " --edit --qemu-commandline='-global migration.switchover-ack-legacy=on' and restart the guest");
   if (const std::string why = data_.sender()->encoding_obstacle(); !why.empty())
     interrupt(Interruption::unsupported, why);
   if (guest.guest_stopped || guest.held)

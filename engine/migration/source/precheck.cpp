@@ -59,12 +59,15 @@ Task<std::string> Agent::State::index_status(Check check) {
 
 Task<void> Agent::State::answer_check(std::shared_ptr<amst::Session> session, Check check) {
   Message answer = Accept{};
+  bool hook_may_help = false;
   try {
     check_access(session->peer().node);
+    hook_may_help = !config.hooks.prepare.empty();
     co_await hypervisor.check_incoming(check.offer.vm, check.offer.guest);
     if (!check.index.empty()) std::get<Accept>(answer).agreed = co_await index_status(check);
   } catch (const Error& error) {
     answer = Refuse{static_cast<std::uint32_t>(error.code().value()), error.detail()};
+    if (hook_may_help && error.code() != Errc::already_exists) std::get<Refuse>(answer).reason += prepare_hook_skipped;
   }
   co_await send(*session, std::move(answer));
 }
@@ -99,7 +102,8 @@ Task<Precheck> Agent::check(Request request, lookup::IndexRequest index) {
   try {
     const Message answer = co_await platform::with_deadline(state->platform, check_timeout, "the destination's answer",
                                                             ask_destination(state, request, std::move(question)));
-    if (const auto* refuse = std::get_if<Refuse>(&answer)) result.refusal = refuse->reason;
+    if (const auto* refuse = std::get_if<Refuse>(&answer))
+      (refuse->reason.ends_with(prepare_hook_skipped) ? result.skipped : result.refusal) = refuse->reason;
     if (const auto* accept = std::get_if<Accept>(&answer); accept && !accept->agreed.empty())
       result.index = lookup::decode_index_status(as_bytes(accept->agreed)).value();
   } catch (const boost::system::system_error& error) {

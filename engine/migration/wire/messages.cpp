@@ -9,8 +9,8 @@ constexpr std::size_t text_max = 4096;
 
 // The kind on the wire is the index in Message plus one: the order of the alternatives is part of the format.
 constexpr std::array<std::string_view, std::variant_size_v<Message>> names{
-    "Offer",     "Accept", "Refuse",  "Missing", "StreamEnd", "Prepared", "Commit",  "Running",
-    "CannotRun", "Abort",  "Aborted", "Asking",  "Check",     "Staged",   "Schedule"};
+    "Offer",     "Accept", "Refuse",  "Missing", "StreamEnd", "Prepared", "Commit",   "Running",
+    "CannotRun", "Abort",  "Aborted", "Asking",  "Check",     "Staged",   "Schedule", "Warnings"};
 
 std::string_view clipped(const std::string& text) { return std::string_view(text).substr(0, text_max); }
 
@@ -38,7 +38,15 @@ struct Put {
   void operator()(const StreamEnd& m) const { out.put(m.digest_low).put(m.digest_high).put(m.tail_bytes); }
   void operator()(const Prepared& m) const { out.put(m.epoch.value); }
   void operator()(const Commit& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
-  void operator()(const Running& m) const { out.put(m.epoch.value); }
+  void operator()(const Running& m) const {
+    out.put(m.epoch.value);
+    if (m.warnings_follow) out.put(true);
+  }
+  void operator()(const Warnings& m) const {
+    const std::size_t count = std::min(m.texts.size(), Warnings::texts_max);
+    out.put(static_cast<std::uint8_t>(count));
+    for (std::size_t i = 0; i < count; ++i) out.put_text(clipped(m.texts[i]));
+  }
   void operator()(const CannotRun& m) const { out.put(m.epoch.value).put_text(clipped(m.reason)); }
   void operator()(const Abort& m) const { out.put_text(m.vm.text).put(m.epoch.value); }
   void operator()(const Aborted& m) const { out.put(m.epoch.value); }
@@ -121,6 +129,16 @@ Result<Message> get_missing(FieldReader& in) {
   return Message(std::move(m));
 }
 
+Result<Message> get_warnings(FieldReader& in) {
+  const auto count = in.get<std::uint8_t>();
+  if (count > Warnings::texts_max)
+    return Failure(Errc::protocol_error, "a Warnings message has " + std::to_string(count) + " texts; the maximum is " +
+                                             std::to_string(Warnings::texts_max));
+  Warnings m;
+  for (unsigned i = 0; i < count; ++i) m.texts.push_back(text(in));
+  return Message(std::move(m));
+}
+
 template <class T>
 T with_vm(FieldReader& in) {
   T m;
@@ -161,8 +179,12 @@ Result<Message> get(std::size_t index, FieldReader& in) {
       return Message(Prepared{epoch(in)});
     case 6:
       return Message(with_vm<Commit>(in));
-    case 7:
-      return Message(Running{epoch(in)});
+    case 7: {
+      const Running m{epoch(in), !in.at_end()};
+      if (in.ok() && m.warnings_follow && in.get<std::uint8_t>() != 1)
+        return Failure(Errc::protocol_error, "Running has a wrong length, or a flag other than 1");
+      return Message(m);
+    }
     case 8: {
       const Epoch e = epoch(in);
       return Message(CannotRun{e, text(in)});
@@ -180,6 +202,8 @@ Result<Message> get(std::size_t index, FieldReader& in) {
       if (!is_due) return Failure(Errc::protocol_error, "a Schedule is neither due (1) nor waiting (0)");
       return Message(Schedule{*is_due});
     }
+    case 15:
+      return get_warnings(in);
     default: {
       auto offer = get_offer(in);
       if (!offer) return offer;

@@ -80,6 +80,7 @@ struct Commit {
 // Destination → source: the guest runs here. The source may discard its own.
 struct Running {
   Epoch epoch;
+  bool warnings_follow = false;  // with amst::feature_warnings
 };
 // Destination → source, in answer to Commit: the guest is not here and never will be under this epoch.
 struct CannotRun {
@@ -119,8 +120,14 @@ struct Schedule {
   bool is_due = false;
 };
 
+// Destination → source, after a Running that announces it: for the migration's report.
+struct Warnings {
+  static constexpr std::size_t texts_max = 8;
+  std::vector<std::string> texts;
+};
+
 using Message = std::variant<Offer, Accept, Refuse, Missing, StreamEnd, Prepared, Commit, Running, CannotRun, Abort,
-                             Aborted, Asking, Check, Staged, Schedule>;
+                             Aborted, Asking, Check, Staged, Schedule, Warnings>;
 
 ByteVector encode(const Message&);
 Result<Message> decode(ByteSpan);

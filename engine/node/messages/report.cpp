@@ -105,7 +105,7 @@ void Report::describe(fields::Table& field) {
   field("classes", classes, "Memory by encoding.");
   field("staging", staging, "Null unless a staged migration was switched over.");
   field("downtime_note", downtime_note, "Why the switchover was allowed to exceed the downtime limit, if it was.");
-  field("warnings", warnings, "Optimisations that were lost, each with its cause.");
+  field("warnings", warnings, "Lost optimisations and failed migration hooks, each with its cause.");
 }
 
 }  // namespace dwcp::node::messages

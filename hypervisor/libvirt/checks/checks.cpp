@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <pugixml.hpp>
 
+#include "hypervisor/libvirt/checks/host_cpu.hpp"
 #include "hypervisor/libvirt/daemon/domain.hpp"
 #include "hypervisor/libvirt/daemon/host.hpp"
 #include "hypervisor/libvirt/daemon/qemu_process.hpp"
@@ -149,7 +150,16 @@ void check_landing(virConnectPtr connection, const std::string& host_uuid, const
   for (const std::string& nic : required_host_nics(offered.xml))
     if (nic.size() < IF_NAMESIZE && if_nametoindex(nic.c_str()) == 0 && errno == ENODEV && !has_qemu_hook())
       refuse("there is no network device '" + nic + "', which a NIC of the guest uses; create it");
+  check_host_cpu(connection, offered.xml, offered.host_cpu);
+  check_secrets(connection, offered.xml);
   check_pending(connection, vm, offered.pending_xml);
+}
+
+void check_secrets(virConnectPtr connection, const std::string& xml) {
+  for (const RequiredSecret& secret : required_secrets(xml))
+    if (lacks_secret(connection, secret.type, secret.uuid, secret.usage) && !has_qemu_hook())
+      refuse(secret.user + " needs the libvirt secret " + secret.uuid + secret.usage +
+             ", which is missing here; define it (virsh secret-define, virsh secret-set-value)");
 }
 
 void check_surroundings(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, Bytes memory) {

@@ -26,5 +26,7 @@ void check_landing(virConnectPtr connection, const std::string& host_uuid, const
                    Bytes memory);
 // The part of it that holds for a guest that is started, too: memory, machine, processor, displays and networks.
 void check_surroundings(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, Bytes memory);
+// Likewise: the secrets of its disks and its TPM exist.
+void check_secrets(virConnectPtr connection, const std::string& xml);
 
 }  // namespace dwcp::libvirt

@@ -81,6 +81,14 @@ std::string storage_secret(virConnectPtr connection, bool is_ceph, const std::st
   return read_secret(secret, what);
 }
 
+bool lacks_secret(virConnectPtr connection, const std::string& type, const std::string& uuid,
+                  const std::string& usage) {
+  int kind = VIR_SECRET_USAGE_TYPE_VOLUME;
+  if (type == "ceph") kind = VIR_SECRET_USAGE_TYPE_CEPH;
+  if (type == "iscsi") kind = VIR_SECRET_USAGE_TYPE_ISCSI;
+  return !look_up_secret(connection, uuid, usage, kind) && last_error().code == VIR_ERR_NO_SECRET;
+}
+
 Refusal define_secret(virConnectPtr connection, const std::string& xml, const std::string& value) {
   const Secret secret(virSecretDefineXML(connection, xml.c_str(), 0), virSecretFree);
   if (!secret) return last_error();

@@ -30,6 +30,8 @@ std::string secret_value(virConnectPtr connection, const std::string& uuid, cons
 // The same for the secret of a Ceph user, or else of an iSCSI user. A secret of another usage counts as missing.
 std::string storage_secret(virConnectPtr connection, bool is_ceph, const std::string& uuid, const std::string& usage,
                            const std::string& what);
+// True only if libvirt says that there is none. `type` is that of a <secret> in a domain's XML.
+bool lacks_secret(virConnectPtr connection, const std::string& type, const std::string& uuid, const std::string& usage);
 Refusal define_secret(virConnectPtr connection, const std::string& xml, const std::string& value);
 
 // A transient storage pool, which exists as long as this object. A pool of the same name is destroyed first.

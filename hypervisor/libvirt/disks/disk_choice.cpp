@@ -132,6 +132,7 @@ std::string to_text(const Agreement& a) {
   if (a.deflates) json["deflates"] = true;
   if (a.acknowledges) json["acknowledges"] = true;
   if (a.reads_bitmaps) json["reads_bitmaps"] = true;
+  if (a.prepared_by_hook) json["prepared_by_hook"] = true;
   if (a.difference) json["difference"] = difference_format;
   return json.dump();
 }
@@ -158,6 +159,7 @@ Result<Agreement> parse_agreement(const std::string& text) {
     a.deflates = json.value("deflates", false);
     a.acknowledges = json.value("acknowledges", false);
     a.reads_bitmaps = json.value("reads_bitmaps", false);
+    a.prepared_by_hook = json.value("prepared_by_hook", false);
     a.difference = json.value("difference", Json()) == difference_format;
     a.keeps_state = json.contains("map");
     a.map = json.value("map", a.map);

@@ -46,6 +46,7 @@ struct Agreement {
   bool deflates = false;       // it has recorded Description::balloon_size
   bool acknowledges = false;   // its QEMU sends the switchover acknowledgement
   bool reads_bitmaps = false;  // the checkpoints' bitmaps in the stream do not end encoding
+  bool prepared_by_hook = false;
   friend bool operator==(const Agreement&, const Agreement&) = default;
 };
 std::string to_text(const Agreement& agreement);

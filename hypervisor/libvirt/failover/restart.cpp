@@ -86,9 +86,6 @@ std::string definition_of(virConnectPtr connection, const VmId& vm) {
 std::string start_objection(virConnectPtr connection, const VmId& vm, const std::string& definition,
                             FirmwareState firmware) {
   DomainFacts facts = read_domain(definition).value();
-  pugi::xml_document document;
-  document.load_buffer(definition.data(), definition.size());
-  const Bytes memory = KiB(document.child("domain").child("memory").text().as_ullong());  // as libvirt writes it
   try {
     find_volumes(connection, facts);
     for (const Disk& disk : facts.disks) {
@@ -100,7 +97,8 @@ std::string start_objection(virConnectPtr connection, const VmId& vm, const std:
     if (firmware == FirmwareState::shared)
       if (const std::string error = firmware_state_error(definition, false, locate_state); !error.empty())
         refuse(error);
-    check_surroundings(connection, vm, facts, memory);
+    check_surroundings(connection, vm, facts, facts.memory);
+    check_secrets(connection, definition);
   } catch (const Error& error) {
     if (!is_connected(connection)) throw;
     return error.detail();

@@ -19,6 +19,14 @@ bool has_qemu_hook(const std::filesystem::path& root) {
          std::ranges::any_of(std::filesystem::directory_iterator(hooks / "qemu.d", missing), is_executable);
 }
 
+bool runs_ovn(const std::filesystem::path& root) {
+  std::error_code missing;
+  for (const auto& entry : std::filesystem::directory_iterator(root / "run/ovn", missing))
+    if (entry.path().extension() == ".ctl" && entry.path().filename().string().starts_with("ovn-controller"))
+      return true;
+  return false;
+}
+
 bool forces_migration_tls(const std::filesystem::path& root) {
   const auto config = root / "etc/libvirt/qemu.conf";
   std::error_code missing;  // a missing file has the earliest time

@@ -10,6 +10,9 @@ namespace dwcp::libvirt {
 // Such a hook may create a guest's volumes and network devices just before QEMU starts.
 bool has_qemu_hook(const std::filesystem::path& root = "/");
 
+// Whether ovn-controller has its control socket on this host.
+bool runs_ovn(const std::filesystem::path& root = "/");
+
 // Whether the running daemon has read `migrate_tls_force = 1`. False if qemu.conf is unreadable or has changed since.
 bool forces_migration_tls(const std::filesystem::path& root = "/");
 

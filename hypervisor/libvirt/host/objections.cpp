@@ -71,14 +71,16 @@ Bytes free_for_guests(const HostMemory& host) {
 
 std::string memory_objection(const std::string& vm, Bytes memory, const DomainFacts& facts, const HostMemory& host) {
   memory -= std::min(memory, facts.memory_unplugged);
-  if (facts.huge_pages) {
-    const Bytes size = facts.huge_page.value > 0 ? facts.huge_page : host.huge_page;
+  std::map<Bytes, Bytes> huge = facts.huge_memory;
+  if (facts.huge_pages && huge.empty()) huge[facts.huge_page.value > 0 ? facts.huge_page : host.huge_page] = memory;
+  for (const auto& [size, amount] : huge) {
+    const Bytes needed = std::min(amount, memory);
     const auto found = host.free_huge.find(size);
     const Bytes left = found == host.free_huge.end() ? Bytes(0) : found->second;
-    if (left < memory)
-      return "guest '" + vm + "' needs " + to_string(memory) + " in huge pages of " + to_string(size) +
+    if (left < needed)
+      return "guest '" + vm + "' needs " + to_string(needed) + " in huge pages of " + to_string(size) +
              "; the host has " + to_string(left) + " of them left (vm.nr_hugepages)";
-    memory = Bytes(0);
+    memory -= needed;
   }
   if (host.available >= memory + memory_reserve) return {};
   return "guest '" + vm + "' needs " + to_string(memory) + " of memory; the host has " + to_string(host.available) +

@@ -3,7 +3,10 @@
 #include <unistd.h>
 
 #include "hypervisor/libvirt/checks/checks.hpp"
+#include "hypervisor/libvirt/checks/host_cpu.hpp"
+#include "hypervisor/libvirt/daemon/domain.hpp"
 #include "hypervisor/libvirt/daemon/uris.hpp"
+#include "hypervisor/libvirt/host/libvirt_setup.hpp"
 #include "hypervisor/libvirt/host/objections.hpp"
 #include "hypervisor/libvirt/xml/blockers.hpp"
 
@@ -11,15 +14,29 @@ namespace dwcp::libvirt {
 namespace {
 
 // Throws as check_staging().
-void check_can_wait(const Description& guest, const Agreement& agreed) {
+void check_can_wait(virConnectPtr connection, const VmId& vm, const Description& guest, const Agreement& agreed) {
   check_staging(read_domain(guest.xml).value(), agreed.acknowledges);
   if (const std::string why = staging_blocker(guest.xml); !why.empty()) throw Error(Errc::version_mismatch, why);
+  if (!agreed.prepared_by_hook && runs_ovn() && has_ovn_port(read_xml(must_find(connection, vm).get(), 0)))
+    throw Error(Errc::version_mismatch,
+                "a staged copy would claim the guest's OVN port; add /usr/share/dwcp/hooks/ovn to the destination's "
+                "migration_hooks");
   // The stream would show this too, but QEMU no longer stores a bitmap once its migration has been aborted.
   if (!guest.checkpoints.empty() && !agreed.copy.empty() && !agreed.reads_bitmaps)
     throw Error(Errc::version_mismatch, "the destination's agent is too old to stage a guest with backup checkpoints");
 }
 
 }  // namespace
+
+Leaving Negotiation::describe(virConnectPtr connection, const VmId& vm, const migration::MoveOptions& options,
+                              const std::string& token, const std::string& mark) const {
+  Leaving leaving = describe_guest(connection, calls, disks, vm, options, token, mark);
+  if (options.recover) return leaving;
+  Description& guest = leaving.description;
+  guest.balloon_size = balloons.size_to_restore(connection, vm, options.staged);
+  if (compares_cpus && !guest.was_off && !held.is_off(vm)) guest.host_cpu = passed_through_cpu(connection, guest.xml);
+  return leaving;
+}
 
 Admission Negotiation::admit(virConnectPtr connection, const VmId& vm, const migration::GuestOffer& offer,
                              const std::vector<std::string>& own_rules) const {
@@ -37,6 +54,7 @@ Admission Negotiation::admit(virConnectPtr connection, const VmId& vm, const mig
     agreed.keeps_state = true;
     agreed.acknowledges = acknowledges_switchover(connection);
     agreed.reads_bitmaps = true;
+    agreed.prepared_by_hook = offer.is_prepared_by_hook;
     agreed.map = description.map;
     checkpoints.expect(vm, uuid, description.checkpoints);
     host_start.expect(vm, uuid, description.autostart);
@@ -64,7 +82,7 @@ Agreement Negotiation::accept(virConnectPtr connection, const VmId& vm, const Le
   if (!agreed.keeps_state && (!options.map.empty() || held.of(vm) != Hold::none))
     refuse("the destination's agent is too old for --map, and for guests that are paused or shut off; upgrade it");
   agreed.acknowledges = agreed.acknowledges && acknowledges_switchover(connection);
-  if (options.staged) check_can_wait(leaving.description, agreed);
+  if (options.staged) check_can_wait(connection, vm, leaving.description, agreed);
   if (held.is_off(vm)) held.set(vm, Hold::off);
   disks.leaves(connection, vm, leaving.description.disks, agreed);
   host_start.suspend(connection, vm);  // libvirt refuses that change during the migration

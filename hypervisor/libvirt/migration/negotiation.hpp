@@ -24,7 +24,11 @@ struct Negotiation {
   const HostStart& host_start;
   const PendingCheckpoints& checkpoints;
   const Balloons& balloons;
+  bool compares_cpus = true;
 
+  // At the source. Throws as describe_guest().
+  Leaving describe(virConnectPtr connection, const VmId& vm, const migration::MoveOptions& options,
+                   const std::string& token, const std::string& mark) const;
   // At the destination. `own_rules`: its mapping of names. Throws Error(refused).
   Admission admit(virConnectPtr connection, const VmId& vm, const migration::GuestOffer& offer,
                   const std::vector<std::string>& own_rules) const;

@@ -43,6 +43,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
     gate_ = std::make_shared<SwitchoverGate>(!of_device);
     awaits_device_ = of_device;
   }
+  void set_memory(Bytes memory) { memory_ = memory; }
+  Bytes memory() const { return memory_; }
   // Before start().
   Task<void> read_definition() { return definition_.check(); }
   // Begins the migration. `scope` carries what runs beside it. `daemon`: the socket of this host's.
@@ -128,6 +130,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Calls& calls_;
   const HeldGuests& held_;
   VmId vm_;
+  Bytes memory_{0};
   migration::MoveOptions options_;
   std::vector<std::string> disks_;
   MarkCarrier* carrier_ = nullptr;

@@ -14,6 +14,8 @@ constexpr std::int64_t longest_downtime_ms = 2'000'000;  // that QEMU takes (MAX
 constexpr unsigned compressed_rounds_left_to_qemu = 4;
 constexpr Duration bulk_ends_within = std::chrono::milliseconds(200);  // two looks
 constexpr Bytes last_round_max = MiB(16);
+// From QEMU 11.1 on, a device without pre-copy data sends no acknowledgement. A round ends only when such data is sent.
+constexpr unsigned device_syncs_max = 30;
 
 // During a migration, libvirt gives the same reason for `virsh suspend` as for QEMU's own stop. But QEMU stops a guest
 // only after a second bitmap sync, and only if the rest fits into its downtime limit.
@@ -115,7 +117,7 @@ void Departure::allow_switchover(Bytes limit) {
   // Whoever has it stopped whatever is left need not wait until its disks are copied, and its memory is counted.
   const bool whatever_is_left = limit.value == ~std::uint64_t{0};
   const bool ours = !stops_by_itself() || (options_.compress && status_.rounds > compressed_rounds_left_to_qemu);
-  const bool device_is_ready = !awaits_device_ || gate_->is_acknowledged();
+  const bool device_is_ready = !awaits_device_ || gate_->is_acknowledged() || syncs_ > device_syncs_max;
   const bool aims_lower = is_gated() && !options_.staged && aims_low(options_.downtime, status_.rounds);
   const Bytes aim = aims_lower ? limit / low_aim_divisor : limit;
   const bool fits = ours && device_is_ready && has_stats_ && limit.value > 0 &&

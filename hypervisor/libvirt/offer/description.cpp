@@ -157,6 +157,7 @@ std::string to_text(const Description& d) {
   if (d.direct) json["direct"] = true;
   if (d.was_off) json["was_off"] = true;
   if (d.balloon_size > Bytes(0)) json["balloon_size"] = d.balloon_size.value;
+  if (!d.host_cpu.names.empty()) json["host_cpu"] = {{"vendor", d.host_cpu.vendor}, {"features", d.host_cpu.names}};
   return json.dump();
 }
 
@@ -184,6 +185,10 @@ Result<Description> parse_description(const std::string& text) {
     d.direct = json.value("direct", false);
     d.was_off = json.value("was_off", false);
     if (json.contains("balloon_size")) d.balloon_size = Bytes(whole_number(json.at("balloon_size")));
+    if (const auto cpu = json.find("host_cpu"); cpu != json.end()) {
+      d.host_cpu.vendor = cpu->value("vendor", "");
+      d.host_cpu.names = texts(*cpu, "features", CpuFeatures::names_max);
+    }
     if (json.contains("pending")) read_pending(json.at("pending"), d);
     const auto decides = json.find("destination_decides");
     if (decides == json.end()) return d;

@@ -7,6 +7,7 @@
 
 #include "engine/base/error.hpp"
 #include "engine/base/units.hpp"
+#include "hypervisor/libvirt/xml/cpu_features.hpp"
 #include "hypervisor/libvirt/xml/disk.hpp"
 #include "hypervisor/libvirt/xml/domain_xml.hpp"
 
@@ -30,8 +31,9 @@ struct Description {
   bool can_map = false;  // the source applies Agreement::map
   std::vector<std::string> map = {}, checkpoints = {};
   bool was_off = false;
-  bool direct = false;    // the source offers the direct path
-  Bytes balloon_size{0};  // the guest's memory before its balloon was inflated; 0: it is not
+  bool direct = false;        // the source offers the direct path
+  Bytes balloon_size{0};      // the guest's memory before its balloon was inflated; 0: it is not
+  CpuFeatures host_cpu = {};  // what a guest without a CPU model sees; empty: nothing to compare
 };
 
 std::string to_text(const Description&);

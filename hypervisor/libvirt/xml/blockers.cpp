@@ -42,6 +42,27 @@ std::string staging_blocker(const std::string& xml) {
   return {};
 }
 
+bool has_ovn_port(const std::string& live_xml) {
+  pugi::xml_document document;
+  document.load_buffer(live_xml.data(), live_xml.size());
+  return document.select_node("domain/devices/interface[virtualport/@type='openvswitch' and source/@bridge='br-int']");
+}
+
+std::vector<RequiredSecret> required_secrets(const std::string& xml) {
+  pugi::xml_document document;
+  document.load_buffer(xml.data(), xml.size());
+  std::vector<RequiredSecret> secrets;
+  for (const auto& disk : document.child("domain").child("devices").children("disk"))
+    for (const auto& found : disk.select_nodes(".//auth/secret | .//encryption/secret")) {
+      const auto value = [&](const char* name) { return found.node().attribute(name).value(); };
+      secrets.push_back({std::string("disk ") + disk.child("target").attribute("dev").value(), value("type"),
+                         value("uuid"), value("usage")});
+    }
+  for (const auto& found : document.select_nodes("domain/devices/tpm/backend/encryption/@secret"))
+    secrets.push_back({"the TPM", "passphrase", found.attribute().value(), {}});
+  return secrets;
+}
+
 std::vector<std::string> required_host_nics(const std::string& xml) {
   pugi::xml_document document;
   document.load_buffer(xml.data(), xml.size());

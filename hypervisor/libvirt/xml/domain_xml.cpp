@@ -4,6 +4,8 @@
 #include <cstdio>
 #include <pugixml.hpp>
 
+#include "hypervisor/libvirt/xml/huge_pages.hpp"
+
 namespace dwcp::libvirt {
 namespace {
 
@@ -123,6 +125,7 @@ bool is_in_files(const pugi::xml_node& domain) {
 }
 
 void read_memory(const pugi::xml_node& domain, DomainFacts& facts) {
+  facts.memory = KiB(std::min(domain.child("memory").text().as_ullong(), 1ULL << 40));  // libvirt writes KiB
   facts.memory_in_files = is_in_files(domain);
   facts.memory_plugged = !domain.child("devices").child("memory").empty();
   for (const auto& device : domain.child("devices").children("memory")) {
@@ -136,11 +139,8 @@ void read_memory(const pugi::xml_node& domain, DomainFacts& facts) {
   const auto huge = domain.child("memoryBacking").child("hugepages");
   if (!huge) return;
   facts.huge_pages = true;
-  const auto page = huge.child("page");
-  const std::uint64_t size = page.attribute("size").as_ullong();
-  const std::string unit = page.attribute("unit").as_string("KiB");
-  const std::uint64_t scale = unit.starts_with('G') ? 1u << 20 : unit.starts_with('M') ? 1u << 10 : 1u;
-  if (size <= (std::uint64_t{1} << 30)) facts.huge_page = KiB(size * scale);
+  facts.huge_page = huge_page_size(huge.child("page"));
+  facts.huge_memory = huge_memory_of_nodes(domain);
 }
 
 // "vda" is 0, "vdz" 25, "vdaa" 26.

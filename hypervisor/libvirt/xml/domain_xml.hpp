@@ -1,6 +1,7 @@
 // What matters to a migration in a domain's XML.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,8 @@ struct DomainFacts {
   bool memory_plugged = false;         // some of it is in devices, at addresses of their own
   Bytes memory_unplugged{0};           // of virtio-mem devices: part of <memory>, but not backed by the host
   std::vector<std::string> vfio = {};  // those of `immobile` whose driver may support migration; paths below /sys/bus
+  Bytes memory{0};
+  std::map<Bytes, Bytes> huge_memory = {};  // by page size, if that depends on the NUMA node
 };
 Result<DomainFacts> read_domain(const std::string& xml);
 

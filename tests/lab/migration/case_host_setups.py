@@ -1,4 +1,5 @@
 """Hosts with libvirt hooks, cached file attributes, and settings that refuse migrations."""
+import shutil
 import signal
 import socket
 import time
@@ -13,6 +14,16 @@ from shapes import Shape, clean, shell
 
 NIC = "<model type='virtio'/><rom enabled='no'/></interface>"
 SHMEM = "<shmem name='ring'><model type='ivshmem-plain'/><size unit='M'>4</size></shmem>"
+SECRET = "0b000000-0000-4000-8000-000000000001"
+LUKS_DISK = file_disk(f"{IMAGES}/luks.img", more="<readonly/><encryption format='luks'>"
+                      f"<secret type='passphrase' uuid='{SECRET}'/></encryption>")
+DEFINE_SECRET = f"""cd /run; echo '<secret><uuid>{SECRET}</uuid></secret>' >secret.xml; printf lab >key
+virsh secret-define secret.xml; virsh secret-set-value {SECRET} --file key --plain"""
+# qemu-img's key derivation benchmark fails at random where CPU time is accounted in ticks.
+CREATE_LUKS = f"""{DEFINE_SECRET}
+for _ in $(seq 50); do
+  qemu-img create -f luks --object secret,id=k,file=key -o key-secret=k,iter-time=1 {IMAGES}/luks.img 1M && break
+done"""
 HOOK = """#!/bin/sh
 cat >/dev/null
 [ ! -e /run/hook-off ] || exit 0
@@ -44,6 +55,52 @@ def predicted_refusals(short):
             by_virsh(lab, shape)
             clean(lab)
     return f"{len(shapes)} refusals"
+
+
+def missing_secret(short):
+    shape = Shape("", LUKS_DISK, before=CREATE_LUKS)
+    with Lab() as lab, Agents(lab) as agents:
+        shape.start(lab)
+        shutil.copy(lab.a.path(f"{IMAGES}/luks.img"), lab.b.path(IMAGES))
+        by_dwcp(lab, agents, Shape("", refusal=SECRET), lab.a, "--carry")
+        by_virsh(lab, Shape("", refusal=SECRET))
+        shell(lab.b, DEFINE_SECRET)
+        by_dwcp(lab, agents, shape, lab.a, "--carry")
+    return "refused until the secret was defined"
+
+
+def remove_cpu_feature(host, name):
+    """libvirt takes the host's CPU from its cache of QEMU's capabilities."""
+    host.virsh("domcapabilities")
+    host.stop_libvirtd(signal.SIGTERM)
+    wait_until(lambda: not host.path("/run/libvirtd.pid").exists(), 30, "libvirtd to exit")
+    line = f"name='{name}' type='boolean' value="
+    for file in host.path("/var/cache/libvirt/qemu/capabilities").glob("*.xml"):
+        file.write_text(file.read_text().replace(line + "'true'", line + "'false'"))
+    host.start_libvirtd()
+
+
+def different_cpus(short):
+    """Without KVM, the mode `maximum` stands in for host-passthrough."""
+    whole = Shape("", domain="<cpu mode='maximum'/>")
+    masked = Shape("", domain="<cpu mode='maximum'><feature policy='disable' name='aes'/></cpu>")
+    for libvirt in None, "11":
+        lab = Lab(libvirt=libvirt)
+        lab._keep_capabilities = lambda host: None
+        with lab:
+            remove_cpu_feature(lab.b, "aes")
+            with Agents(lab) as agents:
+                masked.start(lab)
+                by_dwcp(lab, agents, masked, lab.a, "--carry")
+                clean(lab)
+                whole.start(lab)
+                by_dwcp(lab, agents, Shape("", refusal="lacks aes;"), lab.a, "--carry")
+                agents[lab.a].stop()
+                agents[lab.a].settings = "libvirt: {compare_cpus: false}"
+                agents[lab.a].start()
+                for source in lab.a, lab.b:
+                    by_dwcp(lab, agents, whole, source, "--carry")
+    return "refused only towards the smaller CPU"
 
 
 def activated_by_hooks(short):
@@ -130,4 +187,4 @@ def slow_qemu_start(short):
     return f"QEMU took {delay} s to start"
 
 
-CASES = [predicted_refusals, activated_by_hooks, cached_attributes, slow_qemu_start]
+CASES = [predicted_refusals, missing_secret, different_cpus, activated_by_hooks, cached_attributes, slow_qemu_start]

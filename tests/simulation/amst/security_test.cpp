@@ -40,7 +40,7 @@ TEST(Security, ASessionKnowsWhoIsThereAndCarriesEverything) {
   EXPECT_EQ(of_right.tls->peer, security::PeerName("test", NodeId("left")));
   EXPECT_EQ(of_left.features, feature_packed_pieces | feature_large_pieces | feature_disk_lookups | feature_staging |
                                   feature_switchover_check | feature_located_lookups | feature_side_sections |
-                                  wire::feature_probes)
+                                  feature_warnings | wire::feature_probes)
       << "TLS stands for the checksums of bodies";
   EXPECT_EQ(of_right.features, of_left.features);
   EXPECT_THAT(security_of(of_left), AllOf(HasSubstr("TLSv1.3, X25519"), HasSubstr("TLS_AES_128_GCM_SHA256")));

@@ -114,6 +114,7 @@ void StreamSender::read_on(bool then_rest) { state_->read.read_on(then_rest); }
 bool StreamSender::is_resting() const { return state_->read.is_resting(); }
 std::string StreamSender::encoding_obstacle() const { return state_->read.encoding_obstacle(); }
 const std::string& StreamSender::index_obstacle() const { return state_->lookups.index_obstacle(); }
+const std::string& StreamSender::head_start_obstacle() const { return state_->read.head_start_obstacle(); }
 bool StreamSender::needs_pass_through() const { return state_->read.needs_pass_through(); }
 bool StreamSender::is_ahead_of_stream() const { return state_->read.is_ahead_of_stream(); }
 void StreamSender::let_hot_pages_wait(Bytes room) { state_->read.let_hot_pages_wait(room); }

@@ -79,6 +79,7 @@ class StreamSender {
   std::string encoding_obstacle() const;
   // Why this host's index is not used. Empty if it is, or if there is none.
   const std::string& index_obstacle() const;
+  const std::string& head_start_obstacle() const;
   // Only a head start has been sent, which the destination cannot acknowledge before its hypervisor has started.
   bool is_ahead_of_stream() const;
   // Whether run() has failed because of what the stream contains.

@@ -190,7 +190,7 @@ TEST_F(Carrying, AHandshakeThatThePeerEndsPointsAtPlainText) {
 TEST_F(Carrying, OnlyPlainTextAsksForChecksumsAndOnlyAHostThatMayForRdma) {
   constexpr std::uint64_t always = feature_packed_pieces | feature_large_pieces | feature_disk_lookups |
                                    feature_staging | feature_switchover_check | feature_located_lookups |
-                                   feature_side_sections | wire::feature_probes;
+                                   feature_side_sections | feature_warnings | wire::feature_probes;
   EXPECT_EQ(terms_of(config_, self_, host_).features, always | wire::feature_chunk_checksums);
   host_.rdma = true;
   EXPECT_EQ(terms_of(config_, proven("here"), host_).features, always | wire::feature_rdma);

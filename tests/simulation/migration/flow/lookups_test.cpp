@@ -47,7 +47,8 @@ struct IndexedMove : Ends {
     const EncodingConfig encoding{.delta_cache = MiB(8), .match_window = Bytes(0)};
     sender = std::make_unique<StreamSender>(at(a), sessions[a], encoding, hde::KeptWindow{});
     receiver = std::make_unique<StreamReceiver>(at(b), sessions[b], MiB(8), Bytes(0), hde::KeptWindow{});
-    sender->use_index({{"vda"}, [this] { return load(); }}, page_size * ram_pages * 2);
+    sender->use_index({{"vda"}, [this] { return load(); }, [this](const auto&) { return measure(); }},
+                      page_size * ram_pages * 2);
     start(b, receiver->look_up_on(disk, VmId("web"), "1"));
     sent = start(a, sender->run(guest, [this](StreamEnd end) { return tell_end(end); }));
     received = start(b, receiver->run(arriving));
@@ -62,6 +63,7 @@ struct IndexedMove : Ends {
     table->insert(entries);
     co_return table;
   }
+  Task<double> measure() const { co_return share_on_disk; }
   Task<void> tell_end(StreamEnd end) {
     receiver->stream_ends(end);
     co_return;
@@ -87,6 +89,7 @@ struct IndexedMove : Ends {
   Arriving arriving;
   std::shared_ptr<lookup::MemoryDisk> disk = std::make_shared<lookup::MemoryDisk>(at(b).storage(), ram_pages);
   Duration load_time = 1ms;
+  double share_on_disk = 0;
   std::unique_ptr<StreamSender> sender;
   std::unique_ptr<StreamReceiver> receiver;
   std::shared_ptr<const Job> sent, received;
@@ -145,6 +148,34 @@ TEST(HeadStart, UnreadableMemoryIsReportedAndCostsOnlyTime) {
   move.stream().pages(0, ram_pages, Fill::noise, ram_seed);
   move.expect_whole();
   EXPECT_EQ(move.said("migration.head_start_skipped").size(), 1U);
+  EXPECT_EQ(move.sender->head_start_obstacle(), "unreadable");
+}
+
+TEST(LookupStage, TheDestinationKeepsItsFirstFailure) {
+  IndexedMove move;
+  move.disk->fails = true;
+  move.pass(1s);
+  move.stream().pages(0, ram_pages, Fill::noise, disk_seed);
+  move.guest.has_started = true;
+  move.pass(1s);
+  move.expect_whole();
+  EXPECT_THAT(move.receiver->lookup_failure(), ::testing::HasSubstr("the disk is gone"));
+}
+
+TEST(LookupStage, ARunOfMissesStartsAScanOnlyIfASampleMissesToo) {
+  for (const double share : {0.0, 0.25}) {
+    IndexedMove move({.rate = Mbit(400), .delay = 1ms});
+    move.share_on_disk = share;
+    move.guest.ram = move.disk->bytes;
+    move.pass(100ms);
+    move.guest.has_started = true;
+    for (std::uint64_t part = 0; part < 16; ++part) {
+      move.stream().pages(part * ram_pages, ram_pages, Fill::noise, ram_seed);
+      move.sender->steer_lookups({}, Mbit(400));
+      move.pass(150ms);
+    }
+    EXPECT_EQ(move.disk->reads.empty(), share > 0);
+  }
 }
 
 TEST(LookupStage, ATableThatLoadsLateIsUsedBesideABusyLink) {

@@ -26,6 +26,7 @@ Message every_kind(std::size_t index) {
   };
   if (index == all.size() + 1) return Staged{};
   if (index == all.size() + 2) return Schedule{true};
+  if (index == all.size() + 3) return Warnings{{"no route"}};
   return index == all.size() ? Check{std::get<Offer>(all.front())} : all.at(index);
 }
 
@@ -125,6 +126,7 @@ TEST(Messages, StandOnTheWireFieldByField) {
   wire.emplace_back("Check", wire.front().second).second.front() = std::byte{13};
   wire.emplace_back("Staged", kind(14).take());
   wire.emplace_back("Schedule", kind(15).put<std::uint8_t>(1).take());
+  wire.emplace_back("Warnings", kind(16).put<std::uint8_t>(1).put_text("no route").take());
   ASSERT_EQ(wire.size(), std::variant_size_v<Message>);
   for (std::size_t index = 0; index < wire.size(); ++index) {
     EXPECT_EQ(name_of(every_kind(index)), wire[index].first);
@@ -174,7 +176,7 @@ TEST(Messages, WhatIsCutShortIsToldAsThatAndNotByWhatItLacks) {
   EXPECT_EQ(objection_to_bytes(offer), "protocol error: Offer has a wrong length of 20 bytes");
   EXPECT_EQ(objection_to_bytes(accept), "protocol error: Accept has a wrong length of 5 bytes");
   EXPECT_EQ(objection_to_bytes({}), "protocol error: unknown migration message of kind 0");
-  EXPECT_EQ(objection_to_bytes({std::byte{16}}), "protocol error: unknown migration message of kind 16");
+  EXPECT_EQ(objection_to_bytes({std::byte{17}}), "protocol error: unknown migration message of kind 17");
 }
 
 TEST(Messages, AnAcceptIsWrittenInOneWayOnly) {

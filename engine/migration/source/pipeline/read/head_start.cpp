@@ -33,6 +33,7 @@ Task<void> HeadStart::run(RamReader read, Bytes memory, Version version) {
   try {
     co_await send_misses(std::move(read), memory, version);
   } catch (const Error& error) {
+    obstacle_ = error.detail();
     context_.platform.record("migration.head_start_skipped", {{"reason", error.detail()}});
   }
   if (sent_ > Bytes(0)) context_.platform.record("migration.head_start", {{"bytes", sent_}});

@@ -24,6 +24,7 @@ class HeadStart {
   // Nothing will be acknowledged, so the stream must be read regardless of what is in flight.
   bool needs_prefix() const { return sent_ > Bytes(0) && !has_seen_pages_; }
   Bytes sent() const { return sent_; }
+  const std::string& obstacle() const { return obstacle_; }
 
  private:
   Task<Batch> read_misses(RamReader read, std::uint64_t offset, Version version);
@@ -36,6 +37,7 @@ class HeadStart {
   PlanStage& next_;
   std::map<hde::PageKey, Slice> unconfirmed_;  // sent, and not yet seen in the stream
   Bytes sent_{0};
+  std::string obstacle_;
   bool is_stopped_ = false, has_seen_pages_ = false;
 };
 

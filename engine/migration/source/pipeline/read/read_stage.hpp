@@ -48,6 +48,7 @@ class ReadStage {
   Bytes dirty_within(Bytes limit);
   std::string encoding_obstacle() const;
   bool is_ahead_of_stream() const { return head_start_.needs_prefix(); }
+  const std::string& head_start_obstacle() const { return head_start_.obstacle(); }
   bool needs_pass_through() const;
 
   // A short drain ends before it has filled the path.
