@@ -266,7 +266,6 @@ Task<void> Agent::State::take_in(std::shared_ptr<Arrival> arrival, Offer offer) 
     co_await admit(offer, key.from);
     incoming.emplace(key, [arrival] { arrival->called_off = true; });
     admitted = true;
-    co_await hooks.finish_previous(offer.vm);
     arrival->hooks = co_await hooks.begin(entry, offer.guest);
     offer.guest.is_prepared_by_hook = !config.hooks.prepare.empty();
     co_await ledger->record(entry);

@@ -64,6 +64,7 @@ Task<void> Hooks::finish_previous(VmId vm) {
 
 Task<Hooks::Handle> Hooks::begin(Entry entry, GuestOffer offer) {
   if (agent_.config.hooks.empty()) co_return nullptr;
+  co_await finish_previous(entry.vm);
   const Handle pending = follow(entry, agent_.hypervisor.definition_in(offer));
   ByteVector bytes = FieldWriter().put_text(as_text(encode(entry))).put_text(pending->definition).take();
   const std::string file = hook_file_of(entry.vm);

@@ -24,10 +24,9 @@ class Hooks {
 
   // After the ledger has been opened: takes up the events that an earlier process left.
   Task<void> recover();
-  // Before a migration's intent is recorded. Throws Error(busy) if the guest's previous event does not end in time.
-  Task<void> finish_previous(VmId vm);
-  // On the source after that record. On the destination before it, because recovery from an intent discards the guest.
-  // There it runs the `prepare` hooks, and throws Error(refused) if one fails.
+  // On the source after the intent is recorded. On the destination before that, because recovery from an intent
+  // discards the guest; there it runs the `prepare` hooks, and throws Error(refused) if one fails. Throws Error(busy)
+  // if the guest's previous event does not end in time.
   Task<Handle> begin(Entry entry, GuestOffer offer);
   // Waits a bounded time for the first attempt of the closing event. Returns a warning, or nothing after a success.
   Task<std::string> warning_of(Handle pending);
@@ -38,6 +37,7 @@ class Hooks {
     const std::vector<HookConfig::Program>* programs;
   };
 
+  Task<void> finish_previous(VmId vm);
   std::shared_ptr<Pending> follow(Entry entry, std::string definition);
   Task<void> close(std::shared_ptr<Pending> pending);
   Task<Event> closing_event(Entry entry);

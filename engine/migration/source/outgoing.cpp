@@ -84,7 +84,6 @@ Task<void> Outgoing::begin() {
   attempt_.encoding_obstacle = guest.encoding_obstacle;
   const std::string uuid = guest.guest.uuid;
   attempt_.report.memory = attempt_.memory = guest.guest.memory;
-  co_await attempt_.agent->hooks.finish_previous(attempt_.request.vm);
   const Epoch highest = co_await vote_.highest_epoch(uuid);
   attempt_.entry = {attempt_.request.vm,
                     Epoch(highest.value + 1),

@@ -92,6 +92,17 @@ TEST(MigrationHooks, RetriesEndAndBeginAgainAtTheNextStart) {
   EXPECT_TRUE(pair.has_route[1]);
 }
 
+TEST(MigrationHooks, AMigrationThatCannotConnectEndsNoRetries) {
+  HookedHosts pair;
+  pair.failing = "resume";
+  pair.migrate();
+  pair.hosts->set_paths(false);
+  EXPECT_EQ(pair.migrate(1).outcome, Outcome::rolled_back);
+  pair.failing.clear();
+  pair.hosts->run_for(2min);
+  EXPECT_TRUE(pair.has_route[1]);
+}
+
 TEST(MigrationHooks, NoRetryAttractsTheTrafficOfAGuestThatHasGone) {
   for (const bool has_migrated : {true, false}) {
     HookedHosts pair;
