@@ -22,7 +22,8 @@ class Life : public PlayedPeer {
 TEST_F(Life, ItOpensWithTheLesserOfWhatBothSidesSay) {
   terms_.chunk_max = KiB(4);
   terms_.receive_window = KiB(20);
-  terms_.features = wire::feature_chunk_checksums | wire::feature_rdma | wire::feature_probes | 1024;
+  terms_.features =
+      wire::feature_chunk_checksums | wire::feature_rdma | wire::feature_probes | (std::uint64_t{1} << 62);
   accept_session();
   EXPECT_THAT(told("amst.session_opened"),
               ElementsAre("peer=there version=1 chunk_max_bytes=4096 peer_window_bytes=20480"));
