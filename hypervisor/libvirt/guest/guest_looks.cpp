@@ -7,6 +7,7 @@
 #include "hypervisor/libvirt/daemon/statistics.hpp"
 #include "hypervisor/libvirt/host/device_names.hpp"
 #include "hypervisor/libvirt/host/shared_marks.hpp"
+#include "hypervisor/libvirt/lookups/guest_memory.hpp"
 #include "hypervisor/libvirt/xml/domain_xml.hpp"
 
 namespace dwcp::libvirt {
@@ -40,12 +41,30 @@ Bytes memory_of_pc(virConnectPtr connection, const VmId& vm) {
   return max_memory(domain.get());
 }
 
+// Empty if the process has no single block of that memory.
+ByteVector runs_from_process(const VmId& vm, Bytes memory, unsigned runs) {
+  using migration::MemorySample;
+  constexpr std::size_t size = MemorySample::run.value;
+  const migration::RamReader read = reader_of_ram(vm, memory);
+  ByteVector all(runs * size);
+  try {
+    for (unsigned run = 0; run < runs; ++run)
+      read(MemorySample::place_of(run, memory).value, MutableByteSpan(all).subspan(run * size, size));
+  } catch (const Error&) {
+    return {};
+  }
+  return all;
+}
+
 // The first so many runs, or those that were read by then. A few at a time: other calls wait for no more.
 Task<ByteVector> read_runs(platform::Platform& platform, Calls& calls, VmId vm, Bytes memory, unsigned runs,
                            TimePoint until) {
   constexpr unsigned runs_a_call = 8;
   constexpr std::size_t size = migration::MemorySample::run.value;
-  ByteVector all;
+  // Under AppArmor, libvirt recompiles the guest's profile for every peek.
+  const auto directly = [vm, memory, runs](virConnectPtr) { return runs_from_process(vm, memory, runs); };
+  ByteVector all = co_await calls.run(directly);
+  if (!all.empty()) co_return all;
   for (unsigned first = 0; first < runs && platform.now() < until; first += runs_a_call) {
     const auto peek = [vm, memory, first, count = std::min(runs_a_call, runs - first)](virConnectPtr connection) {
       const Domain domain = must_find(connection, vm);
