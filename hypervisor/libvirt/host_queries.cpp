@@ -2,12 +2,17 @@
 
 #include "hypervisor/libvirt/daemon/guests.hpp"
 #include "hypervisor/libvirt/host/objections.hpp"
+#include "hypervisor/libvirt/lookups/guest_memory.hpp"
 
 namespace dwcp::libvirt {
 
 Task<std::vector<VmId>> HostQueries::list() { co_return co_await calls().run(active_guests); }
 
 Task<std::vector<VmId>> HostQueries::list_off() { co_return co_await calls().run(inactive_guests); }
+
+Task<migration::MemorySample> HostQueries::sample(VmId vm, Duration apart) {
+  return look_at_memory(clock_, calls(), std::move(vm), apart, reader_of_ram);
+}
 
 Task<migration::HostResources> HostQueries::resources() {
   const HostMemory memory = read_host_memory();

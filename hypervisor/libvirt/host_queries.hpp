@@ -22,9 +22,7 @@ class HostQueries : public migration::Hypervisor {
     return look_at_writes(clock_, calls(), std::move(vm), lasts);
   }
   Task<std::vector<migration::HeldDisk>> disks(VmId vm) override { return look_at_disks(calls(), std::move(vm)); }
-  Task<migration::MemorySample> sample(VmId vm, Duration apart) override {
-    return look_at_memory(clock_, calls(), std::move(vm), apart);
-  }
+  Task<migration::MemorySample> sample(VmId vm, Duration apart) override;
   Duration setup_typical() const override { return setup_of_qemu; }
   Task<std::optional<migration::CpuModel>> cpu_baseline(std::vector<std::string> cpus) override {
     return calls().run([cpus](virConnectPtr connection) { return std::optional(cpu_baseline_of(connection, cpus)); });

@@ -7,7 +7,6 @@
 #include "hypervisor/libvirt/daemon/statistics.hpp"
 #include "hypervisor/libvirt/host/device_names.hpp"
 #include "hypervisor/libvirt/host/shared_marks.hpp"
-#include "hypervisor/libvirt/lookups/guest_memory.hpp"
 #include "hypervisor/libvirt/xml/domain_xml.hpp"
 
 namespace dwcp::libvirt {
@@ -42,10 +41,10 @@ Bytes memory_of_pc(virConnectPtr connection, const VmId& vm) {
 }
 
 // Empty if the process has no single block of that memory.
-ByteVector runs_from_process(const VmId& vm, Bytes memory, unsigned runs) {
+ByteVector runs_from_process(const migration::RamReader& read, Bytes memory, unsigned runs) {
   using migration::MemorySample;
   constexpr std::size_t size = MemorySample::run.value;
-  const migration::RamReader read = reader_of_ram(vm, memory);
+  if (!read) return {};
   ByteVector all(runs * size);
   try {
     for (unsigned run = 0; run < runs; ++run)
@@ -58,11 +57,11 @@ ByteVector runs_from_process(const VmId& vm, Bytes memory, unsigned runs) {
 
 // The first so many runs, or those that were read by then. A few at a time: other calls wait for no more.
 Task<ByteVector> read_runs(platform::Platform& platform, Calls& calls, VmId vm, Bytes memory, unsigned runs,
-                           TimePoint until) {
+                           TimePoint until, migration::RamReader read) {
   constexpr unsigned runs_a_call = 8;
   constexpr std::size_t size = migration::MemorySample::run.value;
   // Under AppArmor, libvirt recompiles the guest's profile for every peek.
-  const auto directly = [vm, memory, runs](virConnectPtr) { return runs_from_process(vm, memory, runs); };
+  const auto directly = [read, memory, runs](virConnectPtr) { return runs_from_process(read, memory, runs); };
   ByteVector all = co_await calls.run(directly);
   if (!all.empty()) co_return all;
   for (unsigned first = 0; first < runs && platform.now() < until; first += runs_a_call) {
@@ -92,18 +91,20 @@ Bytes address_of_run(unsigned number, Bytes memory) {
   return place < low ? MiB(1) + place : GiB(4) + (place - low);
 }
 
-Task<migration::MemorySample> look_at_memory(platform::Platform& platform, Calls& calls, VmId vm, Duration apart) {
+Task<migration::MemorySample> look_at_memory(platform::Platform& platform, Calls& calls, VmId vm, Duration apart,
+                                             OpenRamReader open_reader) {
   using migration::MemorySample;
   const auto ask = [vm](virConnectPtr connection) { return memory_of_pc(connection, vm); };
   const Bytes memory = co_await calls.run(ask) / MiB(1).value * MiB(1).value;
   MemorySample sample;
   if (memory <= MiB(1)) co_return sample;
+  const migration::RamReader read = open_reader != nullptr ? open_reader(vm, memory) : nullptr;
   const TimePoint again = platform.now() + apart;
-  sample.before = co_await read_runs(platform, calls, vm, memory, MemorySample::runs_of(memory), again);
+  sample.before = co_await read_runs(platform, calls, vm, memory, MemorySample::runs_of(memory), again, read);
   if (sample.before.empty()) co_return sample;
   co_await platform::sleep_for(platform, std::max(Duration(0), again - platform.now()));
   const auto runs = static_cast<unsigned>(sample.before.size() / MemorySample::run.value);
-  sample.after = co_await read_runs(platform, calls, vm, memory, runs, platform.now() + apart);
+  sample.after = co_await read_runs(platform, calls, vm, memory, runs, platform.now() + apart, read);
   co_return sample;
 }
 

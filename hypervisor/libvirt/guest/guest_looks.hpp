@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "engine/migration/hypervisor.hpp"
+#include "engine/migration/ram_access.hpp"
 #include "hypervisor/libvirt/daemon/calls.hpp"
 
 namespace dwcp::libvirt {
@@ -19,8 +20,11 @@ Task<std::optional<migration::GuestWrites>> look_at_writes(platform::Platform& p
 // The address of a run of a sample in a PC with so much memory: RAM whatever its chipset, and never a device's.
 Bytes address_of_run(unsigned number, Bytes memory);
 
+using OpenRamReader = migration::RamReader (*)(VmId vm, Bytes memory);
+
 // Empty: it is no PC, has memory that was plugged in, or libvirt does not let it be read.
-Task<migration::MemorySample> look_at_memory(platform::Platform& platform, Calls& calls, VmId vm, Duration apart);
+Task<migration::MemorySample> look_at_memory(platform::Platform& platform, Calls& calls, VmId vm, Duration apart,
+                                             OpenRamReader open_reader = nullptr);
 
 // Those that may travel.
 Task<std::vector<migration::HeldDisk>> look_at_disks(Calls& calls, VmId vm);
