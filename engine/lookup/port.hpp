@@ -25,6 +25,7 @@ struct Disk {
   Bytes size{0}, allocated{0};
   bool is_copied = false;  // by this migration; otherwise it is shared
   std::string name = {};   // the same on both hosts, such as "vda"
+  bool is_remote = false;  // each reader must connect first, which takes long
 };
 
 // The disks may change at any time, and a read may return anything.

@@ -47,6 +47,9 @@ Task<void> Responder::run(std::shared_ptr<Responder> self) {
   std::function<Task<void>(platform::Scope&)> body = [self](platform::Scope& scope) -> Task<void> {
     co_await self->tolerate(self->greet());
     for (int worker = 0; worker < concurrent_gathers; ++worker) scope.spawn(owned_by(self, self->serve()));
+    if (std::ranges::any_of(self->disks_->list(), &Disk::is_remote))
+      for (int worker = 0; worker < concurrent_gathers; ++worker)
+        scope.spawn(owned_by(self, self->connect_remote_disks()));
     for (int reader = 0; reader < concurrent_scans; ++reader) scope.spawn(owned_by(self, self->scan_shared_disks()));
     co_await self->maintain_index();
   };
@@ -79,6 +82,15 @@ Task<void> Responder::greet() {
   const bool exists = co_await disks_->index_storage().exists(stored_name_);
   if (exists) co_await index_->load(stored_name_);
   has_stored_index_ = exists;
+}
+
+// While the hypervisor starts: the source gives up lookups whose first answers are late.
+Task<void> Responder::connect_remote_disks() {
+  const std::vector<Range> first_block(1, Range{0, block_size});
+  for (std::size_t disk = 0; disk < disks_->list().size() && !stopped_; ++disk) {
+    const auto touch = [&]() -> Task<void> { co_await disks_->read(disk, first_block); };
+    if (disks_->list()[disk].is_remote) co_await tolerate(touch());
+  }
 }
 
 void Responder::renumber_disks(Query& query) {

@@ -25,6 +25,7 @@ class Responder {
 
  private:
   Task<void> greet();
+  Task<void> connect_remote_disks();
   void renumber_disks(Query& query);
   std::uint64_t hello_flags(const Query& hello) const;
   Task<void> maintain_index();

@@ -157,7 +157,7 @@ class ReadableDisks final : public lookup::Disks {
 
 ReadableDisk readable(const NetworkDisk& disk, bool is_layer) {
   const std::string identity = disk.obstacle.empty() ? disk.options : disk.target + ": " + disk.obstacle;
-  return {{identity, Bytes(image_size_max), Bytes(0), false, disk.target}, {}, is_layer, disk};
+  return {{identity, Bytes(image_size_max), Bytes(0), false, disk.target, true}, {}, is_layer, disk};
 }
 
 std::shared_ptr<lookup::Disks> open_for_lookups(replicas::Context& context, platform::Storage& spool,

@@ -178,6 +178,34 @@ TEST(LookupStage, ARunOfMissesStartsAScanOnlyIfASampleMissesToo) {
   }
 }
 
+TEST(LookupStage, AGuestThatMayPauseAtAnyTimeIsNotReadFarAheadOfSlowStorage) {
+  for (const bool switches_by_itself : {true, false}) {
+    IndexedMove move({.rate = Mbit(10), .delay = 1ms});
+    move.disk->before_read = [&](const std::vector<lookup::Range>& ranges) -> Task<void> {
+      for (const lookup::Range& range : ranges)
+        co_await platform::sleep_for(move.at(Ends::b), transfer_time(Bytes(range.length), Mbit(20)));
+    };
+    move.guest.ram = move.disk->bytes;
+    move.pass(100ms);
+    for (std::uint64_t copy = 0; copy < 16; ++copy)
+      move.stream().pages(copy * ram_pages, ram_pages, Fill::noise, disk_seed);
+    move.guest.has_started = true;
+    OutgoingStatus status;
+    status.switches_by_itself = switches_by_itself;
+    Bytes most_unresolved{0}, found{0};
+    for (int look = 0; look < 100; ++look) {
+      move.sender->steer_lookups(status, Mbit(10));
+      move.pass(50ms);
+      found = move.sender->counters().classes[hde::PageClass::disk].in;
+      most_unresolved = std::max(most_unresolved, move.guest.puppet.read - found);
+    }
+    EXPECT_EQ(most_unresolved < MiB(12), switches_by_itself) << most_unresolved.value;
+    if (switches_by_itself) {
+      EXPECT_GT(found, MiB(10));
+    }
+  }
+}
+
 TEST(LookupStage, ATableThatLoadsLateIsUsedBesideABusyLink) {
   constexpr std::uint64_t copies = 20;
   IndexedMove move({.rate = Mbit(20), .delay = 10ms, .queue_time = 900ms});

@@ -23,6 +23,7 @@ class MemoryDisk final : public Disks {
   const std::vector<Disk>& list() const override { return list_; }
   platform::Storage& index_storage() override { return storage_; }
   Task<Slice> read(std::size_t /*disk*/, std::vector<Range> ranges) override {
+    if (before_read) co_await before_read(ranges);
     if (fails) throw Error(Errc::storage_failed, "the disk is gone");
     ByteVector contents;
     for (const Range& range : ranges) {
@@ -39,11 +40,13 @@ class MemoryDisk final : public Disks {
   }
   Task<void> close() override { co_return; }
 
+  void make_remote() { list_.front().is_remote = true; }
   ByteSpan block(std::size_t number) const { return ByteSpan(bytes).subspan(number * block_size, block_size); }
 
   ByteVector bytes;
   std::vector<std::uint64_t> reads;  // offsets
   bool fails = false;
+  std::function<Task<void>(const std::vector<Range>&)> before_read;
 
  private:
   platform::Storage& storage_;

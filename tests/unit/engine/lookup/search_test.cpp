@@ -106,6 +106,15 @@ TEST_F(DiskLookupTest, ReadsCachedBlocksInDiskOrder) {
   });
 }
 
+TEST_F(DiskLookupTest, ARemoteDiskIsConnectedBeforeAnyPageIsAskedFor) {
+  disk_->make_remote();
+  respond([&]() -> Task<void> {
+    for (int wait = 0; wait < 10'000 && disk_->reads.empty(); ++wait)
+      co_await platform::sleep_for(platform_, std::chrono::milliseconds(1));
+    EXPECT_FALSE(disk_->reads.empty());
+  });
+}
+
 TEST_F(DiskLookupTest, ABlockThatChangedAfterIndexingIsAMiss) {
   cache_blocks();
   respond([&]() -> Task<void> {

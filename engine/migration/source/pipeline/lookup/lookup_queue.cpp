@@ -22,6 +22,8 @@ constexpr std::size_t sample_size = 32, samples_unanswered_max = 64;
 // Assumed while the link is not measured, so that slow storage is noticed even if it keeps the link idle.
 constexpr BitRate plain_assumed(200'000'000);
 
+Duration prompt_search(const amst::Session& session) { return backlog_time + 3 * session.stats().rtt; }
+
 }  // namespace
 
 void LookupQueue::use_index(const lookup::TableSource& index) {
@@ -131,8 +133,16 @@ Bytes LookupQueue::backlog_max() const {
                    is_first_round_ ? std::min(backlog_allowed_, unread_ / 4) : Bytes(0)});
 }
 
+// About what the destination resolves within a prompt search.
+Bytes LookupQueue::resolved_lately() const {
+  const double age = to_seconds(platform_.now() - resolved_at_) / to_seconds(prompt_search(*session_));
+  return Bytes(static_cast<std::uint64_t>(static_cast<double>(resolved_.value) / (1 + age)));
+}
+
 bool LookupQueue::has_room() const {
   if (!is_looking_up()) return empty();
+  // A hypervisor that switches by itself may pause the guest after any read, and unresolved pages become downtime.
+  if (backlog_allowed_ == Bytes(0) && unresolved_ >= backlog_least + resolved_lately()) return false;
   return items_.size() < queued_batches_max && joined_.size() < joined_batches_max && unresolved_ < unresolved_max &&
          to_send() < backlog_max();
 }
@@ -280,6 +290,10 @@ Task<void> LookupQueue::search(ItemPtr item) {
     } else {
       remainders_ += Bytes(item->batch.pages[index].content.size());
     }
+  }
+  if (!item->is_abandoned && platform_.now() - began < prompt_search(*session_)) {
+    resolved_ = resolved_lately() + item->unresolved;
+    resolved_at_ = platform_.now();
   }
   unresolved_ -= item->unresolved;
   item->is_ready = true;

@@ -73,6 +73,7 @@ class LookupQueue {
   void drop_index(std::string reason);
   bool is_front_ready() const { return !items_.empty() && items_.front()->is_ready; }
   Bytes backlog_max() const;
+  Bytes resolved_lately() const;
   Batch join_front();
   void release_buffers();
   Task<void> search(ItemPtr item);
@@ -107,6 +108,8 @@ class LookupQueue {
   std::optional<TimePoint> finish_by_;
   bool is_first_round_ = true, is_offered_ = false, was_active_ = false;
   bool has_measured_table_ = false, sample_found_little_ = false;
+  Bytes resolved_{0};  // resolved_lately() at the following time
+  TimePoint resolved_at_{};
 };
 
 }  // namespace dwcp::migration
