@@ -2,7 +2,7 @@
 dwcp_component(libvirt
   SOURCES hypervisor.cpp host_queries.cpp
           xml/blockers.cpp xml/cpu_features.cpp xml/domain_xml.cpp xml/huge_pages.cpp xml/next_definition.cpp xml/xml_resources.cpp
-          host/device_names.cpp host/host_files.cpp host/image_file.cpp host/image_header.cpp host/objections.cpp host/room.cpp
+          host/as_owner.cpp host/device_names.cpp host/host_files.cpp host/image_file.cpp host/image_header.cpp host/objections.cpp host/room.cpp
           host/libvirt_setup.cpp host/selinux.cpp host/shared_marks.cpp host/descriptor_passing.cpp host/tripwire.cpp host/stream_guard.cpp
           offer/description.cpp offer/mapping.cpp
           daemon/backups.cpp daemon/calls.cpp daemon/capabilities.cpp daemon/cpu_baseline.cpp daemon/daemon_watch.cpp daemon/domain.cpp

@@ -13,6 +13,7 @@
 #include "hypervisor/libvirt/daemon/pool_volumes.hpp"
 #include "hypervisor/libvirt/disks/encrypted_image.hpp"
 #include "hypervisor/libvirt/disks/media.hpp"
+#include "hypervisor/libvirt/host/as_owner.hpp"
 #include "hypervisor/libvirt/host/device_names.hpp"
 #include "hypervisor/libvirt/host/host_files.hpp"
 #include "hypervisor/libvirt/host/image_file.hpp"
@@ -400,6 +401,7 @@ void HostDisks::is_gone(virConnectPtr connection, const VmId& vm) {
   for (const RecordedFile& file : record->files) {
     if (user_of(file.path, others)) continue;
     std::error_code ignored;
+    const AsOwner owner(fs::path(file.path).parent_path(), W_OK);
     if (file.made && record->boot == boot_)
       fs::remove(file.path, ignored);
     else if (const FileStamp stamp = stamp_of(file.path); stamp.inode != 0)

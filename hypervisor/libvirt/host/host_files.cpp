@@ -9,6 +9,7 @@
 
 #include "engine/base/error.hpp"
 #include "engine/platform/native/replace_file.hpp"
+#include "hypervisor/libvirt/host/as_owner.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -24,6 +25,7 @@ void replace_file(const std::filesystem::path& path, const std::string& text) {
 }
 
 void remove_file(const std::filesystem::path& path) {
+  const AsOwner owner(path.parent_path(), W_OK);
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) storage_fails("removing", path);
 }
 

@@ -4,6 +4,7 @@
 
 #include "engine/base/error.hpp"
 #include "engine/platform/native/child_process.hpp"
+#include "hypervisor/libvirt/host/as_owner.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -16,10 +17,11 @@ bool can_make(const std::string& format) { return format == "raw" || format == "
 
 void make_image(const Disk& disk) {
   const std::string size = std::to_string(disk.capacity.value);
+  std::vector<std::string> command = owner_launcher(disk.path, W_OK);
+  command.insert(command.end(), {"qemu-img", "create", "-q", "-f", disk.format, disk.path, size});
   platform::native::ProgramResult result;
   try {
-    result = platform::native::run_program({{"qemu-img", "create", "-q", "-f", disk.format, disk.path, size}},
-                                           STDERR_FILENO);
+    result = platform::native::run_program({command}, STDERR_FILENO);
   } catch (const Error& error) {
     result.output = error.detail();
   }

@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "engine/base/units.hpp"
+#include "hypervisor/libvirt/host/as_owner.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -34,6 +35,7 @@ ImageHeader read_qcow2_header(ByteSpan header) {
 ImageHeader read_image(const fs::path& image) {
   std::error_code failed;
   if (!fs::is_regular_file(image, failed)) return {};
+  const AsOwner owner(image, R_OK);
   std::ifstream file(image, std::ios::binary);
   ByteVector header(image_header_size);
   file.read(reinterpret_cast<char*>(header.data()), static_cast<std::streamsize>(header.size()));

@@ -1,7 +1,6 @@
 #include "hypervisor/libvirt/host/shared_marks.hpp"
 
 #include <fcntl.h>
-#include <sys/fsuid.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -9,6 +8,8 @@
 #include <algorithm>
 #include <array>
 #include <fstream>
+
+#include "hypervisor/libvirt/host/as_owner.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -18,21 +19,6 @@ namespace fs = std::filesystem;
 constexpr std::string_view mark_text =
     "dwcp looks by this file whether another host has this folder, too. It may go.\n";
 
-// File servers take root for nobody (root_squash). Whoever owns the folder, or the disk, may write there.
-class AsOwner {
- public:
-  explicit AsOwner(const struct stat& owner) {
-    setfsgid(owner.st_gid);
-    setfsuid(owner.st_uid);
-  }
-  ~AsOwner() {
-    setfsuid(geteuid());
-    setfsgid(getegid());
-  }
-  AsOwner(const AsOwner&) = delete;
-  AsOwner& operator=(const AsOwner&) = delete;
-};
-
 // Does `act` as this process's user, then as those that own the folder and what lies in it, until it succeeds.
 template <class Act>
 bool by_somebody(const fs::path& folder, const fs::path& neighbour, Act act) {
@@ -40,7 +26,7 @@ bool by_somebody(const fs::path& folder, const fs::path& neighbour, Act act) {
   for (const fs::path& of : {folder, neighbour}) {
     struct stat owner {};
     if (::stat(of.c_str(), &owner) != 0 || owner.st_uid == geteuid()) continue;
-    const AsOwner as(owner);
+    const AsOwner as(owner.st_uid, owner.st_gid);
     if (act()) return true;
   }
   return false;

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "hypervisor/libvirt/host/as_owner.hpp"
 #include "hypervisor/libvirt/host/image_header.hpp"
 
 namespace dwcp::libvirt {
@@ -19,8 +20,7 @@ constexpr std::size_t table_pages_max = 4096, places_per_allocation = 4096;
 
 ImageLayer::ImageLayer(ImageName name, bool is_direct)
     : name_(std::move(name)),
-      file_(::open(name_.path.c_str(), O_RDONLY | O_CLOEXEC | (is_direct ? O_DIRECT : 0)),
-            "opening " + name_.path.string()) {
+      file_(open_as_owner(name_.path, O_RDONLY | (is_direct ? O_DIRECT : 0)), "opening " + name_.path.string()) {
   if (name_.format == "qcow2")
     parse_header(read_page(0).bytes);
   else if (name_.format == "raw")

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "hypervisor/libvirt/host/as_owner.hpp"
+
 namespace dwcp::libvirt {
 
 bool is_hole(int file, std::uint64_t from, std::uint64_t length) {
@@ -50,7 +52,7 @@ Task<bool> SparsePipe::leaves_hole(NbdZeros zeros) {
   if (path_.empty()) co_return false;
   bool hole = false;
   const auto look = [&]() -> platform::WorkList {
-    if (file_ < 0) file_ = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
+    if (file_ < 0) file_ = open_as_owner(path_, O_RDONLY);
     hole = file_ >= 0 && is_hole(file_, zeros.from, zeros.length);
     return {};
   };

@@ -10,6 +10,7 @@
 #include <fstream>
 
 #include "engine/base/error.hpp"
+#include "hypervisor/libvirt/host/as_owner.hpp"
 #include "hypervisor/libvirt/host/room.hpp"
 
 namespace dwcp::libvirt::replicas {
@@ -24,8 +25,7 @@ Descriptor::Descriptor(int descriptor, const std::string& action) : descriptor_(
   if (descriptor_ < 0) throw_io_error(action, errno);
 }
 
-Descriptor::Descriptor(const fs::path& path, int flags)
-    : Descriptor(::open(path.c_str(), flags | O_CLOEXEC, 0600), path.native()) {}
+Descriptor::Descriptor(const fs::path& path, int flags) : Descriptor(open_as_owner(path, flags), path.native()) {}
 
 Descriptor::~Descriptor() { ::close(descriptor_); }
 
@@ -41,6 +41,7 @@ void Descriptor::write(std::string_view bytes) const {
 bool is_occupied(const fs::path& path) { return fs::exists(fs::symlink_status(path)); }
 
 std::string read_file(const fs::path& path, Bytes size_max) {
+  const AsOwner owner(path, R_OK);
   std::ifstream file(path, std::ios::binary | std::ios::ate);
   if (!file) throw_io_error("reading " + path.string(), errno);
   const auto size = static_cast<std::size_t>(file.tellg());
@@ -53,6 +54,7 @@ std::string read_file(const fs::path& path, Bytes size_max) {
 
 std::vector<fs::path> files_with_prefix(const fs::path& directory, const std::string& prefix) {
   std::vector<fs::path> files;
+  const AsOwner owner(directory, R_OK);
   std::error_code missing;
   for (const auto& entry : fs::directory_iterator(directory, missing))
     if (entry.path().filename().string().starts_with(prefix)) files.push_back(entry.path());
@@ -64,6 +66,7 @@ void make_directory(const fs::path& path, unsigned mode) {
   if (fs::is_directory(path)) return;
   const fs::path parent = fs::absolute(path).parent_path();
   make_directory(parent, 0711);
+  const AsOwner owner(parent, W_OK);
   std::error_code error;
   fs::create_directory(path, error);
   if (error) throw_io_error("creating " + path.string(), error.value());
@@ -78,6 +81,7 @@ void sync_path(const fs::path& path) {
 
 void move_file(const fs::path& from, const fs::path& to) {
   const std::string action = "renaming " + from.string() + " to " + to.string();
+  const AsOwner owner(to.parent_path(), W_OK);
   if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) != 0) {
     if (errno != EINVAL) throw_io_error(action, errno);
     if (is_occupied(to)) throw_io_error(action, EEXIST);  // NFS and older ZFS lack the flag

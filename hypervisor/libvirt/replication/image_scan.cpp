@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "engine/cache/messages.hpp"
+#include "hypervisor/libvirt/host/as_owner.hpp"
 #include "hypervisor/libvirt/offer/description.hpp"
 #include "hypervisor/libvirt/replication/images.hpp"
 
@@ -15,6 +16,7 @@ std::string format_for_scan(const fs::path& path) {
   constexpr std::uint64_t external_data_file = 4;
   const auto unsuitable = [&path](const std::string& why) { return Error(Errc::bad_value, path.string() + " " + why); };
   std::string start(header_size, '\0');
+  const AsOwner owner(path, R_OK);
   std::ifstream(path, std::ios::binary).read(start.data(), header_size);
   const std::byte* header = as_bytes(start).data();
   const bool qcow2 = start.starts_with("QFI\xfb");

@@ -5,7 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
+#include "hypervisor/libvirt/host/as_owner.hpp"
 #include "hypervisor/libvirt/host/host_files.hpp"
+#include "hypervisor/libvirt/host/image_header.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
@@ -44,6 +46,17 @@ std::string image_argument(const Image& image, std::vector<std::string>& passphr
   return "json:" + options.dump();
 }
 
+// For the first file of the chain that needs one.
+std::vector<std::string> launcher_for(const Image& image, int access) {
+  if (!image.network.empty() || image.path.empty()) return {};
+  std::vector<std::string> launcher = owner_launcher(image.path, access);
+  if (!launcher.empty() || image.format != "qcow2") return launcher;
+  if (image.backing) return launcher_for(*image.backing, R_OK);
+  for (const fs::path& file : files_beneath(image.path))
+    if (launcher.empty()) launcher = owner_launcher(file, R_OK);
+  return launcher;
+}
+
 // An image that another process has locked is not a damaged one.
 void throw_server_error(Tool& server) {
   try {
@@ -66,7 +79,7 @@ void create_image(const Context& context, const Image& image, Bytes size) {
   for (int attempt = 1;; ++attempt) {
     const Descriptor private_file(image.path, O_WRONLY | O_CREAT | O_EXCL);
     try {
-      Tool(command, {image.passphrase}).wait();
+      Tool(command, {image.passphrase}, owner_launcher(image.path, W_OK)).wait();
       return;
     } catch (const Error& error) {
       remove_file(image.path);
@@ -78,7 +91,10 @@ void create_image(const Context& context, const Image& image, Bytes size) {
 void copy_image(const Image& from, const Image& to) {
   std::vector<std::string> passphrases;
   const std::string source = image_argument(from, passphrases), target = image_argument(to, passphrases);
-  Tool({"qemu-img", "convert", "-n", "--target-is-zero", "-O", to.format, source, target}, passphrases).wait();
+  std::vector<std::string> launcher = launcher_for(to, W_OK);
+  if (launcher.empty()) launcher = launcher_for(from, R_OK);
+  Tool({"qemu-img", "convert", "-n", "--target-is-zero", "-O", to.format, source, target}, passphrases, launcher)
+      .wait();
 }
 
 OpenImage::OpenImage(const Context& context, const Image& image, Mode mode) : path_(image.path) {
@@ -90,7 +106,7 @@ OpenImage::OpenImage(const Context& context, const Image& image, Mode mode) : pa
                                    mode == Mode::write ? "--discard=unmap" : "--read-only"};
   if (mode == Mode::read_direct && image.network.empty()) command.emplace_back("--aio=native");
   command.push_back(image_argument(image, passphrases, mode != Mode::write));
-  server_ = std::make_unique<Tool>(command, passphrases);
+  server_ = std::make_unique<Tool>(command, passphrases, launcher_for(image, mode == Mode::write ? W_OK : R_OK));
   NbdClient::Export from{socket, image.path.string()};
   if (!image.network.empty()) from.silence_max = network_silence_max;
   for (int attempt = 1; !client_; ++attempt) {
@@ -123,7 +139,9 @@ std::shared_ptr<OpenImage> open_with_size(const Context& context, const Image& i
   open->close();
   std::vector<std::string> passphrases;
   const std::string argument = image_argument(image, passphrases);
-  Tool({"qemu-img", "resize", "-q", "--shrink", argument, std::to_string(size.value)}, passphrases).wait();
+  Tool({"qemu-img", "resize", "-q", "--shrink", argument, std::to_string(size.value)}, passphrases,
+       launcher_for(image, W_OK))
+      .wait();
   sync_path(image.path);
   return std::make_shared<OpenImage>(context, image, OpenImage::Mode::write);
 }

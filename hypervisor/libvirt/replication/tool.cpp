@@ -16,7 +16,8 @@
 
 namespace dwcp::libvirt::replicas {
 
-Tool::Tool(std::vector<std::string> command, const std::vector<std::string>& passphrases)
+Tool::Tool(std::vector<std::string> command, const std::vector<std::string>& passphrases,
+           const std::vector<std::string>& launcher)
     : name_(command.front()), errors_(::memfd_create("errors", MFD_CLOEXEC), "starting " + name_) {
   constexpr int first_secret = 3;
   const int first_unused = first_secret + static_cast<int>(passphrases.size());
@@ -31,6 +32,7 @@ Tool::Tool(std::vector<std::string> command, const std::vector<std::string>& pas
     secrets.emplace_back(::fcntl(memory.get(), F_DUPFD_CLOEXEC, first_unused), "starting " + name_);
   }
   command.insert(command.begin(), {"setpriv", "--pdeathsig", "KILL"});
+  command.insert(command.begin(), launcher.begin(), launcher.end());  // a change of user would clear that signal
   using platform::native::Launch;
   Launch launch{std::move(command), {{STDOUT_FILENO, Launch::null_device}, {STDERR_FILENO, errors_.get()}}};
   int next = first_secret;

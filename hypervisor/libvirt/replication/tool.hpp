@@ -14,7 +14,9 @@ namespace dwcp::libvirt::replicas {
 class Tool {
  public:
   // Each nonempty passphrases[N] becomes the secret object "keyN", passed in memory and not in an argument.
-  Tool(std::vector<std::string> command, const std::vector<std::string>& passphrases);
+  // `launcher` precedes the command.
+  Tool(std::vector<std::string> command, const std::vector<std::string>& passphrases,
+       const std::vector<std::string>& launcher = {});
   ~Tool();
   Tool(const Tool&) = delete;
   Tool& operator=(const Tool&) = delete;
