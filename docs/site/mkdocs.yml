@@ -34,6 +34,7 @@ nav:
           - Edge sites: docs/edge.md
           - High availability: docs/high-availability.md
           - Staged migration: docs/staging.md
+          - Migration hooks: docs/migration-hooks.md
           - Disk lookups: docs/disk-lookups.md
           - Content cache: docs/content-cache.md
           - Rollouts: docs/rollouts.md
