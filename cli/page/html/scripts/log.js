@@ -27,6 +27,7 @@
       tell('good', at, strong(now.guest), ` runs on ${now.to}${r.total_time_s ? `, after ${units.text(r.total_time_s, 's')}` : ''}${r.downtime_s ? `; downtime ${units.text(r.downtime_s, 's')}` : ''}`);
     else
       tell(now.outcome === 'cancelled' ? 'plain' : 'bad', at, strong(now.guest), ` ${now.outcome === 'undecided' ? `: ownership is in doubt between ${now.from} and ${now.to}` : `stays on ${now.from}`}${now.reason ? `: ${now.reason}` : ''}`);
+    for (const warning of r.warnings || []) tell('warn', at, strong(now.guest), `: ${warning}`);
   }
   const of_kind = {
     migration,
