@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # ./dwcp test --nightly [PART...]: the checks that take too long for every commit. A failed part does not stop the others.
 
-integration_parts=(sdk jaeger vault post-quantum kubernetes ansible packages hosts)
+integration_parts=(sdk jaeger vault post-quantum kubernetes ansible packages hosts storage)
 
 prepare_bare_debian() {
   [[ $EUID -eq 0 ]] || fail "installing the packages needs root, for debootstrap and chroot"
@@ -20,7 +20,7 @@ run_integration() {
     prepare_bare_debian
     exec "$root/tests/install/packages-debian12.sh"
   fi
-  [[ $1 != hosts ]] || prepare_bare_debian e2fsprogs openssh-client
+  [[ $1 != hosts && $1 != storage ]] || prepare_bare_debian e2fsprogs openssh-client
   if [[ $1 == sdk-build ]]; then
     export DWCP_TOOLS=${DWCP_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/dwcp/tools}
     mkdir -p "$DWCP_TOOLS"
@@ -52,10 +52,22 @@ run_chaos() {
   exit 0
 }
 
+# ./dwcp test --stacks: the guest matrix, which also stages, and a stress seed with each libvirt and QEMU.
+run_stacks() {
+  local stack status=0
+  [[ $# -eq 0 ]] || fail "unknown option '$*'; --stacks takes none"
+  for stack in oldest debian13 newest; do
+    "$root/dwcp" test --lab "matrix.$stack" || status=1
+    "$root/dwcp" test --lab stress --stack "$stack" || status=1
+  done
+  exit "$status"
+}
+
 run_nightly() {
   local -A commands=([asan]="test --asan" [tsan]="test --tsan" [slow]="test --slow" [fuzz]="fuzz --time 10min" [lab]="test --lab"
-    [stress]="test --lab stress --seeds 1..10 --migrations 1000" [reverts]="test --lab stress --reverts" [chaos]="test --chaos")
-  local all=(asan tsan slow fuzz lab stress reverts chaos "${integration_parts[@]}") part command began result results=() status=0
+    [stress]="test --lab stress --seeds 1..10 --migrations 1000" [reverts]="test --lab stress --reverts" [chaos]="test --chaos"
+    [stacks]="test --stacks")
+  local all=(asan tsan slow fuzz lab stress reverts stacks chaos "${integration_parts[@]}") part command began result results=() status=0
   for part in "${integration_parts[@]}"; do commands[$part]="test --integration $part"; done
   [[ $# -gt 0 ]] || set -- "${all[@]}"
   for part in "$@"; do

@@ -134,7 +134,7 @@ run_tests() {
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
   [[ ${1-} != --suites ]] || run_suites "${@:2}"
   [[ ${1-} != --sanitize ]] || run_graph_tool sanitize "${@:2}"
-  if [[ ${1-} == --nightly || ${1-} == --integration || ${1-} == --chaos ]]; then
+  if [[ ${1-} == --nightly || ${1-} == --integration || ${1-} == --chaos || ${1-} == --stacks ]]; then
     source "$root/cmake/launch/nightly.sh"
     "run_${1#--}" "${@:2}"
   fi

@@ -25,8 +25,8 @@ expect() {
     fail "--nightly ${*:4}: status $status; $(cat calls output)"
 }
 
-integration=$(printf ",test --integration %s" sdk jaeger vault post-quantum kubernetes ansible packages hosts)
-expect 1 "test --asan,test --tsan,test --slow,fuzz --time 10min,test --lab,test --lab stress --seeds 1..10 --migrations 1000,test --lab stress --reverts,test --chaos$integration" "tsan FAILED"
+integration=$(printf ",test --integration %s" sdk jaeger vault post-quantum kubernetes ansible packages hosts storage)
+expect 1 "test --asan,test --tsan,test --slow,fuzz --time 10min,test --lab,test --lab stress --seeds 1..10 --migrations 1000,test --lab stress --reverts,test --stacks,test --chaos$integration" "tsan FAILED"
 expect 0 "test --lab,test --asan" "lab passed" lab asan
 expect 1 "" "unknown nightly part 'msan'" asan msan
 

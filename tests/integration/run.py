@@ -23,7 +23,8 @@ def main(part, *tests):
         environment |= {"HOME": home, "PYTHONPATH": os.pathsep.join(PATHS), "AWS_EC2_METADATA_DISABLED": "true",
                         "CHECKPOINT_DISABLE": "1", "REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true"}
         isolated = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--net", "--pid", "--fork",
-                    "--kill-child", "--mount-proc", "sh", "-c", 'ip link set lo up && timeout 1800 "$@"', "sh"]
+                    "--kill-child", "--mount-proc", "sh", "-c", 'ip link set lo up && timeout "$@"', "sh",
+                    str(getattr(sys.modules[module], "LIMIT_S", 1800))]
         names = [f"{module}.{test}" for test in tests] or [module]
         return subprocess.call([*isolated, sys.executable, "-B", "-m", "unittest", "-v", *names],
                                env=environment, cwd=home)

@@ -3,7 +3,7 @@ import os
 from pathlib import Path
 from typing import NamedTuple, Optional
 
-from . import apt, cache, guest_agent, initramfs, kernel, newest, prefix
+from . import apt, cache, guest_agent, initramfs, kernel, prefix, stacks
 from .process import Failed, run
 
 
@@ -33,16 +33,16 @@ def must_be_root():
 
 
 def ready(libvirt=None) -> Assets:
-    """libvirt: None for the system's, "11", or "newest", which also brings its own QEMU."""
+    """libvirt: None for the system's, "11", or one of stacks.SUITES, which also bring their own QEMU."""
     must_be_root()
-    if libvirt not in (None, "11", "newest"):
-        raise Failed(f"there is no libvirt '{libvirt}' for the lab; only \"11\", \"newest\", or the system's")
+    if libvirt not in (None, "11", *stacks.SUITES):
+        raise Failed(f"there is no libvirt '{libvirt}' for the lab; only 11, {', '.join(stacks.SUITES)}, or the system's")
     apt.install(packages())
     image = kernel.kernel()
     qemu = prefix.qemu()
     seen = map(seen_by_hosts, (qemu, image / "vmlinux", image / "vmlinuz", initramfs.initramfs(image)))
-    if libvirt == "newest":
-        return Assets(*seen, None, newest.overlay())._replace(qemu=newest.QEMU)
+    if libvirt in stacks.SUITES:
+        return Assets(*seen, None, stacks.overlay(libvirt))._replace(qemu=stacks.QEMU)
     return Assets(*seen, prefix.modules_of(qemu), prefix.private_libvirt() if libvirt else None)
 
 

@@ -1,37 +1,50 @@
 """If `virsh migrate` can move a guest, so can dwcp, and the dry run predicts every refusal.
 
-The results must equal the table in docs/guest-support.md. DWCP_UPDATE_SNAPSHOTS=1 rewrites it;
+Each stack's results must equal its column in docs/guest-support.md. DWCP_UPDATE_SNAPSHOTS=1 rewrites that;
 MATRIX_ONLY=REGEX selects shapes.
 """
+import contextlib
 import os
 import re
-from pathlib import Path
 
+import support_table
 from agents import Agents
 from bare import expect, expect_completed, expect_refused
 from case_firmware import enable_swtpm
-from hosts import Failed, Lab, apt
-from shapes import SHAPES, Shape, clean, shell
+from hosts import Failed, Lab, Veth, apt
+from hosts.ceph import Ceph
+from hosts.stacks import HOLD
+from shapes import DATA, DATA_BYTES, SHAPES, Shape, clean, shell
+from staged import logs_kept_on_failure
 
-MANUAL = Path(__file__).resolve().parents[3] / "docs/guest-support.md"
-HEADER = "| Guest | `virsh migrate` | dwcp, encoded | dwcp, pass-through |\n|---|---|---|---|\n"
+RBD = "Ceph RBD"
 
 
-def by_dwcp(lab, agents, shape, source, kind):
-    arguments = ("vm", lab.other(source), kind, *shape.options)
-    forecast = agents[source].migrate(*arguments, "--dry-run")
-    report = agents[source].migrate(*arguments, limit=90)
+def by_dwcp(lab, agents, shape, source, *kind):
+    """Returns the optimisations that took effect."""
+    arguments = ("vm", lab.other(source), *shape.options)
+    forecast = agents[source].migrate(*arguments, kind[0], "--dry-run")
+    report = agents[source].migrate(*arguments, *kind, limit=90)
     expect(not forecast["unchecked"], f"the dry run skipped the destination: {forecast['unchecked']}")
     if shape.refusal:
         expect_refused(report, shape.refusal)
         expect(str(forecast["refusal"]) in report["reason"], f"dry run: {forecast['refusal']}; run: {report['reason']}")
         shape.verify(lab, source)
-        return "refuses"
+        return "refused"
+    staging = (report.get("progress") or {}).get("staging") or {}
+    if staging:
+        expect(source.virsh("domstate", "vm") == shape.state, "it has moved before the order")
+        report = agents[source].ask("switchover", "vm", "--json", limit=90)
     expect_completed(report)
     expect(not forecast["refusal"], f"only the dry run refuses: {forecast['refusal']}")
     shape.verify(lab, lab.other(source))
     shell(lab.other(source), shape.check)
-    return "moves"
+    if shape.state == "shut off":
+        return "moves"
+    sizes = {name: sums["bytes_in"] for name, sums in report["classes"].items()}
+    effects = {"encoded": sizes.get("zero"), "lookups": sizes.get("disk"),
+               "staged": staging.get("state") == "ready"}
+    return ", ".join(name for name, seen in effects.items() if seen) or "moves"
 
 
 def by_virsh(lab, shape):
@@ -40,39 +53,63 @@ def by_virsh(lab, shape):
     try:
         lab.a.virsh("migrate", "vm", "--persistent", "--undefinesource", *flags, lab.b.peer_uri)
     except Failed:
-        return "fails"
+        return False
     expect(not shape.refusal, "only virsh moves it")
     shape.verify(lab, lab.b)
-    return "moves, without disks" if "--offline" in flags else "moves"
+    return True
 
 
-def row(lab, agents, shape):
-    encoded = by_dwcp(lab, agents, shape, lab.a, "--encode")
-    passed = by_dwcp(lab, agents, shape, lab.a if shape.refusal else lab.b, "--carry")
-    return f"| {shape.name} | {by_virsh(lab, shape)} | {encoded} | {passed} |\n"
+def cell(lab, agents, shape):
+    is_live = not shape.refusal and shape.state != "shut off"
+    if is_live and not (shape.copies and shape.has_data):
+        agents[lab.a].migrate("vm", lab.b, "--dry-run", "--index")
+    result = by_dwcp(lab, agents, shape, lab.a, "--encode", *["--stage"] * is_live)
+    by_dwcp(lab, agents, shape, lab.a if shape.refusal else lab.b, "--carry")
+    return result if by_virsh(lab, shape) or shape.refusal else f"{result}; virsh fails"
 
 
-def shapes(short):
+def selected_shapes(lab, stack):
+    """Ceph starts last, so that it takes no CPU time from the others. The oldest stack's QEMU has no RBD driver."""
+    wanted = re.compile(os.environ.get("MATRIX_ONLY", ""))
+    yield from (shape for shape in SHAPES if wanted.search(shape.name))
+    if lab.libvirt and wanted.search(RBD):
+        ceph = stack.enter_context(Ceph(lab.folder / "ceph", lab.b.address, ["ip", "netns", "exec", lab.b.namespace]))
+        ceph.run("rbd", "import", lab.a.path(DATA), "vms/vm")
+        yield Shape(RBD, ceph.disk_xml("vm"), both=ceph.secret_script(), has_data=True)
+
+
+def column(heading, libvirt, qemu_arguments=()):
     apt.install(["ovmf", "swtpm", "swtpm-tools"])
-    selected = [shape for shape in SHAPES if re.search(os.environ.get("MATRIX_ONLY", ""), shape.name)]
-    rows, failures = [], []
-    with Lab() as lab:
+    cells, failures, data = {}, [], os.urandom(DATA_BYTES)
+    with Lab(Veth("100mbit"), libvirt=libvirt) as lab, logs_kept_on_failure(lab), contextlib.ExitStack() as stack:
         for host in lab.hosts.values():
             enable_swtpm(host)
-        with Agents(lab) as agents:
-            for shape in selected:
-                try:
-                    shape.start(lab)
-                    rows.append(row(lab, agents, shape))
-                except Failed as failure:
-                    failures.append(f"{shape.name}: {str(failure)[:600]}")
-                clean(lab)
-    expect(not failures, "\n".join(failures))
-    if os.environ.get("DWCP_UPDATE_SNAPSHOTS") == "1" and selected == SHAPES:
-        MANUAL.write_text(re.sub(re.escape(HEADER) + r"(\|.*\n)*", HEADER + "".join(rows), MANUAL.read_text()))
-    outdated = [line for line in rows if line not in MANUAL.read_text()]
-    expect(not outdated, "docs/guest-support.md lacks:\n" + "".join(outdated))
-    return f"{len(rows)} shapes"
+            host.path(DATA).write_bytes(data)
+        agents = stack.enter_context(Agents(lab))
+        for shape in selected_shapes(lab, stack):
+            try:
+                shape.caching_data(qemu_arguments).start(lab)
+                cells[shape.name] = cell(lab, agents, shape)
+            except Failed as failure:
+                failures.append(f"{shape.name}: {str(failure)[:900]}")
+            clean(lab)
+        if os.environ.get("DWCP_UPDATE_SNAPSHOTS") == "1":
+            support_table.update(heading, cells, [*(shape.name for shape in SHAPES), RBD])
+        failures += support_table.differences(heading, cells)
+        expect(not failures, "\n".join(failures))
+    return f"{len(cells)} shapes"
+
+
+def oldest(short):
+    return column("Debian 12", None)
+
+
+def debian13(short):
+    return column("Debian 13", "debian13")
+
+
+def newest(short):
+    return column("Debian unstable", "newest", HOLD)
 
 
 def kvm(short):
@@ -84,7 +121,7 @@ def kvm(short):
     with lab, Agents(lab) as agents:
         try:
             shape.start(lab)
-            expect(by_virsh(lab, shape) == "moves", "virsh cannot migrate it")
+            expect(by_virsh(lab, shape), "virsh cannot migrate it")
         except Failed as failure:
             return f"SKIPPED: KVM does not work here: {failure}"
         by_dwcp(lab, agents, shape, lab.b, "--encode")
@@ -92,4 +129,4 @@ def kvm(short):
         return "moved by virsh, encoded and by pass-through"
 
 
-CASES = [shapes, kvm]
+CASES = [oldest, debian13, newest, kvm]

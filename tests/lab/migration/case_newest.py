@@ -5,12 +5,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 from agents import Agents
 from bare import expect, expect_completed
-from hosts import Guest, Lab, wait_until
+from hosts import Guest, Lab, Load, wait_until
+from hosts.stacks import HOLD
 from reachable import HOOKS, IDLE, EchoGuest, hook_settings
 from shapes import shell
 from staged import logs_kept_on_failure, succeed
 
-HOLD = ("-global", "migration.switchover-ack-legacy=on")
 PORT = "0a000000-0000-4000-8000-000000000001"
 # All state is in each host's own /run. The datapath runs in user space, and the tunnels have a link of their own.
 OVN = """export PATH=$PATH:/usr/lib/openvswitch-switch OVS_LOGDIR=/run/ovn OVN_LOGDIR=/run/ovn OVS_DBDIR=/run/ovn
@@ -68,6 +68,25 @@ def staging(short):
     return f"{rounds * len(guests)} staged migrations"
 
 
+def post_copy_without_dwcp(short):
+    """No agent runs, so damage here is QEMU's or libvirt's."""
+    rounds = 2 if short else 40
+    load = Load(fill=16, dirty=20, working_set=8, check=20, beat_ms=50, tick_ms=20)
+    with Lab(libvirt="newest") as lab, logs_kept_on_failure(lab):
+        def move(guest):
+            guest.start(lab.a)
+            guest.wait_filled()
+            for number, target in enumerate([lab.b, lab.a] * (rounds // 2), 1):
+                guest.migrate(target, "--postcopy", "--postcopy-after-precopy", "--bandwidth=30")
+                health = guest.check()
+                expect(health.whole, f"{guest.name} is damaged after {number} migrations: {health}")
+
+        guests = [Guest(lab, f"g{number}", 128, load) for number in range(3)]
+        with ThreadPoolExecutor(len(guests)) as pool:
+            list(pool.map(move, guests))
+    return f"{rounds * len(guests)} migrations by virsh"
+
+
 def ovn(lab, host, script, **values):
     return host.run(["sh", "-ec", (OVN + script).format(central=lab.a.address, port=PORT, **values)]).stdout.strip()
 
@@ -120,4 +139,4 @@ def ovn_port(short):
         return f"the client waited at most {max(guest.delays()[1:]):.2f} s"
 
 
-CASES = [staging, ovn_port]
+CASES = [staging, post_copy_without_dwcp, ovn_port]

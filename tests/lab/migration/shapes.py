@@ -1,6 +1,6 @@
 """Guest shapes for the matrix. Each runs a firmware that checks its memory, unless it has a firmware of its own."""
 import subprocess
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bare import IMAGES, expect, file_disk
@@ -10,7 +10,9 @@ from hosts import wait_until
 SERIAL = "/var/lib/libvirt/serial/vm.log"
 DISK = f"{IMAGES}/disk.img"
 RAW, QCOW2 = f"qemu-img create -q {DISK} 16M", f"qemu-img create -q -f qcow2 {DISK} 16M"
+DATA, DATA_BYTES = "/var/lib/libvirt/boot/data", 12 << 20  # random; both hosts have it
 FILL = f"; qemu-io -c 'write -P 7 1M 2M' {DISK}"
+FILL += f"; [ ! -e {DATA} ] || qemu-io -c 'write -s {DATA} 4M {DATA_BYTES}' {DISK}"
 READ = f"qemu-io -r -U -c 'read -P 7 1M 2M' {DISK}"
 NUMA = ("<maxMemory slots='4' unit='GiB'>8</maxMemory>"
         "<cpu><numa><cell id='0' cpus='0' memory='128' unit='MiB'/></numa></cpu>")
@@ -33,12 +35,22 @@ class Shape:
     copies: bool = False  # it has local disks
     refusal: str = ""  # part of the expected one
     kind: str = "qemu"
+    has_data: bool = False  # one of its disks holds DATA
+
+    def caching_data(self, qemu_arguments):
+        """The same guest with DATA in its memory and on a disk."""
+        words = "-device", f"loader,file={DATA},addr={32 << 20},force-raw=on", *qemu_arguments
+        arguments = "".join(f"<qemu:arg value='{word}'/>" for word in words)
+        disk = "" if self.has_data else file_disk(DATA, more="<readonly/>").replace("vda", "vdz")
+        return replace(self, devices=self.devices + disk,
+                       domain=f"{self.domain}<qemu:commandline>{arguments}</qemu:commandline>")
 
     def start(self, lab):
         for host in lab.hosts.values():
             shell(host, self.both)
         firmware = self.firmware or f"<loader type='rom'>{ticking_rom(lab)}</loader>"
-        lab.a.path("/run/vm.xml").write_text(f"""<domain type='{self.kind}'><name>vm</name>
+        lab.a.path("/run/vm.xml").write_text(f"""<domain type='{self.kind}'
+xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'><name>vm</name>
 <memory unit='MiB'>128</memory>{self.domain}<features><acpi/></features>
 <os><type arch='x86_64' machine='{self.machine}'>hvm</type>{firmware}</os>
 <devices><emulator>{lab.assets.qemu}</emulator>{self.devices}
@@ -103,7 +115,7 @@ def network(name, bridge):
 def with_disk(name, image_format="qcow2", target="dev='vda' bus='virtio'", devices="", **more):
     disk = file_disk(DISK, image_format).replace("dev='vda' bus='virtio'", target)
     usual = {"before": (RAW if image_format == "raw" else QCOW2) + FILL, "check": READ, "copies": True}
-    return Shape(name, disk + devices, **{**usual, **more})
+    return Shape(name, disk + devices, has_data=True, **{**usual, **more})
 
 
 def memory(model, more=""):
@@ -144,12 +156,16 @@ SHAPES = [
               check=f"{READ}; virsh checkpoint-parent vm tuesday | grep -q monday; "
                     "virsh checkpoint-dumpxml vm monday --size --no-domain | grep -q size="),
     Shape("Hot-plugged disk", before=RAW + FILL, after=f"virsh attach-disk vm {DISK} vdb --live --cache none",
-          check=READ, copies=True),
+          check=READ, copies=True, has_data=True),
     Shape("Twelve disks (with `--max-downtime 2s`)",
           "".join(file_disk(DISK + x).replace("vda", "vd" + x) for x in LETTERS),
           before="truncate -s 1M " + " ".join(DISK + x for x in LETTERS), copies=True, options=("--max-downtime=2s",)),
-    Shape("Pool in another directory", volume("apart"), before="virsh vol-create-as apart v.raw 8M", copies=True,
+    Shape("Pool in another directory", volume("apart"), copies=True, has_data=True,
+          before=f"virsh vol-create-as apart v.raw 16M; virsh vol-upload v.raw {DATA} apart",
           both=f"virsh pool-create-as apart dir --target {IMAGES}/$(hostname) --build"),
+    Shape("NBD disk", "<disk type='network'><driver name='qemu' type='raw' cache='none'/><target dev='vda'/>"
+          "<source protocol='nbd' name='disk'><host name='127.0.0.1'/></source></disk>", has_data=True,
+          both=f"cp {DATA} {DISK}; qemu-nbd --fork --persistent --shared=0 -b 127.0.0.1 -x disk -f raw {DISK}"),
     Shape("CD image on both hosts", CD, both=f"truncate -s 1M {IMAGES}/cd.iso"),
     Shape("Changes pending for the next start", after="virsh setmaxmem vm 256M --config",
           check="virsh dumpxml vm --inactive | grep -q 262144"),

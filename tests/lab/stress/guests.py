@@ -10,6 +10,7 @@ from typing import NamedTuple
 from hosts import Disk, Lab, Load
 from hosts import Guest as LinuxGuest
 from hosts.domain import domain_xml
+from hosts.stacks import HOLD
 
 from .heartbeat import FirmwareHeartbeat, Heartbeat, LinuxHeartbeat
 
@@ -82,10 +83,16 @@ def install_firmware(lab: Lab) -> None:
                         "-o", host.path(ROM)], check=True)
 
 
+def qemu_arguments(lab: Lab) -> tuple[str, ...]:
+    return HOLD if lab.libvirt == "newest" else ()
+
+
 def firmware_xml(lab: Lab, name: str, has_disk: bool) -> str:
+    arguments = "".join(f"<qemu:arg value='{word}'/>" for word in qemu_arguments(lab))
     disk = (f"<disk type='file' device='disk'><driver name='qemu' type='raw' cache='none' error_policy='stop'/>"
             f"<source file='{IMAGES}/{name}.raw'/><target dev='hda' bus='ide'/></disk>")
-    return f"""<domain type='qemu'><name>{name}</name>
+    return f"""<domain type='qemu' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'><name>{name}</name>
+<qemu:commandline>{arguments}</qemu:commandline>
 <memory unit='MiB'>8</memory><os><type arch='x86_64' machine='pc'>hvm</type><loader type='rom'>{ROM}</loader></os>
 <features><acpi/></features><devices><emulator>{lab.assets.qemu}</emulator>{disk if has_disk else ''}
 <serial type='file'><source path='{SERIAL}/{name}.log' append='on'/><target port='0'/></serial>
@@ -96,7 +103,7 @@ def firmware_xml(lab: Lab, name: str, has_disk: bool) -> str:
 def linux_xml(lab: Lab, name: str, has_disk: bool) -> str:
     load = Load(fill=LINUX_FILL_MIB, dirty=1, working_set=1, check=1, beat_ms=200, tick_ms=200, disk=has_disk, span=1)
     disk = Disk(name, format="raw") if has_disk else None
-    return str(domain_xml(LinuxGuest(lab, name, memory=96, load=load, disk=disk)))
+    return str(domain_xml(LinuxGuest(lab, name, memory=96, load=load, disk=disk, qemu_arguments=qemu_arguments(lab))))
 
 
 def create(lab: Lab, number: int) -> Guest:

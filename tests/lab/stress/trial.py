@@ -33,6 +33,7 @@ class Settings(NamedTuple):
     logs: Path
     keeps_all_logs: bool
     far: str
+    stack: str = "11"
 
 
 class Outcome(NamedTuple):
@@ -118,7 +119,8 @@ def keep_logs(lab: Lab, target: Path) -> None:
 def run(seed: int, settings: Settings) -> Outcome:
     agents.READY_LIMIT = AGENT_START_S
     logs = settings.logs / f"seed-{seed}-{time.strftime('%Y%m%d-%H%M%S')}-{os.getpid()}"
-    with Lab(Switch(far=settings.far), name=f"stress{os.getpid()}", libvirt="11", limit=LAB_LIMIT_S) as lab:
+    libvirt = None if settings.stack == "oldest" else settings.stack
+    with Lab(Switch(far=settings.far), name=f"stress{os.getpid()}", libvirt=libvirt, limit=LAB_LIMIT_S) as lab:
         try:
             members = joined(lab, program=settings.program)
             guests.install_firmware(lab)
