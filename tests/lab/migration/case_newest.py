@@ -68,23 +68,49 @@ def staging(short):
     return f"{rounds * len(guests)} staged migrations"
 
 
+def post_copy_by_virsh(guest, source):
+    source.virsh("migrate-setmaxdowntime", guest.name, "1")
+    target = guest.lab.other(source)
+    guest.migrate(target, "--postcopy", "--postcopy-after-precopy", "--bandwidth=30", "--postcopy-bandwidth=30")
+
+
+def check_after_each(lab, moves):
+    """Three busy guests go through the moves at once."""
+    load = Load(fill=16, dirty=20, working_set=8, check=20, beat_ms=50, tick_ms=20)
+
+    def travel(guest):
+        guest.start(lab.a)
+        guest.wait_filled()
+        for number, move in enumerate(moves):
+            move(guest, lab.b if number % 2 else lab.a)
+            health = guest.check()
+            expect(health.whole, f"{guest.name} is damaged after move {number}, {move.__name__}: {health}")
+
+    guests = [Guest(lab, f"g{number}", 128, load) for number in range(3)]
+    for host in lab.hosts.values():
+        host.popen(["sh", "-c", "stdbuf -oL virsh event --event lifecycle --loop >/run/events"])
+    with ThreadPoolExecutor(len(guests)) as pool:
+        list(pool.map(travel, guests))
+    count = sum(host.path("/run/events").read_text().count("Resumed Post-copy") for host in lab.hosts.values())
+    expect(count > 0, "no migration has entered post-copy")
+    return f"{len(moves) * len(guests)} migrations; {count} entered post-copy"
+
+
 def post_copy_without_dwcp(short):
     """No agent runs, so damage here is QEMU's or libvirt's."""
-    rounds = 2 if short else 40
-    load = Load(fill=16, dirty=20, working_set=8, check=20, beat_ms=50, tick_ms=20)
     with Lab(libvirt="newest") as lab, logs_kept_on_failure(lab):
-        def move(guest):
-            guest.start(lab.a)
-            guest.wait_filled()
-            for number, target in enumerate([lab.b, lab.a] * (rounds // 2), 1):
-                guest.migrate(target, "--postcopy", "--postcopy-after-precopy", "--bandwidth=30")
-                health = guest.check()
-                expect(health.whole, f"{guest.name} is damaged after {number} migrations: {health}")
+        return check_after_each(lab, [post_copy_by_virsh] * (2 if short else 40))
 
-        guests = [Guest(lab, f"g{number}", 128, load) for number in range(3)]
-        with ThreadPoolExecutor(len(guests)) as pool:
-            list(pool.map(move, guests))
-    return f"{rounds * len(guests)} migrations by virsh"
+
+def post_copy_after_dwcp(short):
+    with Lab(libvirt="newest") as lab, logs_kept_on_failure(lab), Agents(lab) as agents:
+        def encoded(guest, source):
+            expect_completed(agents[source].migrate(guest.name, lab.other(source), "--encode"))
+
+        def post_copy(guest, source):
+            expect_completed(agents[source].migrate(guest.name, lab.other(source), "--post-copy"))
+
+        return check_after_each(lab, [encoded, post_copy, encoded, post_copy_by_virsh] * (1 if short else 10))
 
 
 def ovn(lab, host, script, **values):
@@ -139,4 +165,4 @@ def ovn_port(short):
         return f"the client waited at most {max(guest.delays()[1:]):.2f} s"
 
 
-CASES = [staging, post_copy_without_dwcp, ovn_port]
+CASES = [staging, post_copy_without_dwcp, post_copy_after_dwcp, ovn_port]
