@@ -13,6 +13,8 @@ constexpr Duration worth_beginning_anew = std::chrono::seconds(3);  // that the 
 constexpr std::uint64_t probe_share = 64;  // of the guest's memory, at most, goes into knowing the path
 
 constexpr unsigned transport_cores = 1;  // for the hypervisor's migration thread, TLS and the sockets
+// A rate that CPUs have limited is only a lower bound, so encoding must then win by this factor.
+constexpr double doubt_margin = 1.25;
 
 bool is_left_open(const Agent::State& agent, const Request& request) {
   return request.movement == Movement::pre_copy && request.encoding == Encoding::by_path && agent.hypervisor.carries();
@@ -61,6 +63,17 @@ std::optional<CopyTimes> copy_times(const Agent::State& agent, const Request& re
 bool proves_fast(const mode::Detector* path) {
   return path && path->mode() == mode::Mode::hybrid && !path->insisted() && path->rtt() < mode::Detector::near_rtt &&
          path->rate() >= mode::Detector::fast * 4 / 5;
+}
+
+// Busy CPUs make a near path look slow too. Encoding needs more of them than the hypervisor's compression, and sends
+// much less only with lookups, or with deltas for a guest that does not converge.
+bool compression_suffices(const Attempt& attempt) {
+  constexpr unsigned throttle_tolerated = 50;  // percent
+  const OutgoingStatus guest = attempt.guest->status();
+  const std::optional<CopyTimes> times = copy_times(*attempt.agent, attempt.request, attempt.entry.partner);
+  return guest.compresses && guest.throttle_percent <= throttle_tolerated &&
+         attempt.agent->paths.mode(attempt.entry.partner) == mode::Mode::hybrid && times &&
+         times->with_lookups * doubt_margin >= times->pass_through;
 }
 
 }  // namespace
@@ -115,13 +128,11 @@ Task<void> Strategy::choose() {
 }
 
 Task<bool> Strategy::encoding_finishes_first() {
-  // A probe that CPUs have limited gives only a lower bound, so encoding must then win by a margin.
-  static constexpr double margin = 1.25;
   const auto predict = [this](unsigned busy_cores) {
     return copy_times(*attempt_.agent, attempt_.request, attempt_.entry.partner, busy_cores);
   };
   const auto wins = [this](const CopyTimes& times) {
-    return line_limits() ? times.encoding_wins() : times.with_lookups * margin < times.pass_through;
+    return line_limits() ? times.encoding_wins() : times.with_lookups * doubt_margin < times.pass_through;
   };
   std::optional<CopyTimes> times = predict(0);
   if (times && wins(*times)) {
@@ -143,7 +154,7 @@ void Strategy::leave_slow_path(const Measurement& now) {
       now.link == BitRate(0))
     return;
   if (path_is_fast() || proves_fast(attempt_.agent->paths.find(attempt_.entry.partner))) return;
-  if (bytes_in(worth_beginning_anew, now.link) > now.remaining) return;
+  if (bytes_in(worth_beginning_anew, now.link) > now.remaining || compression_suffices(attempt_)) return;
   too_slow_ = true;
   throw Error(Errc::not_converging, "the path has become too slow for pass-through");
 }

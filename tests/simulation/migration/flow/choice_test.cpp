@@ -207,6 +207,18 @@ TEST(AWrongChoice, StandsWhereBeginningAnewWouldLoseMore) {
   }
 }
 
+TEST(AWrongChoice, StandsWhileTheHypervisorCompressesAndConverges) {
+  WrongChoice moves;
+  Leaving& guest = moves.begin();
+  guest.is.compresses = true;
+  moves.pours(without_end);
+  ASSERT_TRUE(moves.until([&] { return moves.source->paths.mode(node_b) == mode::Mode::hybrid; }));
+  moves.pass(1s);
+  ASSERT_THAT(moves.said("migration.ended"), IsEmpty());
+  guest.is.throttle_percent = 60;
+  EXPECT_TRUE(moves.until([&] { return moves.from.out.size() == 2; }));
+}
+
 TEST(AWrongChoice, IsMadeAnewAfterALostSessionOnlyWhileNothingIsLostByIt) {
   enum Case { anew, disks_have_begun, guest_stands, asked_for, was_encoded, time_is_up, other_failure };
   for (const Case one : {anew, disks_have_begun, guest_stands, asked_for, was_encoded, time_is_up, other_failure}) {
