@@ -25,9 +25,10 @@ class SharedDisk(Disk):
     """Raw, raw behind an NBD server, or qcow2 on top of a raw or a compressed image."""
     shared = True
 
-    def __init__(self, directory, name, kind, mib=DISK_MIB):
+    def __init__(self, directory, name, kind, mib=DISK_MIB, port=10809):
         super().__init__(name, mib, "raw" if kind in ("raw", "nbd") else "qcow2")
         self.kind, self.file, self.raw = kind, directory / f"{name}.{self.format}", directory / f"{name}.raw"
+        self.port, self.read_rates = port, {}  # of the NBD servers, in bytes per second by host
         other_data = os.urandom(MIB)
         with open(self.raw, "wb") as image:
             image.seek(MEMORY_MIB * MIB)
@@ -41,7 +42,7 @@ class SharedDisk(Disk):
         if self.kind != "nbd":
             return super().xml()
         return ("<disk type='network'><driver name='qemu' type='raw' cache='none'/><target dev='vda' bus='virtio'/>"
-                "<source protocol='nbd' name='disk'><host name='127.0.0.1'/></source></disk>")
+                f"<source protocol='nbd' name='disk'><host name='127.0.0.1' port='{self.port}'/></source></disk>")
 
     def copy_memory(self, guest):
         host, dump = guest.host(), "/var/lib/libvirt/qemu/memory"
@@ -53,8 +54,10 @@ class SharedDisk(Disk):
     def attach(self, guest):
         host = guest.host()
         for server in guest.lab.hosts.values() if self.kind == "nbd" else ():
-            server.run(["qemu-nbd", "--fork", "--persistent", "--shared=0", "--bind=127.0.0.1", "--export-name=disk",
-                        "--image-opts", f"driver=file,locking=off,filename={self.raw}"])
+            limit = f"throttle-group,id=limit,x-bps-read={self.read_rates.get(server, 0)}"
+            image = f"driver=throttle,throttle-group=limit,file.driver=file,file.locking=off,file.filename={self.raw}"
+            server.run(["qemu-nbd", "--fork", "--persistent", "--shared=0", "--bind=127.0.0.1", f"--port={self.port}",
+                        "--export-name=disk", "--object", limit, "--image-opts", image])
         below = ["-F", "raw", "-b", self.raw]
         if self.kind == "compressed":
             below = ["-F", "qcow2", "-b", self.raw.with_suffix(".packed")]
@@ -135,6 +138,33 @@ def many_guests(short):
         return f"{len(found)} migrations read {min(found)} to {max(found)} MiB from disk; {early} had a head start"
 
 
+def oldest_libvirt(short):
+    """Its QEMU pauses a guest whose stream has been read, even if pages still await a slow disk at the destination."""
+    with Lab(Wan("delay=10ms,rate=200Mbit/s")) as lab, logs_kept_on_failure(lab):
+        guests = start_guests(lab, lab.folder, 4)
+        for number, (guest, rate) in enumerate(zip(guests, (0, 0, 8 * MIB, MIB))):
+            disk = SharedDisk(lab.folder, guest.name, "nbd", port=10809 + number)
+            disk.read_rates[lab.b] = rate
+            disk.copy_memory(guest)
+            disk.attach(guest)
+        with Agents(lab) as agents:
+            a, b = agents[lab.a], agents[lab.b]
+            wait_indexed(a)
+            found, pauses = [], []
+            for source, target in [(a, b), (b, a)] * (1 if short else 10):
+                for guest in guests:
+                    guest.mark()
+                found.append(move_all(guests, source, target))
+                pauses.append([round(guest.gap().seconds, 1) for guest in guests])
+        for guest in guests:
+            health = guest.check()
+            expect(health.whole, f"{guest.name} is damaged: {health}")
+        best = [max(one) for one in zip(*found[::2])]
+        expect(min(best[:2]) > LOAD.fill / 2, f"too few MiB were read from the fast disks: {found}")
+        return (f"{len(found) * len(guests)} migrations; up to {best} MiB from disk, and pauses of up to "
+                f"{[max(one) for one in zip(*pauses)]} s")
+
+
 def move_one(disk_mib, is_stale, padded_to=0):
     with Lab(Wan("delay=10ms,rate=20Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
         directory = share_storage(lab)
@@ -201,4 +231,4 @@ def released_agent(short):
 
 
 released_agent.limit_s = 1200 + released.LIMIT_S
-CASES = [many_guests, stale, large_disk, terabyte, released_agent]
+CASES = [many_guests, oldest_libvirt, stale, large_disk, terabyte, released_agent]
