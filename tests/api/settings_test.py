@@ -1,4 +1,4 @@
-"""`dwcp agent --check` on fence passwords, key exchange and collectors."""
+"""`dwcp agent --check` on fence passwords, key exchange, hooks and collectors."""
 
 import json
 import ssl
@@ -47,6 +47,14 @@ class Settings(ClusterCase):
         self.assertIn("plain_text", self.errors(required | {"plain_text": True}))
         self.assertIn("conflicts", self.errors(required | {"key_agreement": "X25519"}))
         self.assertIn("libvirt.direct", self.errors(required, libvirt={"direct": {"address": "127.0.0.1"}}))
+
+    def test_migration_hooks_must_exist_and_have_a_time_limit(self):
+        hooks = {"route": "/bin/true"}
+        self.assertEqual(self.errors(hooks=hooks, migration_hooks={"resume": ["route"], "timeout": "5s"}), "")
+        for event in "prepare", "resume", "release", "rollback":
+            self.assertRegex(self.errors(hooks=hooks, migration_hooks={event: ["rout"]}), f"{event}.*'rout'")
+        for timeout in "0s", "1d":
+            self.assertIn("migration_hooks.timeout", self.errors(migration_hooks={"timeout": timeout}))
 
     def test_collector_urls(self):
         for url in ("http://localhost", "https://[::1]/a?b", "http://[::1]:4318/"):

@@ -130,6 +130,14 @@ class Cluster(unittest.TestCase):
         self.check_arrives(uuid, to)
         self.check_quiet()
 
+    def test_the_warnings_of_a_migration_are_logged_as_text(self):
+        uuid, name, host, to = self.a_guest()
+        ended = {"id": "warned", "uuid": uuid, "guest": name, "from": host, "to": to, "state": "ended",
+                 "outcome": "completed", "report": {"warnings": [f"the resume hook failed: {ODD}"]}}
+        self.ask("cluster.take('migration', arguments[0])", ended)
+        self.assertIn(ODD, self.find("#log .warn").text)
+        self.shot("warning")
+
     def test_a_guest_is_moved_by_keyboard_alone(self):
         uuid, name, _, _ = self.a_guest()
         self.driver.execute_script("arguments[0].focus()", self.guest(uuid))
