@@ -25,6 +25,11 @@ Task<void> PointChecker::check_data(const Point& point) {
   }
 }
 
+void PointChecker::skip_data_of(const Point& point) {
+  for (std::size_t disk = 0; disk < point.segments.size(); ++disk)
+    intact_segments_[point.manifest.disks[disk].name] = point.segments[disk];
+}
+
 Task<void> PointChecker::check_segment(BlobRef ref, BlobRef& intact) {
   if (ref.is_hole() || is_same_blob(ref, intact)) co_return;
   Segment segment = co_await repository_.read_segment(ref);

@@ -16,6 +16,8 @@ class PointChecker {
 
   // Authenticates every chunk.
   Task<void> check_data(const Point& point);
+  // The next check_data() leaves out what its point shares with this one.
+  void skip_data_of(const Point& point);
   // Only checks that each pack exists, and is not truncated.
   Task<void> check_packs(const Point& point);
 

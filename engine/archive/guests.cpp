@@ -53,7 +53,8 @@ Task<std::vector<std::string>> list_uuids(Client client) {
   std::ranges::copy_if(indexed, std::inserter(uuids, uuids.end()), is_uuid);
   std::vector<std::string> others = co_await client.list_directories();
   std::erase_if(others, [&](const std::string& name) {
-    return uuids.contains(name) || !is_uuid(name) || name == "guests" || name == "keys" || name == "probes";
+    return uuids.contains(name) || !is_uuid(name) || name == "guests" || name == "keys" || name == "key-mirrors" ||
+           name == "probes";
   });
   const IndexedTask examine = [&](std::size_t i) -> Task<void> {
     const std::vector<std::string> points = co_await client.list(others[i] + "/points/");

@@ -1,5 +1,7 @@
 #include "engine/archive/keyring.hpp"
 
+#include <set>
+
 #include "engine/archive/guests.hpp"
 #include "engine/replication/attempt.hpp"
 
@@ -7,12 +9,16 @@ namespace dwcp::archive {
 namespace {
 
 constexpr const char* header_object = "dwcp-archive";
-constexpr const char* keys_directory = "keys/";
+constexpr const char *keys_directory = "keys/", *key_mirrors_directory = "key-mirrors/";
 constexpr std::size_t points_tried_per_guest = 4, points_tried_max = 64;
 
 std::string keys_of(const std::string& data_fingerprint) { return keys_directory + data_fingerprint + "-"; }
-std::string key_object(const Key& data_key, const Key& wrapping) {
-  return keys_of(fingerprint(data_key)) + fingerprint(wrapping);
+std::string key_name(const Key& data_key, const Key& wrapping) {
+  return fingerprint(data_key) + "-" + fingerprint(wrapping);
+}
+// The mirror is removed first, or a writer would rebuild the original from it.
+std::array<std::string, 2> key_objects(const std::string& name) {
+  return {key_mirrors_directory + name, keys_directory + name};
 }
 
 Slice header_for(unsigned version, const Key& data_key) {
@@ -29,8 +35,7 @@ Task<std::optional<Key>> read_key_object(const Client& client, std::string name,
 }
 
 // Returns once the stored object is known to yield the data key.
-Task<void> store_key(const Client& client, Key data_key, Key wrapping) {
-  const std::string name = key_object(data_key, wrapping);
+Task<void> store_key_object(const Client& client, std::string name, Key data_key, Key wrapping) {
   const std::function<Task<void>()> store = [&]() -> Task<void> {
     std::optional<Key> stored = co_await read_key_object(client, name, wrapping);
     if (stored == data_key) co_return;
@@ -40,6 +45,20 @@ Task<void> store_key(const Client& client, Key data_key, Key wrapping) {
     if (stored != data_key) throw Error(Errc::checksum_mismatch, "object " + client.url_of(name) + " is damaged");
   };
   co_await client.reread(store);
+}
+
+Task<void> store_key(const Client& client, Key data_key, Key wrapping) {
+  const auto objects = key_objects(key_name(data_key, wrapping));
+  for (const std::string& object : objects) co_await store_key_object(client, object, data_key, wrapping);
+}
+
+Task<void> remove_key(const Client& client, Key data_key, Key wrapping) {
+  const auto objects = key_objects(key_name(data_key, wrapping));
+  for (const std::string& object : objects) {
+    co_await client.remove(object);
+    const bool kept = co_await client.exists(object);
+    if (kept) throw Error(ErrorKind::storage_refused, "the server kept " + client.url_of(object));
+  }
 }
 
 // One search for a bucket's data key.
@@ -92,12 +111,9 @@ class KeySearch {
   Task<void> recover() {
     candidates_ = {own_};
     if (const auto& known = client_.bucket().data_key) candidates_.push_back(known->key);
-    const std::vector<std::string> names = co_await client_.list(keys_directory);
-    for (const std::string& name : names) {
-      if (!name.ends_with("-" + fingerprint(own_))) continue;
-      const std::optional<Key> key = co_await read_key_object(client_, keys_directory + name, own_);
-      if (key) candidates_.push_back(*key);
-    }
+    std::set<std::string> names;
+    co_await read_candidates(keys_directory, names);
+    co_await read_candidates(key_mirrors_directory, names);
     for (const Key& key : candidates_)
       if (header && header->key == fingerprint(key)) found = named_by_header(key);
     const std::vector<std::string> uuids = co_await list_uuids(client_);
@@ -106,9 +122,18 @@ class KeySearch {
     if (!found) co_return;
     const std::string data_fingerprint = fingerprint(found->key);
     const auto is_of_found = [&](const std::string& name) { return name.starts_with(data_fingerprint); };
-    const bool is_retired = std::ranges::any_of(names, is_of_found) &&
-                            !std::ranges::binary_search(names, data_fingerprint + "-" + fingerprint(own_));
+    const bool is_retired = std::ranges::any_of(names, is_of_found) && !names.contains(key_name(found->key, own_));
     if (is_retired) co_await refuse_key(data_fingerprint);
+  }
+
+  Task<void> read_candidates(std::string directory, std::set<std::string>& all_names) {
+    const std::vector<std::string> names = co_await client_.list(directory);
+    all_names.insert(names.begin(), names.end());
+    for (const std::string& name : names) {
+      if (!name.ends_with("-" + fingerprint(own_))) continue;
+      const std::optional<Key> key = co_await read_key_object(client_, directory + name, own_);
+      if (key) candidates_.push_back(*key);
+    }
   }
 
   Task<void> try_points_of(std::string uuid) {
@@ -133,7 +158,7 @@ class KeySearch {
     if (keys.empty() && header && header->version == 1) keys.push_back(header->key);
     std::string text;
     for (const std::string& key : keys) text += (text.empty() ? "key " : " or ") + key;
-    throw Error(ErrorKind::not_permitted, "wrong key: " + client_.bucket().url.text + " is encrypted with " +
+    throw Error(ErrorKind::not_permitted, wrong_key + client_.bucket().url.text + " is encrypted with " +
                                               (text.empty() ? "another key" : text) + ", and the key file holds key " +
                                               fingerprint(own_));
   }
@@ -153,8 +178,7 @@ Task<void> set_up_prefix(const Client& client) {
   const Slice header = header_for(format_version, key);
   co_await client.create(header_object, header);
   co_await unlock(client);
-  if (client.bucket().data_key->key != key)
-    co_await replication::attempt(client.remove(key_object(key, client.bucket().key)));
+  if (client.bucket().data_key->key != key) co_await replication::attempt(remove_key(client, key, client.bucket().key));
 }
 
 }  // namespace
@@ -185,6 +209,18 @@ Task<void> prepare_for_writing(Client client) {
   client.platform().record("replication.archive_index_rebuilt", {{"url", client.bucket().url.text}});
 }
 
+Task<bool> lacks_key_mirror(Client client) {
+  const Key data_key = client.bucket().data_key.value().key, own = client.bucket().key;
+  if (data_key == own) co_return false;
+  const std::optional<Key> key = co_await read_key_object(client, key_mirrors_directory + key_name(data_key, own), own);
+  co_return key != data_key;
+}
+
+Task<void> store_key_mirror(Client client) {
+  co_await unlock(client);  // a key that has just been retired must stay so
+  co_await store_key(client, client.bucket().data_key->key, client.bucket().key);
+}
+
 Task<void> upgrade_format(Client client) {
   co_await prepare_for_writing(client);
   const DataKey current = *client.bucket().data_key;
@@ -209,9 +245,7 @@ Task<KeyRotation> rotate_key(Client client, Key next, bool keep_old) {
   if (!keep_old) {
     const std::function<Task<void>()> retire = [&]() -> Task<void> {
       co_await upgrade_format(client);
-      co_await client.remove(key_object(data_key, old));
-      const bool kept = co_await client.exists(key_object(data_key, old));
-      if (kept) throw Error(ErrorKind::storage_refused, "the server kept " + client.url_of(key_object(data_key, old)));
+      co_await remove_key(client, data_key, old);
     };
     const Failure failure = co_await replication::attempt(retire());
     if (failure.code)

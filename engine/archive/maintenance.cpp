@@ -94,12 +94,16 @@ class GuestMaintenance {
     std::vector<Sequence> points = co_await repository_.list_points();
     const std::vector<std::string> packs = co_await repository_.client.list(repository_.packs_directory());
     report_.points = point.catalog.size();
-    co_await require_newest_point(packs);
+    const std::size_t expired = request_.keep && !point.catalog.empty()
+                                    ? count_expired(point.catalog, *request_.keep, point.catalog.back().clock)
+                                    : 0;
+    const Failure doubt = co_await replication::attempt(require_newest_point(expired > 0));
+    if (doubt.code)
+      throw Error(Failure(doubt.code, doubt.detail + ", so nothing is deleted; run 'dwcp archive check'"));
     // The points that the next two steps delete are not counted again.
     std::erase_if(points, [&](Sequence one) { return point.lists(one) || std::ranges::count(point.unread, one) > 0; });
     if (request_.delete_unreadable) co_await pruner.discard_unread(point);
-    if (request_.keep && !point.catalog.empty())
-      co_await pruner.expire(point, count_expired(point.catalog, *request_.keep, point.catalog.back().clock));
+    co_await pruner.expire(point, expired);
     co_await pruner.sweep(point, points, packs);
     report_.pruned = pruner.result();
     report_.points = point.catalog.size();
@@ -114,18 +118,21 @@ class GuestMaintenance {
     co_await pruner.remove(beats_directory(repository_), beats);
   }
 
-  // If the newest point is damaged, the older ones may be all that is left.
-  Task<void> require_newest_point(const std::vector<std::string>& packs) const {
-    const std::string refusal = ", so nothing is deleted; run 'dwcp archive check'";
+  // If the newest point is damaged, the older ones may be all that is left. What it shares with the oldest is not read,
+  // because those are no better there.
+  Task<void> require_newest_point(bool others_expire) const {
     if (!head_.damage.empty() && (!request_.delete_unreadable || head_.point.sequence() == 0))
-      throw Error(Errc::checksum_mismatch, head_.damage + refusal);
-    for (const PackUse& pack : head_.point.packs) {
-      if (pack.last != head_.point.sequence() || std::ranges::binary_search(packs, name_of(pack.id))) continue;
-      const bool exists = co_await repository_.client.exists(repository_.pack_name(pack.id));
-      if (!exists)
-        throw Error(Errc::checksum_mismatch,
-                    repository_.damaged(repository_.pack_name(pack.id), "missing").detail() + refusal);
+      throw Error(Errc::checksum_mismatch, head_.damage);
+    PointChecker checker(repository_, total_.downloaded);
+    co_await checker.check_packs(head_.point);
+    if (!others_expire) co_return;
+    try {
+      const std::optional<Point> oldest = co_await repository_.read_point(head_.point.catalog.front().sequence);
+      if (oldest) checker.skip_data_of(*oldest);
+    } catch (const Error& error) {
+      if (error.code() != Errc::checksum_mismatch) throw;  // otherwise all data is read
     }
+    co_await checker.check_data(head_.point);
   }
 
   const Repository repository_;
@@ -139,8 +146,11 @@ class GuestMaintenance {
 
 Task<void> run_maintenance(Client client, MaintenanceRequest request, MaintenanceReport& report) {
   const bool has_index = co_await unlock(client);
-  if (!has_index && request.action == MaintenanceRequest::Action::check)
-    co_await rebuild("the bucket's header or key object", prepare_for_writing(client), report.notes);
+  if (request.action == MaintenanceRequest::Action::check) {
+    if (!has_index) co_await rebuild("the bucket's header or key object", prepare_for_writing(client), report.notes);
+    const bool is_single = co_await lacks_key_mirror(client);
+    if (is_single) co_await rebuild("the key object's second copy", store_key_mirror(client), report.notes);
+  }
   const std::vector<Summary> guests = co_await list_guests(client, request.guest);
   if (guests.empty()) throw Error(Errc::not_found, client.bucket().url.text + " has no guests");
   for (const Summary& guest : guests) report.points_total += guest.points.size();

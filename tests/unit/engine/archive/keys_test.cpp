@@ -57,7 +57,7 @@ TEST(ArchiveKeys, PointsAndPacksSufficeToRestoreAndToRebuildTheRest) {
       if (is_version_one) set_up_version_one(rig);
       co_await rig.add_points(2);
       const ByteVector header = rig.store->objects.at("dwcp-archive");
-      for (const char* part : {"dwcp-archive", "keys/", "guests/", "/writers/"}) rig.store->erase(part);
+      for (const char* part : {"dwcp-archive", "keys/", "key-mirrors/", "guests/", "/writers/"}) rig.store->erase(part);
       co_await expect_refused(rig, next_key);
       co_await rig.expect(1, 2);
       const MaintenanceRequest check;
@@ -68,6 +68,21 @@ TEST(ArchiveKeys, PointsAndPacksSufficeToRestoreAndToRebuildTheRest) {
       const bool has_index = co_await unlock(rig.client());
       EXPECT_TRUE(has_index);
     });
+}
+
+TEST(ArchiveKeys, ACheckRestoresEachKeyObjectFromTheOtherAndTheOldKeyStaysRetired) {
+  with_rig([](Rig& rig) -> Task<void> {
+    co_await rig.add_points(1);
+    co_await rotate_key(rig.client(), next_key, false);
+    const Key retired = std::exchange(rig.key, next_key);
+    const MaintenanceRequest check;
+    for (int step = 0; step < 3; ++step) {
+      rig.store->erase(step == 1 ? "keys/" : "key-mirrors/");
+      co_await expect_refused(rig, retired);
+      co_await rig.maintain(check);
+    }
+    co_await rig.expect(1);
+  });
 }
 
 TEST(ArchiveKeys, AWriterRepairsADamagedHeaderAndKeyObject) {
