@@ -62,6 +62,17 @@ Task<std::uint64_t> BatchLog::append(Batch batch) {
   co_return std::exchange(size_, size_ + record.size());
 }
 
+Task<void> BatchLog::append_or_count(Batch batch) {
+  const Bytes size(record_header_size + batch.payload.size() + seal_overhead);
+  try {
+    if (!overflow_) co_await append(std::move(batch));
+  } catch (const Error& error) {
+    if (error.code() != Errc::storage_full) throw;
+    overflow_ = Overflow{Failure(error.code(), error.detail())};
+  }
+  if (overflow_) overflow_->unwritten += size;
+}
+
 Task<ByteVector> BatchLog::read_exactly(std::uint64_t offset, std::size_t length) {
   if (length > record_size_max || offset + length > size_) throw damaged_log();
   ByteVector bytes(length);

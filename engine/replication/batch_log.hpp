@@ -21,6 +21,14 @@ class BatchLog {
   std::uint64_t size() const { return size_; }
   // Returns the record's offset. Calls do not overlap.
   Task<std::uint64_t> append(Batch batch);
+  // As append(), but once the disk is full it only counts, so that the caller learns how much space the log lacks.
+  Task<void> append_or_count(Batch batch);
+  struct Overflow {
+    Failure failure;
+    Bytes unwritten{0};
+  };
+  // If there is one, the log is incomplete.
+  const std::optional<Overflow>& overflow() const { return overflow_; }
   Task<void> sync() { return file_->sync(); }
   // These throw Error(checksum_mismatch) if the file is damaged, in several reads.
   Task<std::vector<std::uint64_t>> offsets();
@@ -35,6 +43,7 @@ class BatchLog {
   std::shared_ptr<platform::File> file_;
   SpoolKeys keys_;
   std::uint64_t size_;
+  std::optional<Overflow> overflow_;
 };
 
 }  // namespace dwcp::replication

@@ -9,6 +9,8 @@
 //   zeros     ZeroRanges                       like data; only if the head has an extension
 //   commit    Commit
 //
+// Between rounds, `poll` asks whether the replica awaits a repair (-> bool). Older agents answer with an error.
+//
 // A source that appends its revision to the opening message gets a ReplicaHead with an extension. Only then may it use
 // the other Trailing fields.
 #pragma once
@@ -23,7 +25,7 @@ namespace dwcp::replication {
 
 constexpr std::byte session_opening{66}, protocol_version{2}, protocol_revision{1};
 
-enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit, lookup, zeros = 32 };
+enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit, lookup, zeros = 32, poll };
 
 struct RequestHeader {
   std::uint64_t call = 0;

@@ -66,7 +66,7 @@ struct SnapshotOptions {
   Mark mark = 0;         // writes are tracked under this name from the snapshot's instant on, or from slightly earlier
   Mark since = 0;        // for Snapshot::changed()
   Mark keep = 0;         // tracking ends for the other marks in the series of `mark`
-  bool quiesce = false;  // freeze the guest's file systems for the instant, or fail
+  bool quiesce = false;  // freeze a running guest's file systems for the instant, or fail
 };
 
 // Whether a snapshot with these options ends the tracking for `mark`.
@@ -86,6 +86,8 @@ class Snapshot : public Disks {
   virtual Task<ExtentPage> allocated_in(std::size_t disk, Extent range) { return allocated(disk, range.offset); }
   // The guest is shut off. It may start at any time; close() then fails, as after any other change to its disks.
   virtual bool is_stopped() const { return false; }
+  // The guest could not freeze its file systems, because it was paused.
+  virtual bool is_paused() const { return false; }
   // What the operator must do although snapshots succeed; usually empty.
   virtual std::string warning() const { return {}; }
 };
@@ -191,6 +193,8 @@ class Replicating {
   virtual Task<void> promote_copy(Manifest manifest) = 0;
   // Absence is no error. remove_replica() includes this.
   virtual Task<void> remove_copy(std::string uuid) = 0;
+  // How much must be freed before spool_storage() takes any more data, as when other programs have used its reserve.
+  virtual Task<Bytes> spool_shortfall() { co_return Bytes(0); }
 };
 
 }  // namespace dwcp::replication

@@ -68,6 +68,8 @@ Result<Manifest> parse_manifest(ByteSpan bytes) {
 
 Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch, bool extended) {
   if (replica_.index().promotion) throw Error(ErrorKind::busy, "the guest is failing over");
+  if (header.kind == RequestKind::poll)
+    co_return serialize(replica_.index().damaged() > Bytes(0) && !replica_.is_frozen());
   if (header.kind == RequestKind::begin) {
     const Epoch claimed = deserialize<Epoch>(body.bytes()).value();
     if (claimed != epoch || claimed < replica_.index().epoch)
@@ -88,7 +90,7 @@ Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch,
   failed_round_ = {header.round, failure};
   co_await attempt(replica_.close_images());
   co_await attempt(replica_.files().sweep());  // the next round repeats both, and reports their errors
-  if (failure.code == Errc::storage_full) co_await attempt(replica_.drop_oldest_point());
+  if (failure.code == Errc::storage_full) co_await attempt(replica_.make_room());
   throw Error(failure);
 }
 
@@ -291,7 +293,8 @@ Task<std::vector<DiskWrite>> Receiver::stage(Batch batch) {
   }
   for (const DiskWrite& write : writes)
     if (!write.data.empty()) round.spooled[batch.disk].add(write.extent);
-  co_await round.spool->append(std::move(batch));
+  co_await round.spool->append_or_count(std::move(batch));
+  co_await replica_.check_overflow(*round.spool, false);
   co_return writes;
 }
 
@@ -308,6 +311,7 @@ Task<void> Receiver::commit(Commit commit) {
   point.mark = commit.mark;
   point.manifest_hash = hash_of(*round.manifest);
   if (round.spool) {
+    co_await replica_.check_overflow(*round.spool, true);
     co_await round.spool->sync();
     point.log_size = round.spool->size();
   }

@@ -209,11 +209,13 @@ Task<void> Replica::write_undo(ReplicaIndex& next, std::vector<CheckedImage> ima
     BlockSet& lost_here = lost[after.disks[disk].name];
     std::optional<Batch> old =
         co_await undo_batch(platform_.compute(), images[*existing], std::move(writes), lost_here);
-    if (old) co_await log->append(std::move(*old));
+    if (old) co_await log->append_or_count(std::move(*old));
+    co_await check_overflow(*log, false);
     if (log->size() > retention_.space.value)
       throw Error(Errc::out_of_budget, "the changes exceed the " + to_string(retention_.space) + " for earlier points");
   };
   co_await replay_log(platform_.compute(), files_, point, after, Direction::forwards, save_old);
+  co_await check_overflow(*log, true);
   co_await log->sync();
   const std::size_t count = co_await points_needing(platform_.compute(), files_, next.history, before, std::move(lost));
   mark_lost(next, next.history.size() - count, next.history.size(),
@@ -297,6 +299,26 @@ Task<void> Replica::restore_copy(Mark to, Duration time_limit) {
   co_await copy->flush();
   co_await copy->close();
   co_await images_.inspect();
+}
+
+Task<void> Replica::check_overflow(const BatchLog& log, bool is_complete) {
+  lacking_ = Bytes(0);
+  if (!log.overflow()) co_return;
+  const Bytes shortfall = co_await hypervisor_.spool_shortfall();
+  const Bytes needed = shortfall + log.overflow()->unwritten;
+  if (is_complete) lacking_ = needed;
+  if (is_complete || needed > index().history_size()) throw Error(log.overflow()->failure);
+}
+
+Task<void> Replica::make_room() {
+  const Bytes needed = std::exchange(lacking_, Bytes(0)), before = index().history_size();
+  if (needed == Bytes(0) || needed > before || index().rewind_to != 0) co_return;
+  std::uint64_t count = 0;
+  for (; before - index().history_size() < needed; ++count) co_await drop_oldest_point();
+  platform_.record("replication.points_lost",
+                   {{"vm", index().vm.text},
+                    {"count", count},
+                    {"reason", "the spool directory lacked " + to_string(needed) + " for a new point"}});
 }
 
 Task<void> Replica::drop_oldest_point() {

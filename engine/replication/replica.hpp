@@ -49,7 +49,10 @@ class Replica {
   // Makes a copy of the images that holds this point, for Replicating::promote_copy(). All points remain.
   Task<void> restore_copy(Mark to, Duration time_limit);
 
-  // For a full disk: new points matter more than old ones.
+  // Throws the failure of a log that has overflowed, once it `is_complete` or lacks more than the history could free.
+  Task<void> check_overflow(const BatchLog& log, bool is_complete);
+  // After that failure: drops the oldest points if the log fits then, because new points matter more.
+  Task<void> make_room();
   Task<void> drop_oldest_point();
   // Stops listing the history's points from `begin` up to `end`.
   void mark_lost(ReplicaIndex& index, std::size_t begin, std::size_t end, const std::string& reason) const;
@@ -70,6 +73,7 @@ class Replica {
   ReplicaFiles files_;
   ReplicaImages images_;
   Retention retention_;
+  Bytes lacking_{0};  // for the last complete log; 0: nothing, or not known
   std::shared_ptr<void> freeze_ = std::make_shared<bool>();
 };
 

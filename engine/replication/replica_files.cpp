@@ -3,26 +3,22 @@
 #include <set>
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/state_file.hpp"
+#include "engine/replication/digest_upgrade.hpp"
 #include "engine/security/digest.hpp"
 
 namespace dwcp::replication {
 namespace {
 
 constexpr std::uint8_t replica_format = 1;
+constexpr const char *index_suffix = ".index", *marker_suffix = ".indexed", *mirror_suffix = ".mirror";
+constexpr const char* index_mirror = "index.mirror";
 
 std::string manifest_name(std::uint64_t hash) { return hex_id(hash) + ".manifest"; }
 std::string log_name(std::uint64_t number) { return hex_id(number) + ".log"; }
 std::string digests_name(std::uint64_t number) { return hex_id(number) + ".blockindex"; }
 
-// One bad read is no damage.
-Task<std::optional<ByteVector>> read_record(platform::Storage& storage, std::string name) {
-  try {
-    auto bytes = co_await platform::read_state_file(storage, name, replica_format);
-    if (bytes) co_return bytes;
-  } catch (const Error&) {
-    // The second read reports it.
-  }
-  co_return co_await platform::read_state_file(storage, name, replica_format);
+MirroredFile index_file(platform::Platform& platform, platform::Storage& storage, const std::string& directory) {
+  return {platform, storage, directory + index_suffix, directory + "/" + index_mirror, replica_format};
 }
 
 // Lets simulated faults hit the gaps between durable steps.
@@ -35,10 +31,14 @@ Task<void> maybe_delay(platform::Platform& platform) {
 Task<std::vector<ReplicaIndex>> load_indexes(platform::Platform& platform, platform::Storage& storage) {
   std::vector<ReplicaIndex> indexes;
   const std::vector<std::string> names = co_await storage.list("replication");
-  for (const std::string& name : names) {
-    if (!name.ends_with(".index")) continue;
+  std::set<std::string> directories;
+  for (const std::string& name : names)
+    if (name.ends_with(index_suffix) || name.ends_with(marker_suffix))
+      directories.insert("replication/" + name.substr(0, name.rfind('.')));
+  for (const std::string& directory : directories) {
     try {
-      const auto bytes = co_await read_record(storage, "replication/" + name);
+      const MirroredFile file = index_file(platform, storage, directory);
+      const auto bytes = co_await file.read();
       if (bytes) indexes.push_back(decode_index(*bytes).value());
     } catch (const Error& error) {
       platform.record("replication.failed", {{"vm", ""}, {"reason", error.detail()}});
@@ -52,39 +52,44 @@ ReplicaFiles::ReplicaFiles(platform::Platform& platform, Replicating& hypervisor
       hypervisor_(hypervisor),
       index_(std::move(index)),
       directory_("replication/" + hex_id(hash64(as_bytes(index_.uuid)))),
-      clock_origin_(platform.now() - index_.clock) {}
+      clock_origin_(platform.now() - index_.clock),
+      index_file_(index_file(platform, hypervisor.spool_storage(), directory_)),
+      in_doubt_(index_.current.has_value()) {}
+
+MirroredFile ReplicaFiles::manifest_file(std::uint64_t hash) const {
+  const std::string name = directory_ + "/" + manifest_name(hash);
+  return {platform_, hypervisor_.spool_storage(), name, name + mirror_suffix, replica_format};
+}
+
+Task<void> ReplicaFiles::store_marker() {
+  const std::string name = directory_ + marker_suffix;
+  const bool exists = co_await hypervisor_.spool_storage().exists(name);
+  if (!exists) co_await platform::replace_file(hypervisor_.spool_storage(), name, ByteSpan());
+}
 
 Task<void> ReplicaFiles::save(ReplicaIndex index) {
   co_await maybe_delay(platform_);
   index.clock = clock();
+  co_await store_marker();
   in_doubt_ = true;
-  co_await platform::write_state_file(hypervisor_.spool_storage(), directory_ + ".index", replica_format,
-                                      encode_index(index));
+  co_await index_file_.write(encode_index(index));
   in_doubt_ = false;
   index_ = std::move(index);
   co_await maybe_delay(platform_);
 }
 
-// It reads first, because a full disk must not prevent the sweep that frees it.
+// It writes only what differs, because a full disk must not prevent the sweep that frees it.
 Task<void> ReplicaFiles::resolve_failed_save() {
   if (!in_doubt_) co_return;
-  bool unchanged = false;
-  try {
-    const auto stored =
-        co_await platform::read_state_file(hypervisor_.spool_storage(), directory_ + ".index", replica_format);
-    unchanged = stored == encode_index(index_);
-  } catch (const Error& error) {
-    platform_.record("replication.failed", {{"vm", index_.vm.text}, {"reason", error.detail()}});
-  }
-  if (!unchanged) co_await save(index_);
+  co_await index_file_.repair(encode_index(index_));
   in_doubt_ = false;
 }
 
 Task<Manifest> ReplicaFiles::manifest(std::uint64_t hash) {
   if (!cached_ || cached_->first != hash) {
-    const std::string name = directory_ + "/" + manifest_name(hash);
-    const auto bytes = co_await read_record(hypervisor_.spool_storage(), name);
-    if (!bytes) throw Error(Errc::checksum_mismatch, "'" + name + "' is missing from the spool directory");
+    const MirroredFile file = manifest_file(hash);
+    const auto bytes = co_await file.read();
+    if (!bytes) throw Error(Errc::checksum_mismatch, "'" + file.name() + "' is missing from the spool directory");
     cached_.emplace(hash, deserialize<Manifest>(*bytes).value());
   }
   co_return cached_->second;
@@ -92,9 +97,20 @@ Task<Manifest> ReplicaFiles::manifest(std::uint64_t hash) {
 
 Task<void> ReplicaFiles::store_manifest(Manifest manifest) {
   const std::uint64_t hash = hash_of(manifest);
-  if (index_.newest() && index_.newest()->manifest_hash == hash) co_return;
-  co_await platform::write_state_file(hypervisor_.spool_storage(), directory_ + "/" + manifest_name(hash),
-                                      replica_format, serialize(manifest));
+  if (index_.newest() && index_.newest()->manifest_hash == hash && stored_manifest_ == hash) co_return;
+  const MirroredFile file = manifest_file(hash);
+  co_await file.write(serialize(manifest));
+  stored_manifest_ = hash;
+}
+
+Task<void> ReplicaFiles::repair_manifests() {
+  std::set<std::uint64_t> hashes;
+  for (const StoredPoint& point : index_.points()) hashes.insert(point.manifest_hash);
+  for (const std::uint64_t hash : hashes) {
+    const Manifest intact = co_await manifest(hash);
+    const MirroredFile file = manifest_file(hash);
+    co_await file.repair(serialize(intact));
+  }
 }
 
 Task<std::shared_ptr<BatchLog>> ReplicaFiles::log(StoredPoint point, Manifest keyed_by) {
@@ -111,16 +127,24 @@ Task<std::shared_ptr<DigestIndex>> ReplicaFiles::digests(std::uint64_t number, M
     const auto derived = security::sha256_of(serialize(std::string("block digests"), secret, number));
     key.assign(derived.begin(), derived.end());
   }
-  auto file =
-      co_await hypervisor_.spool_storage().open(directory_ + "/" + digests_name(number), platform::OpenMode::create);
+  platform::Storage& storage = hypervisor_.spool_storage();
+  const std::string name = directory_ + "/" + digests_name(number);
+  auto file = co_await storage.open(name, platform::OpenMode::create);
+  auto digests = co_await DigestIndex::open(platform_.compute(), std::move(file), key);
+  const auto state = std::ranges::find(index_.images, number, &ImageState::digests);
+  if (digests->generation() != 0 || digests->file_size() == 0 || state == index_.images.end()) co_return digests;
+  const bool is_upgraded = co_await upgrade_digests(platform_.compute(), storage, name, state->digests_size);
+  if (!is_upgraded) co_return digests;
+  file = co_await storage.open(name, platform::OpenMode::write);
   co_return co_await DigestIndex::open(platform_.compute(), std::move(file), std::move(key));
 }
 
 Task<void> ReplicaFiles::sweep() {
   co_await resolve_failed_save();
-  std::set<std::string> needed;
+  std::set<std::string> needed{index_mirror};
   for (const StoredPoint& point : index_.stored_points())
-    needed.insert({manifest_name(point.manifest_hash), log_name(point.log)});
+    needed.insert(
+        {manifest_name(point.manifest_hash), manifest_name(point.manifest_hash) + mirror_suffix, log_name(point.log)});
   for (const ImageState& image : index_.images) needed.insert(digests_name(image.digests));
   const std::vector<std::string> names = co_await hypervisor_.spool_storage().list(directory_);
   for (const std::string& name : names)
@@ -129,7 +153,8 @@ Task<void> ReplicaFiles::sweep() {
 
 Task<void> ReplicaFiles::erase() {
   co_await sweep();
-  co_await hypervisor_.spool_storage().remove(directory_ + ".index");
+  co_await hypervisor_.spool_storage().remove(directory_ + marker_suffix);
+  co_await index_file_.remove();
   index_ = {index_.uuid};
 }
 

@@ -81,7 +81,8 @@ Task<std::shared_ptr<DigestIndex>> ReplicaImages::digests(ImageState state, Mani
 
 Task<CheckedImage> ReplicaImages::checked(Manifest current, std::size_t disk) {
   const auto images = co_await open(current);
-  CheckedImage image{{images.get(), disk, current.disks[disk]}, nullptr, index().images.at(disk)};
+  CheckedImage image{
+      {images.get(), disk, current.disks[disk]}, nullptr, index().images.at(disk), index().scrub.suspect};
   for (int reads = 0; reads < 2; ++reads) {
     image.digests = co_await digests(image.state, current);
     if (belongs_to(*image.digests, image.state)) co_return image;

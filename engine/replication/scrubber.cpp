@@ -33,6 +33,16 @@ Task<void> keep_mismatches(const CheckedImage& image, std::vector<Extent>& exten
   extents = extents_of(wrong);
 }
 
+// Computes the lost digests among `mismatches` again, and leaves only the other blocks there. Returns how many.
+Task<std::size_t> rebuild_digests(const CheckedImage& image, std::vector<Extent>& mismatches) {
+  const HashedBlocks stored = co_await image.digests->read(mismatches);
+  HashedBlocks lost, damaged;
+  for (const HashedBlock& block : stored) (image.can_rebuild(block) ? lost : damaged).push_back(block);
+  if (!lost.empty()) co_await index_blocks(image, extents_of(lost));
+  mismatches = extents_of(damaged);
+  co_return lost.size();
+}
+
 }  // namespace
 
 bool Scrubber::is_due(Duration interval) const {
@@ -135,6 +145,7 @@ Task<Bytes> Scrubber::check_image(Manifest manifest) {
   const std::uint64_t limit = indexing ? size : std::min(size, indexed);
   Bytes read{0};
   std::vector<Extent> damage;
+  std::uint64_t rebuilt = 0;
   for (unsigned pages = 0; pages < pages_per_step && position_.offset < limit; ++pages) {
     const CheckedImage image = co_await replica_.checks().checked(manifest, disk);
     std::vector<Extent> extents = co_await next_blocks(image, limit);
@@ -145,6 +156,9 @@ Task<Bytes> Scrubber::check_image(Manifest manifest) {
       continue;
     }
     extents = co_await find_damage(manifest, std::move(extents));
+    if (extents.empty()) continue;
+    const CheckedImage reopened = co_await replica_.checks().checked(manifest, disk);
+    rebuilt += co_await rebuild_digests(reopened, extents);
     damage.insert(damage.end(), extents.begin(), extents.end());
   }
   if (position_.pass != index().scrub.pass) co_return read;
@@ -163,15 +177,18 @@ Task<Bytes> Scrubber::check_image(Manifest manifest) {
   if (indexing) {
     position_.indexing = true;
     state.indexed = is_done ? ImageState::all : position_.offset;
-    co_await replica_.checks().commit_digests(state);
   }
+  if (rebuilt > 0)
+    platform_.record("replication.digests_rebuilt", {{"vm", next.vm.text}, {"disk", state.disk}, {"blocks", rebuilt}});
+  const bool has_new_digests = indexing || rebuilt > 0;
+  if (has_new_digests) co_await replica_.checks().commit_digests(state);
   if (is_done) {
     ++position_.disk;
     position_.offset = 0;
     allocated_ = {};
   }
   if (position_.disk == manifest.disks.size()) next.scrub.suspect = false;
-  if (is_done || indexing || !damage.empty() || state.damage != index().images[disk].damage ||
+  if (is_done || has_new_digests || !damage.empty() || state.damage != index().images[disk].damage ||
       platform_.now() - saved_at_ >= position_save_interval)
     co_await save(std::move(next));
   co_return read;
@@ -182,6 +199,7 @@ Task<Bytes> Scrubber::check_log(Manifest manifest) {
   const auto point = std::ranges::find_if(
       next.history, [&](const StoredPoint& stored) { return stored.point.sequence > position_.offset; });
   if (point == next.history.end()) {
+    co_await replica_.files().repair_manifests();
     if (!position_.indexing) {
       next.scrub.checked_at = platform_.wall_time();
       next.scrub.checked_clock = replica_.files().clock();

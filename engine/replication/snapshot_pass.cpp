@@ -42,14 +42,16 @@ Task<void> SnapshotPass::with_snapshot(SnapshotOptions options, platform::Scope&
   const TimePoint time = platform_.now();
   const std::shared_ptr<Snapshot> snapshot = co_await hypervisor_.snapshot(source_.vm, options);
   snapshot_ = snapshot.get();
-  const bool stopped = snapshot->is_stopped();
+  const bool stopped = snapshot->is_stopped(), paused = snapshot->is_paused();
   source_.warning = snapshot->warning();
+  if (options.quiesce && paused && source_.warning.empty())
+    source_.warning = "the guest is paused, so its new recovery points are only crash-consistent";
   const Failure failure = co_await attempt(read());
   snapshot_ = nullptr;
   co_await snapshot->close();
   source_.has_snapshot = false;
   if (failure.code) throw Error(failure);
-  source_.last_snapshot = {options.mark, time, options.quiesce && !stopped, stopped};
+  source_.last_snapshot = {options.mark, time, options.quiesce && !stopped && !paused, stopped};
   co_await sink_.store(*this);
 }
 

@@ -25,7 +25,20 @@ Task<void> read_matching(const CheckedImage& image, HashedBlocks& wanted, std::m
   wanted = std::move(wrong);
 }
 
+// Replaces lost digests by those of one read, which the next read must then match.
+Task<void> rebuild_lost(const CheckedImage& image, HashedBlocks& blocks) {
+  if (std::ranges::count(blocks, BlockDigest::unknown(), &HashedBlock::digest) == 0) co_return;
+  Slice bytes = co_await image.view.read(extents_of(blocks));
+  const HashedBlocks actual = co_await image.digests->hash(extents_of(blocks), std::move(bytes));
+  for (std::size_t i = 0; i < blocks.size(); ++i)
+    if (image.can_rebuild(blocks[i])) blocks[i] = actual[i];
+}
+
 }  // namespace
+
+bool CheckedImage::can_rebuild(const HashedBlock& stored) const {
+  return stored.digest == BlockDigest::unknown() && !suspect && !is_damaged(state, stored.offset);
+}
 
 Task<void> replay_log(platform::Compute& compute, ReplicaFiles& files, StoredPoint point, Manifest manifest,
                       Direction direction, ApplyWrites apply) {
@@ -64,21 +77,19 @@ Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedI
   HashedBlocks after = co_await image.digests->hash(std::move(writes));
   std::erase_if(after, [&](const HashedBlock& block) { return block.offset >= image.view.layout.size.value; });
   const HashedBlocks before = co_await image.digests->read(extents_of(after));
-  std::map<std::uint64_t, Slice> contents;  // empty: zeros
+  std::map<std::uint64_t, Slice> contents;
   HashedBlocks wanted;
   for (std::size_t i = 0; i < before.size(); ++i) {
     const auto& [offset, digest] = before[i];
-    const bool is_known = offset < image.state.indexed;
-    if (is_known && digest == after[i].digest) continue;
-    if (is_known && digest.is_zero())
-      contents[offset] = {};
-    else if (is_damaged(image.state, offset))
+    if (offset < image.state.indexed && digest == after[i].digest) continue;
+    if (is_damaged(image.state, offset))
       lost.add({offset, block_size});
     else
       wanted.push_back(before[i]);
   }
   co_await read_matching(image, wanted, contents);
   wanted = co_await image.digests->read(extents_of(wanted));
+  co_await rebuild_lost(image, wanted);
   co_await read_matching(image, wanted, contents);
   for (const Extent& extent : extents_of(wanted)) lost.add(extent);
   if (contents.empty()) co_return std::nullopt;

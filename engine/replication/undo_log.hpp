@@ -24,10 +24,14 @@ struct CheckedImage {
   DiskView view;
   std::shared_ptr<DigestIndex> digests;
   ImageState state;
+  bool suspect = false;  // as ScrubState::suspect
+
+  // Whether a block's digest is lost, and nothing speaks against computing it from the image again.
+  bool can_rebuild(const HashedBlock& stored) const;
 };
 
-// The old contents of the blocks that `writes` change, if there are any. Blocks that stay the same, and blocks of
-// zeros, are not read. A block that fails its digest twice is left out, and added to `lost`.
+// The old contents of the blocks that `writes` change, if there are any. Blocks that stay the same are not
+// read. A block that fails its digest twice is left out, and added to `lost`.
 Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedImage& image,
                                       std::vector<DiskWrite> writes, BlockSet& lost);
 

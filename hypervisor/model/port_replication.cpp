@@ -66,8 +66,6 @@ std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot
   State::Resident& resident = host_->resident(vm);
   if (resident.outgoing || resident.giving || resident.runs == 0)
     throw Error(ErrorKind::busy, "guest '" + vm.text + "' is migrating");
-  if (options.quiesce && !resident.guest->running())
-    throw Error(Errc::hypervisor_failed, "guest '" + vm.text + "' is paused and cannot freeze its file systems");
   const TimePoint now = host_->now();
   resident.guest->sync_disks(now);
   const std::string uuid = host_->uuid(resident.listed);
@@ -77,6 +75,7 @@ std::shared_ptr<replication::Snapshot> GuestHost::ReplicationPort::take_snapshot
     return host->begin_image_operation(operation, size);
   };
   ImageAccess access{agent_, {vm, uuid, {}, definition_bytes(uuid)}, std::make_shared<ReplicaImages>(), begin};
+  access.guest_paused = !resident.guest->running();
   std::map<std::string, Writes> since = resident.marks[options.since];
   std::erase_if(resident.marks, [&](const auto& mark) { return is_obsolete(mark.first, options); });
   for (const GuestDisk& disk : resident.guest->disks()) {

@@ -93,6 +93,7 @@ class ModelSnapshot final : public ImageReader<replication::Snapshot> {
 
   const replication::Manifest& manifest() const override { return access().manifest; }
   bool is_stopped() const override { return stopped_; }
+  bool is_paused() const override { return access().guest_paused; }
   bool is_tracked(std::size_t disk) const override { return since_.contains(manifest().disks.at(disk).name); }
   Task<replication::ExtentPage> changed(std::size_t disk, std::uint64_t offset) override {
     co_return differing_extents(image(disk), &since_.at(manifest().disks.at(disk).name), offset);

@@ -15,6 +15,7 @@ struct ImageAccess {
   std::function<Duration(ImageOperation, Bytes)> begin;
   std::shared_ptr<const void> lock = {};  // held until close()
   std::function<void(std::uint64_t digest)> on_flush = {};
+  bool guest_paused = false;  // at a snapshot's instant
 };
 
 // `since`: the earlier contents of the disks that are tracked, by name.

@@ -141,12 +141,14 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   require_idle(domain);
   const Definition live(read_xml(domain, 0));
   require_replicable(domain, live);
-  if (options.quiesce && agent_channel(live.xml()) != AgentChannel::open)
+  paused_ = options.quiesce && state_of(domain) == migration::GuestState::paused;
+  const bool quiesce = options.quiesce && !paused_;
+  if (quiesce && agent_channel(live.xml()) != AgentChannel::open)
     refuse("guest '" + vm.text + "' cannot be quiesced; start qemu-guest-agent in it, or replicate without --quiesce");
   nodes_ = find_nodes(domain, live, options.since);
   const std::string request = prepare(domain, live);
   manifest_.state = capture_state(domain, live);
-  if (options.quiesce) {
+  if (quiesce) {
     freeze(context_, domain);
     require_idle(domain);  // the calls below would wait for it with the guest frozen
   }

@@ -33,6 +33,7 @@ class Backup {
   // Constant after begin().
   const Manifest& manifest() const { return manifest_; }
   std::string warning() const;
+  bool is_paused() const { return paused_; }
   bool is_tracked(std::size_t disk) const { return bitmaps_.contains(disk); }
   const std::shared_ptr<NbdClient>& bitmap(std::size_t disk) const { return bitmaps_.at(disk); }
   const std::shared_ptr<NbdClient>& client(std::size_t disk) const { return clients_.at(disk); }
@@ -45,7 +46,7 @@ class Backup {
   Context& context_;
   ScratchDirectory& scratch_;
   std::mutex mutex_;
-  bool ended_ = false;
+  bool ended_ = false, paused_ = false;
   bool direct_ = false;  // see direct_backup.hpp
   Manifest manifest_;
   std::vector<TrackedNode> nodes_;

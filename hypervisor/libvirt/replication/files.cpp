@@ -90,10 +90,19 @@ void move_file(const fs::path& from, const fs::path& to) {
   sync_path(to.parent_path());
 }
 
+Bytes SpaceReserve::size_for(Bytes file_system) const {
+  return configured_.value > 0 ? configured_ : kept_free(file_system);
+}
+
+Bytes SpaceReserve::shortfall(const fs::path& directory) const {
+  const FileSystemRoom space = room_at(directory);
+  return std::max(size_for(space.size), space.left) - space.left;
+}
+
 void SpaceReserve::require(const fs::path& directory, Bytes wanted, Keep keep) const {
   const FileSystemRoom space = room_at(directory);
   if (space.size.value == 0) throw_io_error(directory.string(), ENOENT);
-  Bytes reserve = configured_.value > 0 ? configured_ : kept_free(space.size);
+  Bytes reserve = size_for(space.size);
   if (keep == Keep::half) reserve = Bytes(reserve.value / 2);
   if (space.left >= reserve && space.left - reserve >= wanted) return;
   throw Error(Errc::storage_full, directory.string() + " has " + to_string(space.left) + " free; replication needs " +

@@ -48,8 +48,12 @@ class SpaceReserve {
   explicit SpaceReserve(Bytes configured) : configured_(configured) {}
   enum class Keep : std::uint8_t { all, half };
   void require(const fs::path& directory, Bytes wanted, Keep keep = Keep::all) const;
+  // How much of the reserve is in use.
+  Bytes shortfall(const fs::path& directory) const;
 
  private:
+  Bytes size_for(Bytes file_system) const;
+
   Bytes configured_;
 };
 

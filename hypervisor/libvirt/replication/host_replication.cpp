@@ -69,6 +69,8 @@ Task<void> HostReplication::recover_replication() {
 
 platform::Storage& HostReplication::spool_storage() { return parts().spool; }
 
+Task<Bytes> HostReplication::spool_shortfall() { return parts().spool.shortfall(); }
+
 Task<ByteVector> HostReplication::spool_key(Manifest manifest, std::size_t disk) {
   return parts().with_libvirt([&host = parts(), manifest, disk](virConnectPtr connection) {
     const Disk source = replicas::decode_manifest(manifest).disks.at(disk);

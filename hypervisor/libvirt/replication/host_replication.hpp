@@ -40,6 +40,7 @@ class HostReplication : public replication::Replicating, public cache::Caching {
   Task<std::shared_ptr<replication::DrillGuest>> open_drill(replication::Manifest manifest) override;
   Task<std::vector<replication::ImageStamp>> stamp_replica(std::string uuid) override;
   replication::ScrubBudget scrub_budget() override;
+  Task<Bytes> spool_shortfall() override;
   replication::Manifest renamed(replication::Manifest point, const VmId& name) override;
   Task<std::string> copy_obstacle(std::string uuid) override;
   Task<std::shared_ptr<replication::Images>> copy_replica(replication::Manifest manifest, Duration time_limit) override;

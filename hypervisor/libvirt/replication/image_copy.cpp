@@ -93,4 +93,10 @@ Task<void> copy_image_file(Context& context, fs::path from, fs::path to, TimePoi
   }
 }
 
+void copy_whole_file(const SpaceReserve& reserve, const fs::path& from, const fs::path& to) {
+  reserve.require(to.parent_path(), taken(from));
+  for (FileCopy copy(from, to); !copy.step(reserve);) {
+  }
+}
+
 }  // namespace dwcp::libvirt::replicas

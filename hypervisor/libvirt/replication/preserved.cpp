@@ -1,5 +1,7 @@
 #include "hypervisor/libvirt/replication/preserved.hpp"
 
+#include <unistd.h>
+
 #include "hypervisor/libvirt/daemon/guests.hpp"
 #include "hypervisor/libvirt/disks/disk_users.hpp"
 #include "hypervisor/libvirt/host/host_files.hpp"
@@ -8,12 +10,14 @@
 #include "hypervisor/libvirt/host/shared_marks.hpp"
 #include "hypervisor/libvirt/offer/description.hpp"
 #include "hypervisor/libvirt/replication/firmware.hpp"
+#include "hypervisor/libvirt/replication/image_copy.hpp"
 #include "hypervisor/libvirt/replication/local_guest.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
 
 constexpr std::array companion_extensions{".xml", ".nvram", ".tpm"};
+constexpr const char *managed_saves = "/var/lib/libvirt/qemu/save", *memory_target = "memory";
 
 fs::path companion(const Context& context, const ImageRecord& record, const char* extension) {
   return preserved_record(context, record).replace_extension(extension);
@@ -35,6 +39,24 @@ ImageRecord plan_preservation(virConnectPtr connection, const Context& context, 
   return record;
 }
 
+// Undefining a guest deletes its managed save, which holds what it had not written to its disks. The agent's sandbox
+// may only read that file.
+void preserve_saved_memory(const Context& context, ImageRecord& record) {
+  const fs::path save = fs::path(managed_saves) / (record.vm + ".save");
+  if (!fs::is_regular_file(save))
+    refuse("the saved memory of guest '" + record.vm + "' is not at " + save.string() +
+           "; copy it if you need it, and run 'virsh managedsave-remove " + record.vm + "'");
+  if (find_image(record, memory_target) == nullptr) {
+    const std::string name = save.filename().string() + ".dwcp-preserved-" + std::to_string(record.time);
+    record.images.push_back({{.target = memory_target, .path = save}, {}, context.default_directory() / name});
+    store_record(preserved_record(context, record), record);
+  }
+  const fs::path copy = find_image(record, memory_target)->renamed;
+  remove_file(copy);  // of an interrupted attempt
+  if (::link(save.c_str(), copy.c_str()) != 0) copy_whole_file(context.reserve, save, copy);
+  sync_path(copy.parent_path());
+}
+
 }  // namespace
 
 void preserve_guest(virConnectPtr connection, const Context& context, const std::string& uuid) {
@@ -50,6 +72,7 @@ void preserve_guest(virConnectPtr connection, const Context& context, const std:
       record = plan_preservation(connection, context, definition, std::max(now, record.time + 1));
       store_record(preserved_record(context, record), record);
     }
+    if (has_managed_save(domain.get())) preserve_saved_memory(context, record);
     replace_file(companion(context, record, ".xml"), xml);
     const FirmwareFiles firmware = firmware_files(definition);
     if (fs::is_regular_file(firmware.nvram))

@@ -1,7 +1,9 @@
 #include "hypervisor/libvirt/replication/records.hpp"
 
 #include <nlohmann/json.hpp>
+#include <set>
 
+#include "engine/base/checksum.hpp"
 #include "hypervisor/libvirt/host/host_files.hpp"
 #include "hypervisor/libvirt/xml/domain_xml.hpp"
 
@@ -9,19 +11,31 @@ namespace dwcp::libvirt::replicas {
 namespace {
 
 constexpr int record_version = 1;
+constexpr const char* record_mirror_suffix = ".mirror";
 
-}  // namespace
+fs::path mirror_of(fs::path file) { return file += record_mirror_suffix; }
 
-RecordedImage* find_image(ImageRecord& record, const std::string& target) {
-  for (RecordedImage& image : record.images)
-    if (image.disk.target == target) return &image;
-  return nullptr;
+// Older agents neither write nor check it.
+std::string record_checksum(nlohmann::json record) {
+  record.erase("checksum");
+  return std::to_string(hash64(as_bytes(record.dump())));
 }
 
-ImageRecord load_record(const fs::path& file) {
-  if (!is_occupied(file)) return {};
+// Also those of which only the mirror is left.
+std::set<fs::path> records_in(const fs::path& directory, const std::string& prefix) {
+  std::set<fs::path> files;
+  for (fs::path& file : files_with_prefix(directory, prefix)) {
+    if (file.extension() == record_mirror_suffix) file.replace_extension();
+    if (file.extension() == ".json") files.insert(file);
+  }
+  return files;
+}
+
+ImageRecord parse_record(const fs::path& file) {
   try {
     const auto stored = nlohmann::json::parse(read_file(file));
+    if (stored.contains("checksum") && stored.at("checksum") != record_checksum(stored))
+      throw Error(Errc::storage_failed, file.string() + " is damaged; restore or remove it");
     if (stored.at("format") != record_version)
       throw Error(Errc::storage_failed,
                   file.string() + " has format " + stored["format"].dump() + "; upgrade this agent");
@@ -40,6 +54,24 @@ ImageRecord load_record(const fs::path& file) {
   }
 }
 
+}  // namespace
+
+RecordedImage* find_image(ImageRecord& record, const std::string& target) {
+  for (RecordedImage& image : record.images)
+    if (image.disk.target == target) return &image;
+  return nullptr;
+}
+
+ImageRecord load_record(const fs::path& file) {
+  const fs::path mirror = mirror_of(file);
+  try {
+    if (is_occupied(file)) return parse_record(file);
+  } catch (const Error&) {
+    if (!is_occupied(mirror)) throw;
+  }
+  return is_occupied(mirror) ? parse_record(mirror) : ImageRecord{};
+}
+
 void store_record(const fs::path& file, const ImageRecord& record) {
   nlohmann::json images = nlohmann::json::array();
   for (const auto& [disk, identity, renamed] : record.images)
@@ -52,15 +84,18 @@ void store_record(const fs::path& file, const ImageRecord& record) {
                       {"secret_usage", disk.encryption.secret_usage},
                       {"identity", identity},
                       {"renamed", renamed}});
-  const std::string text = nlohmann::json{{"format", record_version},    {"vm", record.vm},     {"uuid", record.uuid},
-                                          {"renaming", record.renaming}, {"time", record.time}, {"images", images}}
-                               .dump(1);
+  nlohmann::json stored{{"format", record_version},    {"vm", record.vm},     {"uuid", record.uuid},
+                        {"renaming", record.renaming}, {"time", record.time}, {"images", images}};
+  stored["checksum"] = record_checksum(stored);
+  const std::string text = stored.dump(1);
   make_directory(file.parent_path(), 0700);
-  if (!is_occupied(file) || read_file(file) != text) replace_file(file, text);
+  for (const fs::path& copy : {mirror_of(file), file})
+    if (!is_occupied(copy) || read_file(copy) != text) replace_file(copy, text);
 }
 
 void erase_record(const fs::path& file) {
-  if (fs::remove(file)) sync_path(file.parent_path());
+  for (const fs::path& copy : {mirror_of(file), file})
+    if (fs::remove(copy)) sync_path(file.parent_path());
 }
 
 fs::path replica_record(const Context& context, const std::string& uuid) {
@@ -78,15 +113,15 @@ fs::path preserved_record(const Context& context, const ImageRecord& record) {
 
 std::vector<std::string> replica_uuids(const Context& context) {
   std::vector<std::string> uuids;
-  for (const fs::path& file : files_with_prefix(context.config.state / "replicas", ""))
+  for (const fs::path& file : records_in(context.config.state / "replicas", ""))
     if (is_uuid(file.stem())) uuids.push_back(file.stem());
   return uuids;
 }
 
 std::vector<ImageRecord> preserved_records(const Context& context, const std::string& uuid) {
   std::vector<ImageRecord> records;
-  for (const fs::path& file : files_with_prefix(context.config.state / "preserved", uuid))
-    if (file.extension() == ".json") records.push_back(load_record(file));
+  for (const fs::path& file : records_in(context.config.state / "preserved", uuid))
+    records.push_back(load_record(file));
   return records;
 }
 

@@ -1,5 +1,6 @@
 // Which files on this host belong to replicas, and which are preserved. A file is recorded before it is created or
-// renamed, and only recorded files are deleted. Blocking; a damaged record throws Error(storage_failed).
+// renamed, and only recorded files are deleted. Each record has a checksum and a second copy, and throws
+// Error(storage_failed) if both copies are damaged. Blocking.
 #pragma once
 
 #include "hypervisor/libvirt/replication/context.hpp"

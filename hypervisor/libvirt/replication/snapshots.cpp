@@ -74,6 +74,7 @@ class BackupSnapshot final : public replication::Snapshot {
 
   const Manifest& manifest() const override { return backup_->manifest(); }
   std::string warning() const override { return backup_->warning(); }
+  bool is_paused() const override { return backup_->is_paused(); }
   bool is_tracked(std::size_t disk) const override { return backup_->is_tracked(disk); }
 
   Task<void> read(std::size_t disk, std::vector<Extent> extents, std::shared_ptr<ByteVector> into) override {

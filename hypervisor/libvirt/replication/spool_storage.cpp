@@ -40,4 +40,11 @@ Task<std::shared_ptr<platform::File>> SpoolStorage::open(std::string name, platf
   co_return std::make_shared<SpoolFile>(context_, (root_ / name).parent_path(), std::move(file));
 }
 
+Task<Bytes> SpoolStorage::shortfall() {
+  Bytes lacking{0};
+  const std::function<void()> measure = [&] { lacking = context_.reserve.shortfall(root_); };
+  co_await context_.with_disks(measure);
+  co_return lacking;
+}
+
 }  // namespace dwcp::libvirt::replicas

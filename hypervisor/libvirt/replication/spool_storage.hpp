@@ -15,6 +15,7 @@ class SpoolStorage final : public platform::Storage {
   Task<void> remove(std::string name) override { return files_.remove(std::move(name)); }
   Task<void> rename(std::string from, std::string to) override { return files_.rename(std::move(from), std::move(to)); }
   Task<std::vector<std::string>> list(std::string folder) override { return files_.list(std::move(folder)); }
+  Task<Bytes> shortfall();
 
  private:
   Context& context_;

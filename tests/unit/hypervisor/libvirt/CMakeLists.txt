@@ -11,5 +11,6 @@ if(TARGET dwcp_libvirt)
     LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check nlohmann_json::nlohmann_json)
   dwcp_test(libvirt_lookups SOURCES lookups/guest_memory_test.cpp lookups/image_chain_test.cpp lookups/network_disks_test.cpp
     LIBS dwcp::libvirt dwcp::native nlohmann_json::nlohmann_json)
+  dwcp_test(libvirt_replication SOURCES replication/records_test.cpp LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check)
   dwcp_test(libvirt_difference SOURCES difference/difference_test.cpp LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check)
 endif()

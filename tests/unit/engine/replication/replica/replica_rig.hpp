@@ -10,6 +10,7 @@
 #include "hypervisor/model/host.hpp"
 #include "hypervisor/model/replica_image.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
+#include "tests/unit/engine/replication/replica/limited_spool.hpp"
 
 namespace dwcp::replication {
 
@@ -174,7 +175,8 @@ class ReplicaRig : public platform::native::NativeTest {
   model::GuestHost host_{{{vm_, model::Blueprint::make({.memory = MiB(1), .disks = {config_}}).value()}},
                          {.disk_world = traffic_},
                          [this] { return platform_.now(); }};
-  const std::unique_ptr<migration::Hypervisor> hypervisor_ = host_.attach(platform_);
+  LimitedSpool spool_{platform_, folder_.path()};
+  const std::unique_ptr<migration::Hypervisor> hypervisor_ = host_.attach(spool_);
   Replicating& port_ = dynamic_cast<Replicating&>(*hypervisor_);
   SteppedClocks clocks_{platform_};
   Manifest manifest_;

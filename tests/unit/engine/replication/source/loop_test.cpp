@@ -92,6 +92,20 @@ TEST(ReplicationLoop, TakesNoSnapshotWhileItMustYield) {
   });
 }
 
+TEST(ReplicationLoop, APausedGuestGetsPointsThatAreNotQuiesced) {
+  with_loop<DigestSink>([](DigestSink& it) -> Task<void> {
+    it.source.quiesce = true;
+    co_await it.wait(20s);
+    EXPECT_TRUE(it.stored.quiesced);
+    it.write(3, 1, 7);
+    it.host.pause_on_io_error(it.vm);
+    co_await it.wait(20s);
+    EXPECT_EQ(it.points.back(), it.digest());
+    EXPECT_FALSE(it.stored.quiesced);
+    EXPECT_NE(it.loop.status().problem, "");
+  });
+}
+
 TEST(ReplicationLoop, AStoppedGuestGetsOneLastRoundWhateverItsRpo) {
   with_loop<DigestSink>([](DigestSink& it) -> Task<void> {
     it.source.rpo = 15min;
