@@ -6,10 +6,22 @@
 #include <fstream>
 
 #include "cli/agent/fence_check.hpp"
+#include "engine/archive/bucket.hpp"
 #include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::cli {
+namespace {
+
+// Unlike certificates and credentials, these files are read only at the start.
+bool has_same_bucket_keys(const std::filesystem::path& config, const std::vector<archive::BucketPtr>& loaded) {
+  if (loaded.empty()) return true;
+  const auto settings = agent::load_settings(config, agent::process_environment());
+  return settings &&
+         std::ranges::equal(settings->node.buckets, loaded, {}, &archive::Bucket::key, &archive::Bucket::key);
+}
+
+}  // namespace
 
 Reload::Reload(platform::native::NativePlatform& platform, agent::Agent& agent, std::filesystem::path config)
     : platform_(platform),
@@ -25,7 +37,8 @@ Reload::Reload(platform::native::NativePlatform& platform, agent::Agent& agent, 
 
 bool Reload::has_valid_change() {
   const auto text = agent::read_text(config_);
-  if (config_.empty() || (text && *text == loaded_text_)) {
+  if (config_.empty() ||
+      (text && *text == loaded_text_ && has_same_bucket_keys(config_, agent_.node().config().buckets))) {
     platform_.record("agent.reloaded", {{"configuration", "unchanged"}});
     return false;
   }
