@@ -63,12 +63,18 @@ bool has_guest(const MigrateCommand& o) {
 void index_disks(const MigrateCommand& o, const v1::ForecastOptions& options, bool here) {
   const bool shows_progress = !o.quiet && !o.json && ::isatty(STDERR_FILENO) == 1;
   v1::DiskIndex index = ApiClient(o.socket).ask(v1::build_disk_index(o.vm).where(options).here(here));
-  while (index.state == lookup::IndexState::building) {
+  constexpr unsigned missed_polls_max = 10;  // in a row; indexing keeps the destination busy
+  for (unsigned missed = 0; index.state == lookup::IndexState::building;) {
     if (shows_progress)
       std::cerr << "indexing: " << to_string(index.bytes_indexed) << " of " << to_string(index.bytes_allocated)
                 << "\033[K\r";
     std::this_thread::sleep_for(std::chrono::milliseconds(500));
-    index = ApiClient(o.socket).ask(v1::get_disk_index(o.vm).where(options).here(here));
+    try {
+      index = ApiClient(o.socket).ask(v1::get_disk_index(o.vm).where(options).here(here));
+      missed = 0;
+    } catch (const Error& error) {
+      if ((error.code() != Errc::unreachable && error.code() != Errc::timed_out) || ++missed > missed_polls_max) throw;
+    }
   }
   if (shows_progress) std::cerr << "\033[K";
   if (index.state == lookup::IndexState::none)

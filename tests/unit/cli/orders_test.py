@@ -14,7 +14,7 @@ from scripted_agent import Agent
 
 PROGRAM = sys.argv.pop(1)
 PASSED, FAILED, USAGE, ABORTED = 0, 1, 2, 105
-NOT_FOUND, REFUSED, CANCELLED = 104, 202, 401  # engine/base/error_table.def
+NOT_FOUND, REFUSED, CANCELLED, UNREACHABLE = 104, 202, 401, 208  # engine/base/error_table.def
 
 
 def plan(state: str = "ended", moves: tuple = ("completed",), **more) -> dict:
@@ -89,6 +89,12 @@ class Orders(unittest.TestCase):
         kept.write_text("precious")
         self.order(f"evacuate b --dry-run --keep {kept}", USAGE, "' already exists", [], {"POST /v1/plans": plan("planned", ())})
         self.assertEqual(kept.read_text(), "precious")
+
+    def test_indexing_outlasts_missed_polls(self) -> None:
+        index, missed = "/v1/guests/g/index?to=c", (502, {"code": UNREACHABLE, "detail": "no answer"})
+        self.order("migrate g --to c --dry-run --index", PASSED, "", None,
+                   {f"POST {index}": {"state": "building"}, f"GET {index}": [missed, missed, {"state": "ready"}],
+                    "GET /v1/guests/g/forecast?to=c": {"fits": "yes"}})
 
     def test_of_an_address_without_a_port(self) -> None:
         folder = self.socket.parent
