@@ -57,33 +57,62 @@ void preserve_saved_memory(const Context& context, ImageRecord& record) {
   sync_path(copy.parent_path());
 }
 
+void store_companions(const Context& context, const ImageRecord& record, const std::string& xml) {
+  replace_file(companion(context, record, ".xml"), xml);
+  const FirmwareFiles firmware = firmware_files(Definition(xml));
+  if (fs::is_regular_file(firmware.nvram))
+    replace_file(companion(context, record, ".nvram"), read_file(firmware.nvram));
+  if (fs::is_regular_file(firmware.tpm)) replace_file(companion(context, record, ".tpm"), read_file(firmware.tpm));
+}
+
+void erase_preservation(const Context& context, const ImageRecord& record) {
+  for (const char* extension : companion_extensions) remove_file(companion(context, record, extension));
+  erase_record(preserved_record(context, record));
+}
+
+// Somebody has started the guest first. Undefining has then only made it transient.
+void abandon_preservation(virDomainPtr domain, const Context& context, ImageRecord& record) {
+  if (const fs::path xml = companion(context, record, ".xml"); !is_persistent(domain) && is_occupied(xml))
+    define_domain(connection_of(domain), read_file(xml), "defining guest '" + record.vm + "' again");
+  const auto is_set_aside = [](const RecordedImage& image) {
+    return !image.renamed.empty() && is_occupied(image.renamed);
+  };
+  std::erase_if(record.images, std::not_fn(is_set_aside));
+  record.renaming = false;
+  if (record.images.empty())
+    erase_preservation(context, record);
+  else
+    store_record(preserved_record(context, record), record);
+}
+
 }  // namespace
 
+// The disks are renamed only once libvirt no longer knows the guest, because until then anybody can start it.
 void preserve_guest(virConnectPtr connection, const Context& context, const std::string& uuid) {
   const std::vector<ImageRecord> earlier = preserved_records(context, uuid);
   ImageRecord record = earlier.empty() ? ImageRecord{} : earlier.back();
-  if (const Domain domain = find_by_uuid(connection, uuid)) {
-    const std::string xml = read_xml(domain.get(), VIR_DOMAIN_XML_SECURE);
-    const Definition definition(xml);
-    if (is_active(domain.get()) || state_of(domain.get()) != migration::GuestState::absent)
-      throw Error(ErrorKind::still_active, "guest '" + definition.name() + "' is active on the host of its replica");
+  if (const Domain domain = find_by_uuid(connection, uuid);
+      domain && !is_active(domain.get()) && state_of(domain.get()) == migration::GuestState::absent) {
+    const std::string xml = read_xml(domain.get(), VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE);
     if (!record.renaming) {
       const std::int64_t now = context.platform.wall_time().time_since_epoch().count();
-      record = plan_preservation(connection, context, definition, std::max(now, record.time + 1));
+      record = plan_preservation(connection, context, Definition(xml), std::max(now, record.time + 1));
       store_record(preserved_record(context, record), record);
     }
     if (has_managed_save(domain.get())) preserve_saved_memory(context, record);
-    replace_file(companion(context, record, ".xml"), xml);
-    const FirmwareFiles firmware = firmware_files(definition);
-    if (fs::is_regular_file(firmware.nvram))
-      replace_file(companion(context, record, ".nvram"), read_file(firmware.nvram));
-    if (fs::is_regular_file(firmware.tpm)) replace_file(companion(context, record, ".tpm"), read_file(firmware.tpm));
-    for (const RecordedImage& image : record.images)
-      if (!image.renamed.empty() && !is_occupied(image.renamed) && is_occupied(image.disk.path))
-        move_file(image.disk.path, image.renamed);
-    require(undefine_domain(domain.get()), "undefining guest '" + record.vm + "'");
+    store_companions(context, record, xml);
+    if (!is_active(domain.get())) require(undefine_domain(domain.get()), "undefining guest '" + record.vm + "'");
   }
-  if (std::exchange(record.renaming, false)) store_record(preserved_record(context, record), record);
+  if (const Domain started = find_by_uuid(connection, uuid)) {
+    if (record.renaming) abandon_preservation(started.get(), context, record);
+    throw Error(ErrorKind::still_active,
+                "guest '" + domain_name(started.get()) + "' is active on the host of its replica");
+  }
+  if (!std::exchange(record.renaming, false)) return;
+  for (const RecordedImage& image : record.images)
+    if (!image.renamed.empty() && !is_occupied(image.renamed) && is_occupied(image.disk.path))
+      move_file(image.disk.path, image.renamed);
+  store_record(preserved_record(context, record), record);
 }
 
 std::vector<replication::PreservedDisks> list_preserved(const Context& context) {
@@ -111,8 +140,7 @@ void discard_preserved(virConnectPtr connection, const Context& context, const s
       if (const auto user = user_of(image.renamed, users))
         refuse("guest '" + user->vm + "' uses the preserved disk " + image.renamed + "; detach it first");
     for (const RecordedImage& image : record.images) remove_file(image.renamed);
-    for (const char* extension : companion_extensions) remove_file(companion(context, record, extension));
-    erase_record(preserved_record(context, record));
+    erase_preservation(context, record);
   }
 }
 
