@@ -1232,6 +1232,18 @@ type EvidenceNote struct {
 	Text string `json:"text"`
 }
 
+// FailoverJob: A manual failover, or the undoing of one.
+type FailoverJob struct {
+	// As in the response to its request.
+	ID string `json:"id"`
+	// A failed job leaves nothing pending. A running one retries after an `obstacle`.
+	State BucketMaintenanceState `json:"state"`
+	// The time of its recovery point; null while it waits for the guest's last round.
+	Point *time.Time `json:"point"`
+	// Why it failed.
+	Error string `json:"error"`
+}
+
 // FailoverRequest: Starts guests from their replicas.
 type FailoverRequest struct {
 	// Guest name or UUID.
@@ -1446,7 +1458,7 @@ type GuestDrill struct {
 	Error string `json:"error"`
 }
 
-// GuestFailover: The guest runs once its replication's `from` equals this `to`.
+// GuestFailover: The guest runs once `job` has succeeded, and its replication's `from` equals this `to`.
 type GuestFailover struct {
 	// Guest name.
 	Guest string `json:"guest"`
@@ -1460,6 +1472,8 @@ type GuestFailover struct {
 	Point *time.Time `json:"point"`
 	// Why it did not start; empty on success.
 	Error string `json:"error"`
+	// An ID in the replication's `jobs`; empty after an automatic failover, and from older agents.
+	Job string `json:"job"`
 }
 
 // GuestMaintenance: What a check or pruning did with one guest's archive.
@@ -2336,6 +2350,8 @@ type Replication struct {
 	KeptUntil *time.Time `json:"kept_until"`
 	// Those points, oldest first. Empty in lists and events.
 	KeptPoints []RecoveryPoint `json:"kept_points"`
+	// The last four manual failovers of each of the two hosts, if it is reachable.
+	Jobs []FailoverJob `json:"jobs"`
 }
 
 // ReplicationQuery: Filters, which must all match, and paging.
@@ -3032,7 +3048,7 @@ func (c *Client) DiscardPreservedDisks(ctx context.Context, guest string, option
 	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/discard"}, options)
 }
 
-// ScrubReplica sends POST /v1/guests/{guest}/replication/scrub. Checks the replica against its digests; the next round repairs any damage.
+// ScrubReplica sends POST /v1/guests/{guest}/replication/scrub. Checks the replica against its digests, and has any damage repaired.
 func (c *Client) ScrubReplica(ctx context.Context, guest string, options ...CallOption) (*Replication, error) {
 	return call[Replication](ctx, c, request{method: "POST", path: "/v1/guests/" + escape(guest) + "/replication/scrub"}, options)
 }

@@ -21,7 +21,15 @@ struct FailoverEntry : v1::GuestFailover {
 
   bool update(const node::ClusterReplication& replication) {
     const bool is_failing_over = replication.state == node::ClusterReplication::State::failing_over;
-    if (replication.from == to && !is_failing_over) {
+    bool has_succeeded = job.empty();
+    for (const node::ClusterFailoverJob& known : replication.jobs) {
+      if (known.id != job) continue;
+      point = known.point;
+      error = known.error;
+      if (known.state == node::ClusterFailoverJob::State::failed) return true;
+      has_succeeded = known.state == node::ClusterFailoverJob::State::succeeded;
+    }
+    if (has_succeeded && replication.from == to && !is_failing_over) {
       kept_point_count = replication.kept.point_count;
       if (!replication.hook_error.empty()) error = "it runs on " + to + ", but " + replication.hook_error;
       return true;
@@ -106,8 +114,8 @@ ExitCode await_recoveries(ApiClient& client, const RecoveryOptions& options, con
         continue;
       }
       if (!is_final)
-        entry->error =
-            "no result within " + to_string(limit) + "; 'dwcp replicate " + entry->guest + "' shows its state";
+        entry->error = "no result within " + to_string(limit) + ", but it may still complete; 'dwcp replicate " +
+                       entry->guest + "' shows its state";
       progress.clear();
       if (!options.json) print_recovery(*entry, options.detach);
     }

@@ -4,6 +4,7 @@
 #include "engine/api/replication_handlers.hpp"
 #include "engine/node/recovery/service.hpp"
 #include "engine/node/registry/registry.hpp"
+#include "engine/node/replication/failover_jobs.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -89,8 +90,14 @@ class Recovery {
 
   Task<void> check_confirmation(const node::ReplicationPolicy& policy) {
     const bool was_checked = call_.here && call_.caller.role == security::Role::host;
-    if (failover_.confirm_lost && !was_checked && !node_.registry().known().is_dead(policy.primary))
-      co_await require_unreachable(service_, policy.primary.text);
+    const bool is_undo = policy.replica == policy.primary;  // which involves no other host
+    if (!failover_.confirm_lost || was_checked || is_undo || node_.registry().known().is_dead(policy.primary))
+      co_return;
+    const bool is_up = co_await host_answers(service_, policy.primary.text);
+    if (is_up)
+      throw Error(ErrorKind::still_active, "host '" + policy.primary.text +
+                                               "' has the guest and answers, so it is not "
+                                               "lost; shut the guest down, and omit --confirm-lost");
   }
 
   Task<void> recover_here(const node::ReplicationPolicy& policy, Entry& entry) {
@@ -102,10 +109,15 @@ class Recovery {
     } else {
       const auto* stored = node_.replication().policies().active(policy.guest);
       const bool gets_rounds = stored && stored->replica == policy.replica;
+      bool is_ready = true;
       if (gets_rounds && !failover_.selects_point() && !failover_.confirm_lost)
-        co_await require_last_round(service_, policy);
-      const auto point = co_await node_.replication().failover(policy.guest, failover_);
+        is_ready = co_await has_last_round(service_, policy);
+      const auto last_round = [&service = service_, policy] { return require_last_round(service, policy); };
+      auto start = is_ready ? node_.replication().failover(policy.guest, failover_)
+                            : node_.replication().failover_after(last_round, policy.guest, failover_);
+      const auto point = co_await std::move(start);
       entry.point = point.time;
+      entry.job = node_.replication().jobs().running(policy.guest);
     }
   }
 
@@ -121,10 +133,12 @@ class Recovery {
     const std::string text = co_await delegate(service_, call_, host, body_for(policy));
     const auto reply = fields::decode_response<Result>(text);
     if (reply.guests.empty()) throw Error(Errc::protocol_error, "invalid response from host '" + host + "'");
-    if constexpr (is_drill)
+    if constexpr (is_drill) {
       entry.drill = reply.guests.front().drill;
-    else
+    } else {
       entry.point = reply.guests.front().point;
+      entry.job = reply.guests.front().job;
+    }
   }
 
   Task<void> work_on(unsigned start_order) {

@@ -21,8 +21,10 @@ Task<Response> pass_on_with(Service& service, const Call& call, std::string host
 // As policy_named(), of a guest that is replicated to a bucket.
 node::ReplicationPolicy archive_named(Service& service, const std::string& guest);
 // On the replica's host, before a failover to the newest point. Returns if that point holds the guest's final state, or
-// if the guest's host is confirmed dead. Throws Error(ownership_conflict) while the guest is active or its last
-// round is in progress, and Error(refused) if there cannot be one.
+// if the guest's host is confirmed dead. Throws Error(ownership_conflict) if the guest is active or its last
+// round takes too long, and Error(refused) if there cannot be one.
 Task<void> require_last_round(Service& service, node::ReplicationPolicy policy);
+// The same within a few seconds. Returns false if that round is in progress and has met no problem.
+Task<bool> has_last_round(Service& service, node::ReplicationPolicy policy);
 
 }  // namespace dwcp::api

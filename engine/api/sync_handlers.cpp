@@ -11,6 +11,7 @@ namespace {
 
 // A request that another host has passed on must be answered within HttpPeers::order_patience.
 constexpr Duration last_round_wait = std::chrono::seconds(4), last_round_poll = std::chrono::milliseconds(200);
+constexpr Duration last_round_time_max = std::chrono::hours(12);
 constexpr std::string_view bucket_sync_prefix = "bucket-", replica_sync_prefix = "replica-";
 
 std::string source_host(Service& service, const node::ReplicationPolicy& policy) {
@@ -45,9 +46,9 @@ Task<void> await_worker(Service& service, std::string uuid, bool bucket) {
   }
 }
 
-Task<v1::Sync> take_last_round(Service& service, std::string host, std::string uuid) {
+Task<v1::Sync> take_last_round(Service& service, std::string host, std::string uuid, Duration limit) {
   platform::Platform& platform = service.cluster.node().platform();
-  const TimePoint deadline = platform.now() + last_round_wait;
+  const TimePoint deadline = platform.now() + limit;
   const auto request = v1::create_sync(uuid).with({.last = true}).here();
   v1::Sync sync = co_await ask_host(service.peers, host, request);
   const auto poll = v1::get_sync(uuid, sync.id).here();
@@ -58,34 +59,45 @@ Task<v1::Sync> take_last_round(Service& service, std::string host, std::string u
   co_return sync;
 }
 
-}  // namespace
-
-Task<void> require_last_round(Service& service, node::ReplicationPolicy policy) {
+Task<bool> await_last_round(Service& service, node::ReplicationPolicy policy, Duration limit) {
   node::Node& node = service.cluster.node();
   co_await node.registry().refresh();
   const std::string host = source_host(service, policy), guest = "guest '" + policy.vm.text + "'";
-  if (host == service.cluster.name() || node.registry().known().is_dead(NodeId(host))) co_return;
+  if (host == service.cluster.name() || node.registry().known().is_dead(NodeId(host))) co_return true;
   const bool answers = co_await host_answers(service, host);
   if (!answers)
     throw Error(ErrorKind::unsafe,
                 guest + " may still run on host '" + host + "'; power that host off, then add --confirm-lost");
   v1::Sync sync;
   try {
-    sync = co_await take_last_round(service, host, policy.guest);
+    sync = co_await take_last_round(service, host, policy.guest, limit);
   } catch (const Error& error) {
     const bool is_old = error.code() == Errc::not_found;
     sync.problem = error.detail() + (is_old ? " (upgrade its agent if it is older)" : "");
   }
-  if (sync.state == v1::TaskState::succeeded) co_return;
+  if (sync.state == v1::TaskState::succeeded) co_return true;
   const std::string& problem = sync.problem;
   if (problem == replication::guest_is_active)
     throw Error(ErrorKind::still_active,
                 guest + " is active on host '" + host + "'; move it with 'dwcp migrate', or shut it down first");
   const bool is_running = sync.state == v1::TaskState::running;
+  if (is_running && problem.empty()) co_return false;
   throw Error(is_running ? ErrorKind::busy : ErrorKind::unsafe,
-              "the replica of " + guest + " may lack its last writes on host '" + host +
-                  "': " + (problem.empty() ? "the last round is in progress" : problem) +
+              "the replica of " + guest + " may lack its last writes on host '" + host + "': " + problem +
                   "; retry after 'dwcp replicate " + policy.vm.text + " --sync', or accept the loss with '--point 0s'");
+}
+
+}  // namespace
+
+Task<bool> has_last_round(Service& service, node::ReplicationPolicy policy) {
+  return await_last_round(service, std::move(policy), last_round_wait);
+}
+
+Task<void> require_last_round(Service& service, node::ReplicationPolicy policy) {
+  const bool has_arrived = co_await await_last_round(service, policy, last_round_time_max);
+  if (!has_arrived)
+    throw Error(ErrorKind::busy, "the last round of guest '" + policy.vm.text + "' takes more than " +
+                                     to_string(last_round_time_max) + "; retry when it has ended");
 }
 
 namespace {

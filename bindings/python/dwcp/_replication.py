@@ -62,7 +62,14 @@ def _is_final(entry: dict[str, Any], status: Mapping[str, Any]) -> bool:
         drill.update(next((one for one in status["drills"] if one["id"] == drill["id"]), {}))
         entry["error"] = f"the drill failed: {drill['detail']}" if drill["state"] == "failed" else ""
         return bool(drill["state"] != "running")
-    if status["from"] == entry["to"] and status["state"] != "failing_over":
+    has_succeeded = not entry.get("job")
+    for job in status.get("jobs", ()):
+        if job["id"] == entry.get("job"):
+            entry.update(point=job["point"], error=job["error"])
+            if job["state"] == "failed":
+                return True
+            has_succeeded = job["state"] == "succeeded"
+    if has_succeeded and status["from"] == entry["to"] and status["state"] != "failing_over":
         entry["kept_point_count"] = status.get("kept_point_count", 0)
         entry["error"] = status["hook_error"] and f"it runs on {entry['to']}, but {status['hook_error']}"
         return True
@@ -124,7 +131,7 @@ class Replication:
         return int(repaired)
 
     def scrub(self, guest: str, *, timeout: Seconds | None = None) -> dict[str, Any]:
-        """Checks the replica against its digests, and returns the status. The next round repairs `damaged_bytes`."""
+        """Checks the replica against its digests, and returns the status. A repair of `damaged_bytes` follows."""
         self._ask("POST", _target(guest) + "/scrub", None)
         return next(status for status in self._poll(guest, _deadline(timeout)) if not status["checking"])
 

@@ -1712,6 +1712,20 @@ pub struct EvidenceNote {
     pub text: String,
 }
 
+/// A manual failover, or the undoing of one.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FailoverJob {
+    /// As in the response to its request.
+    pub id: String,
+    /// A failed job leaves nothing pending. A running one retries after an `obstacle`.
+    pub state: BucketMaintenanceState,
+    /// The time of its recovery point; null while it waits for the guest's last round.
+    pub point: Option<String>,
+    /// Why it failed.
+    pub error: String,
+}
+
 /// Starts guests from their replicas.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -1980,7 +1994,7 @@ pub struct GuestDrill {
     pub error: String,
 }
 
-/// The guest runs once its replication's `from` equals this `to`.
+/// The guest runs once `job` has succeeded, and its replication's `from` equals this `to`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct GuestFailover {
@@ -1996,6 +2010,8 @@ pub struct GuestFailover {
     pub point: Option<String>,
     /// Why it did not start; empty on success.
     pub error: String,
+    /// An ID in the replication's `jobs`; empty after an automatic failover, and from older agents.
+    pub job: String,
 }
 
 /// What a check or pruning did with one guest's archive.
@@ -3044,6 +3060,8 @@ pub struct Replication {
     pub kept_until: Option<String>,
     /// Those points, oldest first. Empty in lists and events.
     pub kept_points: Vec<RecoveryPoint>,
+    /// The last four manual failovers of each of the two hosts, if it is reachable.
+    pub jobs: Vec<FailoverJob>,
 }
 
 /// Filters, which must all match, and paging.
@@ -3865,7 +3883,7 @@ impl Client {
         self.call("POST", &format!("/v1/guests/{}/replication/discard", escape(guest)), &(), &())
     }
 
-    /// Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`.
+    /// Checks the replica against its digests, and has any damage repaired: `POST /v1/guests/{guest}/replication/scrub`.
     pub fn scrub_replica(&self, guest: &str) -> Result<Replication> {
         self.call("POST", &format!("/v1/guests/{}/replication/scrub", escape(guest)), &(), &())
     }

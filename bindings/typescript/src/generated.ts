@@ -50,6 +50,7 @@ export type EdgeStatus = components["schemas"]["EdgeStatus"];
 export type Evidence = components["schemas"]["Evidence"];
 export type EvidenceFile = components["schemas"]["EvidenceFile"];
 export type EvidenceNote = components["schemas"]["EvidenceNote"];
+export type FailoverJob = components["schemas"]["FailoverJob"];
 export type FailoverRequest = components["schemas"]["FailoverRequest"];
 export type Failovers = components["schemas"]["Failovers"];
 export type Finding = components["schemas"]["Finding"];
@@ -309,7 +310,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/discard` }, options);
   }
 
-  /** Checks the replica against its digests; the next round repairs any damage: `POST /v1/guests/{guest}/replication/scrub`. */
+  /** Checks the replica against its digests, and has any damage repaired: `POST /v1/guests/{guest}/replication/scrub`. */
   scrubReplica(guest: string, options?: CallOptions): Promise<Replication> {
     return this.call({ method: "POST", path: `/v1/guests/${encodeURIComponent(guest)}/replication/scrub` }, options);
   }

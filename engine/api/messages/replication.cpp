@@ -19,6 +19,15 @@ void describe(Table& field, node::ClusterDrill& drill) {
   field("detail", drill.detail, "What was checked, or why it failed.");
 }
 
+void describe(Table& field, node::ClusterFailoverJob& job) {
+  field.response("FailoverJob", "A manual failover, or the undoing of one.");
+  field("id", job.id, "As in the response to its request.");
+  field("state", job.state, "A failed job leaves nothing pending. A running one retries after an `obstacle`.")
+      .otherwise(node::ClusterFailoverJob::State::running);
+  field("point", job.point, "The time of its recovery point; null while it waits for the guest's last round.");
+  field("error", job.error, "Why it failed.");
+}
+
 void describe(Table& field, node::ClusterPreserved& disks) {
   field.response("PreservedDisks", "Disks with writes that were never replicated.");
   field("host", disks.host, "The host that has them.");
@@ -65,6 +74,7 @@ void describe(Table& field, node::ClusterReplication& one) {
   field("kept_point_count", one.kept.point_count, "Recovery points from before a failover that is not committed yet.");
   field("kept_until", one.kept.until, "When those are deleted.");
   field("kept_points", one.kept.points, "Those points, oldest first. Empty in lists and events.");
+  field("jobs", one.jobs, "The last four manual failovers of each of the two hosts, if it is reachable.");
 }
 
 }  // namespace dwcp::fields
@@ -128,13 +138,15 @@ void DrillRequest::describe(fields::Table& field) {
 }
 
 void GuestFailover::describe(fields::Table& field) {
-  field.response("GuestFailover", "The guest runs once its replication's `from` equals this `to`.");
+  field.response("GuestFailover",
+                 "The guest runs once `job` has succeeded, and its replication's `from` equals this `to`.");
   field("guest", guest, "Guest name.");
   field("uuid", uuid, "Guest UUID.");
   field("from", from, "The guest's host before the request.");
   field("to", to, "The replica's host.");
   field("point", point, "Null after an error, or if the guest had failed over already.");
   field("error", error, "Why it did not start; empty on success.");
+  field("job", job, "An ID in the replication's `jobs`; empty after an automatic failover, and from older agents.");
 }
 
 void GuestDrill::describe(fields::Table& field) {

@@ -10,6 +10,10 @@ template <>
 inline constexpr std::string_view words_of<node::ClusterReplication::State> =
     "syncing|replicating|paused|guest_off|failing|source_unreachable|failing_over|stopped";
 
+template <>
+inline constexpr std::string_view words_of<node::ClusterFailoverJob::State> = "running|succeeded|failed";
+
+void describe(Table& field, node::ClusterFailoverJob& job);
 void describe(Table& field, node::ClusterPoint& point);
 void describe(Table& field, node::ClusterDrill& drill);
 void describe(Table& field, node::ClusterPreserved& disks);
@@ -67,7 +71,7 @@ struct DrillRequest : RecoveryTarget {
 struct GuestFailover {
   std::string guest = {}, uuid = {}, from = {}, to = {};
   std::optional<Timestamp> point = {};
-  std::string error = {};
+  std::string error = {}, job = {};
   void describe(fields::Table& field);
 };
 
@@ -126,7 +130,7 @@ inline constexpr Operation<node::ClusterReplication> verify_replica(
     "Compares the replica with the guest's disks, and repairs it", or_here);
 inline constexpr Operation<node::ClusterReplication> scrub_replica(
     "scrubReplica", "POST /v1/guests/{guest}/replication/scrub", Role::mover, 202,
-    "Checks the replica against its digests; the next round repairs any damage", or_here);
+    "Checks the replica against its digests, and has any damage repaired", or_here);
 inline constexpr Operation<node::ClusterReplication> commit_failover(
     "commitFailover", "POST /v1/guests/{guest}/replication/commit", Role::mover, 200,
     "Deletes the recovery points that were kept after a failover", or_here);

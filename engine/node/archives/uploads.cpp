@@ -107,6 +107,7 @@ void ArchiveUploads::tick(platform::Scope& scope) {
     scope.spawn(run_worker(workers_[guest] = std::make_shared<Worker>(*this, policy)));
   }
   for (const auto& [guest, worker] : workers_) worker->tick();
+  keys_.tick(scope, policies());
 }
 
 Task<void> ArchiveUploads::run_worker(std::shared_ptr<Worker> worker) {
@@ -210,7 +211,7 @@ ArchiveStatus ArchiveUploads::status(const std::string& guest) {
 }
 
 Findings ArchiveUploads::findings() {
-  Findings found;
+  Findings found = keys_.findings();
   for (const auto& [guest, worker] : workers_) {
     const ArchiveStatus now = status(guest);
     const ReplicationPolicy& policy = worker->policy;

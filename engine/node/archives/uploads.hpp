@@ -3,6 +3,7 @@
 #pragma once
 
 #include "engine/archive/writer.hpp"
+#include "engine/node/archives/key_checks.hpp"
 #include "engine/node/replication/worker.hpp"
 #include "engine/node/state/finding.hpp"
 
@@ -51,6 +52,7 @@ class ArchiveUploads {
   ReplicationContext& context_;
   PolicyTable policies_{"archives/"};
   archive::BlobIndex index_;
+  BucketKeyChecks keys_{context_};
   std::map<std::string, std::shared_ptr<Worker>> workers_;
   std::shared_ptr<void> passes_ = std::make_shared<bool>();  // each running pass holds a reference
 };

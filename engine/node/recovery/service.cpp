@@ -214,11 +214,39 @@ Task<replication::RecoveryPoint> ReplicationService::failover(std::string guest,
       !(hosted->index().kept && request.selects_point()))
     throw Error(Errc::already_exists, "the guest has already failed over");
   const replication::RecoveryPoint point = co_await parts_->failovers.begin_manual(hosted, request);
+  co_await parts_->context.jobs.begin(guest, point.time);
   hosted->problem.clear();
   hosted->obstacle.clear();
   hosted->next_attempt = {};
   parts_->wake.notify_all();
   co_return point;
+}
+
+const FailoverJobs& ReplicationService::jobs() const { return parts_->context.jobs; }
+
+Task<replication::RecoveryPoint> ReplicationService::failover_after(std::function<Task<void>()> precondition,
+                                                                    std::string guest, FailoverRequest request) {
+  parts_->require_ready();
+  const auto newest = replication::choose_point(parts_->context.replica_to_start(guest)->index(), {});
+  if (jobs().running(guest).empty()) {
+    co_await parts_->context.jobs.begin(guest, std::nullopt);
+    parts_->require_ready();
+    parts_->scope->spawn(await_and_fail_over(std::move(precondition), std::move(guest), request));
+  }
+  co_return newest.point;
+}
+
+// Another failover of the guest takes the job over.
+Task<void> ReplicationService::await_and_fail_over(std::function<Task<void>()> precondition, std::string guest,
+                                                   FailoverRequest request) {
+  const std::string job = jobs().running(guest);
+  const auto is_waiting = [&] { return !job.empty() && jobs().running(guest) == job && !is_failing_over(guest); };
+  const auto steps = [&]() -> Task<void> {
+    co_await precondition();
+    if (is_waiting()) co_await failover(guest, request);
+  };
+  const Failure failure = co_await replication::attempt(steps());
+  if (failure.code && is_waiting()) co_await parts_->context.jobs.end(guest, failure.detail);
 }
 
 Task<void> ReplicationService::scrub(std::string guest) {

@@ -12,6 +12,7 @@ namespace dwcp::node {
 
 class ArchiveUploads;
 class BucketRecoveries;
+class FailoverJobs;
 class LocalHost;
 class ReplicationWorker;
 
@@ -39,6 +40,10 @@ class ReplicationService {
 
   // On the replica's host. The first returns once this host owns the guest; the policy's primary changes once it runs.
   Task<replication::RecoveryPoint> failover(std::string guest, FailoverRequest request);
+  // Starts a job that fails over once `precondition` has returned, and returns the newest point so far.
+  Task<replication::RecoveryPoint> failover_after(std::function<Task<void>()> precondition, std::string guest,
+                                                  FailoverRequest request);
+  const FailoverJobs& jobs() const;
   // Starts a full check of the replica against its digests.
   Task<void> scrub(std::string guest);
   // On the host that the guest has failed over to. Deletes the recovery points that were kept.
@@ -63,6 +68,8 @@ class ReplicationService {
   Task<void> yield_to_migration(std::string guest);
 
  private:
+  Task<void> await_and_fail_over(std::function<Task<void>()> precondition, std::string guest, FailoverRequest request);
+
   struct Parts;
   std::shared_ptr<Parts> parts_;
 };

@@ -4,6 +4,7 @@
 #include "engine/node/ha/protection_store.hpp"
 #include "engine/node/host/local_host.hpp"
 #include "engine/node/registry/registry.hpp"
+#include "engine/node/replication/failover_jobs.hpp"
 #include "engine/node/replication/requests.hpp"
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/receiver.hpp"
@@ -82,6 +83,7 @@ class ReplicationContext {
   std::map<std::string, HostedReplicaPtr> replicas;
   std::set<std::string> restoring;                   // guests whose replica images a download from a bucket uses
   std::map<std::string, std::string> hook_failures;  // by guest, until its settings are stored again
+  FailoverJobs jobs{platform};
 };
 
 }  // namespace dwcp::node

@@ -17,6 +17,8 @@ constexpr Duration automatic_check_time = std::chrono::seconds(1), manual_check_
 constexpr Duration automatic_copy_time = std::chrono::seconds(2), manual_copy_time = std::chrono::seconds(30);
 constexpr Duration unlimited_copy_time = Duration::max();
 constexpr const char* no_undo_remedy = "; free some space, or give up the other recovery points with --no-undo";
+constexpr const char* started_meanwhile =
+    "the guest was started meanwhile, and keeps its disks; shut it down and retry";
 
 }  // namespace
 
@@ -76,7 +78,7 @@ Task<void> ReplicaFailovers::preflight(HostedReplicaPtr hosted, Promotion promot
     co_await require_undamaged(hosted, target);
   if (std::ranges::count(index.pending, target, &replication::StoredPoint::mark) == 0)
     co_await hosted->replica.undo(nullptr, target);
-  if (promotion.copy_time != unlimited_copy_time) co_return;
+  if (promotion.copy_time != unlimited_copy_time || !promotion.replaces) co_return;
   const std::string obstacle = co_await context_.hypervisor().copy_obstacle(index.uuid);
   if (!obstacle.empty()) throw Error(Errc::storage_full, obstacle + no_undo_remedy);
 }
@@ -226,6 +228,28 @@ bool ReplicaFailovers::is_granted(const replication::ReplicaIndex& index) const 
 }
 
 Task<void> ReplicaFailovers::complete(HostedReplicaPtr hosted) {
+  const Failure failure = co_await replication::attempt(run_steps(hosted));
+  if (!failure.code) co_return;
+  const std::optional<Promotion>& undo = hosted->index().promotion;
+  if (!undo || !hosted->index().kept || undo->defined) throw Error(failure);
+  // A promotion changes nothing if it finds the guest active. After any other failure it may be half done.
+  if (kind_of(failure.code) == kind_of(code_of(ErrorKind::still_active)))
+    co_return co_await roll_back(hosted, started_meanwhile);
+  if (undo->restored || hosted->index().rewind_to != 0) throw Error(failure);
+  co_await roll_back(hosted, failure.detail);
+}
+
+// The decision goes first: one that is marked as restored must not outlive its copy.
+Task<void> ReplicaFailovers::roll_back(HostedReplicaPtr hosted, std::string reason) {
+  const replication::ReplicaIndex& index = hosted->index();
+  co_await store(hosted, std::nullopt);
+  const Failure cleanup = co_await replication::attempt(context_.hypervisor().remove_copy(index.uuid));
+  context_.platform.record("replication.failover_dropped", {{"vm", index.vm.text}, {"reason", reason}});
+  co_await context_.jobs.end(index.uuid, std::move(reason));
+  if (cleanup.code) throw Error(cleanup);
+}
+
+Task<void> ReplicaFailovers::run_steps(HostedReplicaPtr hosted) {
   const replication::ReplicaIndex& index = hosted->index();
   Promotion promotion = *index.promotion;
   co_await context_.registry.refresh();
@@ -234,9 +258,12 @@ Task<void> ReplicaFailovers::complete(HostedReplicaPtr hosted) {
       local.uuid == index.uuid && (!promotion.replaces || local.state != migration::GuestState::absent);
   const bool superseded = !promotion.restored && (is_here || context_.is_migrating(index.vm));
   if (!is_granted(index) || superseded) {
-    if (promotion.restored) co_return co_await context_.remove_replica(hosted);
-    if (promotion.copy_time > Duration(0)) co_await context_.hypervisor().remove_copy(index.uuid);
-    co_return co_await store(hosted, std::nullopt);
+    const std::string reason = !superseded          ? "the registry has not given the guest to this host"
+                               : promotion.replaces ? started_meanwhile
+                                                    : "the guest has come to this host in another way";
+    if (!promotion.restored) co_return co_await roll_back(hosted, reason);
+    co_await context_.remove_replica(hosted);
+    co_return co_await context_.jobs.end(index.uuid, reason);
   }
   if (!promotion.restored) co_await restore(hosted, promotion);
   if (!promotion.defined) {
@@ -261,6 +288,8 @@ Task<void> ReplicaFailovers::complete(HostedReplicaPtr hosted) {
     if (!settings.hook.empty()) co_await run_hook(index, settings.hook);
     co_await context_.become_primary(index.uuid);
   }
+  const std::string error = context_.policies().active(index.uuid) ? "" : "the guest's replication was turned off";
+  co_await context_.jobs.end(index.uuid, error);
   co_await finish(hosted);
 }
 
@@ -273,9 +302,10 @@ Task<void> ReplicaFailovers::restore(HostedReplicaPtr hosted, Promotion& promoti
     if (failure.code) {
       co_await context_.hypervisor().remove_copy(hosted->index().uuid);
       const bool is_full = failure.code == Errc::storage_full;
-      if (promotion.copy_time == unlimited_copy_time ||
-          !(is_full || failure.code == Errc::timed_out || failure.code == Errc::storage_failed))
-        throw Error(is_full ? Failure(Errc::storage_full, failure.detail + no_undo_remedy) : failure);
+      const bool may_skip = promotion.copy_time == unlimited_copy_time
+                                ? is_full && !promotion.replaces
+                                : is_full || failure.code == Errc::timed_out || failure.code == Errc::storage_failed;
+      if (!may_skip) throw Error(is_full ? Failure(Errc::storage_full, failure.detail + no_undo_remedy) : failure);
       context_.platform.record("replication.history_dropped",
                                {{"vm", hosted->index().vm.text}, {"reason", failure.detail}});
       promotion.copy_time = Duration(0);

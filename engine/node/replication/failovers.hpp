@@ -16,7 +16,8 @@ class ReplicaFailovers {
   // These two acquire the ownership.
   Task<void> begin_automatic(HostedReplicaPtr hosted);
   Task<replication::RecoveryPoint> begin_manual(HostedReplicaPtr hosted, FailoverRequest request);
-  // Completes the stored promotion, or drops it if the registry has decided otherwise.
+  // Completes the stored promotion, or drops it if the registry has decided otherwise. An undo that fails before it has
+  // touched the guest is dropped too.
   Task<void> complete(HostedReplicaPtr hosted);
 
  private:
@@ -26,6 +27,8 @@ class ReplicaFailovers {
   Task<void> preflight(HostedReplicaPtr hosted, replication::Promotion promotion, Duration check_time);
   Task<replication::RecoveryPoint> amend(HostedReplicaPtr hosted, replication::Promotion wanted, bool selects_point);
   Task<void> become_replica(std::string guest);
+  Task<void> run_steps(HostedReplicaPtr hosted);
+  Task<void> roll_back(HostedReplicaPtr hosted, std::string reason);
   Task<void> restore(HostedReplicaPtr hosted, replication::Promotion& promotion);
   Task<void> finish(HostedReplicaPtr hosted);
   Task<void> store(HostedReplicaPtr hosted, std::optional<replication::Promotion> promotion);

@@ -23,8 +23,11 @@ Task<void> ReplicaKeeper::load() {
   for (const replication::ReplicaIndex& index : indexes) {
     const auto hosted = context_.replicas[index.uuid] =
         std::make_shared<HostedReplica>(context_.platform, hypervisor, index);
-    co_await hosted->replica.files().sweep();
+    const Failure failure = co_await replication::attempt(hosted->replica.files().sweep());
+    context_.report(index.vm, hosted->problem, failure.detail);
   }
+  co_await context_.jobs.load(hypervisor.spool_storage(),
+                              std::bind_front(&ReplicationContext::is_promoting, &context_));
   preserved_ = co_await hypervisor.preserved();
 }
 
@@ -104,6 +107,7 @@ Task<void> ReplicaKeeper::step(HostedReplicaPtr hosted) {
     co_return;
   }
   co_await context_.remove_replica(hosted);
+  if (!context_.policies().active(guest)) co_await context_.jobs.forget(guest);
   ReplicationContext::PolicyEdit remove = [this](std::optional<ReplicationPolicy>& policy) {
     if (policy && policy->stopped && removes_policy(context_, *policy)) policy.reset();
   };

@@ -2,12 +2,13 @@
 
 #include "engine/migration/path/link_shares.hpp"
 #include "engine/migration/path/peer_paths.hpp"
+#include "engine/platform/deadline.hpp"
 #include "engine/replication/round.hpp"
 
 namespace dwcp::node {
 namespace {
 
-constexpr Duration round_backoff_max = std::chrono::seconds(8);
+constexpr Duration round_backoff_max = std::chrono::seconds(8), repair_poll_interval = std::chrono::seconds(5);
 constexpr unsigned replication_streams = 4;
 
 }  // namespace
@@ -24,6 +25,20 @@ class ReplicationSources::Worker final : public ReplicationWorker {
   const ReplicationPolicy* stored_policy() const override { return context_.policies().active(policy.guest); }
   bool needs_round() const override { return source.verification || requested_; }
   void abandon_round() override { round_.reset(); }
+  void start(platform::Scope& scope) override { scope.spawn(poll_for_repairs(scope)); }
+
+  // Rounds may be days apart. They also report whatever fails here.
+  Task<void> poll_for_repairs(const platform::Scope& scope) {
+    const replication::RequestHeader header{0, replication::RequestKind::poll, policy.guest};
+    const auto poll = [&]() -> Task<void> {
+      const Slice reply = co_await link_.call(header, ByteVector(), false);
+      if (replication::deserialize<bool>(reply.bytes()).value() && !round_) requested_ = true;
+    };
+    while (!scope.cancelled()) {
+      co_await platform::sleep_for(context_.platform, repair_poll_interval);
+      if (!round_ && source.rpo / 2 > repair_poll_interval) co_await replication::attempt(poll());
+    }
+  }
 
   std::string outage() const override {
     const bool is_lost = link_.session() && link_.session()->state() == amst::State::suspended;

@@ -45,6 +45,7 @@ Task<void> ReplicationWorker::run() {
     scope.cancel();
   };
   co_await platform::in_scope(context_.platform, std::move(body));
+  if (!context_.policies().active(policy.guest)) co_await context_.jobs.forget(policy.guest);
   Failure failure = co_await replication::attempt(context_.hypervisor().spool_storage().remove(spool_));
   if (context_.owns(policy.guest) && !context_.policies().active(policy.guest) && !context_.is_archived(policy.guest))
     failure = co_await replication::attempt(context_.hypervisor().stop_tracking(policy.vm));

@@ -29,6 +29,15 @@ struct ClusterPreserved {
   Bytes size{0};
 };
 
+// A failover or an undo that an operator has asked for.
+struct ClusterFailoverJob {
+  enum class State : std::uint8_t { running, succeeded, failed };
+  std::string id;
+  State state = State::running;
+  std::optional<CalendarTime> point = {};
+  std::string error = {};
+};
+
 // engine/api/messages/replication.cpp describes the fields.
 struct ClusterReplication {
   enum class State { syncing, replicating, paused, guest_off, failing, source_unreachable, failing_over, stopped };
@@ -71,6 +80,7 @@ struct ClusterReplication {
   std::vector<ClusterPreserved> preserved;
   Kept kept;
   std::string previous_replica;
+  std::vector<ClusterFailoverJob> jobs = {};
 };
 
 std::string_view name_of(ClusterReplication::State state);

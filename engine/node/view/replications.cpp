@@ -6,6 +6,7 @@
 #include "engine/node/ha/host_book.hpp"
 #include "engine/node/recovery/service.hpp"
 #include "engine/node/registry/registry.hpp"
+#include "engine/node/replication/failover_jobs.hpp"
 
 namespace dwcp::node {
 namespace {
@@ -91,6 +92,7 @@ void add_replication_report(ClusterReplication& view, const ClusterReplication& 
   for (const ClusterPreserved& disks : report.preserved)
     if (disks.host == part.host) view.preserved.push_back(disks);
   if (part.presence != Presence::alive) return;
+  view.jobs.insert(view.jobs.end(), report.jobs.begin(), report.jobs.end());
   if (!report.hook_error.empty()) view.hook_error = report.hook_error;
   if (report.previous_replica == part.host && view.to != part.host) view.previous_replica = part.host;
   if (report.from == part.host && view.from == part.host && report.to == view.to) {
@@ -151,6 +153,10 @@ std::vector<ClusterReplication> local_replications(Node& node, std::string_view 
   }
   for (const auto& [uuid, error] : service.hook_failures())
     if (!error.empty() && policies.active(uuid)) view_in(views, policies, uuid, {}).hook_error = error;
+  for (const auto& [uuid, jobs] : service.jobs().all())
+    if (const ReplicationPolicy* policy = policies.active(uuid);
+        policy && (policy->primary.text == self || policy->replica.text == self))
+      view_in(views, policies, uuid, {}).jobs = jobs;
   for (const replication::PreservedDisks& disks : service.preserved())
     view_in(views, policies, disks.uuid, disks.vm.text)
         .preserved.push_back({self, disks.time, disks.paths, disks.size});

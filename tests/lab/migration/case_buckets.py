@@ -2,7 +2,9 @@
 import contextlib
 import os
 import shutil
+import signal
 import time
+from pathlib import Path
 
 from bare import IMAGES, define, expect
 from case_cluster import Member
@@ -102,4 +104,42 @@ def beside_a_replica(short):
         return "bucket and replica are identical"
 
 
-CASES = [seaweedfs, azurite, beside_a_replica]
+def key_rotation(short):
+    """By the manual, and then with the old key retired before the agent has the new one."""
+    with Lab() as lab, (store := SeaweedFs(lab)).running(), own_cluster(lab, lab.a, store.agent_settings()) as agent:
+        installed, old, new = Path(store.settings["key_file"]), lab.folder / "old.key", lab.folder / "new.key"
+        access = [flag for flag in store.flags() if not flag.startswith("--key-file")]
+
+        def rotate(*options):
+            lab.a.run([agent.program, "archive", "rotate-key", store.url, "--key-file", old, "--new-key-file", new,
+                       *access, *options])
+
+        def is_reported():
+            errors = [one for one in agent.get("/v1/health")["findings"] if one["severity"] == "error"]
+            return "wrong key" in str(errors)
+
+        lab.a.path(f"{IMAGES}/{VM}.img").write_bytes(os.urandom(MIB))
+        define(lab, lab.a, VM, disk_xml("vda", f"{IMAGES}/{VM}.img"))
+        lab.a.virsh("start", VM, "--paused")
+        wait_until_listed(agent)
+        dwcp(agent, "replicate", VM, "--to", store.url, "--rpo", "2s", "--quiesce", "--wait")
+        for by_the_manual in True, False:
+            for file, text in (old, installed.read_text()), (new, os.urandom(32).hex()):
+                file.touch(0o600)
+                file.write_text(text)
+            rotate(*["--keep-old"] * by_the_manual)
+            if not by_the_manual:
+                wait_until(is_reported, 90, "the retired key to be reported", step=2)
+            installed.write_text(new.read_text())
+            starts = agent.log().count('"agent.ready"')
+            agent.process.send_signal(signal.SIGHUP)
+            wait_until(lambda: agent.log().count('"agent.ready"') > starts, 60, "the reload", step=0.5)
+            if by_the_manual:
+                rotate()
+            next_archived_point(agent)
+            dwcp(agent, "archive", "check", store.url)
+            expect(not is_reported(), "the current key is reported")
+        return "two rotations under a running agent"
+
+
+CASES = [seaweedfs, azurite, beside_a_replica, key_rotation]
