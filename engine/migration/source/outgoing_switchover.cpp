@@ -150,6 +150,8 @@ void Switchover::notice_stop() {
   // A hypervisor may pause a small guest before anything has been acknowledged, and so before the first prediction.
   const Duration unpredicted = attempt_.fixed_cost() + attempt_.session->path().rtt_min * 3 / 2;
   pause_limit_ = pause_limit(policy, std::max({fixed_, unpredicted, allowed}));
+  const Duration stopping = attempt_.agent->platform.now() - *attempt_.stopped;
+  if (stopping > policy.downtime_max) slow_stop_ = stopping;
   attempt_.changed.notify_all();
 }
 
@@ -164,10 +166,10 @@ Task<void> Switchover::wait_until_prepared() {
       co_await attempt_.changed.wait();
       continue;
     }
-    const bool bounded = pause_limit_ < attempt_.watched->may_stand - time_for_path() && !attempt_.report.forced_stop &&
-                         !attempt_.watched->held;
+    const bool bounded = pause_limit_ < attempt_.watched->may_stand - uncounted_pause() &&
+                         !attempt_.report.forced_stop && !attempt_.watched->held;
     const Duration limit = attempt_.watched->held ? standstill_max
-                           : bounded              ? pause_limit_ + time_for_path()
+                           : bounded              ? pause_limit_ + uncounted_pause()
                                                   : attempt_.watched->may_stand;
     if (attempt_.agent->platform.now() < *attempt_.stopped + limit)
       co_await attempt_.changed.wait_until(*attempt_.stopped + limit);
@@ -179,11 +181,11 @@ Task<void> Switchover::wait_until_prepared() {
   }
 }
 
-// The part of the pause that does not count towards its bound. A retry leaves as few pages as the hypervisor allows, so
-// the default limit yields for as long as the path is delivering them.
-Duration Switchover::time_for_path() const {
-  if (attempt_.caution == 1 || has_binding_downtime(attempt_.request.policy)) return Duration(0);
-  return std::max(last_delivery_, *attempt_.stopped) - *attempt_.stopped;
+// The part of the pause that does not count towards its bound. The default limit yields where starting again would not
+// help: while the hypervisor waits for the guest's disk I/O, and while the path delivers a retry's few pages.
+Duration Switchover::uncounted_pause() const {
+  if (has_binding_downtime(attempt_.request.policy)) return Duration(0);
+  return attempt_.caution == 1 ? slow_stop_ : std::max(slow_stop_, last_delivery_ - *attempt_.stopped);
 }
 
 Policy Switchover::policy_in_force() const {
@@ -232,7 +234,7 @@ Decision Switchover::judge(const Measurement& now) {
 void Switchover::abandon() {
   overran_ = true;
   const Duration limit = attempt_.request.policy.downtime_max;
-  const Duration paused = pause_limit_ + time_for_path();
+  const Duration paused = pause_limit_ + uncounted_pause();
   const Duration idle = attempt_.agent->platform.now() - std::max(last_transfer_, *attempt_.stopped);
   const std::string cause = idle > pause_limit_ / 2
                                 ? "saving and loading the guest's devices alone took more than " + to_string(idle)

@@ -33,7 +33,7 @@ class Switchover {
   Duration downtime_if_stopped(const Decision& decision) const;
   void accept_downtime(Duration forecast);
   void note_excess(const Decision& decision);
-  Duration time_for_path() const;
+  Duration uncounted_pause() const;
   [[noreturn]] void abandon();
 
   Attempt& attempt_;
@@ -44,6 +44,7 @@ class Switchover {
   Bytes held_limit_{0};  // the switchover limit that applies once there is a quorum
   Duration fixed_{0}, pause_limit_{0};
   Duration excess_{0};         // Decision::downtime_excess
+  Duration slow_stop_{0};      // how long pausing the guest took, if that alone exceeded the downtime limit
   TimePoint last_transfer_{};  // when data was last in flight
   TimePoint last_delivery_{};  // the same, on a path that was up
   bool timed_out_ = false, told_of_disks_ = false, overran_ = false;

@@ -3,9 +3,11 @@ import json
 import os
 import signal
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from bare import expect, expect_completed
-from hosts import wait_until
+from hosts import Guest, wait_until
+from reachable import IDLE
 from staged import start_bare, succeed, two_hosts, wait_known, wait_only_on
 
 
@@ -113,4 +115,28 @@ def outage_at_the_end_of_an_evacuation(short):
     return f"{outages} plans waited for libvirtd, and then moved {len(names)} guests"
 
 
-CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through, libvirtd_outage, outage_at_the_end_of_an_evacuation]
+def slow_flush(short):
+    """Pausing a guest takes 3 s, because QEMU flushes its disk then. The migration must not start over for that."""
+    drive = "-drive", "if=none,id=slow,driver=null-co,latency-ns=3000000000"
+
+    def move(guest, source, target):
+        source.host.virsh("qemu-monitor-command", guest.name, "--hmp", 'qemu-io slow "write 0 512"')
+        report = source.migrate(guest.name, target.host, "--encode")
+        expect_completed(report)
+        expect(report["switchovers_abandoned"] == 0, f"it started over: {report}")
+
+    with two_hosts() as (a, b), ThreadPoolExecutor(4) as pool:
+        guests = [Guest(a.lab, f"g{number}", 128, IDLE, qemu_arguments=drive) for number in range(4)]
+        for guest in guests:
+            guest.start(a.host)
+        list(pool.map(Guest.wait_filled, guests))
+        rounds = [(a, b), (b, a)] * (1 if short else 10)
+        for source, target in rounds:
+            wait_known(source, *(guest.name for guest in guests))
+            list(pool.map(move, guests, [source] * 4, [target] * 4))
+        expect(all(health.whole for health in pool.map(Guest.check, guests)), "a guest is damaged")
+    return f"{4 * len(rounds)} migrations"
+
+
+CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through, libvirtd_outage, outage_at_the_end_of_an_evacuation,
+         slow_flush]

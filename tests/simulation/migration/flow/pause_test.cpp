@@ -88,6 +88,22 @@ TEST(BoundedPause, OfTheDefaultLimitYieldsToABusyPathInARetry) {
   }
 }
 
+TEST(BoundedPause, OfTheDefaultLimitBeginsOnceTheGuestsDisksHaveDrained) {
+  for (const bool is_set : {false, true}) {
+    Moves moves;
+    moves.request.policy = UsualPolicy();
+    moves.request.policy.downtime_is_set = is_set;
+    moves.begin();
+    moves.pass(2s);
+    moves.stop_guest();
+    moves.guest().is.stopped_at -= 2s;
+    moves.pass(1s);
+    EXPECT_EQ(moves.from.states[vm], is_set ? GuestState::running : GuestState::paused);
+    moves.pass(1s);
+    EXPECT_EQ(moves.from.states[vm], GuestState::running);
+  }
+}
+
 TEST(BoundedPause, SparesAGuestThatAnOperatorPaused) {
   Moves moves;
   moves.request.policy = UsualPolicy();
