@@ -8,10 +8,20 @@
 namespace dwcp::lookup {
 namespace {
 
-constexpr int concurrent_gathers = 2, concurrent_scans = 2;
-constexpr std::size_t gathered_pages_max = 2048;  // whose blocks are read in disk order
+struct ReadPattern {
+  int gathers;            // at once
+  std::size_t pages_max;  // of a gather, whose blocks are read in disk order
+  std::uint64_t gap_max;  // reading it costs less than a request
+};
+
+// A request to Ceph costs as much CPU time as about 100 KiB of data, and has a longer latency than a local one.
+ReadPattern read_pattern(const Disks& disks) {
+  if (std::ranges::any_of(disks.list(), &Disk::is_remote)) return {4, 4096, 8 * block_size};
+  return {2, 2048, 2 * block_size};
+}
+
+constexpr int concurrent_scans = 2;
 constexpr std::size_t queries_max = 1024, resolutions_max = 16;
-constexpr std::uint64_t read_gap_max = 2 * block_size;  // reading it costs less than a request
 constexpr unsigned failures_max = 8;
 constexpr Duration publish_interval = std::chrono::milliseconds(500);
 constexpr Duration release_delay = std::chrono::seconds(1);  // freeing memory and processes would lengthen the downtime
@@ -46,6 +56,7 @@ Responder::Responder(platform::Platform& platform, std::shared_ptr<Disks> disks,
 Task<void> Responder::run(std::shared_ptr<Responder> self) {
   std::function<Task<void>(platform::Scope&)> body = [self](platform::Scope& scope) -> Task<void> {
     co_await self->tolerate(self->greet());
+    const int concurrent_gathers = read_pattern(*self->disks_).gathers;
     for (int worker = 0; worker < concurrent_gathers; ++worker) scope.spawn(owned_by(self, self->serve()));
     if (std::ranges::any_of(self->disks_->list(), &Disk::is_remote))
       for (int worker = 0; worker < concurrent_gathers; ++worker)
@@ -179,6 +190,7 @@ void Responder::adapt_read_size(Bytes size, Duration took) {
 }
 
 Task<void> Responder::serve() {
+  const std::size_t gathered_pages_max = read_pattern(*disks_).pages_max;
   while (!stopped_) {
     if (queries_.empty() || resolutions_.size() >= resolutions_max) {
       co_await changed_.wait();
@@ -245,6 +257,7 @@ Task<std::shared_ptr<Blocks>> Responder::read(std::vector<Location> locations, s
   });
   std::ranges::sort(locations);
   locations.erase(std::ranges::unique(locations).begin(), locations.end());
+  const std::uint64_t read_gap_max = read_pattern(*disks_).gap_max;
   const auto blocks = std::make_shared<Blocks>();
   blocks->at.reserve(locations.size());
   const auto is_wanted = [&] { return !stopped_ && failures_ < failures_max && query > last_sample_; };

@@ -61,7 +61,9 @@ Task<lookup::Allocation> NbdReader::allocated(std::uint64_t offset) {
 Task<void> NbdReader::close() {
   while (busy_ > 0) co_await freed_.wait();
   auto servers = std::exchange(idle_, {});
-  const std::function<void()> job = [&] { servers.clear(); };
+  const std::function<void()> job = [&] {
+    for (const auto& server : servers) server->release();
+  };
   if (!servers.empty()) co_await context_.with_disks(job);
 }
 

@@ -130,6 +130,14 @@ void OpenImage::close() {
   if (const auto server = std::exchange(server_, nullptr)) server->wait();
 }
 
+void OpenImage::release() {
+  constexpr auto exit_time_max = std::chrono::seconds(2);
+  client_->disconnect();
+  for (auto polls = exit_time_max / connect_interval; polls > 0 && !server_->has_exited(); --polls)
+    std::this_thread::sleep_for(connect_interval);
+  server_.reset();
+}
+
 std::shared_ptr<OpenImage> open_with_size(const Context& context, const Image& image, Bytes size) {
   auto open = std::make_shared<OpenImage>(context, image, OpenImage::Mode::write);
   const Bytes present = open->client().size();

@@ -30,6 +30,8 @@ class OpenImage {
   const fs::path& path() const { return path_; }
   // The image is unlocked afterwards.
   void close();
+  // Lets a reader's server log out of its storage, unless that hangs. Ceph lists a killed one as a watcher for 30 s.
+  void release();
 
  private:
   fs::path path_;

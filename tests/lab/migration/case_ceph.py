@@ -59,6 +59,9 @@ def many_guests(short):
             a.host.path("/run/disk.xml").write_text(ceph.disk_xml(guest.name))
             a.host.virsh("attach-device", guest.name, "/run/disk.xml", "--live", "--config")
         wait_indexed(a)
+        for guest in cached:  # a killed reader stays listed for 30 s, and blocks 'rbd rm'
+            wait_until(lambda: ceph.run("rbd", "status", f"vms/{guest.name}").count("watcher=") == 1, 10,
+                       f"QEMU to be the only client of {guest.name}'s disk", step=1)
         found, seconds = [], []
         for source, target in [(a, b), (b, a)] * (1 if short else 10):
             began = time.monotonic()
