@@ -58,6 +58,15 @@ def findings(agent: Any) -> str:
     return " ".join(one["message"] for one in agent.get("/v1/health")["findings"] if one["check"] == "replication")
 
 
+def stop_next_reader(host) -> str:
+    """Provokes a round, and returns its reader's pid, or nothing if the signal came while the reader was exiting."""
+    host.run(["qemu-io", "-f", "raw", RAW, "-c", "write -P 6 0 16M"])
+    stopper = "while :; do for p in /proc/[0-9]*; do read n < $p/comm; [ $n = qemu-nbd ] && " \
+              "ls -l $p/fd | grep -q web.raw && kill -STOP ${p#/proc/} && break 2; done; done; " \
+              "while grep -q '^State:.[RSD]' $p/status; do :; done; ! grep -q '^State:.T' $p/status || echo ${p#/proc/}"
+    return host.run(["sh", "-c", stopper]).stdout.strip()
+
+
 def shutdown(short: bool) -> str:
     with replicated_guest("4s") as (a, b):
         host = a.host
@@ -80,10 +89,7 @@ def shutdown(short: bool) -> str:
             wait_until(lambda: replica_is_current(a, b), 60, f"the offline edit of {image}", step=1)
 
         # The readers stand still with the images open while the guest starts, writes and stops.
-        host.run(["qemu-io", "-f", "raw", RAW, "-c", "write -P 6 0 16M"])
-        stopper = "while :; do for p in /proc/[0-9]*; do read n < $p/comm; [ $n = qemu-nbd ] && " \
-                  "ls -l $p/fd | grep -q web.raw && kill -STOP ${p#/proc/} && echo ${p#/proc/} && exit; done; done"
-        reader = host.run(["sh", "-c", stopper]).stdout.strip()
+        reader = wait_until(lambda: stop_next_reader(host), 120, "a stopped reader")
         host.virsh("start", VM, "--paused")
         guest_io(host, "vda", "write -P 8 2M 64k")
         guest_io(host, "vdb", "write -P 8 15M 64k")
