@@ -28,6 +28,8 @@ def new_guest(lab, write: str, shape: Shape, disk: bool = False, name: str = "vm
         guest = Guest(lab, name, memory=shape.memory_mib, load=load, disk=SystemDisk() if disk else None)
         if shape.aged:
             guest = AgedGuest(lab, shape.aged, shape.memory_mib, name)
+        if shape.on_ceph:
+            guest.disk = lab.storage.instead_of(guest.disk)
         if shape.application:
             guest.initramfs = application.root_image()
         try:
@@ -58,6 +60,8 @@ def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, 
     try:
         guests = [new_guest(lab, write, shape, disk, f"vm{n + 1}") for n in range(shape.guests)]
         mover.ready(guests[0], lab)
+        if shape.on_ceph:
+            lab.storage.route(over_link=True)
         agents = causes.agents_beside([lab.a.init, lab.b.init]) if profile else []
         warm_memory(shape.memory_mib * shape.guests)
         for guest in guests:
@@ -81,9 +85,11 @@ def measured(lab, mover, write: str, disk: bool, seconds: float, profile: bool, 
             case.update(total_s=end - begin, told=told, stages=mover.stages(lab))
             time.sleep(SETTLED_S)
             case["downtime_s"] = max(guest.gap().seconds for guest in guests)
-            for guest in guests:
-                if case.get("whole", True):
-                    look_after(guest, lab, case, first and isinstance(mover, Dwcp) and not isinstance(mover, Released))
+            thorough = first and isinstance(mover, Dwcp) and not isinstance(mover, Released)
+            verdicts = [{} for _ in guests]
+            with ThreadPoolExecutor(len(guests)) as pool:
+                list(pool.map(lambda guest, verdict: look_after(guest, lab, verdict, thorough), guests, verdicts))
+            case.update(min(verdicts, key=lambda verdict: verdict["whole"]))
     except (Failed, causes.NoProfile) as failure:
         case.update(outcome="failed", why=str(failure))
     finally:

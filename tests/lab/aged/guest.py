@@ -17,6 +17,7 @@ from .image import root_image
 HERE = Path(__file__).resolve().parent
 WORKLOADS = ("files", "postgresql", "mariadb", "heap", "encrypted")
 CHECK_SOCKET = "/var/lib/libvirt/qemu/check.sock"
+CHECK_PORT = f"<serial type='unix'><source mode='bind' path='{CHECK_SOCKET}'/><target port='1'/></serial>"
 AGEING_LIMIT_S = 1800
 
 
@@ -53,8 +54,7 @@ class Overlay(Disk):
         host.run(["rm", "-f", self.file])
 
     def xml(self) -> str:
-        source = f"<source mode='bind' path='{CHECK_SOCKET}'/>"
-        return super().xml() + f"<serial type='unix'>{source}<target port='1'/></serial>"
+        return super().xml() + CHECK_PORT
 
 
 def application_image() -> Path:
