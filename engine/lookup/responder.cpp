@@ -10,17 +10,17 @@ namespace {
 
 struct ReadPattern {
   int gathers;            // at once
-  std::size_t pages_max;  // of a gather, whose blocks are read in disk order
   std::uint64_t gap_max;  // reading it costs less than a request
 };
 
 // A request to Ceph costs as much CPU time as about 100 KiB of data, and has a longer latency than a local one.
 ReadPattern read_pattern(const Disks& disks) {
-  if (std::ranges::any_of(disks.list(), &Disk::is_remote)) return {4, 4096, 8 * block_size};
-  return {2, 2048, 2 * block_size};
+  if (std::ranges::any_of(disks.list(), &Disk::is_remote)) return {4, 16 * block_size};
+  return {2, 2 * block_size};
 }
 
 constexpr int concurrent_scans = 2;
+constexpr std::size_t gathered_pages_max = 2048;  // whose blocks are read in disk order
 constexpr std::size_t queries_max = 1024, resolutions_max = 16;
 constexpr unsigned failures_max = 8;
 constexpr Duration publish_interval = std::chrono::milliseconds(500);
@@ -190,7 +190,6 @@ void Responder::adapt_read_size(Bytes size, Duration took) {
 }
 
 Task<void> Responder::serve() {
-  const std::size_t gathered_pages_max = read_pattern(*disks_).pages_max;
   while (!stopped_) {
     if (queries_.empty() || resolutions_.size() >= resolutions_max) {
       co_await changed_.wait();
