@@ -314,6 +314,7 @@ Task<void> Departure::watch_state() {
     const bool timer_may_block = options_.throttle_max > 0 && syncs_ > 1 && begun - synced_ > timer_blocks_after;
     if (state == migration::GuestState::running && timer_may_block && looked_ < begun) spools_.absorb();
     if (state == migration::GuestState::paused && is_gated() && !stop_.is_asked() && !called_off_) set_held(true);
+    if (is_gated() && is_suspending_) continue;  // QEMU is still flushing the disks, and suspend() reports the end
     if (state == migration::GuestState::paused && !status_.held && !awaits_gate()) stop_.seen_stopped(begun);
   }
   // QEMU's timer stops with the guest, and draining would delay its resume.
