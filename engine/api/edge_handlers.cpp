@@ -128,8 +128,7 @@ Task<Response> get_edge(Service& service, CallTo<v1::get_edge_status> call) {
 }
 
 Task<Response> post_edge_permit(Service& service, CallTo<v1::create_edge_permit> call) {
-  const bool is_host = call.caller.role == security::Role::host || call.caller.role == security::Role::unsaid;
-  if (!is_host || security::read_edge_certificate(call.caller.certificate))
+  if (!is_host(call.caller) || security::read_edge_certificate(call.caller.certificate))
     throw Error(ErrorKind::not_permitted,
                 "only core hosts issue permits; POST /v1/migrations on a core host does it for you");
   platform::Platform& platform = service.cluster.node().platform();

@@ -204,7 +204,8 @@ Task<Answer> HttpPeers::ask_now(std::string host, Question question) {
 
 // A pooled connection on a failed path just stays silent. Another address of the host may still work.
 Task<Answer> HttpPeers::ask_within(std::string host, Question question, Duration limit) {
-  const std::string what = "a response from host '" + host + "'";
+  std::string what = "a response from host '" + host + "'";
+  if (question.method != "GET") what += ", which may or may not have applied the request,";
   if (question.method == "GET" && preferred_.contains(host) && !kept_[host].empty()) {
     try {
       co_return co_await platform::with_deadline(platform_, limit, what, ask_now(host, question));

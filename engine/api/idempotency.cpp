@@ -26,7 +26,7 @@ struct RequestKey {
 std::optional<RequestKey> request_key(const Call& call) {
   const Request& request = call.request;
   if (const std::string given(find(request.headers, forwarded_key_header)); !given.empty()) {
-    if (call.caller.role != security::Role::host && call.caller.role != security::Role::unsaid)
+    if (!is_host(call.caller))
       throw Error(Errc::bad_value, "the header Dwcp-Request is for agents only; use Idempotency-Key");
     const std::size_t dot = given.find('.');
     return RequestKey{given.substr(0, dot), given.substr(dot + 1), true};

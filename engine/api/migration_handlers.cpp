@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/api/handlers.hpp"
+#include "engine/api/http_peers.hpp"
 #include "engine/api/messages/migrations.hpp"
 #include "engine/base/percent.hpp"
 #include "engine/node/messages/control_request.hpp"
@@ -9,6 +10,9 @@
 
 namespace dwcp::api {
 namespace {
+
+// The host that forwards a request starts its own timeout before it connects.
+constexpr Duration forwarded_request_lifetime = HttpPeers::order_patience - std::chrono::seconds(1);
 
 Response migration_response(const node::ClusterMigration& migration) {
   Response response = text_response(text_of(migration), 202);
@@ -52,6 +56,8 @@ Task<Response> post_migration(Service& service, CallTo<v1::create_migration> cal
   node::messages::check_options(order);
   if (order.to.empty()) order.to = co_await best_place(service, order.vm.text);
   order.asked_by = call.caller.name;
+  if (call.here && is_host(call.caller))
+    order.accept_by = service.cluster.node().platform().now() + forwarded_request_lifetime;
   order.traceparent = find(call.request.headers, "traceparent");
   // The source must store the idempotency key too, in case this agent fails.
   if (!call.here && !find(call.request.headers, forwarded_key_header).empty()) {

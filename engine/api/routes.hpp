@@ -92,6 +92,10 @@ Match match(std::string_view method, const std::vector<std::string>& path);
 
 // Whether `caller` may do what needs `least`.
 bool may(const Caller& caller, security::Role least);
+// Whether it is another agent. Certificates of the first release state no role.
+inline bool is_host(const Caller& caller) {
+  return caller.role == security::Role::host || caller.role == security::Role::unsaid;
+}
 
 // The description of the API (OpenAPI 3.1), made of the table and the schemas.
 std::string openapi(std::string_view version);

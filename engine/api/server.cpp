@@ -35,9 +35,8 @@ bool is_from_another_origin(const Request& request) {
 
 // Who wants this: the caller, or the one for whom a host passes it on.
 Caller wanted_by(Caller caller, const Request& request) {
-  const bool is_host = caller.role == security::Role::host || caller.role == security::Role::unsaid;
   const std::string_view name = find(request.headers, asked_by_name);
-  if (is_host && !name.empty()) caller.name = percent_decoded(name).value_or(std::string(name));
+  if (is_host(caller) && !name.empty()) caller.name = percent_decoded(name).value_or(std::string(name));
   return caller;
 }
 

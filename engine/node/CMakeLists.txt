@@ -13,7 +13,7 @@ dwcp_component(node
     state/calendar.cpp state/merge.cpp state/policy.cpp
     messages/control.cpp messages/control_reply.cpp messages/control_report.cpp messages/control_request.cpp messages/job_report.cpp
     messages/order.cpp messages/report.cpp
-    host/address_table.cpp host/door.cpp host/edge_hosts.cpp host/job_board.cpp host/neighbours.cpp host/registry_arbiter.cpp host/stall_guard.cpp
+    host/address_table.cpp host/door.cpp host/edge_hosts.cpp host/job_board.cpp host/neighbours.cpp host/registry_arbiter.cpp host/pending_requests.cpp host/stall_guard.cpp
     ha/actuator.cpp ha/census.cpp ha/fence.cpp ha/host_book.cpp ha/housekeeping.cpp ha/lease.cpp ha/lease_relay.cpp ha/local_guests.cpp ha/local_state.cpp ha/protection_store.cpp ha/reconcile.cpp ha/reconciler.cpp ha/refusals.cpp ha/restart_book.cpp ha/restarts.cpp ha/start_plan.cpp ha/takeover.cpp
     registry/etcd_watch.cpp registry/membership.cpp registry/registry.cpp registry/revocation_list.cpp
     cache/host_cache.cpp

@@ -220,7 +220,9 @@ Task<JobPtr> Node::start(Order order) {
   // What may turn to post-copy must begin so: QEMU is told beforehand.
   if (order.on_timeout == migration::OnTimeout::post_copy || order.allow_post_copy)
     order.movement = migration::Movement::post_copy;
+  const PendingRequests::Ticket ticket = pending_.add(order.vm);
   const migration::GuestInfo guest = co_await movable_guest(order);
+  ticket.require_wanted(order, platform_.now());
   if (!order.uuid.empty() && !guest.uuid.empty() && order.uuid != guest.uuid)
     throw Error(Errc::not_found, in_quotes(order.vm) + " of node '" + config_.agent.node.text +
                                      "' is another guest now, with the UUID " + guest.uuid);
@@ -345,7 +347,8 @@ bool Node::is_decided(const VmId& vm) const {
 
 void Node::cancel(const VmId& vm) {
   const JobPtr job = jobs_->under_way(vm);
-  if (!job) throw Error(Errc::not_found, in_quotes(vm) + " has no migration in progress on this node");
+  const std::string dropped = pending_.cancel(vm) ? "; a request that waited for the hypervisor was dropped" : "";
+  if (!job) throw Error(Errc::not_found, in_quotes(vm) + " has no migration in progress on this node" + dropped);
   // The agent takes no cancellation before it has looked at the guest, either: then it is asked again at the next
   // progress.
   if (job->state == JobState::running && !agent_.cancel(vm) && is_decided(vm))

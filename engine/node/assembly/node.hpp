@@ -7,6 +7,7 @@
 
 #include "engine/node/host/door.hpp"
 #include "engine/node/host/local_host.hpp"
+#include "engine/node/host/pending_requests.hpp"
 #include "engine/node/host/stall_guard.hpp"
 #include "engine/node/state/config.hpp"
 #include "engine/node/state/status.hpp"
@@ -35,7 +36,7 @@ class Node : public MigrationHost {
   void on_http(amst::TakeHttp callback) { agent_.on_http(std::move(callback)); }
 
   // Starts a migration, which goes on whoever asked for it. Throws Error when it cannot even begin: not_found,
-  // ownership_conflict, bad_value, out_of_budget.
+  // ownership_conflict, bad_value, out_of_budget; timed_out or cancelled if its requester has given up meanwhile.
   Task<JobPtr> start(Order order) override;
   // Asks the VM's migration to roll back. Throws Error: not_found when there is none, ownership_conflict when it is too
   // late.
@@ -114,6 +115,7 @@ class Node : public MigrationHost {
   platform::Event changed_;  // a place became free, a waiting job is unwanted, the agent failed
   std::exception_ptr agent_failure_;
   bool ending_ = false;
+  PendingRequests pending_;
   platform::Scope job_scope_, agent_scope_;  // last: they end first
   StallGuard guest_reads_{platform_, agent_scope_, std::chrono::seconds(10)};
 };

@@ -41,6 +41,8 @@ struct Order {
   // Of a staged migration, both from the request.
   std::optional<Duration> stage_limit = {}, switchover_in = {};
   std::string switchover_at = {};  // a time of day in RFC 3339, instead of `switchover_in`; empty: none
+  // When its requester stops waiting for the answer. The migration is refused from then on. Never sent or stored.
+  std::optional<TimePoint> accept_by = {};
 };
 
 enum class JobState { waiting, running, ended };

@@ -115,6 +115,33 @@ def outage_at_the_end_of_an_evacuation(short):
     return f"{outages} plans waited for libvirtd, and then moved {len(names)} guests"
 
 
+def late_requests(short):
+    """Requests that wait for a libvirtd that is down must not start after their requesters have given up."""
+    names, outages = [f"web{number}" for number in range(4)], 1 if short else 20
+    with two_hosts() as (a, b):
+        start_bare(a, *names)
+        for outage in range(1, outages + 1):
+            wait_known(b, *names)
+            a.host.run(["kill", "-KILL", a.host.path("/run/libvirtd.pid").read_text().strip()])
+            local = a.command("migrate", names[0], "--to", "B", "--detach")
+            forwarded = [b.command("migrate", name, "--to", "B", *["--stage"][:outage % 2]) for name in names[1:]]
+            said = [client.communicate(timeout=60) for client in forwarded]
+            expect(all(client.returncode != 0 for client in forwarded), f"libvirtd is down, but: {said}")
+            a.command("cancel", names[0]).communicate(timeout=60)
+            a.host.start_libvirtd()
+            said = local.communicate(timeout=60)
+            expect(local.returncode != 0, f"a cancelled request has started: {said}")
+            wait_until(lambda: not hypervisor_error(b, "A"), 60, "the recovery", step=0.3)
+            time.sleep(1)
+            expect(not a.status()["migrations"], f"a request has outlived its requester: {a.status()['migrations']}")
+            for name in names:
+                wait_only_on(a, name, seconds=1)
+        succeed(b, "migrate", names[0], "--to", "B")
+        refused = a.log().count("was not started")
+        expect(refused >= outages, "no request has waited for libvirtd")
+    return f"{refused} requests outlasted {outages} outages, and none started"
+
+
 def slow_flush(short):
     """Pausing a guest takes 3 s, because QEMU flushes its disk then. The migration must not start over for that."""
     drive = "-drive", "if=none,id=slow,driver=null-co,latency-ns=3000000000"
@@ -139,4 +166,4 @@ def slow_flush(short):
 
 
 CASES = [forwarded_evacuation, idle_guest_in_slow_pass_through, libvirtd_outage, outage_at_the_end_of_an_evacuation,
-         slow_flush]
+         late_requests, slow_flush]

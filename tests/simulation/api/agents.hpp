@@ -33,6 +33,7 @@ class Agents {
   void cut(const std::string& host) { hosts_.at(host).link->cut(); }
   void mend(const std::string& host) { hosts_.at(host).link->restore(); }
   void set_rate(const std::string& host, BitRate rate) { hosts_.at(host).link->set_rate(rate); }
+  model::GuestHost& hypervisor(const std::string& host) { return *hosts_.at(host).guests; }
   void run_for(Duration time) { world_.run_until(world_.now() + time); }
   // False: it did not come to that.
   bool until(const std::function<bool()>& goal, Duration limit);
