@@ -10,7 +10,7 @@ void Writer::distrust_stored_data(const std::string& reason) {
   draft_.reset();
 }
 
-Task<bool> Writer::advance(Duration keep) {
+Task<bool> Writer::advance(Keep keep) {
   Failure failure;
   try {
     co_return co_await step(keep);
@@ -23,12 +23,12 @@ Task<bool> Writer::advance(Duration keep) {
     std::set<std::string> in_use;
     if (draft_)
       for (const auto& [id, pack] : draft_->packs) in_use.insert(name_of(id));
-    co_await timeline_.make_room(keep, std::move(in_use));
+    co_await timeline_.make_room(keep(), std::move(in_use));
   }
   throw Error(failure);
 }
 
-Task<bool> Writer::step(Duration keep) {
+Task<bool> Writer::step(Keep keep) {
   if (!draft_) round_began_ = repository_.client.platform().now();
   co_await timeline_.begin();
   if (std::exchange(drafted_at_, timeline_.generation()) != timeline_.generation()) draft_.reset();
@@ -42,7 +42,7 @@ Task<bool> Writer::step(Duration keep) {
   co_await pass.run(newest().mark);
   draft_ = pass.take_draft();
   if (backlog() > Bytes(0)) co_return false;
-  co_await commit(keep);
+  co_await commit(keep());
   co_return true;
 }
 

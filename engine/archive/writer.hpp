@@ -22,7 +22,9 @@ class Writer {
   Task<void> refresh() { return timeline_.refresh(); }
   // Runs one pass. If that leaves no backlog, it commits a point, prunes, and returns true.
   // After a failure, it prunes what has expired, because the bucket may be full.
-  Task<bool> advance(Duration keep);
+  // `keep` is asked just before points expire, because the operator may raise it during a pass.
+  using Keep = std::function<Duration()>;
+  Task<bool> advance(Keep keep);
   // Makes the next point a full upload that shares nothing with earlier ones.
   void distrust_stored_data(const std::string& reason);
 
@@ -33,7 +35,7 @@ class Writer {
   Bytes backlog() const { return draft_ ? draft_->backlog() : Bytes(0); }
 
  private:
-  Task<bool> step(Duration keep);
+  Task<bool> step(Keep keep);
   Task<void> plan_compaction(Draft& draft);
   Task<void> commit(Duration keep);
 

@@ -159,7 +159,11 @@ Task<replication::Progress> ArchiveUploads::Worker::advance() {
   const std::shared_ptr<void> slot = uploads_.passes_;
   uploads_.check_residency(repository->client.bucket(), policy.vm, policy.guest);
   if (!damage.empty()) writer->distrust_stored_data(std::exchange(damage, {}));
-  const bool committed = co_await writer->advance(policy.settings.keep);
+  const archive::Writer::Keep keep = [this] {
+    const ReplicationPolicy* stored = stored_policy();
+    return stored && context_.has_current_policies ? stored->settings.keep : Duration::max();
+  };
+  const bool committed = co_await writer->advance(keep);
   if (committed) co_return replication::Progress::committed;
   co_return writer->is_scanning() ? replication::Progress::syncing : replication::Progress::catching_up;
 }

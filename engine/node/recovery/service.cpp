@@ -52,12 +52,21 @@ struct ReplicationService::Parts {
     co_await keeper.load();
   }
 
+  Task<void> read_policies() {
+    while (!context.has_current_policies) {
+      const Failure failure = co_await replication::attempt(context.registry.refresh());
+      context.has_current_policies = !failure.code;
+      if (failure.code) co_await platform::sleep_for(context.platform, replication_tick);
+    }
+  }
+
   Task<void> serve(platform::Scope& tasks) {
     scope = &tasks;
     recoveries.emplace(context, archives, tasks);
-    for (;;) {
+    for (bool reads_policies = false;;) {
       const bool idle =
           context.policies().all().empty() && context.replicas.empty() && archives.policies().all().empty();
+      if (!idle && !std::exchange(reads_policies, true)) tasks.spawn(read_policies());
       if (context.node.ready()) sources.tick(tasks);
       if (context.node.ready()) archives.tick(tasks);
       if (context.node.ready() && !idle) keeper.tick(tasks);

@@ -84,6 +84,9 @@ class ReplicationContext {
   std::set<std::string> restoring;                   // guests whose replica images a download from a bucket uses
   std::map<std::string, std::string> hook_failures;  // by guest, until its settings are stored again
   FailoverJobs jobs{platform};
+  // After a start, the agent knows the registry as of its last snapshot, where a retention may be shorter than it is
+  // now. No recovery point expires until the registry has been read once.
+  bool has_current_policies = false;
 };
 
 }  // namespace dwcp::node

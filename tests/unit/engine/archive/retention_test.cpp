@@ -25,6 +25,16 @@ TEST(ArchiveRetention, AStepOfTheWallClockNeitherDeletesNorKeepsAPoint) {
       });
 }
 
+TEST(ArchiveRetention, ARetentionThatIsRaisedDuringAnUploadKeepsTheOldPoints) {
+  with_rig([&](Rig& rig) -> Task<void> {
+    co_await rig.add_points(4);
+    rig.keep = 1s;
+    rig.agent->source.on_written = [&rig](const std::string&, replication::Extent) { rig.keep = week; };
+    co_await rig.add_points(1);
+    co_await rig.expect(1, 2, 3, 4, 5);
+  });
+}
+
 TEST(ArchiveRetention, ThreePointsStayWhateverTheirAge) {
   with_rig([](Rig& rig) -> Task<void> {
     rig.keep = 1s;

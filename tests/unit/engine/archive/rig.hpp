@@ -89,7 +89,8 @@ struct Rig : replication::source_tests::ModelledHost {
     write(0, 1, ++writes);
     write(1 + writes % 7, 1, writes);
     const std::size_t contents = std::hash<std::string_view>()(as_text(disk_bytes()));
-    for (bool committed = false; !committed;) committed = co_await by.writer.advance(keep);
+    const Writer::Keep current_keep = [this] { return keep; };
+    for (bool committed = false; !committed;) committed = co_await by.writer.advance(current_keep);
     expected[by.writer.newest().sequence()] = contents;
   }
   Task<void> add_points(unsigned count, Duration gap = 1min) {

@@ -39,7 +39,8 @@ struct BucketSink final : LoopHarness {
     source.point_found(writer.newest().mark, platform.now());
   }
   Task<Progress> advance() override {
-    const bool committed = co_await writer.advance(1h);
+    const archive::Writer::Keep keep = [] { return Duration(1h); };
+    const bool committed = co_await writer.advance(keep);
     co_return committed ? Progress::committed : Progress::syncing;
   }
 
