@@ -25,13 +25,23 @@ struct ExtentPage {
 };
 
 struct DiskLayout {
+  static constexpr Bytes size_max = GiB(65536);
+
   std::string name;  // "vda"
   Bytes size{0};     // as the guest sees it
   // Opaque. If it changes, the disk is a new one and its replica starts empty. It does not depend on the host.
   std::string identity = {};
   bool encrypted = false;
+  // For a drill or a copy of an earlier point: the retired image that holds this disk, if any. Never sent or stored.
+  std::string retired_image = {};
+  const std::string& image() const { return retired_image.empty() ? name : retired_image; }
   friend bool operator==(const DiskLayout&, const DiskLayout&) = default;
 };
+
+// A replica's image has the name of its disk. If the guest loses that disk, the image is retired: it stays for the
+// earlier points, read-only, under a name with this character.
+constexpr char retired_image_mark = '@';
+inline bool is_retired(const std::string& image) { return image.find(retired_image_mark) != std::string::npos; }
 
 // Everything in a recovery point except the contents of the disks. It comes from a peer, so it must be validated.
 struct Manifest {
@@ -160,7 +170,7 @@ class Replicating {
 
   // On the replica's host. Creates, resizes and deletes the replica's images durably so that they match `manifest`; new
   // space reads as zeros. Throws Error(not_found) and changes nothing if the image of a disk in `required` is gone.
-  // No guest definition refers to these images.
+  // No guest definition refers to these images. Retired ones stay as they are, until a promotion or remove_replica().
   virtual Task<std::shared_ptr<Images>> open_replica(Manifest manifest, std::vector<std::string> required) = 0;
   // Called before open_replica() while there is no recovery point. Disks from an earlier stay of the guest become the
   // replica's initial contents. If the guest is still defined here, a copy is preserved and the guest is undefined.
@@ -177,7 +187,7 @@ class Replicating {
   virtual Task<void> remove_replica(std::string uuid) = 0;
   virtual Task<std::vector<PreservedDisks>> preserved() = 0;
   virtual Task<void> discard_preserved(std::string uuid) = 0;
-  // The images are closed, and stay so until the drill is closed.
+  // The images are closed, and stay so until the drill is closed. The overlays have the sizes of `manifest`.
   virtual Task<std::shared_ptr<DrillGuest>> open_drill(Manifest manifest) = 0;
 
   // Of the images that exist, whether they are open or not.
@@ -187,7 +197,8 @@ class Replicating {
   virtual Manifest renamed(Manifest point, const VmId& name) = 0;
   // Why copy_replica() would fail, such as too little space; empty if nothing is known.
   virtual Task<std::string> copy_obstacle(std::string uuid) = 0;
-  // Copies the closed images, in place of an earlier copy, and opens the result. Throws Error(timed_out) at the limit.
+  // Copies the closed images, in place of an earlier copy, and opens the result with the sizes of `manifest`. Throws
+  // Error(timed_out) at the limit.
   virtual Task<std::shared_ptr<Images>> copy_replica(Manifest manifest, Duration time_limit) = 0;
   // As promote(), with the closed copy. `manifest` has the copy's disks or fewer, and none that is larger.
   virtual Task<void> promote_copy(Manifest manifest) = 0;
@@ -195,6 +206,14 @@ class Replicating {
   virtual Task<void> remove_copy(std::string uuid) = 0;
   // How much must be freed before spool_storage() takes any more data, as when other programs have used its reserve.
   virtual Task<Bytes> spool_shortfall() { co_return Bytes(0); }
+
+  // Renames a closed image atomically and durably, and deletes one that has the new name. Absence is no error.
+  virtual Task<void> rename_image(std::string uuid, std::string from, std::string to) = 0;
+  // Absence is no error.
+  virtual Task<void> remove_image(std::string uuid, std::string image) = 0;
+  // One image as disk 0, decrypted. It takes no lock, so the image may also be open for writing, but idle. Null if
+  // there is no such image, or if it has another size.
+  virtual Task<std::shared_ptr<Disks>> read_replica(std::string uuid, std::string image, Bytes size) = 0;
 };
 
 }  // namespace dwcp::replication

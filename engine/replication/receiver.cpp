@@ -8,7 +8,6 @@
 namespace dwcp::replication {
 namespace {
 
-constexpr Bytes disk_size_max = GiB(65536);
 constexpr std::size_t pending_points_max = 4096, window_digests_max = 32768;
 constexpr Duration digest_time_max = std::chrono::seconds(5);
 constexpr unsigned damaged_failures_max = 5;
@@ -57,8 +56,8 @@ Result<Manifest> parse_manifest(ByteSpan bytes) {
                    "a replicated guest may have 64 disks, and 512 KiB of definition and firmware state");
   std::set<std::string> names;
   for (const DiskLayout& disk : manifest->disks) {
-    if (disk.size > disk_size_max)
-      return Failure(Errc::bad_value, "disk '" + disk.name + "' exceeds " + to_string(disk_size_max));
+    if (disk.size > DiskLayout::size_max)
+      return Failure(Errc::bad_value, "disk '" + disk.name + "' exceeds " + to_string(DiskLayout::size_max));
     if (!names.insert(disk.name).second)
       return Failure(Errc::protocol_error, "disk '" + disk.name + "' is listed twice");
   }

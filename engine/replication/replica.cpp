@@ -17,11 +17,25 @@ std::vector<std::string> disk_names(const Manifest& manifest, const Manifest& ot
   return names;
 }
 
-bool can_undo(const Manifest& before, const Manifest& after) {
-  return std::ranges::all_of(before.disks, [&](const DiskLayout& disk) {
+// Whether a disk is removed, replaced or shrunk.
+bool loses_disk_space(const Manifest& before, const Manifest& after) {
+  return std::ranges::any_of(before.disks, [&](const DiskLayout& disk) {
     const auto same = find_same_disk(after.disks, disk);
-    return same && after.disks[*same].size >= disk.size;
+    return !same || after.disks[*same].size < disk.size;
   });
+}
+
+// `index` still has the earlier point as its current one.
+void retire_images(ReplicaIndex& index, const std::vector<CheckedImage>& images, const Manifest& after) {
+  index.last_before_loss = index.current->point.sequence;
+  for (const CheckedImage& image : images) {
+    if (find_same_disk(after.disks, image.view.layout)) continue;
+    RetiredImage& retired = index.retired.emplace_back(
+        RetiredImage{image.state, index.current->point.sequence, index.current->manifest_hash});
+    retired.suspect = image.suspect || !image.state.damage.empty();
+    retired.state.damage.clear();  // nothing can repair it, and the pass finds it again
+    if (retired.suspect) index.scrub.restart();
+  }
 }
 
 // For thinning, which the wall clock may only reduce. The replica's clock stands still while its agent is down.
@@ -86,19 +100,33 @@ Task<void> Replica::settle(Mark wanted) {
     else
       co_await forget_points();
   }
+  if (failure.code == Errc::storage_full && wanted == 0) co_await attempt(free_retired_image());
   throw Error(failure);
+}
+
+// While the images are between two points, no new point can arrive and so no old one expires.
+Task<void> Replica::free_retired_image() {
+  if (!index().current || index().promotion || index().rewind_to != 0) co_return;
+  if (std::ranges::count(index().images, 0U, &ImageState::contents) == 0) co_return;
+  ReplicaIndex next = index();
+  const auto large = std::ranges::find_if(
+      next.retired, [&](const RetiredImage& image) { return image.state.size >= Bytes(next.current->log_size); });
+  if (large == next.retired.end()) co_return;
+  co_await give_up_image(next, static_cast<std::size_t>(large - next.retired.begin()),
+                         "a new point needs the space of the former disk " + large->state.disk);
+  co_await files_.save(std::move(next));
+  co_await files_.sweep();
 }
 
 Task<void> Replica::advance(Mark wanted) {
   co_await images_.inspect();
   while (index().current) {
+    if (index().rewind_to != 0 && index().current->log == 0) co_await rewind();
     const Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
     co_await images_.open(manifest);
     const bool is_applied = index().current->log == 0 && index().required == disk_names(manifest, manifest) &&
                             std::ranges::count(index().images, 0U, &ImageState::contents) == 0;
-    if (index().rewind_to != 0 && index().current->log == 0)
-      co_await rewind(manifest);
-    else if (!is_applied)
+    if (!is_applied)
       co_await apply_current(manifest);
     else if (!index().pending.empty())
       co_await start_next_point(wanted);
@@ -140,8 +168,9 @@ Task<void> Replica::apply_current(Manifest manifest) {
 }
 
 // The images are about to become the guest's disks, so their digests are not maintained.
-Task<void> Replica::rewind(Manifest manifest) {
-  const std::shared_ptr<Images> disks = co_await images_.open(std::move(manifest));
+Task<void> Replica::rewind() {
+  const Manifest earlier = co_await manifest_of(index().rewind_to);
+  const std::shared_ptr<Images> disks = co_await images_.reinstate(earlier);
   co_await undo(disks.get(), index().rewind_to);
   co_await disks->flush();
   ReplicaIndex next = index();
@@ -149,7 +178,8 @@ Task<void> Replica::rewind(Manifest manifest) {
   next.current = *target;
   next.current->log = next.current->log_size = 0;
   next.history.erase(target, next.history.end());
-  const Manifest earlier = co_await files_.manifest(next.current->manifest_hash);
+  std::erase_if(next.retired,
+                [&](const RetiredImage& image) { return image.last_point >= next.current->point.sequence; });
   next.required = disk_names(earlier, earlier);
   next.images.clear();
   co_await files_.save(std::move(next));
@@ -166,11 +196,13 @@ Task<void> Replica::start_next_point(Mark wanted) {
     images.push_back(std::move(image));
   }
   ReplicaIndex next = index();
-  if (retention_.time == Duration(0) || !can_undo(before, after)) {
+  if (retention_.time == Duration(0) && retention_.is_binding) {
     next.history.clear();
   } else {
+    const bool has_loss = loses_disk_space(before, after);
+    if (has_loss) retire_images(next, images, after);
     // A point that follows the last kept one closely is skipped: its undo records extend that one's log.
-    if (next.history.empty() || next.history.back().lost || next.current->mark == wanted ||
+    if (next.history.empty() || next.history.back().lost || next.current->mark == wanted || has_loss ||
         distance(next.history.back(), *next.current) >= retention_.time / history_points)
       next.history.push_back(*next.current);
     const Failure failure = co_await attempt(write_undo(next, images, point));
@@ -194,27 +226,39 @@ Task<void> Replica::start_next_point(Mark wanted) {
   co_await files_.save(std::move(next));
 }
 
-// Extends the log of the newest point of the history by what `point` overwrites.
+// Extends the log of the newest point of the history by what `point` overwrites or cuts off.
 Task<void> Replica::write_undo(ReplicaIndex& next, std::vector<CheckedImage> images, StoredPoint point) {
-  if (point.log == 0) co_return;
-  StoredPoint undo = next.history.back();
-  if (undo.log == 0) undo.log = point.log + 1;  // spools have odd numbers
   const Manifest before = co_await files_.manifest(index().current->manifest_hash);
   const Manifest after = co_await files_.manifest(point.manifest_hash);
+  if (point.log == 0 && !loses_disk_space(before, after)) co_return;
+  StoredPoint undo = next.history.back();
+  if (undo.log == 0) undo.log = (point.log != 0 ? point.log : random_id(platform_)) + 1;  // spools have odd numbers
   const auto log = co_await files_.log(undo, before);
   BlocksByDisk lost;
   const ApplyWrites save_old = [&](std::size_t disk, std::vector<DiskWrite> writes) -> Task<void> {
     const auto existing = find_same_disk(before.disks, after.disks[disk]);
     if (!existing) co_return;
+    // A disk that grows may have been larger before, and then an earlier point needs the zeros of the new space.
+    const Bytes size = next.spans_loss() ? DiskLayout::size_max : before.disks[*existing].size;
     BlockSet& lost_here = lost[after.disks[disk].name];
     std::optional<Batch> old =
-        co_await undo_batch(platform_.compute(), images[*existing], std::move(writes), lost_here);
+        co_await undo_batch(platform_.compute(), images[*existing], size, std::move(writes), lost_here);
     if (old) co_await log->append_or_count(std::move(*old));
     co_await check_overflow(*log, false);
-    if (log->size() > retention_.space.value)
+    if (retention_.is_binding && log->size() > retention_.space.value)
       throw Error(Errc::out_of_budget, "the changes exceed the " + to_string(retention_.space) + " for earlier points");
   };
   co_await replay_log(platform_.compute(), files_, point, after, Direction::forwards, save_old);
+  for (std::size_t disk = 0; disk < after.disks.size(); ++disk) {
+    const auto existing = find_same_disk(before.disks, after.disks[disk]);
+    if (!existing || after.disks[disk].size >= before.disks[*existing].size) continue;
+    BlockSet tail = co_await blocks_cut_off(images[*existing], after.disks[disk].size);
+    while (!tail.empty()) {
+      std::vector<DiskWrite> zeros;
+      for (const Extent& extent : tail.take(batch_blocks)) zeros.push_back({extent, {}});
+      co_await save_old(disk, std::move(zeros));
+    }
+  }
   co_await check_overflow(*log, true);
   co_await log->sync();
   const std::size_t count = co_await points_needing(platform_.compute(), files_, next.history, before, std::move(lost));
@@ -231,18 +275,52 @@ void Replica::mark_lost(ReplicaIndex& index, std::size_t begin, std::size_t end,
     platform_.record("replication.points_lost", {{"vm", index.vm.text}, {"count", count}, {"reason", reason}});
 }
 
+Task<void> Replica::give_up_image(ReplicaIndex& index, std::size_t retired, std::string reason) {
+  const RetiredImage& image = index.retired.at(retired);
+  std::uint64_t count = 0;
+  for (StoredPoint& stored : index.history) {
+    if (stored.lost || index.retired_for(image.state.disk, stored.point.sequence) != &image) continue;
+    const Manifest manifest = co_await files_.manifest(stored.manifest_hash);
+    stored.lost = std::ranges::count(manifest.disks, image.state.disk, &DiskLayout::name) > 0;
+    count += stored.lost ? 1 : 0;
+  }
+  platform_.record("replication.points_lost", {{"vm", index.vm.text}, {"count", count}, {"reason", reason}});
+  index.retired.erase(index.retired.begin() + static_cast<std::ptrdiff_t>(retired));
+  if (index.scrub.active) index.scrub.restart();  // its position counts the images
+}
+
 void Replica::prune(ReplicaIndex& index, Mark wanted) const {
   const auto has_expired = [&](const StoredPoint& point) {
     return index.current->clock - point.clock > retention_.time &&
            (point.lost || std::ranges::count(index.history, false, &StoredPoint::lost) > history_points_min);
   };
+  const auto exceeds_limits = [&] {
+    return retention_.is_binding && (index.history_size() > retention_.space || has_expired(index.history.front()));
+  };
   while (!index.history.empty() && index.history.front().mark != wanted &&
-         (index.history.size() > std::size_t{2} * history_points || index.history_size() > retention_.space ||
-          has_expired(index.history.front())))
+         (index.history.size() > std::size_t{2} * history_points || exceeds_limits()))
     index.history.erase(index.history.begin());
 }
 
+Task<Manifest> Replica::manifest_of(Mark point) {
+  const std::vector<StoredPoint> points = index().points();
+  const auto found = std::ranges::find(points, point, &StoredPoint::mark);
+  if (found == points.end()) throw Error(Errc::not_found, "the recovery point no longer exists");
+  Manifest manifest = co_await files_.manifest(found->manifest_hash);
+  for (DiskLayout& disk : manifest.disks)
+    if (const RetiredImage* image = index().retired_for(disk.name, found->point.sequence))
+      disk.retired_image = image->name();
+  co_return manifest;
+}
+
 Task<void> Replica::require_intact(Mark point) {
+  if (std::ranges::any_of(index().retired, &RetiredImage::suspect)) {
+    const Manifest wanted = co_await manifest_of(point);
+    for (const RetiredImage& image : index().retired)
+      if (image.suspect && std::ranges::count(wanted.disks, image.name(), &DiskLayout::retired_image) > 0)
+        throw Error(Errc::checksum_mismatch, "the image of the former disk " + image.state.disk +
+                                                 " may have changed, and its check is not complete yet");
+  }
   const std::string report = damage_report();
   if (report.empty()) co_return;
   const std::vector<StoredPoint> history = index().history;
@@ -265,8 +343,7 @@ Task<void> Replica::undo(Images* overlay, Mark to) {
   const std::vector<StoredPoint> history = index().history;
   const auto target = std::ranges::find(history, to, &StoredPoint::mark);
   if (target == history.end() || target->lost) throw Error(Errc::not_found, "the recovery point no longer exists");
-  co_await files_.manifest(target->manifest_hash);
-  const Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
+  const Manifest manifest = co_await manifest_of(to);
   const ApplyWrites apply = write_to(overlay);
   for (auto point = history.end(); point != target;)
     co_await replay_log(platform_.compute(), files_, *--point, manifest, Direction::backwards, apply);
@@ -293,7 +370,7 @@ Task<void> Replica::restore_copy(Mark to, Duration time_limit) {
   co_await settle(to);
   co_await undo(nullptr, to);
   co_await close_images();
-  Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
+  Manifest manifest = co_await manifest_of(to);
   const std::shared_ptr<Images> copy = co_await hypervisor_.copy_replica(std::move(manifest), time_limit);
   co_await undo(copy.get(), to);
   co_await copy->flush();

@@ -9,6 +9,7 @@ namespace dwcp::replication {
 struct Retention {
   Duration time{0};
   Bytes space{0};
+  bool is_binding = true;  // false: the limits may be outdated, so they drop no point
 };
 
 // Calls do not overlap.
@@ -42,7 +43,10 @@ class Replica {
 
   // Throws Error(checksum_mismatch) if this point needs a block that is known or suspected to be damaged.
   Task<void> require_intact(Mark point);
-  // Takes an overlay on the settled images back to a point. Without an overlay it only checks the logs.
+  // With DiskLayout::retired_image. Throws Error(not_found).
+  Task<Manifest> manifest_of(Mark point);
+  // Takes an overlay on the settled images back to a point. It has the disks of manifest_of() that point. Without an
+  // overlay it only checks the logs.
   Task<void> undo(Images* overlay, Mark to);
   // Makes the images hold this point, and closes them. Other points may be dropped.
   Task<void> restore(Mark to);
@@ -56,6 +60,8 @@ class Replica {
   Task<void> drop_oldest_point();
   // Stops listing the history's points from `begin` up to `end`.
   void mark_lost(ReplicaIndex& index, std::size_t begin, std::size_t end, const std::string& reason) const;
+  // The same for the points that need a retired image, which is then forgotten.
+  Task<void> give_up_image(ReplicaIndex& index, std::size_t retired, std::string reason);
   // The images remain as the start of a resync.
   Task<void> forget_points();
   Task<void> remove();
@@ -63,7 +69,8 @@ class Replica {
  private:
   Task<void> advance(Mark wanted);
   Task<void> apply_current(Manifest manifest);
-  Task<void> rewind(Manifest manifest);
+  Task<void> rewind();
+  Task<void> free_retired_image();
   Task<void> start_next_point(Mark wanted);
   Task<void> write_undo(ReplicaIndex& next, std::vector<CheckedImage> images, StoredPoint point);
   void prune(ReplicaIndex& index, Mark wanted) const;

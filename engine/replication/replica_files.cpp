@@ -1,6 +1,5 @@
 #include "engine/replication/replica_files.hpp"
 
-#include <set>
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/state_file.hpp"
 #include "engine/replication/digest_upgrade.hpp"
@@ -70,6 +69,7 @@ Task<void> ReplicaFiles::store_marker() {
 Task<void> ReplicaFiles::save(ReplicaIndex index) {
   co_await maybe_delay(platform_);
   index.clock = clock();
+  index.drop_unused_images();
   co_await store_marker();
   in_doubt_ = true;
   co_await index_file_.write(encode_index(index));
@@ -113,8 +113,10 @@ Task<void> ReplicaFiles::repair_manifests() {
   }
 }
 
-Task<std::shared_ptr<BatchLog>> ReplicaFiles::log(StoredPoint point, Manifest keyed_by) {
+Task<std::shared_ptr<BatchLog>> ReplicaFiles::log(StoredPoint point, Manifest keyed_by,
+                                                  std::set<std::string> left_sealed) {
   SpoolKeys keys = co_await spool_keys(hypervisor_, std::move(keyed_by));
+  for (const std::string& disk : left_sealed) keys.erase(disk);
   auto file =
       co_await hypervisor_.spool_storage().open(directory_ + "/" + log_name(point.log), platform::OpenMode::create);
   co_return std::make_shared<BatchLog>(platform_, std::move(file), std::move(keys), point.log_size);
@@ -145,10 +147,14 @@ Task<void> ReplicaFiles::sweep() {
   for (const StoredPoint& point : index_.stored_points())
     needed.insert(
         {manifest_name(point.manifest_hash), manifest_name(point.manifest_hash) + mirror_suffix, log_name(point.log)});
-  for (const ImageState& image : index_.images) needed.insert(digests_name(image.digests));
+  for (std::size_t i = 0; i < index_.image_count(); ++i) needed.insert(digests_name(index_.image(i).digests));
   const std::vector<std::string> names = co_await hypervisor_.spool_storage().list(directory_);
   for (const std::string& name : names)
     if (!needed.contains(name)) co_await hypervisor_.spool_storage().remove(directory_ + "/" + name);
+  const std::vector<ImageStamp> images = co_await hypervisor_.stamp_replica(index_.uuid);
+  for (const ImageStamp& image : images)
+    if (is_retired(image.disk) && std::ranges::count(index_.retired, image.disk, &RetiredImage::name) == 0)
+      co_await hypervisor_.remove_image(index_.uuid, image.disk);
 }
 
 Task<void> ReplicaFiles::erase() {

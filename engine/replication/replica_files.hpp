@@ -8,6 +8,8 @@
 //   replication/ID/NUMBER.blockindex  DigestIndex
 #pragma once
 
+#include <set>
+
 #include "engine/replication/batch_log.hpp"
 #include "engine/replication/digest_index.hpp"
 #include "engine/replication/mirrored_file.hpp"
@@ -26,6 +28,7 @@ class ReplicaFiles {
   const ReplicaIndex& index() const { return index_; }
   // ReplicaIndex::clock as it is now. Each save() stores it.
   Duration clock() const { return platform_.now() - clock_origin_; }
+  // It leaves out the retired images that no point needs any more.
   Task<void> save(ReplicaIndex index);
   // A failed or interrupted save() may have taken effect. This makes both stored copies equal index() again.
   Task<void> resolve_failed_save();
@@ -34,9 +37,13 @@ class ReplicaFiles {
   Task<void> store_manifest(Manifest manifest);
   // Restores the damaged copies of the listed points' manifests.
   Task<void> repair_manifests();
-  Task<std::shared_ptr<BatchLog>> log(StoredPoint point, Manifest keyed_by);
+  // The records of the disks in `left_sealed` are read without decryption.
+  Task<std::shared_ptr<BatchLog>> log(StoredPoint point, Manifest keyed_by, std::set<std::string> left_sealed);
+  Task<std::shared_ptr<BatchLog>> log(StoredPoint point, Manifest keyed_by) {
+    return log(point, std::move(keyed_by), {});
+  }
   Task<std::shared_ptr<DigestIndex>> digests(std::uint64_t number, Manifest manifest, std::size_t disk);
-  // Removes the files that the index does not refer to.
+  // Removes the files and the retired images that the index does not refer to.
   Task<void> sweep();
   Task<void> erase();
 

@@ -19,7 +19,10 @@ class ReplicaImages {
 
   // With the layout of `manifest`, which must be the current point's if there is one.
   Task<std::shared_ptr<Images>> open(Manifest manifest);
-  // One disk of the current point. Digests that are missing or stale start again empty.
+  // For a rewind: gives the images the layout of an earlier point, and opens them. Retired ones become current again.
+  Task<std::shared_ptr<Images>> reinstate(Manifest earlier);
+  // `disk` is as in ReplicaIndex::image(). Digests that are missing or stale start again empty. Throws Error(not_found)
+  // if a retired image is gone.
   Task<CheckedImage> checked(Manifest current, std::size_t disk);
   Task<void> close();
 
@@ -33,6 +36,9 @@ class ReplicaImages {
 
  private:
   const ReplicaIndex& index() const { return files_.index(); }
+  Task<std::shared_ptr<Images>> open_with(Manifest manifest, std::vector<std::string> required);
+  Task<void> rename_retired();
+  Task<DiskView> read_retired(RetiredImage image, Manifest manifest);
 
   platform::Platform& platform_;
   Replicating& hypervisor_;
@@ -40,6 +46,7 @@ class ReplicaImages {
   std::shared_ptr<Images> images_;
   std::vector<DiskLayout> layout_;  // of images_
   std::vector<ImageStamp> opened_;
+  std::pair<std::string, std::shared_ptr<Disks>> retired_;         // the one that is being checked, with its name
   std::map<std::uint64_t, std::shared_ptr<DigestIndex>> digests_;  // by number
   std::string missing_;
 };

@@ -3,7 +3,7 @@
 namespace dwcp::replication {
 namespace {
 
-constexpr std::string_view extension_prefix = "/dwcp-extension-1/";
+constexpr std::string_view extension_prefix = "/dwcp-extension-1/", earlier_points_prefix = "/dwcp-extension-2/";
 constexpr Duration label_jitter = std::chrono::seconds(1);  // the wall clock has whole seconds
 
 std::vector<StoredPoint*> points_in(ReplicaIndex& index) {
@@ -36,6 +36,22 @@ void number_points(ReplicaIndex& index) {
   }
 }
 
+// Removes the entry from `required`. Empty if there is none.
+std::string take_extension(ReplicaIndex& index, std::string_view prefix) {
+  std::string extension;
+  std::erase_if(index.required, [&](const std::string& entry) {
+    if (entry.starts_with(prefix)) extension = entry.substr(prefix.size());
+    return entry.starts_with(prefix);
+  });
+  return extension;
+}
+
+// The second extension. `points` are the oldest of the history.
+void visit_earlier_points(ReplicaIndex& index, std::vector<StoredPoint>& points, const auto& visit) {
+  visit(index.last_before_loss, index.retired, points);
+  for (StoredPoint& point : points) visit(point.point.sequence, point.clock, point.lost);
+}
+
 }  // namespace
 
 static auto fields_of(StoredPoint& stored) {
@@ -57,6 +73,9 @@ static auto fields_of(ImageState& image) {
   return std::tie(image.disk, image.size, image.digests, image.indexed, image.generation, image.digests_size,
                   image.file, image.contents, image.damage);
 }
+static auto fields_of(RetiredImage& image) {
+  return std::tie(image.state, image.last_point, image.manifest_hash, image.renamed, image.suspect);
+}
 static auto fields_of(ScrubState& scrub) {
   return std::tie(scrub.pass, scrub.active, scrub.urgent, scrub.suspect, scrub.indexing, scrub.disk, scrub.offset,
                   scrub.checked_at, scrub.checked_clock, scrub.found);
@@ -69,28 +88,48 @@ static std::uint64_t hash_of_points(const ReplicaIndex& index) {
 }
 
 ByteVector encode_index(ReplicaIndex index) {
-  FieldWriter out;
-  out.put_bytes(as_bytes(extension_prefix)).put(hash_of_points(index));
-  visit_extension(index, [&](const auto&... member) { (write_field(out, member), ...); });
-  index.required.emplace_back(as_text(out.take()));
+  const auto end = std::ranges::find_if(
+      index.history, [&](const StoredPoint& stored) { return stored.point.sequence > index.last_before_loss; });
+  std::vector<StoredPoint> earlier;
+  if (index.last_before_loss != 0) {
+    earlier.assign(index.history.begin(), end);
+    index.history.erase(index.history.begin(), end);
+  }
+  const auto add_extension = [&index](std::string_view prefix, const auto& visit_members) {
+    FieldWriter out;
+    out.put_bytes(as_bytes(prefix)).put(hash_of_points(index));
+    visit_members([&](const auto&... member) { (write_field(out, member), ...); });
+    index.required.emplace_back(as_text(out.take()));
+  };
+  add_extension(extension_prefix, [&](const auto& write) { visit_extension(index, write); });
+  if (!earlier.empty())
+    add_extension(earlier_points_prefix, [&](const auto& write) { visit_earlier_points(index, earlier, write); });
   return serialize(index);
 }
 
 Result<ReplicaIndex> decode_index(ByteSpan bytes) {
   auto index = deserialize<ReplicaIndex>(bytes);
   if (!index) return index;
-  std::string extension;
-  std::erase_if(index->required, [&](const std::string& entry) {
-    if (entry.starts_with(extension_prefix)) extension = entry.substr(extension_prefix.size());
-    return entry.starts_with(extension_prefix);
-  });
-  FieldReader in(as_bytes(extension));
-  if (in.get<std::uint64_t>() != hash_of_points(*index) || !in.ok()) {
+  const std::string first = take_extension(*index, extension_prefix);
+  const std::string second = take_extension(*index, earlier_points_prefix);
+  const std::uint64_t hash = hash_of_points(*index);
+  bool is_malformed = false;
+  // False: the extension is absent or stale.
+  const auto read_extension = [&](const std::string& extension, const auto& visit_members) {
+    FieldReader in(as_bytes(extension));
+    if (in.get<std::uint64_t>() != hash || !in.ok()) return false;
+    visit_members([&](auto&... member) { (read_field(in, member), ...); });
+    is_malformed = is_malformed || !in.ok() || !in.at_end();
+    return true;
+  };
+  if (!read_extension(first, [&](const auto& read) { visit_extension(*index, read); })) {
     number_points(*index);
     return index;
   }
-  visit_extension(*index, [&](auto&... member) { (read_field(in, member), ...); });
-  if (!in.ok() || !in.at_end()) return Failure(Errc::protocol_error, "a replica's index is malformed");
+  std::vector<StoredPoint> earlier;
+  read_extension(second, [&](const auto& read) { visit_earlier_points(*index, earlier, read); });
+  if (is_malformed) return Failure(Errc::protocol_error, "a replica's index is malformed");
+  index->history.insert(index->history.begin(), earlier.begin(), earlier.end());
   return index;
 }
 
@@ -124,6 +163,23 @@ std::vector<StoredPoint> ReplicaIndex::points() const {
   std::vector<StoredPoint> all = stored_points();
   std::erase_if(all, [](const StoredPoint& point) { return point.lost; });
   return all;
+}
+
+const RetiredImage* ReplicaIndex::retired_for(const std::string& disk, std::uint64_t point) const {
+  const auto found = std::ranges::find_if(
+      retired, [&](const RetiredImage& image) { return image.state.disk == disk && image.last_point >= point; });
+  return found == retired.end() ? nullptr : &*found;
+}
+
+void ReplicaIndex::drop_unused_images() {
+  std::vector<RetiredImage> used;
+  for (const RetiredImage& image : retired)
+    if (std::ranges::any_of(history, [&](const StoredPoint& stored) {
+          return !stored.lost && retired_for(image.state.disk, stored.point.sequence) == &image;
+        }))
+      used.push_back(image);
+  if (used.size() != retired.size() && scrub.active) scrub.restart();  // its position counts them
+  retired = std::move(used);
 }
 
 const StoredPoint* ReplicaIndex::newest() const {

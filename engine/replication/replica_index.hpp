@@ -2,7 +2,8 @@
 //
 // The stored form is that of 0.3.0, so that an agent can be downgraded. Newer members are an extension, which is stored
 // as an entry of `required` that names no disk. An agent of 0.3.0 drops that entry before it changes an image, so the
-// extension is never stale.
+// extension is never stale. A second such entry has the points from before a disk was removed, replaced or shrunk,
+// which agents before 0.4 could not restore.
 #pragma once
 
 #include "engine/replication/messages.hpp"
@@ -50,13 +51,24 @@ struct ImageState {
   void clear_damage(Extent range);
 };
 
+// The image of a disk that the guest no longer has, with its contents at the last point that had it.
+struct RetiredImage {
+  ImageState state;
+  std::uint64_t last_point = 0, manifest_hash = 0;  // the number of that point, and its manifest
+  bool renamed = false;                             // the hypervisor knows it by name()
+  bool suspect = false;                             // it may have changed, and no pass has covered it since
+
+  std::string name() const { return state.disk + retired_image_mark + std::to_string(last_point); }
+};
+
 struct ScrubState {
   std::uint64_t pass = 0;  // rises with each start
   bool active = false;
   bool urgent = false;    // it ignores the I/O budget
   bool suspect = false;   // something else has modified an image, and no pass has covered the images since
   bool indexing = false;  // this pass has computed digests, so it is no check
-  // The next block. After the last disk, `offset` is the number of the last point whose undo log was read.
+  // The next block; `disk` is as in ReplicaIndex::image(). After the last image, `offset` is the number of the last
+  // point whose undo log was read.
   std::uint64_t disk = 0, offset = 0;
   std::optional<PointTime> checked_at = {};  // the end of the last full check
   Duration checked_clock{0};
@@ -88,6 +100,21 @@ struct ReplicaIndex {
   std::vector<ImageState> images = {};  // as in the manifest of `current`; empty: not inspected yet
   ScrubState scrub = {};
   std::optional<KeptPoints> kept = {};
+  std::vector<RetiredImage> retired = {};  // oldest first
+  std::uint64_t last_before_loss = 0;      // the number of the last point before a disk was removed, replaced or shrunk
+
+  // The images of the current point, and then the retired ones.
+  std::size_t image_count() const { return images.size() + retired.size(); }
+  const ImageState& image(std::size_t i) const { return i < images.size() ? images[i] : retired_at(i).state; }
+  ImageState& image(std::size_t i) { return i < images.size() ? images[i] : retired_at(i).state; }
+  const RetiredImage& retired_at(std::size_t i) const { return retired.at(i - images.size()); }
+  RetiredImage& retired_at(std::size_t i) { return retired.at(i - images.size()); }
+  // The image that holds a disk of the point with this number. Null: the current one.
+  const RetiredImage* retired_for(const std::string& disk, std::uint64_t point) const;
+  // Forgets the retired images that no listed point can need.
+  void drop_unused_images();
+  // Whether the history has points from before a disk was removed, replaced or shrunk.
+  bool spans_loss() const { return !history.empty() && history.front().point.sequence <= last_before_loss; }
 
   std::vector<StoredPoint> stored_points() const;  // oldest first
   std::vector<StoredPoint> points() const;         // those that are not lost

@@ -70,7 +70,7 @@ bool Scrubber::can_step() const {
 }
 
 bool Scrubber::has_covered_images() const {
-  return !index().scrub.active || index().scrub.disk >= index().images.size();
+  return !index().scrub.active || index().scrub.disk >= index().image_count();
 }
 
 Task<Bytes> Scrubber::step() {
@@ -87,7 +87,9 @@ Task<Bytes> Scrubber::step() {
   }
   Bytes read{0};
   const auto check = [&]() -> Task<void> {
-    Task<Bytes> part = position_.disk < manifest.disks.size() ? check_image(manifest) : check_log(manifest);
+    Task<Bytes> part = position_.disk < manifest.disks.size()   ? check_image(manifest)
+                       : position_.disk < index().image_count() ? check_retired(manifest)
+                                                                : check_log(manifest);
     read = co_await std::move(part);
   };
   const Failure failure = co_await attempt(check());
@@ -139,8 +141,8 @@ Task<std::vector<Extent>> Scrubber::find_damage(const Manifest& manifest, std::v
 
 Task<Bytes> Scrubber::check_image(Manifest manifest) {
   const std::size_t disk = position_.disk;
-  const std::uint64_t begin = position_.offset, size = round_up(manifest.disks[disk].size.value, block_size);
-  const std::uint64_t indexed = index().images[disk].indexed;
+  const std::uint64_t begin = position_.offset, size = round_up(index().image(disk).size.value, block_size);
+  const std::uint64_t indexed = index().image(disk).indexed;
   const bool indexing = begin >= indexed;
   const std::uint64_t limit = indexing ? size : std::min(size, indexed);
   Bytes read{0};
@@ -162,9 +164,12 @@ Task<Bytes> Scrubber::check_image(Manifest manifest) {
     damage.insert(damage.end(), extents.begin(), extents.end());
   }
   if (position_.pass != index().scrub.pass) co_return read;
+  const bool is_current = disk < manifest.disks.size();
+  if (!is_current && (!damage.empty() || (indexing && index().retired_at(disk).suspect)))
+    throw Error(Errc::checksum_mismatch, "the image of the former disk " + index().image(disk).disk + " is damaged");
 
   ReplicaIndex next = index();
-  ImageState& state = next.images[disk];
+  ImageState& state = next.image(disk);
   if (!indexing) state.clear_damage({begin, position_.offset - begin});
   state.damage.insert(std::ranges::lower_bound(state.damage, begin, {}, &Extent::offset), damage.begin(), damage.end());
   for (const Extent& extent : damage) next.scrub.found += Bytes(extent.length);
@@ -183,14 +188,39 @@ Task<Bytes> Scrubber::check_image(Manifest manifest) {
   const bool has_new_digests = indexing || rebuilt > 0;
   if (has_new_digests) co_await replica_.checks().commit_digests(state);
   if (is_done) {
+    if (!is_current) next.retired_at(disk).suspect = false;
     ++position_.disk;
     position_.offset = 0;
     allocated_ = {};
   }
-  if (position_.disk == manifest.disks.size()) next.scrub.suspect = false;
-  if (is_done || has_new_digests || !damage.empty() || state.damage != index().images[disk].damage ||
+  if (is_current && position_.disk == manifest.disks.size()) next.scrub.suspect = false;
+  if (is_done || has_new_digests || !damage.empty() || state.damage != index().image(disk).damage ||
       platform_.now() - saved_at_ >= position_save_interval)
     co_await save(std::move(next));
+  co_return read;
+}
+
+// Nothing can repair a retired image. No failure here may keep the pass from ending, because failovers wait for that.
+Task<Bytes> Scrubber::check_retired(Manifest manifest) {
+  const std::size_t disk = position_.disk;
+  Bytes read{0};
+  const auto check = [&]() -> Task<void> { read = co_await check_image(manifest); };
+  const Failure failure = co_await attempt(check());
+  if (!failure.code) co_return read;
+  co_await attempt(replica_.close_images());
+  if (position_.pass != index().scrub.pass) co_return read;
+  ReplicaIndex next = index();
+  allocated_ = {};
+  if (failure.code == Errc::checksum_mismatch || failure.code == Errc::not_found) {
+    co_await replica_.give_up_image(next, disk - next.images.size(), failure.detail);
+    co_await replica_.files().save(std::move(next));
+    co_return read;
+  }
+  platform_.record("replication.failed", {{"vm", next.vm.text}, {"reason", failure.detail}});
+  next.retired_at(disk).suspect = true;  // for example, its secret is gone
+  position_.disk = disk + 1;
+  position_.offset = 0;
+  co_await save(std::move(next));
   co_return read;
 }
 
@@ -218,7 +248,7 @@ Task<Bytes> Scrubber::check_log(Manifest manifest) {
   const Bytes size(point->log_size);
   const auto number = static_cast<std::size_t>(point - next.history.begin());
   const Failure log = co_await attempt(
-      replay_log(platform_.compute(), replica_.files(), *point, manifest, Direction::forwards, nullptr));
+      replay_log(platform_.compute(), replica_.files(), *point, manifest, Direction::backwards, nullptr));
   const auto read_manifest = [&]() -> Task<void> { co_await replica_.files().manifest(point->manifest_hash); };
   Failure failure = log;
   if (!failure.code) failure = co_await attempt(read_manifest());

@@ -26,6 +26,7 @@ class Scrubber {
  private:
   const ReplicaIndex& index() const { return replica_.index(); }
   Task<Bytes> check_image(Manifest manifest);
+  Task<Bytes> check_retired(Manifest manifest);
   Task<Bytes> check_log(Manifest manifest);
   Task<std::vector<Extent>> next_blocks(const CheckedImage& image, std::uint64_t limit);
   Task<std::vector<Extent>> find_damage(const Manifest& manifest, std::vector<Extent> extents);

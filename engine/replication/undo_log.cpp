@@ -1,6 +1,7 @@
 #include "engine/replication/undo_log.hpp"
 
 #include "engine/replication/attempt.hpp"
+#include "engine/replication/zero_ranges.hpp"
 
 namespace dwcp::replication {
 namespace {
@@ -34,6 +35,24 @@ Task<void> rebuild_lost(const CheckedImage& image, HashedBlocks& blocks) {
     if (image.can_rebuild(blocks[i])) blocks[i] = actual[i];
 }
 
+// The disks of `manifest` whose records in the undo log of `point` are those of another image with the same name.
+std::set<std::string> other_images(const ReplicaIndex& index, const StoredPoint& point, const Manifest& manifest) {
+  std::set<std::string> disks;
+  for (const DiskLayout& disk : manifest.disks) {
+    const RetiredImage* logged = index.retired_for(disk.name, point.point.sequence + 1);
+    if ((logged ? logged->name() : "") != disk.retired_image) disks.insert(disk.name);
+  }
+  return disks;
+}
+
+void clip_writes(std::vector<DiskWrite>& writes, Bytes size) {
+  std::erase_if(writes, [&](const DiskWrite& write) { return write.extent.offset >= size.value; });
+  if (writes.empty() || writes.back().extent.end() <= size.value) return;
+  DiskWrite& last = writes.back();
+  last.extent.length = size.value - last.extent.offset;
+  if (!last.data.empty()) last.data = last.data.sub(0, last.extent.length);
+}
+
 }  // namespace
 
 bool CheckedImage::can_rebuild(const HashedBlock& stored) const {
@@ -43,15 +62,21 @@ bool CheckedImage::can_rebuild(const HashedBlock& stored) const {
 Task<void> replay_log(platform::Compute& compute, ReplicaFiles& files, StoredPoint point, Manifest manifest,
                       Direction direction, ApplyWrites apply) {
   if (point.log == 0) co_return;
-  const auto log = co_await files.log(point, manifest);
+  const bool is_undo = direction == Direction::backwards;
+  std::set<std::string> skipped;
+  if (is_undo) skipped = other_images(files.index(), point, manifest);
+  const auto log = co_await files.log(point, manifest, skipped);
   std::vector<std::uint64_t> offsets = co_await log->offsets();
-  if (direction == Direction::backwards) std::ranges::reverse(offsets);
+  if (is_undo) std::ranges::reverse(offsets);
   for (const std::uint64_t offset : offsets) {
     Batch batch = co_await log->read(offset);
-    if (!apply) continue;
+    if (!apply || skipped.contains(batch.disk)) continue;
+    if (is_undo && std::ranges::count(manifest.disks, batch.disk, &DiskLayout::name) == 0) continue;
     const std::size_t disk = disk_index(manifest, batch.disk);
-    std::vector<DiskWrite> writes = co_await decode_batch(compute, std::move(batch), manifest.disks[disk].size);
-    co_await apply(disk, std::move(writes));
+    const Bytes size = manifest.disks[disk].size, logged_size = is_undo ? DiskLayout::size_max : size;
+    std::vector<DiskWrite> writes = co_await decode_batch(compute, std::move(batch), logged_size);
+    clip_writes(writes, size);
+    if (!writes.empty()) co_await apply(disk, std::move(writes));
   }
 }
 
@@ -72,10 +97,10 @@ Task<std::size_t> points_needing(platform::Compute& compute, ReplicaFiles& files
   co_return count;
 }
 
-Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedImage& image,
+Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedImage& image, Bytes size,
                                       std::vector<DiskWrite> writes, BlockSet& lost) {
   HashedBlocks after = co_await image.digests->hash(std::move(writes));
-  std::erase_if(after, [&](const HashedBlock& block) { return block.offset >= image.view.layout.size.value; });
+  std::erase_if(after, [&](const HashedBlock& block) { return block.offset >= size.value; });
   const HashedBlocks before = co_await image.digests->read(extents_of(after));
   std::map<std::uint64_t, Slice> contents;
   HashedBlocks wanted;
@@ -100,8 +125,28 @@ Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedI
     std::ranges::copy(block.bytes(), &bytes[logged.size() * block_size]);
     logged.push_back({offset});
   }
-  Batch batch = co_await encode_batch(compute, image.view.layout, extents_of(logged), Slice::adopt(std::move(bytes)));
+  DiskLayout layout = image.view.layout;
+  layout.size = size;
+  Batch batch = co_await encode_batch(compute, layout, extents_of(logged), Slice::adopt(std::move(bytes)));
   co_return batch;
+}
+
+// A hole may be damage, so the digests count too.
+Task<BlockSet> blocks_cut_off(const CheckedImage& image, Bytes size) {
+  const std::uint64_t begin = size.value / block_size * block_size;
+  const std::uint64_t end = round_up(image.view.layout.size.value, block_size);
+  BlockSet blocks;
+  const std::vector<Extent> tail(1, {begin, end - begin});
+  co_await add_allocated(blocks, image.view, tail);
+  for (std::uint64_t offset = image.digests->next_used(begin); offset < end;) {
+    const std::uint64_t page_end = std::min(end, round_up(offset + 1, DigestIndex::page_range));
+    const std::vector<Extent> page(1, {offset, page_end - offset});
+    const HashedBlocks stored = co_await image.digests->read(page);
+    for (const HashedBlock& block : stored)
+      if (!block.digest.is_zero()) blocks.add({block.offset, block_size});
+    offset = image.digests->next_used(page_end);
+  }
+  co_return blocks;
 }
 
 }  // namespace dwcp::replication

@@ -11,7 +11,8 @@ enum class Direction : std::uint8_t { forwards, backwards };
 // `disk` indexes the manifest's disks.
 using ApplyWrites = std::function<Task<void>(std::size_t disk, std::vector<DiskWrite> writes)>;
 
-// Without `apply` it only checks the log. Throws Error(checksum_mismatch).
+// Without `apply` it only checks the log. Backwards, it applies only what belongs to the images of `manifest` and lies
+// within its sizes. Throws Error(checksum_mismatch).
 Task<void> replay_log(platform::Compute& compute, ReplicaFiles& files, StoredPoint point, Manifest manifest,
                       Direction direction, ApplyWrites apply);
 
@@ -31,8 +32,11 @@ struct CheckedImage {
 };
 
 // The old contents of the blocks that `writes` change, if there are any. Blocks that stay the same are not
-// read. A block that fails its digest twice is left out, and added to `lost`.
-Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedImage& image,
+// read. Those beyond `size` are left out. So is a block that fails its digest twice, which is added to `lost`.
+Task<std::optional<Batch>> undo_batch(platform::Compute& compute, const CheckedImage& image, Bytes size,
                                       std::vector<DiskWrite> writes, BlockSet& lost);
+
+// The blocks that may hold data, and that the image loses in whole or in part if it shrinks to `size`.
+Task<BlockSet> blocks_cut_off(const CheckedImage& image, Bytes size);
 
 }  // namespace dwcp::replication

@@ -16,8 +16,14 @@ ByteVector definition_bytes(const std::string& uuid) {
   return {bytes.begin(), bytes.end()};
 }
 
-// Its key among the host's replicas.
+// Their keys among the host's replicas.
 std::string copy_name(const std::string& uuid) { return uuid + "/copy"; }
+std::string retired_set_name(const std::string& uuid) { return uuid + "/retired"; }
+
+Manifest without_disks(Manifest manifest) {
+  manifest.disks.clear();
+  return manifest;
+}
 
 Error replica_in_use(const Manifest& manifest) {
   return Error(ErrorKind::busy, "the replica of guest '" + manifest.vm.text + "' is in use");
@@ -177,6 +183,45 @@ ImageAccess GuestHost::ReplicationPort::lock_replica(const Manifest& manifest) {
   return access;
 }
 
+ReplicaImages* GuestHost::ReplicationPort::set_of(const std::string& uuid, const std::string& image) {
+  const auto found = host_->replicas.find(replication::is_retired(image) ? retired_set_name(uuid) : uuid);
+  return found == host_->replicas.end() ? nullptr : found->second.images.get();
+}
+
+std::shared_ptr<ReplicaImages> GuestHost::ReplicationPort::copy_images(const Manifest& manifest) {
+  auto copies = std::make_shared<ReplicaImages>();
+  for (const replication::DiskLayout& disk : manifest.disks) {
+    const ReplicaImages* images = set_of(manifest.uuid, disk.image());
+    if (images == nullptr || !images->contains(disk.image()))
+      throw Error(Errc::not_found, "this host has no replica with the disks of guest '" + manifest.vm.text + "'");
+    ReplicaImage& copy = copies->emplace(disk.name, images->at(disk.image())).first->second;
+    if (copy.size() != disk.size) copy.resize(disk.size);
+  }
+  return copies;
+}
+
+Task<void> GuestHost::ReplicationPort::rename_image(std::string uuid, std::string from, std::string to) {
+  ReplicaImages* images = set_of(uuid, from);
+  if (images == nullptr || !images->contains(from)) co_return;
+  const State::Replica& target = host_->replicas[replication::is_retired(to) ? retired_set_name(uuid) : uuid];
+  target.images->insert_or_assign(to, std::move(images->extract(from).mapped()));
+}
+
+Task<void> GuestHost::ReplicationPort::remove_image(std::string uuid, std::string image) {
+  if (ReplicaImages* images = set_of(uuid, image)) images->erase(image);
+  co_return;
+}
+
+Task<std::shared_ptr<replication::Disks>> GuestHost::ReplicationPort::read_replica(std::string uuid, std::string image,
+                                                                                   Bytes size) {
+  const ReplicaImages* images = set_of(uuid, image);
+  if (images == nullptr || !images->contains(image) || images->at(image).size() != size) co_return nullptr;
+  Manifest manifest{{}, uuid};
+  manifest.disks.push_back({image, size});
+  co_return make_images({agent_, manifest, std::make_shared<ReplicaImages>(*images),
+                         std::bind_front(&State::begin_image_operation, host_)});
+}
+
 void GuestHost::ReplicationPort::check_inactive(const VmId& vm) const {
   if (host_->residents.contains(vm) || host_->incoming.contains(vm))
     throw Error(ErrorKind::still_active, "guest '" + vm.text + "' is active on this host");
@@ -259,6 +304,7 @@ void GuestHost::ReplicationPort::define_from(const Manifest& manifest, const std
   host_->defined[manifest.vm] = std::move(off);
   if (host_->options.disk_world) host_->options.disk_world->promoted(listed, digest_of(images));
   host_->replicas.erase(replica);
+  host_->replicas.erase(retired_set_name(replica));
 }
 
 Task<void> GuestHost::ReplicationPort::promote(Manifest manifest) {
@@ -280,8 +326,9 @@ Task<void> GuestHost::ReplicationPort::promote_copy(Manifest manifest) {
 
 Task<std::vector<replication::ImageStamp>> GuestHost::ReplicationPort::stamp_replica(std::string uuid) {
   std::vector<replication::ImageStamp> stamps;
-  if (const auto replica = host_->replicas.find(uuid); replica != host_->replicas.end())
-    for (const auto& [name, image] : *replica->second.images) stamps.push_back({name, image.file(), image.changes()});
+  for (const std::string& set : {uuid, retired_set_name(uuid)})
+    if (const auto replica = host_->replicas.find(set); replica != host_->replicas.end())
+      for (const auto& [name, image] : *replica->second.images) stamps.push_back({name, image.file(), image.changes()});
   co_return stamps;
 }
 
@@ -298,7 +345,8 @@ Task<std::string> GuestHost::ReplicationPort::copy_obstacle(std::string /*uuid*/
 Task<std::shared_ptr<replication::Images>> GuestHost::ReplicationPort::copy_replica(Manifest manifest,
                                                                                     Duration time_limit) {
   host_->replicas.erase(copy_name(manifest.uuid));
-  const auto images = std::make_shared<ReplicaImages>(*closed_replica(manifest).images);
+  closed_replica(without_disks(manifest));
+  const std::shared_ptr<ReplicaImages> images = copy_images(manifest);
   Bytes size{0};
   for (const auto& [name, image] : *images) size += image.allocated();
   const Duration time = host_->begin_image_operation(ImageOperation::write, size);
@@ -333,6 +381,7 @@ Task<void> GuestHost::ReplicationPort::start_defined(VmId vm, std::string uuid) 
 Task<void> GuestHost::ReplicationPort::remove_replica(std::string uuid) {
   host_->replicas.erase(uuid);
   host_->replicas.erase(copy_name(uuid));
+  host_->replicas.erase(retired_set_name(uuid));
   co_return;
 }
 
@@ -348,8 +397,9 @@ Task<std::shared_ptr<replication::DrillGuest>> GuestHost::ReplicationPort::open_
     if (const std::string why = memory_obstacle(listed); !why.empty()) throw Error(Errc::refused, why);
     if (host_->options.disk_world) host_->options.disk_world->drill_booted(listed, digest_of(disks));
   };
-  ImageAccess access = lock_replica(manifest);
-  access.images = std::make_shared<ReplicaImages>(*access.images);
+  ImageAccess access = lock_replica(without_disks(manifest));
+  access.images = copy_images(manifest);
+  access.manifest = manifest;
   co_return make_drill(std::move(access), on_boot);
 }
 

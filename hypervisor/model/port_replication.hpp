@@ -36,6 +36,9 @@ class GuestHost::ReplicationPort : public replication::Replicating {
   Task<std::shared_ptr<replication::Images>> copy_replica(replication::Manifest manifest, Duration time_limit) override;
   Task<void> promote_copy(replication::Manifest manifest) override;
   Task<void> remove_copy(std::string uuid) override;
+  Task<void> rename_image(std::string uuid, std::string from, std::string to) override;
+  Task<void> remove_image(std::string uuid, std::string image) override;
+  Task<std::shared_ptr<replication::Disks>> read_replica(std::string uuid, std::string image, Bytes size) override;
 
  private:
   // Runs `action` subject to GuestHost::set_answers().
@@ -49,6 +52,10 @@ class GuestHost::ReplicationPort : public replication::Replicating {
   // Throws Error unless the replica exists, is closed, and has the manifest's disks.
   State::Replica& closed_replica(const replication::Manifest& manifest);
   ImageAccess lock_replica(const replication::Manifest& manifest);
+  // The set that has this image, or would have it. Null if there is none.
+  ReplicaImages* set_of(const std::string& uuid, const std::string& image);
+  // Copies of the images that hold the manifest's disks, with its sizes. Throws Error(not_found).
+  std::shared_ptr<ReplicaImages> copy_images(const replication::Manifest& manifest);
   void define_from(const replication::Manifest& manifest, const std::string& replica);
   void check_inactive(const VmId& vm) const;
   std::string memory_obstacle(const VmId& listed) const;

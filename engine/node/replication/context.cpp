@@ -101,7 +101,7 @@ HostedReplicaPtr ReplicationContext::replica_to_start(const std::string& guest) 
 
 void ReplicationContext::apply_retention(HostedReplica& hosted) const {
   if (const ReplicationPolicy* wanted = policies().active(hosted.index().uuid))
-    hosted.replica.retain({wanted->settings.keep, wanted->settings.keep_space});
+    hosted.replica.retain({wanted->settings.keep, wanted->settings.keep_space, has_current_policies});
 }
 
 VmId ReplicationContext::name_of(const replication::ReplicaIndex& index) const {

@@ -49,9 +49,9 @@ struct ReplicaDrill {
     co_await require_undamaged(hosted, target.mark);
     co_await require_startable(context, hosted, target);
     manifest = co_await manifest_to_start(context, hosted, target);
-    replication::Manifest current = co_await replica.files().manifest(replica.index().current->manifest_hash);
+    replication::Manifest images = co_await replica.manifest_of(target.mark);
     freeze = co_await replica.freeze();
-    guest = co_await context.hypervisor().open_drill(std::move(current));
+    guest = co_await context.hypervisor().open_drill(std::move(images));
     co_await replica.undo(guest.get(), target.mark);
     co_await guest->flush();
   }

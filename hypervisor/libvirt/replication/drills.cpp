@@ -86,6 +86,7 @@ std::shared_ptr<ImageSet> create_overlays(virConnectPtr connection, Context& con
   std::vector<std::shared_ptr<OpenImage>> images;
   for (std::size_t i = 0; i < guest.disks.size(); ++i) {
     Disk disk = replica.existing(manifest.disks[i]).disk;
+    disk.target = manifest.disks[i].name;
     disk.capacity = manifest.disks[i].size;
     const Image base{disk.path, disk.format, matching_passphrase(connection, context, manifest, guest.disks[i])};
     const Image overlay{disk.path + overlay_suffix, "qcow2",

@@ -184,7 +184,10 @@ Task<std::shared_ptr<replication::Images>> HostReplication::copy_replica(Manifes
   for (const auto& [from, to] : files) co_await replicas::copy_image_file(host, from, to, began, time_limit);
   std::vector<std::string> required;
   required.reserve(manifest.disks.size());
-  for (const replication::DiskLayout& disk : manifest.disks) required.push_back(disk.name);
+  for (replication::DiskLayout& disk : manifest.disks) {
+    required.push_back(disk.name);
+    disk.retired_image.clear();  // the copy has the disk's own name
+  }
   std::vector<std::shared_ptr<replicas::OpenImage>> images;
   const std::function<void(Replica&)> open = [&](Replica& copy) { images = copy.open(manifest, required); };
   co_await host.change_replica(manifest.uuid, open, Replica::Set::copy);
@@ -198,6 +201,17 @@ Task<void> HostReplication::promote_copy(Manifest manifest) {
 
 Task<void> HostReplication::remove_copy(std::string uuid) {
   return parts().change_replica(std::move(uuid), &Replica::remove, Replica::Set::copy);
+}
+
+Task<void> HostReplication::rename_image(std::string uuid, std::string from, std::string to) {
+  return parts().change_replica(std::move(uuid), [from, to](Replica& replica) { replica.rename_image(from, to); });
+}
+
+// A drill continues: it has its images open.
+Task<void> HostReplication::remove_image(std::string uuid, std::string image) {
+  return parts().with_libvirt([&host = parts(), uuid, image](virConnectPtr connection) {
+    Replica(connection, host, uuid).remove_image(image);
+  });
 }
 
 Task<std::vector<replication::PreservedDisks>> HostReplication::preserved() {
@@ -225,17 +239,17 @@ Task<std::shared_ptr<cache::ImageScan>> HostReplication::scan_image(std::string 
   co_return scan;
 }
 
-Task<std::shared_ptr<replication::Disks>> HostReplication::read_replica(std::string uuid, std::string disk,
+Task<std::shared_ptr<replication::Disks>> HostReplication::read_replica(std::string uuid, std::string image,
                                                                         Bytes size) {
   Parts& host = parts();
   std::shared_ptr<replication::Disks> result;
   const auto open = [&](virConnectPtr connection) {
     replicas::ImageRecord record = replicas::load_record(replicas::replica_record(host, uuid));
-    const replicas::RecordedImage* found = replicas::find_image(record, disk);
+    const replicas::RecordedImage* found = replicas::find_image(record, image);
     if (found == nullptr || !replicas::is_occupied(found->disk.path)) return;
     const replicas::Image file{found->disk.path, found->disk.format, replicas::passphrase_of(connection, found->disk)};
-    const auto image = std::make_shared<replicas::OpenImage>(host, file, replicas::OpenImage::Mode::read);
-    if (image->client().size() == size) result = std::make_shared<replicas::ImageSet>(host, std::vector{image});
+    const auto opened = std::make_shared<replicas::OpenImage>(host, file, replicas::OpenImage::Mode::read);
+    if (opened->client().size() == size) result = std::make_shared<replicas::ImageSet>(host, std::vector{opened});
   };
   co_await host.with_libvirt(open);
   co_return result;

@@ -46,6 +46,9 @@ class HostReplication : public replication::Replicating, public cache::Caching {
   Task<std::shared_ptr<replication::Images>> copy_replica(replication::Manifest manifest, Duration time_limit) override;
   Task<void> promote_copy(replication::Manifest manifest) override;
   Task<void> remove_copy(std::string uuid) override;
+  Task<void> rename_image(std::string uuid, std::string from, std::string to) override;
+  Task<void> remove_image(std::string uuid, std::string image) override;
+  Task<std::shared_ptr<replication::Disks>> read_replica(std::string uuid, std::string image, Bytes size) override;
 
   platform::Storage& cache_storage() override { return spool_storage(); }
   Task<std::shared_ptr<cache::ImageScan>> scan_image(std::string image) override;
@@ -53,9 +56,6 @@ class HostReplication : public replication::Replicating, public cache::Caching {
   // Null on a host that replicates nothing.
   MarkCarrier* mark_carrier();
 
-  // One image of a replica as disk 0, decrypted. It takes no lock, so the engine may have the image open, but idle.
-  // Null if there is no such image, or if it has another size.
-  Task<std::shared_ptr<replication::Disks>> read_replica(std::string uuid, std::string disk, Bytes size);
   replicas::Context& context();
 
  private:

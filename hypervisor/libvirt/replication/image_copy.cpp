@@ -69,6 +69,7 @@ std::string copy_obstacle(const Context& context, const ImageRecord& record) {
   std::map<std::uint64_t, Bytes> needed;  // by file system
   try {
     for (const RecordedImage& image : record.images) {
+      if (replication::is_retired(image.disk.target)) continue;  // most points do not need it
       const fs::path file = image.disk.path, directory = file.parent_path();
       if (!can_reflink(file)) context.reserve.require(directory, needed[room_at(directory).id] += taken(file));
     }

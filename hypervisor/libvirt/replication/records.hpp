@@ -8,7 +8,7 @@
 namespace dwcp::libvirt::replicas {
 
 struct RecordedImage {
-  Disk disk;  // target, path, format, capacity and encryption
+  Disk disk;  // target (the image's name, which may be a retired one), path, format, capacity and encryption
   std::string identity = {};
   std::string renamed = {};  // its path after promotion or preservation; empty: it stays in place
 };

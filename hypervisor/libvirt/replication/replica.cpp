@@ -76,13 +76,13 @@ Replica::Replica(virConnectPtr connection, Context& context, const std::string& 
 }
 
 bool Replica::has(const replication::DiskLayout& layout) {
-  const RecordedImage* image = find_image(record_, layout.name);
+  const RecordedImage* image = find_image(record_, layout.image());
   return image != nullptr && image->identity == layout.identity && is_occupied(image->disk.path);
 }
 
 RecordedImage& Replica::existing(const replication::DiskLayout& layout) {
   if (!has(layout)) throw Error(Errc::not_found, "the replica image of disk " + layout.name + " is missing");
-  return *find_image(record_, layout.name);
+  return *find_image(record_, layout.image());
 }
 
 fs::path Replica::directory_for(const Disk& disk) const {
@@ -122,11 +122,13 @@ void Replica::create(const Image& image, Bytes size, const Image* contents) cons
 }
 
 // Also forgets the images that are gone or unfinished.
-void Replica::remove_unlisted(const Manifest& manifest) {
+void Replica::remove_unlisted(const Manifest& manifest, Retired retired) {
   std::vector<RecordedImage> kept;
   for (const RecordedImage& image : record_.images) {
     const auto layout = std::ranges::find(manifest.disks, image.disk.target, &replication::DiskLayout::name);
-    if (layout != manifest.disks.end() && has(*layout)) {
+    const bool stays_retired =
+        retired == Retired::keep && replication::is_retired(image.disk.target) && is_occupied(image.disk.path);
+    if (stays_retired || (layout != manifest.disks.end() && has(*layout))) {
       kept.push_back(image);
       continue;
     }
@@ -144,7 +146,7 @@ std::vector<std::shared_ptr<OpenImage>> Replica::open(const Manifest& manifest,
     if (std::ranges::count(required, manifest.disks[i].name) > 0) existing(manifest.disks[i]);
     passphrases.push_back(matching_passphrase(connection_, context_, manifest, guest.disks[i]));
   }
-  remove_unlisted(manifest);
+  remove_unlisted(manifest, Retired::keep);
   std::vector<std::shared_ptr<OpenImage>> images;
   for (std::size_t i = 0; i < guest.disks.size(); ++i) {
     const Disk& wanted = guest.disks[i];
@@ -173,7 +175,7 @@ void Replica::promote(const Manifest& manifest) {
   preserve_guest(connection_, context_, manifest.uuid);
   if (!sizes_match)
     for (const auto& image : open(manifest, {})) image->close();
-  remove_unlisted(manifest);
+  remove_unlisted(manifest, Retired::remove);
 
   Definition definition(guest.definition);
   const QemuProcess qemu = qemu_user(connection_, context_, definition);
@@ -199,15 +201,32 @@ void Replica::promote(const Manifest& manifest) {
 }
 
 void Replica::remove() {
-  remove_unlisted({});
+  remove_unlisted({}, Retired::remove);
   erase_record(file_);
 }
 
+void Replica::rename_image(const std::string& from, const std::string& to) {
+  if (find_image(record_, from) == nullptr) return;
+  remove_image(to);
+  find_image(record_, from)->disk.target = to;
+  store_record(file_, record_);
+}
+
+void Replica::remove_image(const std::string& name) {
+  const RecordedImage* image = find_image(record_, name);
+  if (image == nullptr) return;
+  remove_file(image->disk.path);
+  remove_file(image->disk.path + unfinished_suffix);
+  std::erase_if(record_.images, [&](const RecordedImage& other) { return other.disk.target == name; });
+  store_record(file_, record_);
+}
+
 std::vector<std::pair<fs::path, fs::path>> Replica::plan_copy(Replica& original, const Manifest& manifest) {
-  remove_unlisted({});
+  remove_unlisted({}, Retired::remove);
   std::vector<std::pair<fs::path, fs::path>> files;
   for (const replication::DiskLayout& layout : manifest.disks) {
-    const Disk& disk = original.existing(layout).disk;
+    Disk disk = original.existing(layout).disk;
+    disk.target = layout.name;
     files.emplace_back(disk.path, add(manifest, disk, fs::path(disk.path).parent_path()).disk.path);
   }
   return files;
@@ -260,7 +279,7 @@ void Replica::fill_from(const Seed& seed, const Manifest& manifest) {
   const std::string passphrase = matching_passphrase(connection_, context_, manifest, wanted);
   const Image source{seed.disk.path, seed.disk.format, passphrase_of(connection_, seed.disk)};
   wanted.capacity = OpenImage(context_, source, OpenImage::Mode::read).client().size();
-  remove_unlisted(manifest);
+  remove_unlisted(manifest, Retired::keep);
   if (find_image(record_, wanted.target) != nullptr) return;
   const Disk& disk = add(manifest, wanted, directory_for(seed.expendable ? seed.disk : wanted)).disk;
   if (seed.expendable && disk.format == source.format &&

@@ -23,6 +23,8 @@ class Replica {
   std::vector<std::shared_ptr<OpenImage>> open(const Manifest& manifest, const std::vector<std::string>& required);
   void promote(const Manifest& manifest);
   void remove();
+  void rename_image(const std::string& from, const std::string& to);
+  void remove_image(const std::string& name);
 
   // Records these images as copies of those of `original`, in place of earlier ones. Returns the files to copy.
   std::vector<std::pair<fs::path, fs::path>> plan_copy(Replica& original, const Manifest& manifest);
@@ -37,7 +39,8 @@ class Replica {
   bool has(const replication::DiskLayout& layout);
   RecordedImage& add(const Manifest& manifest, const Disk& disk, const fs::path& directory);
   void create(const Image& image, Bytes size, const Image* contents) const;
-  void remove_unlisted(const Manifest& manifest);
+  enum class Retired : std::uint8_t { keep, remove };
+  void remove_unlisted(const Manifest& manifest, Retired retired);
   fs::path directory_for(const Disk& disk) const;
 
   virConnectPtr connection_;

@@ -171,10 +171,12 @@ class ReplicaRig : public platform::native::NativeTest {
 
   const VmId vm_{"web"};
   const model::DiskConfig config_{.size = page_size * blocks, .write_size = page_size};
+  const model::DiskConfig second_config_{.name = "vdb", .size = page_size * blocks, .write_size = page_size};
   const std::shared_ptr<ImageTraffic> traffic_ = std::make_shared<ImageTraffic>();
-  model::GuestHost host_{{{vm_, model::Blueprint::make({.memory = MiB(1), .disks = {config_}}).value()}},
-                         {.disk_world = traffic_},
-                         [this] { return platform_.now(); }};
+  model::GuestHost host_{
+      {{vm_, model::Blueprint::make({.memory = MiB(1), .disks = {config_, second_config_}}).value()}},
+      {.disk_world = traffic_},
+      [this] { return platform_.now(); }};
   LimitedSpool spool_{platform_, folder_.path()};
   const std::unique_ptr<migration::Hypervisor> hypervisor_ = host_.attach(spool_);
   Replicating& port_ = dynamic_cast<Replicating&>(*hypervisor_);

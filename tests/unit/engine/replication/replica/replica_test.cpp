@@ -184,6 +184,20 @@ TEST_F(ReplicaTest, PointsExpireByElapsedTimeAloneAndThreeRemain) {
   });
 }
 
+TEST_F(ReplicaTest, LimitsThatMayBeOutdatedDropNoPoint) {
+  with_replica([&]() -> Task<void> {
+    replica_->retain({Duration(0), Bytes(1), false});
+    for (std::uint32_t number = 2; number <= 5; ++number) {
+      write(1, number);
+      co_await round();
+    }
+    co_await expect_restorable(1, 5);
+    replica_->retain({Duration(0), Bytes(1), true});
+    co_await round();
+    co_await expect_restorable(6, 1);
+  });
+}
+
 TEST_F(ReplicaTest, TheFirstPointAfterAnOutageIsNotThinnedOut) {
   with_replica([&]() -> Task<void> {
     clocks_.step = std::chrono::hours(1);
