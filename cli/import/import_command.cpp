@@ -48,14 +48,17 @@ std::vector<importer::Source> import_sources(const ImportCommand& command) {
   for (const std::string& argument : command.paths) {
     std::error_code error;
     const std::size_t equals = std::filesystem::exists(argument, error) ? std::string::npos : argument.find('=');
-    for (const auto& file : source_files_at(argument.substr(equals + 1))) {
+    const std::filesystem::path named = argument.substr(equals + 1);
+    for (const auto& file : source_files_at(named)) {
       check_not_output(file, command.out);
       std::string host =
           equals == std::string::npos ? file.parent_path().filename().string() : argument.substr(0, equals);
       if (host.starts_with('.')) host.clear();
+      const bool may_be_unrelated =
+          file != named && importer::is_one_of(importer::lower_case(file.extension().string()), {".xlsx", ".json"});
       if (seen.emplace(host, file.lexically_normal()).second)
-        sources.push_back(
-            {file.string(), read_input(file, importer::source_size_max, "remove unused columns or rows"), host});
+        sources.push_back({file.string(), read_input(file, importer::source_size_max, "remove unused columns or rows"),
+                           host, may_be_unrelated});
     }
   }
   return sources;

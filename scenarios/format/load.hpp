@@ -20,6 +20,9 @@ Result<Scenario> read_scenario(const Document& document, const std::filesystem::
 constexpr std::size_t sweep_points_max = 1000;
 Result<std::vector<Scenario>> load_sweep(const std::filesystem::path& file,
                                          const std::vector<std::string>& overrides = {});
+// The same for several files. It is enough if the overrides have an effect in one of them.
+Result<std::vector<std::vector<Scenario>>> load_sweeps(const std::vector<std::filesystem::path>& files,
+                                                       const std::vector<std::string>& overrides);
 
 // The scenario with more overrides. Precondition: it is from load_sweep().
 Result<Scenario> with_overrides(const Scenario& scenario, const std::vector<std::string>& overrides);

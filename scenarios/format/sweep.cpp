@@ -55,6 +55,17 @@ Result<void> check_overrides(const std::vector<Scenario>& points) {
   return {};
 }
 
+// `dwcp scenario show` expands the anchors, and its output must remain a valid scenario.
+void drop_variants_of_lost_anchors(Scenario& scenario) {
+  if (!scenario.document->anchor_uses.empty()) return;
+  const auto sets_anchor = [](const auto& variant) {
+    return std::ranges::any_of(variant.second, [](const auto& setting) { return setting.first.starts_with("x-"); });
+  };
+  if (std::erase_if(scenario.range, sets_anchor) > 0)
+    scenario.warnings.push_back(to_string(scenario.document->position("/range")) +
+                                ": variants of 'range' that set x- keys are not run, because nothing uses an anchor");
+}
+
 Result<std::vector<Scenario>> load_points(const std::filesystem::path& file,
                                           const std::vector<std::string>& overrides) {
   const auto document = load_scenario_document(file, overrides);
@@ -112,16 +123,31 @@ Result<std::vector<Scenario>> load_points(const std::filesystem::path& file,
 
 }  // namespace
 
+Result<std::vector<std::vector<Scenario>>> load_sweeps(const std::vector<std::filesystem::path>& files,
+                                                       const std::vector<std::string>& overrides) {
+  std::vector<std::vector<Scenario>> sweeps;
+  for (const std::filesystem::path& file : files) {
+    auto points = load_points(file, overrides);
+    if (!points) return points.error();
+    for (Scenario& scenario : *points) drop_variants_of_lost_anchors(scenario);
+    sweeps.push_back(std::move(*points));
+  }
+  const auto has_no_effect = [](const std::vector<Scenario>& points) { return !check_overrides(points); };
+  if (!sweeps.empty() && std::ranges::all_of(sweeps, has_no_effect)) return check_overrides(sweeps.front()).error();
+  for (const std::vector<Scenario>& points : sweeps) {
+    const Scenario& first = points.front();
+    for (const auto& [variant, values] : first.range)
+      if (const auto varied = with_overrides(first, overrides_of_variant(first, variant)); !varied)
+        return Failure(Errc::bad_scenario, to_string(first.document->position("/range/" + escape_step(variant))) +
+                                               ": range '" + variant + "': " + varied.error().detail);
+  }
+  return sweeps;
+}
+
 Result<std::vector<Scenario>> load_sweep(const std::filesystem::path& file, const std::vector<std::string>& overrides) {
-  auto points = load_points(file, overrides);
-  if (!points) return points;
-  if (auto checked = check_overrides(*points); !checked) return checked.error();
-  const Scenario& first = points->front();
-  for (const auto& [variant, values] : first.range)
-    if (const auto varied = with_overrides(first, overrides_of_variant(first, variant)); !varied)
-      return Failure(Errc::bad_scenario, to_string(first.document->position("/range/" + escape_step(variant))) +
-                                             ": range '" + variant + "': " + varied.error().detail);
-  return points;
+  auto sweeps = load_sweeps({file}, overrides);
+  if (!sweeps) return sweeps.error();
+  return std::move(sweeps->front());
 }
 
 Result<Scenario> with_overrides(const Scenario& scenario, const std::vector<std::string>& overrides) {

@@ -35,6 +35,15 @@ void Fleet::add(FleetVm vm) {
   check_limit(vms.size(), scenarios::vms_max, "VMs");
 }
 
+void Fleet::add_once(FleetVm vm, const std::string& table) {
+  auto& counts = listings[{vm.name, key_of(vm.host), vm.memory}];
+  const std::size_t count = ++counts[table];
+  if (std::ranges::any_of(counts, [&](const auto& other) { return other.first != table && other.second >= count; }))
+    note("VMs that several tables list with the same host and memory are imported once", vm.name);
+  else
+    add(std::move(vm));
+}
+
 void Fleet::add(FleetLink link) {
   link.from = node(link.from).name;
   link.to = node(link.to).name;

@@ -35,7 +35,8 @@ struct Options {
 
 struct Source {
   std::string name, bytes;
-  std::string host = {};  // of the libvirt domains in it
+  std::string host = {};          // of the libvirt domains in it
+  bool may_be_unrelated = false;  // it was only found in a directory, so it is skipped if it cannot be read
 };
 
 struct FleetHost {
@@ -85,14 +86,18 @@ struct Fleet {
   std::map<std::string, FleetNode> nodes;  // by key_of(name)
   std::vector<FleetLink> links;
   std::vector<std::string> rules;
-  std::map<std::string, Flavor> flavors;               // by key_of() their names and IDs
-  std::map<std::string, std::string> uuids;            // the source of each libvirt domain
+  std::map<std::string, Flavor> flavors;     // by key_of() their names and IDs
+  std::map<std::string, std::string> uuids;  // the source of each libvirt domain
+  // How often each table has listed a VM of this name, host and memory.
+  std::map<std::tuple<std::string, std::string, Bytes>, std::map<std::string, std::size_t>> listings;
   std::map<std::string, std::set<std::string>> notes;  // a remark, and the things that it applies to
 
   // These add what is missing, and throw Error past the limits of a scenario.
   FleetHost& host(std::string_view name);
   FleetNode& node(std::string_view name);
   void add(FleetVm vm);
+  // The same, unless another table has listed that VM. Namesakes within one table are different VMs.
+  void add_once(FleetVm vm, const std::string& table);
   void add(FleetLink link);
   void note(const std::string& remark, const std::string& subject = "");
   std::map<std::string, Bytes> memory_by_host() const;  // of the VMs, by host name

@@ -199,7 +199,7 @@ class InventoryReader {
     vm.disk = size.disk;
     vm.disk_used = value<Bytes>("disk_used", Dimension::size);
     vm.dirty_rate = value<BitRate>("dirty_rate", Dimension::rate);
-    fleet_.add(std::move(vm));
+    fleet_.add_once(std::move(vm), sheet_.file);
   }
 
   const Sheet& sheet_;

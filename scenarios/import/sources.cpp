@@ -39,6 +39,36 @@ class SourceReader {
   explicit SourceReader(const Options& options) : options_(options) {}
 
   void add(const Source& source) {
+    if (!source.may_be_unrelated || options_.strict) return detect(source);
+    const std::size_t sources = fleet_.sources.size(), tables = tables_.size();
+    try {
+      detect(source);
+    } catch (const Error& error) {
+      fleet_.sources.resize(sources);
+      tables_.erase(tables_.begin() + static_cast<std::ptrdiff_t>(tables), tables_.end());
+      best_score_ = {};
+      fleet_.note("skipped " + one_line(error.detail()));
+      if (!first_skipped_) first_skipped_ = std::current_exception();
+    }
+  }
+
+  Fleet finish() {
+    if (fleet_.sources.empty() && first_skipped_) std::rethrow_exception(first_skipped_);
+    if (fleet_.sources.empty())
+      throw Error(Errc::bad_value, "there is nothing to import; of an RVTools export, pass vInfo and vHost");
+    std::set<std::string> unused(options_.columns.begin(), options_.columns.end());
+    std::ranges::stable_sort(tables_, {}, &Table::kind);
+    for (const Table& table : tables_) {
+      read(table);
+      for (const auto& [field, column] : table.columns) unused.erase(column.mapping);
+    }
+    for (const std::string& mapping : unused)
+      if (!mapping.ends_with('=')) reject("--column " + mapping, "no inventory has this column; check its spelling");
+    return std::move(fleet_);
+  }
+
+ private:
+  void detect(const Source& source) {
     const std::string name = lower_case(source.name.substr(source.name.rfind('/') + 1));
     if (name.starts_with("rvtools_tab") && !name.starts_with("rvtools_tabvinfo") &&
         !name.starts_with("rvtools_tabvhost"))
@@ -63,21 +93,6 @@ class SourceReader {
     add_delimited(source, text);
   }
 
-  Fleet finish() {
-    if (fleet_.sources.empty())
-      throw Error(Errc::bad_value, "there is nothing to import; of an RVTools export, pass vInfo and vHost");
-    std::set<std::string> unused(options_.columns.begin(), options_.columns.end());
-    std::ranges::stable_sort(tables_, {}, &Table::kind);
-    for (const Table& table : tables_) {
-      read(table);
-      for (const auto& [field, column] : table.columns) unused.erase(column.mapping);
-    }
-    for (const std::string& mapping : unused)
-      if (!mapping.ends_with('=')) reject("--column " + mapping, "no inventory has this column; check its spelling");
-    return std::move(fleet_);
-  }
-
- private:
   void select(std::vector<std::string>& sheets) {
     if (std::ranges::any_of(sheets, is_rvtools_sheet) && std::erase_if(sheets, std::not_fn(is_rvtools_sheet)) > 0)
       fleet_.note("skipped RVTools sheets other than vInfo and vHost");
@@ -169,6 +184,7 @@ class SourceReader {
   std::vector<Table> tables_;
   SheetRow likeliest_;  // the best header of a source that no reader recognises
   std::pair<std::size_t, std::size_t> best_score_;
+  std::exception_ptr first_skipped_;
 };
 
 }  // namespace

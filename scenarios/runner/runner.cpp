@@ -315,10 +315,9 @@ RunOutcome run_scenarios(const RunOptions& options, const Worlds& worlds) {
   std::vector<std::filesystem::path> files = options.files;
   for (const std::string& suite : options.suites)
     for (auto& file : files_of_suite(options.library, suite)) files.push_back(std::move(file));
-  std::vector<std::vector<Scenario>> loaded;
-  for (const auto& file : files) {
-    loaded.push_back(load_sweep(file, options.overrides).value());
-    for (const Scenario& scenario : loaded.back()) {
+  std::vector<std::vector<Scenario>> loaded = load_sweeps(files, options.overrides).value();
+  for (const std::vector<Scenario>& points : loaded) {
+    for (const Scenario& scenario : points) {
       worlds.check(scenario);
       if (!options.forecaster.empty() && scenario.world == WorldKind::live)
         throw Error(Errc::bad_value, "--forecaster is for simulated worlds, and " + scenario.name + " is a live one");

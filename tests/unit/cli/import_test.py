@@ -6,7 +6,8 @@ import time
 import unittest
 
 from import_case import HEADER, ROOT, ImportCase
-from program_case import PASSED
+from program_case import PASSED, USAGE
+from workbook import write_workbook
 
 
 class Import(ImportCase):
@@ -128,6 +129,24 @@ class Import(ImportCase):
         self.assertEqual(self.text_of("s.yaml").count("*content"), 2)
         cluster.terminate()
         self.end_of(cluster)
+
+    def test_a_directory_may_hold_unrelated_files_and_the_same_table_twice(self):
+        rows = [["VM", "Host", "Memory (MiB)"], ["web", "h1", "4"], ["web", "h1", "4"], ["db", "h2", "8"]]
+        self.file("export/vInfo.csv", "".join(",".join(row) + "\n" for row in rows))
+        self.file("export/job.json", '{"exported": "nightly"}')
+        write_workbook(self.folder / "export/all.xlsx", {"vInfo": rows})
+        self.assertEqual(len(self.imported("export")["vms"]), 3)
+        self.assertIn("job.json", self.notes)
+        for words in "export --strict", "export/vInfo.csv export/job.json":
+            self.assertEqual(self.dwcp(f"scenario import {words}")[0], USAGE)
+
+    def test_an_imported_scenario_still_runs_after_show_has_expanded_its_anchors(self):
+        self.file("small.csv", HEADER + "web-1,kvm1,4\nweb-2,kvm2,4\n")
+        self.assertIn("range", self.imported("small.csv"))
+        self.file("shown.yaml", self.output("scenario show s.yaml"))
+        status, output, diagnostics = self.dwcp("run shown.yaml --range --no-report --quiet --json")
+        self.assertEqual(status, PASSED, diagnostics)
+        self.assertEqual(json.loads(output)["metrics"]["migrations.completed"], 1)
 
     def test_the_tutorial_is_valid_at_full_size_and_runs_small(self):
         commands = re.findall(r"^\./dwcp (.*)$", (ROOT / "docs/tutorial-import.md").read_text(), re.MULTILINE)

@@ -53,6 +53,16 @@ TEST_F(Sweep, WhatIsOverriddenIsNotSwept) {
   EXPECT_THAT(all[1].swept, ElementsAre("topology.links.wan.loss=1%"));
 }
 
+TEST_F(Sweep, AnOverrideNeedsAnEffectInOnlyOneOfSeveralFiles) {
+  const std::vector<std::string> burst{"topology.links.wan.loss_burst=4"};
+  const std::filesystem::path lossy = file_.string() + ".lossy.yaml";
+  std::ofstream(lossy) << swept_text << "  topology.links.wan.loss: [1%]\n";
+  EXPECT_FALSE(load("  engine.streams: [1]\n", burst));
+  EXPECT_FALSE(load_sweeps({file_, file_}, burst));
+  EXPECT_TRUE(load_sweeps({file_, lossy}, burst));
+  std::filesystem::remove(lossy);
+}
+
 TEST_F(Sweep, AScenarioWithoutOneIsJustThat) {
   const auto all = load("  {}\n").value();
   ASSERT_EQ(all.size(), 1u);
