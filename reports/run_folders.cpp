@@ -1,7 +1,9 @@
 #include "reports/run_folders.hpp"
 
 #include <algorithm>
+#include <climits>
 #include <fstream>
+#include <iomanip>
 #include <map>
 #include <sstream>
 #include <tuple>
@@ -74,7 +76,7 @@ std::filesystem::path folder_at(const std::filesystem::path& path) {
   if (std::filesystem::is_directory(path, error)) return path;
   // A link that was copied as a file has its target's name in it, or nothing.
   std::string name;
-  std::ifstream(path) >> name;
+  std::ifstream(path) >> std::setw(NAME_MAX) >> name;
   if (!time_of(name).empty()) {
     const auto folder = path.parent_path() / name;
     if (std::filesystem::is_directory(folder, error)) return folder;

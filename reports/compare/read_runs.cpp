@@ -2,7 +2,6 @@
 #include <cmath>
 #include <fstream>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
 #include "reports/compare/runs.hpp"
 #include "reports/foreign_json.hpp"
@@ -14,18 +13,14 @@ namespace {
 using RunsJson = nlohmann::json;
 namespace fs = std::filesystem;
 
-dwcp::Result<std::string> text_of(const fs::path& file) {
+dwcp::Result<void> check_size(const fs::path& file) {
   std::error_code error;
   const auto size = fs::file_size(file, error);
   if (error) return Failure(Errc::storage_failed, "'" + file.string() + "' cannot be read: " + error.message());
   if (size > result_bytes_max)
     return Failure(Errc::bad_value, "'" + file.string() + "' has " + std::to_string(size) +
                                         " bytes; the limit for a result is " + std::to_string(result_bytes_max));
-  std::ifstream in(file, std::ios::binary);
-  std::ostringstream text;
-  text << in.rdbuf();
-  if (!in) return Failure(Errc::storage_failed, "'" + file.string() + "' cannot be read");
-  return std::move(text).str();
+  return {};
 }
 
 std::string string_in(const RunsJson& json, const char* key) {
@@ -64,12 +59,14 @@ Run run_of_bench(const RunsJson& json) {
 
 bool is_bench(const RunsJson& json) { return json.is_object() && json.contains("bench") && json.contains("rows"); }
 
-// Appends what a text holds. `strict`: what is neither result nor bench is an error, else it is passed over.
-dwcp::Result<void> take_text(const std::string& text, const fs::path& file, bool strict, std::vector<Run>& runs) {
+// Appends what a file holds. `strict`: what is neither result nor bench is an error, else it is passed over.
+dwcp::Result<void> take_file(const fs::path& file, bool strict, std::vector<Run>& runs) {
   const auto bad = [&](const std::string& why) { return Failure(Errc::bad_value, "'" + file.string() + "': " + why); };
-  std::istringstream in(text);
+  if (auto checked = check_size(file); !checked) return checked;
+  std::ifstream in(file, std::ios::binary);
+  if (!in) return Failure(Errc::storage_failed, "'" + file.string() + "' cannot be read");
   bool any = false;
-  while (in >> std::ws && in.peek() != std::istringstream::traits_type::eof()) {
+  while (in >> std::ws && in.peek() != std::ifstream::traits_type::eof()) {
     RunsJson json;
     try {
       in >> json;
@@ -116,9 +113,7 @@ dwcp::Result<void> take_folder(const fs::path& folder, std::vector<Run>& runs) {
     const bool own = file.filename() == "result.json";
     // Beside a run's result are its other files: figures over time, events for Perfetto. They may be large.
     if (!own && fs::exists(file.parent_path() / "result.json", error)) continue;
-    const auto text = text_of(file);
-    if (!text) return text.error();
-    if (auto taken = take_text(*text, file, own, runs); !taken) return taken;
+    if (auto taken = take_file(file, own, runs); !taken) return taken;
   }
   return {};
 }
@@ -136,9 +131,7 @@ dwcp::Result<std::vector<Run>> read_runs(const fs::path& named) {
     if (runs.empty())
       return Failure(Errc::not_found, "'" + path.string() + "' contains no result.json and no benchmark JSON");
   } else {
-    const auto text = text_of(path);
-    if (!text) return text.error();
-    if (auto taken = take_text(*text, path, true, runs); !taken) return taken.error();
+    if (auto taken = take_file(path, true, runs); !taken) return taken.error();
   }
   std::ranges::stable_sort(runs, {}, [](const Run& run) { return std::tie(run.subject, run.seed, run.order); });
   return runs;

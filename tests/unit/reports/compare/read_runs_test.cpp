@@ -98,6 +98,11 @@ TEST_F(ReadRuns, ADamagedResultIsAnErrorThatNamesTheFile) {
   EXPECT_THAT(said(), HasSubstr("b/result.json"));
 }
 
+TEST_F(ReadRuns, DeeplyNestedJsonIsRefused) {
+  write("result.json", std::string(100'000, '[') + std::string(100'000, ']'));
+  EXPECT_EQ(read_runs(folder_).error().code, Errc::bad_value);
+}
+
 TEST_F(ReadRuns, ResultsOfAnotherSchemaAreRefused) {
   std::string other = result_with_seed(1);
   other.replace(other.find("\"schema\": 1"), 11, "\"schema\": 9");
