@@ -130,6 +130,20 @@ class Cluster(unittest.TestCase):
         self.check_arrives(uuid, to)
         self.check_quiet()
 
+    def test_a_click_on_a_second_guest_selects_it_and_migrates_nothing(self):
+        uuid, _, host, _ = self.a_guest()
+        other = self.ask("[...cluster.guest.values()].find((g) => g.host !== arguments[0] && !g.migration)", host)
+        self.driver.execute_script("""
+            const ask = cluster.ask;
+            window.ordered = [];
+            cluster.ask = (...order) => { if (order[0] !== 'GET') window.ordered.push(order); return ask(...order); };""")
+        for one in uuid, other["uuid"]:
+            self.driver.execute_script("arguments[0].click()", self.guest(one))
+        self.assertIn(other["name"], self.find("#carried").text)
+        self.shot("second-guest")
+        self.assertEqual(self.ask("window.ordered"), [])
+        self.check_quiet()
+
     def test_the_warnings_of_a_migration_are_logged_as_text(self):
         uuid, name, host, to = self.a_guest()
         ended = {"id": "warned", "uuid": uuid, "guest": name, "from": host, "to": to, "state": "ended",

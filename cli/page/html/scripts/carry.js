@@ -135,8 +135,13 @@
   });
   box.addEventListener('click', (event) => {
     const guest = event.target.closest('button.guest');
-    if (!guest || cluster.carrying) return;
-    event.stopPropagation();
+    if (!guest) return;
+    event.stopPropagation();  // a click on a guest is never one on its host
+    if (cluster.carrying) {
+      const is_same = cluster.carrying.uuid === guest.dataset.guest;
+      lay_back();
+      if (is_same) return;
+    }
     if (!lift(guest.dataset.guest)) return;
     say(`${cluster.carrying.name} is picked up. Arrow keys choose a host, Enter drops it there, O opens options, Escape cancels.`);
     if (event.detail === 0) aim(targets()[0]);  // it was a key
