@@ -268,7 +268,9 @@ Task<Response> commit_failover(Service& service, CallTo<v1::commit_failover> cal
 }
 
 Task<Response> discard_preserved(Service& service, CallTo<v1::discard_preserved_disks> call) {
-  const ClusterReplication found = co_await find_replication(service, call.names.at("guest"));
+  ClusterReplication found = co_await find_replication(service, call.names.at("guest"));
+  // The cluster's view may be from before the disks were preserved.
+  if (found.preserved.empty() && !call.here) found = co_await current_replication(service, found.uuid, found.guest);
   std::set<std::string> hosts;
   for (const node::ClusterPreserved& disks : found.preserved) hosts.insert(disks.host);
   if (found.state == ClusterReplication::State::stopped && !found.to.empty()) hosts.insert(found.to);
