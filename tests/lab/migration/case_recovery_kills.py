@@ -62,7 +62,8 @@ class Sweep:
         contents = os.urandom(MIB)
         disk_of(self.here).write_bytes(contents)
         dwcp(self.here, "replicate", "sync", VM)
-        return wait_for(self.here, "the last round", lambda it: it["state"] == "guest_off")["points"][-1]["sequence"], contents
+        points = wait_for(self.here, "the last round", lambda it: it["state"] == "guest_off")["points"]
+        return points[-1]["sequence"], contents
 
     def run(self, operation, victim, steps, *arguments):
         """Kills the victim after so many steps. Returns True, False, or None if the command got no answer."""
@@ -85,17 +86,17 @@ class Sweep:
         return client.returncode == 0 or (False if out and json.loads(out).get("guests") else None)
 
     def start_point(self, operation, steps, point, contents):
-        """Until it runs on the replica's host."""
+        """The guest runs from that point afterwards, if need be after a second attempt."""
         before, victim = disk_of(self.here).read_bytes(), self.there if operation == "failover" else self.here
         succeeded = self.run(operation, victim, steps, "--point", str(point))
         runs = states(victim.lab, VM).get(victim.host.name) == "running"
         expect(succeeded in (runs, None), f"the guest is {states(victim.lab, VM)} after the {self.said}")
         if not runs:
             expect(disk_of(self.here).read_bytes() == before, f"the disk has changed in the {self.said}")
-            self.here_again(operation, point)
+            self.repeat(operation, point)
         expect(disk_of(victim).read_bytes() == contents, f"the wrong disk has started in the {self.said}")
 
-    def here_again(self, operation, point):
+    def repeat(self, operation, point):
         """A refused attempt leaves nothing that is in the way of the next."""
         wait_until(lambda: self.there.command("failover", VM, "--point", str(point)).wait(120) == 0, 60,
                    f"another {operation} after the {self.said}", step=1)
