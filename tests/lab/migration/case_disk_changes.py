@@ -3,6 +3,7 @@ import json
 import os
 from concurrent.futures import ThreadPoolExecutor
 
+import released
 from bare import IMAGES, define, expect
 from hosts import Lab, Switch, wait_until
 from replicated import MIB, cluster, create_image, disk_xml, dwcp, files_of
@@ -90,4 +91,32 @@ def many_guests(short):
     return f"{4 * rounds} failovers started the earlier disks"
 
 
-CASES = [many_guests]
+def downgrade(short):
+    """The latest release would start an earlier point with the disk that has the same name now, so it must see none."""
+    old = released.program(commit=released.BEFORE_OWN_INDEX)
+    with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b):
+        guest = TwoDisks(a, b, "web")
+        wait_known(a, guest.name)
+        dwcp(a, "replicate", guest.name, "--to", "B", "--wait")
+        guest.virsh("destroy")
+        guest.sync()
+        last_before = guest.status()["points"][-1]["sequence"]
+        guest.replace()
+        guest.sync()
+        b.stop()
+        b.program = old
+        b.start()
+        guest.rewrite(4 * MIB)
+        wait_until(lambda: a.command("replicate", "sync", guest.name).wait(120) == 0, 120, "a round", step=1)
+        numbers = [point["sequence"] for point in guest.status()["points"]]
+        expect(len(numbers) > 1 and min(numbers) > last_before, f"after {last_before}, it lists {numbers}")
+        expect(len(files_of(b.host, ".dwcp-replica-*")) == 2, "the retired image is left over")
+        wanted = guest.contents()
+        dwcp(a, "failover", guest.name)
+        guest.here = b
+        expect(guest.contents() == wanted, "the newest point is wrong")
+    return f"it lists the points {numbers}, and starts the newest"
+
+
+downgrade.limit_s = 1200 + released.LIMIT_S
+CASES = [many_guests, downgrade]
