@@ -185,6 +185,20 @@ TEST_F(DiskChanges, ARetiredImageIsDeletedWithItsLastPoint) {
   });
 }
 
+TEST_F(DiskChanges, ARetiredImageGivesWayToItsReplacement) {
+  with_two_disks([&]() -> Task<void> {
+    co_await remove_second_disk();
+    traffic_->space = page_size * (2 * size_max);
+    resize(disks_[1], size_max);
+    put(disks_[1], 0);
+    const Failure failure = co_await attempt(send_point());
+    EXPECT_EQ(failure.code, Errc::storage_full);
+    co_await send_point();
+    EXPECT_EQ(index().points().size(), 4U);
+    co_await expect_listed_points_intact();
+  });
+}
+
 TEST_F(DiskChanges, AModifiedRetiredImageCostsOnlyItsPoints) {
   with_two_disks([&]() -> Task<void> {
     const Mark first = mark_;

@@ -25,7 +25,9 @@ class ReplicaRig : public platform::native::NativeTest {
     std::chrono::seconds passed{0}, step{0};
   };
   struct ImageTraffic : model::DiskWorld {
-    Duration begin(model::ImageOperation operation, Bytes size, Bytes /*stored*/) override {
+    Duration begin(model::ImageOperation operation, Bytes size, Bytes stored) override {
+      if (operation == model::ImageOperation::write && stored + size > space)
+        throw Error(Errc::storage_full, "there is no space for the images");
       if (operation == model::ImageOperation::read) read += size;
       if (operation == model::ImageOperation::flush && std::exchange(fail_flush, false))
         throw Error(Errc::storage_failed, "the flush failed");
@@ -36,7 +38,7 @@ class ReplicaRig : public platform::native::NativeTest {
     void flushed(const VmId&, std::uint64_t) override {}
     void promoted(const VmId&, std::uint64_t) override {}
     void drill_booted(const VmId&, std::uint64_t) override {}
-    Bytes read{0};
+    Bytes read{0}, space = GiB(1);
     bool fail_flush = false;
   };
 
