@@ -262,11 +262,11 @@ Task<void> Outgoing::hand_over() {
   if (answered && attempt_.report.outcome == Outcome::completed)
     attempt_.agent->setup_takes = (attempt_.agent->setup_takes + attempt_.setup + (platform.now() - concluding)) / 2;
   const bool runs_here = attempt_.report.outcome == Outcome::rolled_back;
-  if (settlement == Settlement::destination_cannot)
+  destination_cannot_ = settlement == Settlement::destination_cannot;
+  if (destination_cannot_)
     attempt_.report.reason =
         std::string("the destination could not run the guest") + (runs_here ? "" : ", and it is not here any more");
-  if (settlement == Settlement::destination_cannot && attempt_.request.policy.staging)
-    attempt_.report.interruption = Interruption::fault;
+  if (destination_cannot_ && attempt_.request.policy.staging) attempt_.report.interruption = Interruption::fault;
   if (settlement == Settlement::destination_dead)
     attempt_.report.reason =
         "node '" + attempt_.entry.partner.text +
@@ -377,6 +377,9 @@ Retry Outgoing::retry() const {
   if (resumed && attempt_.cannot_throttle() && failure_ == Errc::not_converging && policy().throttle_max > 0)
     return Retry::throttled;
   if (resumed && kind_of(failure_) == kind_of(code_of(ErrorKind::changed))) return Retry::edited;
+  // Either hypervisor may be the first to report a failed switch.
+  const bool by_hypervisor = destination_cannot_ || failure_ == Errc::refused || failure_ == Errc::hypervisor_failed;
+  if (resumed && attempt_.watched->pages_follow && by_hypervisor) return Retry::post_copy_failed;
   return resumed && switchover_.overran() ? Retry::overrun : Retry::none;
 }
 

@@ -6,7 +6,7 @@
 namespace dwcp::migration {
 
 // Whether and why a failed attempt is repeated.
-enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled, edited, pass_through };
+enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled, edited, pass_through, post_copy_failed };
 
 class Outgoing : public std::enable_shared_from_this<Outgoing> {
  public:
@@ -17,6 +17,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   // Before run(). An empty reason allows the direct path.
   void avoid_direct_path(std::string reason) { attempt_.report.direct_obstacle = std::move(reason); }
   void warn(const std::string& warning) { attempt_.warn(warning); }
+  void prefer_pre_copy() { switchover_.prefer_pre_copy(); }
   Task<Report> run();
   bool cancel();
   void tune(const Tuning& tuning);
@@ -47,7 +48,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
   Switchover switchover_{attempt_, data_, vote_};
   Stager stager_{attempt_, data_};
   Monitor monitor_{attempt_, strategy_, share_, data_, switchover_, stager_};
-  bool decided_ = false;
+  bool decided_ = false, destination_cannot_ = false;
   Duration expected_deciding_{0};  // of the downtime that is forecast: the cluster's part
   ErrorCode failure_;              // what ended it
 };

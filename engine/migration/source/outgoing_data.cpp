@@ -119,7 +119,8 @@ void DataPath::watch_transfer(const Measurement& now) {
   if (now.rounds == 0 && now.guest_bytes_read < hypervisors_say && attempt_.guest->status().disk_total == Bytes(0))
     attempt_.setup += now.time - std::exchange(transfer_began_, now.time);
   attempt_.report.transfer_time = now.time - transfer_began_;
-  attempt_.report.bytes_acknowledged = now.wire_bytes_acked;
+  const bool has_disks = attempt_.guest->status().disk_total > Bytes(0);  // which travel beside the encoder
+  attempt_.report.bytes_acknowledged = has_disks ? transport_stats().payload_acknowledged : now.wire_bytes_acked;
 }
 
 // The bulk may fill every buffer; near the switchover what waits in line is downtime. A hypervisor may switch over by

@@ -5,6 +5,12 @@
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::migration {
+namespace {
+
+// Not in rounds, which take no time while nothing is dirty.
+constexpr Duration preferred_pre_copy_time = std::chrono::seconds(5);
+
+}  // namespace
 
 // Post-copy is only for a guest that has not made it by then.
 bool Switchover::post_copy_on_timeout() const {
@@ -20,8 +26,12 @@ Task<void> Switchover::keep_time(const Decision& decision) {
   if (late && !timed_out_) give_up_waiting(decision);
   const bool overdue = timed_out_ && policy.on_timeout == OnTimeout::post_copy;
   const bool demanded = post_copy_demanded_ && attempt_.report.rounds > 0 && !decision.disks_first;
-  const bool switch_now =
-      demanded || (post_copy_on_timeout() ? overdue : attempt_.report.rounds > 1 && !decision.disks_first);
+  const TimePoint now = attempt_.agent->platform.now();
+  if (attempt_.report.rounds <= 1) in_first_round_ = now;
+  const bool rounds_are_done =
+      attempt_.report.rounds > 1 &&
+      (!prefers_pre_copy_ || now - std::max(in_first_round_, data_.began()) >= preferred_pre_copy_time);
+  const bool switch_now = demanded || (post_copy_on_timeout() ? overdue : rounds_are_done && !decision.disks_first);
   if (attempt_.watched->held) co_return;  // it writes nothing, so pre-copy ends
   if (!post_copy || !switch_now || attempt_.cancelled || !vote_.may_stop_guest() || std::exchange(switched_, true))
     co_return;
@@ -92,8 +102,8 @@ Task<void> Switchover::act(const Decision& decision) {
   attempt_.report.throttle_percent_max =
       std::max(attempt_.report.throttle_percent_max, attempt_.guest->status().throttle_percent);
   // Post-copy does not wait until little is left: it begins, and only then stops the guest.
-  const bool waits_for_post_copy =
-      attempt_.request.movement == Movement::post_copy && !post_copy_on_timeout() && !attempt_.watched->held;
+  const bool waits_for_post_copy = attempt_.request.movement == Movement::post_copy && !post_copy_on_timeout() &&
+                                   !attempt_.watched->held && (!prefers_pre_copy_ || switched_);
   if (waits_for_post_copy && !attempt_.report.forced_stop) co_return co_await attempt_.guest->throw_if_failed();
   Bytes limit = attempt_.report.forced_stop ? Bytes(~std::uint64_t{0}) : decision.switchover_limit;
   // A guest that had to wait may have nothing left to send, by which the path could be judged.

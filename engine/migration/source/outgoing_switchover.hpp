@@ -20,6 +20,8 @@ class Switchover {
   bool disks_go_first(const Decision& decision, const Measurement& now);
   void set_downtime(Duration limit);
   void demand_post_copy() { post_copy_demanded_ = true; }
+  // Post-copy begins a few seconds later, and only if pre-copy has not completed by then.
+  void prefer_pre_copy() { prefers_pre_copy_ = true; }
 
   void notice_stop();
   // Throws if the pause lasts too long.
@@ -43,12 +45,13 @@ class Switchover {
   DiskLag disk_lag_;
   Bytes held_limit_{0};  // the switchover limit that applies once there is a quorum
   Duration fixed_{0}, pause_limit_{0};
-  Duration excess_{0};         // Decision::downtime_excess
-  Duration slow_stop_{0};      // how long pausing the guest took, if that alone exceeded the downtime limit
-  TimePoint last_transfer_{};  // when data was last in flight
-  TimePoint last_delivery_{};  // the same, on a path that was up
+  Duration excess_{0};          // Decision::downtime_excess
+  Duration slow_stop_{0};       // how long pausing the guest took, if that alone exceeded the downtime limit
+  TimePoint in_first_round_{};  // when it was last seen there
+  TimePoint last_transfer_{};   // when data was last in flight
+  TimePoint last_delivery_{};   // the same, on a path that was up
   bool timed_out_ = false, told_of_disks_ = false, overran_ = false;
-  bool post_copy_demanded_ = false, switched_ = false;
+  bool post_copy_demanded_ = false, switched_ = false, prefers_pre_copy_ = false;
 };
 
 }  // namespace dwcp::migration

@@ -33,12 +33,13 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     agent->leave_line(vm);
   });
   Report former;
-  bool may_compress = true;
+  bool may_compress = true, prefers_pre_copy = false;
   std::string direct_failure;
   std::vector<std::string> warnings;  // for all further attempts
   for (unsigned caution = 1, edits = 0;;) {
     const auto outgoing = std::make_shared<Outgoing>(agent, request, may_compress, caution);
     outgoing->avoid_direct_path(direct_failure);
+    if (prefers_pre_copy) outgoing->prefer_pre_copy();
     for (const std::string& warning : warnings) outgoing->warn(warning);
     agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
     agent->tuners[vm] = [outgoing](const Tuning& tuning) { outgoing->tune(tuning); };
@@ -59,6 +60,7 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     const bool late = timeout > Duration(0) && spent >= timeout;
     if (retry == Retry::none || late || report.switchovers_abandoned >= switchovers_max) co_return report;
     if (retry == Retry::edited && ++edits > edits_max) co_return report;
+    if (retry == Retry::post_copy_failed && prefers_pre_copy) co_return report;
     if (retry != Retry::encoded && retry != Retry::uncompressed) {
       const bool resumed = co_await is_running(*agent, vm);
       if (!resumed || outgoing->retry() == Retry::none) co_return report;  // or cancelled meanwhile
@@ -83,6 +85,11 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     } else if (retry == Retry::pass_through) {
       request.movement = Movement::carried;
       warnings.push_back(unencoded_warning(report.reason));
+    } else if (retry == Retry::post_copy_failed) {
+      // The destination's QEMU fails if no page is dirty at the switch: postcopy_ram_prepare_discard() then resets the
+      // state that CMD_POSTCOPY_RUN expects. Pre-copy completes for such a guest.
+      prefers_pre_copy = true;
+      warnings.push_back("the switch to post-copy failed, and the migration was restarted: " + report.reason);
     }
     platform.record("migration.begins_anew", {{"vm", vm.text}, {"reason", report.reason}});
     if (timeout > Duration(0)) request.policy.timeout = timeout - spent;

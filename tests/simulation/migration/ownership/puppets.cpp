@@ -92,6 +92,7 @@ class PuppetHypervisor final : public Hypervisor {
     co_await call("resume", vm, "");
     if (guests_[vm].state == GuestState::absent) throw Error(Errc::not_found, "no such guest");
     guests_[vm].state = GuestState::running;
+    guests_[vm].owes_pages = false;
   }
   Task<void> discard(VmId vm) override { return remove("discard", std::move(vm)); }
   Task<void> switch_off(VmId vm) override { return remove("switch_off", std::move(vm)); }
