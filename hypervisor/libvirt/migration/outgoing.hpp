@@ -12,6 +12,7 @@
 #include "hypervisor/libvirt/lookups/guest_memory.hpp"
 #include "hypervisor/libvirt/migration/definition_watch.hpp"
 #include "hypervisor/libvirt/migration/direct_offer.hpp"
+#include "hypervisor/libvirt/migration/downtime_limit.hpp"
 #include "hypervisor/libvirt/migration/rounds.hpp"
 #include "hypervisor/libvirt/migration/stop.hpp"
 #include "hypervisor/libvirt/relay/direct_sockets.hpp"
@@ -166,7 +167,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   std::shared_ptr<SwitchoverGate> gate_;
   const std::shared_ptr<RoundPacer> pacer_ = std::make_shared<RoundPacer>(platform_);
   bool awaits_device_ = false, polls_slowly_ = false, round_ends_soon_ = false;
-  std::int64_t downtime_set_ms_ = 0;  // QEMU's limit
+  DowntimeLimit downtime_limit_;
   bool has_stats_ = false;
   InBulk in_bulk_ = true;
   TimePoint looked_{};  // when look() last returned

@@ -19,9 +19,8 @@ constexpr unsigned device_syncs_max = 30;
 
 // During a migration, libvirt gives the same reason for `virsh suspend` as for QEMU's own stop. But QEMU stops a guest
 // only after a second bitmap sync, and only if the rest fits into its downtime limit.
-bool is_too_early_for_qemu(const JobSight& sight, std::int64_t limit_ms) {
-  constexpr std::int64_t qemu_default_ms = 300;
-  const Bytes fits = bytes_in(std::chrono::milliseconds(limit_ms > 0 ? limit_ms : qemu_default_ms), sight.rate);
+bool is_too_early_for_qemu(const JobSight& sight, Duration limit) {
+  const Bytes fits = bytes_in(limit, sight.rate);
   return sight.copying && sight.status.remaining > (sight.status.rounds == 1 ? Bytes(0) : fits * 4 + MiB(4));
 }
 
@@ -59,7 +58,7 @@ Task<bool> Departure::look() {
   const std::int64_t downtime_ms = stops_by_itself()
                                        ? std::clamp<std::int64_t>(by_itself, natural_downtime_ms, longest_downtime_ms)
                                        : natural_downtime_ms;
-  const std::int64_t set_ms = downtime_set_ms_ == downtime_ms ? 0 : downtime_ms;
+  const std::int64_t set_ms = downtime_limit_.is_set_to(std::chrono::milliseconds(downtime_ms)) ? 0 : downtime_ms;
   const auto ask = [vm = vm_, disks = disks_, set_ms](virConnectPtr connection) {
     return see_migration(connection, vm, disks, static_cast<unsigned long long>(set_ms));
   };
@@ -72,15 +71,19 @@ Task<bool> Departure::look() {
   const bool before_stream =
       direct_ ? sight.starting && !has_stats_ && !direct_->were_opened() && !stop_.when() : streams_.empty();
   if (sight.stopped && !stop_.is_asked() && !at_rest_ && !called_off_ &&
-      (before_stream || is_gated() || is_too_early_for_qemu(sight, downtime_set_ms_)))
+      (before_stream || is_gated() || is_too_early_for_qemu(sight, downtime_limit_.highest_in_force()))) {
+    if (!status_.held)
+      platform_.record("libvirt.paused_by_others",
+                       {{"vm", vm_.text}, {"round", sight.status.rounds}, {"remaining_bytes", sight.status.remaining}});
     set_held(true);
+  }
   // Its operator can resume the guest until libvirt's job begins.
   if (sight.running && !sight.resumed_by_libvirt && !called_off_ && !has_stats_) set_held(false);
   if (options_.staged && status_.held && sight.resumed_by_libvirt) restart_reason_ = "libvirt resumed the paused guest";
   status_.disk_total = sight.status.disk_total;
   status_.disk_copied = sight.status.disk_copied;
   if (sight.copying) {
-    downtime_set_ms_ = downtime_ms;
+    downtime_limit_.set(std::chrono::milliseconds(downtime_ms), platform_.now());
     has_stats_ = true;
     round_ends_soon_ = sight.status.remaining <= bytes_in(bulk_ends_within, sight.rate);
     in_bulk_ = sight.status.rounds == 1 && !round_ends_soon_;
@@ -99,6 +102,7 @@ Task<bool> Departure::look() {
   }
   if (sight.stopped || (awaits_device_ && gate_->is_acknowledged())) pacer_->release();
   if (sight.running) stop_.seen_running(begun);
+  if (sight.running) downtime_limit_.seen_running(begun);
   if (sight.stopped && !stop_.when() && !status_.held && !awaits_gate()) {
     stop_.seen_stopped(begun);
     changed_.notify_all();

@@ -6,6 +6,7 @@
 #include "hypervisor/libvirt/daemon/migration_call.hpp"
 #include "hypervisor/libvirt/daemon/qemu_process.hpp"
 #include "hypervisor/libvirt/daemon/uris.hpp"
+#include "hypervisor/libvirt/migration/downtime_limit.hpp"
 #include "hypervisor/libvirt/migration/stop.hpp"
 
 namespace dwcp::libvirt {
@@ -15,6 +16,20 @@ using migration::Movement;
 using migration::MoveOptions;
 
 TimePoint at(int ms) { return TimePoint(std::chrono::milliseconds(ms)); }
+
+TEST(DowntimeLimit, ALowerOneCountsOnlyOnceTheGuestHasRunUnderIt) {
+  using std::chrono::milliseconds;
+  DowntimeLimit limit;
+  limit.seen_running(at(5000));
+  limit.set(milliseconds(1), at(5000));
+  limit.seen_running(at(5100));
+  EXPECT_EQ(limit.highest_in_force(), milliseconds(300)) << "QEMU may still pause the guest by its default";
+  limit.set(milliseconds(1), at(5900));
+  limit.seen_running(at(6000));
+  EXPECT_EQ(limit.highest_in_force(), milliseconds(1));
+  limit.set(milliseconds(500), at(6100));
+  EXPECT_EQ(limit.highest_in_force(), milliseconds(500));
+}
 
 TEST(Stop, IsSeenBeforeTheAnswerToWhoAskedForIt) {
   Stop stop;
