@@ -22,10 +22,14 @@ struct DigestWindow {
   std::uint64_t end = 0;
   // Each digest is that of the chunk's 16 block digests, which a replica has stored, instead of that of its bytes.
   Trailing<bool> of_blocks = {};
+  // There are no digests, because the range differs only where it was written since DigestRequest::tracked_since.
+  Trailing<bool> unchanged = {};
 
   bool matches(const ChunkDigest& chunk) const;
 };
-inline auto fields_of(DigestWindow& window) { return std::tie(window.digests, window.end, window.of_blocks); }
+inline auto fields_of(DigestWindow& window) {
+  return std::tie(window.digests, window.end, window.of_blocks, window.unchanged);
+}
 
 // The nonzero chunks from `offset` on, without reading the image. It stops at `end`, or after about `digests_max`.
 Task<DigestWindow> stored_window(DigestIndex& index, std::uint64_t offset, std::uint64_t end, std::size_t digests_max);

@@ -9,7 +9,8 @@
 //   zeros     ZeroRanges                       like data; only if the head has an extension
 //   commit    Commit
 //
-// Between rounds, `poll` asks whether the replica awaits a repair (-> bool). Older agents answer with an error.
+// Between rounds, `poll` asks whether the replica awaits a repair (-> bool), and `departure` for the mark that
+// the guest had when it left the replica's host (-> Mark). Older agents answer both with an error.
 //
 // A source that appends its revision to the opening message gets a ReplicaHead with an extension. Only then may it use
 // the other Trailing fields.
@@ -25,7 +26,17 @@ namespace dwcp::replication {
 
 constexpr std::byte session_opening{66}, protocol_version{2}, protocol_revision{1};
 
-enum class RequestKind : std::uint8_t { begin = 1, manifest, digests, data, commit, lookup, zeros = 32, poll };
+enum class RequestKind : std::uint8_t {
+  begin = 1,
+  manifest,
+  digests,
+  data,
+  commit,
+  lookup,
+  zeros = 32,
+  poll,
+  departure
+};
 
 struct RequestHeader {
   std::uint64_t call = 0;
@@ -79,10 +90,11 @@ struct DigestRequest {
   std::string disk;
   std::uint64_t offset = 0;
   Duration time_limit{0};
-  Trailing<bool> allow_stored = {};  // the receiver may answer from its digest index, without reading the image
+  Trailing<bool> allow_stored = {};   // the receiver may answer from its digest index, without reading the image
+  Trailing<Mark> tracked_since = {};  // the answer to `departure`; the source knows every write since then
 };
 inline auto fields_of(DigestRequest& request) {
-  return std::tie(request.disk, request.offset, request.time_limit, request.allow_stored);
+  return std::tie(request.disk, request.offset, request.time_limit, request.allow_stored, request.tracked_since);
 }
 
 struct Commit {

@@ -176,6 +176,13 @@ class Replicating {
   // replica's initial contents. If the guest is still defined here, a copy is preserved and the guest is undefined.
   // Throws Error(ownership_conflict) if it is active here.
   virtual Task<void> demote(Manifest manifest) = 0;
+  // Waits, for a limited time, until the marks of a guest that has just migrated here have followed it.
+  virtual Task<void> await_marks(VmId /*vm*/) { co_return; }
+  // A mark of the replica's series that the guest took along when it last migrated away from this host. 0: unknown.
+  virtual Mark departure_mark(const std::string& /*uuid*/) { return 0; }
+  // After demote(), once: the disks whose images are the unchanged files of that departure. They differ from the
+  // guest's disks only where those were written since that mark.
+  virtual std::vector<std::string> take_unchanged_disks(const std::string& /*uuid*/) { return {}; }
   // Why the guest could not start here, such as a missing bridge; empty if nothing is known.
   virtual Task<std::string> failover_obstacle(Manifest manifest) = 0;
   // The closed images become the guest's disks, its firmware state is installed, and it is defined. Idempotent,

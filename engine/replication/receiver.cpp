@@ -69,6 +69,7 @@ Task<ByteVector> Receiver::handle(RequestHeader header, Slice body, Epoch epoch,
   if (replica_.index().promotion) throw Error(ErrorKind::busy, "the guest is failing over");
   if (header.kind == RequestKind::poll)
     co_return serialize(replica_.index().damaged() > Bytes(0) && !replica_.is_frozen());
+  if (header.kind == RequestKind::departure) co_return serialize(hypervisor_.departure_mark(replica_.index().uuid));
   if (header.kind == RequestKind::begin) {
     const Epoch claimed = deserialize<Epoch>(body.bytes()).value();
     if (claimed != epoch || claimed < replica_.index().epoch)
@@ -154,7 +155,9 @@ Task<void> Receiver::take_manifest(Manifest manifest) {
     index.vm = manifest.vm;
     co_await replica_.files().save(std::move(index));
     co_await replica_.close_images();
+    round_->departure = hypervisor_.departure_mark(manifest.uuid);
     co_await hypervisor_.demote(manifest);
+    round_->unchanged = hypervisor_.take_unchanged_disks(manifest.uuid);
   }
   round_->manifest = std::move(manifest);
 }
@@ -174,6 +177,13 @@ Task<ByteVector> Receiver::digests(DigestRequest request) {
   const auto images = co_await replica_.images(base);
   DiskView view{images.get(), *existing, disk};
   view.layout.size = std::min(disk.size, base.disks[*existing].size);
+  if (round_->base == 0 && round_->departure != 0 && request.tracked_since.value_or(0) == round_->departure &&
+      request.offset == 0 && std::ranges::count(round_->unchanged, disk.name) > 0) {
+    co_await first_digests(view.index);  // the scrub that follows the commit computes them
+    platform_.record("replication.comparison_skipped", {{"vm", base.vm.text}, {"disk", disk.name}});
+    const DigestWindow unchanged{{}, whole.end, false, true};
+    co_return serialize(unchanged);
+  }
   if (round_->base == 0) {
     const DigestWindow window = co_await scan(view, request, whole.end);
     co_return serialize(window);

@@ -38,6 +38,8 @@ class Receiver {
     Bytes staged{0};  // encoded, with the blocks from the cache
     std::shared_ptr<cache::Partition> cached = {};
     std::vector<ImageState> images = {};  // of the first copy
+    Mark departure = 0;                   // these two are Replicating's, from the demotion
+    std::vector<std::string> unchanged = {};
   };
 
   Mark newest_mark() const { return replica_.index().newest() ? replica_.index().newest()->mark : 0; }

@@ -1,5 +1,6 @@
 #include "engine/replication/round.hpp"
 
+#include "engine/replication/attempt.hpp"
 #include "engine/replication/cache_lookup.hpp"
 #include "engine/replication/zero_ranges.hpp"
 
@@ -44,7 +45,17 @@ Task<void> Round::begin(Epoch epoch) {
   source_.point_found(head_.mark, asked - std::clamp<Duration>(head_.age, Duration(0), std::chrono::years(100)));
 }
 
+// Outside the round, so that an older agent's error does not end it.
+Task<void> Round::ask_departure() {
+  // The former host knows the answer only once it has exported the marks, which is after the guest has resumed here.
+  co_await hypervisor_.await_marks(source_.vm);
+  const RequestHeader header{0, RequestKind::departure, source_.uuid};
+  const Slice reply = co_await link_.call(header, ByteVector(), false);
+  departure_ = deserialize<Mark>(reply.bytes()).value();
+}
+
 Task<Progress> Round::advance(std::uint64_t after_sequence) {
+  if (mark_ == 0 && head_.mark == 0 && head_.extension) co_await attempt(ask_departure());
   co_await run_pass();
   if (is_comparing() || source_.status.backlog > Bytes(0))
     co_return syncing_ ? Progress::syncing : Progress::catching_up;
@@ -60,12 +71,14 @@ Task<Progress> Round::advance(std::uint64_t after_sequence) {
 Task<void> Round::fetch_digests(DiskWork& disk) {
   DigestRequest request{disk.layout.name, disk.compared, disk.verifying ? verification_step : snapshot_time / 2};
   if (head_.extension) request.allow_stored = !disk.verifying;
+  if (disk.is_tracked_since_departure) request.tracked_since = departure_;
   const Slice reply = co_await call(RequestKind::digests, serialize(request));
   disk.window = deserialize<DigestWindow>(reply.bytes()).value();
   if (disk.window.end <= disk.compared || disk.window.end > disk.compare_end || disk.window.end % chunk_size != 0 ||
       !std::ranges::is_sorted(disk.window.digests, {}, &ChunkDigest::offset))
     throw Error(Errc::protocol_error, "the replica's digests of disk '" + disk.layout.name + "' are invalid");
   if (disk.verifying) disk.compare_end = disk.window.end;
+  if (disk.is_tracked_since_departure && disk.window.unchanged.value_or(false)) disk.compared = disk.window.end;
 }
 
 Task<void> Round::run_pass() {
@@ -75,7 +88,8 @@ Task<void> Round::run_pass() {
     if (disk.is_comparing() && disk.compared >= disk.window.end) co_await fetch_digests(disk);
   upload_.emplace(platform_, hypervisor_, std::bind_front(&Round::send, this));
   SnapshotPass pass(platform_, hypervisor_, source_, *this);
-  co_await pass.run(SnapshotPass::Series::replica, mark_ != 0 ? mark_ : head_.mark, head_.mark);
+  const Mark base = head_.mark != 0 ? head_.mark : departure_;
+  co_await pass.run(SnapshotPass::Series::replica, mark_ != 0 ? mark_ : base, head_.mark);
   mark_ = source_.last_snapshot.mark;
   report_progress();
 }
@@ -92,6 +106,7 @@ void Round::plan(const Snapshot& snapshot) {
       disk.compared =
           size == layout.size ? disk.compare_end : std::min(size, layout.size).value / chunk_size * chunk_size;
     }
+    disk.is_tracked_since_departure = departure_ != 0 && snapshot.is_tracked(disks_.size());
     disks_.push_back(std::move(disk));
   }
   syncing_ = is_comparing();

@@ -31,7 +31,7 @@ class Round final : private PassSink {
   struct DiskWork {
     DiskLayout layout;
     std::uint64_t compared = 0, compare_end = 0;
-    bool verifying = false;
+    bool verifying = false, is_tracked_since_departure = false;
     DigestWindow window = {};
     BlockSet dirty = {};
     bool is_comparing() const { return compared < compare_end; }
@@ -44,6 +44,7 @@ class Round final : private PassSink {
   Task<Slice> call(RequestKind kind, ByteVector body);
   Task<void> send(RequestKind kind, ByteVector body);
   Task<void> send_uncached(Batch batch);
+  Task<void> ask_departure();
   Task<void> fetch_digests(DiskWork& disk);
   Task<void> run_pass();
   void plan(const Snapshot& snapshot);
@@ -66,6 +67,7 @@ class Round final : private PassSink {
   std::vector<DiskWork> disks_;
   std::optional<Upload> upload_;  // of the current pass
   Mark mark_ = 0;                 // of the last pass
+  Mark departure_ = 0;            // of a first copy: Replicating::departure_mark() on the replica's host
   TimePoint began_;
   bool syncing_ = false;
 };

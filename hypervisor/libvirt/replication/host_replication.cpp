@@ -22,6 +22,7 @@ struct HostReplication::Parts : replicas::Context {
   replicas::SpoolStorage spool{*this};
   replicas::Snapshots snapshots{*this};
   replicas::Drills drills{*this};
+  std::map<std::string, std::vector<std::string>> unchanged_disks;  // by UUID, from its last demotion
 
   Task<void> change_replica(std::string uuid, std::function<void(Replica&)> change,
                             Replica::Set set = Replica::Set::original) {
@@ -111,19 +112,44 @@ Task<void> HostReplication::demote(Manifest manifest) {
     replicas::preserve_guest(connection, host, manifest.uuid);
     seeds = replica.find_seeds(manifest);
   };
+  host.unchanged_disks.erase(manifest.uuid);
+  const auto departed = host.snapshots.mark_carrier().departure_of(manifest.uuid);
   co_await host.with_libvirt(preserve);
+  std::vector<std::string> unchanged;
   for (const replicas::Seed& seed : seeds) {
     std::string failure;
+    bool is_in_place = false;
     const std::function<void()> fill = [&] {
       try {
-        Replica(open_connection(host.calls.uri()).get(), host, manifest.uuid).fill_from(seed, manifest);
+        is_in_place = Replica(open_connection(host.calls.uri()).get(), host, manifest.uuid).fill_from(seed, manifest);
       } catch (const std::exception& error) {
         failure = "disk " + seed.disk.target + " is sent in full: " + error.what();
       }
     };
     co_await host.copy_threads.run(fill);
     if (!failure.empty()) host.platform.record("libvirt.seed_failed", {{"vm", manifest.vm.text}, {"reason", failure}});
+    // A seed is found by its file name, which may have been that of another disk.
+    const auto is_same_disk = [&](const Disk& disk) {
+      const auto layout = std::ranges::find(manifest.disks, disk.target, &replication::DiskLayout::name);
+      return disk.target == seed.disk.target && disk.path == seed.disk.path && disk.format == seed.disk.format &&
+             layout->size == disk.capacity;
+    };
+    if (is_in_place && departed && std::ranges::any_of(departed->disks, is_same_disk))
+      unchanged.push_back(seed.disk.target);
   }
+  if (!unchanged.empty()) host.unchanged_disks[manifest.uuid] = std::move(unchanged);
+}
+
+Task<void> HostReplication::await_marks(VmId vm) { return parts().snapshots.mark_carrier().await_marks(std::move(vm)); }
+
+replication::Mark HostReplication::departure_mark(const std::string& uuid) {
+  const auto departed = parts().snapshots.mark_carrier().departure_of(uuid);
+  return departed ? departed->mark : 0;
+}
+
+std::vector<std::string> HostReplication::take_unchanged_disks(const std::string& uuid) {
+  auto entry = parts().unchanged_disks.extract(uuid);
+  return entry ? std::move(entry.mapped()) : std::vector<std::string>();
 }
 
 Task<std::string> HostReplication::failover_obstacle(Manifest manifest) {

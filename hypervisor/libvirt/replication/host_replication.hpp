@@ -31,6 +31,9 @@ class HostReplication : public replication::Replicating, public cache::Caching {
   Task<std::shared_ptr<replication::Images>> open_replica(replication::Manifest manifest,
                                                           std::vector<std::string> required) override;
   Task<void> demote(replication::Manifest manifest) override;
+  Task<void> await_marks(VmId vm) override;
+  replication::Mark departure_mark(const std::string& uuid) override;
+  std::vector<std::string> take_unchanged_disks(const std::string& uuid) override;
   Task<std::string> failover_obstacle(replication::Manifest manifest) override;
   Task<void> promote(replication::Manifest manifest) override;
   Task<void> start_defined(VmId vm, std::string uuid) override;

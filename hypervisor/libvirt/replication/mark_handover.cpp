@@ -1,12 +1,12 @@
 #include "hypervisor/libvirt/replication/mark_handover.hpp"
 
 #include "engine/replication/attempt.hpp"
-#include "hypervisor/libvirt/replication/mark_transfer.hpp"
 
 namespace dwcp::libvirt::replicas {
 namespace {
 
 constexpr Duration marks_wait_max = std::chrono::seconds(10), marks_poll_interval = std::chrono::milliseconds(20);
+constexpr std::size_t departures_max = 1024;
 
 }  // namespace
 
@@ -27,9 +27,20 @@ Task<void> MarkHandover::send_marks(VmId vm, std::shared_ptr<migration::Pipe> pi
 }
 
 Task<void> MarkHandover::send(VmId vm, std::shared_ptr<migration::Pipe> pipe) {
-  const auto read = [this, vm](virConnectPtr connection) { return export_marks(connection, context_, vm); };
+  const auto departed = std::make_shared<DepartedGuest>();
+  const auto read = [this, vm, departed](virConnectPtr connection) {
+    return export_marks(connection, context_, vm, *departed);
+  };
   const ByteVector bytes = co_await context_.with_libvirt(read);
+  std::erase_if(departures_, [&](const DepartedGuest& other) { return other.uuid == departed->uuid; });
+  if (departures_.size() >= departures_max) departures_.pop_front();
+  departures_.push_back(*departed);
   co_await pipe->write(bytes);
+}
+
+std::optional<DepartedGuest> MarkHandover::departure_of(const std::string& uuid) const {
+  const auto found = std::ranges::find(departures_, uuid, &DepartedGuest::uuid);
+  return found == departures_.end() ? std::nullopt : std::optional(*found);
 }
 
 Task<void> MarkHandover::expect_marks(VmId vm) {

@@ -1,10 +1,12 @@
 // The MarkCarrier of a host.
 #pragma once
 
+#include <deque>
 #include <map>
 
 #include "hypervisor/libvirt/replication/context.hpp"
 #include "hypervisor/libvirt/replication/mark_carrier.hpp"
+#include "hypervisor/libvirt/replication/mark_transfer.hpp"
 
 namespace dwcp::libvirt::replicas {
 
@@ -19,6 +21,9 @@ class MarkHandover final : public MarkCarrier {
 
   // Before a snapshot: waits briefly for marks that are on their way. Later ones are ignored.
   Task<void> await_marks(VmId vm);
+  // The guest's last export. If that migration was rolled back, the mark is still older than any later departure.
+  // An agent that has forgotten it only compares the disks.
+  std::optional<DepartedGuest> departure_of(const std::string& uuid) const;
 
  private:
   enum class Arrival : std::uint8_t { expected, importing };
@@ -28,6 +33,7 @@ class MarkHandover final : public MarkCarrier {
 
   Context& context_;
   std::map<VmId, Arrival> arrivals_;
+  std::deque<DepartedGuest> departures_;  // oldest first
 };
 
 }  // namespace dwcp::libvirt::replicas

@@ -127,7 +127,7 @@ fs::path marks_flag(const Context& context, const VmId& vm) {
   return context.config.runtime / ("marked-" + replication::hex_id(hash64(as_bytes(vm.text))));
 }
 
-ByteVector export_marks(virConnectPtr connection, Context& context, const VmId& vm) {
+ByteVector export_marks(virConnectPtr connection, Context& context, const VmId& vm, DepartedGuest& departed) {
   fs::remove(marks_flag(context, vm));
   const Domain domain = must_find(connection, vm);
   const Definition live(read_xml(domain.get(), 0));
@@ -145,6 +145,11 @@ ByteVector export_marks(virConnectPtr connection, Context& context, const VmId& 
         marks.push_back({mark, disks[disk].target, nodes[disk].size, std::move(*changed)});
       }
   });
+  departed = {live.uuid(), 0, disks};
+  for (std::size_t disk = 0; disk < nodes.size(); ++disk) departed.disks[disk].capacity = nodes[disk].size;
+  // Any of them will do, and there are at most three.
+  const auto of_replica = std::ranges::find_if(marks, [](const TransferredMark& one) { return one.mark % 2 == 1; });
+  if (of_replica != marks.end()) departed.mark = of_replica->mark;
   return replication::serialize(marks);
 }
 

@@ -15,8 +15,15 @@ constexpr Bytes transferred_marks_max = MiB(32);
 // The file exists while the guest may have marks. A QMP command would taint any other guest.
 fs::path marks_flag(const Context& context, const VmId& vm);
 
+// What a guest had when its marks were exported.
+struct DepartedGuest {
+  std::string uuid;
+  replication::Mark mark = 0;  // of the replica's series; 0: none
+  std::vector<Disk> disks;     // with their capacities
+};
+
 // On the source.
-ByteVector export_marks(virConnectPtr connection, Context& context, const VmId& vm);
+ByteVector export_marks(virConnectPtr connection, Context& context, const VmId& vm, DepartedGuest& departed);
 // On the destination: before the guest resumes, and then with what the source has exported. The second throws
 // Error(protocol_error) for invalid bytes.
 void begin_arrival_tracking(virConnectPtr connection, const VmId& vm);

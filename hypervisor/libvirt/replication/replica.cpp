@@ -273,22 +273,23 @@ std::vector<Seed> Replica::find_seeds(const Manifest& manifest) {
   return seeds;
 }
 
-void Replica::fill_from(const Seed& seed, const Manifest& manifest) {
+bool Replica::fill_from(const Seed& seed, const Manifest& manifest) {
   const ReplicatedGuest guest = localize(context_, manifest);
   Disk wanted = *std::ranges::find(guest.disks, seed.disk.target, &Disk::target);
   const std::string passphrase = matching_passphrase(connection_, context_, manifest, wanted);
   const Image source{seed.disk.path, seed.disk.format, passphrase_of(connection_, seed.disk)};
   wanted.capacity = OpenImage(context_, source, OpenImage::Mode::read).client().size();
   remove_unlisted(manifest, Retired::keep);
-  if (find_image(record_, wanted.target) != nullptr) return;
+  if (find_image(record_, wanted.target) != nullptr) return false;
   const Disk& disk = add(manifest, wanted, directory_for(seed.expendable ? seed.disk : wanted)).disk;
   if (seed.expendable && disk.format == source.format &&
       (disk.format == "raw" || read_image(source.path).backing.empty())) {
     move_file(source.path, disk.path);
-    return;
+    return true;
   }
   create({disk.path, disk.format, passphrase}, disk.capacity, &source);
   if (seed.expendable) remove_file(source.path);
+  return false;
 }
 
 }  // namespace dwcp::libvirt::replicas

@@ -31,7 +31,8 @@ class Replica {
 
   // For the disks that have no image yet.
   std::vector<Seed> find_seeds(const Manifest& manifest);
-  void fill_from(const Seed& seed, const Manifest& manifest);
+  // Returns whether the seed's own file has become the image.
+  bool fill_from(const Seed& seed, const Manifest& manifest);
   // Throws Error(not_found).
   RecordedImage& existing(const replication::DiskLayout& layout);
 

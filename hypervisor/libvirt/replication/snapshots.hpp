@@ -18,7 +18,7 @@ class Snapshots {
   Snapshots(const Snapshots&) = delete;
   Snapshots& operator=(const Snapshots&) = delete;
 
-  MarkCarrier& mark_carrier() { return handover_; }
+  MarkHandover& mark_carrier() { return handover_; }
   Task<void> recover();
   Task<std::shared_ptr<replication::Snapshot>> take(VmId vm, replication::SnapshotOptions options);
   Task<bool> is_unchanged(VmId vm, replication::Mark since) { return stopped_.is_unchanged(std::move(vm), since); }

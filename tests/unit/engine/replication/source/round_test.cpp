@@ -41,6 +41,8 @@ class ReplicaSink : public platform::native::NativeTest {
   Replica replica_{platform_, b_.hypervisor(), ReplicaIndex{a_.uuid()}};
   std::function<void(ReplicaHead&)> edit_head_ = [](ReplicaHead&) {};
   std::map<RequestKind, unsigned> requests_;
+  Mark departure_ = 0;  // these two stand in for a hypervisor that has kept a migrated guest's disk
+  bool is_unchanged_ = false;
 
   Task<void> serve() {
     const std::shared_ptr<amst::Session> session = co_await acceptor_.accept();
@@ -49,6 +51,12 @@ class ReplicaSink : public platform::native::NativeTest {
   Task<ByteVector> handle(RequestHeader header, Slice body) {
     const auto lock = co_await mutex_.lock();
     ++requests_[header.kind];
+    if (header.kind == RequestKind::departure && departure_ != 0) co_return serialize(departure_);
+    if (header.kind == RequestKind::digests && is_unchanged_) {
+      const DigestWindow unchanged{{}, MiB(8).value, false, true};
+      if (deserialize<DigestRequest>(body.bytes()).value().tracked_since.value_or(0) == departure_)
+        co_return serialize(unchanged);
+    }
     ByteVector reply = co_await receiver_.handle(header, std::move(body), Epoch(1));
     if (header.kind != RequestKind::begin) co_return reply;
     ReplicaHead head = deserialize<ReplicaHead>(reply).value();
@@ -71,6 +79,23 @@ TEST_F(ReplicaSink, ReadsOnlyDataAndThenOnlyChanges) {
     co_await round();
     EXPECT_EQ(a_.meter->read, KiB(128));
     EXPECT_EQ(source_.status.resyncs, 0U);
+  });
+}
+
+TEST_F(ReplicaSink, AFirstCopyOntoTheDiskThatAMigrationLeftReadsOnlyTheChanges) {
+  with_link([&]() -> Task<void> {
+    edit_head_ = [](ReplicaHead& head) { head.extension.emplace(); };
+    co_await round();
+    for (const bool is_tracked : {true, false})
+      for (const bool is_unchanged : {true, false}) {
+        departure_ = is_tracked ? source_.last_snapshot.mark : 12345;
+        is_unchanged_ = is_unchanged;
+        co_await replica_.forget_points();
+        a_.write(10, 2, static_cast<std::uint32_t>(source_.status.points + 5));
+        co_await round();
+        EXPECT_EQ(a_.meter->read, is_tracked && is_unchanged ? KiB(128) : MiB(4));
+        EXPECT_EQ(replica_.index().scrub.active, is_tracked && is_unchanged) << "the digests are computed afterwards";
+      }
   });
 }
 
