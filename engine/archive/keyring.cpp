@@ -181,6 +181,26 @@ Task<void> set_up_prefix(const Client& client) {
   if (client.bucket().data_key->key != key) co_await replication::attempt(remove_key(client, key, client.bucket().key));
 }
 
+// A mistyped prefix must not be set up.
+Task<void> open_existing(Client client) { co_await unlock(std::move(client)); }
+
+// For a rotation that is repeated because its answer was lost. Any other key that still opens the bucket may be the one
+// that the operator wanted to retire.
+Task<std::optional<KeyRotation>> completed_rotation(Client client, Key next) {
+  auto bucket = std::make_shared<Bucket>(client.bucket());
+  bucket->key = next;
+  bucket->data_key.reset();
+  const Client with_next(client.platform(), bucket);
+  const Failure locked = co_await replication::attempt(open_existing(with_next));
+  if (locked.code) co_return std::nullopt;
+  const Key data_key = bucket->data_key->key;
+  KeyRotation rotation;
+  rotation.keys = co_await with_next.list(keys_of(fingerprint(data_key)));
+  rotation.old_key_is_data_key = data_key == client.bucket().key;
+  if (rotation.keys.size() != 1 || rotation.keys.front() != fingerprint(next)) co_return std::nullopt;
+  co_return rotation;
+}
+
 }  // namespace
 
 Task<bool> unlock(Client client) {
@@ -237,7 +257,13 @@ Task<KeyRotation> rotate_key(Client client, Key next, bool keep_old) {
   const Key old = client.bucket().key;
   if (next == old)
     throw Error(Errc::bad_value, "both key files hold the same key; create one with 'openssl rand -hex 32'");
-  co_await unlock(client);  // a mistyped prefix must not be set up
+  const Failure locked = co_await replication::attempt(open_existing(client));
+  if (locked.code) {
+    std::optional<KeyRotation> done;
+    if (!keep_old && locked.detail.starts_with(wrong_key)) done = co_await completed_rotation(client, next);
+    if (!done) throw Error(locked);
+    co_return *done;
+  }
   co_await prepare_for_writing(client);
   const Key data_key = client.bucket().data_key->key;
   co_await store_key(client, data_key, old);

@@ -24,6 +24,7 @@ struct KeyRotation {
   bool old_key_is_data_key = false;  // as in all buckets that dwcp 0.3.0 has set up
 };
 // Lets `next` open the bucket, and unless `keep_old`, retires the client's key. No point or pack is written.
+// One of the two keys opens the bucket after every step, and a repetition completes an interrupted rotation.
 Task<KeyRotation> rotate_key(Client client, Key next, bool keep_old);
 
 }  // namespace dwcp::archive

@@ -17,7 +17,7 @@ dwcp_component(node
     ha/actuator.cpp ha/census.cpp ha/fence.cpp ha/host_book.cpp ha/housekeeping.cpp ha/lease.cpp ha/lease_relay.cpp ha/local_guests.cpp ha/local_state.cpp ha/protection_store.cpp ha/reconcile.cpp ha/reconciler.cpp ha/refusals.cpp ha/restart_book.cpp ha/restarts.cpp ha/start_plan.cpp ha/takeover.cpp
     registry/etcd_watch.cpp registry/membership.cpp registry/registry.cpp registry/revocation_list.cpp
     cache/host_cache.cpp
-    replication/context.cpp replication/drills.cpp replication/failover_jobs.cpp replication/failovers.cpp replication/preflight.cpp replication/replicas.cpp replication/scrubs.cpp replication/sources.cpp replication/worker.cpp
+    replication/context.cpp replication/drills.cpp replication/durable_jobs.cpp replication/failover_jobs.cpp replication/failovers.cpp replication/preflight.cpp replication/replicas.cpp replication/scrubs.cpp replication/sources.cpp replication/worker.cpp
     archives/key_checks.cpp archives/maintenance_jobs.cpp archives/recoveries.cpp archives/start_guard.cpp archives/uploads.cpp archives/writer_id.cpp
     recovery/service.cpp
     staging/restaging.cpp staging/schedules.cpp staging/staged_jobs.cpp staging/stored_orders.cpp

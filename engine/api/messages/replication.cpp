@@ -20,12 +20,14 @@ void describe(Table& field, node::ClusterDrill& drill) {
 }
 
 void describe(Table& field, node::ClusterFailoverJob& job) {
-  field.response("FailoverJob", "A manual failover, or the undoing of one.");
+  field.response("FailoverJob", "A manual failover, an undo or a commit.");
   field("id", job.id, "As in the response to its request.");
   field("state", job.state, "A failed job leaves nothing pending. A running one retries after an `obstacle`.")
       .otherwise(node::ClusterFailoverJob::State::running);
   field("point", job.point, "The time of its recovery point; null while it waits for the guest's last round.");
   field("error", job.error, "Why it failed.");
+  field("action", job.action, "What it does. A commit has no point.")
+      .otherwise(node::ClusterFailoverJob::Action::failover);
 }
 
 void describe(Table& field, node::ClusterPreserved& disks) {

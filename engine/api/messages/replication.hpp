@@ -12,6 +12,8 @@ inline constexpr std::string_view words_of<node::ClusterReplication::State> =
 
 template <>
 inline constexpr std::string_view words_of<node::ClusterFailoverJob::State> = "running|succeeded|failed";
+template <>
+inline constexpr std::string_view words_of<node::ClusterFailoverJob::Action> = "failover|undo|commit";
 
 void describe(Table& field, node::ClusterFailoverJob& job);
 void describe(Table& field, node::ClusterPoint& point);

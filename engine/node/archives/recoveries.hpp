@@ -38,8 +38,8 @@ using BucketRecoveryPtr = std::shared_ptr<BucketRecovery>;
 class BucketRecoveries {
  public:
   // The references outlive this object, and jobs run in `scope`.
-  BucketRecoveries(ReplicationContext& context, ArchiveUploads& uploads, platform::Scope& scope)
-      : context_(context), uploads_(uploads), scope_(scope), maintenance_(context, uploads, scope) {}
+  BucketRecoveries(ReplicationContext& context, ArchiveUploads& uploads, DurableJobs& jobs, platform::Scope& scope)
+      : context_(context), uploads_(uploads), scope_(scope), maintenance_(context, uploads, jobs, scope) {}
 
   // Returns once the point is chosen. The same request as that of a running job returns that job.
   Task<BucketRecoveryPtr> start(BucketRecoveryRequest request);

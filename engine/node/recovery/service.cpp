@@ -50,6 +50,7 @@ struct ReplicationService::Parts {
     const std::vector<std::string> spools = co_await hypervisor.spool_storage().list(directory);
     for (std::string name : spools) co_await hypervisor.spool_storage().remove(name.insert(0, directory + "/"));
     co_await keeper.load();
+    co_await bucket_jobs.load(hypervisor.spool_storage());
   }
 
   Task<void> read_policies() {
@@ -62,7 +63,8 @@ struct ReplicationService::Parts {
 
   Task<void> serve(platform::Scope& tasks) {
     scope = &tasks;
-    recoveries.emplace(context, archives, tasks);
+    recoveries.emplace(context, archives, bucket_jobs, tasks);
+    recoveries->maintenance().resume();
     for (bool reads_policies = false;;) {
       const bool idle =
           context.policies().all().empty() && context.replicas.empty() && archives.policies().all().empty();
@@ -82,6 +84,7 @@ struct ReplicationService::Parts {
   ReplicaKeeper keeper{context, failovers};
   ReplicaScrubs scrubs{context};
   ArchiveUploads archives{context};
+  DurableJobs bucket_jobs{context.platform, "replication/bucket-jobs-index"};
   std::optional<BucketRecoveries> recoveries;
   platform::Scope* scope = nullptr;  // once the replicas are loaded
   std::string problem;
@@ -223,7 +226,8 @@ Task<replication::RecoveryPoint> ReplicationService::failover(std::string guest,
       !(hosted->index().kept && request.selects_point()))
     throw Error(Errc::already_exists, "the guest has already failed over");
   const replication::RecoveryPoint point = co_await parts_->failovers.begin_manual(hosted, request);
-  co_await parts_->context.jobs.begin(guest, point.time);
+  const auto action = hosted->index().kept ? FailoverJobs::Action::undo : FailoverJobs::Action::failover;
+  co_await parts_->context.jobs.begin(guest, action, point.time);
   hosted->problem.clear();
   hosted->obstacle.clear();
   hosted->next_attempt = {};
@@ -238,7 +242,7 @@ Task<replication::RecoveryPoint> ReplicationService::failover_after(std::functio
   parts_->require_ready();
   const auto newest = replication::choose_point(parts_->context.replica_to_start(guest)->index(), {});
   if (jobs().running(guest).empty()) {
-    co_await parts_->context.jobs.begin(guest, std::nullopt);
+    co_await parts_->context.jobs.begin(guest, FailoverJobs::Action::failover, std::nullopt);
     parts_->require_ready();
     parts_->scope->spawn(await_and_fail_over(std::move(precondition), std::move(guest), request));
   }

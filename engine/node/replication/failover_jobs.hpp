@@ -1,41 +1,34 @@
-// The outcomes of this host's latest manual failovers, for the clients that wait for them. Each guest has a state file,
-// replication/job-index/ID. No failover depends on it, so errors of that file are only logged.
+// The durable jobs of this host's latest manual failovers, undos and commits.
 #pragma once
 
-#include "engine/node/state/cluster_replication.hpp"
-#include "engine/platform/mutex.hpp"
-#include "engine/platform/platform.hpp"
+#include "engine/node/replication/durable_jobs.hpp"
 
 namespace dwcp::node {
 
-// `guest` is a UUID. A guest has at most one running job.
+// `guest` is a UUID.
 class FailoverJobs {
  public:
-  using Jobs = std::vector<ClusterFailoverJob>;  // oldest first
+  using Action = ClusterFailoverJob::Action;
 
   explicit FailoverJobs(platform::Platform& platform)
-      : platform_(platform), writing_(std::make_shared<platform::Mutex>(platform, platform.control())) {}
+      : platform_(platform), jobs_(platform, "replication/jobs-index") {}
 
-  // Before the other tasks. A running job fails unless it `continues`. `storage` outlives this object.
-  Task<void> load(platform::Storage& storage, std::function<bool(const std::string& guest)> continues);
-  const std::map<std::string, Jobs>& all() const { return jobs_; }
+  // Before the other tasks. `storage` outlives this object.
+  Task<void> load(platform::Storage& storage) { return jobs_.load(storage); }
+  // By guest, oldest first.
+  std::map<std::string, std::vector<ClusterFailoverJob>> all() const;
   // Its ID; empty: none.
   std::string running(const std::string& guest) const;
 
-  // Starts a job, or joins the running one unless that has another point. Without a `point`, it is not chosen yet.
-  Task<void> begin(std::string guest, std::optional<CalendarTime> point);
+  // Starts a job, or joins the running one if that is the same. Without a `point`, it is not chosen yet.
+  Task<void> begin(const std::string& guest, Action action, std::optional<CalendarTime> point);
   // Ends the running job, if there is one. An empty `error` is a success.
-  Task<void> end(std::string guest, std::string error);
-  Task<void> forget(std::string guest);
+  Task<void> end(const std::string& guest, const std::string& error) { return jobs_.end(guest, error); }
+  Task<void> forget(const std::string& guest) { return jobs_.forget(guest); }
 
  private:
-  void set_outcome(const std::string& guest, const std::string& error);
-  Task<void> store(std::string guest);
-
   platform::Platform& platform_;
-  platform::Storage* storage_ = nullptr;
-  std::shared_ptr<platform::Mutex> writing_;
-  std::map<std::string, Jobs> jobs_;
+  DurableJobs jobs_;
 };
 
 }  // namespace dwcp::node

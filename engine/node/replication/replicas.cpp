@@ -26,9 +26,23 @@ Task<void> ReplicaKeeper::load() {
     const Failure failure = co_await replication::attempt(hosted->replica.files().sweep());
     context_.report(index.vm, hosted->problem, failure.detail);
   }
-  co_await context_.jobs.load(hypervisor.spool_storage(),
-                              std::bind_front(&ReplicationContext::is_promoting, &context_));
+  co_await context_.jobs.load(hypervisor.spool_storage());
+  co_await recover_jobs();
   preserved_ = co_await hypervisor.preserved();
+}
+
+// A job with a stored promotion continues in step().
+Task<void> ReplicaKeeper::recover_jobs() {
+  const auto all = context_.jobs.all();
+  for (const auto& [guest, jobs] : all) {
+    if (context_.jobs.running(guest).empty() || context_.is_promoting(guest)) continue;
+    if (jobs.back().action == FailoverJobs::Action::commit) {
+      co_await replication::attempt(run_commit(guest));  // the job has the outcome
+      continue;
+    }
+    const std::string error = "the agent has restarted, and nothing is pending; check the guest before you retry";
+    co_await context_.jobs.end(guest, error);
+  }
 }
 
 // A missing policy deletes nothing, because the registry may have been restored or recreated.
@@ -173,7 +187,23 @@ Task<void> ReplicaKeeper::commit_failover(std::string guest) {
   const HostedReplicaPtr hosted = context_.replicas.at(guest);
   const auto lock = co_await hosted->mutex.lock();
   if (hosted->index().promotion) throw Error(ErrorKind::busy, "the guest is failing over; retry afterwards");
-  if (hosted->index().kept) co_await context_.remove_replica(hosted);
+  if (!hosted->index().kept) co_return;
+  co_await context_.jobs.begin(guest, FailoverJobs::Action::commit, std::nullopt);
+  co_await run_commit(std::move(guest));
+}
+
+// The first step forgets the points. If a later one fails, the commit stands, and step() removes the images.
+Task<void> ReplicaKeeper::run_commit(std::string guest) {
+  Failure failure;
+  if (context_.replicas.contains(guest)) {
+    const HostedReplicaPtr hosted = context_.replicas.at(guest);
+    if (hosted->index().kept || !hosted->index().current)
+      failure = co_await replication::attempt(context_.remove_replica(hosted));
+    context_.report(hosted->index().vm, hosted->problem, failure.detail);
+    if (!hosted->index().kept) failure = {};
+  }
+  co_await context_.jobs.end(guest, failure.detail);
+  if (failure.code) throw Error(failure);
 }
 
 std::map<std::string, ReplicaStatus> ReplicaKeeper::status() const {

@@ -20,6 +20,8 @@ class ReplicaKeeper {
   const std::vector<replication::PreservedDisks>& preserved() const { return preserved_; }
 
  private:
+  Task<void> recover_jobs();
+  Task<void> run_commit(std::string guest);
   bool may_send(const NodeId& peer, const std::string& guest);
   bool is_obsolete(const std::string& guest);
   Duration time_left(const HostedReplica& kept) const;

@@ -29,13 +29,15 @@ struct ClusterPreserved {
   Bytes size{0};
 };
 
-// A failover or an undo that an operator has asked for.
+// A failover, an undo or a commit that an operator has asked for.
 struct ClusterFailoverJob {
   enum class State : std::uint8_t { running, succeeded, failed };
+  enum class Action : std::uint8_t { failover, undo, commit };
   std::string id;
   State state = State::running;
   std::optional<CalendarTime> point = {};
   std::string error = {};
+  Action action = Action::failover;
 };
 
 // engine/api/messages/replication.cpp describes the fields.

@@ -19,6 +19,7 @@ class MemoryStore final : public Store {
   Task<bool> put(std::string key, Slice data, PutMode mode) override {
     const bool existed_at_start = objects.contains(key);
     co_await latency();
+    if (before_change) before_change();
     if (before_put) co_await before_put(key);
     ++writes;
     const bool exists = objects.contains(key);
@@ -57,6 +58,7 @@ class MemoryStore final : public Store {
 
   Task<void> remove(std::string key) override {
     co_await latency();
+    if (before_change) before_change();
     ++removals;
     if (deletes == Deletes::denied) throw Error(Errc::refused, "access denied");
     if (deletes == Deletes::work) objects.erase(key);
@@ -85,6 +87,7 @@ class MemoryStore final : public Store {
   std::function<void(const std::string& key, Answer&)> on_get;
   std::function<void(std::vector<std::string>&)> on_list;
   std::function<Task<void>(std::string key)> before_put;
+  std::function<void()> before_change;  // a put or a removal
 
  private:
   Task<void> latency() { return platform::sleep_for(platform_, std::chrono::milliseconds(1)); }

@@ -1,4 +1,4 @@
-// Damages every object of an archive in turn, after its key has been rotated.
+// Damages every object of an archive in turn, and stops a pruning and a key rotation at every step.
 #include "tests/unit/damage.hpp"
 #include "tests/unit/engine/archive/rig.hpp"
 
@@ -61,6 +61,76 @@ TEST(ArchiveSweep, OnlyPointsAndPacksMatterAndPruningLeavesAGoodPoint) {
         co_await judge_damage_to(rig, object.first);
       }
     }
+  });
+}
+
+using Objects = std::map<std::string, ByteVector>;
+
+// What a kill leaves before each change that the operation makes, and after the last.
+Task<std::vector<Objects>> states_during(Rig& rig, std::function<Task<void>()> operation) {
+  std::vector<Objects> states;
+  rig.store->before_change = [&] { states.push_back(rig.store->objects); };
+  co_await operation();
+  rig.store->before_change = nullptr;
+  states.push_back(rig.store->objects);
+  co_return states;
+}
+
+TEST(ArchiveSweep, APruningThatIsKilledAtAnyStepHarmsNoListedPointAndCompletesWhenRepeated) {
+  with_rig([](Rig& rig) -> Task<void> {
+    co_await rig.add_points(12);
+    MaintenanceRequest request;
+    request.action = MaintenanceRequest::Action::prune;
+    request.keep = 150s;
+    const std::function<Task<void>()> prune = [&]() -> Task<void> { co_await rig.maintain(request); };
+    const std::vector<Objects> states = co_await states_during(rig, prune);
+    EXPECT_GT(states.size(), 9U);
+    for (const Objects& state : states) {
+      rig.store->objects = state;
+      const Numbers left = co_await restorable_points(rig);
+      co_await rig.expect_points(left);
+      EXPECT_THAT(left, testing::IsSupersetOf(Numbers{10, 11, 12}));
+      co_await prune();
+      EXPECT_TRUE(rig.store->objects == states.back());
+    }
+  });
+}
+
+TEST(ArchiveSweep, ARotationThatIsKilledAtAnyStepLeavesAKeyAndCompletesWhenRepeated) {
+  with_rig([](Rig& rig) -> Task<void> {
+    co_await rig.add_points(2);
+    const Key old = rig.key, next{std::byte{2}};
+    const std::function<Task<void>()> rotate = [&]() -> Task<void> {
+      const KeyRotation rotation = co_await rotate_key(rig.client_with(old), next, false);
+      EXPECT_THAT(rotation.keys, testing::ElementsAre(fingerprint(next)));
+    };
+    const std::function<Task<void>()> open_with_old = [&]() -> Task<void> { co_await unlock(rig.client_with(old)); };
+    const std::vector<Objects> states = co_await states_during(rig, rotate);
+    EXPECT_GT(states.size(), 4U);
+    for (const Objects& state : states) {
+      rig.store->objects = state;
+      Failure refusal = co_await attempt(open_with_old());
+      rig.key = refusal.code ? next : old;
+      co_await rig.expect(1, 2);
+      co_await rotate();
+      rig.key = next;
+      co_await rig.expect(1, 2);
+      refusal = co_await attempt(open_with_old());
+      EXPECT_EQ(refusal.code, Errc::refused);
+    }
+  });
+}
+
+TEST(ArchiveSweep, ARotationFromAWrongKeyIsNotTakenForARepetition) {
+  with_rig([](Rig& rig) -> Task<void> {
+    co_await rig.add_points(1);
+    const Key next{std::byte{2}}, wrong{std::byte{3}};
+    co_await rotate_key(rig.client(), next, true);
+    const std::function<Task<void>()> rotate = [&]() -> Task<void> {
+      co_await rotate_key(rig.client_with(wrong), next, false);
+    };
+    const Failure refusal = co_await attempt(rotate());
+    EXPECT_EQ(refusal.code, Errc::refused);
   });
 }
 
