@@ -3,6 +3,7 @@ import itertools
 import json
 import os
 import subprocess
+import time
 from unittest import mock
 
 from bare import expect
@@ -65,7 +66,7 @@ class Sweep:
         points = wait_for(self.here, "the last round", lambda it: it["state"] == "guest_off")["points"]
         return points[-1]["sequence"], contents
 
-    def run(self, operation, victim, steps, *arguments):
+    def run(self, operation, victim, steps, *arguments, meanwhile=lambda: None):
         """Kills the victim after so many steps. Returns True, False, or None if the command got no answer."""
         countdown = victim.host.path(COUNTDOWN)
         countdown.write_bytes(bytes(steps))
@@ -78,6 +79,7 @@ class Sweep:
             is_killed = True
             victim.process.wait(10)
             self.kills[operation] += 1
+            meanwhile()
             self.start(victim)
         out, error = client.communicate(timeout=300)
         self.said = f"{operation} after {steps} steps: exit {client.returncode}: {out} {error}"
@@ -117,6 +119,42 @@ class Sweep:
         dwcp(self.here, "replicate", "sync", VM)
         dwcp(self.here, "replicate", VM, "--discard")
 
+    def undo_while_started(self, steps, point, contents):
+        """An operator starts the guest while the agent is dead. Returns whether it was killed."""
+        host, kills = self.here.host, self.kills["undo"]
+        host.virsh("destroy", VM)
+        before = os.urandom(MIB)
+        disk_of(self.here).write_bytes(before)
+        succeeded = self.run("undo", self.here, steps, "--point", str(point),
+                             meanwhile=lambda: host.virsh("start", VM, check=False))
+        found = states(self.here.lab, VM)
+        expect(found == {host.name: "running"}, f"{found} after the {self.said}")
+        allowed = {True: [contents], False: [before], None: [contents, before]}[succeeded]
+        expect(disk_of(self.here).read_bytes() in allowed, f"the wrong disk runs after the {self.said}")
+        if status(self.here)["preserved"]:
+            dwcp(self.here, "replicate", VM, "--discard")
+        return self.kills["undo"] > kills
+
+
+def guest_started_meanwhile(short):
+    with Lab(Switch(), limit=3600) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b):
+        sweep = Sweep(a, b)
+        replicate(a, mib=4)
+        dwcp(a, "replicate", VM, "--rpo", "1h", "--keep", "5min")
+        a.host.virsh("destroy", VM)
+        time.sleep(2)
+        first = sweep.add_point()
+        time.sleep(2)  # closer points are merged
+        second = sweep.add_point()
+        sweep.start_point("failover", 1000, *second)
+        sweep.here, sweep.there = b, a
+        wait_for(b, "the reversed replication", lambda it: it["state"] == "replicating")
+        for steps in itertools.count(0, 5 if short else 1):
+            if not sweep.undo_while_started(steps, *first):
+                break
+        expect(sweep.kills["undo"] > 0, "the undo was never interrupted")
+    return f"{sweep.kills['undo']} kills"
+
 
 def every_step(short):
     with Lab(Switch(), limit=3600) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b):
@@ -132,5 +170,5 @@ def every_step(short):
     return f"kills: {sweep.kills}"
 
 
-every_step.limit_s = 3600
-CASES = [every_step]
+every_step.limit_s = guest_started_meanwhile.limit_s = 3600
+CASES = [every_step, guest_started_meanwhile]

@@ -23,7 +23,7 @@ def disk_xml(target, source, image_format="raw", kind="file", more=""):
 
 def create_image(host, path, image_format, mib, random_mib):
     """The random data is at the end."""
-    seed = f"{IMAGES}/seed"
+    seed = f"{IMAGES}/seed-{os.path.basename(path)}"
     with open(host.path(seed), "wb") as file:
         file.seek((mib - random_mib) * MIB)
         file.write(os.urandom(random_mib * MIB))

@@ -59,10 +59,12 @@ class Guest:
     in_post_copy: bool = False
     is_raced: bool = False  # an operator's command is racing with its hand-over
     disrupted_until: float = 0.0  # a migration that began before this time need not complete
+    promoted_image: str = ""  # a failover may choose another file name
+    undone_writes: int = 0  # that failovers to earlier points have taken back
 
     @property
     def image(self) -> str:
-        return f"{IMAGES}/{self.name}.raw"
+        return self.promoted_image or f"{IMAGES}/{self.name}.raw"
 
     def expect(self, state: str) -> None:
         self.state, self.beats_when_stopped = state, None

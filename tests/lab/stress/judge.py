@@ -74,7 +74,7 @@ def check_disk(world: World, guest: Guest) -> None:
     # A sector looks torn while it is being written.
     writes = world.wait(lambda: image.exists() and writes_in(image),
                         lambda: f"the disk of {guest.name} on {guest.host} is missing, empty or torn")
-    if writes < beats:
+    if writes + guest.undone_writes < beats:
         raise Violation(f"the disk of {guest.name} on {guest.host} holds {writes} of {beats} writes")
 
 

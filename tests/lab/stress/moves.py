@@ -244,7 +244,7 @@ def stage_and_cancel(step: Step) -> None:
 def check_replica(move: Move) -> None:
     """After `replicate sync`, a replica on another host must hold every earlier write."""
     world, guest = move.world, move.guest
-    beats = judge.check_heartbeat(guest)
+    beats = judge.check_heartbeat(guest) - guest.undone_writes
     result = world.dwcp(guest.host, "replicate", "sync", guest.name)
     if result.status != 0:
         if not move.is_excused:

@@ -16,7 +16,7 @@ import agents
 from case_cluster import joined
 from hosts import Failed, Lab, Switch
 
-from . import faults, guests, judge, operators, plans, schedule  # noqa: F401 (importing a module registers its actions)
+from . import failovers, faults, guests, judge, operators, plans, schedule  # noqa: F401 (an import registers actions)
 from .world import COMMAND_S, Aborted, Violation, World
 
 LAB_LIMIT_S = 6 * 3600
