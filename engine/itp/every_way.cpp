@@ -4,6 +4,8 @@ namespace dwcp::itp {
 namespace {
 
 constexpr std::size_t worlds_max = 1 << 16;
+// Where hosts are nearly full, few of the conceivable placements can be reached, so the search often ends in time.
+constexpr std::size_t tried_guests_max = 24, tried_hosts_max = 8;
 
 class EveryWay {
  public:
@@ -16,6 +18,7 @@ class EveryWay {
   }
 
   bool is_small() const {
+    if (movers_.size() <= tried_guests_max && fleet_.hosts.size() <= tried_hosts_max) return true;
     std::size_t worlds = 1;
     for (std::size_t i = 0; i < movers_.size() && worlds <= worlds_max; ++i) worlds *= fleet_.hosts.size();
     return worlds <= worlds_max && fleet_.hosts.size() < 256;
@@ -30,7 +33,7 @@ class EveryWay {
         best = i;
         fewest = at_home;
       }
-      go_on_from(i);
+      if (worlds_.size() < worlds_max) go_on_from(i);
     }
     return way_to(best);
   }
