@@ -14,6 +14,9 @@ constexpr double transfer_off = 1.15;
 constexpr BitRate bound_least(1'000'000), measured_least(100'000);
 // A forecast of the path that leaves more open says less than that.
 constexpr double vague = 4;
+// A path with such a round trip has no queue but those of its ports, which add at most so much.
+constexpr Duration local_rtt = std::chrono::milliseconds(2), port_queue_most = std::chrono::milliseconds(25);
+constexpr Duration least_rtt_holds = std::chrono::minutes(10), busy_within = std::chrono::seconds(3);
 
 BitRate times(BitRate rate, double by) {
   return BitRate(static_cast<std::uint64_t>(static_cast<double>(rate.value) * by));
@@ -36,6 +39,23 @@ Forecasts::Path& Forecasts::path_to(const NodeId& peer) {
   return paths_[peer];
 }
 
+void Forecasts::Path::see_rtt(Duration one, TimePoint now) {
+  if (one <= Duration(0) || (rtt_least > Duration(0) && one > rtt_least && now - rtt_least_seen < least_rtt_holds))
+    return;
+  rtt_least = one;
+  rtt_least_seen = now;
+}
+
+// While migrations fill this host's port, even a new connection measures their queue.
+Duration Forecasts::idle_rtt(const Path& path, Duration measured, TimePoint now) const {
+  const auto is_local = [&](const Path& one) { return one.rtt_least > Duration(0) && one.rtt_least < local_rtt; };
+  if (measured < local_rtt || measured > port_queue_most) return measured;
+  if (is_local(path)) return path.rtt_least;
+  for (const auto& [peer, other] : paths_)
+    if (is_local(other) && now - other.seen < busy_within && now - path.seen < busy_within) return other.rtt_least;
+  return measured;
+}
+
 void Forecasts::look(const mode::Paths& paths) {
   for (const NodeId& peer : paths.peers()) {
     const mode::Detector& now = *paths.find(peer);
@@ -51,6 +71,7 @@ void Forecasts::look(const mode::Paths& paths) {
     if (tells) path.rate = now.rate();
     path.rate_is_least = now.rate_is_least() || !path.measured;
     if (now.rtt() > Duration(0)) path.rtt = now.rtt();
+    path.see_rtt(now.rtt(), now.seen());
     path.loss = now.loss();
     path.forecast.add(
         {.time = now.seen(), .rate = now.rate(), .limited = limited, .rtt = now.rtt(), .loss = now.loss()});
@@ -69,6 +90,7 @@ void Forecasts::glimpse(const NodeId& peer, BitRate got, TimePoint now, Duration
   path.measured = is_over;
   if (is_over) path.forecast = PathForecast();
   if (path.rtt == Duration(0)) path.rtt = rtt;
+  path.see_rtt(rtt, now);
 }
 
 std::optional<PathOutlook> Forecasts::path(const NodeId& peer, TimePoint when) const {
@@ -96,6 +118,7 @@ std::optional<MovingPath> Forecasts::meanwhile(const NodeId& peer, TimePoint now
     moving.rate_is_least = path.rate_is_least;
   }
   if (moving.rtt == Duration(0)) moving.rtt = path.rtt;
+  moving.rtt = idle_rtt(path, moving.rtt, now);
   const double age = std::clamp(to_seconds(now - path.seen) / to_seconds(old_after), 0.0, 1.0);
   const double off = 1 + (off_when_old - 1) * age;
   moving.rate.p5 = times(moving.rate.p5, 1 / off);

@@ -42,7 +42,12 @@ class Forecasts {
     bool rate_is_least = true, measured = false;
     Duration rtt{0};
     double loss = 0;
+    Duration rtt_least{0};
+    TimePoint rtt_least_seen{};
+
+    void see_rtt(Duration one, TimePoint now);
   };
+  Duration idle_rtt(const Path& path, Duration measured, TimePoint now) const;
   Path& path_to(const NodeId& peer);
 
   std::map<NodeId, Path> paths_;

@@ -18,13 +18,14 @@ class Seen {
       const BitRate rate(mbits * 1'000'000 + 1000 * (++count_ % 7));
       paths.add(
           peer, source_,
-          {.time = now, .rtt = 20ms, .rate = rate, .limited = limited, .segments = 1000, .repeated = 1, .streams = 8});
+          {.time = now, .rtt = rtt, .rate = rate, .limited = limited, .segments = 1000, .repeated = 1, .streams = 8});
       forecasts.look(paths);
     }
   }
   mode::Paths paths;
   Forecasts forecasts;
   TimePoint now{1h};
+  Duration rtt = 20ms;
 
  private:
   mode::Source source_ = paths.new_source();
@@ -53,6 +54,18 @@ TEST(Forecasts, a_path_that_is_hardly_used_is_no_slower_and_no_surer) {
   EXPECT_NEAR(static_cast<double>(after.p50.value), 100e6, 1e6);
   EXPECT_LE(after.p5, before.p5);
   EXPECT_GE(after.p95, before.p95);
+}
+
+TEST(Forecasts, queueing_on_a_full_port_is_not_the_latency_of_a_local_path) {
+  Seen seen;
+  seen.rtt = 100us;
+  seen.fill(london, 1s, 9000);
+  seen.rtt = 8ms;
+  seen.fill(london, 1min, 9000);
+  EXPECT_EQ(seen.forecasts.meanwhile(london, seen.now, {})->rtt, 100us);
+  seen.rtt = 80ms;  // more than a port's queue holds, so the route has changed
+  seen.fill(london, 1min, 100);
+  EXPECT_GT(seen.forecasts.meanwhile(london, seen.now, {})->rtt, 50ms);
 }
 
 TEST(Forecasts, of_a_migration_take_the_path_to_its_peer) {
