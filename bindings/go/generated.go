@@ -161,6 +161,15 @@ const (
 	EdgeStatusRoleEdge EdgeStatusRole = "edge"
 )
 
+// FailoverJobAction is an enumeration. Newer agents may send other values.
+type FailoverJobAction string
+
+const (
+	FailoverJobActionFailover FailoverJobAction = "failover"
+	FailoverJobActionUndo     FailoverJobAction = "undo"
+	FailoverJobActionCommit   FailoverJobAction = "commit"
+)
+
 // FindingSeverity is an enumeration. Newer agents may send other values.
 type FindingSeverity string
 
@@ -1232,7 +1241,7 @@ type EvidenceNote struct {
 	Text string `json:"text"`
 }
 
-// FailoverJob: A manual failover, or the undoing of one.
+// FailoverJob: A manual failover, an undo or a commit.
 type FailoverJob struct {
 	// As in the response to its request.
 	ID string `json:"id"`
@@ -1242,6 +1251,8 @@ type FailoverJob struct {
 	Point *time.Time `json:"point"`
 	// Why it failed.
 	Error string `json:"error"`
+	// What it does. A commit has no point.
+	Action FailoverJobAction `json:"action"`
 }
 
 // FailoverRequest: Starts guests from their replicas.
@@ -1280,6 +1291,8 @@ type Finding struct {
 	Message string `json:"message"`
 	// What to do.
 	Remedy string `json:"remedy"`
+	// The remedy as a request; null if it needs work outside dwcp, or a choice.
+	Operation *RemedyOperation `json:"operation"`
 }
 
 // Forecast: A migration forecast, in seconds and bytes on the wire.
@@ -2252,6 +2265,26 @@ type Remedy struct {
 	TotalTimeS Range `json:"total_time_s"`
 	// Downtime.
 	DowntimeS Range `json:"downtime_s"`
+}
+
+// RemedyOperation: A request that resolves a problem.
+type RemedyOperation struct {
+	// A short name, for a button.
+	Label string `json:"label"`
+	// What to tell the operator before the request is sent.
+	Consequence string `json:"consequence"`
+	// The same operation on the command line.
+	Command string `json:"command"`
+	// The HTTP method.
+	Method string `json:"method"`
+	// The request's path.
+	Path string `json:"path"`
+	// The request's body as JSON text; empty if it has none.
+	Body string `json:"body"`
+	// The least role that may send it.
+	Role string `json:"role"`
+	// Whether it deletes data, or relies on the operator's word that a host is off.
+	Destructive bool `json:"destructive"`
 }
 
 // Renewal: A renewed certificate.

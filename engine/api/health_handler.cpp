@@ -3,6 +3,7 @@
 
 #include "engine/api/handlers.hpp"
 #include "engine/api/messages/hosts.hpp"
+#include "engine/api/remedies.hpp"
 #include "engine/node/archives/uploads.hpp"
 #include "engine/node/health/cluster_health.hpp"
 #include "engine/node/host/edge_hosts.hpp"
@@ -14,7 +15,7 @@ namespace {
 void add_findings(v1::Health& health, const node::Findings& findings) {
   for (const node::Finding& finding : findings)
     health.findings.push_back({node::Finding::check_names.at(static_cast<std::size_t>(finding.check)), finding.severity,
-                               finding.host, finding.message, finding.remedy});
+                               finding.host, finding.message, finding.remedy, operation_for(finding.operation)});
 }
 
 Task<void> add_health_of(Service& service, std::string host, v1::Health& health) {

@@ -267,6 +267,21 @@ pub enum EdgeStatusRole {
 
 #[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+pub enum FailoverJobAction {
+    #[serde(rename = "failover")]
+    Failover,
+    #[serde(rename = "undo")]
+    Undo,
+    #[serde(rename = "commit")]
+    Commit,
+    /// A value of a newer agent.
+    #[default]
+    #[serde(other)]
+    Unrecognized,
+}
+
+#[derive(Copy, Eq, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum FindingSeverity {
     #[serde(rename = "warning")]
     Warning,
@@ -1712,7 +1727,7 @@ pub struct EvidenceNote {
     pub text: String,
 }
 
-/// A manual failover, or the undoing of one.
+/// A manual failover, an undo or a commit.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FailoverJob {
@@ -1724,6 +1739,8 @@ pub struct FailoverJob {
     pub point: Option<String>,
     /// Why it failed.
     pub error: String,
+    /// What it does. A commit has no point.
+    pub action: FailoverJobAction,
 }
 
 /// Starts guests from their replicas.
@@ -1775,6 +1792,8 @@ pub struct Finding {
     pub message: String,
     /// What to do.
     pub remedy: String,
+    /// The remedy as a request; null if it needs work outside dwcp, or a choice.
+    pub operation: Option<RemedyOperation>,
 }
 
 /// A migration forecast, in seconds and bytes on the wire.
@@ -2954,6 +2973,28 @@ pub struct Remedy {
     pub total_time_s: Range,
     /// Downtime.
     pub downtime_s: Range,
+}
+
+/// A request that resolves a problem.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RemedyOperation {
+    /// A short name, for a button.
+    pub label: String,
+    /// What to tell the operator before the request is sent.
+    pub consequence: String,
+    /// The same operation on the command line.
+    pub command: String,
+    /// The HTTP method.
+    pub method: String,
+    /// The request's path.
+    pub path: String,
+    /// The request's body as JSON text; empty if it has none.
+    pub body: String,
+    /// The least role that may send it.
+    pub role: String,
+    /// Whether it deletes data, or relies on the operator's word that a host is off.
+    pub destructive: bool,
 }
 
 /// A renewed certificate.

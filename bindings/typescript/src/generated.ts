@@ -103,6 +103,7 @@ export type Registry = components["schemas"]["Registry"];
 export type RegistryGroup = components["schemas"]["RegistryGroup"];
 export type RegistryHost = components["schemas"]["RegistryHost"];
 export type Remedy = components["schemas"]["Remedy"];
+export type RemedyOperation = components["schemas"]["RemedyOperation"];
 export type Renewal = components["schemas"]["Renewal"];
 export type RenewalRequest = components["schemas"]["RenewalRequest"];
 export type Replication = components["schemas"]["Replication"];

@@ -155,6 +155,18 @@ void CpuBaseline::describe(fields::Table& field) {
   field("missing", missing, "Hosts that did not answer, with the reason.");
 }
 
+void RemedyOperation::describe(fields::Table& field) {
+  field.response("RemedyOperation", "A request that resolves a problem.");
+  field("label", label, "A short name, for a button.");
+  field("consequence", consequence, "What to tell the operator before the request is sent.");
+  field("command", command, "The same operation on the command line.");
+  field("method", method, "The HTTP method.");
+  field("path", path, "The request's path.");
+  field("body", body, "The request's body as JSON text; empty if it has none.");
+  field("role", role, "The least role that may send it.");
+  field("destructive", destructive, "Whether it deletes data, or relies on the operator's word that a host is off.");
+}
+
 void Finding::describe(fields::Table& field) {
   field.response("Finding", "One problem.");
   field("check", check, "The check that found it, such as quorum or fence.");
@@ -162,6 +174,7 @@ void Finding::describe(fields::Table& field) {
   field("host", host, "The affected host; empty for the whole cluster.");
   field("message", message, "What is wrong.");
   field("remedy", remedy, "What to do.");
+  field("operation", operation, "The remedy as a request; null if it needs work outside dwcp, or a choice.");
 }
 
 void Health::describe(fields::Table& field) {

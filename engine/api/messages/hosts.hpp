@@ -80,10 +80,17 @@ struct CpuBaseline {
 
 using Severity = node::Finding::Severity;
 
+struct RemedyOperation {
+  std::string label = {}, consequence = {}, command = {}, method = {}, path = {}, body = {}, role = {};
+  bool destructive = false;
+  void describe(fields::Table& field);
+};
+
 struct Finding {
   std::string check = {};
   Severity severity = Severity::error;
   std::string host = {}, message = {}, remedy = {};
+  std::optional<RemedyOperation> operation = {};
   void describe(fields::Table& field);
 };
 

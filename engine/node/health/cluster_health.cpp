@@ -4,6 +4,7 @@
 
 #include "engine/edge/network.hpp"
 #include "engine/edge/uplink.hpp"
+#include "engine/node/ha/protection_store.hpp"
 #include "engine/node/health/replication_health.hpp"
 #include "engine/node/host/edge_hosts.hpp"
 #include "engine/node/plans/fleet_view.hpp"
@@ -45,6 +46,35 @@ void check_edge(Node& node, const ClusterState& cluster, Findings& found) {
          "allow outbound TCP to the core hosts; a removed host must join again", node.config().agent.node.text});
 }
 
+// Protected guests restart only once their host is confirmed dead. Until then nothing else reports them.
+void check_unconfirmed_losses(Node& node, const ClusterState& cluster, Findings& found) {
+  constexpr std::size_t names_max = 10;
+  ProtectionStore& store = node.registry().restarts().store();
+  std::map<std::string, std::set<std::string>> guests_by_host;
+  for (const auto& [id, record] : store.book().guests()) {
+    const acp::Guest* guest = store.known().guest(id);
+    if (guest && guest->restart && record.wanted && !store.known().is_dead(guest->owner))
+      guests_by_host[guest->owner.text].insert(record.vm.text);
+  }
+  for (const ClusterHost& host : *cluster.hosts) {
+    const auto guests = guests_by_host.find(host.name);
+    if (host.presence != Presence::dead || is_edge(host) || guests == guests_by_host.end()) continue;
+    std::string names;
+    std::size_t count = 0;
+    for (const std::string& name : guests->second)
+      if (++count <= names_max) names += (names.empty() ? "" : ", ") + name;
+    if (count > names_max) names += " and " + std::to_string(count - names_max) + " more";
+    Finding finding{Finding::Check::protection, Finding::Severity::error,
+                    "protected guests wait until this host returns or its loss is confirmed: " + names,
+                    "bring the host back, or restore the quorum, which a restart needs", host.name};
+    if (store.has_quorum()) {
+      finding.remedy = "if it is powered off, run 'dwcp cluster lost " + host.name + " --confirm-lost'";
+      finding.operation = {FindingAction::Kind::confirm_loss, host.name};
+    }
+    found.push_back(std::move(finding));
+  }
+}
+
 }  // namespace
 
 Findings check_cluster(Node& node, const ClusterState& cluster) {
@@ -58,9 +88,13 @@ Findings check_cluster(Node& node, const ClusterState& cluster) {
             "start its agent, or run 'dwcp cluster remove " + host.name + "' if it is permanently gone");
   check_edge(node, cluster, found);
   const auto waiting = node.has_registry() ? node.registry().restarts().waiting() : std::vector<Restarts::Waiting>();
-  for (const Restarts::Waiting& guest : waiting)
+  if (node.has_registry()) check_unconfirmed_losses(node, cluster, found);
+  for (const Restarts::Waiting& guest : waiting) {
     error(Finding::Check::protection, guest.owner.text, "protected guest " + guest.name + " is down: " + guest.text(),
           "remove the cause, then run 'dwcp protect " + guest.name + "'; with --off it stays down");
+    if (guest.next.text.empty() && !guest.refusals.empty())
+      found.back().operation = {FindingAction::Kind::retry_start, guest.name, guest.guest};
+  }
   for (const ClusterGuest& guest : *cluster.guests) {
     if (!guest.duplicates.empty())
       error(Finding::Check::split_brain, guest.duplicates.front(), "guest " + guest.name + " has a second copy",

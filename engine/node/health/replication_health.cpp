@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/node/assembly/node.hpp"
+#include "engine/node/ha/protection_store.hpp"
 #include "engine/node/registry/registry.hpp"
 
 namespace dwcp::node {
@@ -10,32 +11,53 @@ namespace {
 
 using SitesByHost = std::map<std::string, std::string>;
 
-void check_replicated_guest(const ClusterReplication& one, SitesByHost& sites, Findings& found) {
+// A failover is advised only where it can succeed.
+void advise_on_lost_source(const ClusterReplication& one, bool has_quorum, Finding& finding) {
+  if (one.replica.point_count == 0 && one.previous_replica.empty()) {
+    finding.remedy = "bring " + one.from + " back; no reachable host has a recovery point of the guest";
+  } else if (!has_quorum) {
+    finding.remedy = "bring " + one.from + " back, or restore the quorum, which a failover needs";
+  } else {
+    finding.remedy =
+        "bring the host back, or, if it is powered off, run 'dwcp failover " + one.guest + " --confirm-lost'";
+    finding.operation = {FindingAction::Kind::fail_over, one.guest, one.uuid};
+  }
+}
+
+void check_replicated_guest(const ClusterReplication& one, SitesByHost& sites, bool has_quorum, Findings& found) {
   using enum Finding::Severity;
   using Status = ClusterReplication::State;
-  const auto add = [&](Finding::Severity severity, const std::string& host, std::string message, std::string remedy) {
-    found.push_back({Finding::Check::replication, severity, std::move(message), std::move(remedy), host});
+  const auto add = [&](Finding::Severity severity, const std::string& host, std::string message, std::string remedy,
+                       FindingAction::Kind operation = FindingAction::Kind::none) {
+    found.push_back({Finding::Check::replication,
+                     severity,
+                     std::move(message),
+                     std::move(remedy),
+                     host,
+                     {operation, one.guest, one.uuid}});
   };
   const std::string guest = "guest " + one.guest, command = "run 'dwcp replicate " + one.guest;
   for (const ClusterPreserved& disks : one.preserved)
     add(warning, disks.host,
         "the disks that " + guest + " had before its failover are preserved (" + to_string(disks.size) + ")",
-        command + "' for their paths, copy what you need, then add --discard");
+        command + "' for their paths, copy what you need, then add --discard", FindingAction::Kind::discard);
   if (one.state == Status::stopped) {
     if (!one.to.empty())
-      add(warning, one.to, guest + " has a replica that is no longer updated", command + " --discard'");
+      add(warning, one.to, guest + " has a replica that is no longer updated", command + " --discard'",
+          FindingAction::Kind::discard);
     return;
   }
   const std::string& problem = one.source.problem;
-  if (one.rpo_missed || one.state == Status::failing)
+  if (one.rpo_missed || one.state == Status::failing) {
     add(one.rpo_missed || !one.lag ? error : warning, one.from,
         guest + (one.rpo_missed ? " misses its RPO of " + to_string(one.settings.rpo) : " fails to replicate") +
             (one.lag ? ", with a lag of " + to_string(*one.lag) : "") + (problem.empty() ? "" : ": " + problem),
-        one.state == Status::source_unreachable ? "bring the host back, or run 'dwcp failover " + one.guest + "'"
-        : problem.empty() ? "add bandwidth to " + one.to + ", or " + command + "' with a longer --rpo"
-                          : "remove the cause, or " + command + "' with another --to");
-  else if (one.state == Status::replicating && !problem.empty())
+        problem.empty() ? "add bandwidth to " + one.to + ", or " + command + "' with a longer --rpo"
+                        : "remove the cause, or " + command + "' with another --to");
+    if (one.state == Status::source_unreachable) advise_on_lost_source(one, has_quorum, found.back());
+  } else if (one.state == Status::replicating && !problem.empty()) {
     add(warning, one.from, guest + ": " + problem, "replication continues meanwhile");
+  }
   if (!one.hook_error.empty())
     add(error, one.from, guest + ": " + one.hook_error,
         "do the hook's work by hand, then " + command + " --to " + one.to + "' to clear this");
@@ -44,7 +66,7 @@ void check_replicated_guest(const ClusterReplication& one, SitesByHost& sites, F
         "remove the cause, or " + command + "' with another --to");
   if (!one.replica.drills.empty() && one.replica.drills.back().state == "failed")
     add(warning, one.to, "the last drill of " + guest + " failed: " + one.replica.drills.back().detail,
-        "remove the cause, and run 'dwcp drill " + one.guest + "'");
+        "remove the cause, and run 'dwcp drill " + one.guest + "'", FindingAction::Kind::drill);
   if (!sites[one.from].empty() && sites[one.from] == sites[one.to])
     add(warning, one.to, guest + " and its replica are both in site " + sites[one.to],
         command + " --to SITE' with another site");
@@ -71,9 +93,10 @@ Findings check_replication(Node& node, const ClusterState& cluster) {
   Findings found;
   if (cluster.replications->empty()) return found;
   SitesByHost sites = host_sites(node, cluster);
+  const bool has_quorum = node.registry().restarts().store().has_quorum();
   std::set<std::string> covered;  // sites that are meant to fail over
   for (const ClusterReplication& one : *cluster.replications) {
-    check_replicated_guest(one, sites, found);
+    check_replicated_guest(one, sites, has_quorum, found);
     if (!sites[one.from].empty() && sites[one.from] != sites[one.to]) covered.insert(sites[one.from]);
   }
   for (const std::string& site : covered) check_site_quorum(node.registry().status(), site, sites, found);

@@ -245,7 +245,7 @@ Task<void> ReplicaFailovers::roll_back(HostedReplicaPtr hosted, std::string reas
   co_await store(hosted, std::nullopt);
   const Failure cleanup = co_await replication::attempt(context_.hypervisor().remove_copy(index.uuid));
   context_.platform.record("replication.failover_dropped", {{"vm", index.vm.text}, {"reason", reason}});
-  co_await context_.jobs.end(index.uuid, std::move(reason));
+  co_await context_.jobs.end(index.uuid, reason);
   if (cleanup.code) throw Error(cleanup);
 }
 

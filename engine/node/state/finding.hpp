@@ -7,6 +7,14 @@
 
 namespace dwcp::node {
 
+// The operation that resolves a finding.
+struct FindingAction {
+  enum class Kind { none, confirm_loss, fail_over, retry_start, discard, drill };
+  Kind kind = Kind::none;
+  std::string name = {};  // of the host or guest
+  std::string uuid = {};  // of the guest
+};
+
 struct Finding {
   enum class Check {
     hosts,
@@ -32,6 +40,7 @@ struct Finding {
   Severity severity = Severity::error;
   std::string message, remedy;
   std::string host = {};  // empty: the cluster as a whole
+  FindingAction operation = {};
 };
 using Findings = std::vector<Finding>;
 
