@@ -145,7 +145,8 @@ func (c controller) start(ctx context.Context, r *resource) {
 
 func (c controller) follow(ctx context.Context, r *resource) {
 	s := &r.Status
-	job, progress, err := c.kind.advance(ctx, s.ID, r.deleted())
+	request := r.Metadata.Annotations[switchoverAnnotation]
+	job, progress, err := c.kind.advance(ctx, s.ID, intent{cancel: r.deleted(), switchOver: request == "now"})
 	if err == nil {
 		s.Progress, s.MissingSince = progress, nil
 	}
@@ -159,6 +160,8 @@ func (c controller) follow(ctx context.Context, r *resource) {
 		}
 	case err != nil:
 		s.set("Complete", "Unknown", "Retrying", err.Error())
+	case !job.Ended() && request != "" && request != "now":
+		s.set("Complete", "False", "InvalidAnnotation", fmt.Sprintf("%s is %q; expected \"now\"", switchoverAnnotation, request))
 	case !job.Ended():
 		s.set("Complete", "False", running, "")
 	case job.Err() != nil:

@@ -16,9 +16,12 @@ type kind interface {
 	create(ctx context.Context, spec []byte, options ...dwcp.CallOption) (id string, err error)
 	// checkReplay fails with errForgotten if a request of that age might take effect a second time.
 	checkReplay(ctx context.Context, age time.Duration) error
-	// advance reads the current state, and runs or cancels as needed.
-	advance(ctx context.Context, id string, cancel bool) (current job, progress string, err error)
+	// advance reads the current state, and runs, switches over or cancels as needed.
+	advance(ctx context.Context, id string, want intent) (current job, progress string, err error)
 }
+
+// intent is what the user has asked of a resource since its creation.
+type intent struct{ cancel, switchOver bool }
 
 var errForgotten = errors.New("the request may have run; 'dwcp status' shows where the guest is")
 
@@ -71,14 +74,28 @@ func (m migrations) create(ctx context.Context, text []byte, options ...dwcp.Cal
 	return migration.ID, nil
 }
 
-func (m migrations) advance(ctx context.Context, id string, cancel bool) (job, string, error) {
+func awaitsSwitchover(migration *dwcp.Migration) bool {
+	if migration.Progress == nil || migration.Progress.Staging == nil {
+		return false
+	}
+	delay := migration.Progress.Staging.SwitchoverInS
+	return delay == nil || *delay > 0
+}
+
+func (m migrations) advance(ctx context.Context, id string, want intent) (job, string, error) {
 	migration, err := m.cluster.GetMigration(ctx, id)
-	if err == nil && cancel && !migration.Ended() && !migration.CancelAsked {
+	switch {
+	case err != nil || migration.Ended() || migration.CancelAsked:
+	case want.cancel:
 		migration, err = m.cluster.CancelMigration(ctx, id)
+	case want.switchOver && awaitsSwitchover(migration):
+		migration, err = m.cluster.SwitchOverMigration(ctx, id, dwcp.SwitchoverRequest{})
 	}
 	switch {
 	case err != nil:
 		return nil, "", err
+	case awaitsSwitchover(migration):
+		return migration, "staged: " + string(migration.Progress.Staging.State), nil
 	case migration.Progress != nil:
 		return migration, fmt.Sprintf("%s, round %d", migration.Progress.Phase, migration.Progress.Round), nil
 	case migration.Ended():
@@ -113,14 +130,17 @@ func (e evacuations) create(ctx context.Context, text []byte, options ...dwcp.Ca
 	return plan.ID, nil
 }
 
-func (e evacuations) advance(ctx context.Context, id string, cancel bool) (job, string, error) {
+func (e evacuations) advance(ctx context.Context, id string, want intent) (job, string, error) {
 	plan, err := e.cluster.GetPlan(ctx, id)
 	switch {
 	case err != nil:
-	case cancel && (plan.State == dwcp.PlanStatePlanned || plan.State == dwcp.PlanStateRunning):
+	case want.cancel && (plan.State == dwcp.PlanStatePlanned || plan.State == dwcp.PlanStateRunning):
 		plan, err = e.cluster.CancelPlan(ctx, id)
 	case plan.State == dwcp.PlanStatePlanned:
 		plan, err = e.cluster.RunPlan(ctx, id)
+	case want.switchOver && plan.Staged && plan.State == dwcp.PlanStateRunning &&
+		(plan.SwitchoverAt == nil || plan.SwitchoverAt.After(time.Now())):
+		plan, err = e.cluster.SwitchOverPlan(ctx, id, dwcp.SwitchoverRequest{})
 	}
 	if err != nil {
 		return nil, "", err

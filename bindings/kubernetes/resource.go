@@ -5,7 +5,10 @@ import (
 	"time"
 )
 
-const finalizer = group + "/cancel"
+const (
+	finalizer            = group + "/cancel"
+	switchoverAnnotation = group + "/switchover"
+)
 
 // Phases of a resource. In starting, the request may or may not have reached dwcp.
 const (

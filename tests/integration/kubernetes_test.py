@@ -63,6 +63,7 @@ class Kubernetes(ServerCase):
         self.conventions_are_kept()
         self.a_restarted_agent_does_not_migrate_twice()
         self.deleting_cancels()
+        self.an_annotation_switches_over()
         print(self.kubectl("get", "dwcp"))
         self.kubectl("delete", "dwcp", "--all", "--timeout=90s")
 
@@ -126,3 +127,15 @@ class Kubernetes(ServerCase):
             self.kubectl("wait", "--for=delete", "--timeout=90s", name)
             for migration in running:
                 self.assertEqual(self.get(f"/v1/migrations/{migration['id']}")["outcome"], "cancelled")
+
+    def an_annotation_switches_over(self):
+        for name, spec in (("Migration/staged", {"guest": "db-3"}), ("Evacuation/staged", {"host": "host-c"})):
+            self.create(name, options={"stage": True}, **spec)
+            staged = eventually(lambda: [one for one in self.migrations("state=running&from=host-c")
+                                         if (one["progress"] or {}).get("staging")])
+            self.kubectl("annotate", name, "dwcp.internal/switchover=soon")
+            eventually(lambda name=name: "InvalidAnnotation" in self.kubectl("get", "-o", "json", name))
+            self.assertEqual(self.get(f"/v1/guests/{staged[0]['uuid']}")["host"], "host-c")
+            self.kubectl("annotate", "--overwrite", name, "dwcp.internal/switchover=now")
+            self.wait(name, "Complete")
+            self.assertNotEqual(self.get(f"/v1/guests/{staged[0]['uuid']}")["host"], "host-c")
