@@ -54,7 +54,7 @@ function(dwcp_cluster_page output)
   foreach(name IN ITEMS report element theme units)
     list(APPEND scripts ${reports}/scripts/${name}.js)
   endforeach()
-  foreach(name IN ITEMS cluster words agent views confirm groups hosts options carry moves plans replications paths flights log problems guests recovery buckets rollout slo start)
+  foreach(name IN ITEMS cluster words agent views confirm groups hosts options carry moves plans replications paths flights log problems outage guest_list guests host_page tasks recovery buckets rollout slo start)
     list(APPEND scripts ${folder}/scripts/${name}.js)
   endforeach()
   add_custom_command(OUTPUT ${output}

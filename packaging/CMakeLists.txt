@@ -67,6 +67,8 @@ dwcp_install_scenarios(workbench EXCLUDE_FROM_ALL)
 # Notebooks name scenarios by the way from their own folder.
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/notebooks DESTINATION ${data}/dwcp/docs COMPONENT workbench EXCLUDE_FROM_ALL
   FILES_MATCHING PATTERN *.ipynb)
+install(FILES ${PROJECT_SOURCE_DIR}/tests/data/scenarios/explore-slow.yaml DESTINATION ${data}/dwcp/tests/data/scenarios
+  COMPONENT workbench EXCLUDE_FROM_ALL)
 foreach(component IN ITEMS host workbench)
   install(DIRECTORY ${manual}/${component}/ DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT ${component} EXCLUDE_FROM_ALL)
 endforeach()

@@ -56,9 +56,9 @@ CredentialFiles files_of(const PageCommand& o) {
 AgentWay way_to(const PageCommand& o) {
   if (o.host.empty()) return way_by_socket(o.socket);
   const bool has_port = o.host.find(':') != std::string::npos && !o.host.ends_with(']');
-  return way_by_tls({.name = o.host,
-                     .endpoints = resolve(has_port ? o.host : o.host + ":" + agents_port).value(),
-                     .credentials = load(files_of(o), today(), security::Credentials::load).value()});
+  return way_to_cluster({.name = o.host,
+                         .endpoints = resolve(has_port ? o.host : o.host + ":" + agents_port).value(),
+                         .credentials = load(files_of(o), today(), security::Credentials::load).value()});
 }
 
 ExitCode serve_page(const PageCommand& o) {

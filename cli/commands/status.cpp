@@ -41,10 +41,20 @@ void repeat(const StatusCommand& o, Client& client, const Look& look) {
   }
 }
 
+// Scripts rely on this error to tell that a guest is not on this host.
+std::string host_status(ControlClient& client, const StatusCommand& o) {
+  try {
+    return client.ask("status", o.vm).status;
+  } catch (const Error& error) {
+    if (o.here || error.code() != Errc::not_found) throw;
+    throw Error(Errc::not_found, error.detail() + "; add --cluster to look on all hosts");
+  }
+}
+
 ExitCode show_host(const StatusCommand& o) {
   ControlClient client(o.socket);
   const auto look = [&] {
-    Answer<ControlStatus> status(client.ask("status", o.vm).status);
+    Answer<ControlStatus> status(host_status(client, o));
     if (o.json) return print_json(status.json);
     // How the program was built has no room on a screen's first line.
     if (reports::is_terminal(STDOUT_FILENO)) status.version = status.version.substr(0, status.version.find(" ("));

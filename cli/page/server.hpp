@@ -26,6 +26,10 @@ struct RemoteAgent {
 };
 // Over TLS, to an agent that shows a host's certificate.
 AgentWay way_by_tls(RemoteAgent agent);
+// To `first` while it accepts connections, then to one of `others` that does, and so on.
+AgentWay way_to_any(AgentWay first, std::function<std::vector<AgentWay>()> others);
+// Over TLS to `agent`, which names the other hosts of its cluster for way_to_any().
+AgentWay way_to_cluster(RemoteAgent agent);
 
 class PageServer {
  public:

@@ -63,7 +63,10 @@ platform::Endpoint HeldPort::endpoint() const {
 
 std::vector<std::string> try_host_names(unsigned hosts) {
   std::vector<std::string> names;
-  for (unsigned i = 0; i < hosts; ++i) names.push_back(std::string("host-") + static_cast<char>('a' + i));
+  constexpr unsigned letters = 26;
+  const auto letter = [](unsigned index) { return std::string(1, static_cast<char>('a' + index)); };
+  for (unsigned i = 0; i < hosts; ++i)
+    names.push_back("host-" + (i < letters ? "" : letter(i / letters - 1)) + letter(i % letters));
   return names;
 }
 

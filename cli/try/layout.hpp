@@ -11,7 +11,7 @@
 
 namespace dwcp::cli {
 
-constexpr unsigned try_hosts_max = 26;  // host-a to host-z
+constexpr unsigned try_hosts_max = 100;  // host-a to host-z, then host-aa and so on
 
 // A port of 127.0.0.1 that no other process gets as long as this lives: whether an agent listens there or is dead just
 // now. That is what a socket does that is bound and does not listen, when both allow the address to be used again.

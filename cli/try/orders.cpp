@@ -22,7 +22,9 @@ Orders::Orders(asio::io_context& context, std::function<void(const std::string&)
   ::signal(SIGTTIN, SIG_IGN);
   ErrorCode error;
   // Opened anew: what is set on the one that we were given, such as not to block, would stay with its owner.
-  const int input = ::open("/proc/self/fd/0", O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+  int input = ::open("/proc/self/fd/0", O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+  // A socket cannot be opened by path, nor can another user's pipe.
+  if (input < 0) input = ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
   if (input >= 0) input_.assign(input, error);
   if (input_.is_open()) listen();
 }

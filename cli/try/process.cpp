@@ -1,6 +1,7 @@
 #include "cli/try/process.hpp"
 
 #include <signal.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -21,11 +22,20 @@ namespace {
 
 constexpr auto look_for_parent_every = std::chrono::milliseconds(200);
 
+// All agents share this process, and each connects to all others.
+void raise_descriptor_limit() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
 class TryProcess {
  public:
   explicit TryProcess(const TryOptions& options)
       : options_(options), links_(parse_links(options.links, try_host_names(options.hosts)).value()) {
     ::signal(SIGPIPE, SIG_IGN);
+    raise_descriptor_limit();
     signals_.async_wait([this](const ErrorCode& error, int) {
       if (!error) context_.stop();
     });
@@ -90,8 +100,10 @@ class TryProcess {
 
   // Any agent answers for all. With sites, the first host is the one that the user is invited to power off.
   void serve_page() {
-    const TryHostLayout& host = options_.sites > 0 ? cluster_.layout.hosts.back() : cluster_.layout.hosts.front();
-    page_.emplace(context_.get_executor(), way_by_socket(host.settings.socket));
+    std::vector<AgentWay> agents;
+    for (const TryHostLayout& host : cluster_.layout.hosts) agents.push_back(way_by_socket(host.settings.socket));
+    if (options_.sites > 0) std::ranges::reverse(agents);
+    page_.emplace(context_.get_executor(), way_to_any(agents.front(), [agents] { return agents; }));
     cluster_.page = page_->address();
     asio::co_spawn(context_, page_->serve(), [](const std::exception_ptr&) {
       // It lives as long as the process.

@@ -9,6 +9,9 @@ set_tests_properties(browser.cluster PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 
 add_test(NAME browser.jobs COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/jobs_test.py)
 set_tests_properties(browser.jobs PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 LABELS slow
   ENVIRONMENT DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>)
+add_test(NAME browser.outage COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/outage_test.py)
+set_tests_properties(browser.outage PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS slow RUN_SERIAL ON
+  ENVIRONMENT DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>)
 if(NOT TARGET dwcp::sim)
   return()
 endif()

@@ -99,6 +99,15 @@ class Cluster(unittest.TestCase):
     def guest(self, uuid):
         return self.find(f"button.guest[data-guest='{uuid}']")
 
+    def confirm(self, by_keyboard=False):
+        self.wait("document.getElementById('confirm').open", "no confirmation was asked for")
+        self.wait("!document.getElementById('confirm').innerText.includes('Forecasting')", "no forecast arrived")
+        self.shot("confirm")
+        if by_keyboard:
+            self.keys(Keys.ENTER)
+        else:
+            self.find("#confirm [type=submit]").click()
+
     def check_arrives(self, uuid, host):
         self.wait("cluster.guest.get(arguments[0]).host === arguments[1]", "the guest did not arrive", uuid, host)
         self.driver.execute_async_script(DRAWN)
@@ -125,6 +134,8 @@ class Cluster(unittest.TestCase):
         self.assertIn(name, self.find("#carried").text)
         self.shot("dragged")
         ActionChains(self.driver).release().perform()
+        self.assertEqual(self.ask("cluster.guest.get(arguments[0]).migration || ''", uuid), "")
+        self.confirm()
         self.wait("document.querySelector('.move .figures dd')?.textContent.includes('bit/s')", "no rate was shown")
         self.shot("moving")
         self.check_arrives(uuid, to)
@@ -164,6 +175,7 @@ class Cluster(unittest.TestCase):
         to = self.ask("document.activeElement.closest('.host').dataset.host")
         self.assertIn(f"Drop {name} on {to}", self.ask("document.activeElement.getAttribute('aria-label')"))
         self.keys(Keys.ENTER)
+        self.confirm(by_keyboard=True)
         self.check_arrives(uuid, to)
         self.wait("document.getElementById('said').textContent.includes('runs on')", "its arrival was not said")
         self.check_quiet()
@@ -190,6 +202,7 @@ class Cluster(unittest.TestCase):
         self.assertEqual(self.find(".options summary").text, "Options: post-copy, downtime, timeout, on timeout")
         to = self.ask("document.activeElement.closest('.host').dataset.host")
         self.keys(Keys.ENTER)
+        self.confirm(by_keyboard=True)
         self.check_arrives(uuid, to)
         self.assertEqual(self.ask("window.ordered"), ["POST", "migrations", {
             "guest": uuid, "to": to, "post_copy": True, "downtime_max_s": 0.5, "timeout_s": 600, "on_timeout": "cancel"}])  # fmt: skip
@@ -204,6 +217,7 @@ class Cluster(unittest.TestCase):
         guests = self.ask("[...cluster.guestsOf(arguments[0]).values()].map((g) => g.name)", host)
         for name in guests:
             self.assertIn(name, self.find("#plan table").text)
+        self.assertIn("forecast", self.find("#plan .forecast").text.lower())
         self.shot("plan")
         self.find("#plan .main").click()
         self.wait("!document.getElementById('plan').open && !cluster.host.get(arguments[0]).takes_guests", "it was not begun", host)
@@ -211,6 +225,7 @@ class Cluster(unittest.TestCase):
         self.wait("document.getElementById('moves').innerText.includes(`${arguments[0]} is drained`)", "nobody says that it is empty", host)
         self.shot("emptied")
         self.find(button).click()
+        self.confirm()
         self.wait("cluster.host.get(arguments[0]).takes_guests", "it was not released", host)
         self.check_quiet()
 

@@ -1,82 +1,15 @@
-"""The daily jobs in the web UI, each judged through the API. $DWCP_SCREENSHOTS names a directory for pictures."""
+"""The daily jobs in the web UI, each judged through the API."""
 
-import os
-import subprocess
-import sys
 import unittest
-from pathlib import Path
 
-try:
-    from selenium.common.exceptions import WebDriverException
-    from selenium.webdriver.common.by import By
-    from selenium.webdriver.support.ui import Select, WebDriverWait
-except ImportError:
-    print("skipped: python3-selenium is not installed")
-    sys.exit(77)
+from page_case import By, PageCase, Select  # first: it extends the path, and skips without a browser
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "api"))
-from demo_cluster import PROGRAM, eventually  # noqa: E402
-from driver import browser  # noqa: E402
-from mock_bucket import URLS, MockBucket  # noqa: E402
-from replication_case import ReplicationCase  # noqa: E402
+# isort: split
+from demo_cluster import eventually
+from mock_bucket import URLS, MockBucket
 
 
-class Jobs(ReplicationCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.driver = browser()
-        cls.addClassCleanup(cls.driver.quit)
-        cls.driver.set_window_size(1280, 1000)
-
-    def until(self, condition):
-        return WebDriverWait(self.driver, 60, 0.1, [WebDriverException]).until(lambda _: condition())
-
-    def open(self, *way):
-        page = self.spawn(PROGRAM, "page", "--no-open", *way or ["--socket", self.hosts["host-c"]["socket"]],
-                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-        self.driver.get(page.stdout.readline().strip())
-        self.until(lambda: self.driver.execute_script("return cluster.live && cluster.guest.size > 0"))
-
-    def text(self, section):
-        return self.driver.find_element(By.ID, section).text
-
-    def shows(self, section, text):
-        self.until(lambda: text in self.text(section))
-
-    def follow(self, *links):
-        for link in links:
-            self.until(lambda link=link: self.driver.find_element(By.LINK_TEXT, link).click() or True)
-
-    def press(self, section, label):
-        path = f"//*[@id='{section}']//button[not(@disabled)][starts-with(., '{label}')]"
-        self.until(lambda: self.driver.find_element(By.XPATH, path).click() or True)
-
-    def field(self, name):
-        return self.driver.find_element(By.CSS_SELECTOR, f"#confirm [name={name}]")
-
-    def confirm(self, label, **values):
-        for name, value in values.items():
-            field = self.field(name)
-            if field.tag_name == "select":
-                Select(field).select_by_value(value)
-            elif value is True:
-                field.click()
-            else:
-                field.clear()
-                field.send_keys(value)
-        self.press("confirm", label)
-
-    def act(self, section, label, verb=None, **values):
-        self.press(section, label)
-        self.confirm(verb or label, **values)
-        dialog = self.driver.find_element(By.ID, "confirm")
-        self.until(lambda: not dialog.is_displayed() or dialog.find_element(By.CSS_SELECTOR, "[role=alert]").text)
-        self.assertFalse(dialog.is_displayed(), dialog.text)
-
-    def shot(self, name):
-        if folder := os.environ.get("DWCP_SCREENSHOTS"):
-            self.driver.save_screenshot(f"{folder}/{name}.png")
-
+class Jobs(PageCase):
     def test_protect_stage_and_read_the_slo(self):
         self.start_cluster()
         self.call("POST", "/v1/hosts/host-c/close")
@@ -115,7 +48,7 @@ class Jobs(ReplicationCase):
         self.order("power-off host-a")
         eventually(lambda: self.get("/v1/registry")["leader"] in ("host-b", "host-c"))
         self.shows("guest", "dead")
-        self.shows("problems", "host-a")
+        self.shows("outage", "site-1")
         self.shot("dead-host")
         self.act("replica", "Fail over", confirm_lost=True)
         eventually(lambda: self.get("/v1/guests/web-1")["host"] == "host-b")

@@ -11,8 +11,8 @@
   function lift(uuid) {
     const guest = cluster.guest.get(uuid);
     if (!guest || cluster.carrying) return false;
-    if (!cluster.mayAct()) {
-      cluster.note(guest.host, guest.name, cluster.live ? 'Your certificate has the viewer role, which cannot migrate guests.' : 'Cannot migrate: no agent is connected.');
+    if (!cluster.mayAct() || cluster.isDown(guest.host)) {
+      location.hash = `#guest/${encodeURIComponent(uuid)}`;
       return false;
     }
     const move = cluster.movingOf(guest);
@@ -66,7 +66,7 @@
   });
 
   // On the host of this name; null: on the best one.
-  cluster.drop = async (host) => {
+  cluster.drop = (host) => {
     const guest = cluster.carrying;
     if (!guest) return;
     if (host === guest.host) return lay_back();
@@ -74,15 +74,19 @@
     const options = how.order();
     if (!options) return;
     let_go();
-    const title = `${guest.name} \u2192 ${host || 'the best host'}`;
-    say(`${guest.name} is migrating to ${host || 'the best host'}`);
-    try {
-      const asked = await cluster.ask('POST', 'migrations', {guest: guest.uuid, ...host && {to: host}, ...options});
-      ours.add(asked.id);
-      if (!cluster.migration.has(asked.id)) cluster.take('migration', asked);
-    } catch (error) {
-      cluster.note(host || guest.host, title, error.message);
-    }
+    const order = {...host && {to: host}, ...options};
+    cluster.confirm({
+      title: `Migrate ${guest.name} to ${host || 'the best host'}`, verb: 'Migrate',
+      consequence: options.post_copy ? 'It resumes at the destination first. Until its memory has arrived, it needs both hosts.'
+        : 'It keeps running, except for a short pause at the end.',
+      preview: () => cluster.forecastLine(guest, order),
+      act: async () => {
+        const asked = await cluster.ask('POST', 'migrations', {guest: guest.uuid, ...order});
+        say(`${guest.name} is migrating to ${asked.to}`);
+        ours.add(asked.id);
+        if (!cluster.migration.has(asked.id)) cluster.take('migration', asked);
+      },
+    });
   };
 
   cluster.heard((kind, now, before) => {

@@ -41,8 +41,14 @@ const cluster = {
   };
   cluster.touchAll = () => cluster.touch('all', ...cluster.host.keys());
 
-  function put(kind, name, now) {
+  // An agent that takes over may never have seen the hosts that are down. What the former one said of them stays, until they answer.
+  const is_unseen = (host) => Boolean(host) && host.state !== 'alive' && host.known_s_ago === null;
+  const remembered = new WeakSet();  // guests of such hosts
+  function put(kind, name, told) {
     const before = cluster[kind].get(name);
+    const now = kind === 'host' && before && is_unseen(told) ? {...before, state: told.state, text: told.text} : told;
+    if (kind === 'host' && now?.state === 'alive' && before?.state !== 'alive')
+      for (const guest of [...cluster.guestsOf(name).values()]) if (remembered.has(guest)) put('guest', guest.uuid);
     if (now) cluster[kind].set(name, now);
     else cluster[kind].delete(name);
     if (kind === 'guest') {
@@ -57,11 +63,16 @@ const cluster = {
   cluster.take = (kind, object) => {
     if (kind === 'snapshot') {
       cluster.about = object.cluster;
+      const unseen = new Set(object.hosts.filter(is_unseen).map(key.host));
       for (const each of kinds) {
         const list = [...object[`${each}s`] || []];
         if (each === 'migration') list.reverse();  // told newest first
         const there = new Set(list.map(key[each]));
-        for (const name of [...cluster[each].keys()]) if (!there.has(name)) put(each, name);
+        for (const [name, one] of [...cluster[each]]) {
+          if (there.has(name)) continue;
+          if (each === 'guest' && unseen.has(one.host)) remembered.add(one);
+          else put(each, name);
+        }
         for (const one of list) put(each, key[each](one), one);
       }
       cluster.touchAll();

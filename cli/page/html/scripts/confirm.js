@@ -15,16 +15,19 @@
   const value_of = (input) => (input.type === 'checkbox' ? input.checked : input.type === 'number' ? Number(input.value) : input.value.trim());
 
   // `act(values)` sends the request. If it returns a function, that opens the next step. Its error stays in the dialog.
-  cluster.confirm = ({title, consequence, fields = [], verb, danger, act}) => {
+  // `preview(values)` returns a node that is replaced whenever the values change.
+  cluster.confirm = ({title, consequence, fields = [], verb, danger, act, preview}) => {
+    const values = () => Object.fromEntries(fields.filter(Boolean).map(({name}) => [name, value_of(form.elements[name])]));
+    const previewed = element('div', {'aria-live': 'polite'}), show_preview = () => preview && previewed.replaceChildren(preview(values()));
     const problem = element('p', {class: 'bad', role: 'alert', hidden: true});
     const go = act && element('button', {type: 'submit', class: danger ? 'danger' : 'main'}, verb);
     const leave = element('button', {type: 'button', onclick: () => dialog.close()}, 'Close');
-    const form = element('form', {onsubmit: async (event) => {
+    const form = element('form', {onchange: show_preview, onsubmit: async (event) => {
       event.preventDefault();
       if (!act || go.disabled) return;
       go.disabled = true;
       try {
-        const next = await act(Object.fromEntries(fields.filter(Boolean).map(({name}) => [name, value_of(form.elements[name])])));
+        const next = await act(values());
         if (typeof next === 'function') next();
         else dialog.close();
         cluster.refresh();
@@ -34,8 +37,9 @@
         go.disabled = false;
       }
     }}, element('h2', {id: 'confirm-title'}, title), [consequence].flat().filter(Boolean).map((part) => (part.nodeName ? part : element('p', {}, part))),
-    fields.filter(Boolean).map(input_for), problem, element('div', {class: 'buttons'}, go, leave));
+    fields.filter(Boolean).map(input_for), previewed, problem, element('div', {class: 'buttons'}, go, leave));
     dialog.replaceChildren(form);
+    show_preview();
     if (!dialog.open) dialog.showModal();
     (danger || !go ? leave : form.elements[0]).focus();
   };

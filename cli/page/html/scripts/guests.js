@@ -1,32 +1,24 @@
-// The list of guests, and the page of one.
+// The page of one guest.
 'use strict';
 (() => {
   const {element} = report;
   const {ask, button, buttons, chip, confirm, duration, many, section} = cluster;
-  const rows_max = 200, migrations_max = 5;
+  const migrations_max = 5;
   const path_of = (guest, more) => `guests/${encodeURIComponent(guest.uuid)}/${more}`;
 
-  function state_of(guest) {
-    const host = cluster.host.get(guest.host);
-    if (host && host.state !== 'alive') return chip(`unknown: its host is ${host.state}`, 'failed');
-    return guest.duplicates.length ? chip('split brain', 'failed') : guest.state;
+  // Only its replica can take a replicated guest over, so its protection is a setting of the replication.
+  function replicated_protection(guest, replica) {
+    const on = replica.max_data_loss_s > 0;
+    return section('protection', 'High availability',
+      element('p', {}, on ? `Protected: it fails over to ${replica.to} if its host is confirmed dead, and it loses at most ${duration(replica.max_data_loss_s)}.`
+        : 'Not protected: it fails over only on request.'),
+      buttons(button(on ? 'Unprotect\u2026' : 'Protect\u2026', () => confirm({
+        title: `${on ? 'Unprotect' : 'Protect'} ${guest.name}`, verb: on ? 'Unprotect' : 'Protect', danger: on,
+        consequence: on ? 'It fails over only on request.' : `If its host is confirmed dead, it boots on ${replica.to} from its newest recovery point.`,
+        fields: [!on && {name: 'max_data_loss_s', label: 'Largest acceptable data loss in seconds', value: Math.max(60, 2 * replica.rpo_s)}],
+        act: (values) => ask('PUT', path_of(guest, 'replication'), {max_data_loss_s: 0, ...values}),
+      }))));
   }
-  // A guest whose host is lost may be known only by its replica.
-  const absent = (one) => ({uuid: one.uuid, name: one.guest, host: one.from, state: 'unknown', duplicates: []});
-  const guest_of = (uuid) => cluster.guest.get(uuid) || (cluster.replication.has(uuid) && absent(cluster.replication.get(uuid)));
-
-  cluster.view('guests', 'guests', async () => ({}), () => {
-    const text = document.getElementById('find').value.trim().toLowerCase();
-    const found = [...new Set([...cluster.guest.keys(), ...cluster.replication.keys()])].map(guest_of)
-      .filter((guest) => `${guest.name} ${guest.host}`.toLowerCase().includes(text)).sort(cluster.byName);
-    return section('guest-list', 'Guests', cluster.table(['Guest', 'Host', 'State', 'Memory', 'Protected', 'Replica'], found.slice(0, rows_max).map((guest) => {
-      const replica = cluster.replication.get(guest.uuid);
-      return [cluster.link(guest.uuid, guest.name), guest.host, state_of(guest), guest.memory_bytes ? cluster.size(guest.memory_bytes) : '\u2013',
-        guest.tie ? chip('cannot fail over', 'failed') : guest.protected ? 'yes' : 'no',
-        replica && replica.state !== 'stopped' ? [replica.to, ' ', replica.rpo_missed && chip('RPO missed', 'failed')] : 'none'];
-    })), found.length > rows_max && element('p', {class: 'note'}, `${rows_max} of ${found.length} guests; search for the others`));
-  });
-
   function protection(guest) {
     const on = guest.protected;
     return section('protection', 'High availability',
@@ -54,6 +46,7 @@
         ? 'It is copied and kept current until you switch over, for at most a day. Meanwhile its replication pauses, and libvirt refuses its backups.'
         : 'It keeps running, except for a short pause at the end.',
       fields: choices.length ? [{name: 'to', label: 'Destination', choices}, {name: 'copy_storage', label: 'Also copy disks that are not shared', tick: true}] : [],
+      preview: choices.length > 0 && ((values) => cluster.forecastLine(guest, values)),
       act: choices.length > 0 && ((values) => ask('POST', 'migrations', {guest: guest.uuid, stage, ...values})),
     });
   }
@@ -64,27 +57,44 @@
     return section('migration', 'Migration',
       element('p', {}, move ? `To ${move.to}: ${cluster.phase(move)}${staging ? `, ${cluster.size(move.progress.bytes_remaining)} left` : ''}` : 'None in progress.'),
       staging?.warning && element('p', {class: 'note'}, staging.warning),
-      buttons(move ? [staging && button('Switch over\u2026', () => cluster.switchOver(move)), button('Cancel\u2026', () => confirm({
-        title: `Cancel the migration of ${guest.name}`, verb: 'Cancel it', consequence: `It keeps running on ${move.from}, and the copy is dropped.`,
-        act: () => ask('DELETE', `migrations/${encodeURIComponent(move.id)}`),
-      }))] : [button('Migrate\u2026', () => start(guest, false), may), button('Stage\u2026', () => start(guest, true), may)]),
+      buttons(move ? [staging && button('Switch over\u2026', () => cluster.switchOver(move)), button('Cancel\u2026', () => cluster.cancelMigration(move))]
+        : [button('Migrate\u2026', () => start(guest, false), may), button('Stage\u2026', () => start(guest, true), may)]),
       ended.length > 0 && cluster.table(['Ended', 'Route', 'Outcome'], ended.map((one) => [cluster.date(one.ended_at), `${one.from} \u2192 ${one.to}`,
         one.outcome === 'completed' ? `in ${duration(one.report.total_time_s)}, downtime ${duration(one.report.downtime_s)}` : [chip(one.outcome, 'failed'), ` ${one.reason}`]])));
   }
+
+  function history(slo) {
+    const periods = slo.guests?.[0]?.periods;
+    return section('history', 'History', periods?.length ? cluster.periodChart(periods[0].from, slo.to, periods)
+      : element('p', {class: slo.error ? 'bad' : 'note'}, slo.error ? `No history: ${slo.error.message}` : 'Nothing is recorded yet.'));
+  }
+
+  // A paragraph that gets the forecast when it arrives.
+  cluster.forecastLine = (guest, options) => {
+    const line = element('p', {class: 'forecast'}, 'Forecasting\u2026');
+    const range = (one) => `${duration(one.likely)} (${duration(one.least)} to ${duration(one.most)})`;
+    ask('GET', `${path_of(guest, 'forecast')}?${new URLSearchParams(options)}`).then((one) => {
+      if (one.refusal) return `${one.to} would refuse it: ${one.refusal}`;
+      if (!one.total_time_s) return `No forecast for ${one.to}: ${one.unknown.join('; ') || one.text}`;
+      return `Forecast for ${one.to}: ${range(one.total_time_s)}${one.downtime_s ? `, with a downtime of ${range(one.downtime_s)}` : ''}.`;
+    }, (error) => `No forecast: ${error.message}`).then((text) => cluster.put(line, text));
+    return line;
+  };
 
   async function load(uuid) {
     const replica = cluster.replication.has(uuid) ? await cluster.find(path_of({uuid}, 'replication')) : null;
     const {archives} = await cluster.find('archives') || {archives: []}, listed = archives.find((one) => one.uuid === uuid);
     const archive = listed && await cluster.find(path_of({uuid}, 'archive')).catch((error) => ({...listed, problem: error.message}));
-    return {replica, archive};
+    return {replica, archive, slo: await cluster.loadSlo(uuid).catch((error) => ({error}))};
   }
-  cluster.view('guest', 'guests', load, ({replica, archive}, uuid) => {
-    const guest = guest_of(uuid);
+  cluster.view('guest', 'guests', load, ({replica, archive, slo}, uuid) => {
+    const guest = cluster.guestOf(uuid);
     if (!guest) return element('p', {class: 'note'}, 'The cluster has no such guest.');
-    return [section('guest', guest.name, element('p', {}, state_of(guest), ` on ${guest.host}`,
+    return [section('guest', guest.name, element('p', {}, cluster.stateOf(guest), ' on ', cluster.hostLink(guest.host),
       guest.memory_bytes ? ` \u00b7 ${cluster.size(guest.memory_bytes)} \u00b7 ${many(guest.vcpus, 'vCPU')} \u00b7 ` : ' \u00b7 ',
       element('a', {href: `#slo/${encodeURIComponent(guest.name)}`}, 'availability')),
     element('p', {class: 'note'}, guest.uuid), guest.note && element('p', {class: 'bad'}, guest.note)),
-    migration(guest), protection(guest), cluster.replicaSection(guest, replica), cluster.archiveSection(guest, archive)];
+    migration(guest), replica && replica.state !== 'stopped' ? replicated_protection(guest, replica) : protection(guest),
+    cluster.replicaSection(guest, replica), cluster.archiveSection(guest, archive), history(slo)];
   });
 })();

@@ -3,7 +3,7 @@
 (() => {
   const {element, units} = report;
   const {put, many} = cluster;
-  const roomy_max = 12, some_max = 30;  // hosts; with more, cards are smaller and begin with fewer guests, or with none
+  const roomy_max = 12, some_max = 20, few_max = 30;  // hosts; with more, cards are smaller and begin with fewer guests, or with none
   const cards = new Map(), box = document.getElementById('cards'), find = document.getElementById('find');
   const roomy = () => cluster.host.size <= roomy_max;
 
@@ -21,7 +21,7 @@
 
   function make(name) {
     const card = {name, guests: new Map(), ghosts: new Map(), doubles: new Map(), all: false, memory: meter('memory'), processors: meter('CPUs')};
-    card.title = element('h3', {}, name);
+    card.title = element('h3', {}, Object.assign(cluster.hostLink(name), {draggable: false, onclick: () => !cluster.carrying}));
     card.state = element('span', {class: 'chip'});
     card.sub = element('p', {class: 'sub'});
     card.act = element('button', {type: 'button', class: 'act'});
@@ -37,7 +37,7 @@
     card.act.addEventListener('click', (event) => {
       event.stopPropagation();
       if (cluster.host.get(name).takes_guests) cluster.evacuate(name, card.act);
-      else cluster.release(name);
+      else cluster.release([name]);
     });
     return card;
   }
@@ -66,13 +66,13 @@
     return {node, done, name, more};
   }
   function draw_guest(shown, guest, move) {
-    const {node, done, name, more} = shown;
+    const {node, done, name, more} = shown, state = cluster.isDown(guest.host) ? 'unknown' : guest.state;
     put(name, guest.name);
-    put(more, move ? `\u2192 ${move.to}` : guest.state === 'running' ? cluster.size(guest.memory_bytes) : guest.state);
-    node.className = `guest ${guest.state}${move ? ' leaving' : ''}`;
+    put(more, move ? `\u2192 ${move.to}` : state === 'running' ? cluster.size(guest.memory_bytes) : state);
+    node.className = `guest ${state}${move ? ' leaving' : ''}`;
     done.style.width = move ? width(cluster.done(move)) : '0';
-    node.title = `${guest.name}\n${guest.state}, ${cluster.size(guest.memory_bytes)}, ${many(guest.vcpus, 'vCPU')}\n${guest.uuid}${guest.note ? `\n${guest.note}` : ''}`;
-    node.setAttribute('aria-label', `${guest.name}, ${guest.state}, ${cluster.size(guest.memory_bytes)}${move ? `, migrating to ${move.to}` : ''}`);
+    node.title = `${guest.name}\n${state}, ${cluster.size(guest.memory_bytes)}, ${many(guest.vcpus, 'vCPU')}\n${guest.uuid}${guest.note ? `\n${guest.note}` : ''}`;
+    node.setAttribute('aria-label', `${guest.name}, ${state}, ${cluster.size(guest.memory_bytes)}${move ? `, migrating to ${move.to}` : ''}`);
   }
 
   // Nodes for `wanted` [key, draw] in this order, taken from `have` where they are there.
@@ -115,7 +115,7 @@
     card.state.title = host.text || '';
     card.state.className = `chip ${word === 'alive' ? 'unseen' : host.state === 'dead' ? 'failed' : answers ? 'neutral' : 'aborted'}`;
     card.title.title = [card.name, host.version && `dwcp ${host.version}`, host.uptime_s && `up ${units.text(host.uptime_s, 's')}`, ...host.endpoints || []].filter(Boolean).join('\n');
-    put(card.act, host.takes_guests ? 'Drain\u2026' : 'Release');
+    put(card.act, host.takes_guests ? 'Drain\u2026' : 'Release\u2026');
     card.act.setAttribute('aria-label', host.takes_guests ? `Drain ${card.name}` : `Release ${card.name} from maintenance mode`);
     card.act.disabled = !cluster.mayAct() || !answers;
     draw_room(card, host);
@@ -128,7 +128,7 @@
     });
 
     const arriving = [...cluster.migration.values()].filter((move) => move.state !== 'ended' && move.to === card.name && move.from !== card.name);
-    const most = card.all || (text && !by_name) ? Infinity : roomy() ? 36 : cluster.host.size <= some_max ? 6 : 0;
+    const most = card.all || (text && !by_name) ? Infinity : roomy() ? 36 : cluster.host.size <= some_max ? 6 : cluster.host.size <= few_max ? 2 : 0;
     const moving = fitting.filter((guest) => cluster.movingOf(guest));
     const few = fitting.length <= most ? fitting : fitting.filter((guest, at) => at < most || moving.includes(guest));
     keep(card.list, card.guests, [
@@ -165,7 +165,8 @@
     card.memory.node.classList.toggle('unknown', !known);
     card.processors.bar.style.width = width(host.processors ? host.processors_used / host.processors : 0);
     put(card.processors.figure, host.processors ? `${(host.processors_used || 0).toFixed(1)} of ${host.processors} busy` : '');
-    card.processors.node.hidden = !host.processors;
+    card.memory.node.hidden = host.state !== 'alive';
+    card.processors.node.hidden = !host.processors || host.state !== 'alive';
     const path = guest && !here ? cluster.pathWords(cluster.pathBetween(guest.host, card.name)) : '';
     put(card.sub, host.state !== 'alive' ? host.text || 'never seen' : here ? 'current host' : holders(host) || path || many(host.guests || 0, 'guest')
       + (host.hand_overs_unsettled ? `, ${many(host.hand_overs_unsettled, 'hand-over')} in doubt` : ''));

@@ -2,7 +2,7 @@
 'use strict';
 (() => {
   const {element, units} = report;
-  const kept = 200;
+  const kept = 200, history_ms = 24 * 3600e3;
   const list = document.getElementById('log');
   const marks = {good: '\u2713', bad: '\u2717', warn: '!', plain: '\u00b7'};
   const strong = (text) => element('b', {}, text);
@@ -58,6 +58,21 @@
       if (!now || !before || now.state === before.state) return;
       if (now.state === 'running') tell('plain', Date.now(), strong(now.subject || now.host || 'A plan'), now.kind === 'rebalance' ? ' is being rebalanced' : ' is being drained');
     },
+  };
+  // The incidents from before the page was opened, from the agents' history.
+  cluster.tellHistory = async () => {
+    const opened = Date.now();
+    try {
+      const {incidents} = await cluster.ask('GET', `slo?from=${new Date(opened - history_ms).toISOString()}`);
+      for (const one of incidents.slice(-kept)) {
+        const who = () => strong(cluster.someNames(one.hosts.length ? one.hosts : one.guests) || 'The cluster');
+        const what = ['host', 'guest'].includes(one.kind) ? 'went down' : one.kind === 'unreachable' ? 'became unreachable' : `had a problem: ${one.kind}`;
+        if (Date.parse(one.started_at) < opened) tell('bad', one.started_at, who(), ` ${what}`);
+        if (one.ended_at) tell('good', one.ended_at, who(), ` recovered after ${cluster.duration(one.recover_s)}`);
+      }
+    } catch (error) {
+      tell('warn', opened, `Earlier events are unknown: ${error.message}`);
+    }
   };
   // Of the first snapshot only migrations are told, which say when they were.
   cluster.heard((kind, now, before) => { if (kind === 'migration' || cluster.seen) of_kind[kind](now, before); });

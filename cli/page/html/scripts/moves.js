@@ -25,29 +25,21 @@
     const one = {title: element('b'), way: element('span', {class: 'way'}), phase: element('span', {class: 'muted'}), done: element('i'), percent: element('span', {class: 'percent'}),
       rate: figure('rate'), left: figure('time left'), downtime: figure('downtime now'), line: svg('path', {class: 'line'}), area: svg('path', {class: 'area'}), note: element('p', {class: 'note'})};
     one.downtime.node.title = 'Predicted downtime of a switchover now. Switchover starts once this is within the limit.';
-    one.off = element('button', {type: 'button', onclick: () => call_off(id, one)}, 'Cancel');
+    one.off = element('button', {type: 'button', onclick: () => cluster.cancelMigration(cluster.migration.get(id))}, 'Cancel\u2026');
     one.over = element('button', {type: 'button', class: 'main', onclick: () => cluster.switchOver(cluster.migration.get(id))}, 'Switch over\u2026');
-    one.problem = element('p', {class: 'bad', role: 'alert', hidden: true});
     one.progress = element('div', {class: 'progress', role: 'progressbar', 'aria-label': 'Progress'}, element('span', {class: 'bar'}, one.done), one.percent);
     one.node = element('article', {class: 'move'},
       element('header', {}, element('div', {}, one.title, one.way), one.off),
       one.progress,
       element('dl', {class: 'figures'}, one.rate.node, one.left.node, one.downtime.node),
       svg('svg', {viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', class: 'rates', 'aria-hidden': 'true'}, one.area, one.line),
-      one.phase, one.note, one.problem, one.over);
+      one.phase, one.note, one.over);
     return one;
   }
-  async function call_off(id, one) {
-    one.off.disabled = true;
-    one.problem.hidden = true;
-    try {
-      cluster.take('migration', await cluster.ask('DELETE', `migrations/${encodeURIComponent(id)}`));
-    } catch (error) {
-      one.problem.textContent = error.message;
-      one.problem.hidden = false;
-      one.off.disabled = false;
-    }
-  }
+  cluster.cancelMigration = (move) => cluster.confirm({
+    title: `Cancel the migration of ${move.guest}`, verb: 'Cancel it', consequence: `It keeps running on ${move.from}, and the copy is dropped.`,
+    act: async () => cluster.take('migration', await cluster.ask('DELETE', `migrations/${encodeURIComponent(move.id)}`)),
+  });
   function draw_rates(one, list) {
     const top = Math.max(...list, 1) * 1.1, step = width / (Math.max(list.length, samples_least) - 1), first = width - (list.length - 1) * step;
     const points = list.map((rate, at) => `${(first + at * step).toFixed(1)},${(height - rate / top * height).toFixed(1)}`).join('L');

@@ -24,6 +24,7 @@
       return {title: 'Rebalance the cluster', about: plan.moves.length ? 'Guests are live-migrated to balance load and satisfy placement rules.'
         : 'All rules are satisfied and the load is balanced: no migrations needed.', none: ''};
     }
+    if (!emptied(plan).length) return {title: `Migrate ${many(plan.moves.length, 'guest')}`, about: 'Guests keep running while they migrate.', none: ''};
     const hosts = emptied(plan), one = hosts.length === 1;
     return {title: `Drain ${subject(plan)}`, about: plan.moves.length || plan.stay.length
       ? `Guests keep running while they migrate. ${one ? 'The host accepts' : `${hosts.length > 6 ? many(hosts.length, 'host') : hosts.join(', ')} accept`} no guests until ${one ? 'it is' : 'they are'} released.`
@@ -48,6 +49,7 @@
     dialog.replaceChildren(element('div', {},
       element('h2', {id: 'plan-title'}, words.title),
       element('p', {class: 'about'}, words.about),
+      plan.moves.length > 0 && element('p', {class: 'forecast'}, plan.forecast ? `Forecast: ${plan.forecast}` : 'No forecast: the paths are not measured yet.'),
       plan.moves.length > 0 && moves_of(plan),
       plan.stay.length > 0 && element('h3', {}, `${many(plan.stay.length, 'guest')} cannot migrate`),
       plan.stay.length > 0 && table(['Guest', 'Stays on', 'Reason'], plan.stay.map((stay) => row(element('b', {}, stay.guest), stay.host || plan.host, stay.reason))),
@@ -56,6 +58,7 @@
     if (!dialog.open) dialog.showModal();
     (go.textContent ? go : leave).focus();
   }
+  cluster.showPlan = show;
   // Of a host in a rack that others stand in as well: all of them at once.
   function whole_rack(host) {
     const {rack, site} = cluster.host.get(host);
@@ -96,7 +99,7 @@
     even.disabled = false;
   });
   cluster.drawn(() => { even.disabled = !cluster.mayAct(); });
-  cluster.release = async (host) => {
+  async function release(host) {
     try {
       const now = await cluster.ask('POST', `hosts/${encodeURIComponent(host)}/release`);
       cluster.take('host', now);
@@ -104,7 +107,11 @@
     } catch (error) {
       cluster.note(host, `Release ${host}`, error.message);
     }
-  };
+  }
+  cluster.release = (hosts) => cluster.confirm({
+    title: `Release ${cluster.someNames(hosts)}`, verb: 'Release', consequence: 'Maintenance mode ends, and guests can be placed there again.',
+    act: () => Promise.all(hosts.map(release)),
+  });
 
   // Those that run, and of hosts that stay empty the last, which says what became of their guests.
   const closed = (plan) => emptied(plan).filter((name) => cluster.host.has(name) && !cluster.host.get(name).takes_guests);
@@ -115,19 +122,17 @@
     return [...last.values()];
   };
   cluster.makePlan = (id) => {
-    const one = {title: element('b'), sum: element('span', {class: 'way'}), done: element('i'), percent: element('span', {class: 'percent'}), list: element('ul', {class: 'left'}), again: element('p', {class: 'note'}), problem: element('p', {class: 'bad', role: 'alert'})};
-    one.act = element('button', {type: 'button', onclick: async () => {
+    const one = {title: element('b'), sum: element('span', {class: 'way'}), done: element('i'), percent: element('span', {class: 'percent'}), list: element('ul', {class: 'left'}), again: element('p', {class: 'note'})};
+    one.act = element('button', {type: 'button', onclick: () => {
       const plan = cluster.plan.get(id);
-      put(one.problem, '');
-      if (plan.state !== 'running') return Promise.all(closed(plan).map(cluster.release));
-      try {
-        cluster.take('plan', await cluster.ask('DELETE', `plans/${encodeURIComponent(id)}`));
-      } catch (error) {
-        put(one.problem, error.message);
-      }
+      if (plan.state !== 'running') return cluster.release(closed(plan));
+      cluster.confirm({
+        title: `Cancel the plan for ${subject(plan)}`, verb: 'Cancel it', consequence: 'Guests that have migrated stay at their destinations. The others stay where they are.',
+        act: async () => cluster.take('plan', await cluster.ask('DELETE', `plans/${encodeURIComponent(id)}`)),
+      });
     }});
     one.node = element('article', {class: 'move emptying'}, element('header', {}, element('div', {}, one.title, one.sum), one.act),
-      element('div', {class: 'progress'}, element('span', {class: 'bar', 'aria-hidden': 'true'}, one.done), one.percent), one.again, one.list, one.problem);
+      element('div', {class: 'progress'}, element('span', {class: 'bar', 'aria-hidden': 'true'}, one.done), one.percent), one.again, one.list);
     return one;
   };
   cluster.drawPlan = (one, plan) => {
@@ -142,7 +147,7 @@
     put(one.percent, `${gone}/${plan.moves.length}`);
     const earlier = plan.earlier || [];
     put(one.again, earlier.length ? `Replanned${earlier.length > 1 ? ` ${earlier.length} times` : ''}: ${earlier.at(-1).reason}${running && plan.forecast ? `; ${plan.forecast}` : ''}` : '');
-    put(one.act, running ? 'Cancel' : 'Release');
+    put(one.act, running ? 'Cancel\u2026' : 'Release\u2026');
     one.act.disabled = !cluster.mayAct();
     one.list.replaceChildren(...left.map((stay) => element('li', {}, element('b', {}, stay.guest), ` ${stay.reason}`)));
   };

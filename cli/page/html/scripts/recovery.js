@@ -14,13 +14,18 @@
     choices: [...points].reverse().map((point) => [String(point.sequence), `#${point.sequence}, ${date(point.time)}`])});
 
   function configure(guest, replica) {
-    const choices = replica ? [replica.to, ...cluster.destinations(guest.host).filter((name) => name !== replica.to)] : cluster.destinations(guest.host);
+    // A replica in the guest's own site is lost with that site, so other sites come first.
+    const site_of = (name) => cluster.host.get(name)?.site, is_near = (name) => Boolean(site_of(name)) && site_of(name) === site_of(guest.host);
+    const hosts = cluster.destinations(guest.host).sort((a, b) => is_near(a) - is_near(b));
+    const choices = [...new Set(replica ? [replica.to, ...hosts] : hosts)]
+      .map((name) => [name, site_of(name) ? `${name} (${is_near(name) ? 'same site' : site_of(name)})` : name]);
     confirm({
       title: `Replicate ${guest.name}`, verb: replica ? 'Save' : 'Replicate',
       consequence: replica ? 'A shorter history deletes the older recovery points. Another host starts with a full copy.'
         : 'Its disks are copied to another host, and kept current.',
       fields: [{name: 'to', label: 'Host', choices}, {name: 'rpo_s', label: 'RPO in seconds', value: replica?.rpo_s ?? 10},
-        {name: 'keep_s', label: 'History in seconds', value: replica?.keep_s ?? 3600}],
+        {name: 'keep_s', label: 'History in seconds', value: replica?.keep_s ?? 3600},
+        {name: 'max_data_loss_s', label: 'Fail over automatically up to this data loss in seconds; 0: never', value: replica?.max_data_loss_s ?? 0}],
       act: (values) => ask('PUT', path_of(guest), values),
     });
   }

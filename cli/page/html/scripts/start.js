@@ -29,16 +29,21 @@
 
   const lost = by_id('lost'), title = element('b'), reason = element('span');
   lost.append(element('div', {}, title, reason), element('button', {type: 'button', onclick: () => cluster.tryNow()}, 'Retry now'));
-  cluster.listen(({live, why, since}) => {
+  // Another agent may take over at any time.
+  cluster.drawn(() => {
     const {answered_by: by, you} = cluster.about;
+    put(by_id('link'), cluster.live ? `live from ${by}${you ? ` \u00b7 ${you.name}, ${you.role}` : ''}` : 'no agent');
+  });
+  cluster.listen(({live, why, since}) => {
     document.body.classList.toggle('stale', !live);
     by_id('link').className = `link ${live ? 'live' : 'away'}`;
-    put(by_id('link'), live ? `live from ${by}${you ? ` \u00b7 ${you.name}, ${you.role}` : ''}` : 'no agent');
     lost.hidden = live;
     if (!live) {
       put(title, cluster.host.size ? `No response from the agent since ${cluster.clock(since)}. The data shown may be stale.` : 'No agent answers.');
       put(reason, `${why}. Reconnecting automatically.`);
     }
+    if (live && !cluster.seen) cluster.tellHistory();
+    if (live) cluster.checkHealth();
     cluster.seen = cluster.seen || live;
     cluster.touchAll();
   });

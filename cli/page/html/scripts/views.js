@@ -20,8 +20,12 @@
       for (const name of node.getAttributeNames())
         if (name !== 'style' && old.getAttribute(name) !== node.getAttribute(name)) old.setAttribute(name, node.getAttribute(name));
       old.style.left = node.style.left;
-      old.onclick = node.onclick;
+      old.style.width = node.style.width;
+      const {onclick, onchange, checked, value} = node;
+      Object.assign(old, {onclick, onchange});
       patch(old, [...node.childNodes]);
+      if (node.nodeName === 'INPUT') old.checked = checked;
+      if (node.nodeName === 'SELECT' && old.value !== value) old.value = value;
     });
     while (parent.childNodes.length > wanted.length) parent.lastChild.remove();
   }
@@ -58,7 +62,8 @@
     cluster.touchAll();
   };
   window.addEventListener('hashchange', cluster.route);
-  cluster.drawn(draw);
+  cluster.redraw = draw;
+  cluster.drawn(({kinds}) => { if (kinds.size > 1 || !kinds.has('path')) draw(); });
   document.getElementById('find').addEventListener('input', draw);
 
   // Null where the thing does not exist.
