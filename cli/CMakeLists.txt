@@ -13,7 +13,7 @@ dwcp_unity(dwcp_program)
 target_link_libraries(dwcp_program PRIVATE dwcp_options CLI11::CLI11 dwcp::base dwcp::build_info
   dwcp::cli_agent dwcp::cli_history dwcp::cli_import dwcp::cli_page dwcp::cli_try dwcp::native dwcp::transfer nlohmann_json::nlohmann_json)
 # Those that this build has (the simulated world needs ns-3, the allocator jemalloc).
-foreach(component IN ITEMS allocator scenarios explore calibrate advise sim reports compare gate)
+foreach(component IN ITEMS allocator scenarios explore calibrate advise capacity sim reports compare gate)
   if(TARGET dwcp::${component})
     target_link_libraries(dwcp_program PRIVATE dwcp::${component})
   endif()

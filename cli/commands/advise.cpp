@@ -6,12 +6,9 @@
 
 #include "cli/command.hpp"
 #include "cli/import/files.hpp"
-#include "reports/progress_line.hpp"
+#include "cli/simulations.hpp"
 #include "scenarios/advise/advice_text.hpp"
 #include "scenarios/format/load.hpp"
-#include "scenarios/runner/interrupt.hpp"
-#include "scenarios/runner/job_queue.hpp"
-#include "scenarios/runner/simulated.hpp"
 
 namespace dwcp::cli {
 namespace {
@@ -24,33 +21,6 @@ struct AdviseCommand {
   unsigned jobs = 0;
   bool json = false, quiet = false;
 };
-
-std::filesystem::path advice_directory() {
-  std::string path = std::filesystem::temp_directory_path() / "dwcp-advise-XXXXXX";
-  if (!mkdtemp(path.data())) throw Error(Errc::storage_failed, "cannot create " + path + "; set TMPDIR");
-  return path;
-}
-
-std::vector<reports::Result> simulate_here(const AdviseCommand& command,
-                                           const std::vector<scenarios::Scenario>& batch) {
-  scenarios::JobQueue queue(command.jobs, advice_directory());
-  for (const scenarios::Scenario& scenario : batch) {
-    scenarios::Job job;
-    job.scenario = scenario;
-    job.seed = command.seed.value_or(scenario.seed);
-    queue.add(std::move(job), scenarios::run_simulated);
-  }
-  reports::ProgressLine progress(command.quiet || command.json);
-  std::vector<reports::Result> results;
-  results.reserve(batch.size());
-  for (std::size_t i = 0; i < batch.size(); ++i)
-    results.push_back(queue.wait(i, [&](const reports::RunProgress& now) {
-      if (scenarios::interrupted()) throw Error(Errc::cancelled, "interrupted");
-      const std::string name = "run " + std::to_string(i + 1) + " of " + std::to_string(batch.size());
-      progress.show([&](const reports::Style& style) { return reports::render_progress(now, name, style); });
-    }));
-  return results;
-}
 
 // With --results the caller simulates, as dwcp.advise does on Dask. The file lists pairs of overrides and the path of
 // their result.json. If some are missing, the output is {"needs": [OVERRIDES...]}, and the caller asks again.
@@ -98,7 +68,8 @@ ExitCode run_advise(const AdviseCommand& command) {
   const scenarios::InterruptGuard guard;
   try {
     const advice::Advice advice = advice::advise(points.front(), deadline, [&](const auto& batch) {
-      return command.results.empty() ? simulate_here(command, batch) : look_up_results(command.results, batch);
+      return command.results.empty() ? simulate_all(batch, command.jobs, command.quiet || command.json, command.seed)
+                                     : look_up_results(command.results, batch);
     });
     std::cout << (command.json ? advice_json(advice) : advice_text(advice, reports::style_of(STDOUT_FILENO)));
     return !deadline || advice.meets_deadline || advice.smallest ? ExitCode::passed : ExitCode::threshold_failed;

@@ -3,73 +3,42 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-#include "cli/agent/control_client.hpp"
 #include "cli/import/files.hpp"
-#include "cli/import/live_fleet.hpp"
+#include "cli/import/fleet_input.hpp"
 #include "engine/base/printable.hpp"
-#include "scenarios/import/cells.hpp"
-#include "scenarios/import/import.hpp"
 #include "scenarios/runner/shell_words.hpp"
 
 namespace dwcp::cli {
 namespace {
 
-struct ImportCommand {
-  importer::Options options;
-  std::vector<std::string> paths;
+struct ImportCommand : FleetInput {
   std::filesystem::path out;
-  std::string name, socket = default_control_socket;
-  bool cluster = false, sample = true, measure = false, force = false, json = false;
+  std::string name;
+  bool force = false, json = false;
 };
 
-std::set<std::filesystem::path> source_files_at(const std::filesystem::path& path) {
-  std::error_code error;
-  if (!std::filesystem::is_directory(path, error)) return {path};
-  std::set<std::filesystem::path> files;
-  for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end;
-       entry.increment(error)) {
-    const std::string name = entry->path().filename().string();
-    // libvirt's autostart directory links to domains that are listed already. Excel's lock files start with "~$".
-    if (name.starts_with('.') || name.starts_with("~$") || name == "autostart")
-      entry.disable_recursion_pending();
-    else if (importer::is_one_of(importer::lower_case(entry->path().extension().string()),
-                                 {".xlsx", ".csv", ".tsv", ".json", ".xml", ".graphml"}))
-      files.insert(entry->path());
+nlohmann::ordered_json ledger_json(const std::vector<importer::Ledger::Entry>& entries) {
+  using State = importer::Ledger::State;
+  nlohmann::ordered_json json{{"used", std::ranges::count(entries, State::used, &importer::Ledger::Entry::state)},
+                              {"skipped", nlohmann::ordered_json::array()},
+                              {"unaccounted", nlohmann::ordered_json::array()}};
+  for (const importer::Ledger::Entry& entry : entries) {
+    if (entry.state == State::open) json["unaccounted"].push_back(entry.item);
+    if (entry.state == State::skipped) json["skipped"].push_back({{"item", entry.item}, {"reason", entry.reason}});
   }
-  if (error) importer::reject(path.string(), error.message());
-  if (files.empty())
-    importer::reject(path.string(), "the directory has no .xlsx, .csv, .tsv, .json, .xml or .graphml file");
-  return files;
-}
-
-std::vector<importer::Source> import_sources(const ImportCommand& command) {
-  std::vector<importer::Source> sources;
-  std::set<std::pair<std::string, std::filesystem::path>> seen;
-  for (const std::string& argument : command.paths) {
-    std::error_code error;
-    const std::size_t equals = std::filesystem::exists(argument, error) ? std::string::npos : argument.find('=');
-    const std::filesystem::path named = argument.substr(equals + 1);
-    for (const auto& file : source_files_at(named)) {
-      check_not_output(file, command.out);
-      std::string host =
-          equals == std::string::npos ? file.parent_path().filename().string() : argument.substr(0, equals);
-      if (host.starts_with('.')) host.clear();
-      const bool may_be_unrelated =
-          file != named && importer::is_one_of(importer::lower_case(file.extension().string()), {".xlsx", ".json"});
-      if (seen.emplace(host, file.lexically_normal()).second)
-        sources.push_back({file.string(), read_input(file, importer::source_size_max, "remove unused columns or rows"),
-                           host, may_be_unrelated});
-    }
-  }
-  return sources;
+  return json;
 }
 
 void print_import(const ImportCommand& command, const importer::Imported& imported) {
   if (command.json) {
-    std::cout << nlohmann::ordered_json{{"hosts", imported.hosts}, {"vms", imported.vms},
-                                        {"links", imported.links}, {"memory_bytes", imported.memory.value},
-                                        {"notes", imported.notes}, {"yaml", imported.yaml}}
-                     .dump(2)
+    std::cout << nlohmann::ordered_json{{"hosts", imported.hosts},
+                                        {"vms", imported.vms},
+                                        {"links", imported.links},
+                                        {"memory_bytes", imported.memory.value},
+                                        {"notes", imported.notes},
+                                        {"yaml", imported.yaml},
+                                        {"ledger", ledger_json(imported.ledger)}}
+                     .dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
               << '\n';
   } else if (command.out.empty()) {
     std::cout << imported.yaml;
@@ -83,43 +52,14 @@ void print_import(const ImportCommand& command, const importer::Imported& import
 }
 
 ExitCode run_import(ImportCommand command) {
-  if (command.paths.empty() && !command.cluster)
-    throw Error(Errc::bad_value, "there is nothing to import; name files, or pass --cluster");
   check_output(command.out, command.force);
   importer::Options& options = command.options;
   if (!command.out.empty()) options.name = "imported/" + importer::identifier(command.out.stem().string());
   if (!command.name.empty()) options.name = command.name;
-  const importer::Imported imported = importer::write_scenario(
-      command.cluster ? read_live_fleet(command.socket, {command.sample, command.measure}, options)
-                      : importer::read_sources(import_sources(command), options),
-      options);
+  const importer::Imported imported = importer::write_scenario(read_fleet(command, command.out), options);
   if (!command.out.empty()) write_output(command.out, imported.yaml);
   print_import(command, imported);
   return ExitCode::passed;
-}
-
-void add_assumption_options(CLI::App& app, importer::Options& options) {
-  const auto quantity = [&](const char* flag, auto& into, auto parse, const char* about) {
-    app.add_option_function<std::string>(
-        flag,
-        [&into, flag, parse](const std::string& text) {
-          const auto value = parse(text);
-          if (!value) throw CLI::ValidationError(flag, value.error().detail);
-          into = *value;
-        },
-        about);
-  };
-  quantity("--port-rate", options.port_rate, parse_bit_rate, "rate of host ports that no source gives, such as 25Gbps");
-  quantity("--uplink-rate", options.uplink_rate, parse_bit_rate, "rate of each rack's uplink; unlimited by default");
-  quantity("--wan-rate", options.wan_rate, parse_bit_rate, "rate between sites, where no source gives one");
-  quantity("--wan-delay", options.wan_delay, parse_duration, "one-way delay between sites, where no source gives one");
-  quantity("--dirty-rate", options.dirty_rate, parse_bit_rate, "dirty rate of VMs that have none, such as 50MB/s");
-  quantity("--host-memory", options.host_memory, parse_bytes, "memory of hosts that have none, such as 512GiB");
-  app.add_option("--host-cores", options.host_cores, "cores of hosts that have none")->check(CLI::Range(1, 1024));
-  app.add_option("--overcommit", options.overcommit, "multiply the memory of each host by this factor")
-      ->check(CLI::Range(0.1, 100.0));
-  app.add_option("--spare-hosts", options.spare_hosts, "add empty hosts like the largest one")
-      ->check(CLI::Range(0, 1000));
 }
 
 }  // namespace
@@ -127,39 +67,11 @@ void add_assumption_options(CLI::App& app, importer::Options& options) {
 Run setup_scenario_import(CLI::App& app) {
   const auto command = std::make_shared<ImportCommand>();
   importer::Options& options = command->options;
-  const auto paths = app.add_option("PATH", command->paths,
-                                    "inventories (.xlsx, CSV, JSON, Markdown), latency matrices, GraphML, libvirt XML "
-                                    "(also HOST=PATH), or directories");
-  const auto cluster = app.add_flag("--cluster", command->cluster, "import this host's live cluster")->excludes(paths);
-  app.add_option("--socket", command->socket, "control socket of this host's agent")
-      ->capture_default_str()
-      ->needs(cluster);
-  const auto measure =
-      app.add_flag("--measure", command->measure, "also probe the paths, which fills each for seconds")->needs(cluster);
-  app.add_flag("!--no-sample", command->sample, "do not sample the guests' memory content and dirty rates")
-      ->needs(cluster)
-      ->excludes(measure);
+  add_fleet_options(app, *command);
   const auto out = app.add_option("-o,--out", command->out, "the scenario file; standard output by default");
   app.add_flag("--force", command->force, "overwrite the scenario file")->needs(out);
   app.add_option("--name", command->name, "the scenario's suite/name");
   app.add_option("--evacuate", options.evacuate, "the host, rack or site to evacuate; the fullest host by default");
-  app.add_option("--column", options.columns, "FIELD=HEADER or FIELD=HEADER:UNIT, such as memory=RAM:GiB; repeatable")
-      ->allow_extra_args(false)
-      ->excludes(cluster);
-  app.add_option("--decimal", options.decimal, "the decimal mark of ambiguous numbers")
-      ->check(CLI::IsMember({"point", "comma"}));
-  app.add_option("--latency-unit", options.latency_unit, "unit of bare latencies; ms by default");
-  app.add_option("--rate-unit", options.rate_unit, "unit of bare link rates, such as Mbit/s");
-  app.add_flag("--one-way", options.one_way, "the latency matrix has one-way delays instead of round-trip times");
-  app.add_flag("--powered-off", options.powered_off, "import VMs that are not running as if they were");
-  const auto local = app.add_flag("--local-disks", options.local_disks, "import disk sizes, and copy the disks");
-  app.add_option("--shared-storage", options.shared_storage, "which hosts share storage; VMs stay among them")
-      ->check(CLI::IsMember({"cluster", "site", "everywhere"}))
-      ->excludes(local);
-  app.add_flag("--strict", options.strict, "stop at a bad row instead of skipping it");
-  app.add_flag("--group", options.group, "merge a host's identical VMs into one line, dropping their names")
-      ->excludes(cluster);
-  add_assumption_options(app, options);
   app.add_flag("--json", command->json, "print counts, notes and the scenario as JSON");
   return [command] { return run_import(*command); };
 }

@@ -20,6 +20,7 @@ nav:
       - Install: docs/install.md
       - Scenarios:
           - Import a fleet: docs/import.md
+          - Check capacity: docs/capacity.md
           - Find what to change: docs/advice.md
           - Calibrate the simulator: docs/calibration.md
           - Simulate a cluster: docs/scenario-clusters.md

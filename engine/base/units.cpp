@@ -150,8 +150,15 @@ Result<Duration> parse_duration(std::string_view text) {
 std::string to_string(Bytes size) { return print(static_cast<double>(size.value), std::span(size_units).first(5)); }
 std::string to_string(BitRate rate) { return print(static_cast<double>(rate.value), std::span(rate_units).first(5)); }
 std::string to_string(Duration d) {
-  const auto ns = static_cast<double>(d.count());
-  return d < Duration::zero() ? "-" + print(-ns, time_units) : print(ns, time_units);
+  const double ns = std::abs(static_cast<double>(d.count()));
+  const std::string sign = d < Duration::zero() ? "-" : "";
+  // No decimal minutes or hours: "90 s", "3:17 min", "10 min", "2:30 h".
+  const long long seconds = std::llround(ns / 1e9), minutes = (seconds + 30) / 60;
+  if (ns < 60e9 || (seconds < 120 && ns != 60e9)) return sign + print(ns, std::span(time_units).first(4));
+  const bool in_hours = minutes >= 120 || seconds == 3600;
+  const long long parts = in_hours ? minutes : seconds;
+  const std::string rest = parts % 60 == 0 ? "" : (parts % 60 < 10 ? ":0" : ":") + std::to_string(parts % 60);
+  return sign + std::to_string(parts / 60) + rest + (in_hours ? " h" : " min");
 }
 
 }  // namespace dwcp

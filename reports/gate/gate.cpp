@@ -89,8 +89,8 @@ ScenarioCheck check_scenario(const Baseline& baseline, const BaselineScenario& r
   check.overrides = run.overrides;
   check.elsewhere = difference_of(recorded.built_with, libraries_of(run));
   // Results of a program that told no hash are held against the figures all the same.
-  if (!run.scenario_hash.empty() && recorded.scenario_hash != run.scenario_hash)
-    check.outcome = ScenarioOutcome::scenario_changed;
+  check.file_changed = !run.scenario_hash.empty() && recorded.scenario_hash != run.scenario_hash;
+  if (check.file_changed) check.outcome = ScenarioOutcome::scenario_changed;
   check_figures(baseline, recorded, run, check);
   if (check.count(FigureOutcome::regression) + check.count(FigureOutcome::gone) > 0)
     check.outcome = ScenarioOutcome::regression;

@@ -43,6 +43,7 @@ struct ScenarioCheck {
   std::vector<FigureCheck> figures;    // what is worst comes first
   std::vector<std::string> added;      // gated metrics of the run that the baseline does not have
   std::size_t gated = 0;
+  bool file_changed = false;  // also if the outcome is a worse one
   std::size_t count(FigureOutcome) const;
 };
 

@@ -41,9 +41,10 @@ std::string drift_words(const DriftCheck& d) {
 }
 
 std::string scenario_words(const ScenarioCheck& s) {
+  const std::string changed = s.file_changed ? "; the scenario file changed since the baseline was recorded" : "";
   switch (s.outcome) {
     case ScenarioOutcome::run_failed:
-      return "the run did not pass: " + s.detail;
+      return "the run did not pass: " + s.detail + changed;
     case ScenarioOutcome::not_run:
       return "in the baseline, but has no result";
     case ScenarioOutcome::not_recorded:
@@ -52,7 +53,7 @@ std::string scenario_words(const ScenarioCheck& s) {
       return "the scenario file changed since the baseline was recorded: its metrics are not comparable";
     default:
       return plural(s.count(FigureOutcome::regression) + s.count(FigureOutcome::gone), "metric is", "metrics are") +
-             " beyond the limit";
+             " beyond the limit" + changed;
   }
 }
 

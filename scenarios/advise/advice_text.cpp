@@ -38,11 +38,10 @@ class AdviceView {
     text_ += reports::render_limits(advice_.base, style_);
     ranking();
     text_ += reports::render_assumptions(advice_.base, style_);
-    const auto best = std::ranges::find_if(advice_.trials, [](const Trial& one) { return !one.change.upper_bound; });
-    if (advice_.smallest)
-      command("To meet the deadline:", advice_.smallest->change);
-    else if (best != advice_.trials.end() && best->usable && best->gain > 0)
-      command("To try " + best->change.title + ":", best->change);
+    if (advice_.smallest) command("To meet the deadline:", advice_.smallest->change);
+    for (const Trial& trial : advice_.trials)
+      if (trial.usable && !(advice_.smallest && advice_.smallest->change.overrides == trial.change.overrides))
+        command("To try " + trial.change.title + ":", trial.change);
     return text_ + "\n";
   }
 
@@ -78,6 +77,10 @@ class AdviceView {
       for (const std::string& part : reports::wrap(printable(trial.change.title), width))
         text_ += "  " + (figures.empty() ? part : pad_right(part, width) + std::exchange(figures, "")) + "\n";
       if (!trial.outcome.problem.empty()) line(trial.outcome.problem, Ink::bad, "    ");
+      if (trial.usable && trial.change.lead > Duration(0))
+        line("in total " + to_string(trial.change.lead + trial.outcome.time) + ", and " +
+                 to_string(trial.outcome.time) + " from the order",
+             Ink::dim, "    ");
       if (!trial.change.caveat.empty()) line(trial.change.caveat, Ink::dim, "    ");
     }
   }
@@ -106,6 +109,7 @@ AdviceJson trial_json(const Advice& advice, const std::optional<Trial>& trial) {
           {"levers", levers},
           {"gain", figure(trial->gain)},
           {"time_s", figure(to_seconds(trial->outcome.time))},
+          {"total_time_s", figure(to_seconds(trial->change.lead + trial->outcome.time))},
           {"downtime_s", figure(to_seconds(trial->outcome.downtime))},
           {"bytes_wire", figure(trial->outcome.wire.value)},
           {"problem", trial->outcome.problem},

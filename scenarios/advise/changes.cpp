@@ -116,6 +116,7 @@ class Proposer {
         std::chrono::ceil<std::chrono::seconds>(2 * reports::answer_of(base_).time + std::chrono::seconds(5));
     if (change_.step > 1 || lead > std::chrono::weeks(1)) return;
     change_.title = "staging, " + to_string(Duration(lead)) + " ahead";
+    change_.lead = lead;
     change_.caveat = "the time is that of the switchover; the copy runs before it";
     each_request([&](std::size_t i, const MigrationKeys& keys) {
       const Event& event = scenario_.events[i];
@@ -236,6 +237,7 @@ Change combine(const std::vector<Change>& changes) {
                          [&](const std::string& one) { return std::ranges::count(all.overrides, one) == 0; });
     all.caveat += (all.caveat.empty() || change.caveat.empty() ? "" : "; ") + change.caveat;
     all.step = std::max(all.step, change.step);
+    all.lead = std::max(all.lead, change.lead);
     all.upper_bound = all.upper_bound || change.upper_bound;
   }
   return all;

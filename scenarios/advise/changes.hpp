@@ -17,6 +17,7 @@ struct Change {
   std::string caveat = {};
   unsigned step = 1;         // a higher one goes further
   bool upper_bound = false;  // the overrides stand for something that cannot be simulated in full
+  Duration lead{0};          // of staging: from the start of the copy to the order to switch over
 };
 
 constexpr unsigned steps_max = 3;

@@ -29,6 +29,7 @@ struct Host {
   double cpu_speed = 1;
   bool edge = false;
   unsigned max_workers = 128;  // of its libvirtd
+  std::string pool = {};
 };
 
 // Defaults for the members of Host that have the same names.

@@ -31,6 +31,10 @@ DWCP_TABLE(Host) {
               "Disk sync latency, in `sim` only. The default is 1 ms, typical of drives without power-loss protection.")
           .optional("rdma", &Host::rdma, "Whether it has an RDMA adapter, with a port on each link; in `sim` only.")
           .optional("rack", &Host::rack, "The host's rack, for `evacuate` and the rules of `cluster`.")
+          .optional(
+              "pool", &Host::pool,
+              "A group of hosts, such as a vSphere cluster, within which `evacuate` keeps its VMs, unless it names "
+              "`to` or empties the whole pool. Hosts without a pool accept VMs from all.")
           .optional("has", &Host::has, "Labels that placement rules can require, such as `[gpu]`.")
           .optional(
               "setup", &Host::setup,

@@ -104,6 +104,9 @@ DWCP_TABLE(Vm) {
                     "Up to 32 TiB, rounded down to a multiple of 4 KiB; an image must not be larger.")
           .optional("vcpus", &Vm::vcpus, "Number of virtual CPUs.", Range{1, 1024})
           .optional("content", &Vm::content, "Initial memory content.")
+          .optional(
+              "untouched", &Vm::untouched,
+              "Share of the memory that the guest has never used, and that holds zeros. `content` divides the rest.")
           .optional("image", &Vm::image, "A file of raw memory instead of `content`, relative to the scenario.")
           .optional(
               "page_cache", &Vm::page_cache,

@@ -72,6 +72,16 @@ struct Vm {
   std::optional<ReplicationKeys> replicate = {};
   Fraction page_cache{0}, buffer_pool{0};
   Aged aged = Aged::none;
+  Fraction untouched{0};
 };
+
+// `content`, with the untouched memory as zeros.
+inline Content initial_content(const Vm& vm) {
+  const double rest = 1 - vm.untouched.value;
+  return {{vm.untouched.value + rest * vm.content.zero.value},
+          {rest * vm.content.repetitive.value},
+          {rest * vm.content.low_entropy.value},
+          {rest * vm.content.random.value}};
+}
 
 }  // namespace dwcp::scenarios

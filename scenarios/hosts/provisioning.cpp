@@ -99,6 +99,7 @@ Provisioning::Provisioning(const Scenario& scenario, std::uint64_t seed, World w
       common_keys_(common_keys(scenario)) {
   const auto lifetime = scenario.cluster ? scenario.cluster->certificate_lifetime : std::nullopt;
   const itp::Fleet fleet = fleet_of(scenario);
+  const std::string first_name = first_core_host(scenario);
   for (const itp::FleetHost& host : fleet.hosts) {
     HostSetup& setup = hosts_[host.name];
     setup.system = std::make_unique<MemorySystem>(host.name, seed, world_.hardware(host.name), lifetime);
@@ -106,11 +107,13 @@ Provisioning::Provisioning(const Scenario& scenario, std::uint64_t seed, World w
     setup.keys = Json::parse(scenario.agent.json);
     setup.keys.merge_patch(Json::parse(scenario.topology.hosts.at(host.name).agent.json));
     if (members_.contains(host.name) && !is_edge_host(scenario, host.name)) ++core_members_;
-    setup.discovered = is_discovered(scenario, host.name) && setup.keys.value("discovery", true);
+    // Gossip starts at the first host, so it finds none that has no route to that one.
+    setup.discovered = is_discovered(scenario, host.name) && setup.keys.value("discovery", true) &&
+                       !reachability_.links(first_name, host.name).empty();
     if (scenario.cluster && scenario.cluster->domains.size() > 1)
       setup.system->write(enrollment(host.name).state / "voter.key", acp::to_text(voter_secret(host.name)), true);
   }
-  const agent::NewHost first = enrollment(first_core_host(scenario));
+  const agent::NewHost first = enrollment(first_name);
   agent::init_cluster(scenario_cluster, first, system(first.node));
   for (const std::string& host : members_)
     if (host != first.node)

@@ -25,7 +25,8 @@ void add_example_vm(Fleet& fleet) {
            "--powered-off");
   FleetVm vm;
   vm.name = "example";
-  vm.host = fleet.hosts.begin()->second.name;
+  const std::set<std::string> connected = connected_hosts(fleet);
+  vm.host = connected.empty() ? fleet.hosts.begin()->second.name : *connected.begin();
   vm.memory = example_vm_memory;
   vm.dirty_rate = BitRate(0);
   fleet.add(vm);
@@ -59,6 +60,7 @@ void complete_sizes(Fleet& fleet, const Options& options) {
     host.cores = host.cores.value_or(options.host_cores.value_or(assumed_cores));
     const Bytes physical = host.memory.value_or(options.host_memory.value_or(assumed));
     host.memory = MiB(static_cast<std::uint64_t>(static_cast<double>(physical.value) / 0x1p20 * options.overcommit));
+    *host.memory = std::max(MiB(1), MiB((*host.memory - std::min(*host.memory, host.reserved)).value >> 20));
     if (*host.memory >= used.at(host.name)) continue;
     host.memory = used.at(host.name);
     fleet.note("overcommitted hosts get just enough memory for their VMs, and accept no others (--overcommit)",
@@ -74,6 +76,8 @@ void add_spare_hosts(Fleet& fleet, unsigned count) {
   FleetHost spare =
       std::ranges::max_element(fleet.hosts, {}, [](const auto& host) { return *host.second.memory; })->second;
   spare.closed = false;
+  spare.is_spare = true;
+  spare.pool.clear();
   if (!spare.rack.empty()) spare.rack = "spare";
   const std::size_t total = fleet.hosts.size() + count;
   for (unsigned number = 1; fleet.hosts.size() < total; ++number) {
@@ -90,7 +94,9 @@ void complete_hosts(Fleet& fleet, const Options& options) {
   if (fleet.vms.empty()) add_example_vm(fleet);
   complete_places(fleet);
   complete_sizes(fleet, options);
+  assign_pools(fleet, options);
   add_spare_hosts(fleet, options.spare_hosts);
+  keep_on_datastores(fleet, options);
 }
 
 }  // namespace dwcp::importer

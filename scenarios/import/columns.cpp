@@ -17,8 +17,10 @@ constexpr KnownField known_fields[] = {
     {"memory", "maxmem memory memorysize ram mem memorytotal flavorram"},
     {"flavor", "flavorname flavor flavorid"},
     {"vcpus", "maxcpu vcpus vcpu cpus numcpu cpucount cpu cores flavorvcpus"},
-    {"state", "powerstate power state status"},
+    {"state", "powerstate power state status vmstate vmstatus osextstsvmstate runstate"},
     {"template", "template"},
+    {"uuid", "vmuuid uuid"},
+    {"vmx_path", "path vmpathname"},
     {"disk", "maxdisk totaldiskcapacity provisioned provisionedspace disksize disk flavordisk"},
     {"disk_used", "inuse usedspace diskused"},
     {"dirty_rate", "dirtyrate"},
@@ -89,6 +91,8 @@ Columns find_columns(const SheetRow& header, const Options& options) {
   // OpenStack's power state is a number.
   if (best_column(header, headings, "taskstate")) detect("state", "status");
   for (const KnownField& field : known_fields) detect(field.name, field.headers);
+  for (const char* field : {"uuid", "vmx_path"})  // they only add to a VM, so a second such column is no error
+    if (columns.contains(field)) columns[field].rival.clear();
   detect("host", "vhostname");
   if (columns.contains("name") && parse_heading(columns["name"].header).name == "vhostname") columns.erase("name");
   if (!columns.contains("name") || columns["name"].header.empty()) {

@@ -20,6 +20,10 @@ using Columns = std::map<std::string, Column>;
 Columns find_columns(const SheetRow& header, const Options& options);
 // The first of `names`, which are separated by blanks and spelled as parse_heading() gives them.
 std::optional<Column> find_column(const SheetRow& header, const char* names);
+// Its entry in the ledger.
+inline std::string column_item(const Sheet& sheet, const Column& column) {
+  return sheet.file + ", column '" + column.header + "'";
+}
 // The required fields that are not among them.
 std::vector<std::string> missing_fields(const Columns& columns);
 

@@ -37,55 +37,79 @@ Selections select_hosts(const Fleet& fleet, const std::string& wanted) {
   return found;
 }
 
-// The hosts that share storage with all of `leaving`. Empty: every host does.
-std::set<std::string> destinations(Fleet& fleet, const std::set<std::string>& leaving, const Options& options) {
-  const std::string& scope = options.shared_storage;
-  const auto domain = [&](const FleetHost& host) {
-    const std::string cluster = scope == "site" ? "" : host.cluster;
-    return host.site + (host.site.empty() || cluster.empty() ? "" : "/") + cluster;
-  };
-  std::map<std::string, std::set<std::string>> domains;
-  for (const auto& [key, host] : fleet.hosts) domains[domain(host)].insert(host.name);
-  if (options.local_disks || scope == "everywhere" || domains.size() == 1) return {};
-  if (scope.empty()) {
-    for (const auto& [name, hosts] : domains)
-      fleet.note("assumed that different clusters and sites share storage, which few do (--shared-storage)", name);
-    return {};
+// The hosts that VMs of this pool may go to. If the whole pool is evacuated, those are all others.
+std::set<std::string> destinations(const Fleet& fleet, const std::set<std::string>& leaving, const std::string& pool) {
+  std::set<std::string> near, all;
+  bool remains = false;
+  for (const auto& [key, host] : fleet.hosts) {
+    if (leaving.contains(host.name)) continue;
+    remains = remains || host.pool == pool;
+    if (host.closed) continue;
+    all.insert(host.name);
+    if (host.pool == pool || host.pool.empty()) near.insert(host.name);
   }
-  std::set<std::string> sharing = domains.at(domain(fleet.host(*leaving.begin())));
-  if (!std::ranges::includes(sharing, leaving) || sharing.size() == leaving.size())
-    reject("--shared-storage " + scope,
-           "no remaining host shares the storage of all evacuated hosts; evacuate a part "
-           "of one " +
-               scope + ", or pass --local-disks instead");
-  for (const std::string& host : leaving) sharing.erase(host);
-  return sharing;
+  return remains && !pool.empty() ? near : all;
+}
+
+bool is_emptied(const Fleet& fleet, const std::set<std::string>& leaving, const std::string& pool) {
+  return !pool.empty() && std::ranges::all_of(fleet.hosts, [&](const auto& host) {
+    return host.second.pool != pool || leaving.contains(host.second.name);
+  });
+}
+
+// The fullest of those that have somewhere to send their VMs.
+std::string default_host(const Fleet& fleet, const std::map<std::string, Bytes>& used) {
+  const std::set<std::string> connected = connected_hosts(fleet);
+  std::map<std::string, std::size_t> open;  // by pool
+  for (const auto& [key, host] : fleet.hosts) open[host.pool] += !host.closed && connected.contains(host.name);
+  const auto rank = [&](const auto& entry) {
+    const FleetHost& host = fleet.hosts.at(key_of(entry.first));
+    const bool has_vms = entry.second > Bytes(0), is_connected = connected.contains(host.name);
+    return std::tuple(has_vms, is_connected, open.at(host.pool) > (host.closed ? 0U : 1U), entry.second);
+  };
+  return std::ranges::max_element(used, {}, rank)->first;
+}
+
+void note_room(Fleet& fleet, const std::set<std::string>& leaving, const Options& options) {
+  const auto used = fleet.memory_by_host();
+  std::map<std::string, Bytes> needed;  // by pool
+  for (const std::string& host : leaving) needed[fleet.host(host).pool] += used.at(host);
+  for (const auto& [pool, size] : needed) {
+    const bool leaves_pool = is_emptied(fleet, leaving, pool);
+    if (leaves_pool && !options.shared_storage.empty())
+      reject("--shared-storage " + options.shared_storage,
+             "no remaining host shares the storage of all evacuated hosts; evacuate a part of one " +
+                 options.shared_storage + ", or pass --local-disks instead");
+    if (leaves_pool && size > Bytes(0) && !options.local_disks)
+      fleet.note("assumed that VMs can leave their cluster or site without their disks, which few can (--local-disks)",
+                 pool);
+    Bytes available{0};
+    for (const std::string& host : destinations(fleet, leaving, pool))
+      available += *fleet.host(host).memory - used.at(host);
+    if (size > available)
+      fleet.note("VMs will stay behind: they need " + to_string(size) + ", and the other hosts " +
+                 (pool.empty() || leaves_pool ? "" : "of " + pool + " ") + "have " + to_string(available) +
+                 " free (--spare-hosts, --overcommit" + (pool.empty() ? ")" : ", --scope)"));
+  }
 }
 
 }  // namespace
 
 std::string build_evacuation(Fleet& fleet, const Options& options) {
   const auto used = fleet.memory_by_host();
-  const std::string fullest = std::ranges::max_element(used, {}, [](const auto& host) { return host.second; })->first;
+  const std::string fullest = default_host(fleet, used);
   if (options.evacuate.empty()) fleet.note("the scenario evacuates the fullest host (--evacuate)", fullest);
   const Selections selected =
       options.evacuate.empty() ? Selections{{{"host", fullest}, {fullest}}} : select_hosts(fleet, options.evacuate);
   const auto& [selector, hosts] = *selected.begin();
 
-  const std::set<std::string> allowed = destinations(fleet, hosts, options);
+  note_room(fleet, hosts, options);
   std::string to;
-  for (const std::string& host : allowed) to += (to.empty() ? ", to: [" : ", ") + config::yaml_scalar(host);
-
-  Bytes leaving{0}, available{0};
-  for (const auto& [key, host] : fleet.hosts) {
-    if (hosts.contains(host.name))
-      leaving += used.at(host.name);
-    else if (!host.closed && (allowed.empty() || allowed.contains(host.name)))
-      available += *host.memory - used.at(host.name);
-  }
-  if (leaving > available)
-    fleet.note("VMs will stay behind: they need " + to_string(leaving) + ", and the other hosts have " +
-               to_string(available) + " free (--spare-hosts, --overcommit)");
+  const std::string pool = fleet.host(*hosts.begin()).pool;
+  const auto is_in_pool = [&](const std::string& host) { return fleet.host(host).pool == pool; };
+  if (!options.shared_storage.empty() && !pool.empty() && std::ranges::all_of(hosts, is_in_pool))
+    for (const std::string& host : destinations(fleet, hosts, pool))
+      to += (to.empty() ? ", to: [" : ", ") + config::yaml_scalar(host);
   constexpr std::size_t per_host = 2, at_once_max = 1000;
   return "{" + selector.first + ": " + config::yaml_scalar(selector.second) +
          ", at_once: " + std::to_string(std::min(per_host * hosts.size(), at_once_max)) + (to.empty() ? "" : to + "]") +

@@ -35,13 +35,20 @@ void Fleet::add(FleetVm vm) {
   check_limit(vms.size(), scenarios::vms_max, "VMs");
 }
 
-void Fleet::add_once(FleetVm vm, const std::string& table) {
-  auto& counts = listings[{vm.name, key_of(vm.host), vm.memory}];
-  const std::size_t count = ++counts[table];
-  if (std::ranges::any_of(counts, [&](const auto& other) { return other.first != table && other.second >= count; }))
-    note("VMs that several tables list with the same host and memory are imported once", vm.name);
-  else
-    add(std::move(vm));
+void Fleet::add_once(FleetVm vm, const std::string& table, const std::string& item) {
+  const auto is_listed_elsewhere = [&](const std::string& place) {
+    auto& counts = listings[{vm.name, place}];
+    const std::size_t count = ++counts[table];
+    return std::ranges::any_of(counts, [&](const auto& one) { return one.first != table && one.second >= count; });
+  };
+  const std::string key = key_of(vm.host);
+  const bool is_address = key.find_first_not_of("0123456789.") == std::string::npos;
+  const bool by_host = is_listed_elsewhere(is_address ? key : key.substr(0, key.find('.')));
+  const bool by_uuid = !vm.uuid.empty() && is_listed_elsewhere("uuid " + vm.uuid);
+  if (by_host || by_uuid)
+    return skip(item, "VMs that several tables list with the same host or UUID are imported once", vm.name);
+  ledger.use(item);
+  add(std::move(vm));
 }
 
 void Fleet::add(FleetLink link) {
@@ -54,6 +61,11 @@ void Fleet::add(FleetLink link) {
 void Fleet::note(const std::string& remark, const std::string& subject) {
   auto& subjects = notes[remark];
   if (!subject.empty()) subjects.insert(subject);
+}
+
+void Fleet::skip(const std::string& item, const std::string& remark, const std::string& subject) {
+  ledger.skip(item, subject.empty() ? remark : remark + ": " + subject);
+  note(remark, subject);
 }
 
 std::map<std::string, Bytes> Fleet::memory_by_host() const {
@@ -88,13 +100,15 @@ std::string abridged(const std::vector<std::string>& names, std::size_t shown) {
 
 void reject(const std::string& where, const std::string& what) { throw Error(Errc::bad_value, where + ": " + what); }
 
-void RowErrors::attempt(const std::function<void()>& read_row) {
+void RowErrors::attempt(const std::string& item, const std::function<void()>& read_row) {
   constexpr std::size_t named_max = 20, length_max = 400;
   ++rows_;
   try {
     read_row();
+    fleet_.ledger.use(item);
   } catch (const BadRow& error) {
     if (strict_) throw;
+    fleet_.ledger.skip(item, error.detail().substr(0, length_max));
     if (++bad_ <= named_max) first_.push_back(error.detail().substr(0, length_max));
   }
 }

@@ -10,6 +10,7 @@
 
 #include "engine/base/error.hpp"
 #include "engine/base/units.hpp"
+#include "scenarios/import/ledger.hpp"
 
 namespace dwcp::importer {
 
@@ -23,7 +24,8 @@ struct Options {
   std::string latency_unit, rate_unit;  // of bare numbers in topologies
   bool one_way = false, local_disks = false, powered_off = false, group = false;
   bool strict = false;         // a bad row is an error instead of a note
-  std::string shared_storage;  // "everywhere", "site" or "cluster"; empty: assume everywhere
+  std::string shared_storage;  // "everywhere", "site" or "cluster"; empty: unknown
+  std::string scope;           // the same words, for how far VMs may move; empty: as `shared_storage`, or "cluster"
   unsigned spare_hosts = 0;
   double overcommit = 1;
   // For what no source says.
@@ -37,6 +39,7 @@ struct Source {
   std::string name, bytes;
   std::string host = {};          // of the libvirt domains in it
   bool may_be_unrelated = false;  // it was only found in a directory, so it is skipped if it cannot be read
+  bool was_found = false;         // likewise, but it is skipped only if it has no table of a known kind
 };
 
 struct FleetHost {
@@ -49,6 +52,9 @@ struct FleetHost {
   std::vector<std::string> labels;
   bool listed = false;  // in a table of hosts
   bool closed = false;  // accepts no guests
+  bool is_spare = false;
+  std::string pool;   // its VMs stay among the hosts that have the same; empty: none
+  Bytes reserved{0};  // by containers
 };
 
 // An OpenStack flavor.
@@ -65,6 +71,8 @@ struct FleetVm {
   std::optional<BitRate> dirty_rate;
   std::string content;  // a YAML mapping; empty: unknown
   bool protect = false;
+  std::string uuid, datastore;    // empty: unknown
+  std::optional<Bytes> consumed;  // the rest of its memory was never touched
 };
 
 struct FleetNode {
@@ -86,10 +94,13 @@ struct Fleet {
   std::map<std::string, FleetNode> nodes;  // by key_of(name)
   std::vector<FleetLink> links;
   std::vector<std::string> rules;
-  std::map<std::string, Flavor> flavors;     // by key_of() their names and IDs
-  std::map<std::string, std::string> uuids;  // the source of each libvirt domain
-  // How often each table has listed a VM of this name, host and memory.
-  std::map<std::tuple<std::string, std::string, Bytes>, std::map<std::string, std::size_t>> listings;
+  std::map<std::string, Flavor> flavors;            // by key_of() their names and IDs
+  std::map<std::string, std::string> uuids;         // the source of each libvirt domain
+  std::map<std::string, std::string> domain_hosts;  // by UUID
+  // How often each table has listed a VM, by its name and its host or UUID.
+  std::map<std::pair<std::string, std::string>, std::map<std::string, std::size_t>> listings;
+  std::map<std::string, std::set<std::string>> datastores;  // the keys of the hosts that mount each
+  Ledger ledger;
   std::map<std::string, std::set<std::string>> notes;  // a remark, and the things that it applies to
 
   // These add what is missing, and throw Error past the limits of a scenario.
@@ -97,9 +108,12 @@ struct Fleet {
   FleetNode& node(std::string_view name);
   void add(FleetVm vm);
   // The same, unless another table has listed that VM. Namesakes within one table are different VMs.
-  void add_once(FleetVm vm, const std::string& table);
+  // `item` is its entry in the ledger.
+  void add_once(FleetVm vm, const std::string& table, const std::string& item);
   void add(FleetLink link);
   void note(const std::string& remark, const std::string& subject = "");
+  // Settles an item of the ledger, with a note.
+  void skip(const std::string& item, const std::string& remark, const std::string& subject = "");
   std::map<std::string, Bytes> memory_by_host() const;  // of the VMs, by host name
 };
 
@@ -122,7 +136,8 @@ class RowErrors {
  public:
   RowErrors(const Options& options, Fleet& fleet) : strict_(options.strict), fleet_(fleet) {}
 
-  void attempt(const std::function<void()>& read_row);
+  // `item` is the row's entry in the ledger.
+  void attempt(const std::string& item, const std::function<void()>& read_row);
   void finish(const std::string& file);
 
  private:

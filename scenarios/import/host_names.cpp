@@ -22,6 +22,7 @@ void merge_hosts(Fleet& fleet, const std::string& listed_key, const std::string&
   fill(listed.cores, other.cores);
   fill(listed.port, other.port);
   fill(listed.closed, other.closed);
+  listed.reserved += other.reserved;
   for (FleetVm& vm : fleet.vms)
     if (vm.host == other.name) vm.host = listed.name;
   fleet.note("host names with and without a domain were matched", other.name + " = " + listed.name);

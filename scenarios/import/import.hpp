@@ -15,6 +15,8 @@ struct Imported {
   std::vector<std::string> notes;  // assumptions, and what was skipped
   std::size_t hosts = 0, vms = 0, links = 0;
   Bytes memory{0};  // of all VMs
+  std::vector<Ledger::Entry> ledger = {};
+  std::string added_host = {};  // the first spare one
 };
 
 // The scenario has been validated. Throws Error(bad_value).

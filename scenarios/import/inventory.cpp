@@ -18,6 +18,7 @@ class InventoryReader {
   void read(std::size_t header) {
     row_ = &sheet_.rows[header];
     check_columns();
+    settle_columns();
     for (const char* field : {"memory", "host_memory", "disk", "disk_used", "dirty_rate", "port_rate"})
       if (columns_.contains(field))
         for (const SheetRow& row : sheet_.rows) numbers_.observe(row[columns_.at(field).index]);
@@ -25,11 +26,12 @@ class InventoryReader {
     RowErrors errors(options_, fleet_);
     for (std::size_t i = header + 1; i < sheet_.rows.size(); ++i) {
       row_ = &sheet_.rows[i];
-      if (row_->cells == sheet_.rows[header].cells) continue;  // exports that were joined
-      if (is_data())
-        errors.attempt([&] { read_row(sheet_.rows[header]); });
+      if (row_->cells == sheet_.rows[header].cells)  // exports that were joined
+        fleet_.ledger.skip(item(), "it repeats the header");
+      else if (is_data())
+        errors.attempt(item(), [&] { read_row(sheet_.rows[header]); });
       else
-        fleet_.note("skipped lines of " + sheet_.file + " that list no VM or host", std::to_string(row_->line));
+        fleet_.skip(item(), "skipped lines of " + sheet_.file + " that list no VM or host", std::to_string(row_->line));
     }
     errors.finish(sheet_.file);
   }
@@ -41,6 +43,26 @@ class InventoryReader {
         reject(sheet_.where(*row_), "the columns '" + column.header + "' and '" + column.rival +
                                         "' both fit the field " + field + "; rename one, or pass --column " + field +
                                         "=HEADER");
+  }
+
+  std::string item() const { return sheet_.where(*row_); }
+
+  void settle_columns() {
+    for (const auto& [field, column] : columns_) {
+      const bool is_of_vms =
+          is_one_of(field, {"flavor", "template", "uuid", "vmx_path", "disk", "disk_used", "dirty_rate"});
+      if (is_of_vms && !columns_.contains("name"))
+        fleet_.ledger.skip_if_open(column_item(sheet_, column), "it does not apply to hosts");
+      else if (field == "flavor" && columns_.contains("memory"))
+        fleet_.ledger.skip_if_open(column_item(sheet_, column), "the table has the sizes themselves");
+      else
+        fleet_.ledger.use(column_item(sheet_, column));
+    }
+    if (!columns_.contains("name") || columns_.contains("state")) return;
+    for (const std::string& header : row_->cells)
+      if (const std::string name = parse_heading(header).name;
+          (name.ends_with("state") || name.ends_with("status")) && !name.starts_with("host"))
+        fleet_.note("assumed that all VMs run, although a column may say otherwise (--column state=HEADER)", header);
   }
 
   std::string cell(const std::string& field) const {
@@ -159,16 +181,20 @@ class InventoryReader {
   bool check_state(const std::string& vm) {
     const std::string state = word("state");
     if (is_blank(cell("state")) || is_running(state)) return true;
-    const bool has_memory = is_one_of(state, {"paused", "migrating", "reboot", "rescue", "decommissioning"});
+    const bool has_memory =
+        is_one_of(state, {"paused", "migrating", "reboot", "hardreboot", "rescue", "rescued", "password", "resize",
+                          "resized", "verifyresize", "revertresize", "rebuild", "decommissioning", "idle", "blocked"});
     if (has_memory || options_.powered_off) {
       fleet_.note("VMs in the state '" + abridged({cell("state")}) + "' are imported as running", vm);
       return true;
     }
-    if (!is_no(state) && !is_one_of(state, {"off", "poweredoff", "stopped", "shutoff", "shutdown", "down", "offline",
-                                            "halted", "suspended", "saved", "shelved", "shelvedoffloaded", "error",
-                                            "build", "planned", "staged", "failed", "crashed"}))
+    if (!is_no(state) &&
+        !is_one_of(state,
+                   {"off",     "poweredoff", "stopped", "shutoff", "shutdown",         "down",        "offline",
+                    "halted",  "suspended",  "saved",   "shelved", "shelvedoffloaded", "error",       "build",
+                    "planned", "staged",     "failed",  "crashed", "deleted",          "softdeleted", "building"}))
       reject_word("state", "on or off");
-    fleet_.note("skipped VMs that are not running (--powered-off)", vm);
+    fleet_.skip(item(), "skipped VMs that are not running (--powered-off)", vm);
     return false;
   }
 
@@ -186,7 +212,7 @@ class InventoryReader {
     FleetVm vm;
     vm.name = cell("name");
     if (vm.name.empty()) throw BadRow(where("name"), "the VM has no name; add one, or remove the row");
-    if (is_template()) return fleet_.note("skipped templates", vm.name);
+    if (is_template()) return fleet_.skip(item(), "skipped templates", vm.name);
     if (!check_state(vm.name)) return;
     if (!has_host()) throw BadRow(where("host"), "VM '" + vm.name + "' has no host; add one, or remove the row");
     vm.host = cell("host");
@@ -199,7 +225,11 @@ class InventoryReader {
     vm.disk = size.disk;
     vm.disk_used = value<Bytes>("disk_used", Dimension::size);
     vm.dirty_rate = value<BitRate>("dirty_rate", Dimension::rate);
-    fleet_.add_once(std::move(vm), sheet_.file);
+    if (!is_blank(cell("uuid"))) vm.uuid = key_of(cell("uuid"));
+    // "[datastore] web/web.vmx"
+    if (const std::string path = cell("vmx_path"); path.starts_with('['))
+      vm.datastore = path.substr(1, path.find(']') - 1);
+    fleet_.add_once(std::move(vm), sheet_.file, item());
   }
 
   const Sheet& sheet_;

@@ -6,7 +6,7 @@ namespace dwcp::importer {
 namespace {
 
 struct Measurement {
-  std::string where, from, to, time, rate;
+  std::string where, from, to, time, rate;  // `where` is also its entry in the ledger
 };
 
 struct PairColumns {
@@ -36,7 +36,8 @@ bool is_margin(const std::string& label) {
                                    "comment", "comments"});
 }
 
-std::vector<Measurement> matrix_cells(const Sheet& sheet, std::size_t header, Fleet& fleet) {
+std::vector<Measurement> matrix_cells(const Sheet& sheet, std::size_t header, std::set<std::string>& nodes,
+                                      Fleet& fleet) {
   constexpr std::size_t nodes_max = 200;  // their mesh has 19,900 links
   const SheetRow& first = sheet.rows[header + 1];
   const std::size_t labels = label_column(first);
@@ -53,15 +54,26 @@ std::vector<Measurement> matrix_cells(const Sheet& sheet, std::size_t header, Fl
   for (std::size_t i = labels + 1; i < names.width(); ++i)
     if (!names[i].empty() && !columns.insert(key_of(names[i])).second)
       reject(sheet.where(names), "two columns are named '" + names[i] + "'; rename one");
+  for (std::size_t i = labels + 1; i < names.width(); ++i)
+    if (!is_margin(names[i])) nodes.insert(names[i]);
   std::vector<Measurement> all;
   for (std::size_t r = header + 1; r < sheet.rows.size(); ++r) {
     const SheetRow& row = sheet.rows[r];
     const std::string& from = row[labels];
-    if (row.filled() == 1 || row.cells == names.cells) continue;
-    if (is_margin(from)) {
-      fleet.note("skipped rows and columns of " + sheet.file, from);
+    if (row.cells == names.cells || row.cells == sheet.rows[header].cells) {
+      fleet.ledger.skip(sheet.where(row), "it repeats the header");
       continue;
     }
+    if (row.filled() == 1) {
+      fleet.ledger.skip(sheet.where(row), "it has no latency");
+      continue;
+    }
+    if (is_margin(from)) {
+      fleet.skip(sheet.where(row), "skipped rows and columns of " + sheet.file, from);
+      continue;
+    }
+    fleet.ledger.use(sheet.where(row));
+    nodes.insert(from);
     if (!columns.contains(key_of(from)))
       fleet.note("rows of " + sheet.file + " without a column became nodes too; check their spelling", from);
     if (!rows.insert(key_of(from)).second) reject(sheet.where(row), "two rows are named '" + from + "'; rename one");
@@ -114,24 +126,43 @@ bool is_latency_header(const Sheet& sheet, std::size_t header) {
   std::set<std::string> columns;
   for (const std::string& name : names.cells) columns.insert(key_of(name));
   columns.erase("");
-  std::size_t matches = 0;
-  for (std::size_t r = header + 1; r < sheet.rows.size(); ++r)
-    matches += columns.erase(key_of(sheet.rows[r][label_column(sheet.rows[r])]));
-  return matches >= 2;
+  // Other tables also repeat their names, as in a list of flows between servers.
+  std::size_t matches = 0, numbers = 0, words = 0;
+  const std::set<std::string> all_names = columns;
+  for (std::size_t r = header + 1; r < sheet.rows.size(); ++r) {
+    const SheetRow& row = sheet.rows[r];
+    if (columns.erase(key_of(row[label_column(row)])) == 0) continue;
+    ++matches;
+    for (std::size_t i = label_column(row) + 1; i < row.width(); ++i) {
+      if (is_blank(row[i])) continue;
+      if (row[i].find_first_of("0123456789") <= 1)
+        ++numbers;
+      else if (all_names.contains(key_of(row[i])))
+        return false;
+      else if (!is_margin(names[i]))
+        ++words;
+    }
+  }
+  return matches >= 2 && (numbers > 0 || words == 0);
 }
 
 void read_latencies(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet) {
   const SheetRow& names = sheet.rows[header];
   const PairColumns list(names);
   std::vector<Measurement> all;
-  if (!list.complete()) all = matrix_cells(sheet, header, fleet);
+  std::set<std::string> nodes;
+  if (!list.complete()) all = matrix_cells(sheet, header, nodes, fleet);
   for (std::size_t r = header + 1; list.complete() && r < sheet.rows.size(); ++r) {
     const SheetRow& row = sheet.rows[r];
     if (row.width() > names.cells.size())
       reject(sheet.where(row), "more cells than the header has; quote decimal commas");
-    if (row.filled() > 1 && row.cells != names.cells)
-      all.push_back(
-          {sheet.where(row), row[*list.from], row[*list.to], row[*list.time], list.rate ? row[*list.rate] : ""});
+    if (row.filled() == 1 || row.cells == names.cells) {
+      fleet.ledger.skip(sheet.where(row), "it has no latency");
+      continue;
+    }
+    nodes.insert({row[*list.from], row[*list.to]});
+    all.push_back(
+        {sheet.where(row), row[*list.from], row[*list.to], row[*list.time], list.rate ? row[*list.rate] : ""});
   }
 
   const Heading heading = parse_heading(names[list.complete() ? *list.time : label_column(sheet.rows[header + 1])]);
@@ -156,16 +187,26 @@ void read_latencies(const Sheet& sheet, std::size_t header, const Options& optio
       link.rate =
           BitRate(numbers.read(one.where, one.rate, Dimension::rate, rate_unit, "pass one, as in --rate-unit Mbit/s"));
     if (*link.delay == Duration(0))
-      fleet.note("a latency of 0 counts as not measured", one.from + " to " + one.to);
+      fleet.skip(one.where, "a latency of 0 counts as not measured", one.from + " to " + one.to);
     else
       measured.push_back(std::move(link));
   };
   RowErrors errors(options, fleet);
   for (const Measurement& one : all)
-    if (key_of(one.from) != key_of(one.to)) errors.attempt([&] { read(one); });
+    if (key_of(one.from) != key_of(one.to))
+      errors.attempt(one.where, [&] { read(one); });
+    else if (list.complete())
+      fleet.ledger.skip(one.where, "it leads from a node to itself");
   errors.finish(sheet.file);
   if (measured.empty()) reject(sheet.file, "there is no latency between two different nodes");
   add_pairs(measured, fleet);
+  for (const std::string& node : nodes) {
+    const std::string item = sheet.file + ", node '" + node + "'";
+    if (fleet.nodes.contains(key_of(node)))
+      fleet.ledger.use(item);
+    else if (!key_of(node).empty())
+      fleet.skip(item, "skipped nodes without a latency to another node", node);
+  }
 }
 
 }  // namespace dwcp::importer

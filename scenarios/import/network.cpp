@@ -82,21 +82,7 @@ class NetworkBuilder {
   }
 
   void note_unconnected() {
-    std::map<std::string, std::vector<std::string>> neighbours;
-    for (const FleetLink& link : fleet_.links) {
-      neighbours[key_of(link.from)].push_back(key_of(link.to));
-      neighbours[key_of(link.to)].push_back(key_of(link.from));
-    }
-    std::set<std::string> seen;
-    std::vector<std::vector<std::string>> parts;
-    for (const auto& [key, node] : fleet_.nodes) {
-      if (!seen.insert(key).second) continue;
-      std::vector<std::string>& part = parts.emplace_back(1, key);
-      for (std::size_t i = 0; i < part.size(); ++i)
-        for (const std::string& next : neighbours[part[i]])
-          if (seen.insert(next).second) part.push_back(next);
-    }
-    std::ranges::stable_sort(parts, std::greater(), &std::vector<std::string>::size);
+    const auto parts = connected_parts(fleet_);
     for (std::size_t i = 1; i < parts.size(); ++i)
       for (const std::string& key : parts[i])
         fleet_.note("nodes without a link to the largest part of the topology", fleet_.nodes.at(key).name);
@@ -180,6 +166,34 @@ class NetworkBuilder {
 };
 
 }  // namespace
+
+std::vector<std::vector<std::string>> connected_parts(const Fleet& fleet) {
+  std::map<std::string, std::vector<std::string>> neighbours;
+  for (const FleetLink& link : fleet.links) {
+    neighbours[key_of(link.from)].push_back(key_of(link.to));
+    neighbours[key_of(link.to)].push_back(key_of(link.from));
+  }
+  std::set<std::string> seen;
+  std::vector<std::vector<std::string>> parts;
+  for (const auto& [key, node] : fleet.nodes) {
+    if (!seen.insert(key).second) continue;
+    std::vector<std::string>& part = parts.emplace_back(1, key);
+    for (std::size_t i = 0; i < part.size(); ++i)
+      for (const std::string& next : neighbours[part[i]])
+        if (seen.insert(next).second) part.push_back(next);
+  }
+  std::ranges::stable_sort(parts, std::greater(), &std::vector<std::string>::size);
+  return parts;
+}
+
+std::set<std::string> connected_hosts(const Fleet& fleet) {
+  std::set<std::string> largest, hosts;
+  if (const auto parts = connected_parts(fleet); !parts.empty()) largest.insert(parts[0].begin(), parts[0].end());
+  for (const auto& [key, host] : fleet.hosts)
+    for (const std::string& name : {host.name, host.name.substr(0, host.name.find('.')), host.rack, host.site})
+      if (largest.empty() || largest.contains(key_of(name))) hosts.insert(host.name);
+  return hosts;
+}
 
 NetworkText build_network(Fleet& fleet, const Options& options) { return NetworkBuilder(fleet, options).build(); }
 

@@ -44,6 +44,22 @@ Sheet empty_table(const Sheet& sheet, std::size_t header) {
   return {sheet.file, sheet.separator, {sheet.rows[header]}, {}, sheet.row_name};
 }
 
+// A container cannot be live-migrated, but it takes memory from its node.
+void reserve_for_container(const Sheet& sheet, const SheetRow& row, const Columns& columns, Fleet& fleet) {
+  const std::string &name = row[columns.at("name").index], &node = row[columns.at("host").index];
+  fleet.skip(sheet.where(row), "skipped containers, which cannot be live-migrated", name);
+  const Column& memory = columns.at("memory");
+  const bool is_stopped = columns.contains("state") && lower_case(row[columns.at("state").index]) == "stopped";
+  if (is_stopped || identifier(node).empty() || is_blank(row[memory.index])) return;
+  try {
+    const Bytes size(CellReader("point", sheet.separator).read("", row[memory.index], Dimension::size, memory.unit));
+    fleet.host(node).reserved += size;
+    fleet.note("assumed that running containers keep their memory, which their hosts therefore lack", node);
+  } catch (const BadRow&) {
+    fleet.note("assumed that containers with an unreadable size take no memory", name);
+  }
+}
+
 // /cluster/resources has VMs, containers, nodes and storage in one list.
 void read_proxmox(const Sheet& sheet, std::size_t header, Columns columns, const Options& options, Fleet& fleet) {
   default_unit(columns, {"memory", "disk"}, "bytes", "Proxmox VE", fleet);
@@ -57,9 +73,11 @@ void read_proxmox(const Sheet& sheet, std::size_t header, Columns columns, const
     if (kind == "node")
       nodes.rows.push_back(row);
     else if (kind == "lxc" || kind == "openvz")
-      fleet.note("skipped containers, which cannot be live-migrated", row[columns.at("name").index]);
+      reserve_for_container(sheet, row, columns, fleet);
     else if (!is_one_of(kind, {"storage", "pool", "sdn", "network"}))
       vms.rows.push_back(row);
+    else
+      fleet.ledger.skip(sheet.where(row), "a resource of the type " + kind + " is neither a VM nor a node");
     has_storage = has_storage || (kind == "storage" && shared);
     has_shared_storage = has_shared_storage || (kind == "storage" && shared && row[shared->index] == "1");
   }
@@ -70,14 +88,19 @@ void read_proxmox(const Sheet& sheet, std::size_t header, Columns columns, const
   for (const auto& [from, to] : {std::pair("vcpus", "host_cores"), {"state", "host_state"}})
     if (columns.contains(from)) of_nodes[to] = columns.at(from);
   if (nodes.rows.size() > 1) read_inventory(nodes, 0, of_nodes, options, fleet);
+  for (const auto& [field, column] : columns)
+    if (vms.rows.size() == 1) fleet.ledger.skip_if_open(column_item(sheet, column), "the table lists no VM");
 }
 
 }  // namespace
 
 void read_platform_inventory(const Sheet& sheet, std::size_t header, Columns columns, const Options& options,
                              Fleet& fleet) {
-  if (!options.local_disks)
-    for (const char* field : {"disk", "disk_used"}) columns.erase(field);
+  for (const char* field : {"disk", "disk_used"}) {
+    if (options.local_disks || !columns.contains(field)) continue;
+    fleet.ledger.skip(column_item(sheet, columns.at(field)), "disks are not copied (--local-disks)");
+    columns.erase(field);
+  }
   note_used_memory(sheet.rows[header], columns, fleet);
   if (heading_of(columns, "memory") == "maxmem") return read_proxmox(sheet, header, columns, options, fleet);
   if (heading_of(columns, "host_memory") == "maxmem")
@@ -104,7 +127,7 @@ void read_flavors(const Sheet& sheet, std::size_t header, const Options& options
   const CellReader numbers("point", sheet.separator);
   RowErrors errors(options, fleet);
   for (std::size_t i = header + 1; i < sheet.rows.size(); ++i)
-    errors.attempt([&, &row = sheet.rows[i]] {
+    errors.attempt(sheet.where(sheet.rows[i]), [&, &row = sheet.rows[i]] {
       const auto read = [&](const Column& column, Dimension dimension, const char* unit) {
         return numbers.read(sheet.where(row) + ", column '" + column.header + "'", row[column.index], dimension, unit);
       };
@@ -143,7 +166,7 @@ void read_devices(const Sheet& sheet, std::size_t header, const Options& options
     if (is_hypervisor || fleet.hosts.contains(key_of(name)))
       hosts.rows.push_back(row);
     else
-      fleet.note("skipped devices without a VM, a cluster or the role Hypervisor", name);
+      fleet.skip(sheet.where(row), "skipped devices without a VM, a cluster or the role Hypervisor", name);
   }
   if (hosts.rows.size() > 1) read_inventory(hosts, 0, columns, options, fleet);
 }

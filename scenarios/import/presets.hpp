@@ -16,5 +16,8 @@ struct Preset {
 constexpr Preset light_preset{"light", "zero: 2%, repetitive: 48%, low_entropy: 50%, random: 0%", BitRate(32'000'000)},
     typical_preset{"typical", "zero: 3%, repetitive: 0%, low_entropy: 95%, random: 2%", BitRate(160'000'000)},
     heavy_preset{"heavy", "zero: 2%, repetitive: 0%, low_entropy: 90%, random: 8%", BitRate(800'000'000)};
+// Memory that holds compressed or encrypted data.
+constexpr Preset incompressible_preset{"incompressible", "zero: 0%, repetitive: 0%, low_entropy: 0%, random: 100%",
+                                       typical_preset.dirty_rate};
 
 }  // namespace dwcp::importer

@@ -18,6 +18,11 @@ void read_flavors(const Sheet& sheet, std::size_t header, const Options& options
 bool is_device_header(const SheetRow& header);
 void read_devices(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet);
 
+// RVTools' sheets that add to its VMs and hosts, and are read after those.
+enum class RvtoolsDetail { adapters, memory, datastores };
+std::optional<RvtoolsDetail> rvtools_detail_of(const SheetRow& header);
+void read_rvtools_detail(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet);
+
 // Whether this row heads a latency matrix, or a list with the columns from, to and rtt.
 bool is_latency_header(const Sheet& sheet, std::size_t header);
 void read_latencies(const Sheet& sheet, std::size_t header, const Options& options, Fleet& fleet);

@@ -35,6 +35,7 @@ std::string topology_text(const Fleet& fleet, const NetworkText& network) {
     hosts += "    " + yaml_scalar(host.name) + ": {";
     if (!host.site.empty()) hosts += "site: " + yaml_scalar(*sites.insert(host.site).first) + ", ";
     if (!host.rack.empty()) hosts += "rack: " + yaml_scalar(host.rack) + ", ";
+    if (!host.pool.empty()) hosts += "pool: " + yaml_scalar(host.pool) + ", ";
     hosts += "memory: " + exact_text(*host.memory) + ", cores: " + std::to_string(*host.cores);
     if (!host.labels.empty()) hosts += ", has: " + yaml_list(host.labels);
     hosts += "}\n";
@@ -53,6 +54,8 @@ std::string vm_keys(const FleetVm& vm) {
   if (!vm.dirty_rate) keys += ", dirty: *load";
   if (vm.dirty_rate > BitRate(0)) keys += ", dirty: {<<: *load, rate: " + dirty_rate_text(*vm.dirty_rate) + "}";
   keys += ", content: " + (vm.content.empty() ? "*content" : vm.content);
+  if (const std::uint64_t untouched = vm.consumed ? 100 * (vm.memory - *vm.consumed).value / vm.memory.value : 0)
+    keys += ", untouched: " + std::to_string(untouched) + "%";
   if (vm.disk > Bytes(0)) {
     const std::uint64_t used = std::min(vm.disk_used.value_or(*vm.disk), *vm.disk).value;
     keys += ", disks: {vda: {size: " + exact_text(*vm.disk) +
@@ -111,6 +114,8 @@ std::string range_text(const Fleet& fleet, const Options& options) {
     text += std::string("  ") + preset.name + ": {" +
             (rate ? "x-load.rate: " + dirty_rate_text(preset.dirty_rate) : "") + (rate && content ? ", " : "") +
             (content ? std::string("x-content: {") + preset.content + "}" : "") + "}\n";
+  if (content)
+    text += std::string("  ") + incompressible_preset.name + ": {x-content: {" + incompressible_preset.content + "}}\n";
   return text;
 }
 
@@ -149,6 +154,7 @@ Imported write_scenario(Fleet fleet, const Options& options) {
                                    {"--uplink-rate", options.uplink_rate},
                                    {"--wan-rate", options.wan_rate}})
     if (rate == BitRate(0)) reject(flag, "the rate is 0; expected one such as 10Gbit/s");
+  const bool has_own_vms = !fleet.vms.empty();
   complete_hosts(fleet, options);
   note_workload(fleet, options);
   NetworkText network = build_network(fleet, options);
@@ -160,7 +166,7 @@ Imported write_scenario(Fleet fleet, const Options& options) {
 
   std::string body = "name: " + yaml_scalar(printable(options.name)) +
                      "\nabout: " + yaml_scalar(printable("Imported from " + abridged(fleet.sources))) +
-                     "\nduration: 7d\n";
+                     "\nduration: 7d\n" + (has_own_vms ? "fidelity: fleet\n" : "");
   body += fleet.rules.empty() ? "cluster: {}\n\n" : "cluster: {rules: " + yaml_list(fleet.rules) + "}\n\n";
   for (const auto& [name, keys] : network.anchors) body += "x-" + name + ": &" + name + " {" + keys + "}\n";
   body += range_text(fleet, options) + events_text(fleet, options);
@@ -173,7 +179,13 @@ Imported write_scenario(Fleet fleet, const Options& options) {
     if (name != first && !std::ranges::binary_search(reached, name))
       fleet.note("hosts without a route to " + first, name);
 
+  for (const Ledger::Entry& entry : fleet.ledger.entries())
+    if (entry.state == Ledger::State::open) fleet.note("skipped input for no known reason, which is a bug", entry.item);
+
   Imported imported{{}, {}, topology.hosts.size(), fleet.vms.size(), topology.links.size()};
+  for (const auto& [key, host] : fleet.hosts)
+    if (host.is_spare && imported.added_host.empty()) imported.added_host = host.name;
+  imported.ledger = fleet.ledger.entries();
   for (const FleetVm& vm : fleet.vms) imported.memory += vm.memory;
   for (const auto& [remark, subjects] : fleet.notes)
     imported.notes.push_back(

@@ -9,7 +9,16 @@ namespace {
 constexpr std::size_t header_rows_max = 30;
 
 // In the order of reading.
-enum class TableKind { flavors, inventory, latencies, devices };
+enum class TableKind { flavors, inventory, latencies, devices, rvtools_details };
+
+// A source that has no table of a known kind.
+class Unrecognised : public Error {
+ public:
+  Unrecognised(const std::string& file, const std::string& what) : Error(Errc::bad_value, file + ": " + what) {}
+};
+
+constexpr const char* other_rvtools_sheets =
+    "skipped RVTools sheets other than vInfo, vHost, vNIC, vMemory and vDatastore";
 
 struct Table {
   Sheet sheet;
@@ -20,6 +29,10 @@ struct Table {
 
 bool is_rvtools_sheet(const std::string& name) {
   return is_one_of(lower_case(name), {"vinfo", "vhost", "tabvinfo", "tabvhost"});
+}
+
+bool is_rvtools_detail(const std::string& name) {
+  return is_one_of(lower_case(name), {"vnic", "vmemory", "vdatastore", "tabvnic", "tabvmemory", "tabvdatastore"});
 }
 
 // Removes a first column that numbers the rows below `header`, as pandas and R write it.
@@ -39,15 +52,19 @@ class SourceReader {
   explicit SourceReader(const Options& options) : options_(options) {}
 
   void add(const Source& source) {
-    if (!source.may_be_unrelated || options_.strict) return detect(source);
+    fleet_.ledger.enter(source.name);
     const std::size_t sources = fleet_.sources.size(), tables = tables_.size();
     try {
       detect(source);
+      fleet_.ledger.use(source.name);
     } catch (const Error& error) {
+      const bool is_unrelated =
+          source.may_be_unrelated || (source.was_found && dynamic_cast<const Unrecognised*>(&error));
+      if (!is_unrelated || options_.strict) throw;
       fleet_.sources.resize(sources);
       tables_.erase(tables_.begin() + static_cast<std::ptrdiff_t>(tables), tables_.end());
       best_score_ = {};
-      fleet_.note("skipped " + one_line(error.detail()));
+      fleet_.skip(source.name, "skipped " + one_line(error.detail()));
       if (!first_skipped_) first_skipped_ = std::current_exception();
     }
   }
@@ -59,6 +76,7 @@ class SourceReader {
     std::set<std::string> unused(options_.columns.begin(), options_.columns.end());
     std::ranges::stable_sort(tables_, {}, &Table::kind);
     for (const Table& table : tables_) {
+      enter(table);
       read(table);
       for (const auto& [field, column] : table.columns) unused.erase(column.mapping);
     }
@@ -70,18 +88,19 @@ class SourceReader {
  private:
   void detect(const Source& source) {
     const std::string name = lower_case(source.name.substr(source.name.rfind('/') + 1));
-    if (name.starts_with("rvtools_tab") && !name.starts_with("rvtools_tabvinfo") &&
-        !name.starts_with("rvtools_tabvhost"))
-      return fleet_.note("skipped RVTools sheets other than vInfo and vHost");
+    const std::string tab = name.starts_with("rvtools_tab") ? name.substr(11, name.find('.') - 11) : "";
+    if (is_rvtools_detail(tab)) return add_detail(source);
+    if (!tab.empty() && !tab.starts_with("vinfo") && !tab.starts_with("vhost"))
+      return fleet_.skip(source.name, other_rvtools_sheets);
     fleet_.sources.push_back(source.name);
     if (source.bytes.starts_with("\xd0\xcf\x11\xe0"))
       reject(source.name, "this is an .xls or an encrypted workbook; save it as .xlsx without a password, or as CSV");
     if (source.bytes.starts_with("PK\x03\x04"))
-      return add_sheets(source,
-                        parse_workbook(source.name, source.bytes, std::bind_front(&SourceReader::select, this)));
+      return add_sheets(
+          source, parse_workbook(source.name, source.bytes, std::bind_front(&SourceReader::select, this, source.name)));
     const std::string text = decode_text(source.bytes);
     const std::size_t first = text.find_first_not_of(" \t\r\n");
-    if (first == std::string::npos) reject(source.name, "the file is empty");
+    if (first == std::string::npos) throw Unrecognised(source.name, "the file is empty");
     if (text.find('\0') != std::string::npos)
       reject(source.name, "this is a binary file; expected .xlsx, CSV, JSON, Markdown, libvirt XML or GraphML");
     if (text[first] == '<') return read_xml(source, text, options_, fleet_);
@@ -93,9 +112,39 @@ class SourceReader {
     add_delimited(source, text);
   }
 
-  void select(std::vector<std::string>& sheets) {
-    if (std::ranges::any_of(sheets, is_rvtools_sheet) && std::erase_if(sheets, std::not_fn(is_rvtools_sheet)) > 0)
-      fleet_.note("skipped RVTools sheets other than vInfo and vHost");
+  void select(const std::string& file, std::vector<std::string>& sheets) {
+    if (std::ranges::none_of(sheets, is_rvtools_sheet)) return;
+    std::erase_if(sheets, [&](const std::string& name) {
+      const bool is_read = is_rvtools_sheet(name) || is_rvtools_detail(name);
+      if (!is_read) fleet_.skip(file + ", sheet '" + name + "'", other_rvtools_sheets);
+      return !is_read;
+    });
+  }
+
+  // The import works without such a file, so it is skipped unless it has the expected columns.
+  void add_detail(const Source& source) {
+    const std::string text = decode_text(source.bytes);
+    for (const char separator : {',', ';', '\t'}) {
+      const Sheet start = parse_sheet(source.name, text, separator, 1);
+      if (start.rows.empty() || !rvtools_detail_of(start.rows.front())) continue;
+      return keep({{}, TableKind::rvtools_details}, parse_sheet(source.name, text, separator, table_rows_max + 1));
+    }
+    fleet_.skip(source.name, "skipped RVTools sheets that lack the expected columns", source.name);
+  }
+
+  // Its reader must settle each of these.
+  void enter(const Table& table) {
+    for (const auto& [field, column] : table.columns) fleet_.ledger.enter(column_item(table.sheet, column));
+    for (std::size_t i = 0; i < table.sheet.rows.size(); ++i) {
+      const SheetRow& row = table.sheet.rows[i];
+      const std::string item = table.sheet.where(row);
+      if (i > table.header)
+        fleet_.ledger.enter(item);
+      else if (i < table.header && row.filled() > 2)
+        fleet_.skip(item, "skipped lines of " + table.sheet.file + " above its header", std::to_string(row.line));
+      else if (i < table.header)
+        fleet_.ledger.skip(item, "it is a title above the header");
+    }
   }
 
   // The header is the first row that a reader recognises.
@@ -109,6 +158,7 @@ class SourceReader {
       // Blanks also occur within an inventory's cells.
       const bool may_list = sheet.separator != ' ';
       Columns columns = may_list ? find_columns(row, options_) : Columns{};
+      if (may_list && rvtools_detail_of(row)) return Table{{}, TableKind::rvtools_details, i};
       if (missing_fields(columns).empty()) return Table{{}, TableKind::inventory, i, std::move(columns)};
       if (may_list && is_flavor_header(row)) return Table{{}, TableKind::flavors, i};
       if (may_list && is_device_header(row)) return Table{{}, TableKind::devices, i};
@@ -150,10 +200,16 @@ class SourceReader {
   void add_sheets(const Source& source, std::vector<Sheet> sheets) {
     const std::size_t before = tables_.size();
     for (Sheet& sheet : sheets) {
-      if (auto table = recognise(sheet))
+      auto table = recognise(sheet);
+      // Such a sheet names hosts and clusters, too.
+      const std::size_t quote = sheet.file.rfind('\'', sheet.file.size() - 2);
+      const std::string name = sheet.file.substr(quote + 1, sheet.file.size() - quote - 2);
+      if (table && is_rvtools_detail(name) && table->kind != TableKind::rvtools_details) table.reset();
+      if (table)
         keep(std::move(*table), std::move(sheet));
       else if (!sheet.rows.empty())
-        fleet_.note("skipped tables that list no VMs, hosts or latencies", sheet.where(sheet.rows.front()));
+        fleet_.skip(sheet.where(sheet.rows.front()), "skipped tables that list no VMs, hosts or latencies",
+                    sheet.where(sheet.rows.front()));
     }
     if (tables_.size() == before) reject_unknown(source.name);
     best_score_ = {};
@@ -161,9 +217,9 @@ class SourceReader {
 
   [[noreturn]] void reject_unknown(const std::string& file) const {
     const auto missing = missing_fields(find_columns(likeliest_, options_));
-    reject(file, "no column was found for " + abridged(missing) + " among: " + abridged(likeliest_.cells, 20) +
-                     "; pass --column " + missing.front() +
-                     "=HEADER. A latency matrix needs the same names in its first row and column");
+    throw Unrecognised(file, "no column was found for " + abridged(missing) +
+                                 " among: " + abridged(likeliest_.cells, 20) + "; pass --column " + missing.front() +
+                                 "=HEADER. A latency matrix needs the same names in its first row and column");
   }
 
   void read(const Table& table) {
@@ -176,6 +232,8 @@ class SourceReader {
         return read_latencies(table.sheet, table.header, options_, fleet_);
       case TableKind::devices:
         return read_devices(table.sheet, table.header, options_, fleet_);
+      case TableKind::rvtools_details:
+        return read_rvtools_detail(table.sheet, table.header, options_, fleet_);
     }
   }
 

@@ -42,10 +42,14 @@ void read_domain(const Source& source, const pugi::xml_node& domain, Fleet& flee
   vm.name = trimmed(domain.child("name").text().get());
   if (vm.name.empty()) reject(source.name, "a domain has no <name>; export it with 'virsh dumpxml'");
   const std::string where = source.name + ", domain '" + vm.name + "'";
-  if (const std::string uuid = key_of(domain.child("uuid").text().get()); !uuid.empty())
-    if (const auto [first, is_new] = fleet.uuids.emplace(uuid, source.name); !is_new)
-      reject(where, "its UUID is also in " + first->second + "; import only the definition from the host that runs it");
   vm.host = identifier(source.host).empty() ? "host-1" : source.host;
+  vm.uuid = key_of(domain.child("uuid").text().get());
+  if (!vm.uuid.empty()) {
+    const auto [first, is_new] = fleet.uuids.emplace(vm.uuid, source.name);
+    if (fleet.domain_hosts.emplace(vm.uuid, key_of(vm.host)).first->second != key_of(vm.host))
+      reject(where, "its UUID is also in " + first->second + "; import only the definition from the host that runs it");
+    if (!is_new) return fleet.skip(where, "domains that one host has twice are imported once", vm.name);
+  }
   vm.memory = domain_memory(where + ", <memory>", domain.child("memory"));
   if (const auto current = domain.child("currentMemory");
       current && domain_memory(where + ", <currentMemory>", current) < vm.memory)
@@ -57,7 +61,7 @@ void read_domain(const Source& source, const pugi::xml_node& domain, Fleet& flee
                                                Dimension::count));
   if (domain.child("devices").child("hostdev"))
     fleet.note("host devices, which can prevent live migration, are not modelled", vm.name);
-  fleet.add(std::move(vm));
+  fleet.add_once(std::move(vm), source.name, where);
 }
 
 class GraphReader {
@@ -72,6 +76,13 @@ class GraphReader {
     for (const auto& node : descendants(root, "node")) read_node(node);
     for (const auto& edge : descendants(root, "edge")) read_edge(edge);
     if (fleet_.links.empty()) reject(file_, "the graph has no edges; add the links between its nodes");
+    for (const auto& [id, place] : places_) {
+      const std::string item = file_ + ", node '" + id + "'";
+      if (fleet_.nodes.contains(key_of(place.name)))
+        fleet_.ledger.use(item);
+      else
+        fleet_.skip(item, "skipped nodes without an edge", place.name);
+    }
   }
 
  private:
@@ -183,7 +194,8 @@ class GraphReader {
     const std::string where = file_ + ", edge from '" + from + "' to '" + to + "'";
     for (const std::string& id : {from, to})
       if (!places_.contains(id)) reject(where, "there is no node with the id '" + id + "'");
-    if (from == to) return fleet_.note("skipped edges from a node to itself", places_[from].name);
+    if (from == to) return fleet_.skip(where, "skipped edges from a node to itself", places_[from].name);
+    fleet_.ledger.use(where);
     const Values values = values_of(edge);
     FleetLink link{places_[from].name, places_[to].name, rate(where, values), delay(where, values)};
     if (!link.delay && (link.delay = propagation(places_[from], places_[to])))
@@ -236,7 +248,9 @@ void read_xml(const Source& source, const std::string& text, const Options& opti
     else if (is_one_of(local_name(root), {"domstatus", "domains"}))
       for (const auto& domain : root.children("domain")) read_domain(source, domain, fleet);
     else if (is_one_of(local_name(root), {"network", "pool"}))
-      fleet.note("skipped libvirt networks and pools", source.name);
+      fleet.skip(source.name, "skipped libvirt networks and pools", source.name);
+    else if (source.was_found && !options.strict)
+      fleet.skip(source.name, "skipped XML files that hold no domain or graph", source.name);
     else
       reject(source.name, "expected <domain> or <graphml>, got <" + std::string(root.name()) + ">");
   }

@@ -20,12 +20,23 @@ bool was_handed_off(const node::Plan& plan) {
       plan.moves, [](const node::PlannedMove& move) { return move.state == node::MoveState::cancelled && !move.took; });
 }
 
+// The pool that this host's VMs stay in; empty: none.
+std::string pool_to_keep(const Topology& topology, const EvacuateEvent& event, const std::string& host) {
+  const std::string& pool = topology.hosts.at(host).pool;
+  if (pool.empty() || !event.to.empty()) return {};
+  const auto remains = [&](const auto& other) {
+    return other.second.pool == pool && !std::ranges::binary_search(event.emptied, other.first);
+  };
+  return std::ranges::any_of(topology.hosts, remains) ? pool : "";
+}
+
 }  // namespace
 
 void PlanEvents::play(const EvacuateEvent& event, const std::string& via, const Done& done) {
   // An agent can plan only for hosts that are on the same networks as itself.
-  std::map<std::set<std::size_t>, std::vector<std::string>> groups;
-  for (const std::string& host : event.emptied) groups[reachability_.networks(host)].push_back(host);
+  std::map<std::pair<std::set<std::size_t>, std::string>, std::vector<std::string>> groups;
+  for (const std::string& host : event.emptied)
+    groups[{reachability_.networks(host), pool_to_keep(stage_.scenario.topology, event, host)}].push_back(host);
   ++evacuations_;
   const Done group_done = after_all(groups.size(), [this, &event, done] {
     --evacuations_;
@@ -69,9 +80,11 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
   request.minimize_cost = event.minimize_cost;
   request.migration = migration_options(event, stage_.start);
   request.first = by_priority(run->leaving);
-  if (!event.to.empty() || hosts != event.emptied) {
+  const std::string pool = pool_to_keep(stage_.scenario.topology, event, hosts.front());
+  if (!event.to.empty() || hosts != event.emptied || !pool.empty()) {
     request.to.push_back(hosts.front());  // keeps the list valid if no destination is left
-    for (const auto& [host, ignored] : stage_.scenario.topology.hosts) {
+    for (const auto& [host, other] : stage_.scenario.topology.hosts) {
+      if (!pool.empty() && !other.pool.empty() && other.pool != pool) continue;
       const bool allowed =
           event.to.empty() ? !is_edge_host(stage_.scenario, host) : std::ranges::find(event.to, host) != event.to.end();
       if (allowed && !std::ranges::binary_search(event.emptied, host) && reachability_.connected(hosts.front(), host))

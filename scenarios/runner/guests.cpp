@@ -46,8 +46,8 @@ model::Catalogue make_catalogue(const Scenario& scenario, std::uint64_t seed) {
     model::GuestConfig config;
     config.memory = vm.memory;
     config.vcpus = vm.vcpus;
-    config.content = {vm.content.zero.value, vm.content.repetitive.value, vm.content.low_entropy.value,
-                      vm.content.random.value};
+    const Content content = initial_content(vm);
+    config.content = {content.zero.value, content.repetitive.value, content.low_entropy.value, content.random.value};
     if (vm.image) config.image = value_for(name, model::map_image(scenario.file.parent_path() / *vm.image));
     config.changed = vm.dirty.changed.value;
     if (const auto& mix = vm.dirty.writes)

@@ -56,6 +56,34 @@ class Workbench(FolderCase):
                                    cluster.scheduler_address], stdout=subprocess.PIPE, check=True)
         self.assertEqual(json.loads(done.stdout)["changes"], dwcp.advise(file, set=FAST).data["changes"])
 
+    def test_capacity_has_frames_and_a_verdict(self):
+        import pandas
+
+        vms = pandas.DataFrame({"VM": ["a", "b"], "Host": ["h1", "h2"], "RAM (GiB)": [3, 2],
+                                "Host memory (GiB)": [8, 4]})
+        capacity = dwcp.capacity(vms, confirm=0)
+        self.assertFalse(capacity.passed)
+        self.assertEqual(dict(zip(capacity.hosts["name"], capacity.hosts["can_drain"])), {"h1": False, "h2": True})
+        self.assertEqual(list(capacity.clusters["hosts_to_add"]), [1])
+        self.assertIn("h1", capacity._repr_html_())
+
+    @needs("distributed")
+    def test_dask_confirms_the_same_capacity(self):
+        import distributed
+
+        scenario = fleet().scenario
+        with distributed.LocalCluster(n_workers=1, threads_per_worker=2, dashboard_address=None,
+                                      local_directory=str(self.folder)) as cluster, cluster.get_client() as client:
+            remote = dwcp.capacity(scenario, client=client)
+        self.assertTrue(remote.hosts["simulated_time_s"].notna().all())
+        self.assertEqual(remote.data["hosts"], dwcp.capacity(scenario).data["hosts"])
+
+    def test_a_result_has_its_answer_and_assumptions(self):
+        result = dwcp.simulate(fleet().scenario, report=False)
+        self.assertGreater(result.answer["time_s"], 0)
+        self.assertTrue(result.assumptions)
+        self.assertFalse(result.limits.empty)
+
     def test_an_anchor_is_swept(self):
         results = dwcp.sweep(fleet().scenario, over={"x-port.rate": ["100Mbps", "400Mbps"]}, set=FAST,
                              out=self.folder / "sweep")
@@ -64,7 +92,8 @@ class Workbench(FolderCase):
 
     def test_qemu_and_the_range_are_in_the_frames(self):
         result = dwcp.simulate(fleet().scenario, set=FAST, versus="qemu")
-        self.assertEqual(list(result.alternatives["name"]), ["light", "heavy", "default", "multifd_zstd"])
+        self.assertEqual(list(result.alternatives["name"]),
+                         ["light", "heavy", "incompressible", "default", "multifd_zstd"])
         frame = result.migrations
         self.assertTrue((frame["qemu.default.total_time_s"] > frame["total_time_s"]).all())
 

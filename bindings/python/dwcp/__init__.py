@@ -27,6 +27,7 @@ from ._archives import Archives
 from ._array import write_job_array
 from ._calibrate import Calibration, calibrate
 from ._cache import Cache
+from ._capacity import Capacity, capacity
 from ._cluster import Cluster, connect, connect_async
 from ._compare import Comparison, Gate, compare, gate
 from ._evacuation import Move, Plan
@@ -83,6 +84,7 @@ __all__ = [
     "Archives",
     "Cache",
     "Calibration",
+    "Capacity",
     "Change",
     "Cluster",
     "ClusterError",
@@ -130,6 +132,7 @@ __all__ = [
     "Unreachable",
     "advise",
     "calibrate",
+    "capacity",
     "check_scenario",
     "compare",
     "connect",

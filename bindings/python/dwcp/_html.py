@@ -18,7 +18,10 @@ def verdict(name: str) -> str:
 
 
 def seconds(value: float) -> str:
-    """Such as "1.44 s" or "137 ms"."""
+    """Such as "1.44 s", "137 ms" or "3:17 min"."""
+    if value >= 119.5:
+        parts, name = (round(value), "min") if round(value / 60) < 120 else (round(value / 60), "h")
+        return f"{parts // 60}:{parts % 60:02} {name}" if parts % 60 else f"{parts // 60} {name}"
     for unit, scale in (("s", 1.0), ("ms", 1e3), ("µs", 1e6)):
         if abs(value) * scale >= 1 or unit == "µs":
             return f"{value * scale:.3g} {unit}" if abs(value) * scale < 1000 else f"{value * scale:.0f} {unit}"

@@ -5,9 +5,9 @@ from __future__ import annotations
 import json
 import os
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from . import _check, _process
 from ._program import find_program
@@ -17,7 +17,7 @@ from .errors import Problem, RunFailed, ScenarioError
 if TYPE_CHECKING:
     import pandas
 
-_USAGE = 2
+_USAGE, _INVALID_SCENARIO = 2, 104
 
 
 class Imported(NamedTuple):
@@ -42,6 +42,30 @@ def _argument(source: str | os.PathLike[str] | pandas.DataFrame, file: Path) -> 
     return os.fspath(file)
 
 
+def import_arguments(paths: Iterable[str | os.PathLike[str] | pandas.DataFrame], columns: Mapping[str, str] | None,
+                     options: Mapping[str, object], directory: str) -> list[str]:
+    """Frames become files in `directory`."""
+    words = [f"--column={field}={header}" for field, header in (columns or {}).items()]
+    for name, value in options.items():
+        flag = "--" + name.replace("_", "-")
+        if value is True:
+            words.append(flag)
+        elif value is not None and value is not False:
+            words += [flag, os.fspath(value) if isinstance(value, os.PathLike) else str(_check.written(value))]
+    return words + [_argument(path, Path(directory, f"frame-{number}")) for number, path in enumerate(paths, 1)]
+
+
+def run_import(command: list[str], directory: str, also_answers: int = 0) -> dict[str, Any]:
+    """Returns the command's JSON, in which the files of `directory` have their bare names."""
+    done = _process.run(command, keep_output=True)
+    if done.status in (_USAGE, _INVALID_SCENARIO):
+        said = done.said.removeprefix("dwcp: ").replace(directory + os.sep, "")
+        raise ScenarioError((Problem("", None, None, said),))
+    if done.status not in (0, also_answers):
+        raise RunFailed(_process.quoted(command), done.status, done.said)
+    return dict(json.loads(done.output.replace(directory + os.sep, "")))
+
+
 def import_scenario(
     *paths: str | os.PathLike[str] | pandas.DataFrame,
     columns: Mapping[str, str] | None = None,
@@ -55,22 +79,8 @@ def import_scenario(
     Raises ScenarioError for rejected input.
     """
     command = [os.fspath(find_program(program)), "scenario", "import", "--json"]
-    command += [f"--column={field}={header}" for field, header in (columns or {}).items()]
-    for name, value in options.items():
-        flag = "--" + name.replace("_", "-")
-        if value is True:
-            command.append(flag)
-        elif value is not None and value is not False:
-            command += [flag, os.fspath(value) if isinstance(value, os.PathLike) else str(_check.written(value))]
     with tempfile.TemporaryDirectory(prefix="dwcp-frames-") as directory:
-        arguments = [_argument(path, Path(directory, f"frame-{number}")) for number, path in enumerate(paths, 1)]
-        done = _process.run([*command, *arguments], keep_output=True)
-    if done.status == _USAGE:
-        said = done.said.removeprefix("dwcp: ").replace(directory + os.sep, "")
-        raise ScenarioError((Problem("", None, None, said),))
-    if done.status != 0:
-        raise RunFailed(_process.quoted(command), done.status, done.said)
-    result = json.loads(done.output.replace(directory + os.sep, ""))
+        result = run_import(command + import_arguments(paths, columns, options, directory), directory)
     with tempfile.TemporaryDirectory(prefix="dwcp-import-") as directory:
         file = Path(directory) / "scenario.yaml"
         file.write_text(result["yaml"], encoding="utf-8")

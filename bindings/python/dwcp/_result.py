@@ -122,6 +122,16 @@ class Result:
         """The command that runs this again."""
         return str(self.data.get("reproduce", ""))
 
+    @property
+    def answer(self) -> dict[str, Any] | None:
+        """What the run was made for: what, time_s, text, problem and limited_by. None if nothing was to migrate."""
+        return dict(self.data["answer"]) if "answer" in self.data else None
+
+    @property
+    def assumptions(self) -> tuple[str, ...]:
+        """What the scenario assumes because its sources do not say."""
+        return tuple(self.data.get("assumptions", ()))
+
     def metric(self, name: str) -> float:
         """A metric by its name, or one figure of a distribution: "NAME.p90". Raises KeyError when it is not there."""
         metrics = self.data["metrics"]
@@ -240,6 +250,11 @@ def _result_html(one: Result) -> str:
     parts.append("</p>")
     if "answer" in data:
         parts.append(f"<p><b>{escape(data['answer']['text'])}</b></p>")
+        if limits := data["answer"].get("limited_by"):
+            parts.append(f"<p>Limited by {escape(limits)}.</p>")
+    if one.assumptions:
+        items = "".join(f"<li>{escape(assumption)}</li>" for assumption in one.assumptions)
+        parts.append(f"<details><summary>Assumptions</summary><ul>{items}</ul></details>")
     for unmet in [u for u in data.get("unmet", []) if not u["expected"]][:_html.ROWS_MAX]:
         parts.append(f"<p>{_html.verdict('failed')} {escape(unmet['detail'])}</p>")
     rows = [

@@ -20,9 +20,10 @@
     if (size < 1e-6) return `${three(s * 1e9)} ns`;
     if (size < 1e-3) return `${three(s * 1e6)} \u00b5s`;
     if (size < 1) return `${three(s * 1e3)} ms`;
-    if (size < 120) return `${three(s)} s`;
-    if (size < 7200) return `${Math.floor(s / 60)}:${String(Math.floor(s % 60)).padStart(2, '0')} min`;
-    return `${Math.floor(s / 3600)}:${String(Math.floor(s % 3600 / 60)).padStart(2, '0')} h`;
+    if (size < 119.5) return `${three(s)} s`;
+    // As the program prints them.
+    const sixtieths = (count, unit) => `${s < 0 ? '-' : ''}${Math.floor(count / 60)}${count % 60 ? `:${String(count % 60).padStart(2, '0')}` : ''} ${unit}`;
+    return Math.round(size / 60) < 120 ? sixtieths(Math.round(size), 'min') : sixtieths(Math.round(size / 60), 'h');
   };
   const forms = {
     'bit/s': (v) => scaled(v, 1000, ['bit/s', 'kbit/s', 'Mbit/s', 'Gbit/s', 'Tbit/s']),

@@ -1,4 +1,4 @@
-// libFuzzer target: any bytes are rejected with a reason, or become a scenario that loads.
+// libFuzzer target: any bytes are rejected with a reason, or become a scenario that loads and accounts for them.
 #include <filesystem>
 
 #include "scenarios/format/load.hpp"
@@ -33,5 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const auto scenario = scenarios::read_scenario(config::parse_document(imported.yaml, "output").value(), "").value();
   if (scenario.vms.size() != imported.vms) std::abort();
+  for (const importer::Ledger::Entry& entry : imported.ledger)
+    if (entry.state == importer::Ledger::State::open) std::abort();
   return 0;
 }

@@ -7,7 +7,7 @@ dwcp_test(cli_parts
   LIBS dwcp::cli_try)
 find_program(DWCP_SYSTEM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
 if(DWCP_SYSTEM_PYTHON)
-  foreach(name IN ITEMS advise calibrate certificates fleet_runs gate import import_platforms membership operations orders page pki printed_text received_files registry scenarios shown spellings statuses transfer_options
+  foreach(name IN ITEMS advise calibrate capacity certificates fleet_runs gate import import_answers import_ledger import_platforms membership operations orders page pki printed_text received_files registry scenarios shown spellings statuses transfer_options
       transfer_output try try_orders)
     add_test(NAME cli.${name}
       COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:dwcp_program>)

@@ -19,6 +19,12 @@ class Gate(ProgramCase):
         self.file("bad/result.json", result(wire=2_000_000))
         self.output(f"gate good --baseline base.json {UPDATE}")
 
+    def test_a_regression_says_that_the_scenario_has_changed(self) -> None:
+        self.recorded()
+        self.file("edited/result.json", result(wire=2_000_000, scenario_hash="2"))
+        said = {name: self.dwcp(f"gate {name} --baseline base.json")[1] for name in ("bad", "edited")}
+        self.assertEqual(["changed" in text for text in said.values()], [False, True])
+
     def test_a_folder_has_a_baseline_of_each_suite(self) -> None:
         for i, name in enumerate(("north/a", "north/b", "south/a")):
             self.file(f"runs/{i}/result.json", result(name))

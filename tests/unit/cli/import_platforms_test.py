@@ -102,7 +102,7 @@ class Platforms(ImportCase):
     def test_clusters_need_not_share_storage(self):
         self.file("v.csv", "VM,Host,Cluster,RAM MB\na,h1,c1,8\nb,h2,c1,4\nc,h3,c2,4\n")
         self.imported("v.csv")
-        self.assertRegex(self.notes, "--shared-storage.*c1, c2")
+        self.assertRegex(self.notes, "--scope.*c1, c2")
         self.assertEqual(self.imported("v.csv --shared-storage cluster")["events"][0]["evacuate"]["to"], ["h2"])
         self.rejects(self.text_of("v.csv"), "--local-disks", words="--shared-storage cluster --evacuate c1")
 

@@ -95,7 +95,9 @@ TEST(PrintUnits, UsesThreeDigitsAndTheLargestUnitThatFits) {
   EXPECT_EQ(to_string(BitRate(940'000'000)), "940 Mbit/s");
   EXPECT_EQ(to_string(BitRate(12'345'000)), "12.3 Mbit/s");
   EXPECT_EQ(to_string(Duration(40ms)), "40 ms");
-  EXPECT_EQ(to_string(Duration(90s)), "1.50 min");
+  EXPECT_EQ(to_string(Duration(90s)), "90 s");
+  EXPECT_EQ(to_string(Duration(197s)), "3:17 min");
+  EXPECT_EQ(to_string(Duration(150min)), "2:30 h");
   EXPECT_EQ(to_string(Duration(-40ms)), "-40 ms");
 }
 

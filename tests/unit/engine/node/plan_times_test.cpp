@@ -62,7 +62,7 @@ TEST(PlanTimes, EachWaitsForItsTurnAndWavesForOneAnother) {
   EXPECT_EQ(plan.over->most, 140s);
   EXPECT_EQ(plan.moves[0].arrives, Fits::yes);
   EXPECT_FALSE(plan.keeps) << "there is no deadline";
-  EXPECT_THAT(plan.forecast, HasSubstr("1.17 min (35 s to 2.33 min)"));
+  EXPECT_THAT(plan.forecast, HasSubstr("70 s (35 s to 2:20 min)"));
 }
 
 TEST(PlanTimes, HostsTakeSoManyAtOnce) {
