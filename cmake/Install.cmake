@@ -12,7 +12,7 @@ set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dwcp)
 # where the program looks for them when it is not in a checkout. Left out is what scenarios/ has besides: sources and texts.
 function(dwcp_install_scenarios component)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/dwcp COMPONENT ${component} ${ARGN}
-    REGEX "/scenarios/(advise|calibrate|checkers|explore|format|hosts|import|operator|runner)$" EXCLUDE
+    REGEX "/scenarios/(advise|calibrate|capacity|checkers|explore|format|hosts|import|operator|runner)$" EXCLUDE
     REGEX "\\.(md|txt|py|[ch]pp)$" EXCLUDE)
 endfunction()
 

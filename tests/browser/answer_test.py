@@ -32,7 +32,7 @@ class Answer(unittest.TestCase):
         self.assertEqual(driver.get_log("browser"), [])
         self.assertIn(result["answer"]["text"], driver.find_element(By.CSS_SELECTOR, "main > :nth-child(2)").text)
         self.assertIn("<i>slow</i>", driver.find_element(By.CLASS_NAME, "over-limit").text)
-        self.assertEqual(len(driver.find_elements(By.CSS_SELECTOR, "[aria-label=Variants] tbody tr")), 5)
+        self.assertEqual(len(driver.find_elements(By.CSS_SELECTOR, "[aria-label=Variants] tbody tr")), 6)
         for assumption in result["assumptions"]:
             self.assertIn(assumption, driver.find_element(By.TAG_NAME, "main").text)
 

@@ -45,7 +45,7 @@ class Platforms(ImportCase):
 
     def test_proxmox(self):
         self.assertEqual(self.vms("proxmox.json"), {"web": ("pve1", "8GiB", 2), "db": ("pve2", "16GiB", 4)})
-        self.assertEqual((self.hosts["pve1"]["memory"], self.hosts["pve1"]["cores"]), ("128GiB", 16))
+        self.assertEqual((self.hosts["pve1"]["memory"], self.hosts["pve1"]["cores"]), ("127GiB", 16))
         self.assertEqual(self.closed, ["pve3"])
         for word in "proxy", "golden", "'mem'", "lists none":
             self.assertIn(word, self.notes)

@@ -17,9 +17,9 @@ class Import(ImportCase):
                          {"web 1": ("esx1", "4GiB", 2), "büro": ("esx2", "16GiB", 8), "mail": ("esx3", "512MiB", 1)})
         self.assertEqual(scenario["vms"]["web 1"]["disks"], {"vda": {"size": "40GiB", "filled": "25%"}})
         self.assertEqual(scenario["topology"]["hosts"]["esx4.example.org"],
-                         {"site": "London", "rack": "DR", "memory": "128GiB", "cores": 16})
+                         {"site": "London", "rack": "DR", "pool": "London/DR", "memory": "128GiB", "cores": 16})
         self.assertEqual(scenario["events"][0]["evacuate"], {"rack": "Paris/Prod", "at_once": 4, "copy_disks": True})
-        self.assertNotIn("fidelity", scenario)
+        self.assertEqual(scenario["fidelity"], "fleet")
         self.assertRegex(self.notes, "(?s)old.*golden")
         self.assertEqual(len(self.imported("vInfo.csv --powered-off")["vms"]), 4)
         self.file("racks.csv", "Host,Rack\nESX1.example.org,A7\n")

@@ -186,7 +186,7 @@ class CommandLine(ProgramCase):
             ("send", "send [OPTIONS] FILE... ADDR:PORT\n", {"streams": "1 - 64] 4", "congestion": "auto", "codec": "auto", "patience": "5min",
                                                            "connect-timeout": "15s", "pki": "/etc/dwcp/pki"}),
             ("receive", "--no-replace", {"resume-timeout": "1min", "congestion": "auto"}),
-            ("try", "Examples:", {"hosts": "2 - 26] 4", "guests": "0 - 50] 3"}),
+            ("try", "Examples:", {"hosts": "2 - 100] 4", "guests": "0 - 50] 3"}),
             ("explore", "--quiet", {"time": "10min", "run-time": "2min"}),
             ("gate", "--partial", {"repeats": "5 - 1000] 10", "jobs": "1 - 1024] 1", "out": "results/gate", "scenarios": "scenarios"}),
             ("cluster join", "--token", {"folder": "/etc/dwcp", "state": "/var/lib/dwcp"}),
