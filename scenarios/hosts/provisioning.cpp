@@ -88,6 +88,14 @@ std::set<std::string> possible_sources(const Scenario& scenario) {
   return hosts;
 }
 
+// In a topology with separate parts, the quorum belongs where the guests are.
+std::string founder_of(const Scenario& scenario, const Reachability& reachability) {
+  if (!scenario.vms.empty())
+    for (const std::string& host : initial_members(scenario))
+      if (!is_edge_host(scenario, host) && reachability.connected(host, scenario.vms.begin()->second.host)) return host;
+  return first_core_host(scenario);
+}
+
 }  // namespace
 
 Provisioning::Provisioning(const Scenario& scenario, std::uint64_t seed, World world)
@@ -99,7 +107,7 @@ Provisioning::Provisioning(const Scenario& scenario, std::uint64_t seed, World w
       common_keys_(common_keys(scenario)) {
   const auto lifetime = scenario.cluster ? scenario.cluster->certificate_lifetime : std::nullopt;
   const itp::Fleet fleet = fleet_of(scenario);
-  const std::string first_name = first_core_host(scenario);
+  const std::string first_name = founder_of(scenario, reachability_);
   for (const itp::FleetHost& host : fleet.hosts) {
     HostSetup& setup = hosts_[host.name];
     setup.system = std::make_unique<MemorySystem>(host.name, seed, world_.hardware(host.name), lifetime);

@@ -76,7 +76,7 @@ class Advice(ProgramCase):
     def test_a_report_has_the_range_and_the_assumptions(self):
         self.import_rack()
         result = self.json_of("run fleet.yaml --set fidelity=fleet")
-        light, heavy = result["alternatives"]
+        light, heavy, _ = result["alternatives"]
         self.assertEqual((light["name"], heavy["name"]), ("light", "heavy"))
         self.assertLess(light["time_s"], result["answer"]["time_s"])
         self.assertLess(result["answer"]["time_s"], heavy["time_s"])
