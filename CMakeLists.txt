@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(dwcp VERSION 0.3.0 LANGUAGES C CXX
+project(dwcp VERSION 0.4.0 LANGUAGES C CXX
         DESCRIPTION "Live-migration engine for running virtual machines, and its workbench")
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)

@@ -31,12 +31,12 @@ def golang(place):
     go("vet", cwd=BINDINGS / "go")
     versions = place / "proxy/dwcp.internal/sdk/@v"
     versions.mkdir(parents=True)
-    shutil.copy(BINDINGS / "go/go.mod", versions / "v0.3.0.mod")
-    (versions / "v0.3.0.info").write_text('{"Version": "v0.3.0"}')
-    with zipfile.ZipFile(versions / "v0.3.0.zip", "w") as archive:
+    shutil.copy(BINDINGS / "go/go.mod", versions / "v0.4.0.mod")
+    (versions / "v0.4.0.info").write_text('{"Version": "v0.4.0"}')
+    with zipfile.ZipFile(versions / "v0.4.0.zip", "w") as archive:
         for file in (BINDINGS / "go").iterdir():
-            archive.write(file, f"dwcp.internal/sdk@v0.3.0/{file.name}")
-    (place / "go.mod").write_text("module driver\ngo 1.19\nrequire dwcp.internal/sdk v0.3.0\n")
+            archive.write(file, f"dwcp.internal/sdk@v0.4.0/{file.name}")
+    (place / "go.mod").write_text("module driver\ngo 1.19\nrequire dwcp.internal/sdk v0.4.0\n")
     (place / "example.go").write_text(example("go"))
     shutil.copy(DRIVERS / "driver.go", place)
     for program in ("driver.go", "example.go"):
@@ -73,9 +73,9 @@ def rust(place):
     source = shutil.copytree(BINDINGS / "rust", place / "source", ignore=shutil.ignore_patterns("target", "*.lock"))
     cargo("clippy", "--", "-D", "warnings", cwd=source)
     cargo("package", "--no-verify", cwd=source)
-    run("tar", "-xmf", TOOLS / "rust/package/dwcp-0.3.0.crate", cwd=place)
+    run("tar", "-xmf", TOOLS / "rust/package/dwcp-0.4.0.crate", cwd=place)
     (place / "Cargo.toml").write_text('package = {name = "driver", version = "0.0.0", edition = "2021"}\n'
-                                      'dependencies.dwcp.path = "dwcp-0.3.0"\n')
+                                      'dependencies.dwcp.path = "dwcp-0.4.0"\n')
     (place / "src/bin").mkdir(parents=True)
     (place / "src/bin/example.rs").write_text(example("rust"))
     shutil.copy(DRIVERS / "driver.rs", place / "src/bin")

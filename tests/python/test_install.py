@@ -36,8 +36,8 @@ class Install(FolderCase):
         for name in ("a", "b"):
             (self.folder / name).mkdir()
             done = backend_at(self.folder / name)
-            self.assertEqual(done.stdout.strip(), "dwcp-0.3.0-py3-none-any.whl", done.stderr)
-        first, second = (self.folder / name / "dwcp-0.3.0-py3-none-any.whl" for name in ("a", "b"))
+            self.assertEqual(done.stdout.strip(), "dwcp-0.4.0-py3-none-any.whl", done.stderr)
+        first, second = (self.folder / name / "dwcp-0.4.0-py3-none-any.whl" for name in ("a", "b"))
         self.assertEqual(first.read_bytes(), second.read_bytes())
         with zipfile.ZipFile(first) as wheel:
             self.assertIsNone(wheel.testzip())

@@ -23,7 +23,7 @@ spec:
       securityContext: {runAsNonRoot: true, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: controller
-          image: localhost/dwcp-controller:0.3.0
+          image: localhost/dwcp-controller:0.4.0
           args: ["-agents=$(AGENTS)", "-probes=:8081"]
           livenessProbe: {httpGet: {path: /livez, port: 8081}}
           readinessProbe: {httpGet: {path: /readyz, port: 8081}}

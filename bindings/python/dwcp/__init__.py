@@ -75,7 +75,7 @@ if _TYPE_CHECKING:
     from . import hde
     from ._qemu import QemuStream
 
-__version__ = "0.3.0"
+__version__ = "0.4.0"
 
 __all__ = [
     "Aborted",

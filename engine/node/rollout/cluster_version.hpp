@@ -14,7 +14,7 @@ struct Release {
   std::string text() const { return std::to_string(major_number) + "." + std::to_string(minor_number); }
   friend auto operator<=>(const Release&, const Release&) = default;
 };
-constexpr Release first_release{0, 1}, this_release{0, 3};
+constexpr Release first_release{0, 1}, this_release{0, 4};
 // An older agent would claim a lost guest whose disks are only on the replica's host.
 constexpr Release replication_release{0, 3};
 
