@@ -94,3 +94,12 @@ ensure_program() {
   mv "$release/.building" "$built"
   exec 9>&-
 }
+
+# build_sanitized_program PRESET: build/PRESET/cli/dwcp, without the tests.
+build_sanitized_program() {
+  lock_build
+  ensure_packages program
+  [[ -f $root/build/$1/build.ninja ]] || configure "$1" DWCP_BUILD_TESTS=OFF DWCP_BUILD_PYTHON=OFF
+  build "$1" "$target"
+  exec 9>&-
+}

@@ -109,7 +109,7 @@ clang_version() {
 }
 
 run_fuzz() {
-  local targets=() known time=10min jobs=1 target worst=0
+  local targets=() known time=10min jobs=1 target worst=0 build_only=''
   mapfile -t known < <(fuzz_targets)
   while [[ $# -gt 0 ]]; do
     case $1 in
@@ -118,7 +118,8 @@ run_fuzz() {
         [[ $1 == --time ]] && time=$2 || jobs=$2
         shift
         ;;
-      -*) fail "fuzz has no option '$1'; expected --time or --jobs" ;;
+      --build-only) build_only=1 ;;
+      -*) fail "fuzz has no option '$1'; expected --time, --jobs or --build-only" ;;
       *)
         printf '%s\n' "${known[@]}" | grep -qxF -- "$1" || fail "there is no fuzz target '$1'; expected one of: ${known[*]}"
         targets+=("$1")
@@ -151,6 +152,7 @@ run_fuzz() {
   configure fuzz "${compilers[@]}" DWCP_BUILD_FUZZERS=ON
   build fuzz "${targets[@]/#/fuzz_}"
   exec 9>&-
+  [[ -z $build_only ]] || exit 0
   fuzz_pids=()
   trap '[[ ${#fuzz_pids[@]} -eq 0 ]] || kill "${fuzz_pids[@]}" 2>/dev/null' EXIT
   trap 'exit 130' INT TERM

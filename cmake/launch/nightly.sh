@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# ./dwcp test --nightly [PART...]: the checks that take too long for every commit. A failed part does not stop the others.
+# ./dwcp test --nightly (cmake/nightly), and the commands of its parts that take too long for every commit.
 
 integration_parts=(sdk jaeger vault post-quantum kubernetes ansible packages hosts storage)
 
@@ -38,17 +38,14 @@ run_integration() {
 
 # ./dwcp test --chaos [--short]: random faults must never lose, duplicate, damage or stall a guest.
 run_chaos() {
-  local share scenario divisor=1 output
+  local scenario seeds divisor=1 output
   [[ $# -eq 0 || $* == --short ]] || fail "unknown option '$*'; expected --short"
   [[ $# -eq 0 ]] || divisor=10
-  for share in chaos/three-hosts:500 chaos/random-faults:500 chaos/cluster:800 chaos/fenced-cluster:200 edge/random-faults:100 failover/random-faults:500 cloud/random-faults:500 \
-    failover/bad-storage:700 cloud/bad-storage:700 cloud/returning-writer:600 chaos/disk-lookups:1000 chaos/source-lookups:1000 chaos/staging:1000 \
-    chaos/operator-and-libvirt:500; do
-    scenario=${share%:*}
-    output=$("$root/dwcp" explore "$root/scenarios/$scenario.yaml" --seeds "1..$((${share#*:} / divisor))" --time 60min \
+  while read -r -u 3 scenario seeds; do
+    output=$("$root/dwcp" explore "$root/scenarios/$scenario.yaml" --seeds "1..$((seeds / divisor))" --time 60min \
       --jobs "$(nproc)" --quiet --out "$root/build/explored") || fail "$output"
     sed -n "s|^ *✓ |$scenario: |p" <<<"$output"
-  done
+  done 3<"$root/cmake/nightly/chaos_seeds.txt"
   exit 0
 }
 
@@ -64,23 +61,5 @@ run_stacks() {
 }
 
 run_nightly() {
-  local -A commands=([asan]="test --asan" [tsan]="test --tsan" [slow]="test --slow" [fuzz]="fuzz --time 10min" [lab]="test --lab"
-    [stress]="test --lab stress --seeds 1..10 --migrations 1000" [reverts]="test --lab stress --reverts" [chaos]="test --chaos"
-    [stacks]="test --stacks")
-  local all=(asan tsan slow fuzz lab stress reverts stacks chaos "${integration_parts[@]}") part command began result results=() status=0
-  for part in "${integration_parts[@]}"; do commands[$part]="test --integration $part"; done
-  [[ $# -gt 0 ]] || set -- "${all[@]}"
-  for part in "$@"; do
-    [[ -n $part && -n ${commands[$part]-} ]] || fail "unknown nightly part '$part'; expected one of: ${all[*]}"
-  done
-  trap 'exit 130' INT
-  for part in "$@"; do
-    say "nightly: ./dwcp ${commands[$part]}"
-    read -ra command <<<"${commands[$part]}"
-    began=$SECONDS result=passed
-    "$root/dwcp" "${command[@]}" || result=FAILED status=1
-    results+=("nightly: $part $result in $((SECONDS - began)) s")
-  done
-  printf '%s\n' "${results[@]}"
-  exit "$status"
+  exec /usr/bin/python3 -B "$root/cmake/nightly/nightly.py" "$@"
 }

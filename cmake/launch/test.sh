@@ -128,7 +128,7 @@ run_suites() {
 }
 
 run_tests() {
-  local preset=release excluded=slow arguments=()
+  local preset=release excluded=slow arguments=() build_only=''
   [[ ${1-} != --lab || ${2-} != stress ]] || run_stress "${@:3}"
   [[ ${1-} != --lab ]] || run_lab "${@:2}"
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
@@ -142,6 +142,7 @@ run_tests() {
     case $argument in
       --help | -h) usage | sed -n '/^\.\/dwcp test/,/^\.\/dwcp fuzz/p' | sed '$d' && return 0 ;;
       --slow) excluded= ;;
+      --build-only) build_only=1 ;;
       --update-snapshots) export DWCP_UPDATE_SNAPSHOTS=1 ;;
       --asan | --tsan) preset=${argument#--} ;;
       *) arguments+=("$argument") ;;
@@ -152,6 +153,7 @@ run_tests() {
   [[ -z $excluded ]] || arguments+=(-LE "^($excluded)\$")
 
   build_tests "$preset" "$excluded"
+  [[ -z $build_only ]] || return 0
 
   local folder=$root/build/$preset
   : >"$folder/test.log"

@@ -19,6 +19,7 @@ COMMIT = "2d530bf"
 LATEST = "cc020838"
 BEFORE_LOOKUPS = "a435e2f0"  # and before staging
 BEFORE_OWN_INDEX = "b44435ff"
+ALL = (COMMIT, LATEST, BEFORE_LOOKUPS, BEFORE_OWN_INDEX)
 ROOT = cache.repository
 LIMIT_S = 5400
 
@@ -63,7 +64,10 @@ def program(jobs=None, commit: str = COMMIT) -> Path:
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--jobs", type=int)
+    parser.add_argument("--all", action="store_true", help="every release that a case uses")
+    options = parser.parse_args()
     try:
-        print(program(parser.parse_args().jobs))
+        for release in ALL if options.all else [COMMIT]:
+            print(program(options.jobs, release))
     except Failed as failure:
         sys.exit(f"released: {failure}")

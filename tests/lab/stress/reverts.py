@@ -43,6 +43,10 @@ def edited_sources() -> dict[str, str]:
     return sources
 
 
+def tree() -> Path:
+    return cache.folder() / "reverted"
+
+
 def build(tree: Path) -> Path:
     """Unchanged files keep their times, so a second build is incremental."""
     edited = edited_sources()
@@ -71,7 +75,7 @@ def is_found(revert: Revert, program: Path, seed: int, logs: Path) -> bool:
 
 def run(names: list[str], seed: int, logs: Path) -> int:
     """Returns the exit status. Without names, it tests all."""
-    program = build(cache.folder() / "reverted")
+    program = build(tree())
     found = [is_found(revert, program, seed, logs) for revert in REVERTS if not names or revert.name in names]
     print(f"{found.count(True)} passed, {found.count(False)} failed")
     return 0 if all(found) else 1

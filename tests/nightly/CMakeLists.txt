@@ -1,0 +1,5 @@
+find_program(DWCP_SYSTEM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
+if(DWCP_SYSTEM_PYTHON AND NOT DWCP_SANITIZE)
+  add_test(NAME nightly.shards COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/nightly_test.py ${PROJECT_SOURCE_DIR}/cmake)
+  set_tests_properties(nightly.shards PROPERTIES TIMEOUT 300)
+endif()
