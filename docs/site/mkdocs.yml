@@ -30,7 +30,8 @@ nav:
           - Compare and gate results: docs/gate.md
           - Python, notebooks, clusters: docs/python.md
       - Real hosts:
-          - Live migration: docs/agent.md
+          - Live migration: docs/migration.md
+          - The agent: docs/agent.md
           - Cluster: docs/cluster.md
           - Edge sites: docs/edge.md
           - High availability: docs/high-availability.md
@@ -69,7 +70,7 @@ nav:
   - Explanation:
       - Overview: docs/model.md
       - Architecture: docs/architecture.md
-      - Migration protocol: docs/migration.md
+      - Migration protocol: docs/migration-protocol.md
       - Forecasts: docs/forecasts.md
       - Placement and affinity: docs/placement.md
       - Registry and etcd: docs/registry.md

@@ -31,7 +31,7 @@ def has_migration(world: World, guest: Guest) -> bool:
 
 def leave_postmigrate(world: World, guest: Guest) -> None:
     """QEMU refuses to migrate a paused guest whose completed migration was rolled back, also for virsh, until the guest
-    has run. This is the documented remedy (docs/real-hosts.md)."""
+    has run. This is the documented remedy (docs/migration.md)."""
     def status() -> str | None:
         if (state := judge.state_on(world, guest.host, guest)) != PAUSED:
             return None if state == judge.UNKNOWN else state
@@ -158,7 +158,7 @@ def migrate_pass_through(step: Step) -> None:
 
 @action("move", 2)
 def migrate_post_copy(step: Step) -> None:
-    step.hold(POST_COPY, unless=AGENT)  # an agent's crash at the switch may lose the guest (docs/real-hosts.md)
+    step.hold(POST_COPY, unless=AGENT)  # an agent's crash at the switch may lose the guest (docs/migration.md)
     with step.world.mutex:
         move = claim_move(step, lambda guest: guest.state == RUNNING and not guest.claims)
         move.guest.in_post_copy = True

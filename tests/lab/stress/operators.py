@@ -106,7 +106,7 @@ def suspend(step: Step) -> None:
 
 @action("operator", 5)
 def resume(step: Step) -> None:
-    """Never during a hand-over, where it could run the guest twice (docs/real-hosts.md)."""
+    """Never during a hand-over, where it could run the guest twice (docs/migration.md)."""
     guest = claim(step, lambda guest: guest.state == PAUSED and not guest.handover.locked())
     with turn(step, guest):
         unpause(step.world, guest)
