@@ -7,6 +7,8 @@ nav:
   - Home:
       - Home: README.md
       - Manual: docs/README.md
+      - Overview: docs/model.md
+      - Recipes: docs/how-to.md
   - Tutorial:
       - Your first scenario: docs/tutorial.md
       - Evacuate a site: docs/tutorial-evacuation.md
@@ -15,85 +17,83 @@ nav:
           - docs/notebooks/README.md
           - docs/notebooks/first-simulation.md
           - docs/notebooks/*.md
-  - How-to:
-      - Recipes: docs/how-to.md
+  - Operate:
       - Install: docs/install.md
-      - Scenarios:
-          - Import a fleet: docs/import.md
-          - Check capacity: docs/capacity.md
-          - Find what to change: docs/advice.md
-          - Calibrate the simulator: docs/calibration.md
-          - Simulate a cluster: docs/scenario-clusters.md
-          - Simulate replication and failover: docs/scenario-replication.md
-          - Find seeds that fail: docs/explore.md
-          - Read reports: docs/reports.md
-          - Compare and gate results: docs/gate.md
-          - Python, notebooks, clusters: docs/python.md
-      - Real hosts:
-          - Live migration: docs/migration.md
-          - The agent: docs/agent.md
+      - Set up:
+          - Prepare hosts: docs/real-hosts.md
           - Cluster: docs/cluster.md
+          - The agent: docs/agent.md
+          - Security: docs/security.md
+          - Vault: docs/vault.md
+          - Registry and etcd: docs/registry.md
+          - Byzantine fault tolerance: docs/byzantine.md
           - Edge sites: docs/edge.md
-          - High availability: docs/high-availability.md
+          - Rented hosts and cost: docs/rented-hosts.md
+          - Beside other tools: docs/other-tools.md
+      - Move guests:
+          - Live migration: docs/migration.md
+          - Supported guests: docs/guest-support.md
           - Staged migration: docs/staging.md
+          - Placement and affinity: docs/placement.md
           - Migration hooks: docs/migration-hooks.md
           - Disk lookups: docs/disk-lookups.md
           - Content cache: docs/content-cache.md
-          - Rollouts: docs/rollouts.md
-          - Upgrades and mixed versions: docs/upgrades.md
-          - Replication: docs/replication.md
-          - Replication on libvirt: docs/replication-libvirt.md
-          - Check and repair a replica: docs/replication-integrity.md
-          - Migration to a replica: docs/replication-migration.md
-          - Object storage: docs/object-storage.md
-          - Object storage providers: docs/object-storage-providers.md
-          - Archive format: docs/archive-format.md
-          - Rented hosts and cost: docs/rented-hosts.md
-          - Runbooks: docs/runbooks.md
-          - Web UI: docs/page.md
-          - Prepare hosts: docs/real-hosts.md
-          - Beside other tools: docs/other-tools.md
-          - Supported guests: docs/guest-support.md
-          - Security: docs/security.md
           - Fast networks: docs/fast-networks.md
           - RDMA: docs/rdma.md
+          - File transfer: docs/transfer.md
+      - Survive failures:
+          - High availability: docs/high-availability.md
+          - Replication: docs/replication.md
+          - Object storage: docs/object-storage.md
+      - Maintain and observe:
+          - Runbooks: docs/runbooks.md
+          - Rollouts: docs/rollouts.md
+          - Upgrades and mixed versions: docs/upgrades.md
+          - Web UI: docs/page.md
+          - Kubernetes: docs/kubernetes.md
           - Monitoring: docs/monitoring.md
+          - Tracing: docs/tracing.md
           - SLOs: docs/slo.md
           - Audit evidence: docs/evidence.md
-          - Tracing: docs/tracing.md
-          - Vault: docs/vault.md
-          - Kubernetes: docs/kubernetes.md
+  - Simulate:
+      - Import a fleet: docs/import.md
+      - Check capacity: docs/capacity.md
+      - Find what to change: docs/advice.md
+      - Calibrate the simulator: docs/calibration.md
+      - Simulate a cluster: docs/scenario-clusters.md
+      - Simulate replication and failover: docs/scenario-replication.md
+      - Find seeds that fail: docs/explore.md
+      - Read reports: docs/reports.md
+      - Compare and gate results: docs/gate.md
+      - Python, notebooks, clusters: docs/python.md
+      - Simulation fidelity: docs/fidelity.md
+  - Reference:
+      - Glossary: docs/glossary.md
+      - Scenario files: docs/reference/scenario.md
+      - Agent configuration: docs/reference/agent.md
+      - Commands: docs/reference/commands.md
+      - Python API: docs/reference/python.md
+      - The HTTP API: docs/api.md
+      - SDKs: docs/sdks.md
+  - Internals:
+      - Design:
+          - Architecture: docs/architecture.md
+          - Migration protocol: docs/migration-protocol.md
+          - Forecasts: docs/forecasts.md
+          - How replicas are compared: docs/replication-internals.md
+          - Gossip: docs/soft-state.md
+          - Consensus: docs/consensus.md
+          - Determinism: docs/determinism.md
+          - Simulated RDMA: docs/rdma-simulation.md
+      - Formats:
+          - AMST on the wire: docs/wire.md
+          - Page batches (HDE): docs/hde-format.md
+          - Disk lookup messages and index: docs/disk-lookup-format.md
+          - Archive format: docs/archive-format.md
       - Work on dwcp:
           - Build, test, add: CONTRIBUTING.md
           - The lab: docs/lab.md
           - Fuzzing: docs/fuzzing.md
-  - Explanation:
-      - Overview: docs/model.md
-      - Architecture: docs/architecture.md
-      - Migration protocol: docs/migration-protocol.md
-      - Forecasts: docs/forecasts.md
-      - Placement and affinity: docs/placement.md
-      - Registry and etcd: docs/registry.md
-      - Gossip: docs/soft-state.md
-      - Consensus: docs/consensus.md
-      - Byzantine fault tolerance: docs/byzantine.md
-      - Determinism: docs/determinism.md
-      - Simulation fidelity: docs/fidelity.md
-      - Simulated RDMA: docs/rdma-simulation.md
-  - Reference:
-      - Glossary: docs/glossary.md
-      - Files and commands:
-          - Scenario files: docs/reference/scenario.md
-          - Agent configuration: docs/reference/agent.md
-          - Commands: docs/reference/commands.md
-          - Python API: docs/reference/python.md
-      - Formats and protocols:
-          - The HTTP API: docs/api.md
-          - SDKs: docs/sdks.md
-          - AMST on the wire: docs/wire.md
-          - Page batches (HDE): docs/hde-format.md
-          - Disk lookup messages and index: docs/disk-lookup-format.md
-          - File transfer: docs/transfer.md
       - The engine: [engine/*README.md]
       - The agent: [agent/README.md, agent/*README.md]
       - Hypervisors: [hypervisor/*README.md]

@@ -262,7 +262,7 @@ def check_replica(move: Move) -> None:
 @action("stage")
 def replicate(step: Step) -> None:
     """Replicates a guest, and migrates it to the replica's host or the third one."""
-    step.hold(REPLICATION, unless=LIBVIRTD)  # libvirt can lose a backup job (docs/replication-libvirt.md)
+    step.hold(REPLICATION, unless=LIBVIRTD)  # libvirt can lose a backup job (docs/replication.md)
     move = claim_move(step, lambda guest: guest.has_disk and not guest.is_linux and guest.state == RUNNING)
     world, guest = step.world, move.guest
     with world.mutex:
