@@ -1059,6 +1059,8 @@ type Cluster struct {
 	Guests int64 `json:"guests"`
 	// Number of migrations in progress on all hosts.
 	MigrationsRunning int64 `json:"migrations_running"`
+	// Rises whenever the rollout changes; 0 if there has been none.
+	RolloutRevision int64 `json:"rollout_revision"`
 }
 
 // CPUBaseline: The best CPU model that all hosts can run.
@@ -1271,6 +1273,8 @@ type FailoverRequest struct {
 	AcceptDamage *bool `json:"accept_damage,omitempty"`
 	// Do not keep the other recovery points. That saves a copy of the images.
 	NoUndo *bool `json:"no_undo,omitempty"`
+	// For an undo: power the running guest off, once the point is known to be usable.
+	PowerOff *bool `json:"power_off,omitempty"`
 }
 
 // Failovers: The failovers of one request.

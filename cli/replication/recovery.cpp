@@ -134,7 +134,7 @@ ExitCode await_recoveries(ApiClient& client, const RecoveryOptions& options, con
 
 ExitCode commit_failover(const RecoveryOptions& options) {
   if (options.vm.empty() || !options.site.empty() || options.point || options.confirm_lost || options.accept_damage ||
-      options.no_undo)
+      options.no_undo || options.power_off)
     throw Error(Errc::bad_value, "--commit takes one guest and starts nothing: dwcp failover VM --commit");
   const auto result = ApiClient(options.socket).ask(v1::commit_failover(options.vm));
   std::cout << (options.json ? result.json
@@ -161,7 +161,7 @@ ExitCode run_failover(const RecoveryOptions& options) {
                                      archive->to + " " + options.vm + " --start --confirm-lost'");
   const Duration limit = flag_value("--timeout", parse_duration(options.timeout));
   const v1::FailoverRequest request{recovery_target(options), options.confirm_lost, options.accept_damage,
-                                    options.no_undo};
+                                    options.no_undo, options.power_off};
   ApiClient client(options.socket);
   const v1::Failovers started = request_failover(client, request, options.json, limit);
   return await_recoveries<FailoverEntry>(client, options, started.guests, limit);

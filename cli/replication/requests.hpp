@@ -23,7 +23,7 @@ struct RecoveryOptions {
   std::optional<std::string> point, check;
   std::string from, host;  // a bucket, and the host that reads it
   bool confirm_lost = false, detach = false, json = false;
-  bool accept_damage = false, no_undo = false, commit = false;
+  bool accept_damage = false, no_undo = false, power_off = false, commit = false;
 };
 
 ExitCode run_replicate(const ReplicateOptions& options);

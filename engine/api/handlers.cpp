@@ -4,6 +4,7 @@
 
 #include "engine/api/messages/cluster.hpp"
 #include "engine/node/health/cluster_health.hpp"
+#include "engine/node/rollout/store.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -47,10 +48,12 @@ std::string cluster_text(Service& service, const node::ClusterState& state, cons
   const node::NodeConfig& config = service.cluster.node().config();
   const auto alive = std::ranges::count(*state.hosts, node::Presence::alive, &node::ClusterHost::presence);
   const auto running = std::ranges::count(*state.migrations, node::JobState::running, &node::ClusterMigration::state);
+  node::Node& node = service.cluster.node();
+  const auto rollout = node.has_registry() ? node::rollout_revision(node).value : 0;
   return fields::encode(v1::ClusterSummary{config.agent.cluster, config.agent.node.text, config.version,
                                            you_are(caller), node::to_text(service.cluster.time_of_day()),
                                            state.hosts->size(), static_cast<std::size_t>(alive), state.guests->size(),
-                                           static_cast<std::size_t>(running)});
+                                           static_cast<std::size_t>(running), rollout});
 }
 
 std::string state_text(Service& service, Documents& documents, const node::ClusterState& state, const Caller& caller) {

@@ -40,7 +40,10 @@ class Recovery {
     if (body_.sequence && (body_.point || body_.site))
       throw Error(Errc::bad_value, "'sequence' names one guest's point, so it excludes 'point' and 'site'");
     if constexpr (!is_drill)
-      failover_ = {body_.point, body_.confirm_lost, body_.sequence, body_.accept_damage, body_.no_undo};
+      failover_ = {body_.point,         body_.confirm_lost, body_.sequence,
+                   body_.accept_damage, body_.no_undo,      body_.power_off};
+    if (failover_.power_off && (!body_.guest || !failover_.selects_point()))
+      throw Error(Errc::bad_value, "'power_off' is for the undo of one guest's failover; name the guest and a point");
     if (failover_.confirm_lost && !may(call.caller, security::Role::admin))
       throw Error(Errc::untrusted, "confirming that a host is lost needs the role admin");
   }

@@ -63,14 +63,16 @@ std::optional<v1::RemedyOperation> operation_for(const node::FindingAction& reme
                             {.label = "Discard",
                              .consequence = "This deletes the disks of " + name + " that are no longer in use.",
                              .command = "dwcp replicate " + guest + " --discard",
-                             .role = "operator",
+                             .role = "admin",
                              .destructive = true});
     case Action::drill:
-      return remedy_request(v1::create_drill().with(for_guest(remedy, v1::DrillRequest{})),
-                            {.label = "Drill again",
-                             .consequence = "The replica boots in isolation. " + name + " is not affected.",
-                             .command = "dwcp drill " + guest,
-                             .role = "operator"});
+      return remedy_request(
+          v1::create_drill().with(for_guest(remedy, v1::DrillRequest{})),
+          {.label = "Drill again",
+           .consequence =
+               "The replica boots in isolation, with the hypervisor's check and no hook. " + name + " is not affected.",
+           .command = "dwcp drill " + guest,
+           .role = "operator"});
   }
   return std::nullopt;
 }

@@ -56,6 +56,10 @@ class Restarting {
   virtual Task<std::optional<HostSurvey>> survey() { co_return std::nullopt; }
   // Pauses a stale copy of a guest that runs on another host. Hypervisor::resume() does not resume it.
   virtual Task<void> quarantine(VmId vm) { return cut_off(std::move(vm)); }
+  // As cut_off(), but on the owner's request: the cause is StopCause::shut_down, so a protected guest stays off.
+  virtual Task<void> power_off(VmId vm) {
+    throw Error(ErrorKind::not_supported, "this host's hypervisor cannot power guest '" + vm.text + "' off");
+  }
 };
 
 // Throws Error(refused) for a hypervisor that cannot.

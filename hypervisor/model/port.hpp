@@ -67,6 +67,7 @@ class GuestHost::Port final : public migration::Hypervisor,
   Task<void> start(VmId vm, std::string definition) override;
   Task<std::optional<std::string>> objection(VmId vm, std::string definition) override;
   Task<void> cut_off(VmId vm) override;
+  Task<void> power_off(VmId vm) override;
   Task<std::optional<migration::HostSurvey>> survey() override;
   Task<void> quarantine(VmId vm) override;
   Duration switchover_typical() const override { return state_->options.load_time; }

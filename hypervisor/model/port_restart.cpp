@@ -64,6 +64,12 @@ Task<void> GuestHost::Port::cut_off(VmId vm) {
   co_await trouble_.after();
 }
 
+Task<void> GuestHost::Port::power_off(VmId vm) {
+  co_await trouble_.before(Trouble::Priority::high);
+  state_->end(vm, migration::StopCause::shut_down);
+  co_await trouble_.after();
+}
+
 Task<std::optional<migration::HostSurvey>> GuestHost::Port::survey() {
   using migration::GuestState;
   co_await trouble_.before();

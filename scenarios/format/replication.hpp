@@ -30,7 +30,7 @@ struct RecoveryKeys {
   std::optional<unsigned> sequence;
 };
 struct FailoverEvent : RecoveryKeys {
-  bool confirm_lost = false, accept_damage = false, no_undo = false;
+  bool confirm_lost = false, accept_damage = false, no_undo = false, power_off = false;
 };
 struct DrillEvent : RecoveryKeys {
   std::string check;

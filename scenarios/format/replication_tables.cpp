@@ -105,7 +105,8 @@ DWCP_TABLE(FailoverEvent) {
           ObjectTable<FailoverEvent>("failover", "Starts VMs from their replicas, and waits until they run."))
           .optional("confirm_lost", &FailoverEvent::confirm_lost, "Confirm that their hosts are off, as `lost` does.")
           .optional("accept_damage", &FailoverEvent::accept_damage, "Start the VM even if its replica is damaged.")
-          .optional("no_undo", &FailoverEvent::no_undo, "Do not keep the other recovery points.");
+          .optional("no_undo", &FailoverEvent::no_undo, "Do not keep the other recovery points.")
+          .optional("power_off", &FailoverEvent::power_off, "For an undo: power the running VM off first.");
   return table;
 }
 

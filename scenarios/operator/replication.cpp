@@ -178,7 +178,8 @@ void ReplicationEvents::play(const FailoverEvent& event, const std::string& via,
   };
   if (!event.from.empty())
     return read_bucket(event, {.start = true, .confirm_lost = event.confirm_lost}, client_.any_host(via), ended);
-  const v1::FailoverRequest body{target_of(event), event.confirm_lost, event.accept_damage, event.no_undo};
+  const v1::FailoverRequest body{target_of(event), event.confirm_lost, event.accept_damage, event.no_undo,
+                                 event.power_off};
   recover(v1::create_failover().with(body), via, ended,
           [this, &event](const std::string& vm, const v1::GuestFailover& guest, const Done& one_done) {
             if (event.confirm_lost) stage_.experiment.lost_hosts().insert(guest.from);

@@ -10,13 +10,27 @@ from replication_case import ReplicationCase
 
 
 class Remedies(ReplicationCase):
+    def start_cluster(self, **layout):
+        super().start_cluster(**layout)
+        self.certificates = {"admin": self.pki, "operator": self.user("operator")}
+
+    def found(self, text):
+        return [one for one in self.get("/v1/health")["findings"] if text in one["message"]]
+
+    def resolve(self, text, remedy):
+        """For a remedy that needs the operator's choice, and so is only advice."""
+        eventually(lambda: self.found(text))
+        remedy()
+        eventually(lambda: not self.found(text))
+
     def offered(self, path):
         return [one for one in self.get("/v1/health")["findings"] if path in (one["operation"] or {}).get("path", "")]
 
     def apply(self, path):
         finding, = eventually(lambda: self.offered(path))
         operation = finding["operation"]
-        self.call(operation["method"], operation["path"], json.loads(operation["body"]) if operation["body"] else None)
+        self.call(operation["method"], operation["path"], json.loads(operation["body"]) if operation["body"] else None,
+                  pki=self.certificates.get(operation["role"]))
         eventually(lambda: not self.offered(path))
         return finding
 
@@ -44,6 +58,32 @@ class Remedies(ReplicationCase):
         self.order("start host-a")
         self.assertTrue(self.apply("/discard")["operation"]["destructive"])
         self.assertEqual(self.replication("web-1")["preserved"], [])
+
+    def test_a_failed_drill(self):
+        self.start_cluster(sites=3)
+        self.add_hooks("host-b", bad="exit 3")
+        eventually(lambda: self.request("PUT", "/v1/guests/web-1/replication", {"to": "host-b"}).status == 200)
+        eventually(lambda: self.replication("web-1")["point_count"] > 0)
+        self.dwcp("drill", "web-1", "--check", "bad", status=1)
+        self.apply("/drills")
+        eventually(lambda: self.replication("web-1")["drills"][-1]["state"] == "passed")
+
+    def test_advice_on_hosts_and_replicas_works(self):
+        self.start_cluster(hosts=6, sites=3)
+        self.dwcp("replicate", "web-1", "--to", "host-b", "--rpo", "2s", "--wait")
+        self.resolve("are both in site", lambda: self.dwcp("replicate", "web-1", "--to", "host-d", "--wait"))
+        self.order("kill host-d")
+        self.resolve("misses its RPO", lambda: self.dwcp("replicate", "web-1", "--to", "host-e"))
+        self.resolve("is unreachable", lambda: self.order("start host-d"))
+
+    def test_advice_on_a_failed_hook_and_on_the_quorum_works(self):
+        self.start_cluster(sites=3)
+        self.add_hooks("host-b", dns="exit 1")
+        self.dwcp("replicate", "web-1", "--to", "host-b", "--hook", "dns", "--wait")
+        self.lose("host-a")
+        self.dwcp("failover", "web-1", "--confirm-lost", status=1)
+        self.resolve("would end the quorum: 2 of 3", lambda: self.order("start host-a"))
+        self.resolve("hook failed", lambda: self.dwcp("replicate", "web-1", "--to", "host-a"))
 
     def test_no_failover_is_advised_without_a_replica(self):
         self.start_cluster(hosts=6, sites=3)

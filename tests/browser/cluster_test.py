@@ -367,6 +367,8 @@ class Cluster(unittest.TestCase):
         subprocess.run([self.program, *"replicate web-1 --to site-2 --rpo 2s --wait".split(), *way], check=True, capture_output=True)
         self.wait("!!document.querySelector('#replications button:enabled')", "the replica is not shown")
         self.find("#replications button").click()
+        self.assertIn("isolation", self.find("#confirm").text)
+        self.find("#confirm [type=submit]").click()
         shows = "document.getElementById('replications').innerText.includes(arguments[0])"
         self.wait(shows, "the drill's result is not shown", "passed")
         print("power-off site-1", file=sites.stdin, flush=True)

@@ -53,17 +53,16 @@ class Jobs(PageCase):
         self.act("replica", "Fail over", confirm_lost=True)
         eventually(lambda: self.get("/v1/guests/web-1")["host"] == "host-b")
 
+        oldest = eventually(lambda: self.replication("web-1")["kept_points"])[0]
+        self.shows("guest", "running")
         self.press("kept", "Undo")
-        self.confirm("Start from", sequence="1")
-        self.until(lambda: self.driver.find_element(By.CSS_SELECTOR, "#confirm [role=alert]").text)  # it still runs
+        self.confirm("Start from", sequence=str(oldest["sequence"]))
         self.shot("undo")
-        self.press("confirm", "Close")
-        self.order("power-off host-b")
-        self.order("start host-b")
-        eventually(lambda: self.request("GET", "/v1/guests/web-1", via="host-b").json.get("state") == "off"
-                   and self.request("GET", "/v1/registry").json.get("leader"))
-        oldest = self.replication("web-1")["kept_points"][0]
-        self.act("kept", "Undo", "Start from", sequence=str(oldest["sequence"]))
+        self.assertEqual([job["action"] for job in self.replication("web-1")["jobs"]], ["failover"],
+                         "the power-off was not confirmed")
+        self.confirm("Start from", power_off=True)
+        eventually(lambda: [job["point"] for job in self.replication("web-1")["jobs"]
+                            if (job["action"], job["state"]) == ("undo", "succeeded")] == [oldest["time"]])
         eventually(lambda: self.get("/v1/guests/web-1")["state"] == "running")
         self.assertIn(oldest, self.replication("web-1")["kept_points"])
         self.act("kept", "Commit", "Delete")
@@ -112,8 +111,14 @@ class Jobs(PageCase):
         self.confirm("Start")
         self.shows("rollout", "mirror is down")
         self.shot("failed-rollout")
+        self.follow("Overview")
+        self.shows("rollout-now", "mirror is down")
+        self.shot("rollout-on-overview")
+        self.follow("Rollout 1: up")
         self.act("rollout", "Cancel")
         self.assertEqual(self.get("/v1/rollout")["state"], "cancelled")
+        self.follow("Overview")
+        self.until(lambda: not self.driver.find_element(By.ID, "rollout-now").is_displayed())
 
 
 if __name__ == "__main__":

@@ -70,6 +70,21 @@ class Outage(PageCase):
         self.shows("guest-list", f"{len(lost) - len(replicated)} of 1008 guests")
         self.shot("large-list")
 
+    def test_an_agent_that_never_saw_the_lost_site_names_it(self):
+        self.start_cluster(hosts=6, sites=3)
+        self.dwcp("replicate", "web-1", "--to", "site-2", "--rpo", "2s", "--wait")
+        eventually(lambda: len({self.get(f"/v1/hosts/{one['name']}")["site"]
+                                for one in self.get("/v1/registry")["hosts"] if one["part"] == "votes"}) == 3)
+        print("power-off site-1", file=self.process.stdin, flush=True)
+        for _ in "host-a", "host-b":
+            self.process.stdout.readline()
+        self.order("kill host-f")
+        self.order("start host-f")
+        self.open("--socket", self.hosts["host-f"]["socket"])
+        self.shows("outage", "site site-1")
+        self.act("outage", "Recover", confirm_lost=True)
+        eventually(lambda: self.replication("web-1")["from"] in ("host-c", "host-d"))
+
     def test_a_protected_guest_is_named_and_restarted(self):
         self.start_cluster(hosts=4)
         self.open()

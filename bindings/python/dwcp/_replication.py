@@ -150,7 +150,7 @@ class Replication:
     def failover(self, guest: str | None = None, *, site: str | None = None, point: datetime | str | None = None,
                  confirm_lost: bool = False, wait: bool = True, timeout: Seconds | None = 300,
                  sequence: int | None = None, accept_damage: bool = False,
-                 no_undo: bool = False) -> list[dict[str, Any]]:
+                 no_undo: bool = False, power_off: bool = False) -> list[dict[str, Any]]:
         """Starts a guest, or those of a site, from their replicas. Raises RecoveryFailed.
 
         :param point: use the newest recovery point at or before this time. A naive datetime is local time.
@@ -158,9 +158,10 @@ class Replication:
         :param sequence: instead of `point`, the number of a recovery point.
         :param accept_damage: start the guest even if its replica is damaged.
         :param no_undo: do not keep the other recovery points, which saves a copy of the images.
+        :param power_off: for an undo, power the running guest off first.
         """
         body = _body(guest=guest, site=site, point=point, confirm_lost=confirm_lost, sequence=sequence,
-                     accept_damage=accept_damage or None, no_undo=no_undo or None)
+                     accept_damage=accept_damage or None, no_undo=no_undo or None, power_off=power_off or None)
         if guest and wait and point is None and sequence is None and not confirm_lost:
             with contextlib.suppress(Conflict):
                 return self._recover("/v1/failovers", body, wait, timeout)

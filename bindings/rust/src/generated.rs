@@ -1511,6 +1511,8 @@ pub struct Cluster {
     pub guests: u64,
     /// Number of migrations in progress on all hosts.
     pub migrations_running: u64,
+    /// Rises whenever the rollout changes; 0 if there has been none.
+    pub rollout_revision: u64,
 }
 
 /// The best CPU model that all hosts can run.
@@ -1768,6 +1770,9 @@ pub struct FailoverRequest {
     /// Do not keep the other recovery points. That saves a copy of the images.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_undo: Option<bool>,
+    /// For an undo: power the running guest off, once the point is known to be usable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub power_off: Option<bool>,
 }
 
 /// The failovers of one request.

@@ -78,6 +78,7 @@ void ClusterSummary::describe(fields::Table& field) {
   field("hosts_alive", hosts_alive, "Number of reachable hosts.");
   field("guests", guests, "Number of guests on all hosts.");
   field("migrations_running", migrations_running, "Number of migrations in progress on all hosts.");
+  field("rollout_revision", rollout_revision, "Rises whenever the rollout changes; 0 if there has been none.");
 }
 
 void Host::describe(fields::Table& field) {
@@ -101,8 +102,8 @@ void Host::describe(fields::Table& field) {
   field("outgoing", figures.outgoing, "Number of outgoing migrations.").null_unless(has_figures);
   field("hand_overs_unsettled", figures.unsettled, "Hand-overs that await another host's response.")
       .null_unless(has_figures);
-  field("site", figures.place.site, "The host's site; empty if not configured.").null_unless(has_figures);
-  field("rack", figures.place.rack, "The rack within the site; empty if not configured.").null_unless(has_figures);
+  field("site", figures.place.site, "The host's site; empty if not configured.").null_unless(has_place);
+  field("rack", figures.place.rack, "The rack within the site; empty if not configured.").null_unless(has_place);
   field("has", figures.place.has, "Labels that placement rules can require, such as gpu.").null_unless(has_figures);
   field("port_bps", figures.wires.port, "The host's link speed; null if not configured.").null_unless(has_figures);
   field("uplink_bps", figures.wires.uplink, "The rack's uplink speed; null if not configured.")
@@ -210,13 +211,17 @@ Host host_message(const node::ClusterHost& host, TimePoint now) {
           host.known ? std::optional(now - *host.known) : std::nullopt,
           host.text,
           host.figures.has_value(),
-          host.figures.value_or(node::HostFigures())};
+          host.figures.value_or(node::HostFigures{.version = {}, .place = host.recorded_place}),
+          host.figures || host.recorded_place != node::HostPlace()};
 }
 
 node::ClusterHost host_of(Host message, TimePoint now) {
   node::ClusterHost host{.name = std::move(message.name), .presence = message.state, .text = std::move(message.text)};
   if (message.known_ago) host.known = now - *message.known_ago;
-  if (message.has_figures) host.figures = std::move(message.figures);
+  if (message.has_figures)
+    host.figures = std::move(message.figures);
+  else
+    host.recorded_place = std::move(message.figures.place);
   return host;
 }
 

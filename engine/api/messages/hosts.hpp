@@ -31,7 +31,7 @@ struct ClusterSummary {
   std::string cluster = {}, answered_by = {}, version = {};
   std::optional<You> you = {};
   std::string time = {};
-  std::uint64_t hosts = 0, hosts_alive = 0, guests = 0, migrations_running = 0;
+  std::uint64_t hosts = 0, hosts_alive = 0, guests = 0, migrations_running = 0, rollout_revision = 0;
   void describe(fields::Table& field);
 };
 
@@ -42,6 +42,7 @@ struct Host {
   std::string text = {};
   bool has_figures = false;
   node::HostFigures figures = {};
+  bool has_place = false;  // the registry may know `figures.place` of a host that has never answered
   void describe(fields::Table& field);
 };
 

@@ -130,6 +130,7 @@ void FailoverRequest::describe(fields::Table& field) {
   field("confirm_lost", confirm_lost, "Confirms that their hosts are powered off. Needs the role admin.");
   field("accept_damage", accept_damage, "Start the guest even if its replica is damaged.");
   field("no_undo", no_undo, "Do not keep the other recovery points. That saves a copy of the images.");
+  field("power_off", power_off, "For an undo: power the running guest off, once the point is known to be usable.");
 }
 
 void DrillRequest::describe(fields::Table& field) {

@@ -60,7 +60,7 @@ struct RecoveryTarget {
 };
 
 struct FailoverRequest : RecoveryTarget {
-  bool confirm_lost = false, accept_damage = false, no_undo = false;
+  bool confirm_lost = false, accept_damage = false, no_undo = false, power_off = false;
   void describe(fields::Table& field);
 };
 

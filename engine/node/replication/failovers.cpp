@@ -1,5 +1,6 @@
 #include "engine/node/replication/failovers.hpp"
 
+#include "engine/migration/restarting.hpp"
 #include "engine/node/ha/doubt.hpp"
 #include "engine/node/replication/preflight.hpp"
 #include "engine/platform/deadline.hpp"
@@ -62,14 +63,19 @@ Task<void> ReplicaFailovers::store(HostedReplicaPtr hosted, std::optional<Promot
 
 Task<void> ReplicaFailovers::preflight(HostedReplicaPtr hosted, Promotion promotion, Duration check_time) {
   const replication::ReplicaIndex& index = hosted->index();
-  const replication::Mark target = promotion.target.mark;
   const VmId name = context_.name_of(index);
   const migration::GuestInfo local = co_await context_.node.hypervisor().find(name);
   if (promotion.replaces && local.uuid == index.uuid && local.state != migration::GuestState::absent)
-    throw Error(ErrorKind::still_active, "guest '" + name.text + "' is active; shut it down first");
+    throw Error(ErrorKind::still_active, "guest '" + name.text + "' is active; shut it down, or add --power-off");
   if (!local.uuid.empty() && !(promotion.replaces && local.uuid == index.uuid))
     throw Error(Errc::already_exists,
                 "host '" + context_.self.text + "' already has a guest '" + name.text + "'; use or undefine it");
+  co_await check_point(hosted, promotion, check_time);
+}
+
+Task<void> ReplicaFailovers::check_point(HostedReplicaPtr hosted, Promotion promotion, Duration check_time) {
+  const replication::ReplicaIndex& index = hosted->index();
+  const replication::Mark target = promotion.target.mark;
   co_await context_.end_drill(hosted);
   co_await require_startable(context_, hosted, promotion.target);
   co_await settle_images(hosted, target);
@@ -81,6 +87,22 @@ Task<void> ReplicaFailovers::preflight(HostedReplicaPtr hosted, Promotion promot
   if (promotion.copy_time != unlimited_copy_time || !promotion.replaces) co_return;
   const std::string obstacle = co_await context_.hypervisor().copy_obstacle(index.uuid);
   if (!obstacle.empty()) throw Error(Errc::storage_full, obstacle + no_undo_remedy);
+}
+
+// An undo that would be refused leaves the guest running.
+Task<void> ReplicaFailovers::power_off_for(HostedReplicaPtr hosted, Promotion undo) {
+  const replication::ReplicaIndex& index = hosted->index();
+  const VmId name = context_.name_of(index);
+  if (!undo.replaces || !context_.owns(index.uuid))
+    throw Error(Errc::bad_value, "--power-off is for the undo of a failover, and guest '" + name.text +
+                                     "' has no kept recovery points on this host; omit it");
+  co_await check_point(hosted, undo, manual_check_time);
+  const migration::GuestInfo local = co_await context_.node.hypervisor().find(name);
+  if (local.uuid != index.uuid || local.state == migration::GuestState::absent) co_return;
+  if (context_.is_migrating(name))
+    throw Error(ErrorKind::busy, "guest '" + name.text + "' is migrating; cancel that first");
+  co_await migration::restarting_of(context_.node.hypervisor()).power_off(name);
+  context_.platform.record("replication.powered_off", {{"vm", name.text}});
 }
 
 Task<void> ReplicaFailovers::begin_automatic(HostedReplicaPtr hosted) {
@@ -170,6 +192,7 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   promotion.accept_damage = request.accept_damage;
   if (!request.no_undo && index.points().size() > 1)
     promotion.copy_time = request.selects_point() ? unlimited_copy_time : manual_copy_time;
+  if (request.power_off) co_await power_off_for(hosted, promotion);
   if (index.promotion && is_granted(index)) co_return co_await amend(hosted, promotion, request.selects_point());
   if (index.promotion && index.promotion->restored)
     throw Error(Errc::ownership_conflict, "another host has taken the guest over");

@@ -25,6 +25,8 @@ class ReplicaFailovers {
   Task<void> require_no_copy(const replication::ReplicaIndex& index);
   bool is_planned(const acp::Guest& entry, const VmId& vm, bool confirm_lost) const;
   Task<void> preflight(HostedReplicaPtr hosted, replication::Promotion promotion, Duration check_time);
+  Task<void> check_point(HostedReplicaPtr hosted, replication::Promotion promotion, Duration check_time);
+  Task<void> power_off_for(HostedReplicaPtr hosted, replication::Promotion undo);
   Task<replication::RecoveryPoint> amend(HostedReplicaPtr hosted, replication::Promotion wanted, bool selects_point);
   Task<void> become_replica(std::string guest);
   Task<void> run_steps(HostedReplicaPtr hosted);

@@ -25,7 +25,8 @@ struct FailoverRequest {
   bool confirm_lost = false;  // the operator confirms that the guest's host is off, as by `dwcp cluster lost`
   std::optional<std::uint64_t> sequence = {};  // instead of `point`
   bool accept_damage = false;
-  bool no_undo = false;  // the other points are not kept, which saves a copy of the images
+  bool no_undo = false;    // the other points are not kept, which saves a copy of the images
+  bool power_off = false;  // of an undo: the running guest is powered off once the point is known to be usable
 
   bool selects_point() const { return point || sequence; }
 };

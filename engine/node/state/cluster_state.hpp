@@ -44,6 +44,7 @@ struct ClusterHost {
   std::optional<TimePoint> known = {};  // when `figures` were true
   std::string text = {};                // what is wrong with it; empty: nothing
   std::optional<HostFigures> figures = {};
+  HostPlace recorded_place = {};  // from the registry, for a host without `figures`
   friend bool operator==(const ClusterHost&, const ClusterHost&) = default;
 };
 

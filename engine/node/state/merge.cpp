@@ -24,7 +24,7 @@ bool is_better(const Claim& a, const Claim& b) {
 }
 
 ClusterHost host_of(const HostPart& part) {
-  ClusterHost host{.name = part.host};
+  ClusterHost host{.name = part.host, .recorded_place = part.recorded_place};
   if (part.said)
     if (const auto own = std::ranges::find(*part.said->hosts, part.host, &ClusterHost::name);
         own != part.said->hosts->end())

@@ -20,6 +20,7 @@ struct HostPart {
   std::map<std::string, Duration> round_trips = {};
   std::string caught = {};  // why it gets no guests by what is decided, whatever it says; empty: it may have some
   std::vector<std::string> copies = {};  // UUIDs of core guests that this edge host runs; `said` lacks them
+  HostPlace recorded_place = {};         // from the registry, while `said` is null
 };
 
 class Merger {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "engine/node/forecasts/forecast.hpp"
+#include "engine/node/ha/protection_store.hpp"
 #include "engine/node/host/edge_hosts.hpp"
 #include "engine/node/recovery/service.hpp"
 #include "engine/node/registry/registry.hpp"
@@ -202,6 +203,9 @@ void Cluster::merge(const ClusterStatePtr& own) {
     if (!node_.has_registry()) break;
     part.round_trips = node_.registry().round_trips_of(part.host);
     part.caught = node_.registry().why_no_guests(NodeId(part.host));
+    if (part.said) continue;
+    if (const HostRecord* record = node_.registry().restarts().store().hosts().find(NodeId(part.host)))
+      part.recorded_place = record->place;
   }
   const std::size_t core_parts = parts.size();
   if (others_) others_->add_edge_parts(parts);

@@ -83,6 +83,10 @@ Task<void> Failover::cut_off(VmId vm) {
   });
 }
 
+Task<void> Failover::power_off(VmId vm) {
+  return calls().insist(host_, [vm](virConnectPtr connection) { cut_off_guest(connection, vm); });
+}
+
 // None: something newer was recorded meanwhile.
 std::optional<migration::HostSurvey> Failover::try_survey(virConnectPtr connection) {
   std::unique_lock lock(observing_);

@@ -17,6 +17,7 @@ class Failover : public migration::Restarting {
   Task<void> start(VmId vm, std::string definition) override;
   Task<std::optional<std::string>> objection(VmId vm, std::string definition) override;
   Task<void> cut_off(VmId vm) override;
+  Task<void> power_off(VmId vm) override;
   Task<std::optional<migration::HostSurvey>> survey() override;
   Task<void> quarantine(VmId vm) override;
   // Starts a replicated guest from the definition that this host has.

@@ -41,13 +41,15 @@ class FailedOver:
         expect(any(self.a.host.path(path).read_bytes() == self.memory for path in preserved if ".save" in path),
                f"the saved memory of {self.name} is not in {preserved}")
 
-    def begin_undo(self, number, is_disturbed):
+    def begin_undo(self, number, is_disturbed, power_off=False):
         """Returns once the agent has accepted it."""
         self.write(self.b, number + 1)
-        self.b.host.virsh("destroy", self.name)
+        if not power_off:
+            self.b.host.virsh("destroy", self.name)
         self.before, self.point = disk_of(self.b, self.name).read_bytes(), self.draw.choice(list(self.points))
         known = {job["id"] for job in self.status()["jobs"]}
-        self.client = self.a.command("failover", self.name, "--point", str(self.point), "--confirm-lost", "--json")
+        self.client = self.a.command("failover", self.name, "--point", str(self.point), "--confirm-lost", "--json",
+                                     *["--power-off"] * power_off)
         wait_until(lambda: self.client.poll() is not None or {job["id"] for job in self.status()["jobs"]} - known,
                    60, "the job", step=0.05)
         if is_disturbed:
@@ -69,7 +71,9 @@ class FailedOver:
 
 
 def many_undos(short):
-    """Somebody starts half of the guests during their undos, and the agent is killed in every fifth round."""
+    """Somebody starts half of the guests during their undos, and the agent is killed in every fifth round.
+
+    The agent powers two of the four guests off itself."""
     names, outcomes = [f"vm{number}" for number in range(4)], []
     with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
         for name in names:
@@ -80,7 +84,7 @@ def many_undos(short):
         guests = list(pool.map(lambda name: FailedOver(a, b, name), names))
         list(pool.map(FailedOver.expect_memory_preserved, guests))
         for number in range(2 if short else 20):
-            list(pool.map(FailedOver.begin_undo, guests, [number] * 4, [False, True] * 2))
+            list(pool.map(FailedOver.begin_undo, guests, [number] * 4, [False, True] * 2, [False, False, True, True]))
             if number % 5 == 1:
                 b.kill()
                 b.start()

@@ -122,6 +122,22 @@ class Undo(Replication):
         self.assertGreater(first["point_ms"] - second["point_ms"], 15000)
         self.assertEqual(run.copies("web"), {"b": "running"})
 
+    def test_power_off_stops_the_guest_only_for_a_point_that_starts(self):
+        def undo(seconds, sequence, **keys):
+            return at(seconds, failover={"vm": "web", "sequence": sequence, **keys})
+
+        for protection in {}, {"max_data_loss": "1min"}:
+            with self.subTest(protection):
+                run = self.play(vms={"web": replicated(keep="4min", **protection)}, faults=[lose(30)],
+                                events=[at(10, failover={"vm": "web", "sequence": 1, "power_off": True}),
+                                        *([] if protection else [failover(50)]),
+                                        undo(70, 1), undo(75, 9999, power_off=True), undo(80, 1, power_off=True)],
+                                expect=["requests.refused == 3"])
+                self.assertEqual([round(time) for time in times(run, "replication.powered_off")], [80])
+                first, second = run.events("replication.failed_over")
+                self.assertGreater(first["point_ms"] - second["point_ms"], 15000)
+                self.assertEqual(run.copies("web"), {"b": "running"})
+
     def test_not_after_a_commit_or_the_end_of_keep(self):
         for keep, events in ("4min", [at(60, commit="web")]), ("15s", []):
             with self.subTest(keep):

@@ -12,10 +12,11 @@
     cluster.checkHealth();
     if (refused) throw new Error(refused);
   }
+  const declares_loss = ({path, body}) => path.endsWith('/lost') || Boolean(body && JSON.parse(body).confirm_lost);
   const remedy_button = ({message, host, operation}) => cluster.button(`${operation.label}\u2026`, () => cluster.confirm({
     title: `${operation.label}: ${host || 'cluster'}`, verb: operation.label, danger: operation.destructive,
     consequence: [message, operation.consequence, element('p', {class: 'note'}, element('code', {}, operation.command))],
-    fields: [operation.role === 'admin' && {name: 'confirm_lost', label: `I confirm that ${host} is powered off`, tick: true, required: true}],
+    fields: [declares_loss(operation) && {name: 'confirm_lost', label: `I confirm that ${host} is powered off`, tick: true, required: true}],
     act: () => send(operation),
   }), operation.role === 'admin' ? cluster.isAdmin() : cluster.mayAct());
   const node_of = (one) => element('div', {class: `finding ${one.severity}`}, element('div', {},

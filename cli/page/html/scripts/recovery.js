@@ -41,11 +41,13 @@
     });
   }
   function kept_points(guest, replica) {
+    const is_active = guest.state !== 'off';
     const undo = (point) => confirm({
       title: `Undo the failover of ${guest.name}`, verb: 'Start from this point', danger: true,
-      consequence: ['It boots again from another of the kept points, and loses what it has written since the failover.', 'Shut the guest down first.'],
-      fields: [point_field(replica.kept_points, point)],
-      act: ({sequence}) => recover('failovers', {guest: guest.uuid, sequence: Number(sequence)}),
+      consequence: ['It boots again from another of the kept points, and loses what it has written since the failover.',
+        is_active && 'If that point can be used, the guest is powered off first, without a clean shutdown.'],
+      fields: [point_field(replica.kept_points, point), is_active && {name: 'power_off', label: `Power ${guest.name} off`, tick: true, required: true}],
+      act: ({sequence, ...more}) => recover('failovers', {guest: guest.uuid, sequence: Number(sequence), ...more}),
     });
     return element('section', {id: 'kept'}, element('h3', {}, 'Before the failover'), element('p', {class: 'note'}, `Kept until ${date(replica.kept_until)}.`),
       cluster.timeline(replica.kept_points, undo),
@@ -55,6 +57,11 @@
         act: () => ask('POST', path_of(guest, 'replication/commit')),
       }))));
   }
+
+  cluster.drill = ({uuid, guest, to}) => confirm({
+    title: `Drill ${guest}`, verb: 'Drill', consequence: `${to} boots the replica in isolation. The guest is not affected.`,
+    act: () => recover('drills', {guest: uuid}),
+  });
 
   // Of a replication or an archive.
   cluster.replicationLines = (one) => [
@@ -73,10 +80,7 @@
       cluster.replicationLines(replica), cluster.timeline(replica.points, (point) => fail_over(guest, replica, point)),
       drill && element('p', {class: drill.state === 'failed' ? 'bad' : 'note'}, `Last drill, ${date(drill.started_at)}: ${drill.state} ${drill.detail}`),
       buttons(button('Settings\u2026', () => configure(guest, replica)), cluster.syncButton(guest, false),
-        button('Drill\u2026', () => confirm({
-          title: `Drill ${guest.name}`, verb: 'Drill', consequence: `${replica.to} boots the replica in isolation. The guest is not affected.`,
-          act: () => recover('drills', {guest: guest.uuid}),
-        }), usable),
+        button('Drill\u2026', () => cluster.drill(replica), usable),
         button('Fail over\u2026', () => fail_over(guest, replica, null), usable),
         button('Stop\u2026', () => confirm({
           title: `Stop replicating ${guest.name}`, verb: 'Delete the replica', danger: true,

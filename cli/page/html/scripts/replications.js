@@ -19,12 +19,8 @@
     }};
   }
   function make(uuid) {
-    const cells = {guest: cell('a'), lag: cell(), state: cell(), failover: cell(), drill: cell()}, row = {...cells, refusal: ''};
-    row.button = element('button', {type: 'button', title: 'Boot the replica in isolation, and check it', onclick: async () => {
-      row.refusal = await cluster.ask('POST', 'drills', {guest: uuid}).then(() => '', (error) => error.message);
-      cluster.say(row.refusal || 'Drill started');
-      cluster.touch('replication');
-    }}, 'Drill');
+    const cells = {guest: cell('a'), lag: cell(), state: cell(), failover: cell(), drill: cell()}, row = {...cells};
+    row.button = element('button', {type: 'button', onclick: () => cluster.drill(cluster.replication.get(uuid))}, 'Drill\u2026');
     cells.guest.node.firstChild.href = `#guest/${encodeURIComponent(uuid)}`;
     row.node = element('tr', {}, Object.values(cells).map((one) => one.node), element('td', {}, row.button));
     return row;
@@ -41,8 +37,7 @@
     else if (obstacle(one)) row.failover.show('blocked', obstacle(one), 'chip failed');
     else if (one.max_data_loss_s) row.failover.show('automatic', `loses at most ${time(one.max_data_loss_s)}`);
     else row.failover.show('manual', '');
-    if (row.refusal) row.drill.show('refused', row.refusal, 'chip failed');
-    else if (!drill) row.drill.show('none', '', 'muted');
+    if (!drill) row.drill.show('none', '', 'muted');
     else if (drill.state === 'passed') row.drill.show(`passed in ${time(drill.recovery_time_s)}`, new Date(drill.started_at).toLocaleString([], {hourCycle: 'h23'}));
     else row.drill.show(drill.state, drill.detail, drill.state === 'failed' ? 'chip failed' : '');
     row.button.disabled = !cluster.mayAct() || !active || !one.point_count || drill?.state === 'running';

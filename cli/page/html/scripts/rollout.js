@@ -37,6 +37,28 @@
     act: ({skip}) => ask('POST', 'rollout/actions', {action, ...skip && {skip: skip.split(/\s*,\s*/)}}),
   }), cluster.isAdmin());
 
+  // On the overview, while one is active. Events do not carry rollouts, so the cluster's summary tells when to fetch it.
+  const banner = document.getElementById('rollout-now'), poll_ms = 3000;
+  let shown_revision = 0;
+  function show_banner({id, hook, state, stage, stages, hosts, reason}) {
+    const busy = hosts.filter((host) => steps[host.step]).map((host) => `${host.name} (${steps[host.step]})`);
+    banner.hidden = !active.includes(state);
+    cluster.patch(banner, element('a', {href: '#rollout'}, `Rollout ${id}: ${hook}`), chip(state, state === 'running' ? 'neutral' : 'failed'),
+      element('span', {}, [`stage ${stage} of ${stages}`, cluster.someNames(busy), reason].filter(Boolean).join(' \u00b7 ')));
+  }
+  async function poll_banner() {
+    const {rollout_revision: revision = 0} = cluster.live ? await ask('GET', 'cluster') : {};
+    if (!revision || revision === shown_revision) return;
+    show_banner(await ask('GET', 'rollout'));
+    shown_revision = revision;
+  }
+  (async () => {
+    for (;;) {
+      await poll_banner().catch(() => { shown_revision = 0; });  // the page already tells when its agent is away
+      await new Promise((done) => setTimeout(done, poll_ms));
+    }
+  })();
+
   const load = async () => ({rollout: await cluster.find('rollout'), ...await ask('GET', 'hooks')});
   cluster.view('rollout', 'rollout', load, ({rollout, hooks}) => cluster.section('rollout', rollout ? `Rollout ${rollout.id}: ${rollout.hook}` : 'Rollout',
     rollout ? [

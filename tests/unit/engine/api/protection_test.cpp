@@ -1,6 +1,7 @@
 // Guests that start elsewhere when their host is lost, as clients order it.
 #include <gmock/gmock.h>
 
+#include "engine/migration/restarting.hpp"
 #include "engine/node/registry/registry.hpp"
 #include "tests/unit/engine/api/served_node.hpp"
 
@@ -81,6 +82,39 @@ TEST_F(Protection, SaysWhyAGuestRunsNowhereAndHasAllHostsTryAgain) {
   EXPECT_EQ(again.status, 200u);
   EXPECT_EQ(again.json()["state"], "off");
   EXPECT_THAT(again.json()["note"].get<std::string>(), HasSubstr("'dwcp protect web-1' to retry"));
+}
+
+TEST_F(Protection, TheRemedyForAGuestThatAllHostsRefusedStartsIt) {
+  begin();
+  const std::string uuid = ask("POST", "/v1/guests/web-1/protection").json()["uuid"];
+  a_.call<int>([uuid](node::Node& node) -> Task<int> {
+    node::Registry& registry = node.registry();
+    const NodeId self = registry.known().guest(uuid)->owner;
+    co_await hand_over(registry, uuid, NodeId("b"));
+    co_await migration::restarting_of(node.hypervisor()).power_off(VmId("web-1"));
+    const node::Refusals refusals{
+        uuid, registry.known().guest(uuid)->epoch, {{self, "its firmware is broken"}, {NodeId("b"), "no bridge"}}};
+    acp::Order refused = acp::Set{"refusals/0000", node::write(refusals).value(), Version(0)};
+    co_await registry.order(std::move(refused));
+    acp::Order lost = acp::Bury{NodeId("b")};
+    co_await registry.order(std::move(lost));
+    co_await registry.refresh();
+    co_return 0;
+  });
+  const auto remedy = [this] {
+    const Json health = ask("GET", "/v1/health").json();
+    for (const Json& finding : health["findings"])
+      if (finding["check"] == "protection" && !finding["operation"].is_null()) return finding["operation"];
+    return Json();
+  };
+  const Json operation = remedy();
+  ASSERT_FALSE(operation.is_null());
+  EXPECT_EQ(a_.state(vm("web-1")), migration::GuestState::absent);
+  const Caller mover{.name = "ann", .from = "there", .role = security::Role::mover};
+  ASSERT_EQ(ask(operation["method"].get<std::string>(), operation["path"].get<std::string>(), "", mover).status, 200u);
+  while (a_.state(vm("web-1")) != migration::GuestState::running)
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  EXPECT_TRUE(remedy().is_null());
 }
 
 TEST_F(Protection, SaysWhyUntilAnotherHostHasStartedTheGuest) {
