@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/write.hpp>
-#include <charconv>
 
 #include "engine/base/backoff.hpp"
+#include "engine/base/http_parser.hpp"
 #include "engine/base/printable.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -72,16 +72,20 @@ Task<platform::Stream> connect_to_collector(platform::Platform& platform, const 
 // Returns the HTTP status. A body without a length ends with the connection, and is not needed.
 template <class Stream>
 Task<unsigned> exchange_with_collector(Stream& stream, const std::string& request) {
-  constexpr std::size_t status_at = std::string_view("HTTP/1.1 ").size();
+  constexpr std::size_t response_max = std::size_t{1} << 20U;
   co_await asio::async_write(stream, asio::buffer(request), asio::use_awaitable);
-  std::string response(4096, '\0');
-  for (std::size_t size = 0; size < status_at + 3;)
-    size += co_await stream.async_read_some(asio::buffer(response) + size, asio::use_awaitable);
-  unsigned status = 0;
-  std::from_chars(&response[status_at], &response[status_at + 3], status);
-  if (!response.starts_with("HTTP/1.") || status == 0)
-    throw Error(Errc::protocol_error, "the response is not HTTP/1.1; OTLP/HTTP uses port 4318, gRPC is not supported");
-  co_return status;
+  HttpParser response(response_max);
+  std::string buffer(4096, '\0');
+  while (response.status() == 0) {
+    const std::size_t size = co_await stream.async_read_some(asio::buffer(buffer), asio::use_awaitable);
+    try {
+      response.feed({buffer.data(), size});
+    } catch (const Error& error) {
+      if (response.status() != 0) break;
+      throw Error(Errc::protocol_error, error.detail() + "; OTLP/HTTP uses port 4318, gRPC is not supported");
+    }
+  }
+  co_return response.status();
 }
 
 Task<unsigned> post_spans(platform::Platform& platform, std::shared_ptr<Collector> collector, std::string request) {

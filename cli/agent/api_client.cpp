@@ -1,26 +1,19 @@
 #include "cli/agent/api_client.hpp"
 
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
-
 #include "engine/api/message.hpp"
+#include "engine/base/http_parser.hpp"
 
 namespace dwcp::cli {
 
 std::string body_of_response(const std::string& response, const std::string& agent) {
-  namespace http = boost::beast::http;
   if (response.empty()) throw Error(Errc::session_closed, "the agent disconnected");
-  http::response_parser<http::string_body> parser;
-  parser.eager(true);
-  parser.body_limit(answer_size_max);
-  boost::system::error_code error;
-  parser.put(boost::asio::buffer(response), error);
-  if (error || !parser.is_done())
+  HttpParser parser(answer_size_max);
+  if (!response.starts_with("HTTP/") || !parser.feed(response))
     throw Error(Errc::protocol_error, "the agent at " + agent + " is older than this program: it does not speak HTTP");
-  const std::string& body = parser.get().body();
+  const std::string body = parser.take_body();
   const auto problem = fields::try_decode<v1::Problem>(body);
   if (!problem) throw Error(Errc::protocol_error, "the agent at " + agent + " did not return a JSON object");
-  if (parser.get().result_int() >= 400) throw Error(failure_of(problem->code, problem->kind, problem->detail));
+  if (parser.status() >= 400) throw Error(failure_of(problem->code, problem->kind, problem->detail));
   return compact_json(body);
 }
 

@@ -1,5 +1,5 @@
 dwcp_component(acp_etcd
-  SOURCES address.cpp cache.cpp client.cpp connection.cpp draft.cpp etcd.cpp messages.cpp reader.cpp tls.cpp
+  SOURCES address.cpp cache.cpp client.cpp connection.cpp draft.cpp etcd.cpp messages.cpp tls.cpp
   PUBLIC dwcp::acp_core
   PRIVATE nlohmann_json::nlohmann_json PkgConfig::libssl PkgConfig::libcrypto)
 # Asio's part for OpenSSL is compiled once, here.

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 
+#include "engine/base/http_parser.hpp"
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::acp::etcd {
 namespace {
 
 constexpr std::size_t waiting_connections_max = 4;  // to one endpoint
-constexpr std::size_t read_size = 64 * 1024;
+constexpr std::size_t read_size = 64 * 1024, response_max = 64 * 1024 * 1024;
 // gRPC's codes (google.rpc.Code), as the gateway passes them on.
 enum : int { invalid_argument = 3, permission_denied = 7, out_of_range = 11, unauthenticated = 16 };
 constexpr unsigned http_too_many_requests = 429;  // also what the gateway makes of NOSPACE
@@ -107,9 +108,9 @@ Task<Client::Reply> Client::exchange(std::size_t endpoint, std::string path, std
     }
     try {
       co_await connection->write(question);
-      AnswerReader reader;
+      HttpParser reader(response_max);
       std::vector<std::byte> buffer(read_size);
-      while (!reader.is_whole()) {
+      while (!reader.is_complete()) {
         const std::size_t count = co_await connection->read_some(buffer);
         if (count == 0) throw Error(Errc::unreachable, "the connection closed before the response was complete");
         reader.feed({reinterpret_cast<const char*>(buffer.data()), count});
@@ -234,9 +235,9 @@ Task<void> Client::listen(std::string path, std::string body, Duration silence,
   const auto connection =
       co_await platform::with_deadline(platform_, config_.patience, "a connection to " + name, connect(endpoint));
   co_await connection->write(request(endpoint, path, body));
-  AnswerReader reader;
+  HttpParser reader(response_max);
   std::vector<std::byte> buffer(read_size);
-  while (!reader.is_whole()) {
+  while (!reader.is_complete()) {
     const std::size_t count = co_await platform::with_deadline(platform_, silence, "a watch update from " + name,
                                                                connection->read_some(buffer));
     if (count == 0) break;

@@ -8,7 +8,6 @@
 #include "engine/acp/etcd/connection.hpp"
 #include "engine/acp/etcd/etcd.hpp"
 #include "engine/acp/etcd/messages.hpp"
-#include "engine/acp/etcd/reader.hpp"
 
 namespace dwcp::acp::etcd {
 

@@ -21,7 +21,7 @@ struct Entry {
   StoreRevision written = 0;        // or removed; of a basis 0: it is not there
 };
 
-// At most some 6 MB of JSON, well below AnswerReader::waiting_max.
+// At most some 6 MB of JSON, well below the client's limit for a response.
 inline constexpr std::size_t page_entries_max = 1000;
 struct PageStart {
   std::string after_key = {};  // empty: the first page
