@@ -24,6 +24,7 @@ dwcp_compat_test(a435e2f0.files release_a435e2f0 Files)
 if(TARGET dwcp_libvirt) # the releases had it
   dwcp_compat_test(names names Names Comparison)
   dwcp_compat_test(names.installed names Installed)
+  dwcp_compat_test(version version)
   dwcp_compat_test(cc020838 release_cc020838)
   dwcp_compat_test(a435e2f0.hosts release_a435e2f0 Hosts)
   dwcp_compat_test(a435e2f0.clusters release_a435e2f0 Clusters)
