@@ -21,7 +21,7 @@ dwcp_component(node
     archives/key_checks.cpp archives/maintenance_jobs.cpp archives/recoveries.cpp archives/start_guard.cpp archives/uploads.cpp archives/writer_id.cpp
     recovery/service.cpp
     staging/restaging.cpp staging/schedules.cpp staging/staged_jobs.cpp staging/stored_orders.cpp
-    forecasts/admission.cpp forecasts/forecast.cpp forecasts/past_reports.cpp
+    forecasts/admission.cpp forecasts/egress.cpp forecasts/forecast.cpp forecasts/past_reports.cpp
     assembly/edge_destination.cpp assembly/node.cpp assembly/order_policy.cpp assembly/status.cpp
     view/cluster.cpp view/guest_loads.cpp view/own_part.cpp view/replications.cpp
     plans/fleet_view.cpp plans/plan.cpp plans/plan_again.cpp plans/plan_book.cpp plans/plan_cost.cpp plans/plan_forecast.cpp plans/plan_heirs.cpp plans/plan_holds.cpp plans/plan_leftovers.cpp plans/plan_moves.cpp plans/plan_options.cpp plans/plan_redirects.cpp plans/plan_schedule.cpp plans/plan_staging.cpp plans/plan_times.cpp plans/plan_turns.cpp plans/plan_waves.cpp plans/plans.cpp plans/replica_placement.cpp plans/rule_book.cpp

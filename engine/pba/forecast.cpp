@@ -48,12 +48,18 @@ void Forecasts::Path::see_rtt(Duration one, TimePoint now) {
 
 // While migrations fill this host's port, even a new connection measures their queue.
 Duration Forecasts::idle_rtt(const Path& path, Duration measured, TimePoint now) const {
-  const auto is_local = [&](const Path& one) { return one.rtt_least > Duration(0) && one.rtt_least < local_rtt; };
+  const auto is_near = [&](const Path& one) { return one.rtt_least > Duration(0) && one.rtt_least < local_rtt; };
   if (measured < local_rtt || measured > port_queue_most) return measured;
-  if (is_local(path)) return path.rtt_least;
+  if (is_near(path)) return path.rtt_least;
   for (const auto& [peer, other] : paths_)
-    if (is_local(other) && now - other.seen < busy_within && now - path.seen < busy_within) return other.rtt_least;
+    if (is_near(other) && now - other.seen < busy_within && now - path.seen < busy_within) return other.rtt_least;
   return measured;
+}
+
+bool Forecasts::is_local(const NodeId& peer, TimePoint now) const {
+  const auto known = paths_.find(peer);
+  if (known == paths_.end() || known->second.rtt == Duration(0)) return false;
+  return idle_rtt(known->second, known->second.rtt, now) < local_rtt;
 }
 
 void Forecasts::look(const mode::Paths& paths) {

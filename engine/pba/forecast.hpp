@@ -26,6 +26,8 @@ class Forecasts {
   // known. Without: one is over that got so much, which says most of what the next one will get.
   void glimpse(const NodeId& peer, BitRate got, TimePoint now, Duration rtt = Duration(0));
 
+  // Whether the path has no queues but those of its ports, as within a datacenter.
+  bool is_local(const NodeId& peer, TimePoint now) const;
   // Of the path to `peer`; empty: nothing was seen of it.
   std::optional<PathOutlook> path(const NodeId& peer, TimePoint when) const;
   // The same for a migration that begins now, which is longer than any horizon, as a rule. What was seen long ago, or

@@ -25,7 +25,7 @@ constexpr double loss_most = 0.5;
 constexpr double pieces_off = 1.03, weaker_per_gigabit = 0.15, codec_load_off = 3;
 constexpr unsigned cores_unknown = 2;
 // Migrations beside this one start and end, and take their share of links and cores with them.
-constexpr double others_off = 1.7;
+constexpr double others_off = 1.5;
 // On such a path, a short queue does not keep the guest from stopping as soon as the rest fits.
 constexpr BitRate stops_early_from(900'000'000);
 constexpr double setup_off = 1.6;

@@ -50,7 +50,9 @@ void Foreteller::goes_on(const migration::Progress& progress) {
   const auto found = moving_.find(progress.vm);
   if (found == moving_.end()) return;
   look_at_paths();
-  knows_.look(*found->second.request.destination_node, progress, platform_.now());
+  const migration::Request& request = found->second.request;
+  found->second.is_sending = node::is_sending(progress);
+  knows_.look(*request.destination_node, progress, platform_.now(), request.policy.bandwidth_max > BitRate(0));
   foretell(found->second);
 }
 
@@ -66,7 +68,8 @@ void Foreteller::foretell(Moving& moving) {
   const migration::Request& request = moving.request;
   node::Way way = node::way_of(agent_, request);
   way.cores = platform_.compute().cores();
-  way.others = static_cast<unsigned>(moving_.size() - moving_.count(request.vm));
+  way.others = static_cast<unsigned>(std::ranges::count_if(
+      moving_, [&](const auto& other) { return other.first != request.vm && other.second.is_sending; }));
   way.beside = static_cast<unsigned>(std::ranges::count_if(moving_, [&](const auto& other) {
     return other.first != request.vm && other.second.request.destination_node == request.destination_node;
   }));

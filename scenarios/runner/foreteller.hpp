@@ -41,6 +41,7 @@ class Foreteller {
     node::GuestSeen guest;
     TimePoint began{};
     std::optional<reports::Foretold> said = {};
+    bool is_sending = true;
   };
   void look_at_paths();
   void foretell(Moving& moving);

@@ -65,7 +65,7 @@ void Forecaster::look_at_paths() { knows_.look(node_.agent().paths()); }
 
 void Forecaster::look_at(const Job& job) {
   look_at_paths();
-  knows_.look(peer_of(job.order.to), job.progress, node_.platform().now());
+  knows_.look(peer_of(job.order.to), job.progress, node_.platform().now(), job.policy.bandwidth_max > BitRate(0));
 }
 
 void Forecaster::saw(const VmId& vm, const migration::GuestInfo& guest) {
@@ -174,7 +174,7 @@ Inputs Forecaster::inputs_of(const Order& order, const GuestSeen& seen, unsigned
     way.switchover.decision = node_.registry().status().commit;
   way.beside = beside;
   way.others = static_cast<unsigned>(std::ranges::count_if(node_.jobs()->all(), [&](const JobPtr& other) {
-    return other->state == JobState::running && other->order.vm != order.vm;
+    return other->state == JobState::running && other->order.vm != order.vm && is_sending(other->progress);
   }));
   way.cores = node_.platform().compute().cores();
   way.replica_lacks = replica_lacks(node_, seen.info.uuid, way.to);

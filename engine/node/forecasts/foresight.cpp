@@ -167,14 +167,30 @@ Inputs Foresight::inputs_of(const Way& way, const GuestSeen& seen, TimePoint now
   in.path->setup = setup;
   in.path->cores = way.cores;
   in.path->others = std::max(way.others, way.beside);
+  if (share_egress(*in.path, way.to, now)) {
+    from("path", to_string(in.path->rate.p50) + ", its share of what this host sends, " + to_string(in.path->rtt));
+    return in;
+  }
   from("path", to_string(in.path->rate.p50) + (in.path->rate_is_least ? " or more, " : ", ") + to_string(in.path->rtt));
   if (in.movement == Movement::pre_copy) in.path->processed = processing_.expected(way.cores);
   share_path(*in.path, way.beside);
   return in;
 }
 
-void Foresight::look(const NodeId& peer, const migration::Progress& progress, TimePoint now) {
+// False if the migration runs alone, or if its own path is known to be slower than its share.
+bool Foresight::share_egress(pba::MovingPath& path, const NodeId& peer, TimePoint now) const {
+  if (path.others == 0 || !paths_.is_local(peer, now)) return false;
+  const auto share = egress_.share(path.others + 1, now);
+  if (!share || (!path.rate_is_least && path.rate.p95 * 2 < share->p50)) return false;
+  path.rate = *share;
+  path.rate_is_least = false;
+  return true;
+}
+
+void Foresight::look(const NodeId& peer, const migration::Progress& progress, TimePoint now, bool is_capped) {
   paths_.glimpse(peer, progress.link, now, progress.rtt);
+  if (!is_capped && is_sending(progress) && progress.wire > Bytes(0) && paths_.is_local(peer, now))
+    egress_.add(progress.vm, progress.wire, now);
 }
 
 void Foresight::learn(const migration::Report& report, const NodeId& peer, const mode::Paths& paths, TimePoint now) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/node/forecasts/egress.hpp"
 #include "engine/node/forecasts/past_moves.hpp"
 #include "engine/node/forecasts/processing.hpp"
 #include "engine/node/state/foretold.hpp"
@@ -69,7 +70,8 @@ class Foresight {
   // ---- what it learns from
   void look(const mode::Paths& paths) { paths_.look(paths); }  // once a second or more often while guests move
   // A migration that is under way to `peer`: until its path has been measured.
-  void look(const NodeId& peer, const migration::Progress& progress, TimePoint now);
+  // `is_capped`: by a bandwidth limit, so that it says nothing about this host.
+  void look(const NodeId& peer, const migration::Progress& progress, TimePoint now, bool is_capped = false);
   // One from here to `peer` is over.
   void learn(const migration::Report& report, const NodeId& peer, const mode::Paths& paths, TimePoint now);
   // Finds out what the path to `peer` carries: migration::Agent::try_path(), which throws.
@@ -79,10 +81,18 @@ class Foresight {
   PastMoves& past() { return *past_; }
 
  private:
+  bool share_egress(pba::MovingPath& path, const NodeId& peer, TimePoint now) const;
+
   pba::Forecasts paths_;
   std::shared_ptr<PastMoves> past_;
   Processing processing_;
+  Egress egress_;
 };
+
+// False for a staged migration that only keeps up with its guest.
+inline bool is_sending(const migration::Progress& progress) {
+  return !progress.staging || progress.staging->state == migration::StagingState::copying;
+}
 
 // Whether a migration that began `since` ago is to be forecast now: at its begin; or of a path that nobody knew once it
 // has been seen, and a little better a moment later. `said`: so long after its begin it was, if it was.
