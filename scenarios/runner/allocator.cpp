@@ -1,6 +1,7 @@
 #include "scenarios/runner/allocator.hpp"
 
 #include <malloc.h>
+#include <sys/prctl.h>
 #include <sys/types.h>
 
 #include <string>
@@ -23,6 +24,8 @@ void keep_freed_memory() {
   for (unsigned i = 0; i < arenas; ++i)  // those not yet in use say no
     mallctl(("arena." + std::to_string(i) + ".muzzy_decay_ms").c_str(), nullptr, nullptr, &for_ever, sizeof for_ever);
 }
+
+void avoid_huge_pages() { prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0); }
 
 void give_back_freed_memory() {
   if (mallctl != nullptr)

@@ -337,6 +337,7 @@ reports::Result run_simulated(const Job& job, const OnProgress& on_progress) {
   security::ignore_machine_settings();
   security::share_checks = true;
   keep_freed_memory();
+  if (is_fleet(job.scenario)) avoid_huge_pages();
   return Simulation(job, on_progress).run();
 }
 

@@ -30,6 +30,15 @@ def program() -> str:
     return os.environ.get("DWCP_PROGRAM") or sys.exit("DWCP_PROGRAM must name the program; use ./dwcp bench")
 
 
+def run_measured(*arguments: str) -> tuple[int, Simulated]:
+    """Runs a command of dwcp that prints JSON. Returns its wait status, too."""
+    with subprocess.Popen([program(), *arguments], stdout=subprocess.PIPE) as process:
+        assert process.stdout
+        result = json.loads(process.stdout.read() or "{}")
+        _, status, usage = os.wait4(process.pid, 0)
+    return status, Simulated(result, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024)
+
+
 def simulate(scenario: Json | Path, *arguments: str) -> Simulated:
     """Raises RuntimeError unless the run passes."""
     with tempfile.TemporaryDirectory() as out:
@@ -38,15 +47,11 @@ def simulate(scenario: Json | Path, *arguments: str) -> Simulated:
         else:
             file = Path(out, "scenario.yaml")
             file.write_text(json.dumps(scenario))
-        command = [program(), "run", str(file), "--json", "--quiet", "--no-report", "--out", out, *arguments]
-        with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
-            assert process.stdout
-            result = json.loads(process.stdout.read() or "{}")
-            _, status, usage = os.wait4(process.pid, 0)
+        status, run = run_measured("run", str(file), "--json", "--quiet", "--no-report", "--out", out, *arguments)
     if status != 0:
-        reasons = [result.get(key) for key in ("reason", "violations", "unmet")]
-        raise RuntimeError(f"{result.get('scenario')} failed: {reasons}")
-    return Simulated(result, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024)
+        reasons = [run.result.get(key) for key in ("reason", "violations", "unmet")]
+        raise RuntimeError(f"{run.result.get('scenario')} failed: {reasons}")
+    return run
 
 
 def parse_options(bench: str, cases: list[str], quick: list[str]) -> argparse.Namespace:

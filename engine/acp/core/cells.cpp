@@ -268,13 +268,19 @@ Revision Registry::written(std::string_view key) const {
 }
 
 ByteVector Registry::encode() const {
-  const std::vector<std::string> keys = cells();
+  const std::size_t count = callers_.size() + 1 + guests_.size() + hosts_.size() + settings_.size();
   FieldWriter writer;
-  writer.put(cell_layout).put(revision_.value).put(static_cast<std::uint32_t>(keys.size()));
-  for (const std::string& key : keys) {
-    const ByteVector value = *cell(key);
-    writer.put_text(key).put(written(key).value).put(static_cast<std::uint32_t>(value.size())).put_bytes(value);
-  }
+  writer.put(cell_layout).put(revision_.value).put(static_cast<std::uint32_t>(count));
+  const auto put = [&](const std::string& key, Revision at, const ByteVector& value) {
+    writer.put_text(key).put(at.value).put(static_cast<std::uint32_t>(value.size())).put_bytes(value);
+  };
+  const auto look_up = [&](const std::string& key) { put(key, written(key), *cell(key)); };
+  // In the order of cells(). Callers and guests are nearly all of them, and are not looked up again.
+  for (const auto& [name, caller] : callers_) put(key_of(caller_key, name), caller.used, write(caller.answered));
+  look_up(std::string(floor_key));
+  for (const auto& [id, guest] : guests_) put(key_of(guest_key, id), guest.changed, write(guest));
+  for (const auto& [name, host] : hosts_) look_up(key_of(host_key, name));
+  for (const auto& [name, setting] : settings_) look_up(key_of(setting_key, name));
   return writer.take();
 }
 
