@@ -4,7 +4,7 @@ if(NOT TARGET dwcp_program OR NOT TARGET dwcp::sim OR DWCP_SANITIZE)
 endif()
 
 # ---- the program for hosts: of each command that it does not have itself, one that starts the workbench
-set(own_commands agent audit cache cancel cluster doctor drill evacuate evidence failover migrate page pki protect rebalance receive release replicate restore rollout schema send slo status switchover try tune)
+set(own_commands agent archive audit cache cancel cluster doctor drill evacuate evidence failover migrate page pki protect rebalance receive release replicate restore rollout schema send slo status switchover try tune)
 set(host_sources host/workbench.cpp ${PROJECT_SOURCE_DIR}/cli/main.cpp ${PROJECT_SOURCE_DIR}/cli/commands/table.cpp
   ${PROJECT_SOURCE_DIR}/cli/security/transfer_options.cpp)
 file(GLOB transfer_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cli/transfer/*.cpp)
