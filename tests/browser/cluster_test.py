@@ -281,6 +281,8 @@ class Cluster(unittest.TestCase):
             }""")
         self.assertEqual(shown(), [])
         self.assertIn("1 not answering", heading("rack lon/k2").text)
+        self.assertEqual(self.ask("[...document.querySelectorAll('.tiles .down b')].map((name) => name.textContent)"),
+                         ["node-150"])
         self.assertIn("300 outgoing", heading("rack fra/k0").text)
         self.assertNotIn("queued", self.find("#moves").text)
         heading("rack lon/k2").find_element(By.CLASS_NAME, "toggle").click()

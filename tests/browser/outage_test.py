@@ -42,8 +42,10 @@ class Outage(PageCase):
         lost = [guest["name"] for guest in guests if site_of[guest["host"]] == "site-1"]
         replicated = lost[::14]
         for name in replicated:
-            eventually(lambda name=name: self.request(
-                "PUT", f"/v1/guests/{name}/replication", {"to": "site-2", "rpo_s": 30}, **via).status < 300)
+            settings = {"to": "site-2", "rpo_s": 30, "max_data_loss_s": 600 if name in replicated[::3] else 0}
+            eventually(lambda name=name, settings=settings: self.request(
+                "PUT", f"/v1/guests/{name}/replication", settings, **via).status < 300)
+        eventually(lambda: len(self.get("/v1/guests?protected=true", **via)["guests"]) == len(replicated[::3]))
         eventually(lambda: sum(one["point_count"] > 0 for one in self.get("/v1/replications", **via)["replications"])
                    == len(replicated), 180)
         self.driver.set_window_size(1600, 1000)
@@ -52,7 +54,7 @@ class Outage(PageCase):
         self.shot("large-healthy")
 
         print("power-off site-1", file=self.process.stdin, flush=True)
-        self.shows("outage", f"{len(replicated)} replicated")
+        self.shows("outage", " replicated")  # the protected ones may have failed over by themselves
         self.shows("outage", "site site-1")
         self.assertNotIn("host-a", self.text("link"))
         self.until(lambda: self.driver.find_element(By.CSS_SELECTOR, "#outage button:enabled"))

@@ -37,10 +37,11 @@
     group.activity = element('span', {class: 'chip neutral'});
     group.drain = element('button', {type: 'button', class: 'drain', hidden: !name, 'aria-label': `Drain ${kind} ${path}`,
       onclick: () => cluster.evacuateGroup(kind, path, group.hosts[0], group.drain)}, 'Drain\u2026');
+    group.tiles = element('div', {class: 'tiles'});
     let timer = 0;
     group.node = element('div', {class: `group ${kind}`, onpointerleave: () => clearTimeout(timer), onpointerenter: (event) => {
       if (event.buttons && event.pointerType !== 'touch') timer = setTimeout(() => cluster.carrying && set_expanded(group, true), hover_ms);
-    }}, element('div', {}, group.toggle, group.summary, group.alert, group.activity), group.drain);
+    }}, element('div', {}, group.toggle, group.summary, group.alert, group.activity, group.tiles), group.drain);
     groups.push(group);
     for (const host of group.hosts) groups_of.get(host).push(group);
     return group;
@@ -68,6 +69,14 @@
     put(chip, counts.filter(([list]) => list.length).map(([list, what]) => `${list.length} ${what}`).join(', '));
     chip.hidden = !chip.textContent;
   }
+  // A collapsed group still shows each host, with its memory in use. The search is the keyboard's way to a host.
+  function tile_of(host) {
+    const used = host.state === 'alive' && host.memory_bytes > 0 ? 1 - host.memory_free_bytes / host.memory_bytes : 0;
+    const state = host.state !== 'alive' ? 'no answer' : host.takes_guests ? many(host.guests || 0, 'guest') : 'maintenance';
+    return element('a', {href: cluster.hostLink(host.name).hash, tabindex: '-1', draggable: 'false', title: `${host.name}: ${state}`,
+      class: host.state !== 'alive' ? 'down' : host.takes_guests ? 'up' : 'held'},
+    element('b', {}, host.name), element('span', {}, state), element('i', {style: {width: `${Math.round(100 * used)}%`}}));
+  }
   // A search shows its matches in collapsed groups too.
   cluster.drawGroups = (searching) => {
     const moves = [...cluster.migration.values()].filter((move) => move.state !== 'ended');
@@ -85,6 +94,7 @@
       const moving = (from, to) => moves.filter((move) => names.has(move.from) === from && names.has(move.to) === to);
       put_counts(group.activity, [[hosts.filter((host) => host.state === 'alive' && !host.takes_guests), 'in maintenance'],
         [moving(true, false), 'outgoing'], [moving(false, true), 'incoming'], [moving(true, true), 'migrating within']]);
+      cluster.patch(group.tiles, group.innermost && !searching && !expanded(group) && hosts.map(tile_of));
       group.toggle.setAttribute('aria-expanded', searching || expanded(group));
       group.toggle.disabled = searching;
       group.drain.disabled = !cluster.mayAct();
