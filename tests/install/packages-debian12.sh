@@ -22,6 +22,7 @@ su - user -c packages_work
 apt-get -qq remove -y dwcp-workbench >/dev/null
 if said=\$(dwcp run x.yaml 2>&1); then echo 'dwcp run works without the workbench'; exit 1; fi
 grep 'apt install dwcp-workbench' <<<\"\$said\"
+dwcp archive check --help >/dev/null
 for host_command in agent audit cluster evacuate migrate pki release status; do dwcp \$host_command --help >/dev/null; done
 apt-get -qq purge -y dwcp >/dev/null
 ! find /usr -path '*dwcp*' | grep -v /usr/local/bin"

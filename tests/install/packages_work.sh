@@ -14,6 +14,7 @@ dwcp run --suite internet --jobs "$(nproc)" --quiet | tail -n 3
 
 # The first cell of a notebook.
 cd /usr/share/dwcp/docs/notebooks
+grep -ohE '\.\./\.\./[A-Za-z0-9_./-]+\.yaml' ./*.ipynb | xargs ls >/dev/null
 python3 - <<'PYTHON'
 import json
 
