@@ -5,7 +5,7 @@
 
 namespace dwcp::amst {
 
-// Opaque pieces of migrations may be compressed (docs/migration.md).
+// Opaque pieces of migrations may be compressed (docs/migration-protocol.md).
 constexpr std::uint64_t feature_packed_pieces = 4;
 // Pipe segments may be as large as PipePiece::large_size_max.
 constexpr std::uint64_t feature_large_pieces = 16;

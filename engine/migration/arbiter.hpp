@@ -1,5 +1,5 @@
 // Who is right when one of the two hosts of a hand-over never comes back: a cluster that decides by majority. Two hosts
-// without one settle it between their journals, and wait for each other (docs/migration.md).
+// without one settle it between their journals, and wait for each other (docs/migration-protocol.md).
 //
 // All calls are made on the control executor, and may be cancelled: then, and when they throw Error(timed_out) or
 // Error(unreachable), it is not known whether they counted. Each may be made again, and counts once.

@@ -1,4 +1,4 @@
-// One piece of a pipe as the payload of one chunk (docs/migration.md).
+// One piece of a pipe as the payload of one chunk (docs/migration-protocol.md).
 #pragma once
 
 #include "engine/amst/session.hpp"

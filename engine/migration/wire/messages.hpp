@@ -1,5 +1,5 @@
-// What the two ends of one migration say to each other over the session's message channel. docs/migration.md has the
-// conversation; every message starts with its kind (1 byte). A message that does not parse is a protocol error.
+// What the two ends of one migration say to each other over the session's message channel. docs/migration-protocol.md
+// has the conversation; every message starts with its kind (1 byte). A message that does not parse is a protocol error.
 #pragma once
 
 #include <optional>
