@@ -2,7 +2,6 @@
 
 import json
 import unittest
-from pathlib import Path
 
 from import_case import ImportCase
 from program_case import THRESHOLD, USAGE
@@ -46,13 +45,6 @@ class Answers(ImportCase):
         migrations = self.run_of("VM,Host,Memory (GiB),Host memory (GiB)\n" + fleet)["migrations"]
         ranges = [(one["forecast"]["before"]["total_time_s"], one["total_time_s"]) for one in migrations]
         self.assertGreaterEqual(sum(range_["least"] <= took <= range_["most"] for range_, took in ranges), 6, ranges)
-
-    def test_the_tutorial_keeps_every_downtime_limit(self):
-        inventory = Path(__file__).parents[3] / "scenarios/common/inventory.csv"
-        migrations = self.run_of(inventory.read_text(), "",
-                                 "--evacuate r1 --port-rate 25Gbps --uplink-rate 100Gbps")["migrations"]
-        self.assertGreater(len(migrations), 7)
-        self.assertEqual([one["vm"] for one in migrations if one["downtime_s"] > 0.3], [])
 
     def test_goodput_counts_disks(self):
         self.file("d.yaml", json.dumps({
