@@ -21,6 +21,8 @@ constexpr Duration time_to_steady = std::chrono::milliseconds(500);
 constexpr double default_budget_share = 2.0 / 3;  // of the default limit, for a steady guest instead of throttling
 // Shares of the budget that a switchover aims at, where the prediction needs a reserve.
 constexpr double aim_while_shrinking = 0.5, aim_when_steady = 0.8;
+// Memory that was never sent takes no longer before the pause, and shared CPUs can encode it far below the link's rate.
+constexpr double aim_in_first_round = 0.125;
 // Shares of the budget for hot pages: while rounds exceed it, and afterwards.
 constexpr double share_for_hot_far = 0.7, share_for_hot_near = 0.3;
 static_assert(share_for_hot_near < aim_while_shrinking, "hot pages would fill the budget, and rounds would never end");
@@ -157,7 +159,8 @@ Decision Convergence::decide(const Measurement& now) {
   // would otherwise pause the guest on a prediction just below the limit.
   const bool needs_reserve = now.rate_may_drop || (decision.room_for_hot > Bytes(0) && can_throttle(now));
   const double steady_aim = can_throttle(now) ? aim_when_steady : 1;
-  const double aim = (!needs_reserve ? 1 : is_steady ? steady_aim : aim_while_shrinking) / caution_;
+  const double shrinking_aim = now.rounds <= 1 ? aim_in_first_round : aim_while_shrinking;
+  const double aim = (!needs_reserve ? 1 : is_steady ? steady_aim : shrinking_aim) / caution_;
   const bool waits = waits_for_queue(estimate, now, budget);
   if (const double for_pages = budget - estimate.queue - estimate.disks; for_pages > 0 && !waits)
     decision.switchover_limit = Bytes(static_cast<std::uint64_t>(estimate.dirty_bytes_in(aim * for_pages)));

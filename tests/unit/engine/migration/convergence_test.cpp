@@ -158,6 +158,21 @@ Measurement wide_area(Bytes under_way) {
   return m;
 }
 
+TEST(Convergence, OnASharedPortLittleOfTheFirstRoundIsLeftForThePause) {
+  const auto limit_in_round = [](unsigned round) {
+    Convergence c(Policy{.downtime_max = 300ms}, 20ms);
+    const Measurement now{.time = TimePoint{},
+                          .rounds = round,
+                          .remaining = MiB(100),
+                          .link = BitRate(8'000'000'000),
+                          .rate_may_drop = true};
+    return c.decide(now).switchover_limit;
+  };
+  EXPECT_GT(limit_in_round(1), Bytes(0));
+  EXPECT_LT(limit_in_round(1), MiB(50));
+  EXPECT_GT(limit_in_round(2), MiB(100));
+}
+
 TEST(Convergence, QueuesThatAreEmptyAtTheStopAreNotForecast) {
   Convergence c(Policy{}, 15ms);
   const Decision d = c.decide(wide_area(KiB(64)));
