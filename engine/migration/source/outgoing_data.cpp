@@ -87,9 +87,7 @@ Measurement DataPath::measure() const {
   const BitRate whole = std::max(sent.link, line ? line->rate() : BitRate(0));
   const Duration disks =
       whole > BitRate(0) ? transfer_time(attempt_.pipes->on_the_wire(disks_behind()), whole) : Duration(0);
-  // A crowded datacenter port is classified as hybrid, because each path gets only a share of it.
-  const bool shares_near_port =
-      path.rtt_min < mode::Detector::near_rtt && attempt_.agent->outgoing.size() - attempt_.agent->resting.size() > 1;
+  const bool has_others = attempt_.agent->outgoing.size() - attempt_.agent->resting.size() > 1;
   return {.time = attempt_.agent->platform.now(),
           .rounds = passes_.of(guest),
           .remaining = sent.hot.with(guest.remaining),
@@ -104,7 +102,8 @@ Measurement DataPath::measure() const {
           .retransmits = path.segments_retransmitted,
           .disks_take = disks - std::min(disks, path.rtt_min),
           .zero_bytes_read = sent.zero_read,
-          .rate_may_drop = !sender_ || strategy_.path_is_fast() || shares_near_port};
+          .rate_may_drop = !sender_ || strategy_.path_is_fast(),
+          .shares_host = has_others && path.rtt_min < mode::Detector::near_rtt};
 }
 
 Bytes DataPath::disks_behind() const {

@@ -157,9 +157,10 @@ Decision Convergence::decide(const Measurement& now) {
 
   // Rounds shrink slowly while hot pages wait, and a share of a port can halve during the pause. Either
   // would otherwise pause the guest on a prediction just below the limit.
-  const bool needs_reserve = now.rate_may_drop || (decision.room_for_hot > Bytes(0) && can_throttle(now));
+  const bool needs_reserve =
+      now.rate_may_drop || now.shares_host || (decision.room_for_hot > Bytes(0) && can_throttle(now));
   const double steady_aim = can_throttle(now) ? aim_when_steady : 1;
-  const double shrinking_aim = now.rounds <= 1 ? aim_in_first_round : aim_while_shrinking;
+  const double shrinking_aim = now.shares_host && now.rounds <= 1 ? aim_in_first_round : aim_while_shrinking;
   const double aim = (!needs_reserve ? 1 : is_steady ? steady_aim : shrinking_aim) / caution_;
   const bool waits = waits_for_queue(estimate, now, budget);
   if (const double for_pages = budget - estimate.queue - estimate.disks; for_pages > 0 && !waits)

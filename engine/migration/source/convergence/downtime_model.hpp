@@ -27,6 +27,7 @@ struct Measurement {
   Duration disks_take{0};         // for what has not arrived of disks that travel
   Bytes zero_bytes_read{0};       // of guest_bytes_read
   bool rate_may_drop = false;     // `link` is a share of a port that other migrations can join at any moment
+  bool shares_host = false;       // other migrations leave this host, and the path is near: CPUs or the port limit it
 };
 
 struct DowntimeEstimate {

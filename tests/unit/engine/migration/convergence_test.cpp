@@ -158,14 +158,14 @@ Measurement wide_area(Bytes under_way) {
   return m;
 }
 
-TEST(Convergence, OnASharedPortLittleOfTheFirstRoundIsLeftForThePause) {
+TEST(Convergence, BesideOtherMigrationsLittleOfTheFirstRoundIsLeftForThePause) {
   const auto limit_in_round = [](unsigned round) {
     Convergence c(Policy{.downtime_max = 300ms}, 20ms);
     const Measurement now{.time = TimePoint{},
                           .rounds = round,
                           .remaining = MiB(100),
                           .link = BitRate(8'000'000'000),
-                          .rate_may_drop = true};
+                          .shares_host = true};
     return c.decide(now).switchover_limit;
   };
   EXPECT_GT(limit_in_round(1), Bytes(0));
