@@ -40,7 +40,7 @@ run_integration() {
 run_chaos() {
   local scenario seeds divisor=1 output
   [[ $# -eq 0 || $* == --short ]] || fail "unknown option '$*'; expected --short"
-  [[ $# -eq 0 ]] || divisor=10
+  [[ $# -eq 0 ]] || divisor=50
   while read -r -u 3 scenario seeds; do
     output=$("$root/dwcp" explore "$root/scenarios/$scenario.yaml" --seeds "1..$((seeds / divisor))" --time 60min \
       --jobs "$(nproc)" --quiet --out "$root/build/explored") || fail "$output"

@@ -116,19 +116,20 @@ run_graph_tool() {
 
 # ./dwcp test --suites [NAME...]: the scenario suites that have baselines, with one seed each, and their figures against those.
 run_suites() {
-  local said suite selected=()
+  local said suite selected=() partial=()
+  [[ $# -eq 0 ]] || partial=(--partial)
   [[ $# -gt 0 ]] || for suite in "$root"/reports/baselines/*.json; do set -- "$@" "$(basename "$suite" .json)"; done
   for suite in "$@"; do selected+=(--suite "$suite"); done
   cd "$root" || exit
   rm -rf build/suites # results of earlier calls
   said=$(./dwcp run "${selected[@]}" --jobs "$(nproc)" --out build/suites) || { tail -n 300 <<<"$said" >&2; exit 1; }
   grep 'runs passed' <<<"$said" | sed 's/^ */suites: /'
-  ./dwcp gate --baseline reports/baselines build/suites --quiet | sed '1s/^/gate: /'
+  ./dwcp gate --baseline reports/baselines build/suites "${partial[@]}" --quiet | sed '1s/^/gate: /'
   exit 0
 }
 
 run_tests() {
-  local preset=release excluded=slow arguments=() build_only=''
+  local preset=release excluded=slow arguments=() build_only='' long=''
   [[ ${1-} != --lab || ${2-} != stress ]] || run_stress "${@:3}"
   [[ ${1-} != --lab ]] || run_lab "${@:2}"
   [[ ${1-} != --mutants ]] || run_mutants "${@:2}"
@@ -141,16 +142,19 @@ run_tests() {
   for argument in "$@"; do
     case $argument in
       --help | -h) usage | sed -n '/^\.\/dwcp test/,/^\.\/dwcp fuzz/p' | sed '$d' && return 0 ;;
-      --slow) excluded= ;;
+      --long) long=1 ;;
+      --slow) excluded='' long=1 ;;
       --build-only) build_only=1 ;;
       --update-snapshots) export DWCP_UPDATE_SNAPSHOTS=1 ;;
-      --asan | --tsan) preset=${argument#--} ;;
+      --asan | --tsan) preset=${argument#--} long=1 ;;
+      -[RLE]* | --*-regex | --rerun-failed) arguments+=("$argument") long=1 ;;
       *) arguments+=("$argument") ;;
     esac
   done
   # A test that measures, or that would take minutes under a sanitizer, is labelled release_only.
   [[ $preset == release ]] || excluded=${excluded:+$excluded|}release_only
   [[ -z $excluded ]] || arguments+=(-LE "^($excluded)\$")
+  [[ -n $long ]] || arguments+=(-E "^($(paste -sd '|' "$root/tests/long.txt"))\$")
 
   build_tests "$preset" "$excluded"
   [[ -z $build_only ]] || return 0
@@ -165,4 +169,5 @@ run_tests() {
     fail "tests failed; the log is build/$preset/test.log"
   }
   show_test_results "$folder/test.log"
+  [[ -n $long ]] || say "left out the $(wc -l <"$root/tests/long.txt") tests in tests/long.txt; --long adds them"
 }

@@ -12,7 +12,7 @@ import lab_shards
 import tallies
 from shard import OUT, Command, Refusal, Shard
 
-# The default tests take half an hour on two CPUs, and several times that under a sanitizer or with the slow ones.
+# The short and long tests take half an hour on two CPUs, and several times that under a sanitizer or with slow ones.
 CTEST_SHARDS = 16
 # All scenarios together take over two hours, so a fifth of any one fits a shard.
 CHAOS_SHARDS = 5

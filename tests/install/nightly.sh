@@ -23,4 +23,4 @@ if (run_tests --nightly asan msan) 2>output; then fail "--nightly accepts an unk
 grep -q "unknown nightly part 'msan'" output || fail "--nightly asan msan: $(<output)"
 
 if (run_tests --chaos --short) >output; then fail "--chaos passes despite a failing scenario"; fi
-grep -q 'three-hosts.yaml --seeds 1..50 ' calls || fail "--chaos --short: $(<calls)"
+grep -q 'three-hosts.yaml --seeds 1..10 ' calls || fail "--chaos --short: $(<calls)"
