@@ -13,12 +13,14 @@ import sys
 import sysconfig
 import tempfile
 from collections import defaultdict
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 EXEMPT = ROOT / "cmake/lint/exempt.txt"
 FORWARDING = Path("cmake/forwarding")  # the released paths of headers that have moved
+PYTHON_CONFIG = Path("cmake/lint/python.cfg")
 BASE_COMMIT = "cc020838"
 PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "dwcp/lint"
 STAMPS_MAX = 2000
@@ -110,22 +112,26 @@ def with_includes(files: list[Path]) -> list[Path]:
     return queue
 
 
-def cached_clang_tidy(files: list[Path], flags: list[str]) -> str:
-    """Skip a unit that has passed with the same sources, rules and tool, in any checkout."""
-    tool = shutil.which("clang-tidy-22")
-    key = hashlib.sha256(repr((files, [flag.replace(str(ROOT), "") for flag in flags],
-                               tool and os.stat(tool).st_mtime_ns)).encode())
-    for path in (Path(__file__), Path(".clang-tidy"), *with_includes(files)):
+def cached(program: str, arguments: object, inputs: list[Path], run: Callable[[], str]) -> str:
+    """Skip a check that has passed with the same inputs, rules and tool, in any checkout."""
+    tool = shutil.which(program)
+    key = hashlib.sha256(repr((program, arguments, tool and os.stat(tool).st_mtime_ns)).encode())
+    for path in (Path(__file__), *inputs):
         key.update(hashlib.sha256(path.read_bytes()).digest())
     stamp = PASSED / key.hexdigest()
-    findings = "" if stamp.exists() else clang_tidy(files, flags)
+    findings = "" if stamp.exists() else run()
     if not findings:
-        with contextlib.suppress(OSError):  # without a cache, the unit is checked again next time
+        with contextlib.suppress(OSError):  # without a cache, the check runs again next time
             PASSED.mkdir(parents=True, exist_ok=True)
             stamp.touch()
             for old in sorted(PASSED.iterdir(), key=os.path.getmtime)[:-STAMPS_MAX]:
                 old.unlink()
     return findings
+
+
+def cached_clang_tidy(files: list[Path], flags: list[str]) -> str:
+    return cached("clang-tidy-22", (files, [flag.replace(str(ROOT), "") for flag in flags]),
+                  [Path(".clang-tidy"), *with_includes(files)], lambda: clang_tidy(files, flags))
 
 
 def lint_unit(path: Path) -> Path:
@@ -137,28 +143,39 @@ def lint_unit(path: Path) -> Path:
     return Path(*path.parent.parts[:2 if path.parts[0] == "hypervisor" else 1])
 
 
+def cached_mypy(files: list[Path]) -> str:
+    """Check the files of one directory. They can import their siblings and the module dwcp."""
+    importable = sorted({*files[0].parent.glob("*.py*"), *Path("bindings/python").rglob("*.py*")})
+    inputs = [PYTHON_CONFIG, *files, *(path for path in importable if path.suffix in SUFFIXES)]
+    return cached("mypy", inputs, inputs,
+                  lambda: check(["mypy", f"--config-file={PYTHON_CONFIG}", "--scripts-are-modules"], *files))
+
+
+def grouped(files: list[Path], unit: Callable[[Path], Path]) -> list[list[Path]]:
+    groups: dict[Path, list[Path]] = defaultdict(list)
+    for path in files:
+        groups[unit(path)].append(path)
+    return list(groups.values())
+
+
 def mypy(files: list[Path]) -> str:
-    """Check one file at a time, because scripts in different directories share module names."""
-    tool = ["mypy", "--config-file=cmake/lint/python.cfg"]
+    """Check one directory at a time, because scripts in different directories share module names."""
     sources = [path for path in files if path.parts[0] != "tests" and not re.search("^test_|_test$", path.stem)]
-    return "".join(check(tool, path) for path in sources)
+    return "".join(map(cached_mypy, grouped(sources, lambda path: path.parent)))
 
 
 def lint(files: list[Path], flags: list[str]) -> str:
     cpp, shell, python, go, rust = ([path for path in files if language(path) == name]
                                     for name in ("c++", "shell", "python", "go", "rust"))
-    directories: dict[Path, list[Path]] = defaultdict(list)
-    for path in cpp:
-        directories[lint_unit(path)].append(path)
     tools = [(["clang-format-14", "--style=file:.clang-format", "--dry-run", "-Werror"], cpp),
              (["shellcheck", "--external-sources", "--exclude=SC1091"], shell),
              (["gofmt", "-d"], go),
              (["rustfmt", "--check", "--edition=2021"], [path for path in rust if path.stem != "generated"]),
-             (["flake8", "--config=cmake/lint/python.cfg"], python)]
+             (["flake8", f"--config={PYTHON_CONFIG}"], python)]
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         jobs = [pool.submit(check, tool, *paths) for tool, paths in tools if paths]
         jobs.append(pool.submit(mypy, python))
-        jobs += [pool.submit(cached_clang_tidy, paths, flags) for paths in directories.values()]
+        jobs += [pool.submit(cached_clang_tidy, paths, flags) for paths in grouped(cpp, lint_unit)]
         return "".join(job.result() for job in jobs)
 
 

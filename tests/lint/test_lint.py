@@ -56,6 +56,13 @@ class Lint(unittest.TestCase):
         self.write("tests/untyped.py", UNTYPED)
         self.assertIn("3 files passed", self.lint(0))
 
+    def test_a_file_that_passed_is_checked_again_when_its_import_changes(self):
+        self.write("tools/user.py", "from value import VALUE\n\nNUMBER: int = VALUE\n")
+        self.write("tools/value.py", "VALUE = 1\n")
+        self.lint(0, "tools/user.py")
+        self.write("tools/value.py", "VALUE = 'one'\n")
+        self.assertIn("[assignment]", self.lint(1, "tools/user.py"))
+
     def test_named_files(self):
         self.assertIn("old.hpp:1:", self.lint(1, "old.hpp"))
         self.assertIn("missing.cpp: expected", self.lint(2, "missing.cpp"))
