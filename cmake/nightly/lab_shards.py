@@ -15,7 +15,7 @@ from shard import Command, Refusal, Shard
 
 MIGRATION, RDMA = "tests/lab/migration/run", "tests/lab/rdma/run"
 BUILD = ("./dwcp", "test", "--lab", "--list")  # checks for root, and builds before it lists
-BUILD_RELEASES = ("tests/lab/migration/released.py", "--all")
+BUILD_RELEASE = "tests/lab/migration/released.py"
 USUAL_LIMIT_S = 1200  # a case with a longer timeout gets a shard of its own
 TIMEOUT_FACTOR = 3  # the usual timeout is several times what a case takes on a busy machine
 GROUP_MINUTES = 27  # four usual cases
@@ -25,7 +25,7 @@ WAITING_MINUTES = {"staging.for_an_hour": 65}  # its time is what it tests, so i
 class Case(NamedTuple):
     name: str
     limit_s: float
-    needs_releases: bool
+    release: str | None  # the commit of a released agent that it uses
 
     @property
     def module(self) -> str:
@@ -48,14 +48,15 @@ def listing(root: Path, runner: str, *options: str) -> str:
 def groups(cases: Sequence[Case]) -> list[list[Case]]:
     found: list[list[Case]] = []
     for case in cases:
-        if not found or sum(other.minutes for other in found[-1]) + case.minutes > GROUP_MINUTES:
+        if (not found or case.release != found[-1][0].release  # building a release takes longer than most cases
+                or sum(other.minutes for other in found[-1]) + case.minutes > GROUP_MINUTES):
             found.append([])
         found[-1].append(case)
     return found
 
 
-def migration_shard(name: str, cases: Sequence[str], minutes: float, needs_releases: bool = False) -> Shard:
-    builds: tuple[Command, ...] = (BUILD, BUILD_RELEASES) if needs_releases else (BUILD,)
+def migration_shard(name: str, cases: Sequence[str], minutes: float, release: str | None = None) -> Shard:
+    builds: tuple[Command, ...] = (BUILD, (BUILD_RELEASE, release)) if release else (BUILD,)
     return Shard(name, builds, (MIGRATION, "--exact", *cases), partial(tallies.lab, cases), "cases", minutes)
 
 
@@ -66,7 +67,7 @@ def shards(root: Path) -> Iterator[Shard]:
         for number, group in enumerate(found, 1):
             yield migration_shard(f"lab/{module}-{number}" if len(found) > 1 else f"lab/{module}",
                                   [case.name for case in group], sum(case.minutes for case in group),
-                                  any(case.needs_releases for case in group))
+                                  group[0].release)
     # All cases share one boot of a guest, which has a timeout of 30 minutes.
     yield Shard("lab/rdma", (BUILD,), (RDMA, "--or-skip"), partial(tallies.lab, listing(root, RDMA).split()),
                 "cases", 15)

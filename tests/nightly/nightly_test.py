@@ -26,6 +26,7 @@ case $* in
 esac
 """
 CASES = [*((f"many.case_{number}", 1200) for number in range(6)), ("many.long", 3600), ("one.kvm", 1200)]
+RELEASES = {"one.kvm": "abc1234"}
 
 
 class NightlyCase(unittest.TestCase):
@@ -39,7 +40,7 @@ class NightlyCase(unittest.TestCase):
             self.write(program, STAND_IN).chmod(0o755)
         for target in "ab":
             self.write(f"tests/fuzz/{target}/CMakeLists.txt", "")
-        self.write("cases.json", json.dumps([{"name": name, "limit_s": limit, "needs_releases": name == "one.kvm"}
+        self.write("cases.json", json.dumps([{"name": name, "limit_s": limit, "release": RELEASES.get(name)}
                                              for name, limit in CASES]))
         self.write(".gitignore", "/build/\n__pycache__/\n")
         self.behave()
@@ -196,7 +197,7 @@ class Parts(NightlyCase):
         groups = [call.split()[1:] for call in self.calls() if call.startswith("--exact")]
         self.assertEqual([len(group) for group in groups], [4, 2, 1, 1])
         self.assertEqual(sum(groups, []), [name for name, _ in CASES])
-        self.assertEqual(self.calls()[-3:-1], ["--all", "--exact one.kvm"])
+        self.assertEqual(self.calls()[-3:-1], ["abc1234", "--exact one.kvm"])
 
     def test_a_lab_that_skips_or_omits_cases_does_not_pass(self):
         self.write("build/behaviour", """case $* in

@@ -91,9 +91,9 @@ def many_guests(short):
     return f"{4 * rounds} failovers started the earlier disks"
 
 
-def downgrade(short):
+@released.needed(released.BEFORE_OWN_INDEX)
+def downgrade(short, old):
     """The latest release would start an earlier point with the disk that has the same name now, so it must see none."""
-    old = released.program(commit=released.BEFORE_OWN_INDEX)
     with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b):
         guest = TwoDisks(a, b, "web")
         wait_known(a, guest.name)
@@ -118,5 +118,4 @@ def downgrade(short):
     return f"it lists the points {numbers}, and starts the newest"
 
 
-downgrade.limit_s = 1200 + released.LIMIT_S
 CASES = [many_guests, downgrade]

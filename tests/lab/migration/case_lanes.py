@@ -54,8 +54,9 @@ def kills_and_cuts(short):
     return faults(short)
 
 
-def with_the_latest_release(short):
-    return faults(short, {"B": released.program(commit=released.LATEST)})
+@released.needed(released.LATEST)
+def with_the_latest_release(short, old):
+    return faults(short, {"B": old})
 
 
 def peak_mib(agent):

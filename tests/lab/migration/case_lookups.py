@@ -81,14 +81,15 @@ def onto_replica(short):
         return f"{found} MiB read from the replica, {sent} MiB sent"
 
 
-def released_agent(short):
-    with aged("files", programs={"A": released.program(commit=released.BEFORE_LOOKUPS)}) as (guest, agents):
+@released.needed(released.BEFORE_LOOKUPS)
+def released_agent(short, old):
+    with aged("files", programs={"A": old}) as (guest, agents):
         found = [move(guest, agents), move(guest, agents)]
         expect_intact(guest)
         expect(found == [0, 0], f"an agent without lookups read {found} MiB from disk")
         return "both ways without lookups"
 
 
-stale_index.limit_s = copied_disk.limit_s = onto_replica.limit_s = 3600  # the first use ages the guest
-released_agent.limit_s = 3600 + released.LIMIT_S
+# The first use ages the guest.
+stale_index.limit_s = copied_disk.limit_s = onto_replica.limit_s = released_agent.limit_s = 3600
 CASES = [stale_index, copied_disk, onto_replica, released_agent]

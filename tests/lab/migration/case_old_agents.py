@@ -34,9 +34,10 @@ def moves(stage, *ways):
             stage.lab.other(stage.here()).path(stage.guest.disk.path).unlink(missing_ok=True)
 
 
-def both_ways(short):
+@released.needed(released.COMMIT)
+def both_ways(short, old):
     """Host A has the released agent, B today's. Then A is upgraded, and goes on with the journal that the old one left."""
-    with Stage(load=LOAD, disk=Disk(mib=64), programs={"A": released.program()}) as stage:
+    with Stage(load=LOAD, disk=Disk(mib=64), programs={"A": old}) as stage:
         moves(stage, [], ["--post-copy"])
         stage.must_be_whole()
         agent = stage.agents[stage.lab.a]
@@ -60,16 +61,18 @@ def refused(stage, expected):
     return reason
 
 
-def disk_that_exists(short):
+@released.needed(released.COMMIT)
+def disk_that_exists(short, old):
     """The old agent would write over another guest's disk."""
-    with Stage(load=LOAD, disk=Disk(mib=64), programs={"A": released.program()}) as stage:
+    with Stage(load=LOAD, disk=Disk(mib=64), programs={"A": old}) as stage:
         stage.guest.disk.create(stage.lab.b)
         return refused(stage, "the source's agent is")
 
 
-def disk_in_the_network(short):
+@released.needed(released.COMMIT)
+def disk_in_the_network(short, old):
     """The old agent would copy it onto itself."""
-    with Stage(load=LOAD, disk=ServedDisk(mib=64, format="raw"), programs={"A": released.program()}) as stage:
+    with Stage(load=LOAD, disk=ServedDisk(mib=64, format="raw"), programs={"A": old}) as stage:
         return refused(stage, "the source's agent is")
 
 

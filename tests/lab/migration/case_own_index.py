@@ -204,9 +204,9 @@ def terabyte(short):
     return move_one(DISK_MIB, is_stale=False, padded_to=10**12)
 
 
-def released_agent(short):
+@released.needed(released.BEFORE_OWN_INDEX)
+def released_agent(short, old):
     """Only the new agent has a background index, so both directions must use the destination's."""
-    old = released.program(commit=released.BEFORE_OWN_INDEX)
     with Lab(Wan("delay=10ms,rate=100Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
         directory = share_storage(lab)
         kinds, found = ("raw", "overlay"), []
@@ -230,5 +230,4 @@ def released_agent(short):
         return f"{len(found) * len(guests)} migrations; the indexed guest read {min(found)} to {max(found)} MiB"
 
 
-released_agent.limit_s = 1200 + released.LIMIT_S
 CASES = [many_guests, oldest_libvirt, stale, large_disk, terabyte, released_agent]

@@ -250,8 +250,8 @@ def no_space(short):
         return "--wait ends with the reason if the replica does not fit"
 
 
-def last_release(short):
-    old = released.program(commit="a435e2f0")
+@released.needed(released.BEFORE_LOOKUPS)
+def last_release(short, old):
     with Lab(Switch()) as lab:
         a, b, _ = agents = joined(lab, None, witness="C", program=old)
         wait_until(lambda: all(Scene.votes(agent) == 3 for agent in agents), 90, "three voters", step=0.5)
@@ -275,6 +275,5 @@ def last_release(short):
         return "upgrade, downgrade, and repairs by both releases"
 
 
-last_release.limit_s = released.LIMIT_S
 CASES = [tampered_image, flipped_bit, clock_step_and_undo, renamed_guest, retargeted_replica, preflight, no_space,
          last_release]

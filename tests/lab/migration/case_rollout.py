@@ -1,4 +1,4 @@
-"""Three hosts go from the last release to today's agent as docs/upgrades.md says, and then through `dwcp rollout`."""
+"""Three hosts go from a release to today's agent as docs/upgrades.md says: by hand, and by `dwcp rollout`."""
 import contextlib
 import shlex
 import time
@@ -78,6 +78,7 @@ def roll_out(agents, guests, wait_for):
             if wait_for == "reboot":
                 agent.host.kill()
                 agent.host.start()
+            agent.program = PROGRAM  # what the hook has installed
             agent.start()
         with contextlib.suppress(OSError):  # this agent restarts too
             state = agents[0].get("/v1/rollout").get("state", state)
@@ -87,45 +88,59 @@ def roll_out(agents, guests, wait_for):
     return output
 
 
-def upgrade_and_roll_out(old, wait_for="restart"):
+@contextlib.contextmanager
+def cluster(program, has_hook):
+    """Yield the agents, a guest on each host, and the settings with the hook. The caller must run it on each host."""
     with Lab(Switch()) as lab:
         hook, calls = Path(lab.a.folder) / "upgrade", Path(lab.a.folder) / "calls"
         hook.write_text(HOOK.format(calls=shlex.quote(str(calls))))
         hook.chmod(0o755)
         settings = f"hooks: {{upgrade: {hook}}}\n"
-        agents = a, b, _ = joined(lab, program=old)
+        agents = joined(lab, dict.fromkeys(lab.hosts, settings) if has_hook else None, program=program)
         try:
             guests = [Guest(lab, name=f"web-{n}", memory=128, load=LOAD) for n in (1, 2, 3)]
             for guest, agent in zip(guests, agents):
                 guest.start(agent.host)
                 guest.wait_filled()
-            wait_for_voters(a)
-            if old != PROGRAM:
-                check_absent_member(*agents, guests[0])
-                install(a, PROGRAM, settings)
-                check_mixed_cluster(a, b, guests[0])
-                install(a, old)  # the old release still opens what the new one has stored
-            for agent in agents:
-                install(agent, PROGRAM, settings)
-            output = roll_out(agents, guests, wait_for)
-            final = b.ask("rollout", "--finalize", "--json")
+            wait_for_voters(agents[0])
+            yield agents, guests, settings
+            final = agents[1].ask("rollout", "--finalize", "--json")
             if sorted(calls.read_text().split()) != ["A", "B", "C"] or final["cluster_version"] == "0.1":
                 raise Failed(f"hooks ran on {calls.read_text().split()}; {final}")
             if harmed := [health for guest in guests if not (health := guest.check()).whole]:
                 raise Failed(f"a guest took harm: {harmed}")
-            return output
         finally:
             for agent in agents:
                 agent.stop()
 
 
 def same_release(short):
-    return upgrade_and_roll_out(PROGRAM, "reboot")
+    with cluster(PROGRAM, has_hook=True) as (agents, guests, _):
+        return roll_out(agents, guests, "reboot")
 
 
-def from_last_release(short):
-    return upgrade_and_roll_out(released.program(commit=released.LATEST))
+@released.needed(released.LATEST)
+def by_hand_from_0_1b(short, old):
+    with cluster(old, has_hook=False) as (agents, guests, settings):
+        a, b, _ = agents
+        check_absent_member(*agents, guests[0])
+        install(a, PROGRAM, settings)
+        check_mixed_cluster(a, b, guests[0])
+        install(a, old)  # the old release still opens what the new one has stored
+        for agent in agents:
+            install(agent, PROGRAM, settings)
+        return roll_out(agents, guests, "restart")
 
 
-from_last_release.limit_s = released.LIMIT_S
-CASES = [same_release, from_last_release]
+@released.needed(released.BEFORE_OWN_INDEX)
+def from_0_3b(short, old):
+    """An old agent begins the rollout, and a new one ends it. Guests migrate between the releases."""
+    with cluster(old, has_hook=True) as (agents, guests, _):
+        before = agents[0].status()["version"]
+        output = roll_out(agents, guests, "restart")
+        if before in (after := [agent.status()["version"] for agent in agents]) or len(set(after)) != 1:
+            raise Failed(f"the agents ran {before}, and now run {after}")
+        return output
+
+
+CASES = [same_release, by_hand_from_0_1b, from_0_3b]

@@ -96,9 +96,9 @@ def staging_rests(short):
     return f"{rate:.0f} synchronisations a second"
 
 
-def released_agent(short):
+@released.needed(released.BEFORE_OWN_INDEX)
+def released_agent(short, old):
     """It cannot read the sections, so both directions leave the stream opaque, and staging is deferred."""
-    old = released.program(commit=released.BEFORE_OWN_INDEX)
     with Lab(Wan(LINK), libvirt="11") as lab, logs_kept_on_failure(lab), Agents(lab, programs={"B": old}) as agents:
         guest = SectionGuest(lab, "vm", True, True)
         progress = agents[lab.a].migrate("vm", lab.b, "--stage")["progress"]
@@ -111,5 +111,4 @@ def released_agent(short):
     return report["warnings"][0]
 
 
-released_agent.limit_s = 600 + released.LIMIT_S
 CASES = [many_guests, staging_rests, released_agent]

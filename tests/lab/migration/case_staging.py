@@ -127,8 +127,9 @@ def old_libvirt(short):
         return note
 
 
-def released_agent(short):
-    with Stage(Veth(), LIGHT, libvirt="11", programs={"B": released.program(commit=released.BEFORE_LOOKUPS)}) as stage:
+@released.needed(released.BEFORE_LOOKUPS)
+def released_agent(short, old):
+    with Stage(Veth(), LIGHT, libvirt="11", programs={"B": old}) as stage:
         agent = stage_guest(stage, state="deferred")
         note = progress(agent)["note"]
         switch_over(stage, agent)
@@ -215,7 +216,6 @@ def for_an_hour(short):
         return f"{HOLD_S} s, {sent >> 20} MiB, {summary(switch_over(stage, agent))}"
 
 
-released_agent.limit_s = released.LIMIT_S
 for_an_hour.limit_s = HOLD_S + 900
 CASES = [there_and_back, with_disk, interruptions, virsh_beside, fast_writer, old_libvirt, released_agent,
          idle_guest, guest_speed, under_kvm, for_an_hour]

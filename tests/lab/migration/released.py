@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The program dwcp of a released version, built from this repository's history: released.py [--jobs N] prints where it is.
+"""The program dwcp of a released version, built from this repository's history: released.py [COMMIT...] prints where it is.
 
 It is built as if it stood in this repository's place, in a mount namespace of its own: so the compiler's cache knows most of it.
 """
@@ -61,13 +61,21 @@ def program(jobs=None, commit: str = COMMIT) -> Path:
     return built
 
 
+def needed(commit: str):
+    """Decorates a lab case. The runner builds that release before the case's time starts, and passes its program."""
+    def mark(case):
+        case.release = commit
+        return case
+    return mark
+
+
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--jobs", type=int)
-    parser.add_argument("--all", action="store_true", help="every release that a case uses")
+    parser.add_argument("commits", nargs="*", metavar="COMMIT", default=[COMMIT], help=f"of {', '.join(ALL)}")
     options = parser.parse_args()
     try:
-        for release in ALL if options.all else [COMMIT]:
+        for release in options.commits:
             print(program(options.jobs, release))
     except Failed as failure:
         sys.exit(f"released: {failure}")
