@@ -24,6 +24,8 @@ set(DWCP_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined or thread"
 if(DWCP_SANITIZE)
   add_compile_options(-fsanitize=${DWCP_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${DWCP_SANITIZE})
+  # Applying millions of relocations would double the time of a short test.
+  string(APPEND CMAKE_EXE_LINKER_FLAGS " -no-pie")
 endif()
 if(DWCP_SANITIZE MATCHES thread)
   add_library(dwcp_tsan_suppressions OBJECT ${CMAKE_CURRENT_LIST_DIR}/tsan_suppressions.cpp)

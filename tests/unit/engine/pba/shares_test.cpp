@@ -61,7 +61,7 @@ std::vector<double> carried_out(std::vector<Transfer> transfers, bool equal = fa
     };
     Duration step = 1s;
     for (std::size_t i = 0; i < transfers.size(); ++i)
-      if (goes_on(transfers[i])) step = std::min(step, rest(i) + 1ns);
+      if (goes_on(transfers[i])) step = std::min(step - 1ns, rest(i)) + 1ns;
     now += step;
     for (std::size_t i = 0; i < transfers.size(); ++i) {
       Transfer& one = transfers[i];
