@@ -112,6 +112,9 @@ TEST_F(Loopback, ChunksArriveWholeAndAreAcknowledged) {
 
 // For a moment this process has no descriptor for a connection.
 TEST_F(Loopback, AnAcceptThatFailedIsNotTheLast) {
+#ifdef __SANITIZE_ADDRESS__
+  GTEST_SKIP() << "UBSan reads objects through a pipe, so without a free descriptor it calls their vptr invalid";
+#endif
   run([&]() -> Task<void> {
     Acceptor listening = acceptor();
     const int early = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);

@@ -87,7 +87,7 @@ class Emptying : public TwoNodes {
     a_.config.agent.session.connect_timeout = std::chrono::seconds(4);
     a_.life = [this](Node& node) -> Task<void> {
       const auto life = std::make_shared<Life>(node);
-      life_ = life;
+      life_ = life.get();
       auto body = [life, &node](platform::Scope& scope) -> Task<void> {
         scope.spawn(life->cluster.run());
         scope.spawn(life->plans.run());
@@ -96,10 +96,7 @@ class Emptying : public TwoNodes {
       co_await platform::in_scope(node.platform(), body);
     };
   }
-  ~Emptying() override {
-    a_.kill();
-    life_.reset();
-  }
+  ~Emptying() override { a_.kill(); }
   // One of them has more room, and is not there.
   struct TwoOthers final : Others {
     std::vector<std::string> names() const override { return {"gone", "host-b"}; }
@@ -138,7 +135,7 @@ class Emptying : public TwoNodes {
     return host.call<std::string>([](Node& node) -> Task<std::string> { co_return node.door().objection(); });
   }
 
-  std::shared_ptr<Life> life_;
+  Life* life_ = nullptr;  // owned by the node's coroutine, because its timers must not outlive the platform
 };
 
 TEST_F(Emptying, MovesAllAndStaysEmptyUntilReleased) {
