@@ -6,6 +6,12 @@ set -eu
 folder=$1 hostname=$2 limit=$3 assets=$4 modules=$5 overlay=${6-}
 
 mount --make-rprivate /
+# A private copy of /etc. A file bound over the machine's own is unmounted as soon as a package replaces that file, as useradd does.
+mkdir -p "$folder/etc"
+mount -t tmpfs -o mode=755 tmpfs "$folder/etc"
+cp -a /etc/. "$folder/etc"
+cp --remove-destination "$folder"/{hosts,passwd,group} "$folder/etc"
+mount --bind "$folder/etc" /etc
 for path in /etc/libvirt /var/lib/libvirt /var/cache/libvirt /var/log/libvirt /run; do
   mkdir -p "$folder/root$path" "$path"
   mount --bind "$folder/root$path" "$path"
@@ -13,7 +19,6 @@ done
 # QEMU's user may not enter every folder in which a repository lies.
 mkdir -p /run/lock /run/libvirt /run/lab
 mount --bind "$assets" /run/lab
-for file in hosts passwd group; do mount --bind "$folder/$file" "/etc/$file"; done
 hostname "$hostname"
 # A host that is started again has a new kernel, as far as its programs see; at first both hosts have the machine's, and its devices.
 if [[ -e $folder/started ]]; then

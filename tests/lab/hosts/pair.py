@@ -3,6 +3,7 @@ import contextlib
 import json
 import os
 import shutil
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -34,8 +35,12 @@ class Lab:
         self.up()
         return self
 
-    def __exit__(self, *_):
-        self.down()
+    def __exit__(self, _, error, __):
+        try:
+            if isinstance(error, Exception):
+                print(f"the hosts' logs are in {self._keep_logs()}", flush=True)
+        finally:
+            self.down()
 
     def __getitem__(self, name: str) -> Host:
         return self.hosts[name]
@@ -101,6 +106,14 @@ class Lab:
         lab.assets = setup.ready(lab.libvirt)
         lab._make_hosts()
         return lab
+
+    def _keep_logs(self) -> Path:
+        kept = Path(tempfile.mkdtemp(prefix="dwcp-lab-logs-"))
+        for host in self.hosts.values():
+            (kept / host.name).mkdir()
+            for log in (*host.folder.glob("agent-*.log"), *host.path("/var/log/libvirt").rglob("*.log")):
+                shutil.copy(log, kept / host.name)
+        return kept
 
     def _names(self):
         return (*state.HOST_NAMES, "C") if isinstance(self.link, Switch) else state.HOST_NAMES

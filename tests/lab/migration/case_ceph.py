@@ -12,14 +12,14 @@ from hosts import Guest, Lab, Load, wait_until
 from hosts.ceph import Ceph
 from replicated import VM, cluster, disks_of, guest_io, next_point
 from shapes import shell
-from staged import logs_kept_on_failure, succeed, wait_known
+from staged import succeed, wait_known
 
 WRITING = Load(fill=8, dirty=0, working_set=1, check=2, beat_ms=50, tick_ms=50, disk=1, span=2)
 
 
 @contextlib.contextmanager
 def sites():
-    with (Lab(RemoteSite("delay=5ms,rate=200Mbit/s"), libvirt="debian13") as lab, logs_kept_on_failure(lab),
+    with (Lab(RemoteSite("delay=5ms,rate=200Mbit/s"), libvirt="debian13") as lab,
           Ceph(lab.folder / "ceph", lab["C"].address, ["ip", "netns", "exec", lab["C"].namespace]) as ceph,
           cluster(lab) as (a, b)):
         for agent in a, b:

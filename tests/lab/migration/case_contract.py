@@ -7,7 +7,6 @@ from pathlib import Path
 
 from bare import IMAGES, define, expect, file_disk
 from hosts import Lab, cache, wait_until
-from staged import logs_kept_on_failure
 
 BUILD = Path(os.environ.get("DWCP_BUILD") or cache.repository / "build" / "release")
 PROGRAM = BUILD / "tests/lab/contract/test_lab_contract"
@@ -66,7 +65,7 @@ def hypervisor_port(short):
     expect(PROGRAM.exists(), f"{PROGRAM} is not built; build the target test_lab_contract")
     cases, failures = list_cases(), []
     expect(cases, "GTEST_FILTER selects no case")
-    with Lab(libvirt="11") as lab, logs_kept_on_failure(lab):
+    with Lab(libvirt="11") as lab:
         set_workers(lab.a, SOURCE_WORKERS)
         for case in cases:
             reset_guests(lab)

@@ -7,7 +7,7 @@ import released
 from bare import IMAGES, define, expect
 from hosts import Lab, Switch, wait_until
 from replicated import MIB, cluster, create_image, disk_xml, dwcp, files_of
-from staged import logs_kept_on_failure, wait_known
+from staged import wait_known
 
 
 class TwoDisks:
@@ -77,7 +77,7 @@ class TwoDisks:
 def many_guests(short):
     """Every other failover rewinds the replica itself, and the others make a copy."""
     changes, rounds = [TwoDisks.remove, TwoDisks.replace, TwoDisks.shrink_and_grow], 2 if short else 20
-    with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
+    with Lab(Switch()) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
         guests = [TwoDisks(a, b, f"vm{number}") for number in range(4)]
         wait_known(a, *(guest.name for guest in guests))
         list(pool.map(lambda guest: dwcp(a, "replicate", guest.name, "--to", "B", "--wait"), guests))
@@ -94,7 +94,7 @@ def many_guests(short):
 @released.needed(released.BEFORE_OWN_INDEX)
 def downgrade(short, old):
     """The latest release would start an earlier point with the disk that has the same name now, so it must see none."""
-    with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b):
+    with Lab(Switch()) as lab, cluster(lab) as (a, b):
         guest = TwoDisks(a, b, "web")
         wait_known(a, guest.name)
         dwcp(a, "replicate", guest.name, "--to", "B", "--wait")

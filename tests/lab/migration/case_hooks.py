@@ -9,7 +9,6 @@ from bare import expect, expect_completed, expect_refused
 from hosts import Lab, Switch, apt, wait_until
 from reachable import HOOKS, EchoGuest, hook_settings
 from shapes import Shape, nic, shell
-from staged import logs_kept_on_failure
 
 MANUAL = HOOKS.parents[1] / "docs/migration-hooks.md"
 ROUTER = """protocol device {}
@@ -33,7 +32,7 @@ def start_routing(lab):
 def routed_sites(short):
     rounds, stalls = 2 if short else 20, []
     apt.install(["bird2"])
-    with Lab(Switch(), libvirt="11") as lab, logs_kept_on_failure(lab):
+    with Lab(Switch(), libvirt="11") as lab:
         start_routing(lab)
         guests = [EchoGuest(lab, number, "<source bridge='br0'/>") for number in range(4)]
         (lab.folder / "routes").write_text("".join(f"{guest.name} {guest.address} br0\n" for guest in guests))
@@ -80,7 +79,7 @@ bridge=$(echo "$DWCP_DEFINITION" | sed -n "s/.*bridge='\(.*\)'.*/\1/p")
 ip link add $bridge type bridge || exit
 [ -e /run/hung ] || { touch /run/hung; sleep 60; }"""
     shape = Shape("", nic("bridge", "br9"), before="ip link add br9 type bridge")
-    with (Lab(libvirt="11") as lab, logs_kept_on_failure(lab),
+    with (Lab(libvirt="11") as lab,
           Agents(lab, hook_settings(lab, script, "prepare", "rollback")) as agents):
         shape.start(lab)
         forecast = agents[lab.a].migrate("vm", lab.b, "--dry-run")

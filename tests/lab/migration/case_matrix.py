@@ -15,7 +15,6 @@ from hosts import Failed, Lab, Veth, apt
 from hosts.ceph import Ceph
 from hosts.stacks import HOLD
 from shapes import DATA, DATA_BYTES, SHAPES, Shape, clean, shell
-from staged import logs_kept_on_failure
 
 RBD = "Ceph RBD"
 
@@ -81,7 +80,7 @@ def selected_shapes(lab, stack):
 def column(heading, libvirt, qemu_arguments=()):
     apt.install(["ovmf", "swtpm", "swtpm-tools"])
     cells, failures, data = {}, [], os.urandom(DATA_BYTES)
-    with Lab(Veth("100mbit"), libvirt=libvirt) as lab, logs_kept_on_failure(lab), contextlib.ExitStack() as stack:
+    with Lab(Veth("100mbit"), libvirt=libvirt) as lab, contextlib.ExitStack() as stack:
         for host in lab.hosts.values():
             enable_swtpm(host)
             host.path(DATA).write_bytes(data)

@@ -9,7 +9,7 @@ from hosts import Guest, Lab, Load, wait_until
 from hosts.stacks import HOLD
 from reachable import HOOKS, IDLE, EchoGuest, hook_settings
 from shapes import shell
-from staged import logs_kept_on_failure, succeed
+from staged import succeed
 
 PORT = "0a000000-0000-4000-8000-000000000001"
 # All state is in each host's own /run. The datapath runs in user space, and the tunnels have a link of their own.
@@ -43,7 +43,7 @@ def stage(agent, guest, state):
 def staging(short):
     """The default machine type stays staged with the property that the manual names, and is deferred without it."""
     rounds = 2 if short else 20
-    with Lab(libvirt="newest") as lab, logs_kept_on_failure(lab), Agents(lab) as agents:
+    with Lab(libvirt="newest") as lab, Agents(lab) as agents:
         plain, *guests = (Guest(lab, f"g{number}", 128, IDLE, qemu_arguments=HOLD if number else ())
                           for number in range(5))
         for guest in plain, *guests:
@@ -98,12 +98,12 @@ def check_after_each(lab, moves):
 
 def post_copy_without_dwcp(short):
     """No agent runs, so damage here is QEMU's or libvirt's."""
-    with Lab(libvirt="newest") as lab, logs_kept_on_failure(lab):
+    with Lab(libvirt="newest") as lab:
         return check_after_each(lab, [post_copy_by_virsh] * (2 if short else 40))
 
 
 def post_copy_after_dwcp(short):
-    with Lab(libvirt="newest") as lab, logs_kept_on_failure(lab), Agents(lab) as agents:
+    with Lab(libvirt="newest") as lab, Agents(lab) as agents:
         def encoded(guest, source):
             expect_completed(agents[source].migrate(guest.name, lab.other(source), "--encode"))
 
@@ -128,7 +128,7 @@ def start_ovn(lab, guest):
 
 def ovn_port(short):
     """A staged copy never claims the guest's port, and a client's connection survives the switchover."""
-    with Lab(libvirt="newest") as lab, logs_kept_on_failure(lab):
+    with Lab(libvirt="newest") as lab:
         def claims(host):
             return host.path("/run/ovn/ovn-controller.log").read_text().count(f"Changing chassis for lport {PORT}")
 

@@ -14,7 +14,6 @@ from agents import Agents
 from bare import expect, expect_completed
 from hosts import Disk, Guest, Lab, Load, Wan, initramfs, kernel, wait_until
 from padded_index import pad
-from staged import logs_kept_on_failure
 
 MIB = 1 << 20
 LOAD = Load(fill=24, zero=0, text=0, dirty=0, check=2, beat_ms=50, tick_ms=50)
@@ -102,7 +101,7 @@ def start_guests(lab, directory, count):
 
 
 def many_guests(short):
-    with Lab(Wan("delay=10ms,rate=200Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
+    with Lab(Wan("delay=10ms,rate=200Mbit/s"), libvirt="11") as lab:
         directory = share_storage(lab)
         kinds = "raw", "overlay", "compressed", "nbd"
         guests = start_guests(lab, directory, len(kinds))
@@ -140,7 +139,7 @@ def many_guests(short):
 
 def oldest_libvirt(short):
     """Its QEMU pauses a guest whose stream has been read, even if pages still await a slow disk at the destination."""
-    with Lab(Wan("delay=10ms,rate=200Mbit/s")) as lab, logs_kept_on_failure(lab):
+    with Lab(Wan("delay=10ms,rate=200Mbit/s")) as lab:
         guests = start_guests(lab, lab.folder, 4)
         for number, (guest, rate) in enumerate(zip(guests, (0, 0, 8 * MIB, MIB))):
             disk = SharedDisk(lab.folder, guest.name, "nbd", port=10809 + number)
@@ -166,7 +165,7 @@ def oldest_libvirt(short):
 
 
 def move_one(disk_mib, is_stale, padded_to=0):
-    with Lab(Wan("delay=10ms,rate=20Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
+    with Lab(Wan("delay=10ms,rate=20Mbit/s"), libvirt="11") as lab:
         directory = share_storage(lab)
         guest, = start_guests(lab, directory, 1)
         disk = SharedDisk(directory, guest.name, "raw", disk_mib)
@@ -207,7 +206,7 @@ def terabyte(short):
 @released.needed(released.BEFORE_OWN_INDEX)
 def released_agent(short, old):
     """Only the new agent has a background index, so both directions must use the destination's."""
-    with Lab(Wan("delay=10ms,rate=100Mbit/s"), libvirt="11") as lab, logs_kept_on_failure(lab):
+    with Lab(Wan("delay=10ms,rate=100Mbit/s"), libvirt="11") as lab:
         directory = share_storage(lab)
         kinds, found = ("raw", "overlay"), []
         guests = start_guests(lab, directory, len(kinds))

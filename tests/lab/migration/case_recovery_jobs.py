@@ -8,7 +8,7 @@ from bare import IMAGES, define, expect
 from case_recovery_points import disk_of, flip_bit, replica_of, replicate, replicated, shut_down
 from hosts import Lab, Switch, wait_until
 from replicated import MIB, VM, cluster, create_image, disk_xml, dwcp, guest_io, status, wait_for
-from staged import logs_kept_on_failure, wait_known
+from staged import wait_known
 
 
 class FailedOver:
@@ -75,7 +75,7 @@ def many_undos(short):
 
     The agent powers two of the four guests off itself."""
     names, outcomes = [f"vm{number}" for number in range(4)], []
-    with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
+    with Lab(Switch()) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
         for name in names:
             create_image(a.host, f"{IMAGES}/{name}.raw", "raw", 16, 4)
             define(lab, a.host, name, disk_xml("vda", f"{IMAGES}/{name}.raw"))

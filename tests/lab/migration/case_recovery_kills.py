@@ -10,7 +10,7 @@ from bare import expect
 from case_recovery_points import disk_of, replicate
 from hosts import Lab, Switch, wait_until
 from replicated import MIB, VM, cluster, dwcp, files_of, status, wait_for
-from staged import logs_kept_on_failure, states
+from staged import states
 
 COUNTDOWN = "/run/dwcp-countdown"
 # It counts the renames and deletions of the files of replicas, so it needs no list of steps.
@@ -137,7 +137,7 @@ class Sweep:
 
 
 def guest_started_meanwhile(short):
-    with Lab(Switch(), limit=3600) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b):
+    with Lab(Switch(), limit=3600) as lab, cluster(lab) as (a, b):
         sweep = Sweep(a, b)
         replicate(a, mib=4)
         dwcp(a, "replicate", VM, "--rpo", "1h", "--keep", "5min")
@@ -157,7 +157,7 @@ def guest_started_meanwhile(short):
 
 
 def every_step(short):
-    with Lab(Switch(), limit=3600) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b):
+    with Lab(Switch(), limit=3600) as lab, cluster(lab) as (a, b):
         sweep = Sweep(a, b)
         replicate(a, mib=4)
         dwcp(a, "replicate", VM, "--rpo", "1h", "--keep", "1min")

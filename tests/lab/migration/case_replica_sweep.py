@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from bare import IMAGES, define, expect
 from hosts import Lab, Switch
 from replicated import MIB, cluster, create_image, disk_xml, dwcp
-from staged import logs_kept_on_failure, wait_known
+from staged import wait_known
 
 
 def overwrite(path, change):
@@ -69,7 +69,7 @@ class Trial:
 
 
 def every_file(short):
-    with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
+    with Lab(Switch()) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
         def run(number, damage):
             trial = Trial(a, b, f"{damage}{number}")
             path = trial.files()[number]

@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from bare import IMAGES, define, expect
 from hosts import Lab, Switch, wait_until
 from replicated import cluster, create_image, disk_xml, dwcp, files_of
-from staged import logs_kept_on_failure, wait_known
+from staged import wait_known
 
 DISKS = {"vda": "qcow2", "vdb": "raw"}
 DISK_MIB = 8
@@ -64,7 +64,7 @@ def travellers(a, b, count):
 
 def many_guests(short):
     moves = 2 if short else 20
-    with Lab(Switch()) as lab, logs_kept_on_failure(lab), cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
+    with Lab(Switch()) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
         skipped = sum(pool.map(lambda guest: sum(guest.move() for _ in range(moves)), travellers(a, b, 4)))
         expect(skipped == 4 * moves * len(DISKS), f"only {skipped} comparisons were skipped")
     return f"{4 * moves} reversals"

@@ -8,7 +8,6 @@ from agents import Agents
 from bare import IMAGES, expect, expect_completed, file_disk
 from hosts import Lab, Wan, wait_until
 from shapes import NUMA, memory, shell, ticking_rom
-from staged import logs_kept_on_failure
 
 LINK = "delay=5ms,rate=200Mbit/s"
 VIRTIO_MEM = memory("virtio-mem", "<block unit='MiB'>2</block><requested>0</requested>")
@@ -59,7 +58,7 @@ def is_encoded(report):
 
 def many_guests(short):
     rounds = 2 if short else 20
-    with Lab(Wan(LINK), libvirt="11") as lab, logs_kept_on_failure(lab), Agents(lab) as agents:
+    with Lab(Wan(LINK), libvirt="11") as lab, Agents(lab) as agents:
         kinds = (True, False), (False, True), (True, True), (True, False)
         guests = [SectionGuest(lab, f"g{number}", *kind) for number, kind in enumerate(kinds)]
 
@@ -80,7 +79,7 @@ def many_guests(short):
 
 
 def staging_rests(short):
-    with Lab(Wan(LINK), libvirt="11") as lab, logs_kept_on_failure(lab), Agents(lab) as agents:
+    with Lab(Wan(LINK), libvirt="11") as lab, Agents(lab) as agents:
         def syncs():
             return int(re.search(r"memory_iteration: *(\d+)", lab.a.virsh("domjobinfo", "vm", "--rawstats"))[1])
 
@@ -99,7 +98,7 @@ def staging_rests(short):
 @released.needed(released.BEFORE_OWN_INDEX)
 def released_agent(short, old):
     """It cannot read the sections, so both directions leave the stream opaque, and staging is deferred."""
-    with Lab(Wan(LINK), libvirt="11") as lab, logs_kept_on_failure(lab), Agents(lab, programs={"B": old}) as agents:
+    with Lab(Wan(LINK), libvirt="11") as lab, Agents(lab, programs={"B": old}) as agents:
         guest = SectionGuest(lab, "vm", True, True)
         progress = agents[lab.a].migrate("vm", lab.b, "--stage")["progress"]
         expect(progress["staging"]["state"] == "deferred", str(progress))

@@ -1,9 +1,6 @@
 """Hosts whose libvirt can stage, and what the cases of staged guests share. Only `virsh` says where a guest is."""
 import contextlib
-import shutil
 import subprocess
-import tempfile
-from pathlib import Path
 
 from agents import Agents
 from bare import define, expect
@@ -15,30 +12,16 @@ QUIET = Load(fill=16, dirty=1, working_set=2, check=3, beat_ms=20, tick_ms=20)
 
 
 @contextlib.contextmanager
-def logs_kept_on_failure(lab):
-    try:
-        yield
-    except Exception:
-        kept = Path(tempfile.mkdtemp(prefix="dwcp-lab-logs-"))
-        for host in lab.hosts.values():
-            (kept / host.name).mkdir()
-            for log in (*host.folder.glob("agent-*.log"), *host.path("/var/log/libvirt").rglob("*.log")):
-                shutil.copy(log, kept / host.name)
-        print(f"the hosts' logs are in {kept}", flush=True)
-        raise
-
-
-@contextlib.contextmanager
 def two_hosts(link=None, settings="", programs=None, libvirt="11"):
     """Yields the agents of A and B. They have no registry."""
-    with Lab(link, libvirt=libvirt) as lab, logs_kept_on_failure(lab), Agents(lab, settings, programs) as agents:
+    with Lab(link, libvirt=libvirt) as lab, Agents(lab, settings, programs) as agents:
         yield agents[lab.a], agents[lab.b]
 
 
 @contextlib.contextmanager
 def three_hosts():
     """Yields the agents of A, B and C, once all of them vote."""
-    with Lab(Switch(), libvirt="11") as lab, logs_kept_on_failure(lab):
+    with Lab(Switch(), libvirt="11") as lab:
         agents = joined(lab)
         wait_until(lambda: all(Scene.votes(agent) == len(agents) for agent in agents), 90, "the quorum", step=1)
         yield agents
