@@ -219,16 +219,11 @@ Task<void> Departure::write_behind(std::shared_ptr<WriteBehindPipe> disk) {
 
 void Departure::check_ended() {
   if (called_off_) throw Error(Errc::cancelled, "the migration of guest '" + vm_.text + "' was cancelled");
+  if (!abort_reason_.empty()) throw Error(Errc::cancelled, abort_reason_);
   if (!restart_reason_.empty()) throw Error(ErrorKind::changed, restart_reason_);
   if (!definition_.conflict().empty() && !at_rest()) throw Error(ErrorKind::changed, definition_.conflict());
   if (!call_.ended() || call_.failure().empty()) return;
   if (call_.was_aborted()) throw Error(Errc::cancelled, call_.failure());
-  // QEMU cancels by shutting its channel down, and may then report that as a failure. It says the same when the
-  // destination closes the return path.
-  const bool is_shut_down = call_.failure().ends_with("Channel error: Input/output error") ||
-                            call_.failure().ends_with("Unable to write to socket: Broken pipe");
-  if (is_shut_down && ended_before_return_path_.value_or(false))
-    throw Error(Errc::cancelled, "the migration job was aborted on this host (" + call_.failure() + ")");
   // Of a write that failed after it was answered libvirt knows only that the connection broke.
   for (const auto& disk : written_behind_)
     if (const std::string why = disk->why_lost(); !why.empty())
@@ -242,7 +237,7 @@ Task<void> Departure::throw_if_refused() {
   const auto self = shared_from_this();
   if ((at_rest() && restart_reason_.empty()) || called_off_) co_return;
   // The destination may report the consequence of a failure here before libvirt reports the cause.
-  const bool has_failed_here = ended_before_return_path_.value_or(false) && !stop_.when();
+  const bool has_failed_here = ended_before_return_path_ && !stop_.when();
   if ((rpc_closed_ && !has_stats_) || has_failed_here) co_await has_ended_by(platform_.now() + last_word_patience);
   check_ended();
 }

@@ -19,6 +19,7 @@
 #include "hypervisor/libvirt/relay/multifd_channels.hpp"
 #include "hypervisor/libvirt/relay/relay.hpp"
 #include "hypervisor/libvirt/relay/round_pacer.hpp"
+#include "hypervisor/libvirt/relay/rpc_frames.hpp"
 #include "hypervisor/libvirt/relay/stream_spool.hpp"
 #include "hypervisor/libvirt/relay/switchover_gate.hpp"
 #include "hypervisor/libvirt/relay/write_behind_pipe.hpp"
@@ -95,6 +96,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> check_before_perform();
   Task<pid_t> process_to_fence(FenceProbe fence);
   void report_unfenced(const std::string& reason);
+  void note_perform_failure(const RpcAnswer& answer);
   Task<void> amend_finish(ByteVector& finish);
   Task<void> check_definition();
   Task<void> carry_rpc(std::shared_ptr<Socket> client);
@@ -173,7 +175,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   TimePoint looked_{};  // when look() last returned
   bool at_rest_ = false, called_off_ = false, rpc_closed_ = false, destination_closed_rpc_ = false;
   bool has_return_path_ = false, has_read_stream_ = false, switchover_allowed_ = false;
-  std::optional<bool> ended_before_return_path_;  // none: the migration has not ended
+  bool ended_before_return_path_ = false;
+  std::string abort_reason_;  // empty: nobody has aborted libvirt's job
 
   MigrationCall call_;
 };

@@ -69,8 +69,6 @@ Task<void> Departure::forward_calls(std::shared_ptr<Socket> client, std::shared_
         co_await write_all(*client, *reply);
         continue;
       }
-      // The client is silent while the migration runs, so a call shows that QEMU has ended it.
-      if (has_stats_ && !ended_before_return_path_) ended_before_return_path_ = has_return_path_;
       if (!options_.recover && judge_client_frame(*frame) == RpcVerdict::finish) co_await amend_finish(*frame);
       rpc_closed_ = rpc_closed_ || is_close(*frame);
       co_await pipe->write(*frame);
@@ -131,6 +129,19 @@ void Departure::report_unfenced(const std::string& reason) {
   platform_.record("libvirt.fence_failed", {{"vm", vm_.text}, {"reason", reason}});
 }
 
+// The result of libvirt's call does not show an abort reliably: it waits for the destination's cleanup, and an error
+// of the destination replaces it.
+void Departure::note_perform_failure(const RpcAnswer& answer) {
+  ended_before_return_path_ = has_return_path_;
+  // QEMU cancels by shutting its channel down, and may then report that as a failure. It says the same when the
+  // destination closes the return path.
+  const bool is_shut_down = answer.message.ends_with("Channel error: Input/output error") ||
+                            answer.message.ends_with("Unable to write to socket: Broken pipe");
+  if (answer.aborted || (is_shut_down && has_return_path_))
+    abort_reason_ = "the migration job was aborted on this host (" + answer.message + ")";
+  changed_.notify_all();
+}
+
 Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
   const auto self = shared_from_this();
   const auto client = co_await source_listener_->accept();
@@ -143,6 +154,7 @@ Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
   if (options_.staged) hooks.before_own_job = [this] { return check_before_perform(); };
   hooks.process_to_fence = [this, fence] { return process_to_fence(fence); };
   hooks.on_fence_refused = [this](const std::string& reason) { report_unfenced(reason); };
+  hooks.on_perform_failed = [this](const RpcAnswer& answer) { note_perform_failure(answer); };
   SourceRelay calls(platform_, client, daemon, std::move(hooks));
   co_await calls.run();
 }

@@ -10,6 +10,7 @@ constexpr std::size_t length_size = 4, header_size = length_size + 6 * 4;
 constexpr std::uint32_t remote_program = 0x20008086, keepalive_program = 0x6b656570;
 constexpr std::uint32_t keepalive_ping = 1, keepalive_pong_procedure = 2;
 constexpr std::uint32_t status_error = 1;
+constexpr std::uint32_t operation_aborted = 78;   // VIR_ERR_OPERATION_ABORTED
 constexpr std::uint32_t migrate_paused = 1 << 5;  // VIR_MIGRATE_PAUSED
 constexpr std::size_t message_max = 1000;         // bytes of a daemon's words that are passed on
 
@@ -98,7 +99,7 @@ RpcAnswer answer_in(ByteSpan frame) {
   const auto word = [&](std::size_t index) { return load_be<std::uint32_t>(error.data() + index * 4); };
   if (error.size() < 16 || word(2) == 0) return {true, "libvirt gave no reason"};
   const std::size_t size = std::min<std::size_t>({word(3), error.size() - 16, message_max});
-  return {true, std::string(as_text(error.subspan(16, size)))};
+  return {true, std::string(as_text(error.subspan(16, size))), word(0) == operation_aborted};
 }
 
 }  // namespace dwcp::libvirt

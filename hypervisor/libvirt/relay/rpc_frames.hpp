@@ -56,7 +56,8 @@ bool leaves_paused(ByteSpan frame);
 
 struct RpcAnswer {
   bool failed = false;
-  std::string message;  // of the daemon, when it failed
+  std::string message;   // of the daemon, when it failed
+  bool aborted = false;  // the job was aborted, as by `virsh domjobabort`
 };
 // Precondition: is_reply().
 RpcAnswer answer_in(ByteSpan frame);

@@ -4,7 +4,6 @@
 
 #include "engine/platform/scope.hpp"
 #include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
-#include "hypervisor/libvirt/relay/rpc_frames.hpp"
 #include "hypervisor/libvirt/relay/source_calls.hpp"
 
 namespace dwcp::libvirt {
@@ -118,7 +117,10 @@ Task<void> SourceRelay::take_reply(ByteVector reply) {
       throw Error(Errc::hypervisor_failed, "libvirt did not end the job that prepared the staging: " + answer.message);
     co_return answered_.notify_all();
   }
-  if (!answer.failed) co_await fence();
+  if (answer.failed)
+    hooks_.on_perform_failed(answer);
+  else
+    co_await fence();
   co_await write_all(*client_, reply);
 }
 

@@ -14,6 +14,7 @@
 
 #include "engine/platform/event.hpp"
 #include "hypervisor/libvirt/host/tripwire.hpp"
+#include "hypervisor/libvirt/relay/rpc_frames.hpp"
 #include "hypervisor/libvirt/relay/sockets.hpp"
 
 namespace dwcp::libvirt {
@@ -27,6 +28,8 @@ class SourceRelay {
     std::function<Task<pid_t>()> process_to_fence;
     // The migration continues without a fence.
     std::function<void(const std::string& reason)> on_fence_refused;
+    // Before the client hears of it, and so before the destination does.
+    std::function<void(const RpcAnswer& answer)> on_perform_failed;
   };
   SourceRelay(platform::Platform& platform, std::shared_ptr<Socket> client, std::shared_ptr<Socket> daemon,
               Hooks hooks);

@@ -5,6 +5,7 @@ from xml.etree import ElementTree
 
 from bare import expect, expect_completed
 from case_balloon import initramfs_with_driver, size_mib
+from case_staging_schedule import restart_libvirtd
 from hosts import Guest, Wan, wait_until
 from staged import (QUIET, stage, staging_states, start_bare, start_linux, states, succeed, two_hosts, wait_only_on,
                     wait_staging)
@@ -126,6 +127,26 @@ def suspended_before_a_failure(short):
         return "the guest is paused after the rollback"
 
 
+def abort_is_final_with_a_slow_destination(short):
+    """libvirt's call returns the abort only when the destination has cleaned up, long after its QEMU has gone."""
+    with two_hosts() as (a, b):
+        hook = b.host.path("/etc/libvirt/hooks/qemu")
+        hook.parent.mkdir()
+        hook.write_text('#!/bin/sh\n[ "$2" != stopped ] || sleep 5\n')
+        hook.chmod(0o755)
+        restart_libvirtd(b.host)
+        names = [f"web{number}" for number in range(2 if short else 6)]
+        start_bare(a, *names)
+        for name in names:
+            stage(a, name)
+        for name in names:
+            a.host.virsh("domjobabort", name)
+        wait_until(lambda: not staging_states(a), 60, "the aborted migrations to end", step=0.3)
+        for name in names:
+            wait_only_on(a, name)
+        return f"{len(names)} aborted migrations were not staged again"
+
+
 def suspended_guest_moves_at_the_order(short):
     """QEMU completes the migration of a guest that is paused while its stream is being read."""
     with two_hosts() as (a, b):
@@ -202,4 +223,4 @@ def no_balloon_while_staged(short):
 CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
          suspended_before_the_first_answer,
          suspended_while_a_due_staging_begins, suspended_before_a_failure, suspended_guest_moves_at_the_order,
-         refusal_by_qemu_is_final, resumed_guest_runs, no_balloon_while_staged]
+         refusal_by_qemu_is_final, resumed_guest_runs, no_balloon_while_staged, abort_is_final_with_a_slow_destination]

@@ -156,6 +156,8 @@ TEST(Answer, HasTheDaemonsWords) {
   const RpcAnswer refused = answer(1, {9, 10, 1, 7, 0x6e6f2070, 0x61676500});
   EXPECT_TRUE(refused.failed);
   EXPECT_EQ(refused.message, "no page");
+  EXPECT_FALSE(refused.aborted);
+  EXPECT_TRUE(answer(1, {78, 10, 1, 7, 0x6e6f2070, 0x61676500}).aborted);
   EXPECT_EQ(answer(1, {9, 10, 0}).message, "libvirt gave no reason");
   EXPECT_EQ(answer(1, {}).message, "libvirt gave no reason");
   EXPECT_EQ(answer(1, {9, 10, 1, 0xffffffff, 0x6e6f2121}).message, "no!!") << "no more than there is";

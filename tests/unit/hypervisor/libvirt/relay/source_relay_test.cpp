@@ -25,8 +25,10 @@ class SourceRelayTest : public ::testing::Test {
   Socket client{platform.control()}, daemon{platform.control()};
   const IdleProcess qemu;
   std::string refusal;
+  unsigned perform_failures = 0;
   SourceRelay::Hooks hooks{nullptr, [this]() -> Task<pid_t> { co_return qemu.id(); },
-                           [this](const std::string& reason) { refusal = reason; }};
+                           [this](const std::string& reason) { refusal = reason; },
+                           [this](const RpcAnswer&) { ++perform_failures; }};
   const ByteVector perform =
       testing::rpc_frame({.procedure = 305, .serial = 5}, {4, 0x77656231, 1, 2, 3, 4, 9, 0, 0, 0, 1});
   const ByteVector keepalive_query = testing::rpc_frame({.procedure = 60, .serial = 1}, {10});
@@ -102,6 +104,15 @@ TEST_F(SourceRelayTest, ARollbackDisarmsTheTripwire) {
 TEST_F(SourceRelayTest, AFailedMigrationIsNotFenced) {
   run([](SourceRelayTest& self) { return self.run_perform(1); });
   EXPECT_TRUE(daemon_sees_hang_up());
+}
+
+TEST_F(SourceRelayTest, AFailedMigrationIsReportedBeforeTheClientHearsOfIt) {
+  run([](SourceRelayTest& self) -> Task<void> {
+    co_await pass(self.daemon, reply(302, 1, 4), self.client);
+    EXPECT_EQ(self.perform_failures, 0U) << "another call has failed";
+    co_await self.run_perform(1);
+    EXPECT_EQ(self.perform_failures, 1U);
+  });
 }
 
 TEST_F(SourceRelayTest, PostCopyIsNotFenced) {
