@@ -162,6 +162,8 @@ class Witness(CommandTest):
         slow.sendall(request)  # it came while there was room, and may take its time
         self.assertEqual([client.recv(12) for client in (http, slow)], [b"HTTP/1.1 200"] * 2)
 
+    @unittest.skipIf("undefined" in os.environ.get("DWCP_SANITIZE", ""),
+                     "UBSan needs a free descriptor to check a vptr, and reports a valid one without it")
     def test_it_outlives_being_out_of_descriptors(self) -> None:
         self.ready()
         limits = resource.prlimit(self.process.pid, resource.RLIMIT_NOFILE)
