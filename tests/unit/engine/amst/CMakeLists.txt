@@ -8,5 +8,5 @@ dwcp_test(amst_parts
     sending_test.cpp stand_ins_test.cpp stream_count_test.cpp tail_watch_test.cpp
   LIBS dwcp::amst)
 dwcp_test(amst_loopback
-  SOURCES loopback_test.cpp
+  SOURCES loopback_peers_test.cpp loopback_test.cpp
   LIBS dwcp::amst dwcp::native)
