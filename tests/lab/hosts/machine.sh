@@ -7,11 +7,12 @@ folder=$1 hostname=$2 limit=$3 assets=$4 modules=$5 overlay=${6-}
 
 mount --make-rprivate /
 # A private copy of /etc. A file bound over the machine's own is unmounted as soon as a package replaces that file, as useradd does.
-mkdir -p "$folder/etc"
-mount -t tmpfs -o mode=755 tmpfs "$folder/etc"
-cp -a /etc/. "$folder/etc"
-cp --remove-destination "$folder"/{hosts,passwd,group} "$folder/etc"
-mount --bind "$folder/etc" /etc
+etc=$folder/system-etc
+mkdir -p "$etc"
+mount -t tmpfs -o mode=755 tmpfs "$etc"
+cp -a /etc/. "$etc"
+cp --remove-destination "$folder"/{hosts,passwd,group} "$etc"
+mount --bind "$etc" /etc
 for path in /etc/libvirt /var/lib/libvirt /var/cache/libvirt /var/log/libvirt /run; do
   mkdir -p "$folder/root$path" "$path"
   mount --bind "$folder/root$path" "$path"
