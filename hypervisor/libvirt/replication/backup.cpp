@@ -154,6 +154,9 @@ void Backup::begin(virConnectPtr connection, const VmId& vm, const replication::
   }
   const Descriptor flag(marks_flag(context_, vm), O_WRONLY | O_CREAT);
   update_marks(domain, nodes_, options);
+  // As late as possible: libvirtd can crash while it undoes a backup whose scratch file has the wrong size.
+  if (find_nodes(domain, live, options.since) != nodes_)
+    throw Error(ErrorKind::changed, "the disks of guest '" + vm.text + "' changed as a snapshot began");
   start(domain, request);
   thaw(context_, domain);
   // Whatever is the same before and after the instant belongs to it.

@@ -32,6 +32,7 @@ class Process(subprocess.Popen):
 
     def terminate(self):
         self.send_signal(signal.SIGTERM)
+        super().send_signal(signal.SIGCONT)  # nsenter stops with its child, but does not continue with it
 
     def kill(self):
         self.send_signal(signal.SIGKILL)
