@@ -34,12 +34,16 @@ def over_full_link(stage: Stage, *options: str):
         source = stage.agents[stage.here()]
         earlier = source.log().count("\n")
         report = stage.move(*options)
-        events = {event["name"]: event for event in map(json.loads, source.log().split("\n")[earlier:-1])}
+        lines = source.log().split("\n")[earlier:-1]
+        events = {event["name"]: event for event in map(json.loads, reversed(lines))}  # the first attempt's prevail
         if events.get("path.probed", {}).get("line_full", True):
             yield report, events
             missing.discard(source.host.name)
         elif "migration.hypervisors_compress" in events:
             raise Failed(f"QEMU compressed although the CPUs were the limit:\n{stage.logs(6000)}")
+        else:  # the agent may not probe a known path again
+            source.stop()
+            source.start()
         if not missing:
             return
     raise Failed(f"the CPUs never let {sorted(missing)} fill the link:\n{stage.logs(6000)}")

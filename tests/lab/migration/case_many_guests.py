@@ -139,7 +139,8 @@ def thirty_staged(short):
         succeed(a, "cancel", "cancelled")
         cancel_s = time.monotonic() - began
         wait_only_on(a, "cancelled")
-        a.host.virsh("destroy", "cancelled")
+        for command in "destroy", "undefine":  # a shut-off guest would keep the host from being drained
+            a.host.virsh(command, "cancelled")
 
         seconds = switch_over(a, b, plan, names)
         return (f"{len(names)} guests ready in {staging_s:.1f} s, the host empty {seconds:.1f} s after the order; "
