@@ -255,6 +255,7 @@ def disks_and_firmware(short):
             guest_io(lab.a, target, "write -s /run/plain 2M 64k")
         for target in disks_of(lab.a):
             guest_io(lab.a, target, "write -P 65 0 1M")
+        time.sleep(2.5)  # a point may be thinned out in favour of one up to 2 s older, which must have these writes too
         point = next_point(a)["newest_point"]
         for target in disks_of(lab.a):
             guest_io(lab.a, target, "write -P 66 4k 2080k")
