@@ -6,9 +6,11 @@
 #include "engine/amst/session.hpp"
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/native/native_platform.hpp"
+#include "tests/unit/engine/platform/native/harness.hpp"
 
 namespace dwcp::amst {
 
+using platform::native::error_of;
 using platform::native::NativePlatform;
 
 inline const Identity client_identity{NodeId("left"), "test"};
@@ -41,16 +43,6 @@ class Loopback : public ::testing::Test {
   };
   NativePlatform platform_{{.root = ".", .lanes = 2, .compute_threads = 1, .seed = 7, .on_record = note_}};
 };
-
-template <class T>
-Task<ErrorCode> error_of(Task<T> task) {
-  try {
-    co_await std::move(task);
-  } catch (const boost::system::system_error& error) {
-    co_return error.code();
-  }
-  co_return ErrorCode{};
-}
 
 inline Task<ErrorCode> error_or(Task<ErrorCode> task) {
   try {
