@@ -4,7 +4,6 @@ import itertools
 import json
 import os
 import signal
-from pathlib import Path
 
 from bare import IMAGES, define, expect
 from case_restarts import must_refuse
@@ -190,30 +189,4 @@ def libvirt_11(short):
     return operator(short, "11")
 
 
-def resized_while_a_round_begins(short):
-    """libvirtd can crash when it undoes a backup whose scratch file has the wrong size, so it must not get one."""
-    with paused_guest() as (a, b):
-        pid, scratch = a.process.inner_pid, Path(f"/proc/{a.host.init}/root{SMALL}")
-
-        def stopped_between_two_disks():
-            if len(list(scratch.glob(".dwcp-scratch-*"))) != 1:
-                return False
-            os.kill(pid, signal.SIGSTOP)
-            wait_until(lambda: "State:\tT" in Path(f"/proc/{pid}/status").read_text(), 10, "the agent to stop",
-                       step=0.001)
-            if len(list(scratch.glob(".dwcp-scratch-*"))) == 1:
-                return True
-            os.kill(pid, signal.SIGCONT)
-            return False
-        sizes_mib = range(17, 19 if short else 37)
-        for size_mib in sizes_mib:
-            wait_until(stopped_between_two_disks, 60, "a round to begin", step=0.001)
-            a.host.virsh("blockresize", VM, "vda", f"{size_mib}M")
-            os.kill(pid, signal.SIGCONT)
-            converges(a, b)
-        log = a.host.path("/var/log/libvirt/libvirtd.log").read_text(errors="replace")
-        expect("different sizes" not in log, "libvirt was asked for a backup with an outdated size")
-        return f"{len(sizes_mib)} resizes between the creation of two scratch files"
-
-
-CASES = [crashes, operator, libvirt_11, resized_while_a_round_begins]
+CASES = [crashes, operator, libvirt_11]

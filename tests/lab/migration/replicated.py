@@ -31,19 +31,19 @@ def create_image(host, path, image_format, mib, random_mib):
     host.path(seed).unlink()
 
 
-def disks_of(host):
-    return dict(line.split() for line in host.virsh("domblklist", VM).splitlines())
+def disks_of(host, vm=VM):
+    return dict(line.split() for line in host.virsh("domblklist", vm).splitlines())
 
 
 def files_of(host, pattern):
     return sorted(host.path(IMAGES).glob(pattern))
 
 
-def guest_io(host, target, command):
+def guest_io(host, target, command, vm=VM):
     """As if the guest did it, even a paused one."""
     device = f"/machine/peripheral/virtio-disk{ord(target[-1]) - ord('a')}/virtio-backend"
     for text in (command, "flush"):
-        host.virsh("qemu-monitor-command", VM, "--hmp", f'qemu-io -d {device} "{text}"')
+        host.virsh("qemu-monitor-command", vm, "--hmp", f'qemu-io -d {device} "{text}"')
 
 
 def dwcp(agent, *arguments):
