@@ -13,7 +13,7 @@ dwcp_component(libvirt
           guest/balloons.cpp guest/checkpoints.cpp guest/guest_clock.cpp guest/guest_looks.cpp guest/held_guests.cpp guest/host_start.cpp
           checks/checks.cpp checks/firmware_state.cpp checks/host_cpu.cpp checks/offers.cpp
           failover/failover.cpp failover/guest_history.cpp failover/restart.cpp
-          relay/approval.cpp relay/direct_sockets.cpp relay/gated_pipe.cpp relay/lanes.cpp relay/nbd_requests.cpp relay/relay.cpp
+          relay/approval.cpp relay/direct_sockets.cpp relay/gated_pipe.cpp relay/lanes.cpp relay/nbd_handshake.cpp relay/nbd_requests.cpp relay/relay.cpp
           relay/rpc_frames.cpp relay/rpc_tunnel.cpp relay/sockets.cpp relay/source_calls.cpp relay/source_relay.cpp relay/sparse_pipe.cpp
           relay/round_pacer.cpp relay/stream_order.cpp relay/stream_spool.cpp relay/switchover_gate.cpp relay/unblock.cpp relay/write_behind.cpp relay/write_behind_pipe.cpp
           difference/frames.cpp difference/local_blocks.cpp difference/mirror_splitter.cpp difference/pipe_end.cpp difference/receiver.cpp

@@ -8,6 +8,7 @@
 #include "hypervisor/libvirt/host/selinux.hpp"
 #include "hypervisor/libvirt/migration/indexing_pipe.hpp"
 #include "hypervisor/libvirt/relay/lanes.hpp"
+#include "hypervisor/libvirt/relay/nbd_handshake.hpp"
 #include "hypervisor/libvirt/relay/sparse_pipe.hpp"
 #include "hypervisor/libvirt/xml/domain_xml.hpp"
 
@@ -102,17 +103,9 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
           throw Error(Errc::protocol_error, "the source refers to blocks that this host does not have");
         pipe = difference::receiving_end(platform_, pipe, local_blocks_);
         [[fallthrough]];
-      case Purpose::disk: {
-        ++disks_served_;  // QEMU has a connection for each
-        auto socket = co_await connect_to_qemu(paths_.disks());
-        const auto file_of = [this](const std::string& served_as) { return raw_file_of(served_as); };
-        pipe = lane_view(platform_, indexing(pipe, readable_disks_, approval_.xml));
-        // It copies every byte, and only raw files need it.
-        if (std::ranges::any_of(disks_expected_, [](const Disk& disk) { return disk.format == "raw"; }))
-          pipe = std::make_shared<SparsePipe>(platform_, pipe, file_of);
-        co_await relay(platform_, std::move(socket), pipe);
+      case Purpose::disk:
+        co_await serve_disk(pipe);
         break;
-      }
       case Purpose::parallel:
         // QEMU takes its first connection for the main one.
         while (!main_connected_ && !dropped_) co_await changed_.wait();
@@ -121,7 +114,7 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
         auto socket = co_await connect_to_qemu(paths_.stream());
         main_connected_ = true;
         changed_.notify_all();
-        co_await relay(platform_, std::move(socket), lane_view(platform_, pipe));
+        co_await relay(platform_, move_to_lane(platform_, std::move(socket)), lane_view(platform_, pipe));
         break;
       }
       default:
@@ -134,6 +127,21 @@ Task<void> Landing::serve(std::shared_ptr<migration::Pipe> pipe) {
     if (!finished_ && failure_.empty()) failure_ = error.what();
   }
   changed_.notify_all();
+}
+
+Task<void> Landing::serve_disk(std::shared_ptr<migration::Pipe> pipe) {
+  ++disks_served_;  // QEMU has a connection for each
+  const auto file_of = [this](const std::string& served_as) { return raw_file_of(served_as); };
+  pipe = lane_view(platform_, indexing(pipe, readable_disks_, approval_.xml));
+  // It copies every byte, and only raw files need it.
+  if (std::ranges::any_of(disks_expected_, [](const Disk& disk) { return disk.format == "raw"; }))
+    pipe = std::make_shared<SparsePipe>(platform_, pipe, file_of);
+  const ConnectToServer connect = [this, connections = 0]() mutable {
+    if (++connections > 1) platform_.record("libvirt.disk_reconnected", {{"vm", vm_.text}});
+    return connect_to_qemu(paths_.disks());
+  };
+  auto socket = co_await relay_nbd_handshake(*pipe, connect);
+  co_await relay(platform_, move_to_lane(platform_, std::move(socket)), pipe);
 }
 
 // QEMU serves a disk under the name that it has at the source. (libvirt here does not answer what it knows of a guest
@@ -155,7 +163,7 @@ Task<std::shared_ptr<Socket>> Landing::connect_to_qemu(std::filesystem::path pat
   try {
     auto socket = co_await connect_socket(platform_, path, qemu_patience);
     check_peer(*socket, path, process_of(vm_));
-    co_return move_to_lane(platform_, socket);
+    co_return socket;
   } catch (const Error& error) {
     // The source's QEMU is connected to its agent, and notices nothing.
     if (tunnel_)
@@ -165,7 +173,8 @@ Task<std::shared_ptr<Socket>> Landing::connect_to_qemu(std::filesystem::path pat
 }
 
 Task<void> Landing::connect_stream() {
-  stream_ = co_await connect_to_qemu(paths_.stream());
+  auto socket = co_await connect_to_qemu(paths_.stream());
+  stream_ = move_to_lane(platform_, std::move(socket));
   scope_->spawn(alone(platform_, "return path", carry_return_path()));
 }
 

@@ -65,6 +65,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   Task<void> watch_source();
   Task<void> carry_return_path();
   Task<void> connect_stream();
+  Task<void> serve_disk(std::shared_ptr<migration::Pipe> pipe);
   Task<std::shared_ptr<Socket>> connect_to_qemu(std::filesystem::path path);
   std::filesystem::path raw_file_of(const std::string& served_as);
   Task<std::string> start_paused();

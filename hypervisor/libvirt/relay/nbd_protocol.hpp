@@ -21,6 +21,10 @@ constexpr std::size_t reply_size = 16, chunk_header = 20, wide_chunk_header = 32
 // Of requests, and of the chunks of replies as far as these have them.
 constexpr std::size_t flags_at = 4, type_at = 6, cookie_at = 8, from_at = 16, length_at = 24;
 
+constexpr std::size_t option_at = 8, option_length_at = 12, option_reply_type_at = 12, option_reply_length_at = 16;
+constexpr std::uint32_t option_export_name = 1, option_abort = 2, option_start_tls = 5, option_go = 7;
+constexpr std::uint32_t option_ack = 1, option_error = 1U << 31;  // a type of reply, and a bit of such types
+
 constexpr std::uint16_t write = 1, flush = 3, trim = 4, cache = 5, write_zeros = 6,
                         block_status = 7;                         // types of requests
 constexpr std::uint16_t at_once = 1 << 0, with_payload = 1 << 5;  // their flags; the second of wide ones only

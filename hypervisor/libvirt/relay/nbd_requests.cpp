@@ -8,10 +8,11 @@ namespace dwcp::libvirt {
 namespace {
 
 using nbd::magic_of;
+using nbd::option_export_name;
+using nbd::option_go;
 using nbd::option_header;
 using nbd::word;
 
-constexpr std::uint32_t option_export_name = 1, option_go = 7;
 constexpr std::uint64_t for_ever = ~std::uint64_t{0};
 
 bool names_a_disk(ByteSpan option) {
