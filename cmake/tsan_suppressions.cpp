@@ -10,7 +10,7 @@ extern "C" const char* __tsan_default_suppressions() {
       // GLib, which libvirt uses, locks with raw futexes and counts references with uninstrumented atomics. So the
       // last owner of a libvirt object seems to destroy its mutex too early. Our std::mutex makes no such call.
       "race:libglib-2.0.so\n"
-      "race_top:^pthread_mutex_destroy$\n"
+      "race_top:pthread_mutex_destroy$\n"
       // xdr_opaque() discards padding into a static buffer that nothing reads.
       "race:libtirpc.so\n";
 }
