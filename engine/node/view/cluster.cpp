@@ -77,7 +77,7 @@ Task<void> Cluster::ask(std::string host) {
   Other& other = parts_[host];
   const Presence before = other.part.presence;
   other.asking = false;
-  other.tried = asked;
+  const bool is_first = !std::exchange(other.tried, asked);
   if (said) {
     other.part = {host, Presence::alive, "", asked, node_.platform().now(), std::move(said)};
   } else {
@@ -86,7 +86,7 @@ Task<void> Cluster::ask(std::string host) {
     other.part.presence = dead ? Presence::dead : other.part.said ? Presence::suspect : Presence::unknown;
     other.part.text = failure.message();
   }
-  if (other.part.presence != before)
+  if (is_first || other.part.presence != before)
     node_.platform().record(
         "cluster.host_seen",
         {{"host", host}, {"answers", other.part.presence == Presence::alive}, {"reason", other.part.text}});
