@@ -23,6 +23,11 @@ platform::Endpoint place_of(const Host& host, unsigned turn) {
   return endpoints[turn % endpoints.size()];
 }
 
+// A restarted host announces only the addresses at which it has been seen since, and we may reach none of those.
+bool is_known_only_elsewhere(const Host& host, const platform::Endpoint& at) {
+  return host.at.port == 0 && std::ranges::count(host.record.endpoints, at) == 0;
+}
+
 }  // namespace
 
 Core::Core(Guard& guard, std::vector<platform::Endpoint> endpoints, Random random)
@@ -202,7 +207,8 @@ void Core::call_the_lost(TimePoint now) {
   for (std::size_t i = 0; i < places_.size(); ++i) {
     const Place& place = places_[(first + i) % places_.size()];
     const Host* const host = hosts_.find(place.found);
-    if (!host || host->state == State::dead) return greetings_.push_back(place.at);
+    if (!host || host->state == State::dead || is_known_only_elsewhere(*host, place.at))
+      return greetings_.push_back(place.at);
   }
 }
 

@@ -38,6 +38,31 @@ TEST(Crowd, FindsItselfAsSoonWhenAllHaveMuchToTell) {
   EXPECT_LT(took, 3s);
 }
 
+// Host 1 has answered at a second address, which it does not announce. Host 0 cannot reach the announced one.
+TEST(Crowd, GreetsAKnownAddressUntilItsHostIsHeardDirectly) {
+  Crowd crowd({.hosts = 3});
+  bool is_cut = true;
+  unsigned to_second_address = 0;
+  crowd.reaches = [&](unsigned from, unsigned to) {
+    if (to >= crowd.size()) ++to_second_address;
+    return to < crowd.size() && !(is_cut && from + to == 1);
+  };
+  const auto greetings_after_settling = [&] {
+    crowd.run(20s);
+    to_second_address = 0;
+    crowd.run(30s);
+    return to_second_address;
+  };
+  crowd.start_all();
+  const platform::Endpoint second(asio::ip::make_address("10.0.0.99"), 4700);
+  crowd.core(0).join({second});
+  crowd.core(0).greeted({.host = key_of("host-1")}, second, crowd.now());
+  EXPECT_GT(greetings_after_settling(), 0U);
+  EXPECT_EQ(crowd.seen(0, 1)->state, State::alive);
+  is_cut = false;
+  EXPECT_EQ(greetings_after_settling(), 0U);
+}
+
 TEST(Crowd, AgreesSoonAfterAPartition) {
   Crowd crowd({});
   crowd.start_all();
