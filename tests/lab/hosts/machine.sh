@@ -55,8 +55,10 @@ mount --rbind "$dev" /dev
 
 if [[ -n $overlay ]]; then
   mount -t overlay overlay -o "lowerdir=$overlay/usr:/usr" /usr
-  # libvirt loads every driver that it finds here, and stops at one of another version.
-  for drivers in "$overlay"/usr/lib/*/libvirt; do mount --bind "$drivers" "${drivers#"$overlay"}"; done
+  # libvirt and QEMU load the drivers and modules that they find here, and stop at one of another version.
+  for drivers in "$overlay"/usr/lib/*/{libvirt,qemu}; do
+    if [[ -d $drivers ]]; then mount --bind "$drivers" "${drivers#"$overlay"}"; fi
+  done
 fi
 
 # QEMU looks at the system's modules as well as at its own, and another version's stop it.
