@@ -178,8 +178,8 @@ TEST_F(Devices, OfDrbdAreRemoteAlthoughTheirBackingDiskIsLocal) {
 TEST_F(Devices, WithManyPathsListEachNameOnce) {
   add("253:0", "dm-0");
   write("sys/devices/dm-0/dm/uuid", "mpath-31");
-  for (char path = 'a'; path <= 'p'; ++path)
-    write(std::string("sys/devices/dm-0/slaves/sd") + path + "/device/wwid", "naa.1");
+  const std::string slaves = "sys/devices/dm-0/slaves/sd";
+  for (char path = 'a'; path <= 'p'; ++path) write(slaves + path + "/device/wwid", "naa.1");
   EXPECT_THAT(facts(253, 0).names, Contains("wwid naa.1").Times(1));
 }
 
