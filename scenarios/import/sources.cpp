@@ -1,4 +1,5 @@
 // Detects the format of each source, and the kind of each table in it.
+#include "engine/base/printable.hpp"
 #include "scenarios/import/cells.hpp"
 #include "scenarios/import/import.hpp"
 #include "scenarios/import/readers.hpp"
