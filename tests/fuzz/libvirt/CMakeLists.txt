@@ -9,6 +9,6 @@ dwcp_fuzz(libvirt
   PARTS engine/base/error engine/base/units hypervisor/libvirt/offer/description hypervisor/libvirt/relay/rpc_frames hypervisor/libvirt/relay/source_calls
         hypervisor/libvirt/relay/approval hypervisor/libvirt/disks/disk_choice hypervisor/libvirt/xml/domain_xml hypervisor/libvirt/host/image_header
         hypervisor/libvirt/host/as_owner
-        hypervisor/libvirt/xml/next_definition hypervisor/libvirt/xml/xml_resources hypervisor/libvirt/relay/nbd_requests hypervisor/libvirt/relay/write_behind
+        hypervisor/libvirt/xml/next_definition hypervisor/libvirt/xml/huge_pages hypervisor/libvirt/xml/xml_resources hypervisor/libvirt/relay/nbd_requests hypervisor/libvirt/relay/write_behind
         engine/base/bytes engine/cache/messages hypervisor/libvirt/difference/frames hypervisor/libvirt/difference/mirror_splitter
   LIBS PkgConfig::pugixml nlohmann_json::nlohmann_json)
