@@ -18,9 +18,9 @@ Task<void> run_one(Workers& workers, std::function<void()> job, Workers::Turn* t
 
 TEST(Workers, JobsOfOneTurnNeverOverlap) {
   constexpr int jobs = 400;
+  asio::io_context control(1);  // outlives the threads that post to it
   Workers workers(4, "turns");
   Workers::Turn turn;
-  asio::io_context control(1);
   std::atomic<int> running{0};
   int overlaps = 0, done = 0;  // `overlaps` is written by one job at a time only if the turn holds
   const std::function<void()> job = [&] {
@@ -36,9 +36,9 @@ TEST(Workers, JobsOfOneTurnNeverOverlap) {
 
 // Each waits for the other: they end only when both are begun, with jobs of a turn that is taken before them.
 TEST(Workers, OthersGoOnWhileATurnIsTaken) {
+  asio::io_context control(1);
   Workers workers(3, "turns");
   Workers::Turn turn, other;
-  asio::io_context control(1);
   std::latch together(3);
   int done = 0;
   const std::function<void()> meet = [&] { together.arrive_and_wait(); };
@@ -53,9 +53,9 @@ TEST(Workers, OthersGoOnWhileATurnIsTaken) {
 }
 
 TEST(Workers, AJobThatThrowsGivesItsTurnBack) {
+  asio::io_context control(1);
   Workers workers(2, "turns");
   Workers::Turn turn;
-  asio::io_context control(1);
   int done = 0, failed = 0;
   const std::function<void()> bad = [] { throw std::runtime_error("on purpose"); };
   const std::function<void()> nothing = [] {};
