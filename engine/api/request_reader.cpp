@@ -4,6 +4,7 @@
 #include <boost/beast/http/string_body.hpp>
 
 #include "engine/api/target.hpp"
+#include "engine/base/http_chunks.hpp"
 
 namespace dwcp::api {
 namespace {
@@ -62,7 +63,7 @@ std::optional<Request> RequestReader::next() {
   State& s = *state_;
   // Some clients end a body with a line break that they do not count (RFC 9112, section 2.2).
   while (!s.parser->got_some() && s.pending.starts_with("\r\n")) s.pending.erase(0, 2);
-  while (!s.pending.empty()) {
+  while (!s.pending.empty() && !must_wait_for_last_chunk(*s.parser, s.pending)) {
     boost::system::error_code error;
     const std::size_t taken = s.parser->put(boost::asio::buffer(s.pending), error);
     s.pending.erase(0, taken);
@@ -75,6 +76,8 @@ std::optional<Request> RequestReader::next() {
     }
     if (error || taken == 0) break;
   }
+  // Beast does not limit chunk extensions and trailers.
+  if (s.pending.size() > head_max) throw bad(http::error::header_limit);
   return {};
 }
 

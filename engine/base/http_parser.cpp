@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "engine/base/error.hpp"
+#include "engine/base/http_chunks.hpp"
 
 namespace dwcp {
 
@@ -24,7 +25,7 @@ HttpParser::~HttpParser() = default;
 bool HttpParser::feed(std::string_view bytes) {
   auto& [parser, pending, body_max] = *state_;
   pending += bytes;
-  while (!pending.empty() && !parser.is_done()) {
+  while (!pending.empty() && !parser.is_done() && !must_wait_for_last_chunk(parser, pending)) {
     boost::system::error_code error;
     const std::size_t taken = parser.put(boost::asio::buffer(pending), error);
     pending.erase(0, taken);

@@ -65,6 +65,24 @@ TEST(RequestReader, PutsChunksTogether) {
   EXPECT_EQ(reader.next()->body, "abcde");
 }
 
+TEST(RequestReader, ReadsAnEmptyChunkedBodyByteByByte) {
+  for (const std::string body : {"0\r\n\r\n", "00\r\n\r\n", "0\r\nA: b\r\n\r\n"}) {
+    RequestReader reader;
+    for (const char byte : "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + body) {
+      EXPECT_FALSE(reader.next());
+      EXPECT_FALSE(reader.next());
+      reader.feed({&byte, 1});
+    }
+    EXPECT_EQ(reader.next().value().body, "");
+  }
+}
+
+TEST(RequestReader, RefusesEndlessChunkExtensionsAndTrailers) {
+  const std::string head = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n";
+  for (const char* start : {"1;", "0\r\nA: "})
+    EXPECT_EQ(refusal_of(head + start + std::string(RequestReader::head_max, 'a')), 431u);
+}
+
 TEST(RequestReader, SaysOnceThatABodyMayCome) {
   RequestReader reader;
   reader.feed("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");

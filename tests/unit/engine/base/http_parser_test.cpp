@@ -31,6 +31,17 @@ TEST(HttpParser, ReadsACompleteResponse) {
   EXPECT_EQ(parser.take_body(), "{}");
 }
 
+TEST(HttpParser, ReadsAnEmptyChunkedBodyByteByByte) {
+  for (const std::string body : {"0\r\n\r\n", "00\r\n\r\n", "0\r\nA: b\r\n\r\n"}) {
+    HttpParser parser(100);
+    for (const char byte : std::string(chunked_head) + body) {
+      EXPECT_FALSE(parser.feed(""));
+      parser.feed({&byte, 1});
+    }
+    EXPECT_TRUE(parser.is_complete());
+  }
+}
+
 TEST(HttpParser, RefusesOtherProtocols) { EXPECT_THROW(HttpParser(100).feed("SSH-2.0-OpenSSH_9.2\r\n\r\n"), Error); }
 
 TEST(HttpParser, RefusesAnAnnouncedLengthBeforeItAllocates) {
