@@ -18,7 +18,7 @@ def main(part, *tests):
     module = part.replace("-", "_") + "_test"
     with tempfile.TemporaryDirectory() as home:
         importlib.import_module(module).install(Path(home))
-        passed_on = ("PATH", "DWCP_PROGRAM", "DWCP_TOOLS")
+        passed_on = ("PATH", "DWCP_PROGRAM", "DWCP_TOOLS", "DWCP_LAB_CACHE")
         environment = {name: os.environ[name] for name in passed_on if name in os.environ}
         environment |= {"HOME": home, "PYTHONPATH": os.pathsep.join(PATHS), "AWS_EC2_METADATA_DISABLED": "true",
                         "CHECKPOINT_DISABLE": "1", "REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true"}
