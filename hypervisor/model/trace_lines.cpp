@@ -112,6 +112,7 @@ Result<std::optional<TraceLines::Line>> TraceLines::next() {
       if (auto begun = begin(line); !begun) return begun.error();
     // The time may stand in quotes, which keep its decimal comma.
     line.remove_prefix(std::min(line.find_first_not_of(line_blanks), line.size()));
+    line = line.substr(0, line.find_last_not_of(line_blanks) + 1);
     const bool quoted = line.starts_with('"');
     std::string cell(take_word(line, quoted ? "\"" : decimal_commas_ ? " \t\r;" : " \t\r;,"));
     if (const std::size_t comma = cell.find(','); comma != std::string::npos) cell[comma] = '.';

@@ -83,6 +83,10 @@ TEST(DirtyTrace, IsReadAsPeopleSaveIt) {
     expect_the_trace(text);
 }
 
+TEST(DirtyTrace, IgnoresBlanksAfterAnUnclosedQuote) {
+  for (const char* text : {"\"0\n1.5,18\n", "\"0 \r\n1.5,18\n"}) EXPECT_TRUE(DirtyTrace::parse(text)) << text;
+}
+
 TEST(DirtyTrace, TimesThatBeginAtZeroAreBegins) {
   for (const char* text :
        {"0 17 18\n2 19\n", "1700000000 17 18\n1700000002 19\n", "1700000000000;17;18\n1700000002000;19\n"}) {
