@@ -57,6 +57,8 @@ Result<RateTrace> read_iperf_trace(const std::string& text, BitRate least) {
     }
   } catch (const IperfJson::parse_error& error) {
     return wrong(line_of(text, begin + (error.byte > 0 ? error.byte - 1 : 0)), "invalid JSON");
+  } catch (const IperfJson::out_of_range& error) {
+    return wrong(line_of(text, begin), std::string("the JSON from here on has too large a number: ") + error.what());
   }
   RateTrace trace{{}, true, true, "iperf3 measurements"};
   double usual = 0;  // seconds of the first interval

@@ -107,6 +107,7 @@ TEST(RateTrace, OfIperf) {
       megabits("{\"intervals\": [{\"sum\": " + warming + "}, {\"sum\": " + whole + "}, {\"sum\": " + rest + "}]}"),
       ElementsAre(1.5));
   EXPECT_THAT(parse_rate_trace("{\n\"intervals\": [\n}").error().detail, HasSubstr("line 3: invalid JSON"));
+  EXPECT_THAT(parse_rate_trace("{\"intervals\": [1e600]}").error().detail, HasSubstr("1e600"));
   EXPECT_THAT(parse_rate_trace("{}").error().detail, HasSubstr("iperf3 --json"));
 }
 
