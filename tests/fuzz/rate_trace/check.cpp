@@ -33,6 +33,13 @@ std::string as_text_file(const Samples& samples) {
   return text;
 }
 
+// A few packet times can describe a million samples, which take too long to write and parse for one input.
+Samples thinned(const Samples& samples) {
+  Samples few;
+  for (std::size_t i = 0; i < samples.size(); i += 1 + samples.size() / 4096) few.push_back(samples[i]);
+  return few;
+}
+
 std::string check_samples(const Samples& samples) {
   if (samples.empty() || samples.size() > scenarios::trace_samples_max)
     return std::to_string(samples.size()) + " samples";
@@ -59,8 +66,9 @@ std::string check_rate_trace(ByteSpan bytes) {
   if (*samples != *blanked) return "blanks make a difference";
   if (std::string wrong = check_samples(*samples); !wrong.empty()) return wrong;
   if (samples->back().at > exact_until) return {};
-  const auto again = scenarios::parse_rate_trace(as_text_file(*samples));
-  return again && *again == *samples ? "" : "written anew it is another trace";
+  const Samples written = thinned(*samples);
+  const auto again = scenarios::parse_rate_trace(as_text_file(written));
+  return again && *again == written ? "" : "written anew it is another trace";
 }
 
 std::vector<ByteVector> rate_trace_examples() {
