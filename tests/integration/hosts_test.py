@@ -5,9 +5,10 @@ import re
 import subprocess
 
 from demo_cluster import ROOT, eventually, run
-from machines import HOSTS, SSH, MachineCase, build_image, make_network
+from machines import BOOT_LIMIT_S, HOSTS, SSH, MachineCase, build_image, make_network
 from servers import conda
 
+LIMIT_S = 5400
 # It runs only firmware, since it is emulated inside an emulated host.
 GUEST = """<domain type='qemu'><name>web-1</name><memory unit='MiB'>64</memory>
 <os><type arch='x86_64' machine='pc'>hvm</type></os><features><acpi/></features>
@@ -55,7 +56,8 @@ class StockHosts(MachineCase):
         self.migrate("host-a", "host-b")
         boot_id = self.on("host-a", "cat /proc/sys/kernel/random/boot_id; systemd-run --on-active=1 reboot")[:36]
         probe = ["ssh", *SSH, HOSTS["host-a"], "cat /proc/sys/kernel/random/boot_id"]
-        eventually(lambda: subprocess.run(probe, capture_output=True, text=True).stdout[:36] not in ("", boot_id), 300)
+        eventually(lambda: subprocess.run(probe, capture_output=True, text=True).stdout[:36] not in ("", boot_id),
+                   BOOT_LIMIT_S)
         self.await_boot("host-a")
         self.assertEqual(json.loads(self.on("host-a", "dwcp cluster prepare --json"))["changes"], [])
         self.assertEqual(self.on("host-a", "sysctl -n vm.unprivileged_userfaultfd").strip(), "1")

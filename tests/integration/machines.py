@@ -17,6 +17,7 @@ MACHINES = HOSTS | {"filer": "10.77.0.3"}
 SSH = ["-i", str(IMAGE / "key"), "-F", "none", "-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null",
        "-oLogLevel=error", "-oConnectTimeout=30", "-oUser=root"]
 KERNEL_OPTIONS = "root=/dev/vda rw console=ttyS0 no_timer_check mitigations=off"
+BOOT_LIMIT_S = 900  # for emulated machines that share their CPUs with other tests
 
 
 def package():
@@ -49,7 +50,12 @@ class MachineCase(ClusterCase):
 
     def await_boot(self, host):
         probe = ["ssh", *SSH, MACHINES[host], "systemctl is-system-running --wait"]
-        eventually(lambda: subprocess.run(probe, capture_output=True).stdout.strip() in (b"running", b"degraded"), 300)
+        try:
+            eventually(lambda: subprocess.run(probe, capture_output=True).stdout.strip() in (b"running", b"degraded"),
+                       BOOT_LIMIT_S)
+        except AssertionError:
+            console = (self.folder / f"{host}.log").read_text(errors="replace")
+            self.fail(f"{host} has not booted; its console ends with:\n{console[-4000:]}")
 
     def power_on(self, hosts, kernel_options=""):
         self.machines = {}
