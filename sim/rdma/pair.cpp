@@ -1,6 +1,7 @@
 #include "sim/rdma/pair.hpp"
 
 #include <ns3/simulator.h>
+#include <sys/mman.h>
 
 #include <algorithm>
 #include <utility>
@@ -21,10 +22,14 @@ std::string name_of(const PairAddress& a) {
 
 // Pages that nobody touches cost nothing, and all read as zero.
 Pair::Memory Pair::allocate(Bytes size) {
-  Memory memory(static_cast<std::byte*>(std::calloc(size.value, 1)));
-  if (!memory) throw Error(Errc::out_of_budget, to_string(size) + " of memory for a queue pair");
-  return memory;
+  // Not calloc(), which touches every page under TSan.
+  const std::size_t length = std::max<std::size_t>(size.value, 1);
+  void* const memory = ::mmap(nullptr, length, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (memory == MAP_FAILED) throw Error(Errc::out_of_budget, to_string(size) + " of memory for a queue pair");
+  return Memory(static_cast<std::byte*>(memory), Free{length});
 }
+
+void Pair::Free::operator()(std::byte* memory) const { ::munmap(memory, size); }
 
 Pair::Pair(Adapter& adapter, const PairAddress& address, const PairLimits& limits, PairUser& user)
     : adapter_(adapter),

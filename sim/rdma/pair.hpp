@@ -67,7 +67,8 @@ class Pair final : private Port::Client {
  private:
   friend class Adapter;
   struct Free {
-    void operator()(std::byte* memory) const { std::free(memory); }
+    void operator()(std::byte* memory) const;
+    std::size_t size;
   };
   using Memory = std::unique_ptr<std::byte, Free>;
   static Memory allocate(Bytes size);
