@@ -61,16 +61,16 @@ class ReplicaSweep : public ReplicaRig {
     co_return !HasFailure();
   }
 
+  // Each damage has its own deadline.
   void sweep(bool restart) {
-    with_replica([&]() -> Task<void> {
-      co_await start_over();
-      const std::size_t count = files().size();
-      EXPECT_GE(count, 7U);
-      for (std::size_t file = 0; file < count; ++file) {
-        bool has_more = true;
-        for (std::size_t damage = 0; has_more; ++damage) has_more = co_await try_damage(file, damage, restart);
-      }
-    });
+    with_replica([&] { return start_over(); });
+    const std::size_t count = files().size();
+    EXPECT_GE(count, 7U);
+    for (std::size_t file = 0; file < count; ++file) {
+      bool has_more = true;
+      for (std::size_t damage = 0; has_more; ++damage)
+        run([&]() -> Task<void> { has_more = co_await try_damage(file, damage, restart); });
+    }
   }
 
   std::uint32_t writes_ = 1;
