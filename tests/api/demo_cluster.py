@@ -17,7 +17,7 @@ CRAWL = {"bandwidth_max_bps": 1e6}  # a migration with these options runs until 
 
 def eventually(probe, seconds=90):
     """Return the first true result. The limit only ends a failed test."""
-    deadline = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds * (4 if os.environ.get("DWCP_SANITIZE") else 1)  # as dwcp_timeout()
     while not (result := probe()):
         assert time.monotonic() < deadline, "the condition never became true"
         time.sleep(0.1)

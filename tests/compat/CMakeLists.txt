@@ -12,7 +12,8 @@ set(path ${PROJECT_SOURCE_DIR}/bindings/python:${PROJECT_BINARY_DIR}/python:${PR
 # dwcp_compat_test(NAME FILE [CLASS...]): the classes of test_FILE.py, or all of them, as the test compat.NAME.
 function(dwcp_compat_test name file)
   add_test(NAME compat.${name} COMMAND ${DWCP_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/test_${file}.py ${ARGN})
-  set_tests_properties(compat.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "OK \\(skipped="
+  dwcp_timeout(timeout 300)
+  set_tests_properties(compat.${name} PROPERTIES TIMEOUT ${timeout} SKIP_REGULAR_EXPRESSION "OK \\(skipped="
     ENVIRONMENT "DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>;PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 

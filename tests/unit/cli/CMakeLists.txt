@@ -11,7 +11,8 @@ if(DWCP_SYSTEM_PYTHON)
       transfer_output try try_orders)
     add_test(NAME cli.${name}
       COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:dwcp_program>)
-    set_tests_properties(cli.${name} PROPERTIES TIMEOUT 300)
+    dwcp_timeout(timeout 300)
+    set_tests_properties(cli.${name} PROPERTIES TIMEOUT ${timeout})
   endforeach()
   set_tests_properties(cli.advise PROPERTIES RUN_SERIAL ON)  # its simulations use all cores
   add_test(NAME cli.service_unit COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/service_unit_test.py)

@@ -20,6 +20,7 @@ if(DWCP_SYSTEM_PYTHON)
   foreach(name IN ITEMS guest_orders plan_orders status witness)
     add_test(NAME cli_agent.${name}
       COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:dwcp_program>)
-    set_tests_properties(cli_agent.${name} PROPERTIES TIMEOUT 300 ENVIRONMENT DWCP_SANITIZE=${DWCP_SANITIZE})
+    dwcp_timeout(timeout 300)
+    set_tests_properties(cli_agent.${name} PROPERTIES TIMEOUT ${timeout} ENVIRONMENT DWCP_SANITIZE=${DWCP_SANITIZE})
   endforeach()
 endif()
