@@ -68,7 +68,7 @@ std::string check_rate_trace(ByteSpan bytes) {
   if (samples->back().at > exact_until) return {};
   const Samples written = thinned(*samples);
   const auto again = scenarios::parse_rate_trace(as_text_file(written));
-  return again && *again == written ? "" : "written anew it is another trace";
+  return again && *again == written ? "" : "the round trip changes the trace";
 }
 
 std::vector<ByteVector> rate_trace_examples() {
