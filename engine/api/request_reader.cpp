@@ -2,6 +2,7 @@
 
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
+#include <stdexcept>
 
 #include "engine/api/target.hpp"
 #include "engine/base/http_chunks.hpp"
@@ -27,6 +28,18 @@ BadRequest bad(const boost::system::error_code& error) {
     return {413, "the request's body is longer than " + std::to_string(RequestReader::body_max) + " bytes"};
   if (error == http::error::bad_version) return {505, "unsupported HTTP version; expected HTTP/1.1"};
   return {400, "invalid HTTP request: " + error.message()};
+}
+
+BadRequest oversized_framing() {
+  return {431, "the request's chunk extensions or trailers exceed the limits of its header and body; omit them"};
+}
+
+std::size_t parse(Parser& parser, std::string_view bytes, boost::system::error_code& error) {
+  try {
+    return parser.put(boost::asio::buffer(bytes), error);
+  } catch (const std::length_error&) {  // Beast cannot store a trailer field of 64 KiB
+    throw oversized_framing();
+  }
 }
 
 Request request_of(Parser& parser) {
@@ -65,7 +78,7 @@ std::optional<Request> RequestReader::next() {
   while (!s.parser->got_some() && s.pending.starts_with("\r\n")) s.pending.erase(0, 2);
   while (!s.pending.empty() && !must_wait_for_last_chunk(*s.parser, s.pending)) {
     boost::system::error_code error;
-    const std::size_t taken = s.parser->put(boost::asio::buffer(s.pending), error);
+    const std::size_t taken = parse(*s.parser, s.pending, error);
     s.pending.erase(0, taken);
     if (error && error != http::error::need_more) throw bad(error);
     if (s.parser->is_done()) {
@@ -77,7 +90,7 @@ std::optional<Request> RequestReader::next() {
     if (error || taken == 0) break;
   }
   // Beast does not limit chunk extensions and trailers.
-  if (s.pending.size() > head_max) throw bad(http::error::header_limit);
+  if (s.pending.size() > head_max + body_max) throw oversized_framing();
   return {};
 }
 

@@ -80,7 +80,21 @@ TEST(RequestReader, ReadsAnEmptyChunkedBodyByteByByte) {
 TEST(RequestReader, RefusesEndlessChunkExtensionsAndTrailers) {
   const std::string head = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n";
   for (const char* start : {"1;", "0\r\nA: "})
-    EXPECT_EQ(refusal_of(head + start + std::string(RequestReader::head_max, 'a')), 431u);
+    EXPECT_EQ(refusal_of(head + start + std::string(RequestReader::head_max + RequestReader::body_max, 'a')), 431u);
+  EXPECT_EQ(refusal_of(head + "0\r\nA: " + std::string(RequestReader::body_max, 'a') + "\r\n\r\n"), 431u);
+}
+
+TEST(RequestReader, AcceptsChunkExtensionsAndTrailersWithinThePublishedLimits) {
+  const std::string filler(60'000, 'a');
+  for (const std::string& body : {"1;" + filler + "\r\nx\r\n0\r\n\r\n", "1\r\nx\r\n0\r\nA: " + filler + "\r\n\r\n"}) {
+    RequestReader reader;
+    reader.feed("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n");
+    for (std::size_t at = 0; at < body.size(); at += 1000) {
+      EXPECT_FALSE(reader.next());
+      reader.feed(std::string_view(body).substr(at, 1000));
+    }
+    EXPECT_EQ(reader.next().value().body, "x");
+  }
 }
 
 TEST(RequestReader, SaysOnceThatABodyMayCome) {
