@@ -39,7 +39,8 @@ class RecoveryPoints(ReplicationCase):
         started, = module.failover("web-1", sequence=2, confirm_lost=True)
         self.assertEqual((started["point"], started["kept_point_count"]), (points[1]["time"], len(points)))
         self.assertEqual(self.replication("web-1")["kept_points"], points)
-        job = {"id": started["job"], "state": "succeeded", "point": points[1]["time"], "error": ""}
+        job = {"id": started["job"], "action": "failover", "state": "succeeded", "point": points[1]["time"],
+               "error": ""}
         self.assertEqual(self.replication("web-1")["jobs"], [job])
         self.dwcp("failover", "web-1", "--point", "1", status=1)  # the guest runs
         self.assertEqual(module.commit("web-1")["kept_points"], [])
