@@ -3,7 +3,7 @@ import re
 import struct
 import subprocess
 import threading
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -102,13 +102,15 @@ def firmware_xml(lab: Lab, name: str, has_disk: bool) -> str:
 <controller type='usb' model='piix3-uhci'/><memballoon model='none'/></devices></domain>"""
 
 
-def linux_xml(lab: Lab, name: str, has_disk: bool) -> str:
+def linux_xml(lab: Lab, name: str, has_disk: bool, is_busy: bool) -> str:
     load = Load(fill=LINUX_FILL_MIB, dirty=1, working_set=1, check=1, beat_ms=200, tick_ms=200, disk=has_disk, span=1)
+    if is_busy:  # every round leaves about 1.4 MB to send, which the default downtime limit just admits at 100 Mbit/s
+        load = replace(load, dirty=40, working_set=LINUX_FILL_MIB, tick_ms=10)
     disk = Disk(name, format="raw") if has_disk else None
     return str(domain_xml(LinuxGuest(lab, name, memory=96, load=load, disk=disk, qemu_arguments=qemu_arguments(lab))))
 
 
-def create(lab: Lab, number: int) -> Guest:
+def create(lab: Lab, number: int, is_busy: bool) -> Guest:
     """Defines and starts a guest. Every fourth has a local disk."""
     host = list(lab.hosts.values())[number % len(lab.hosts)]
     is_linux, has_disk = number in LINUX_GUESTS, number % 4 == 0
@@ -116,7 +118,8 @@ def create(lab: Lab, number: int) -> Guest:
     if has_disk:
         with host.path(f"{IMAGES}/{name}.raw").open("wb") as image:
             image.truncate(SECTORS.stop)
-    host.path(f"/run/{name}.xml").write_text((linux_xml if is_linux else firmware_xml)(lab, name, has_disk))
+    definition = linux_xml(lab, name, has_disk, is_busy) if is_linux else firmware_xml(lab, name, has_disk)
+    host.path(f"/run/{name}.xml").write_text(definition)
     xml = host.virsh(f"define /run/{name}.xml; dumpxml {name}; start {name}", timeout=180)
     files = {each.name: each.path(f"{SERIAL}/{name}.log") for each in lab.hosts.values()}
     heartbeat = LinuxHeartbeat(files, LINUX_FILL_MIB * 256) if is_linux else FirmwareHeartbeat(files)

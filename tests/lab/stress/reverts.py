@@ -26,6 +26,7 @@ class Revert(NamedTuple):
     edits: list[list[str]]
     guests: int = 12
     far: str = ""
+    busy: bool = False
 
 
 REVERTS = [Revert(**entry) for entry in json.loads(Path(__file__).with_suffix(".json").read_text())]
@@ -66,7 +67,8 @@ def is_found(revert: Revert, program: Path, seed: int, logs: Path) -> bool:
     wrapper.write_text(f'#!/bin/sh\nREVERT_{revert.name}=1 exec {shlex.quote(str(program))} "$@"\n')
     wrapper.chmod(0o755)
     outcome = trial.run(seed, trial.Settings(wrapper, revert.guests, revert.actions, migrations=0, seconds=SECONDS,
-                                             rest=0.3, logs=logs / revert.name, keeps_all_logs=True, far=revert.far))
+                                             rest=0.3, logs=logs / revert.name, keeps_all_logs=True, far=revert.far,
+                                             busy=revert.busy))
     found = bool(re.search(revert.finding, outcome.failure))
     print(f"{'found ' if found else 'MISSED'}  {revert.name}, after {outcome.counts['migrations']} migrations: "
           f"{outcome.failure or 'the seed passed'}\nlogs: {outcome.logs}", flush=True)

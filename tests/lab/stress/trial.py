@@ -34,6 +34,7 @@ class Settings(NamedTuple):
     keeps_all_logs: bool
     far: str
     stack: str = "11"
+    busy: bool = False
 
 
 class Outcome(NamedTuple):
@@ -125,7 +126,8 @@ def run(seed: int, settings: Settings) -> Outcome:
             members = joined(lab, program=settings.program)
             guests.install_firmware(lab)
             with ThreadPoolExecutor(len(lab.hosts)) as pool:
-                world = World(lab, members, list(pool.map(partial(guests.create, lab), range(settings.guests))))
+                create = partial(guests.create, lab, is_busy=settings.busy)
+                world = World(lab, members, list(pool.map(create, range(settings.guests))))
         except Failed as failure:
             keep_logs(lab, logs)
             return Outcome(Counter(), f"the cluster did not start: {failure}", (), logs)
