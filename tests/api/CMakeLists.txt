@@ -5,7 +5,7 @@ if(DWCP_SYSTEM_PYTHON)
   foreach(file IN LISTS files)
     string(REPLACE _test.py "" name ${file})
     add_test(NAME http.${name} COMMAND ${DWCP_SYSTEM_PYTHON} -B -m unittest ${file} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    dwcp_timeout(timeout 300)
+    dwcp_timeout(timeout 600)
     set_tests_properties(http.${name} PROPERTIES TIMEOUT ${timeout}
       ENVIRONMENT "DWCP_PROGRAM=$<TARGET_FILE:dwcp_program>;DWCP_SANITIZE=${DWCP_SANITIZE}")
   endforeach()

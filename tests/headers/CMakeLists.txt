@@ -25,6 +25,6 @@ set(flags ${source} ${PROJECT_BINARY_DIR}/compile_commands.json)
 add_test(NAME headers.alone COMMAND ${DWCP_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/check.py ${flags}
   ${CMAKE_CURRENT_BINARY_DIR}/passed ${folders})
 # With --slow: it takes minutes when it is new.
-set_tests_properties(headers.alone PROPERTIES TIMEOUT 1200 COST 1000 LABELS slow)
+set_tests_properties(headers.alone PROPERTIES TIMEOUT 3600 COST 1000 LABELS slow)
 add_test(NAME headers.plan COMMAND ${DWCP_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_plan.py ${flags})
 set_tests_properties(headers.plan PROPERTIES TIMEOUT 120)

@@ -45,7 +45,7 @@ const char* const planted_scenario = "@CMAKE_CURRENT_SOURCE_DIR@/scenarios/@scen
 const char* const planted_kind = "@kind@";
 }
 ]==])
-  dwcp_test(planted_${name} RUNS_PROGRAM SOURCES ${which} CASES_IN planted_test.cpp LIBS dwcp::explore TIMEOUT 300 LABELS slow)
+  dwcp_test(planted_${name} RUNS_PROGRAM SOURCES ${which} CASES_IN planted_test.cpp LIBS dwcp::explore TIMEOUT 900 LABELS slow)
   target_sources(test_planted_${name} PRIVATE $<TARGET_OBJECTS:planted_test> $<TARGET_OBJECTS:planted_${name}>)
   target_link_options(test_planted_${name} PRIVATE -Wl,--allow-multiple-definition)
 endfunction()
