@@ -22,10 +22,11 @@ events:
   - at: 120ms
     migrate: {vm: other, to: c, policy: {switchover_timeout: 2s}}
 
+# The slow sync keeps a decision undurable for long enough that about one seed in twenty crashes its host then.
 faults:
   - at: 0s
-    storage: {host: a, sync: 30ms}
-  - random: {from: 100ms, until: 1200ms, count_min: 1, count_max: 4, outage_max: 4s}
+    storage: {host: a, sync: 400ms}
+  - random: {from: 900ms, until: 2500ms, count_min: 1, count_max: 4, outage_max: 4s}
 
 expect:
   - vms.lost == 0
