@@ -60,9 +60,13 @@ def by_virsh(lab, shape):
 
 def cell(lab, agents, shape):
     is_live = not shape.refusal and shape.state != "shut off"
-    if is_live and not (shape.copies and shape.has_data):
+    is_sampled = shape.copies and shape.has_data
+    if is_live and not is_sampled:
         agents[lab.a].migrate("vm", lab.b, "--dry-run", "--index")
-    result = by_dwcp(lab, agents, shape, lab.a, "--encode", *["--stage"] * is_live)
+    # Without an index, lookups begin with the answer to a sample. At the link's rate, DATA can leave before a busy
+    # destination has answered.
+    pace = ["--bandwidth=20Mbit/s"] * (is_live and is_sampled)
+    result = by_dwcp(lab, agents, shape, lab.a, "--encode", *["--stage"] * is_live, *pace)
     by_dwcp(lab, agents, shape, lab.a if shape.refusal else lab.b, "--carry")
     return result if by_virsh(lab, shape) or shape.refusal else f"{result}; virsh fails"
 
