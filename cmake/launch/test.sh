@@ -96,6 +96,7 @@ build_tests() {
     ensure_packages program test
   fi
   install_offered "${browser_packages[@]}" shellcheck mold
+  [[ $excluded == *slow* ]] || install_offered "${lint_packages[@]}" fence-agents # their tests are skipped otherwise
   private_program etcd-server etcd
   private_program prometheus prometheus
   [[ $python == OFF ]] || private_program prometheus promtool
