@@ -89,7 +89,7 @@ class RecoverySteps {
   Task<void> start() {
     co_await context_.registry.refresh();
     if (!context_.owns(job_.uuid)) throw Error(Errc::ownership_conflict, "this host does not own it any more");
-    co_await context_.hypervisor().start_defined(manifest_.vm, job_.uuid);
+    co_await context_.start_guest(manifest_.vm, job_.uuid);
     context_.platform.record("registry.restarted", {{"vm", job_.vm.text}});
   }
 

@@ -103,6 +103,7 @@ const std::vector<replication::PreservedDisks>& ReplicationService::preserved() 
 const std::map<std::string, std::string>& ReplicationService::hook_failures() const {
   return parts_->context.hook_failures;
 }
+std::uint64_t ReplicationService::guests_started() const { return parts_->context.guests_started; }
 void ReplicationService::verify(const std::string& guest) { parts_->sources.verify(guest); }
 
 ReplicationWorker* ReplicationService::worker(const std::string& guest, bool bucket) const {

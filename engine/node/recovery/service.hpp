@@ -29,6 +29,8 @@ class ReplicationService {
   const std::vector<replication::PreservedDisks>& preserved() const;
   // The error of each guest's last failover hook, or an empty text. It is not kept over a restart of the agent.
   const std::map<std::string, std::string>& hook_failures() const;
+  // How many guests its failovers and recoveries have started since the agent's start.
+  std::uint64_t guests_started() const;
 
   // On the guest's host. The first starts replication, or replaces its settings.
   Task<ReplicationPolicy> replicate(VmId vm, NodeId to, ReplicationSettings settings);

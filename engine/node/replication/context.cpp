@@ -9,6 +9,11 @@ replication::Replicating& ReplicationContext::hypervisor() const {
   throw Error(ErrorKind::not_supported, "the hypervisor of host '" + self.text + "' does not support replication");
 }
 
+Task<void> ReplicationContext::start_guest(VmId vm, std::string uuid) {
+  co_await hypervisor().start_defined(vm, uuid);
+  ++guests_started;
+}
+
 ReplicationPolicy ReplicationContext::policy(const std::string& guest) {
   if (const ReplicationPolicy* found = policies().active(guest)) return *found;
   throw Error(Errc::not_found, "guest '" + guest + "' is not replicated; 'dwcp replicate' lists those that are");

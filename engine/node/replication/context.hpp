@@ -50,6 +50,8 @@ class ReplicationContext {
   Task<void> update_policy(std::string guest, PolicyEdit edit);
   // Records that the guest runs here now. That reverses the replication if its replica was here.
   Task<void> become_primary(std::string guest);
+  // Starts a guest that a failover or a recovery has defined here.
+  Task<void> start_guest(VmId vm, std::string uuid);
   // Checks that a guest is here and can be replicated, and registers it as this host's.
   Task<migration::GuestInfo> claim_replicable(VmId vm);
 
@@ -83,6 +85,7 @@ class ReplicationContext {
   std::map<std::string, HostedReplicaPtr> replicas;
   std::set<std::string> restoring;                   // guests whose replica images a download from a bucket uses
   std::map<std::string, std::string> hook_failures;  // by guest, until its settings are stored again
+  std::uint64_t guests_started = 0;
   FailoverJobs jobs{platform};
   // After a start, the agent knows the registry as of its last snapshot, where a retention may be shorter than it is
   // now. No recovery point expires until the registry has been read once.

@@ -378,7 +378,7 @@ Task<void> ReplicaFailovers::start(HostedReplicaPtr hosted) {
   co_await require_no_copy(index);
   const std::shared_ptr<void> permit = co_await context_.registry.restarts().permit_start();
   if (!is_granted(index)) throw Error(Errc::ownership_conflict, "another host has taken the guest over");
-  co_await context_.hypervisor().start_defined(index.vm, index.uuid);
+  co_await context_.start_guest(index.vm, index.uuid);
   context_.platform.record("replication.failed_over",
                            {{"vm", index.vm.text},
                             {"point_ms", index.promotion->target.point.time.time_since_epoch().count()},

@@ -1,5 +1,6 @@
 #include "engine/node/rollout/cluster_version.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "engine/node/ha/protection_store.hpp"
@@ -10,7 +11,8 @@ namespace dwcp::node {
 namespace {
 
 constexpr const char* version_key = "version";
-constexpr std::uint8_t version_layout = 1;  // later layouts may only append fields
+constexpr std::uint8_t version_layout = 1;                      // later layouts may only append fields
+constexpr Duration second_poll_wait = std::chrono::seconds(3);  // for a busy host that has missed one
 
 }  // namespace
 
@@ -34,11 +36,18 @@ Release release_of(const Node& node, const std::string& version) {
 
 Task<OldestMember> oldest_member(Cluster& cluster) {
   Node& node = cluster.node();
-  const RolloutView view = co_await view_for_rollout(cluster);
+  RolloutView view = co_await view_for_rollout(cluster);
+  const auto is_silent = [&node](const ClusterHost& host) {
+    return !node.registry().known().is_dead(NodeId(host.name)) && (host.presence != Presence::alive || !host.figures);
+  };
+  if (std::ranges::any_of(*view.cluster.hosts, is_silent)) {
+    co_await cluster.recheck(second_poll_wait);
+    view = co_await view_for_rollout(cluster);
+  }
   OldestMember oldest{release_of(node, node.config().version), cluster.name()};
   for (const ClusterHost& host : *view.cluster.hosts) {
     if (node.registry().known().is_dead(NodeId(host.name))) continue;
-    if (host.presence != Presence::alive || !host.figures)
+    if (is_silent(host))
       throw Error(Errc::unreachable,
                   "host '" + host.name +
                       "' does not answer, so its version is unknown; start its agent, or run 'dwcp cluster remove " +

@@ -5,6 +5,7 @@
 
 #include "engine/base/hex.hpp"
 #include "engine/node/messages/control_reply.hpp"
+#include "engine/node/recovery/service.hpp"
 #include "engine/node/registry/registry.hpp"
 #include "engine/node/staging/staged_jobs.hpp"
 #include "engine/node/view/replications.hpp"
@@ -97,7 +98,8 @@ Task<ClusterStatePtr> OwnPart::look() {
   for (;;) {
     const TimePoint now = node_.platform().now();
     // A guest may come, and be here, between two calls.
-    if (Coming coming{node_.moving_in(), node_.agent().arrivals()}; coming != coming_) {
+    const std::uint64_t recovered = node_.has_registry() ? node_.replication().guests_started() : 0;
+    if (Coming coming{node_.moving_in(), node_.agent().arrivals() + recovered}; coming != coming_) {
       coming_ = std::move(coming);
       moved_ = now;
       stale_ = true;

@@ -13,11 +13,11 @@ constexpr Duration answer_patience = std::chrono::minutes(1);
 }  // namespace
 
 Agents::Agents(const std::vector<HostWanted>& hosts, const std::map<std::string, std::string>& guests,
-               Bytes guest_memory)
+               Bytes guest_memory, const std::vector<model::DiskConfig>& disks)
     : world_({.seed = 1, .mtu = Bytes(1500), .fidelity = sim::Fidelity::flow}), first_(hosts.front().name) {
   std::uint64_t seed = 1;
   for (const auto& [name, host] : guests) {
-    model::GuestConfig guest{.memory = guest_memory, .vcpus = 1, .seed = seed++};
+    model::GuestConfig guest{.memory = guest_memory, .vcpus = 1, .seed = seed++, .disks = disks};
     catalogue_.emplace(VmId(name), model::Blueprint::make(guest).value());
     moves_[name] = 0;
   }

@@ -20,7 +20,8 @@ class Agents {
     bool discovery = false;
   };
   // `guests`: name by name, with the host where each begins; all have so much memory.
-  Agents(const std::vector<HostWanted>& hosts, const std::map<std::string, std::string>& guests, Bytes guest_memory);
+  Agents(const std::vector<HostWanted>& hosts, const std::map<std::string, std::string>& guests, Bytes guest_memory,
+         const std::vector<model::DiskConfig>& disks = {});
   ~Agents();
 
   // The API's answer, asked at a host. Throws Error(refused) naming what it says, for a status of 400 or more.
