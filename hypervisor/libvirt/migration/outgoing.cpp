@@ -405,7 +405,9 @@ Task<void> Departure::call_off() {
   channels_.forget_all();
   close_sockets();
   while (is_suspending_) co_await changed_.wait();  // it must not pause the guest after the rollback
-  const bool ended = co_await has_ended_by(platform_.now() + call_off_patience);
+  const TimePoint deadline = platform_.now() + call_off_patience;
+  bool ended = co_await is_over_or_stuck();
+  if (!ended) ended = co_await has_ended_by(deadline);
   if (!ended) throw Error(Errc::hypervisor_failed, "libvirt did not end the migration of guest '" + vm_.text + "'");
   paths_.remove();
 }

@@ -117,6 +117,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<bool> look();  // whether the guest stands still
   Task<void> suspend();
   Task<bool> has_ended_by(TimePoint deadline);
+  Task<bool> is_over_or_stuck();
   void close_disks();
   void close_sockets();
   void check_ended();

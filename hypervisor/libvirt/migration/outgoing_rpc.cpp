@@ -11,6 +11,7 @@ namespace dwcp::libvirt {
 namespace {
 
 constexpr Duration source_daemon_timeout = std::chrono::seconds(5);
+constexpr Duration stuck_job_timeout = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -123,6 +124,25 @@ Task<pid_t> Departure::process_to_fence(FenceProbe fence) {
   const auto ask = [vm = vm_](virConnectPtr connection) { return info_of(connection, vm).owes_pages; };
   const bool owes_pages = co_await calls_.insist(platform_, ask);
   co_return owes_pages ? 0 : fence.qemu;
+}
+
+// If QEMU exits while libvirt's job is handling an event, the job can miss that and wait until the daemon restarts.
+// It can no longer run the guest, so nothing depends on its end.
+Task<bool> Departure::is_over_or_stuck() {
+  const bool ended = co_await has_ended_by(platform_.now() + stuck_job_timeout);
+  if (ended) co_return true;
+  const auto is_active = [vm = vm_](virConnectPtr connection) {
+    const Domain domain = look_up(connection, vm);
+    return domain && virDomainIsActive(domain.get()) != 0;
+  };
+  const bool may_run = co_await calls_.insist(platform_, is_active);
+  if (may_run) co_return false;
+  if (!call_.ended())
+    platform_.record("libvirt.job_stuck", {{"vm", vm_.text},
+                                           {"reason",
+                                            "the guest is shut off, but libvirt has not ended its migration job; "
+                                            "if the guest cannot be started, restart libvirtd"}});
+  co_return true;
 }
 
 void Departure::report_unfenced(const std::string& reason) {

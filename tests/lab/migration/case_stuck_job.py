@@ -1,0 +1,79 @@
+"""libvirt's migration job can miss the exit of its QEMU, and then waits until the daemon restarts.
+
+The race is rare, so the case stops the job's thread while it waits.
+"""
+import contextlib
+import ctypes
+import os
+import signal
+import time
+from collections import Counter
+from pathlib import Path
+
+from bare import expect
+from hosts import wait_until
+from staged import stage, staging_states, start_bare, states, succeed, two_hosts, wait_only_on
+
+PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT, WAIT_ALL = 17, 0x4206, 0x4207, 0x40000000
+SYS_FUTEX = "202"
+
+
+def daemon_of(host):
+    namespace = os.readlink(f"/proc/{host.init}/ns/pid")
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if (process / "comm").read_text() == "libvirtd\n" and os.readlink(process / "ns/pid") == namespace:
+                return process
+
+
+def lone_waiters(daemon):
+    """Idle workers wait for the same condition variable. Returns the others."""
+    waits = {}
+    for task in daemon.glob("task/*"):
+        call = (task / "syscall").read_text().split()
+        if (task / "comm").read_text().startswith("rpc-") and call[0] == SYS_FUTEX:
+            waits[int(task.name)] = int(call[1], 16) >> 6
+    shared = Counter(waits.values())
+    return {thread for thread, address in waits.items() if shared[address] == 1}
+
+
+@contextlib.contextmanager
+def job_thread_stopped(host):
+    daemon = daemon_of(host)
+    threads = lone_waiters(daemon)
+    for _ in range(10):
+        time.sleep(0.3)
+        threads &= lone_waiters(daemon)
+    expect(len(threads) == 1, f"expected one worker of libvirtd that waits for a job, but found {threads}")
+    thread, = threads
+    ptrace = ctypes.CDLL(None, use_errno=True).ptrace
+    for request in PTRACE_SEIZE, PTRACE_INTERRUPT:
+        expect(ptrace(request, thread, None, None) == 0, f"ptrace: {os.strerror(ctypes.get_errno())}")
+    os.waitpid(thread, WAIT_ALL)
+    try:
+        yield
+    finally:
+        ptrace(PTRACE_DETACH, thread, None, None)
+
+
+def guest_ends(short):
+    with two_hosts() as (a, b):
+        start_bare(a, "vm1", "vm2")
+        stage(a, "vm1")
+        with job_thread_stopped(a.host):
+            a.host.run(["sh", "-c", "kill $(cat /run/libvirt/qemu/vm1.pid)"])
+            wait_until(lambda: "vm1" not in staging_states(a), 90, "the migration to end", step=0.5)
+            wait_only_on(a, "vm1", "shut off")
+            expect("libvirt.job_stuck" in a.log(), "the agent does not report the stuck job")
+            succeed(a, "migrate", "vm2", "--to", "B")
+        a.host.stop_libvirtd(signal.SIGTERM)
+        wait_until(lambda: not a.host.path("/run/libvirtd.pid").exists(), 60, "libvirtd to exit")
+        a.host.start_libvirtd()
+        a.host.virsh("start", "vm1")
+        wait_until(lambda: "vm1" in {guest["vm"] for guest in a.status()["guests"]}, 60, "the agent to list vm1")
+        succeed(a, "migrate", "vm1", "--to", "B")
+        expect(states(a.lab, "vm1") == {"B": "running"}, f"vm1 is {states(a.lab, 'vm1')}")
+    return "the migration ended, and the guest started after libvirtd had restarted"
+
+
+CASES = [guest_ends]
