@@ -35,10 +35,15 @@ v1::Sync sync_message(const node::ReplicationWorker& worker, const std::string& 
           status.backlog + status.to_compare - status.compared};
 }
 
-// Right after a migration or an agent restart, the worker has not started yet.
+// Right after a migration or an agent restart, the worker has not started yet. After a migration to the replica's host,
+// the first worker only reverses the replication, and its requests end with it.
 Task<void> await_worker(Service& service, std::string uuid, bool bucket) {
   node::Node& node = service.cluster.node();
-  for (const TimePoint deadline = node.platform().now() + last_round_wait; !node.replication().worker(uuid, bucket);) {
+  const auto is_ready = [&] {
+    const node::ReplicationWorker* worker = node.replication().worker(uuid, bucket);
+    return worker && (bucket || worker->policy.replica.text != service.cluster.name());
+  };
+  for (const TimePoint deadline = node.platform().now() + last_round_wait; !is_ready();) {
     if (node.platform().now() >= deadline)
       throw Error(ErrorKind::wrong_state, "host '" + service.cluster.name() +
                                               "' does not replicate the guest now; 'dwcp replicate' shows its state");

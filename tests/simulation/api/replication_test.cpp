@@ -35,6 +35,18 @@ TEST_F(ReplicationRequests, AreRefusedWhileAHostsVersionIsUnknown) {
   EXPECT_EQ(agents_.ask("a", "GET", "/v1/replications")["replications"], test::Json::array());
 }
 
+TEST_F(ReplicationRequests, ASyncSurvivesTheReversalAfterAMigrationToTheReplicasHost) {
+  replicate();
+  agents_.run_for(20s);
+  agents_.ask("a", "POST", "/v1/migrations", {{"guest", "web"}, {"to", "b"}, {"overwrite", true}});
+  ASSERT_TRUE(agents_.until([&] { return agents_.host_of("web") == "b"; }, 1min));
+  agents_.hypervisor("b").set_answers({.late = 700ms});  // the reversal must outlast a poll
+  const std::string syncs = "/v1/guests/web/syncs";
+  const std::string id = agents_.ask("b", "POST", syncs, test::Json::object())["id"];
+  agents_.run_for(30s);
+  EXPECT_EQ(agents_.ask("b", "GET", syncs + "/" + id)["state"], "succeeded");
+}
+
 TEST_F(ReplicationRequests, AGuestIsListedAsRunningOnceItsFailoverHasStartedIt) {
   replicate();
   agents_.run_for(20s);
