@@ -87,15 +87,21 @@ Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
 }  // namespace
 
 // By a request of its own: the cached view may predate the host's return.
+// A busy host can miss one request. It gets a second and longer one, unless gossip has found it dead too.
 Task<bool> host_answers(Service& service, std::string host) {
-  try {
-    if (host != service.cluster.name())
-      co_await platform::with_deadline(service.cluster.node().platform(), HttpPeers::patience, "a response",
+  if (host == service.cluster.name()) co_return true;
+  node::Node& node = service.cluster.node();
+  for (Duration limit = HttpPeers::patience; limit <= 2 * HttpPeers::patience; limit *= 2) {
+    try {
+      co_await platform::with_deadline(node.platform(), limit, "a response",
                                        send_to(service.peers, host, v1::get_liveness()));
-  } catch (const Error&) {
-    co_return false;
+      co_return true;
+    } catch (const Error& error) {
+      const auto member = node.neighbours().member(host);
+      if (error.code() != Errc::timed_out || (member && member->state == ass::State::dead)) break;
+    }
   }
-  co_return true;
+  co_return false;
 }
 
 Task<void> require_unreachable(Service& service, std::string host) {

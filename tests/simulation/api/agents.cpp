@@ -1,5 +1,6 @@
 #include "tests/simulation/api/agents.hpp"
 
+#include "engine/platform/deadline.hpp"
 #include "engine/platform/scope.hpp"
 #include "tests/simulation/ass/credentials.hpp"
 #include "tests/unit/engine/api/recording.hpp"
@@ -89,6 +90,13 @@ Task<void> Agents::live(std::string name, platform::Platform& platform) {
 void Agents::kill(const std::string& host) {
   hosts_.at(host).program->kill();
   hosts_.at(host).guests->agent_died();
+}
+
+void Agents::mend_after(const std::string& host, Duration delay) {
+  hosts_.at(host).program->spawn([this, host, delay](platform::Platform& platform) -> Task<void> {
+    co_await platform::sleep_for(platform, delay);
+    mend(host);
+  });
 }
 
 bool Agents::until(const std::function<bool()>& goal, Duration limit) {

@@ -33,6 +33,7 @@ class Agents {
   void start(const std::string& host) { hosts_.at(host).program->start(); }
   void cut(const std::string& host) { hosts_.at(host).link->cut(); }
   void mend(const std::string& host) { hosts_.at(host).link->restore(); }
+  void mend_after(const std::string& host, Duration delay);
   void set_rate(const std::string& host, BitRate rate) { hosts_.at(host).link->set_rate(rate); }
   model::GuestHost& hypervisor(const std::string& host) { return *hosts_.at(host).guests; }
   void run_for(Duration time) { world_.run_until(world_.now() + time); }

@@ -35,6 +35,15 @@ TEST_F(ReplicationRequests, AreRefusedWhileAHostsVersionIsUnknown) {
   EXPECT_EQ(agents_.ask("a", "GET", "/v1/replications")["replications"], test::Json::array());
 }
 
+TEST_F(ReplicationRequests, AHostThatMissesOneRequestCannotBeConfirmedLost) {
+  agents_.cut("c");
+  agents_.mend_after("c", 2500ms);
+  EXPECT_THROW(agents_.ask("a", "POST", "/v1/hosts/c/lost"), Error);
+
+  agents_.cut("c");
+  EXPECT_NO_THROW(agents_.ask("a", "POST", "/v1/hosts/c/lost"));
+}
+
 TEST_F(ReplicationRequests, ASyncSurvivesTheReversalAfterAMigrationToTheReplicasHost) {
   replicate();
   agents_.run_for(20s);
