@@ -131,11 +131,11 @@ Task<pid_t> Departure::process_to_fence(FenceProbe fence) {
 Task<bool> Departure::is_over_or_stuck() {
   const bool ended = co_await has_ended_by(platform_.now() + stuck_job_timeout);
   if (ended) co_return true;
-  const auto is_active = [vm = vm_](virConnectPtr connection) {
+  const auto ask = [vm = vm_](virConnectPtr connection) {
     const Domain domain = look_up(connection, vm);
-    return domain && virDomainIsActive(domain.get()) != 0;
+    return domain && is_active(domain.get());
   };
-  const bool may_run = co_await calls_.insist(platform_, is_active);
+  const bool may_run = co_await calls_.insist(platform_, ask);
   if (may_run) co_return false;
   if (!call_.ended())
     platform_.record("libvirt.job_stuck", {{"vm", vm_.text},
