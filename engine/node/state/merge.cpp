@@ -4,6 +4,7 @@
 #include <map>
 #include <tuple>
 
+#include "engine/node/state/edge_label.hpp"
 #include "engine/node/state/inventory.hpp"
 
 namespace dwcp::node {
@@ -76,7 +77,7 @@ const HostPart* Merger::new_home(const ClusterMigration* last, const std::vector
   return home != parts.end() && home->said && home->asked <= completed_.at(last->id) ? &*home : nullptr;
 }
 
-std::vector<ClusterGuest> Merger::guests_of(const std::vector<HostPart>& parts) const {
+std::vector<ClusterGuest> Merger::guests_of(const std::vector<HostPart>& parts) {
   std::map<std::string_view, Claim> claims;
   for (const HostPart& part : parts) {
     if (!part.said) continue;
@@ -97,6 +98,8 @@ std::vector<ClusterGuest> Merger::guests_of(const std::vector<HostPart>& parts) 
     }
     const HostPart* home = new_home(last, parts);
     if (!home) continue;
+    // The guest may have left that host again. An edge host cannot be asked.
+    if (home->presence == Presence::alive && !is_edge(host_of(*home))) in_conflict_.insert(home->host);
     guests.push_back(guest);
     guests.back().host = home->host;
     guests.back().migration.clear();
@@ -123,7 +126,6 @@ void Merger::mark_duplicates(std::vector<ClusterGuest>& guests, const std::vecto
     }
   }
   std::map<std::string, TimePoint> before = std::exchange(conflict_since_, {});
-  in_conflict_.clear();
   for (ClusterGuest& guest : guests) {
     if (stale.contains(guest.uuid)) {
       guest.duplicates = stale.at(guest.uuid);
@@ -155,6 +157,7 @@ void Merger::add_untried_paths(const HostPart& part, std::vector<ClusterPath>& p
 }
 
 const ClusterState& Merger::merge(const std::vector<HostPart>& parts) {
+  in_conflict_.clear();
   note_completed(parts);
   std::vector<ClusterHost> hosts;
   std::vector<ClusterPath> paths;

@@ -28,14 +28,15 @@ class Merger {
   // A guest that two hosts list is its owner's, and one that has just moved, and that its new host has not told of yet,
   // is there already. Lists that say the same as at the last call stay the same objects.
   const ClusterState& merge(const std::vector<HostPart>& parts);
-  // Hosts that report the same guest as running, where one of the reports may be outdated. They are to be asked again.
+  // Hosts whose reports may be outdated, and that are to be asked again: two that report the same guest as running, and
+  // one that lacks a guest that has migrated to it.
   const std::set<std::string>& in_conflict() const { return in_conflict_; }
 
  private:
   void mark_duplicates(std::vector<ClusterGuest>& guests, const std::vector<HostPart>& parts);
   static void add_untried_paths(const HostPart& part, std::vector<ClusterPath>& paths);
   void note_completed(const std::vector<HostPart>& parts);
-  std::vector<ClusterGuest> guests_of(const std::vector<HostPart>& parts) const;
+  std::vector<ClusterGuest> guests_of(const std::vector<HostPart>& parts);
   const HostPart* new_home(const ClusterMigration* last, const std::vector<HostPart>& parts) const;
 
   ClusterState last_;
