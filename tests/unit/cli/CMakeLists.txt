@@ -12,7 +12,7 @@ if(DWCP_SYSTEM_PYTHON)
     add_test(NAME cli.${name}
       COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:dwcp_program>)
     dwcp_timeout(timeout 300)
-    set_tests_properties(cli.${name} PROPERTIES TIMEOUT ${timeout})
+    set_tests_properties(cli.${name} PROPERTIES TIMEOUT ${timeout} ENVIRONMENT DWCP_SANITIZE=${DWCP_SANITIZE})
   endforeach()
   set_tests_properties(cli.advise PROPERTIES RUN_SERIAL ON)  # its simulations use all cores
   add_test(NAME cli.service_unit COMMAND ${DWCP_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/service_unit_test.py)

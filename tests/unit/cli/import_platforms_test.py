@@ -1,6 +1,7 @@
 """dwcp scenario import: workbooks, the exports of other platforms, and a note for all that is not taken as it is."""
 
 import json
+import os
 import resource
 import subprocess
 import unittest
@@ -109,7 +110,8 @@ class Platforms(ImportCase):
     def test_absurd_input_is_refused_within_little_memory(self):
         def status_of(words):
             def cap():
-                resource.setrlimit(resource.RLIMIT_DATA, (768 << 20, 768 << 20))
+                if not os.environ.get("DWCP_SANITIZE"):  # a sanitizer maps terabytes of shadow memory when it starts
+                    resource.setrlimit(resource.RLIMIT_DATA, (768 << 20, 768 << 20))
             done = subprocess.run([PROGRAM, *words.split()], cwd=self.folder, capture_output=True, preexec_fn=cap)
             self.assertLess(len(done.stderr), 2000)
             self.assertNotIn(b"alloc", done.stderr)
