@@ -16,7 +16,7 @@ from transcript import expect_transcript
 
 PROGRAM = os.path.abspath(sys.argv.pop(1))
 PASSED, FAILED, USAGE, THRESHOLD, INVALID, ABORTED = 0, 1, 2, 99, 104, 105
-PATIENCE = 60  # seconds
+PATIENCE = 60 * (4 if os.environ.get("DWCP_SANITIZE") else 1)  # seconds, scaled as by dwcp_timeout()
 OF_A_PERSON = ("DWCP_", "DISPLAY", "WAYLAND_DISPLAY", "GITHUB_ACTIONS", "COLUMNS", "NO_COLOR")
 
 SCENARIO = """name: suite/a

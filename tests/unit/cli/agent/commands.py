@@ -20,7 +20,7 @@ from transcript import expect_text, expect_transcript
 PROGRAM = os.path.abspath(sys.argv.pop(1))
 PASSED, FAILED, USAGE, ABORTED = 0, 1, 2, 105
 BAD_VALUE, NOT_FOUND, REFUSED, CONFLICT, INTERNAL = 101, 104, 202, 404, 503  # engine/base/error_table.def
-PATIENCE_S = 60
+PATIENCE_S = 60 * (4 if os.environ.get("DWCP_SANITIZE") else 1)  # scaled as by dwcp_timeout()
 
 
 def refusal(code: int, detail: str) -> dict:
