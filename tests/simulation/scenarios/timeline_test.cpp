@@ -72,7 +72,9 @@ TEST_F(TimelineOfARun, TheSameSeedGivesTheSameBytes) {
 }
 
 TEST_F(TimelineOfARun, ALiveWorldShowsItsMigration) {
-  ASSERT_EQ(run_scenarios(options({"world=live", "vms.guest.memory=256MiB"})), RunOutcome::passed);
+  // The rate limit makes the migration span many samples, however fast the machine is.
+  ASSERT_EQ(run_scenarios(options({"world=live", "vms.guest.memory=16MiB", "engine.rate_limit=100Mbit/s"})),
+            RunOutcome::passed);
   const json t = timeline();
   EXPECT_TRUE(series(t, "link.rate_bps").empty());
   ASSERT_EQ(series(t, "migration.goodput_bps").size(), 1u);
