@@ -17,6 +17,10 @@ struct DomainState {
   int state = VIR_DOMAIN_NOSTATE;  // also if the domain no longer exists
   int reason = 0;
   bool is_paused_for(int why) const { return state == VIR_DOMAIN_PAUSED && reason == why; }
+  // At the end of a migration job. The reason lasts until the guest is paused again.
+  bool was_resumed_by_libvirt() const {
+    return state == VIR_DOMAIN_RUNNING && reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED;
+  }
 };
 DomainState read_state(virDomainPtr domain);
 

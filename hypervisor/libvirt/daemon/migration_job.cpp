@@ -49,7 +49,7 @@ JobSight see_migration(virConnectPtr connection, const VmId& vm, const std::vect
   const migration::GuestState state = state_of(domain.get());
   sight.running = state == migration::GuestState::running;
   sight.stopped = state == migration::GuestState::paused;
-  sight.resumed_by_libvirt = sight.running && read_state(domain.get()).reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED;
+  sight.resumed_by_libvirt = sight.running && read_state(domain.get()).was_resumed_by_libvirt();
   JobStats stats;
   if (virDomainGetJobStats(domain.get(), &stats.type, &stats.list, &stats.count, 0) < 0) return sight;
   sight.status.rounds = static_cast<unsigned>(stats[VIR_DOMAIN_JOB_MEMORY_ITERATION]);

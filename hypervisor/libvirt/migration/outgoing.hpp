@@ -94,6 +94,8 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> accept_rpc();
   Task<void> relay_source_rpc(std::filesystem::path daemon);
   Task<void> check_before_perform();
+  Task<void> restore_late_pause();
+  [[noreturn]] void restart_as_paused();
   Task<pid_t> process_to_fence(FenceProbe fence);
   void report_unfenced(const std::string& reason);
   void note_perform_failure(const RpcAnswer& answer);
@@ -164,6 +166,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   DefinitionWatch definition_;
   std::string restart_reason_;  // this attempt cannot complete, but another can; empty: none
   bool has_changed_ = false, is_suspending_ = false;
+  bool was_resumed_earlier_ = false;  // by libvirt, before this migration
   Rounds rounds_;
   unsigned syncs_ = 0;  // of the dirty bitmap
   TimePoint synced_{};  // when the look began that saw the last one

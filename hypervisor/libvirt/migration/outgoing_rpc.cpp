@@ -1,6 +1,7 @@
 // The calls of libvirt's client during an outgoing migration, on their way to the two daemons.
 #include <boost/asio/basic_stream_socket.hpp>
 
+#include "hypervisor/libvirt/daemon/domain.hpp"
 #include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
 #include "hypervisor/libvirt/migration/outgoing.hpp"
 #include "hypervisor/libvirt/relay/rpc_frames.hpp"
@@ -110,8 +111,27 @@ Task<void> Departure::check_definition() {
 // Ending the job of the Begin call would resume a guest that has been paused since. Closing the connection does not.
 Task<void> Departure::check_before_perform() {
   co_await definition_.remember_devices();
-  const bool is_paused = co_await look();
-  if (!is_paused) co_return;
+  const auto ask = [vm = vm_](virConnectPtr connection) { return read_state(must_find(connection, vm).get()); };
+  const DomainState state = co_await calls_.run(ask);
+  was_resumed_earlier_ = state.was_resumed_by_libvirt();
+  if (state.state == VIR_DOMAIN_PAUSED) restart_as_paused();
+}
+
+// A pause after that check shows only in the reason for which the guest now runs.
+Task<void> Departure::restore_late_pause() {
+  if (was_resumed_earlier_) co_return;
+  const auto pause_again = [vm = vm_](virConnectPtr connection) {
+    const Domain domain = must_find(connection, vm);
+    if (!read_state(domain.get()).was_resumed_by_libvirt()) return false;
+    require(suspend_domain(domain.get()), "pausing guest '" + vm.text + "' again");
+    return true;
+  };
+  const bool is_paused = co_await calls_.run(pause_again);
+  if (is_paused) restart_as_paused();
+}
+
+void Departure::restart_as_paused() {
+  set_held(true);
   restart_reason_ = "the guest was paused while its staging began";
   throw Error(ErrorKind::changed, restart_reason_);
 }
@@ -172,6 +192,7 @@ Task<void> Departure::relay_source_rpc(std::filesystem::path daemon_path) {
   const FenceProbe fence = co_await calls_.run(probe);
   SourceRelay::Hooks hooks;
   if (options_.staged) hooks.before_own_job = [this] { return check_before_perform(); };
+  hooks.after_begin_job = [this] { return restore_late_pause(); };
   hooks.process_to_fence = [this, fence] { return process_to_fence(fence); };
   hooks.on_fence_refused = [this](const std::string& reason) { report_unfenced(reason); };
   hooks.on_perform_failed = [this](const RpcAnswer& answer) { note_perform_failure(answer); };

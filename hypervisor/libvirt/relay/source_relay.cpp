@@ -80,6 +80,7 @@ Task<void> SourceRelay::end_begin_job() {
   awaited_ = Awaited::cancellation;
   co_await write_all(*daemon_, confirm);
   while (awaited_ == Awaited::cancellation) co_await answered_.wait();
+  co_await hooks_.after_begin_job();
 }
 
 Task<void> SourceRelay::associate(const char* group, int descriptor) {

@@ -30,6 +30,8 @@ class SourceRelay {
     std::function<void(const std::string& reason)> on_fence_refused;
     // Before the client hears of it, and so before the destination does.
     std::function<void(const RpcAnswer& answer)> on_perform_failed;
+    // Required with `before_own_job`. Runs when the job of Begin3 has ended, which resumes a paused guest.
+    std::function<Task<void>()> after_begin_job = nullptr;
   };
   SourceRelay(platform::Platform& platform, std::shared_ptr<Socket> client, std::shared_ptr<Socket> daemon,
               Hooks hooks);

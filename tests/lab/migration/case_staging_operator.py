@@ -1,5 +1,8 @@
 """A staged guest stays its operator's: its definition, its run state and its memory."""
+import contextlib
 import dataclasses
+import signal
+import threading
 import time
 from xml.etree import ElementTree
 
@@ -7,6 +10,7 @@ from bare import expect, expect_completed
 from case_balloon import initramfs_with_driver, size_mib
 from case_staging_schedule import restart_libvirtd
 from hosts import Guest, Wan, wait_until
+from libvirt_proxy import CONFIRM3_PARAMS, around_call
 from staged import (QUIET, stage, staging_states, start_bare, start_linux, states, succeed, two_hosts, wait_only_on,
                     wait_staging)
 
@@ -77,6 +81,43 @@ def suspended_while_staging_begins(short):
             wait_only_on(a, "web", "paused")
             a.host.virsh("resume", "web")
         return f"never resumed in {len(delays_s)} pauses"
+
+
+def suspended_as_the_first_job_ends(short):
+    """The pause falls between the agent's last check and the end of the Begin call's job, which resumes the guest."""
+    with two_hosts() as (a, b):
+        names = [f"web{number}" for number in range(2 if short else 6)]
+        start_bare(a, *names)
+        suspended, one_at_a_time = set(), threading.Lock()
+
+        @contextlib.contextmanager
+        def suspend_unseen(name):
+            if name in suspended:
+                yield
+                return
+            with one_at_a_time:
+                a.process.send_signal(signal.SIGSTOP)
+                try:
+                    a.host.virsh("suspend", name)
+                    yield
+                    wait_until(lambda: a.host.virsh("domstate", name) == "running", 30, "the resume", step=0.01)
+                    suspended.add(name)
+                finally:
+                    a.process.send_signal(signal.SIGCONT)
+
+        with around_call(a.host, CONFIRM3_PARAMS, suspend_unseen):
+            for name in names:
+                succeed(a, "migrate", name, "--to", "B", "--stage", "--detach")
+            wait_until(lambda: suspended == set(names), 90, "the guests to be suspended", step=0.1)
+            for name in names:
+                wait_only_on(a, name, "paused", seconds=30)
+                wait_staging(a, name, "deferred")
+        a.host.virsh("resume", names[0])
+        wait_staging(a, names[0], "ready")
+        for name in names:
+            succeed(a, "switchover", name)
+            wait_only_on(b, name, "running" if name == names[0] else "paused")
+        return f"{len(names) - 1} guests arrived paused, and the one that was resumed runs"
 
 
 def suspended_before_the_first_answer(short):
@@ -221,6 +262,6 @@ def no_balloon_while_staged(short):
 
 
 CASES = [edits_arrive, suspended_guest_stays_paused, suspended_while_staging_begins,
-         suspended_before_the_first_answer,
+         suspended_as_the_first_job_ends, suspended_before_the_first_answer,
          suspended_while_a_due_staging_begins, suspended_before_a_failure, suspended_guest_moves_at_the_order,
          refusal_by_qemu_is_final, resumed_guest_runs, no_balloon_while_staged, abort_is_final_with_a_slow_destination]

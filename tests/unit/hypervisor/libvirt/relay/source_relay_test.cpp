@@ -25,7 +25,7 @@ class SourceRelayTest : public ::testing::Test {
   Socket client{platform.control()}, daemon{platform.control()};
   const IdleProcess qemu;
   std::string refusal;
-  unsigned perform_failures = 0;
+  unsigned perform_failures = 0, ended_jobs = 0;
   SourceRelay::Hooks hooks{nullptr, [this]() -> Task<pid_t> { co_return qemu.id(); },
                            [this](const std::string& reason) { refusal = reason; },
                            [this](const RpcAnswer&) { ++perform_failures; }};
@@ -155,10 +155,17 @@ TEST_F(SourceRelayTest, TheDaemonIsNotAskedForKeepalives) {
 
 TEST_F(SourceRelayTest, AStagedGuestGetsAJobOfItsOwnWhichIsPinned) {
   hooks.before_own_job = []() -> Task<void> { co_return; };
+  hooks.after_begin_job = [this]() -> Task<void> {
+    ++ended_jobs;
+    EXPECT_EQ(daemon.available(), 0U) << "Perform3 has been sent already";
+    co_return;
+  };
   run([](SourceRelayTest& self) -> Task<void> {
     const ByteVector first = co_await pass(self.client, self.perform, self.daemon);
     EXPECT_TRUE(is_confirm(first));
+    EXPECT_EQ(self.ended_jobs, 0U);
     const ByteVector second = co_await pass(self.daemon, reply(307), self.daemon);
+    EXPECT_EQ(self.ended_jobs, 1U);
     EXPECT_TRUE(is_perform(second));
     const ByteVector answer = co_await pass(self.daemon, reply(305), self.client);
     EXPECT_EQ(answer, reply(305));
