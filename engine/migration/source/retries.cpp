@@ -1,13 +1,26 @@
 #include "engine/migration/handover/pause_rules.hpp"
 #include "engine/migration/source/outgoing.hpp"
+#include "engine/platform/deadline.hpp"
 
 namespace dwcp::migration {
 namespace {
 
 constexpr unsigned switchovers_max = 3, caution_step = 4;
 constexpr unsigned edits_max = 5;  // of the guest's definition, which the destination has to check again
+constexpr Duration cleanup_timeout = std::chrono::seconds(15);  // longer than the pause between its retries
+constexpr Duration cleanup_poll = std::chrono::milliseconds(100);
 
-// A rollback that the hypervisor refused continues in the background, and must not meet a new attempt.
+// A rollback that the hypervisor refused continues in the background. It would resume the guest during a new attempt.
+Task<void> wait_for_cleanup(Agent::State& agent, VmId vm) {
+  const TimePoint deadline = agent.platform.now() + cleanup_timeout;
+  while (agent.deferred.contains(vm)) {
+    if (agent.platform.now() >= deadline)
+      throw Error(ErrorKind::busy, "the hypervisor still refuses to clean up the previous migration of VM '" + vm.text +
+                                       "'; see migration.not_concluded in the agent's log, and try again");
+    co_await platform::sleep_for(agent.platform, cleanup_poll);
+  }
+}
+
 Task<bool> is_running(Agent::State& agent, VmId vm) {
   try {
     const GuestInfo guest = co_await agent.hypervisor.find(vm);
@@ -37,6 +50,7 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
   std::string direct_failure;
   std::vector<std::string> warnings;  // for all further attempts
   for (unsigned caution = 1, edits = 0;;) {
+    if (agent->deferred.contains(vm)) co_await wait_for_cleanup(*agent, vm);
     const auto outgoing = std::make_shared<Outgoing>(agent, request, may_compress, caution);
     outgoing->avoid_direct_path(direct_failure);
     if (prefers_pre_copy) outgoing->prefer_pre_copy();
