@@ -77,8 +77,9 @@ Task<bool> Departure::look() {
                        {{"vm", vm_.text}, {"round", sight.status.rounds}, {"remaining_bytes", sight.status.remaining}});
     set_held(true);
   }
-  // Its operator can resume the guest until libvirt's job begins.
-  if (sight.running && !sight.resumed_by_libvirt && !called_off_ && !has_stats_) set_held(false);
+  // Its operator can resume the guest until libvirt's job begins. A look may predate the pause that ends this attempt.
+  const bool is_ending = called_off_ || !restart_reason_.empty();
+  if (sight.running && !sight.resumed_by_libvirt && !is_ending && !has_stats_) set_held(false);
   if (options_.staged && status_.held && sight.resumed_by_libvirt) restart_reason_ = "libvirt resumed the paused guest";
   status_.disk_total = sight.status.disk_total;
   status_.disk_copied = sight.status.disk_copied;

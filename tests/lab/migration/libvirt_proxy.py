@@ -18,8 +18,9 @@ def relay(source, sink, procedure=None, around=None):
                 break
             called, length = CALL.unpack_from(data.ljust(CALL.size))
             with around(data[CALL.size:][:length].decode()) if called == procedure else contextlib.nullcontext():
-                sent = socket.send_fds(sink, [data], descriptors) if descriptors else 0
-                sink.sendall(data[sent:])
+                sink.sendall(data[:-1] if descriptors else data)
+                if descriptors:  # libvirt expects them with a byte of their own
+                    socket.send_fds(sink, [data[-1:]], descriptors)
             for descriptor in descriptors:
                 os.close(descriptor)
     with contextlib.suppress(OSError):
