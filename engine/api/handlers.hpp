@@ -24,6 +24,8 @@ Task<node::Findings> local_findings(Service& service);
 // Revokes all certificates that were issued for `name` so far.
 Task<void> revoke_name(Service& service, std::string name);
 
+// A busy host can miss one request. It gets a second and longer one, unless gossip has found it dead too.
+Task<std::string> ask_busy_host(Service& service, std::string host, v1::HttpCall query);
 Task<bool> host_answers(Service& service, std::string host);
 // Throws Error(ownership_conflict) if the host answers.
 Task<void> require_unreachable(Service& service, std::string host);

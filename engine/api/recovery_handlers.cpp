@@ -84,7 +84,8 @@ class Recovery {
     const bool may_replace = failover_.selects_point() && body_.guest;
     if (call_.here) policy.replica = NodeId(service_.cluster.name());
     if (call_.here || (policy.seeded && !may_replace)) co_return;
-    const node::ClusterReplication state = co_await current_replication(service_, policy.guest, policy.vm.text);
+    const node::ClusterReplication state =
+        co_await current_replication(service_, policy.guest, policy.vm.text, !failover_.confirm_lost);
     if (may_replace && means_kept_point(state, failover_))
       policy.replica = policy.primary;
     else if (!policy.seeded && state.replica.point_count == 0 && !state.previous_replica.empty())

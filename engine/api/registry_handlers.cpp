@@ -86,22 +86,30 @@ Task<std::vector<std::string>> discarded_by_recovery(Service& service) {
 
 }  // namespace
 
-// By a request of its own: the cached view may predate the host's return.
-// A busy host can miss one request. It gets a second and longer one, unless gossip has found it dead too.
-Task<bool> host_answers(Service& service, std::string host) {
-  if (host == service.cluster.name()) co_return true;
+Task<std::string> ask_busy_host(Service& service, std::string host, v1::HttpCall query) {
   node::Node& node = service.cluster.node();
-  for (Duration limit = HttpPeers::patience; limit <= 2 * HttpPeers::patience; limit *= 2) {
+  for (Duration limit = HttpPeers::patience;; limit *= 2) {
     try {
-      co_await platform::with_deadline(node.platform(), limit, "a response",
-                                       send_to(service.peers, host, v1::get_liveness()));
-      co_return true;
+      co_return co_await platform::with_deadline(node.platform(), limit, "a response",
+                                                 send_to(service.peers, host, query));
     } catch (const Error& error) {
       const auto member = node.neighbours().member(host);
-      if (error.code() != Errc::timed_out || (member && member->state == ass::State::dead)) break;
+      const bool is_dead = member && member->state == ass::State::dead;
+      if (error.code() != Errc::timed_out || is_dead || limit > HttpPeers::patience) throw;
     }
   }
-  co_return false;
+}
+
+// By a request of its own: the cached view may predate the host's return.
+Task<bool> host_answers(Service& service, std::string host) {
+  if (host == service.cluster.name()) co_return true;
+  try {
+    v1::HttpCall query = v1::get_liveness();
+    co_await ask_busy_host(service, std::move(host), std::move(query));
+    co_return true;
+  } catch (const Error&) {
+    co_return false;
+  }
 }
 
 Task<void> require_unreachable(Service& service, std::string host) {

@@ -48,16 +48,18 @@ Task<ClusterReplication> find_replication(Service& service, std::string guest) {
   co_return replication_named(all, guest);
 }
 
-Task<void> fetch_report(Service& service, std::string uuid, node::HostPart& part) {
+Task<void> fetch_report(Service& service, std::string uuid, node::HostPart& part, bool insist) {
   node::Node& node = service.cluster.node();
   std::vector<ClusterReplication> reports;
   try {
     if (part.host == service.cluster.name()) {
       reports = node::local_replications(node, uuid);
     } else {
-      const std::string body =
-          co_await platform::with_deadline(node.platform(), HttpPeers::patience, "a response",
-                                           send_to(service.peers, part.host, v1::get_replication(uuid).here()));
+      const v1::HttpCall query = v1::get_replication(uuid).here();
+      auto response = insist ? ask_busy_host(service, part.host, query)
+                             : platform::with_deadline(node.platform(), HttpPeers::patience, "a response",
+                                                       send_to(service.peers, part.host, query));
+      const std::string body = co_await std::move(response);
       reports.push_back(fields::decode_response<ClusterReplication>(body));
     }
   } catch (const Error& error) {
@@ -69,6 +71,7 @@ Task<void> fetch_report(Service& service, std::string uuid, node::HostPart& part
   auto said = std::make_shared<node::ClusterState>();
   said->replications = node::share(std::move(reports));
   part.said = std::move(said);
+  part.presence = node::Presence::alive;
 }
 
 Task<Response> replication_response(Service& service, std::string uuid, std::string name, unsigned status = 200) {
@@ -119,7 +122,7 @@ node::ClusterGuest guest_to_replicate(Service& service, const node::ClusterState
 
 }  // namespace
 
-Task<ClusterReplication> current_replication(Service& service, std::string uuid, std::string name) {
+Task<ClusterReplication> current_replication(Service& service, std::string uuid, std::string name, bool insist) {
   node::Node& node = service.cluster.node();
   const node::ClusterStatePtr state = co_await service.cluster.whole();
   std::set<std::string> involved;
@@ -136,7 +139,8 @@ Task<ClusterReplication> current_replication(Service& service, std::string uuid,
       parts.push_back({.host = host.name, .presence = host.presence, .text = {}, .said = state});
   std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
     for (node::HostPart& part : parts)
-      if (part.presence == node::Presence::alive) scope.spawn(fetch_report(service, uuid, part));
+      if (part.presence == node::Presence::alive || (insist && part.presence != node::Presence::dead))
+        scope.spawn(fetch_report(service, uuid, part, insist));
     co_return;
   };
   co_await platform::in_scope(node.platform(), std::move(ask_all));
@@ -270,7 +274,8 @@ Task<Response> commit_failover(Service& service, CallTo<v1::commit_failover> cal
 Task<Response> discard_preserved(Service& service, CallTo<v1::discard_preserved_disks> call) {
   ClusterReplication found = co_await find_replication(service, call.names.at("guest"));
   // The cluster's view may be from before the disks were preserved.
-  if (found.preserved.empty() && !call.here) found = co_await current_replication(service, found.uuid, found.guest);
+  if (found.preserved.empty() && !call.here)
+    found = co_await current_replication(service, found.uuid, found.guest, true);
   std::set<std::string> hosts;
   for (const node::ClusterPreserved& disks : found.preserved) hosts.insert(disks.host);
   if (found.state == ClusterReplication::State::stopped && !found.to.empty()) hosts.insert(found.to);

@@ -11,8 +11,10 @@ namespace dwcp::api {
 Task<void> refresh_policies(Service& service);
 // By name or UUID, without asking the guest's host. Throws Error: not_found, ownership_conflict.
 node::ReplicationPolicy policy_named(Service& service, const std::string& guest);
-// With current reports of the hosts involved, and all recovery points.
-Task<node::ClusterReplication> current_replication(Service& service, std::string uuid, std::string name);
+// With current reports of the hosts involved, and all recovery points. `insist`: a decision depends on them, so hosts
+// that have missed a request are asked again.
+Task<node::ClusterReplication> current_replication(Service& service, std::string uuid, std::string name,
+                                                   bool insist = false);
 // Has `host` do a part of the call, without the call's idempotency key. Throws its refusal as Error.
 Task<std::string> delegate(Service& service, const Call& call, std::string host, std::string body);
 // Passes the whole call on, with another body.

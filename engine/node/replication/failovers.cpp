@@ -12,7 +12,7 @@ using replication::Promotion;
 
 constexpr Duration census_lifetime = std::chrono::seconds(3), start_order_timeout = std::chrono::minutes(1);
 constexpr Duration failover_hook_timeout = std::chrono::seconds(30);
-constexpr unsigned failover_hook_attempts = 3;
+constexpr unsigned failover_hook_attempts = 3, census_attempts = 3;
 // What a failover to the newest point may spend on checking the images, and on a copy that keeps the other points.
 constexpr Duration automatic_check_time = std::chrono::seconds(1), manual_check_time = std::chrono::seconds(2);
 constexpr Duration automatic_copy_time = std::chrono::seconds(2), manual_copy_time = std::chrono::seconds(30);
@@ -201,8 +201,14 @@ Task<replication::RecoveryPoint> ReplicaFailovers::begin_manual(HostedReplicaPtr
   const acp::Guest* known = registry.known().guest(index.uuid);
   const acp::Guest entry = known ? *known : acp::Guest{index.uuid, context_.self};
   promotion.epoch = registry.known().highest(index.uuid) + Epoch(1);
-  if (!registry.known().is_dead(entry.owner)) census_expires_ = {};
-  co_await update_census();
+  // A busy owner can miss a census, without which the failover is refused.
+  for (unsigned attempts = 1;; ++attempts) {
+    const bool is_dead = registry.known().is_dead(entry.owner);
+    if (!is_dead) census_expires_ = {};
+    co_await update_census();
+    const bool needs_answer = !is_dead && !request.confirm_lost && entry.owner != context_.self;
+    if (!needs_answer || census_.answered.contains(entry.owner) || attempts == census_attempts) break;
+  }
   if (census_.answered.contains(entry.owner)) co_await require_no_copy(index);
   if (entry.owner != context_.self) {
     promotion.from = entry.owner;

@@ -73,5 +73,55 @@ TEST_F(ReplicationRequests, AGuestIsListedAsRunningOnceItsFailoverHasStartedIt) 
   EXPECT_EQ(guests[0]["state"], "running");
 }
 
+// Host a leads the registry, which therefore works while b or c is silent.
+class PlannedFailover : public testing::Test {
+ protected:
+  PlannedFailover() {
+    agents_.decide_together();
+    agents_.ask("a", "PUT", "/v1/guests/web/replication", {{"to", "b"}, {"rpo_s", 2}});
+    agents_.run_for(20s);
+    agents_.hypervisor("c").crash(VmId("web"));
+    agents_.run_for(10s);
+    const test::Json points = agents_.ask("a", "GET", "/v1/guests/web/replication")["points"];
+    request_ = {{"guest", "web"}, {"sequence", points.at(points.size() - 1)["sequence"]}};
+  }
+
+  void silence(const std::string& host, Duration time) {
+    agents_.cut(host);
+    agents_.mend_after(host, time);
+  }
+  bool is_started(std::size_t times) {
+    return agents_.until([&] { return agents_.told("replication.failed_over").size() == times; }, 1min);
+  }
+
+  test::Agents agents_{{{"a", "r1"}, {"b", "r2"}, {"c", "r3"}}, {{"web", "c"}}, MiB(16), {{.size = MiB(4)}}};
+  test::Json request_;
+};
+
+TEST_F(PlannedFailover, SurvivesAnOwnerThatMissesOneCensus) {
+  silence("c", 2500ms);
+  agents_.ask("b", "POST", "/v1/failovers?here", request_);
+  ASSERT_TRUE(is_started(1));
+  EXPECT_EQ(agents_.host_of("web"), "b");
+}
+
+TEST_F(PlannedFailover, IsRefusedIfTheOwnerStaysSilent) {
+  agents_.cut("c");
+  EXPECT_THROW(agents_.ask("b", "POST", "/v1/failovers?here", request_), Error);
+  EXPECT_FALSE(is_started(1));
+}
+
+TEST_F(PlannedFailover, IsUndoneAlthoughTheHostOfTheKeptPointsMissesARequest) {
+  agents_.ask("a", "POST", "/v1/failovers", request_);
+  ASSERT_TRUE(is_started(1));
+  agents_.run_for(10s);
+  agents_.hypervisor("b").crash(VmId("web"));
+  agents_.run_for(10s);
+  silence("b", 2500ms);
+  agents_.ask("a", "POST", "/v1/failovers", request_);
+  ASSERT_TRUE(is_started(2));
+  EXPECT_EQ(agents_.host_of("web"), "b");
+}
+
 }  // namespace
 }  // namespace dwcp::api
