@@ -1,7 +1,9 @@
 #include "hypervisor/libvirt/daemon/migration_job.hpp"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "hypervisor/libvirt/daemon/backups.hpp"
 #include "hypervisor/libvirt/daemon/guests.hpp"
 
 namespace dwcp::libvirt {
@@ -74,5 +76,18 @@ JobSight see_migration(virConnectPtr connection, const VmId& vm, const std::vect
 }
 
 Refusal start_post_copy(virDomainPtr domain) { return refusal_of(virDomainMigrateStartPostCopy(domain, 0)); }
+
+bool is_caused_by_stale_mirror(std::string_view failure) {
+  return failure.find("Duplicate nodes with node-name='migration-") != std::string_view::npos;
+}
+
+void remove_stale_mirrors(virDomainPtr domain, const std::vector<std::string>& disks) {
+  for (const std::string& disk : disks)
+    for (const char* layer : {"-format", "-storage"}) {
+      const nlohmann::json request{{"execute", "blockdev-del"},
+                                   {"arguments", {{"node-name", "migration-" + disk + layer}}}};
+      monitor_command(domain, request.dump(), "removing a stale block node");  // QEMU's refusal is in the reply
+    }
+}
 
 }  // namespace dwcp::libvirt

@@ -26,4 +26,10 @@ JobSight see_migration(virConnectPtr connection, const VmId& vm, const std::vect
                        unsigned long long set_downtime_ms);
 Refusal start_post_copy(virDomainPtr domain);
 
+// A daemon that ends before it has started a disk's mirror job leaves the target's block nodes in QEMU, and the next
+// daemon does not know them. Every later copy of that disk then fails.
+bool is_caused_by_stale_mirror(std::string_view failure);
+// QEMU keeps nodes that are in use. libvirt marks the guest as tainted. Throws Error(hypervisor_failed).
+void remove_stale_mirrors(virDomainPtr domain, const std::vector<std::string>& disks);
+
 }  // namespace dwcp::libvirt

@@ -224,6 +224,9 @@ void Departure::check_ended() {
   if (!definition_.conflict().empty() && !at_rest()) throw Error(ErrorKind::changed, definition_.conflict());
   if (!call_.ended() || call_.failure().empty()) return;
   if (call_.was_aborted()) throw Error(Errc::cancelled, call_.failure());
+  if (is_caused_by_stale_mirror(call_.failure()))
+    throw Error(ErrorKind::changed,
+                call_.failure() + "; an interrupted disk copy has left it; try again, or power-cycle the guest");
   // Of a write that failed after it was answered libvirt knows only that the connection broke.
   for (const auto& disk : written_behind_)
     if (const std::string why = disk->why_lost(); !why.empty())
@@ -410,6 +413,19 @@ Task<void> Departure::call_off() {
   if (!ended) ended = co_await has_ended_by(deadline);
   if (!ended) throw Error(Errc::hypervisor_failed, "libvirt did not end the migration of guest '" + vm_.text + "'");
   paths_.remove();
+  if (call_.ended() && is_caused_by_stale_mirror(call_.failure())) co_await clear_stale_mirrors();
+}
+
+// A failure must not hold up the rollback.
+Task<void> Departure::clear_stale_mirrors() {
+  const auto remove = [vm = vm_, disks = disks_](virConnectPtr connection) {
+    remove_stale_mirrors(must_find(connection, vm).get(), disks);
+  };
+  try {
+    co_await calls_.run(remove);
+  } catch (const Error& error) {
+    platform_.record("libvirt.stale_mirror_kept", {{"vm", vm_.text}, {"reason", error.what()}});
+  }
 }
 
 Task<void> Departure::let_go() {

@@ -120,6 +120,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Task<void> suspend();
   Task<bool> has_ended_by(TimePoint deadline);
   Task<bool> is_over_or_stuck();
+  Task<void> clear_stale_mirrors();
   void close_disks();
   void close_sockets();
   void check_ended();
