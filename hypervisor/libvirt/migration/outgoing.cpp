@@ -224,9 +224,6 @@ void Departure::check_ended() {
   if (!definition_.conflict().empty() && !at_rest()) throw Error(ErrorKind::changed, definition_.conflict());
   if (!call_.ended() || call_.failure().empty()) return;
   if (call_.was_aborted()) throw Error(Errc::cancelled, call_.failure());
-  if (is_caused_by_stale_mirror(call_.failure()))
-    throw Error(ErrorKind::changed,
-                call_.failure() + "; an interrupted disk copy has left it; try again, or power-cycle the guest");
   // Of a write that failed after it was answered libvirt knows only that the connection broke.
   for (const auto& disk : written_behind_)
     if (const std::string why = disk->why_lost(); !why.empty())
@@ -413,7 +410,7 @@ Task<void> Departure::call_off() {
   if (!ended) ended = co_await has_ended_by(deadline);
   if (!ended) throw Error(Errc::hypervisor_failed, "libvirt did not end the migration of guest '" + vm_.text + "'");
   paths_.remove();
-  if (call_.ended() && is_caused_by_stale_mirror(call_.failure())) co_await clear_stale_mirrors();
+  if (is_caused_by_stale_mirror(restart_reason_)) co_await clear_stale_mirrors();
 }
 
 // A failure must not hold up the rollback.

@@ -3,6 +3,7 @@
 
 #include "hypervisor/libvirt/daemon/domain.hpp"
 #include "hypervisor/libvirt/daemon/hand_over_fence.hpp"
+#include "hypervisor/libvirt/daemon/migration_job.hpp"
 #include "hypervisor/libvirt/migration/outgoing.hpp"
 #include "hypervisor/libvirt/relay/rpc_frames.hpp"
 #include "hypervisor/libvirt/relay/source_calls.hpp"
@@ -173,6 +174,8 @@ void Departure::report_unfenced(const std::string& reason) {
 // of the destination replaces it.
 void Departure::note_perform_failure(const RpcAnswer& answer) {
   ended_before_return_path_ = has_return_path_;
+  if (is_caused_by_stale_mirror(answer.message))
+    restart_reason_ = answer.message + "; an interrupted disk copy has left it; try again, or power-cycle the guest";
   // QEMU cancels by shutting its channel down, and may then report that as a failure. It says the same when the
   // destination closes the return path.
   const bool is_shut_down = answer.message.ends_with("Channel error: Input/output error") ||
