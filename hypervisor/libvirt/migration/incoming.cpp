@@ -20,6 +20,7 @@ namespace {
 // and with it the source's libvirt.
 constexpr Duration qemu_patience = std::chrono::seconds(1);
 constexpr Duration daemon_patience = std::chrono::seconds(5);
+constexpr Duration qemu_exit_timeout = std::chrono::seconds(2);
 constexpr Duration state_again = std::chrono::milliseconds(10);
 
 Task<void> fail_when_disconnected(platform::Platform& platform, const migration::Pipes& pipes) {
@@ -162,7 +163,9 @@ std::filesystem::path Landing::raw_file_of(const std::string& served_as) {
 Task<std::shared_ptr<Socket>> Landing::connect_to_qemu(std::filesystem::path path) {
   try {
     auto socket = co_await connect_socket(platform_, path, qemu_patience);
-    check_peer(*socket, path, process_of(vm_));
+    const std::optional<QemuProcess> qemu = process_of(vm_);
+    check_peer(*socket, path, qemu);
+    if (qemu && !qemu_) qemu_.emplace(qemu->id);
     co_return socket;
   } catch (const Error& error) {
     // The source's QEMU is connected to its agent, and notices nothing.
@@ -300,12 +303,21 @@ Task<std::string> Landing::start_in_post_copy() {
 
 // Sockets to QEMU go at once, the daemon's connection when nothing is under way there: see quiet().
 void Landing::drop() {
-  dropped_ = true;
+  const bool has_never_run = !recovers_ && tunnel_ && !tunnel_->has_seen_finish();
+  if (!std::exchange(dropped_, true) && has_never_run && qemu_)
+    scope_->spawn(alone(platform_, "QEMU's exit", kill_if_stuck(shared_from_this())));
   if (local_blocks_) local_blocks_->close();
   if (stream_) disconnect(platform_, *stream_);
   if (tunnel_) tunnel_->give_up();
   paths_.remove();
   changed_.notify_all();
+}
+
+// A QEMU that waits for the rest of its streams can ignore SIGTERM. libvirt then holds the guest's lock for 10 s, and
+// its event loop and every list of guests wait for that lock.
+Task<void> Landing::kill_if_stuck([[maybe_unused]] std::shared_ptr<Landing> self) {
+  co_await platform::sleep_for(platform_, qemu_exit_timeout);
+  if (qemu_->kill()) platform_.record("libvirt.incoming_qemu_killed", {{"vm", vm_.text}});
 }
 
 Task<void> Landing::quiet(Duration patience) {

@@ -7,6 +7,7 @@
 #include "hypervisor/libvirt/daemon/paths.hpp"
 #include "hypervisor/libvirt/difference/local_blocks.hpp"
 #include "hypervisor/libvirt/guest/held_guests.hpp"
+#include "hypervisor/libvirt/host/process_handle.hpp"
 #include "hypervisor/libvirt/relay/rpc_tunnel.hpp"
 #include "hypervisor/libvirt/replication/mark_carrier.hpp"
 #include "hypervisor/libvirt/xml/disk.hpp"
@@ -62,6 +63,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   Task<void> accept_pipes(migration::Pipes& pipes);
   Task<void> serve(std::shared_ptr<migration::Pipe> pipe);
   Task<void> tunnel_made();
+  Task<void> kill_if_stuck(std::shared_ptr<Landing> self);
   Task<void> watch_source();
   Task<void> carry_return_path();
   Task<void> connect_stream();
@@ -86,6 +88,7 @@ class Landing : public std::enable_shared_from_this<Landing> {
   std::shared_ptr<RpcTunnel> tunnel_;
   std::shared_ptr<migration::Pipe> return_path_;
   std::shared_ptr<Socket> stream_;
+  std::optional<ProcessHandle> qemu_;  // the one that has accepted a connection
   bool stream_closed_ = false;  // by QEMU, which has read all of it, or died
   bool finished_ = false, dropped_ = false, main_connected_ = false;
   std::string failure_;

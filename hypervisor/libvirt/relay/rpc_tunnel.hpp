@@ -51,6 +51,8 @@ class RpcTunnel : public std::enable_shared_from_this<RpcTunnel> {
   // The source asked in Finish that the guest stays paused.
   bool stays_paused() const { return stays_paused_; }
   bool ended() const { return ended_; }
+  // Until then the guest cannot have run here.
+  bool has_seen_finish() const { return finish_serial_.has_value(); }
   // The connection to the daemon ends, as soon as no call is under way there: the daemon does not forget those.
   void give_up();
   // Returns when that is so, or `patience` is over.

@@ -18,12 +18,12 @@ PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT, WAIT_ALL = 17, 0x4206, 0x4207, 0x
 SYS_FUTEX = "202"
 
 
-def daemon_of(host):
+def processes_of(host, program):
     namespace = os.readlink(f"/proc/{host.init}/ns/pid")
     for process in Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            if (process / "comm").read_text() == "libvirtd\n" and os.readlink(process / "ns/pid") == namespace:
-                return process
+            if (process / "comm").read_text() == f"{program}\n" and os.readlink(process / "ns/pid") == namespace:
+                yield process
 
 
 def lone_waiters(daemon):
@@ -39,7 +39,7 @@ def lone_waiters(daemon):
 
 @contextlib.contextmanager
 def job_thread_stopped(host):
-    daemon = daemon_of(host)
+    daemon = next(processes_of(host, "libvirtd"))
     threads = lone_waiters(daemon)
     for _ in range(10):
         time.sleep(0.3)
@@ -76,4 +76,32 @@ def guest_ends(short):
     return "the migration ended, and the guest started after libvirtd had restarted"
 
 
-CASES = [guest_ends]
+def incoming_qemu_ignores_sigterm(short):
+    """Its main thread is stopped, as if it waited for a stream. libvirtd would hang for 10 s with each such QEMU."""
+    with two_hosts() as (a, b):
+        names = [f"vm{number}" for number in range(2 if short else 4)]
+        start_bare(a, *names)
+        for name in names:
+            stage(a, name)
+        ptrace = ctypes.CDLL(None, use_errno=True).ptrace
+        qemus = [int(process.name) for process in processes_of(b.host, "qemu-system-x86")]
+        expect(len(qemus) == len(names), f"the incoming QEMUs are {qemus}")
+        for qemu in qemus:
+            for request in PTRACE_SEIZE, PTRACE_INTERRUPT:
+                expect(ptrace(request, qemu, None, None) == 0, f"ptrace: {os.strerror(ctypes.get_errno())}")
+            os.waitpid(qemu, WAIT_ALL)
+        clients = [a.command("cancel", name) for name in names]
+        while qemus:  # a tracer must collect them, or libvirt sees no exit
+            qemus = [qemu for qemu in qemus if os.waitpid(qemu, WAIT_ALL | os.WNOHANG)[0] == 0]
+            time.sleep(0.05)
+        for client, name in zip(clients, names):
+            client.communicate(timeout=120)
+            wait_only_on(a, name)
+        expect("libvirt.incoming_qemu_killed" in b.log(), "the agent has left the stuck QEMUs to libvirt")
+        for name in names:
+            succeed(a, "migrate", name, "--to", "B")
+            wait_only_on(b, name)
+    return f"the agent ended the stuck QEMUs, and {len(names)} guests migrated afterwards"
+
+
+CASES = [guest_ends, incoming_qemu_ignores_sigterm]
