@@ -19,7 +19,7 @@ dwcp_component(libvirt
           difference/frames.cpp difference/local_blocks.cpp difference/mirror_splitter.cpp difference/pipe_end.cpp difference/receiver.cpp
           difference/sender.cpp
           migration/definition_watch.cpp migration/direct_offer.cpp migration/incoming.cpp migration/indexing_pipe.cpp
-          migration/negotiation.cpp migration/outgoing.cpp migration/outgoing_look.cpp migration/outgoing_rpc.cpp
+          migration/negotiation.cpp migration/outgoing.cpp migration/outgoing_end.cpp migration/outgoing_look.cpp migration/outgoing_rpc.cpp
   PUBLIC dwcp::cache dwcp::platform dwcp::native
   PRIVATE dwcp::migration PkgConfig::libvirt PkgConfig::pugixml nlohmann_json::nlohmann_json)
 target_include_directories(dwcp_libvirt INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/cmake/forwarding>)
