@@ -87,7 +87,8 @@ Task<bool> Departure::conclude(Duration patience) {
   if (!ended) co_return false;
   close_sockets();
   paths_.remove();
-  co_return call_.failure().empty();
+  const bool has_succeeded = call_.failure().empty();
+  co_return has_succeeded;
 }
 
 Outgoing::~Outgoing() {
