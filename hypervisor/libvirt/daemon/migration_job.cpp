@@ -82,12 +82,16 @@ bool is_caused_by_stale_mirror(std::string_view failure) {
 }
 
 void remove_stale_mirrors(virDomainPtr domain, const std::vector<std::string>& disks) {
+  std::string refusals;
   for (const std::string& disk : disks)
     for (const char* layer : {"-format", "-storage"}) {
       const nlohmann::json request{{"execute", "blockdev-del"},
                                    {"arguments", {{"node-name", "migration-" + disk + layer}}}};
-      monitor_command(domain, request.dump(), "removing a stale block node");  // QEMU's refusal is in the reply
+      const std::string reply = monitor_command(domain, request.dump(), "removing a stale block node");
+      if (reply.find(R"("error")") != std::string::npos && reply.find("find node") == std::string::npos)
+        refusals += reply;
     }
+  if (!refusals.empty()) throw Error(Errc::hypervisor_failed, "QEMU keeps a stale block node: " + refusals);
 }
 
 }  // namespace dwcp::libvirt

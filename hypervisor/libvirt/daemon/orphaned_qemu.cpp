@@ -1,18 +1,16 @@
 #include "hypervisor/libvirt/daemon/orphaned_qemu.hpp"
 
-#include <poll.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
-#include <csignal>
 #include <fstream>
 #include <mutex>
 #include <set>
 #include <sstream>
 
 #include "hypervisor/libvirt/daemon/domain.hpp"
+#include "hypervisor/libvirt/host/process_handle.hpp"
 
 namespace dwcp::libvirt {
 namespace {
@@ -134,13 +132,8 @@ std::optional<GuestProcess> find_orphan(virConnectPtr connection, const VmId& vm
 }
 
 void kill_guest_process(const GuestProcess& process) {
-  // The descriptor names this process even if its number is reused.
-  pollfd handle{static_cast<int>(::syscall(SYS_pidfd_open, process.id, 0)), POLLIN, 0};
-  if (handle.fd >= 0) {
-    if (is_alive(process) && ::syscall(SYS_pidfd_send_signal, handle.fd, SIGKILL, nullptr, 0) == 0)
-      ::poll(&handle, 1, kill_timeout_ms);
-    ::close(handle.fd);
-  }
+  const ProcessHandle handle(process.id);  // before the check, in case the number is reused
+  if (is_alive(process) && handle.kill()) handle.has_ended(kill_timeout_ms);
   if (is_alive(process))
     throw Error(Errc::hypervisor_failed, "libvirt has lost guest '" + process.vm.text + "', and its QEMU process " +
                                              std::to_string(process.id) + " cannot be ended; kill it as root");

@@ -317,7 +317,8 @@ void Landing::drop() {
 // its event loop and every list of guests wait for that lock.
 Task<void> Landing::kill_if_stuck([[maybe_unused]] std::shared_ptr<Landing> self) {
   co_await platform::sleep_for(platform_, qemu_exit_timeout);
-  if (qemu_->kill()) platform_.record("libvirt.incoming_qemu_killed", {{"vm", vm_.text}});
+  if (qemu_->has_ended()) co_return;
+  platform_.record(qemu_->kill() ? "libvirt.incoming_qemu_killed" : "libvirt.incoming_qemu_stuck", {{"vm", vm_.text}});
 }
 
 Task<void> Landing::quiet(Duration patience) {

@@ -3,27 +3,18 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 #include <boost/asio/ip/tcp.hpp>
 #include <fstream>
 #include <functional>
 #include "engine/platform/native/tcp_tuning.hpp"
+#include "hypervisor/libvirt/host/process_handle.hpp"
 
 namespace dwcp::libvirt {
 namespace {
 
 constexpr const char* direct_file = "direct";
 constexpr int direct_timeout_ms = 10'000, keepalive_s = 2;
-
-// Negative if it fails.
-int duplicate_from(pid_t process, int descriptor) {
-  const auto handle = static_cast<int>(::syscall(SYS_pidfd_open, process, 0));
-  if (handle < 0) return handle;
-  const auto copy = static_cast<int>(::syscall(SYS_pidfd_getfd, handle, descriptor, 0));
-  ::close(handle);
-  return copy;
-}
 
 // No copy is kept: it would hold the connection open after QEMU has closed it.
 void for_each_connection(pid_t process, const platform::Endpoint& to, const std::function<void(int)>& act) {
@@ -32,7 +23,7 @@ void for_each_connection(pid_t process, const platform::Endpoint& to, const std:
   for (std::filesystem::directory_iterator entry("/proc/" + std::to_string(process) + "/fd", gone), end; entry != end;
        entry.increment(gone)) {
     if (!std::filesystem::read_symlink(*entry, closed).native().starts_with("socket:")) continue;
-    const int socket = duplicate_from(process, std::stoi(entry->path().filename()));
+    const int socket = ProcessHandle(process).duplicate(std::stoi(entry->path().filename()));
     if (socket < 0) continue;
     asio::ip::tcp::endpoint peer;
     auto size = static_cast<socklen_t>(wanted.size());
@@ -45,7 +36,7 @@ void for_each_connection(pid_t process, const platform::Endpoint& to, const std:
 }  // namespace
 
 bool can_control_sockets(pid_t process) {
-  const int copy = duplicate_from(process, STDERR_FILENO);
+  const int copy = ProcessHandle(process).duplicate(STDERR_FILENO);
   return copy >= 0 && ::close(copy) == 0;
 }
 
