@@ -147,9 +147,7 @@ bool ReplicaFailovers::is_planned(const acp::Guest& entry, const VmId& vm, bool 
     return !dead;
   }
   // Self-fencing confirms the death of a host whose unprotected guests may still run.
-  if (!confirm_lost && !(dead && entry.restart))
-    throw Error(ErrorKind::unsafe, "guest '" + vm.text + "' may still run on host '" + entry.owner.text +
-                                       "'; power that host off, then add --confirm-lost");
+  if (!confirm_lost && !(dead && entry.restart)) throw Error(ErrorKind::unsafe, census_.refusal(vm, entry.owner));
   return false;
 }
 

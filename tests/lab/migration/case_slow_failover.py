@@ -40,17 +40,49 @@ def reverse(guest):
     dwcp(guest.here, "replicate", guest.name, "--discard")
 
 
-def forwarded(short):
+def fail_over_after_a_hang(guests, pool):
+    """A stopped libvirtd stands for one that has deadlocked."""
+    here, there = guests[0].here, guests[0].there
+    for guest in guests:
+        guest.virsh("destroy")
+    list(pool.map(TwoDisks.sync, guests))
+    wanted = [guest.contents() for guest in guests]
+    points = [str(guest.status()["points"][-1]["sequence"]) for guest in guests]
+    daemon = here.host.path("/run/libvirtd.pid").read_text().strip()
+    here.host.run(["kill", "-STOP", daemon])
+    wait_until(lambda: there.get(f"/v1/hosts/{here.host.name}").get("text"), 60, "the hang to be reported", step=0.3)
+    for client in [there.command("failover", guest.name, "--point", point) for guest, point in zip(guests, points)]:
+        said = str(client.communicate(timeout=120))
+        expect(client.returncode != 0 and "restart libvirtd" in said, f"the refusal lacks the remedy: {said}")
+    here.host.run(["kill", "-KILL", daemon])
+    here.host.start_libvirtd()
+    wait_until(lambda: not there.get(f"/v1/hosts/{here.host.name}").get("text"), 60, "the recovery", step=0.3)
+    list(pool.map(lambda guest: dwcp(there, "failover", guest.name), guests))
+    for guest, contents in zip(guests, wanted):
+        guest.here, guest.there = there, here
+        expect(guest.contents() == contents, f"{guest.name} has started with other disks")
+
+
+def repeat(fail_over, short):
+    """Returns the number of failovers."""
     rounds = 1 if short else 20
     with Lab(Switch()) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(GUESTS) as pool:
         guests = [TwoDisks(a, b, f"vm{number}") for number in range(GUESTS)]
         wait_known(a, *(guest.name for guest in guests))
         list(pool.map(lambda guest: dwcp(a, "replicate", guest.name, "--to", "B", "--wait"), guests))
         for _ in range(rounds):
-            fail_over_during_a_stall(guests, pool)
+            fail_over(guests, pool)
             list(pool.map(reverse, guests))
-    return f"{GUESTS * rounds} forwarded failovers outlasted a stall of {STALL_S} s"
+    return GUESTS * rounds
 
 
-forwarded.limit_s = 1600
-CASES = [forwarded]
+def forwarded(short):
+    return f"{repeat(fail_over_during_a_stall, short)} forwarded failovers outlasted a stall of {STALL_S} s"
+
+
+def libvirtd_hangs(short):
+    return f"{repeat(fail_over_after_a_hang, short)} failovers were refused, and worked after a restart of libvirtd"
+
+
+forwarded.limit_s = libvirtd_hangs.limit_s = 1600
+CASES = [forwarded, libvirtd_hangs]

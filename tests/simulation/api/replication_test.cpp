@@ -111,6 +111,21 @@ TEST_F(PlannedFailover, IsRefusedIfTheOwnerStaysSilent) {
   EXPECT_FALSE(is_started(1));
 }
 
+TEST_F(PlannedFailover, BlamesAHungHypervisorAndWorksAfterItsRestart) {
+  agents_.hypervisor("c").set_answers({.never = true});
+  agents_.run_for(30s);
+  try {
+    agents_.ask("b", "POST", "/v1/failovers?here", request_);
+    FAIL() << "the failover was accepted";
+  } catch (const Error& error) {
+    EXPECT_NE(error.detail().find("restart libvirtd"), std::string::npos) << error.detail();
+  }
+  agents_.hypervisor("c").restart_daemon();
+  agents_.run_for(10s);
+  agents_.ask("b", "POST", "/v1/failovers?here", request_);
+  ASSERT_TRUE(is_started(1));
+}
+
 TEST_F(PlannedFailover, IsUndoneAlthoughTheHostOfTheKeptPointsMissesARequest) {
   agents_.ask("a", "POST", "/v1/failovers", request_);
   ASSERT_TRUE(is_started(1));
