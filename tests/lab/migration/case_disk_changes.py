@@ -9,6 +9,10 @@ from hosts import Lab, Switch, wait_until
 from replicated import MIB, cluster, create_image, disk_xml, dwcp, files_of
 from staged import wait_known
 
+# For cases that destroy replicated guests often. libvirt 9.0 can deadlock if `virsh destroy` meets `backup-begin`, with
+# or without dwcp: qemuProcessStop holds the domain's lock while it joins the event thread, which waits for that lock.
+MANY_DESTROYS = "11"
+
 
 class TwoDisks:
     """A paused guest that changes hosts with every failover."""
@@ -77,7 +81,7 @@ class TwoDisks:
 def many_guests(short):
     """Every other failover rewinds the replica itself, and the others make a copy."""
     changes, rounds = [TwoDisks.remove, TwoDisks.replace, TwoDisks.shrink_and_grow], 2 if short else 20
-    with Lab(Switch()) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
+    with Lab(Switch(), libvirt=MANY_DESTROYS) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(4) as pool:
         guests = [TwoDisks(a, b, f"vm{number}") for number in range(4)]
         wait_known(a, *(guest.name for guest in guests))
         list(pool.map(lambda guest: dwcp(a, "replicate", guest.name, "--to", "B", "--wait"), guests))

@@ -5,7 +5,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from bare import expect
-from case_disk_changes import TwoDisks
+from case_disk_changes import MANY_DESTROYS, TwoDisks
 from hosts import Lab, Switch, wait_until
 from replicated import cluster, dwcp
 from staged import wait_known
@@ -66,7 +66,7 @@ def fail_over_after_a_hang(guests, pool):
 def repeat(fail_over, short):
     """Returns the number of failovers."""
     rounds = 1 if short else 20
-    with Lab(Switch()) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(GUESTS) as pool:
+    with Lab(Switch(), libvirt=MANY_DESTROYS) as lab, cluster(lab) as (a, b), ThreadPoolExecutor(GUESTS) as pool:
         guests = [TwoDisks(a, b, f"vm{number}") for number in range(GUESTS)]
         wait_known(a, *(guest.name for guest in guests))
         list(pool.map(lambda guest: dwcp(a, "replicate", guest.name, "--to", "B", "--wait"), guests))
