@@ -237,9 +237,8 @@ Task<Answer> HttpPeers::pass_on(std::string host, const Request& request, std::s
   if (const std::string_view key = find(request.headers, forwarded_key_header); !key.empty())
     question.headers.emplace_back(forwarded_key_header, key);
   add_traceparent(question.headers, find(request.headers, "traceparent"));
-  // For a plan or a failover, that host in turn waits for other hosts and for the registry.
-  const bool waits_for_others = request.method != "GET" && (request.target.starts_with("/v1/plans") ||
-                                                            request.target.starts_with("/v1/failovers"));
+  // For a change, that host in turn waits for its disks, other hosts or the registry. A migration is only queued there.
+  const bool waits_for_others = request.method != "GET" && !request.target.starts_with("/v1/migrations");
   const Duration limit = waits_for_others ? 3 * order_patience : order_patience;
   co_return co_await ask_within(std::move(host), std::move(question), limit);
 }

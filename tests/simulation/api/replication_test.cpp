@@ -22,6 +22,14 @@ class ReplicationRequests : public testing::Test {
   test::Agents agents_{{{"a", "r1"}, {"b", "r2"}, {"c", "r3"}}, {{"web", "a"}}, MiB(16), {{.size = MiB(4)}}};
 };
 
+TEST_F(ReplicationRequests, OutlastAStallOfTheHostThatTheyAreForwardedTo) {
+  replicate();
+  agents_.run_for(20s);
+  agents_.cut("b");
+  agents_.mend_after("b", 12s);
+  EXPECT_EQ(agents_.ask("a", "POST", "/v1/guests/web/replication/scrub")["guest"], "web");
+}
+
 TEST_F(ReplicationRequests, WaitForTheVersionOfASlowHost) {
   let_c_miss_a_poll();
   agents_.set_rate("c", BitRate(200'000));
