@@ -40,7 +40,9 @@ Task<void> StartGuard::check_cluster() {
     throw Error(ErrorKind::precondition, guest + " is protected; run 'dwcp protect " + vm_.text + " --off' first");
   lost_owner_ = owner == context_.self ? NodeId() : owner;
   if (intent_.confirm_lost) co_return;
-  if (!lost_owner_.text.empty()) throw Error(ErrorKind::unsafe, census.refusal(vm_, owner));
+  if (!lost_owner_.text.empty())
+    throw Error(ErrorKind::unsafe,
+                guest + " may still run on host '" + owner.text + "'; power that host off, then add --confirm-lost");
   if (intent_.start)
     throw Error(ErrorKind::unsafe,
                 guest + " may still run in another cluster; make sure that it is off, then add --confirm-lost");

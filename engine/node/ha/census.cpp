@@ -10,14 +10,13 @@ namespace {
 constexpr Duration census_retry = std::chrono::milliseconds(120), census_timeout = std::chrono::seconds(5);
 
 // Agents answer from a cache, and a request makes them refresh it. Returns null if the list is old or incomplete.
-Task<ClusterStatePtr> fresh_state(platform::Platform& platform, Others& others, std::string host, Census& census) {
+Task<ClusterStatePtr> fresh_state(platform::Platform& platform, Others& others, std::string host) {
   const TimePoint began = platform.now();
   while (platform.now() - began < census_timeout) {
     const TimePoint sent = platform.now();
     ClusterStatePtr state = co_await others.part_of(host, nullptr);
     if (state->hosts->empty()) break;
     const ClusterHost& own = state->hosts->front();
-    if (!own.text.empty()) census.hypervisor_errors[NodeId(host)] = own.text;
     if (!own.known || !own.figures || !own.text.empty()) break;
     if (own.figures->guests > state->guests->size() + own.figures->incoming) break;
     if (sent - (platform.now() - *own.known) >= began) co_return state;
@@ -29,7 +28,7 @@ Task<ClusterStatePtr> fresh_state(platform::Platform& platform, Others& others, 
 Task<void> count_host(platform::Platform& platform, Others& others, std::string host, Census& census) {
   ClusterStatePtr state;
   try {
-    state = co_await fresh_state(platform, others, host, census);
+    state = co_await fresh_state(platform, others, host);
   } catch (const boost::system::system_error& error) {
     if (error.code() == asio::error::operation_aborted) throw;
   }
@@ -44,15 +43,9 @@ Task<void> count_host(platform::Platform& platform, Others& others, std::string 
 
 }  // namespace
 
-std::string Census::refusal(const VmId& vm, const NodeId& owner) const {
-  const std::string doubt = "guest '" + vm.text + "' may still run on host '" + owner.text + "'";
-  const auto error = hypervisor_errors.find(owner);
-  if (error == hypervisor_errors.end()) return doubt + "; power that host off, then add --confirm-lost";
-  return doubt + ", which cannot list its guests (" + error->second + "); restart libvirtd there, and retry";
-}
-
 Task<Census> take_census(platform::Platform& platform, Others& others, std::vector<std::string> hosts) {
-  for (Census census;; census = {{}, {}, {}, std::move(census.hypervisor_errors)}) {
+  for (;;) {
+    Census census;
     std::function<Task<void>(platform::Scope&)> ask_all = [&](platform::Scope& scope) -> Task<void> {
       for (const std::string& host : hosts) scope.spawn(count_host(platform, others, host, census));
       co_return;

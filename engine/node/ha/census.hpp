@@ -21,10 +21,6 @@ struct Census {
   std::set<NodeId> answered;
   std::map<std::string, std::vector<RemoteCopy>> copies;  // by UUID; without quarantined copies
   std::set<std::string> defined;                          // UUIDs, in any state
-  std::map<NodeId, std::string> hypervisor_errors;        // of hosts whose agent has answered without a list of guests
-
-  // Why a guest cannot be taken from `owner`, which has not answered, and the remedy.
-  std::string refusal(const VmId& vm, const NodeId& owner) const;
 };
 
 // Every answer is from a look at the hypervisor after this call began. A host whose agent or hypervisor does not

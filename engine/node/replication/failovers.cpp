@@ -147,7 +147,10 @@ bool ReplicaFailovers::is_planned(const acp::Guest& entry, const VmId& vm, bool 
     return !dead;
   }
   // Self-fencing confirms the death of a host whose unprotected guests may still run.
-  if (!confirm_lost && !(dead && entry.restart)) throw Error(ErrorKind::unsafe, census_.refusal(vm, entry.owner));
+  if (!confirm_lost && !(dead && entry.restart))
+    throw Error(ErrorKind::unsafe, "guest '" + vm.text + "' may still run on host '" + entry.owner.text +
+                                       "', which does not list its guests; restart libvirtd there if it hangs, "
+                                       "or power that host off, then add --confirm-lost");
   return false;
 }
 
