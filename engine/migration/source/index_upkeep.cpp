@@ -7,7 +7,8 @@ namespace {
 
 constexpr Duration first_survey_after = std::chrono::seconds(10), survey_interval = std::chrono::minutes(1);
 constexpr Duration upkeep_pause = std::chrono::seconds(1), upkeep_probe_timeout = std::chrono::seconds(10);
-// One peer is probed at a time: the first few after a survey each, and then rarely.
+// One peer is probed at a time: the first few after a survey each, and then rarely. A probe that fails does not
+// count, and is repeated with exponential backoff.
 constexpr std::size_t early_probes = 3;
 constexpr Duration later_probe_interval = std::chrono::hours(1);
 constexpr BitRate lookups_pay_below(2'400'000'000);
@@ -24,12 +25,14 @@ class SlowPathSearch {
     platform::Platform& platform = agent_.platform;
     if (found_ || peers.empty() || platform.now() < probe_due_) co_return found_;
     const Agent::Peer& peer = peers[(first_peer_ + probes_++) % peers.size()];
-    if (probes_ >= early_probes) probe_due_ = platform.now() + later_probe_interval;
     try {
       co_await platform::with_deadline(platform, upkeep_probe_timeout, "probing a path", probe(peer));
+      if (++answers_ >= early_probes) probe_due_ = platform.now() + later_probe_interval;
     } catch (const boost::system::system_error& error) {
       if (error.code() == asio::error::operation_aborted) throw;
       platform.record("path.not_probed", {{"peer", peer.node.text}, {"reason", error.what()}});
+      probe_due_ = platform.now() + retry_after_;
+      retry_after_ = std::min(2 * retry_after_, later_probe_interval);
     }
     co_return found_;
   }
@@ -55,7 +58,8 @@ class SlowPathSearch {
   Agent::State& agent_;
   const Agent::ListPeers peers_;
   const std::size_t first_peer_ = hash64(as_bytes(agent_.config.node.text)) >> 32;  // hosts begin with different ones
-  std::size_t probes_ = 0;
+  std::size_t probes_ = 0, answers_ = 0;
+  Duration retry_after_ = upkeep_probe_timeout;
   TimePoint probe_due_{};
   bool found_ = false;
 };

@@ -37,6 +37,14 @@ class OwnIndex(ScenarioTest):
         self.assertEqual(len(run.events("migration.image_indexed")), 1)
         self.assertTrue(0 < sum(update["bytes"] for update in run.events("migration.index_updated")) < 8 * MIB)
 
+    def test_indexing_begins_although_the_first_probes_fail(self):
+        """An agent probes after each survey of its guests: at 10 s, and then once a minute."""
+        run = self.play(mode=None, vms={"web": vm("a", "4MiB", page_cache="50%", disks={"vda": DISK})},
+                        faults=[at(begin, cut={"link": "to-a", "for": "15s"}) for begin in (10, 70, 130)],
+                        events=[at(300, status={})])
+        self.assertEqual(len(run.events("path.not_probed")), 3)
+        self.assertEqual(len(run.events("migration.image_indexed")), 1)
+
 
 if __name__ == "__main__":
     unittest.main()
