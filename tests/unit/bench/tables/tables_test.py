@@ -22,6 +22,7 @@ exit $(cat "canned/$name.status" 2>/dev/null || echo 0)
 FILES = {"peers/migration": "bench/peers/migration/README.md", "sim/first-migration": "bench/sim/first-migration/README.md",
          "peers/transfer": "bench/peers/transfer/README.md",
          "peers/cache": "bench/peers/cache/README.md", "sim/qemu": "bench/sim/qemu/README.md",
+         "peers/transport": "bench/peers/transport/README.md", "peers/encoding": "bench/peers/encoding/README.md",
          "sim/fidelity": "docs/fidelity.md", "sim/fleet": "bench/sim/fleet/README.md", "sim/scale": "bench/sim/scale/README.md",
          "sim/calibration": "docs/calibration.md", "peers/replication": "bench/peers/replication/README.md"}
 
@@ -97,7 +98,7 @@ After.
 """)
         self.assertEqual(sorted(call.split()[1] for call in self.calls()), ["peers/migration", "peers/transfer", "sim/first-migration"])
         self.assertTrue(all("--json" in call for call in self.calls()))
-        for name in ("peers/cache", "sim/scale", "sim/fidelity"):
+        for name in ("peers/transport", "peers/encoding", "sim/fidelity"):
             self.assertTrue(self.untouched(name), name)
         self.assertEqual(len((self.root / "before").read_text().split()), 3, "README changed while benches ran")
 
@@ -111,6 +112,11 @@ After.
             "sim/scale": ("| db64 | 1 | 10 s | 3.0 s | 0.50 GiB |",),
             "peers/cache": ("| Debian | 90.0 % | 8 MiB | 1 MiB | 2 MiB | 4 MiB | 2 MiB | 0.50 |",),
             "peers/transfer": ("| 2 GiB half compressible, loopback | 1200 MB/s | 400 MB/s | 900 MB/s | 2000 MB/s |", "median of 3 runs"),
+            "peers/transport": ("| iperf3 × 8, bbr | 2.50 GB/s | 91.0 Mbit/s |", "| rsync, bbr |  | 89.9 Mbit/s |", "seeds 3, 20, 37"),
+            "peers/encoding": ("| multifd with zstd-1 | 40.0 MiB | 10.0 MiB | 50.0 MiB |", "| 1 Gbit/s | 0.900, 500 ms | 0.500, 100 ms | 0.820 |",
+                               "| 1 Gbit/s | 10.0 % | 10.0 % |  |", "| XBZRLE | 20.0 % | 60.0 % |  |",
+                               "| fewer than the better of QEMU's two, 1 Gbit/s | 2.0 × | 3.0 × | 2.5 × |",
+                               "| returns | 1.2 % |  |  |", "| after idle |  | 0.50 |  |"),
             "sim/calibration": ("| 201 ms | 206 ms | +2 % |",),
             "sim/fidelity": ("| LAN | 1.728 s | 1.729 s | +0.1 % | 3.35 s | 0.27 s | 12.5 × | 481 | 108 |", "1 of 2 within 10 %"),
         }.items():
@@ -175,10 +181,11 @@ After.
     def test_failed_runs_are_counted_in_their_cell_and_below_the_table(self):
         counts = {"completed_runs": 2, "total_runs": 3, "failures": ["does not converge"]}
         results = {name: {**canned(name), **counts, "completed_runs": 17, "total_runs": 18}
-                   for name in ("peers/migration", "peers/transfer")}
+                   for name in ("peers/migration", "peers/transfer", "peers/transport")}
         results["peers/migration"]["links"][0]["cases"]["dwcp"].update(counts)
         results["peers/transfer"]["rows"][0]["counts"] = {"scp": counts}
-        for name, cell in zip(results, ("4.15 s, 194 ms", "400 MB/s")):
+        results["peers/transport"]["links"][0]["movers"]["iperf3 × 8, bbr"].update(counts)
+        for name, cell in zip(results, ("4.15 s, 194 ms", "400 MB/s", "2.50 GB/s")):
             self.give(name, results[name])
             self.assertIn("does not converge", self.publish("--only", name).stderr)
             text = self.document(name).replace("\n", " ")
