@@ -10,6 +10,8 @@ constexpr double hits_to_start = 0.08, hits_to_go_on = 0.02, hits_expected = 0.5
 constexpr double sample_memory = 128, recent_memory = 2048, lasting_memory = 8192;  // pages
 constexpr double latency_weight = 0.125;
 constexpr Duration interval_least = std::chrono::milliseconds(600), back_off_max = std::chrono::minutes(5);
+constexpr Bytes pending_least = MiB(4);  // of a source that is blocked
+constexpr Duration patience_max = std::chrono::seconds(4);
 constexpr Duration plain_interval = std::chrono::milliseconds(400);
 constexpr int interval_latencies = 3;
 // Of the plain rate, which is an upper bound: compression may not keep up with the link.
@@ -25,6 +27,11 @@ void blend(double& mean, std::size_t pages, std::size_t hits, double memory) {
 }
 
 }  // namespace
+
+Duration answer_patience(BitRate plain) {
+  if (plain == BitRate(0)) return interval_least;
+  return std::clamp(transfer_time(pending_least, plain), interval_least, patience_max);
+}
 
 void Governor::activate(const char* reason, TimePoint now) {
   active_ = true;
@@ -78,7 +85,7 @@ void Governor::observe(bool blocked, BitRate plain, TimePoint now) {
   ++looks_;
   if (blocked) ++blocked_looks_;
   const Duration interval = now - interval_began_;
-  if (interval < std::max(interval_least, std::min(interval_latencies * latency_, 2 * interval_least))) return;
+  if (interval < std::max(answer_patience(plain), std::min(interval_latencies * latency_, 2 * interval_least))) return;
   const BitRate rate = rate_of(page_size * interval_pages_, interval);
   if (2 * blocked_looks_ > looks_ &&
       static_cast<double>(rate.value) < rate_to_go_on * static_cast<double>(plain.value)) {

@@ -8,6 +8,10 @@
 
 namespace dwcp::lookup {
 
+// How long the source waits for answers before it judges the destination's storage. Giving up discards the pending
+// lookups, which costs more on a slower link. `plain`: as for Governor::observe.
+Duration answer_patience(BitRate plain);
+
 // While it is not active, pages are sent at once, and only samples of their keys are looked up.
 class Governor {
  public:

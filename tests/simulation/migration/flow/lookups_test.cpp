@@ -206,6 +206,34 @@ TEST(LookupStage, AGuestThatMayPauseAtAnyTimeIsNotReadFarAheadOfSlowStorage) {
   }
 }
 
+TEST(LookupStage, LateAnswersAreAwaitedOnlyWhileSendingWouldTakeLonger) {
+  struct Case {
+    BitRate link;
+    Duration stall;
+    bool is_awaited;
+  };
+  for (const auto& [link, stall, is_awaited] :
+       {Case{Mbit(10), 2s, true}, Case{Mbit(100), 2s, false}, Case{Mbit(1), 5500ms, false}}) {
+    IndexedMove move({.rate = link, .delay = 1ms});
+    move.guest.ram = move.disk->bytes;
+    move.pass(100ms);
+    const TimePoint recovers = move.at(Ends::b).now() + stall;
+    move.disk->before_read = [&](const std::vector<lookup::Range>&) -> Task<void> {
+      while (move.at(Ends::b).now() < recovers) co_await platform::sleep_for(move.at(Ends::b), 10ms);
+    };
+    for (std::uint64_t copy = 0; copy < 4; ++copy)
+      move.stream().pages(copy * ram_pages, ram_pages, Fill::noise, disk_seed);
+    move.guest.has_started = true;
+    for (int look = 0; look < 120; ++look) {
+      move.sender->steer_lookups({}, link);
+      move.pass(50ms);
+    }
+    const std::uint64_t found = move.sender->counters().classes[hde::PageClass::disk].pages;
+    EXPECT_EQ(found > 3 * ram_pages, is_awaited) << link.value << " bit/s: " << found;
+    EXPECT_EQ(move.said("migration.lookups").size() == 1, is_awaited) << link.value << " bit/s";
+  }
+}
+
 TEST(LookupStage, ATableThatLoadsLateIsUsedBesideABusyLink) {
   constexpr std::uint64_t copies = 20;
   IndexedMove move({.rate = Mbit(20), .delay = 10ms, .queue_time = 900ms});

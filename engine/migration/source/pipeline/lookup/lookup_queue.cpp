@@ -81,10 +81,12 @@ void LookupQueue::observe(BitRate plain) {
   if (!is_offered_) return;
   // Pages would wait for the link as long as a query does, so only the destination's delay counts against lookups.
   const bool waits = !empty() && !has_ready() && !client_.is_in_transit();
-  if (waits && client_.silence() > std::max(silence_least, silent_round_trips * session_->stats().rtt))
-    governor_.suspend("the destination does not answer", platform_.now());
+  if (plain == BitRate(0)) plain = plain_assumed;
+  const Duration patience =
+      std::max({silence_least, silent_round_trips * session_->stats().rtt, lookup::answer_patience(plain)});
+  if (waits && client_.silence() > patience) governor_.suspend("the destination does not answer", platform_.now());
   const bool was_active = governor_.is_active();
-  governor_.observe(waits && !has_room(), plain == BitRate(0) ? plain_assumed : plain, platform_.now());
+  governor_.observe(waits && !has_room(), plain, platform_.now());
   if (waits && !governor_.is_active() && (was_active || client_.silence() > silence_least)) {
     abandon_all();
     if (!finish_by_) client_.ask({.step = lookup::Step::sample}, [](const lookup::Answer&) {});  // ends the reads
