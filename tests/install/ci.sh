@@ -22,6 +22,7 @@ case "$1 ${2-}" in
   "gate "*) echo "all is well" ;;
   "test --sanitize") echo "asan: $status reports" ;;
   "test --integration") echo "sdk-build: $status failed" ;;
+  "test --build-only") ;;
   "test "*) echo "100% tests passed, $status tests failed out of 7" ;;
 esac
 exit "$status"
@@ -50,7 +51,7 @@ for line in "suites: 4 of 4 runs passed" "gate: all is well" "three-hosts: 50 se
   expect "it says: $line" says "$line"
 done
 expect "ctest's options are passed on" grep -qx "test -R none" "$work/calls"
-parts=("test -R" "test --suites" "test --chaos" "test --sanitize" "test --integration")
+parts=("test --build-only" "test -R" "test --suites" "test --chaos" "test --sanitize" "test --integration")
 if [[ $EUID -eq 0 ]]; then
   parts+=("test --lab migration" "test --lab stress")
   expect "the lab counts" says "lab: migration: 2 passed, 0 failed"
