@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(dwcp VERSION 0.4.0 LANGUAGES C CXX
         DESCRIPTION "Live-migration engine for running virtual machines, and its workbench")
 

@@ -17,6 +17,8 @@ if(NOT CCACHE)
 endif()
 # The sloppiness is what ccache's manual requires for precompiled headers.
 set(settings CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros)
+# By default ccache identifies a compiler by its file's size and time, which say nothing about the compiler behind a wrapper script.
+list(APPEND settings "CCACHE_COMPILERCHECK=%compiler% -v")
 if(NOT "$ENV{CCACHE_DIR}" STREQUAL "")
   list(APPEND settings "CCACHE_DIR=$ENV{CCACHE_DIR}")  # the user's own cache keeps its own limit
 else()

@@ -1,7 +1,7 @@
 # dwcp_cluster_page(OUTPUT): a source with the page of cli/page/html: template, styles and scripts as one text. Colours and some parts
 # are those of reports (reports/html). As a script it writes that source, at build time.
 if(CMAKE_SCRIPT_MODE_FILE)
-  cmake_minimum_required(VERSION 3.25)
+  cmake_minimum_required(VERSION 4.4)
   file(READ ${FOLDER}/page.html page)
   foreach(kind IN ITEMS STYLES SCRIPTS)
     set(all "")

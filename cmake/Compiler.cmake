@@ -1,7 +1,15 @@
 # One set of compiler rules for all of the project's own code.
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}; dwcp needs GCC 16 or newer. Set CC and CXX to it, "
+    "and configure with --fresh")
+endif()
+# Installed headers must also compile as C++20, which users' programs may be written in (tests/compat/headers).
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_C_STANDARD_REQUIRED ON)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and scanned sources are left out of unity builds
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
@@ -12,7 +20,7 @@ string(REPLACE "-O3" "-O2" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
 
 add_library(dwcp_options INTERFACE)
 target_compile_options(dwcp_options INTERFACE -Wall -Wextra -Wconversion -Wshadow -Werror
-  # g++ 12 reports these inside coroutine frames and inlined Asio code where nothing is wrong
+  # g++ reports these inside coroutine frames and inlined Asio code where nothing is wrong
   -Wno-maybe-uninitialized -Wno-mismatched-new-delete -Wno-dangling-pointer)
 
 # g++ collects its garbage from twice this many KiB on, instead of from 256 MiB: that spares a fifteenth of its time.

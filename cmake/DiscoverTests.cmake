@@ -1,6 +1,6 @@
 # Writes ${stem}.cmake: a ctest case for each case of `program` in each suite that lists the case's source file. CMake's own discovery
 # knows no files, and so cannot give the suites of one program their own names, labels and timeouts.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include(${stem}-suites.cmake)
 
 foreach(suite IN LISTS suites)

@@ -1,6 +1,6 @@
 # dwcp_fuzz(NAME SOURCES... [COMPONENTS components...] [PARTS sources...] [LIBS libs...]): the libFuzzer target fuzz_NAME.
 # libFuzzer sees only what was compiled for it, so what a target drives is compiled once more: all sources of COMPONENTS, and
-# PARTS of components whose other sources clang 14 cannot compile (it lacks C++20's coroutines). Built and run by ./dwcp fuzz
+# PARTS of components whose other sources it does not need. Built and run by ./dwcp fuzz
 # (docs/fuzzing.md), in a build folder of its own, whose compiler is clang.
 option(DWCP_BUILD_FUZZERS "Build the fuzz targets (clang++ with libFuzzer; ./dwcp fuzz sets it)" OFF)
 if(DWCP_BUILD_FUZZERS AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
@@ -9,8 +9,7 @@ endif()
 
 if(DWCP_BUILD_FUZZERS)
   add_library(fuzz_options INTERFACE)
-  # With the check of function types, clang 14 fails on coroutines.
-  set(sanitizers -fsanitize=fuzzer,address,undefined -fno-sanitize=function)
+  set(sanitizers -fsanitize=fuzzer,address,undefined)
   target_compile_options(fuzz_options INTERFACE -O2 -g1 -fno-omit-frame-pointer ${sanitizers} -fno-sanitize-recover=undefined)
   target_link_options(fuzz_options INTERFACE ${sanitizers})
   target_compile_definitions(fuzz_options INTERFACE BOOST_ERROR_CODE_HEADER_ONLY BOOST_ASIO_NO_DEPRECATED

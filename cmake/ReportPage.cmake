@@ -1,7 +1,7 @@
 # dwcp_report_page(OUTPUT): a source with the page of reports/html: template, styles, scripts and dygraphs as one text. Nothing of
 # dygraphs is in the repository (docs/decisions/0015-charts.md). As a script it writes that source, at build time.
 if(CMAKE_SCRIPT_MODE_FILE)
-  cmake_minimum_required(VERSION 3.25)
+  cmake_minimum_required(VERSION 4.4)
   function(read_all result)
     set(all "")
     foreach(file IN LISTS ARGN)

@@ -45,10 +45,25 @@ first_build_minutes() {
   echo "$(((18 + jobs - 1) / jobs)) to $(((40 + jobs - 1) / jobs + 1))"
 }
 
+# CMake keeps the compiler that it found first, and its own path. Succeeds if either is too old in this build folder.
+has_old_toolchain() {
+  local cache=$1/CMakeCache.txt compiler version
+  [[ -f $cache ]] || return 1
+  version=$(sed -nE 's/^CMAKE_CACHE_M(AJ|IN)OR_VERSION:INTERNAL=//p' "$cache" | paste -sd .)
+  compiler=$(sed -nE 's/^CMAKE_CXX_COMPILER:[A-Z]+=//p' "$cache")
+  ! at_least "$version" "$cmake_version_min" || ! at_least "$(version_of "$compiler")" "$gcc_version_min"
+}
+
+is_configured() { [[ -f $root/build/$1/build.ninja ]] && ! has_old_toolchain "$root/build/$1"; }
+
 # configure PRESET [NAME=VALUE...]: does nothing when the build folder is already configured so.
 configure() {
   local preset=$1 folder=$root/build/$1 definition wanted=()
   shift
+  if has_old_toolchain "$folder"; then
+    say "build/$preset was configured with an older compiler or CMake; configuring it anew, with default options"
+    rm -rf "$folder"/{CMakeCache.txt,CMakeFiles,build.ninja}
+  fi
   for definition in "$@"; do
     grep -qE "^${definition%%=*}:[A-Z]+=${definition#*=}$" "$folder/CMakeCache.txt" 2>/dev/null || wanted+=("-D$definition")
   done
@@ -85,7 +100,7 @@ lock_build() {
 ensure_program() {
   lock_build
   ensure_packages program
-  [[ -f $release/build.ninja ]] || {
+  is_configured release || {
     say "building the program; with an empty compiler cache that takes $(first_build_minutes) minutes on this machine's $(job_count) CPUs"
     configure release DWCP_BUILD_TESTS=OFF DWCP_BUILD_BENCHES=OFF
   }
@@ -99,7 +114,7 @@ ensure_program() {
 build_sanitized_program() {
   lock_build
   ensure_packages program
-  [[ -f $root/build/$1/build.ninja ]] || configure "$1" DWCP_BUILD_TESTS=OFF DWCP_BUILD_PYTHON=OFF
+  is_configured "$1" || configure "$1" DWCP_BUILD_TESTS=OFF DWCP_BUILD_PYTHON=OFF
   build "$1" "$target"
   exec 9>&-
 }

@@ -14,6 +14,7 @@ source "$root/cmake/launch/private_prefix.sh"
 source "$root/cmake/launch/build.sh"
 
 without="or leave out dwcp.hde and dwcp.QemuStream: DWCP_PYTHON_NATIVE=0 pip install ..."
+(ensure_toolchain check) || fail "$without"
 if has_apt; then
   mapfile -t missing < <(missing_packages "${extension_packages[@]}")
   [[ ${#missing[@]} -eq 0 ]] ||

@@ -93,21 +93,6 @@ fuzz_one() {
   [[ ${#found[@]} -eq 0 ]]
 }
 
-# Clang's version: 14, or the first one after it that is here or can be had.
-clang_version() {
-  local version
-  for version in 14 15 16 17 18 19; do
-    command -v "clang++-$version" >/dev/null && echo "$version" && return 0
-  done
-  if has_apt; then
-    ensure_package_lists clang-14
-    for version in 14 15 16 17 18 19; do
-      has_candidate "clang-$version" && echo "$version" && return 0
-    done
-  fi
-  fail "there is no clang++-14 to 19 here, and none can be installed"
-}
-
 run_fuzz() {
   local targets=() known time=10min jobs=1 target worst=0 build_only=''
   mapfile -t known < <(fuzz_targets)
@@ -135,8 +120,7 @@ run_fuzz() {
   ((seconds > 0)) || fail "--time $time is less than a second for each of ${#targets[@]} targets"
 
   lock_build
-  local clang c cxx
-  clang=$(clang_version)
+  local clang=22 c cxx
   # shellcheck disable=SC2034
   fuzz_packages=("clang-$clang" "libclang-rt-$clang-dev" "llvm-$clang")  # llvm: names in the traces of findings
   ensure_packages program test fuzz

@@ -1,14 +1,16 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # Which distribution packages each purpose needs, and how they come onto the machine. Nothing is ever removed.
 
+gcc_version_min=16 cmake_version_min=4.4
+
 # The program's build takes the least; tests and benches ask for theirs when they are wanted.
-program_packages=(cmake ninja-build g++ pkg-config libns3-dev nlohmann-json3-dev libyaml-cpp-dev libcli11-dev
+program_packages=(ninja-build pkg-config libns3-dev nlohmann-json3-dev libyaml-cpp-dev libcli11-dev
   libzstd-dev liblz4-dev libxxhash-dev libssl-dev libcurl4-openssl-dev libibverbs-dev libvirt-dev libnbd-dev libpugixml-dev libzip-dev libjemalloc-dev libjs-dygraphs)
 test_packages=(libgtest-dev libgmock-dev librapidcheck-dev iproute2 qemu-utils)
 bench_packages=(libbenchmark-dev zlib1g-dev libglpk-dev)
 python_packages=(python3 python3-dev pybind11-dev)
 # The module's extension alone, as pip compiles it.
-extension_packages=(cmake ninja-build g++ pkg-config nlohmann-json3-dev libyaml-cpp-dev libcli11-dev libzstd-dev liblz4-dev
+extension_packages=(ninja-build pkg-config nlohmann-json3-dev libyaml-cpp-dev libcli11-dev libzstd-dev liblz4-dev
   libxxhash-dev libssl-dev libcurl4-openssl-dev libpugixml-dev libzip-dev libibverbs-dev libjs-dygraphs python3-dev pybind11-dev)
 package_packages=(dpkg-dev file help2man)
 # What tests of the module use; each is skipped, with a word, where its package is not to be had. On a bare Debian 12 they bring
@@ -120,23 +122,51 @@ ensure_ccache() {
     say "building without ccache; install it to make rebuilds faster"
 }
 
+# at_least VERSION MINIMUM
+at_least() { [[ -n $1 ]] && printf '%s\n' "$2" "$1" | sort -CV; }
+
+# Prints the version that a command reports, or nothing. CXX may hold several words.
+# shellcheck disable=SC2086
+version_of() { { $1 --version 2>/dev/null || true; } | sed -nE '1s/.* ([0-9]+(\.[0-9]+)+)([ -].*)?$/\1/p'; }
+
+# ensure_tool COMMAND PACKAGE MINIMUM REMEDY [check]: a tool on the PATH counts wherever it came from. A missing one is installed if the
+# distribution's is new enough; `check` never installs it.
+ensure_tool() {
+  local found offered
+  found=$(version_of "$1")
+  if [[ -z $found && ${5-} != check ]] && has_apt; then
+    ensure_package_lists "$2"
+    offered=$(LC_ALL=C apt-cache policy "$2" | sed -nE 's/.*Candidate: ([0-9]+:)?([0-9.]+).*/\2/p')
+    ! at_least "$offered" "$3" || install_packages "$2"
+    found=$(version_of "$1")
+  fi
+  at_least "$found" "$3" || fail "$1 is ${found:+version }${found:-missing}, but dwcp needs $2 $3 or newer; $4"
+}
+
+# ensure_toolchain [check]
+ensure_toolchain() {
+  ensure_tool "${CXX:-c++}" g++ "$gcc_version_min" "put it first on the PATH, or set CC and CXX" "$@"
+  ensure_tool cmake cmake "$cmake_version_min" "put it first on the PATH" "$@"
+}
+
 list_needs() {
   say "this system has no apt-get. dwcp needs, under whatever names they have here:"
-  printf '  %s\n' "CMake >= 3.25, Ninja, pkg-config, a C++20 compiler (g++ >= 12); optionally ccache" \
+  printf '  %s\n' "GCC >= $gcc_version_min, CMake >= $cmake_version_min, Ninja, pkg-config; optionally ccache" \
     "Boost >= 1.81 (headers), valijson (headers), nlohmann-json, yaml-cpp, CLI11" \
     "dygraphs 2 (dygraph.min.js and its synchronizer)" \
     "zstd, lz4, xxHash, OpenSSL >= 3.0, libcurl >= 7.88, pugixml, libzip, libibverbs (rdma-core >= 32), jemalloc 5" "ns-3 3.37 to 3.43 with its headers (for the simulated world)" \
-    "for tests: GoogleTest with GoogleMock, RapidCheck; chromium with chromedriver and selenium for Python; for benches: Google Benchmark; for Python: pybind11 >= 2.10, Python >= 3.11 with headers; for docs: mkdocs >= 1.4 with the theme material >= 8.2; for fuzz: clang >= 14 with libFuzzer" >&2
+    "for tests: GoogleTest with GoogleMock, RapidCheck; chromium with chromedriver and selenium for Python; for benches: Google Benchmark; for Python: pybind11 >= 2.10, Python >= 3.11 with headers; for docs: mkdocs >= 1.4 with the theme material >= 8.2; for fuzz: clang 22 with libFuzzer" >&2
 }
 
 # ensure_packages PURPOSE...: program, test, bench, python, package, docs, fuzz.
 ensure_packages() {
   if ! has_apt; then
     # Whoever installed everything by hand can go on; CMake names the first thing that is missing.
-    command -v cmake >/dev/null && command -v ninja >/dev/null && return 0
+    command -v cmake >/dev/null && command -v ninja >/dev/null && ensure_toolchain && return 0
     list_needs
     exit 1
   fi
+  [[ " $* " != *" program "* ]] || ensure_toolchain
   local wanted=()
   for purpose in "$@"; do
     local -n of_purpose=${purpose}_packages

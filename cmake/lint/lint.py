@@ -80,7 +80,7 @@ def compiler_flags(files: list[Path]) -> list[str]:
     """Return flags that parse any source without a configured build. Paths that CMake defines get a placeholder."""
     scripts = [path for path in files if path.name == "CMakeLists.txt" or path.suffix == ".cmake"]
     macros = {name for path in scripts for name in re.findall(r'\b(DWCP_\w+)="', path.read_text())}
-    return ["-std=c++20", "-w", f"-I{ROOT}", f"-I{ROOT / FORWARDING}", f"-isystem{ROOT}/build/deps/usr/include",
+    return ["-std=c++23", "-w", f"-I{ROOT}", f"-I{ROOT / FORWARDING}", f"-isystem{ROOT}/build/deps/usr/include",
             f"-isystem{sysconfig.get_path('include')}", "-DBOOST_ASIO_SEPARATE_COMPILATION",
             "-DBOOST_ASIO_NO_DEPRECATED", *(f'-D{name}="{name}"' for name in sorted(macros))]
 

@@ -7,6 +7,5 @@ dwcp_component(hde
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
   # Called only where the processor has them (kernels.cpp).
   set_source_files_properties(kernels_avx2.cpp PROPERTIES COMPILE_OPTIONS "-mavx2;-mpopcnt")
-  # g++ 12 warns of its own header where it does not optimise.
-  set_source_files_properties(kernels_avx512.cpp PROPERTIES COMPILE_OPTIONS "-mavx512f;-mavx512bw;-Wno-uninitialized")
+  set_source_files_properties(kernels_avx512.cpp PROPERTIES COMPILE_OPTIONS "-mavx512f;-mavx512bw")
 endif()

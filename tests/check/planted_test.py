@@ -12,7 +12,7 @@ CMAKE = Path(sys.argv.pop(1))
 FILES = {
     ".gitignore": "build\n",
     "CMakeLists.txt": """
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         project(small CXX)
         enable_testing()
         add_library(dwcp_native STATIC low.cpp)

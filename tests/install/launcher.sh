@@ -106,7 +106,7 @@ expect "without installing" not called 'install'
 mkdir -p "$work/root/cmake"
 cp -r "$work/launch" "$work/root/cmake/launch"
 expect "pip is told which packages are missing" not in_launcher '"$root/cmake/launch/extension_needs.sh"'
-expect "with the command that installs them" says 'As root: apt-get install cmake ninja-build g++'
+expect "with the command that installs them" says 'As root: apt-get install ninja-build pkg-config'
 expect "and the way without them" says 'DWCP_PYTHON_NATIVE=0 pip install'
 expect "and installs nothing" not called 'install'
 
@@ -135,13 +135,58 @@ machine_with "$nothing_installed"
 expect "a Python that is named and is not there is refused" not in_launcher 'source '"$work"'/launch/python.sh; DWCP_PYTHON=/none/python run_python'
 expect "by its name" says "DWCP_PYTHON names '/none/python', which cannot be run"
 
+# toolchain GCC CMAKE: with an empty version, the tool is missing.
+toolchain() {
+  machine_with "$nothing_installed"
+  fake c++ "[[ -n '$1' ]] && echo 'c++ (Debian 1.0-1) $1'"
+  fake cmake "[[ -n '$2' ]] && echo 'cmake version $2'"
+}
+unset CXX
+toolchain '16.0.1 20260101 (experimental)' 4.10.0-rc1
+expect "a new toolchain is accepted" in_launcher ensure_toolchain
+expect "although it is not from a package" not called apt-get
+toolchain 15.2.0 4.4.0
+expect "an old compiler is refused" not in_launcher 'ensure_packages program'
+expect "with both versions" says '15.2.0, but dwcp needs g++ 16'
+expect "before anything is installed" not called apt-get
+fake g++-16 'echo "g++-16 (GCC) 16.1.0"'
+expect "CXX selects another compiler" in_launcher 'CXX=g++-16 ensure_toolchain'
+toolchain 16.2.0 4.3.9
+expect "an old CMake is refused" not in_launcher ensure_toolchain
+expect "with both versions" says '4.3.9, but dwcp needs cmake 4.4'
+toolchain '' 4.4.0
+fake apt-cache 'echo "  Candidate: 4:12.2.0-3"'
+expect "a missing compiler is refused" not in_launcher ensure_toolchain
+expect "and the distribution's old one is not installed" not called install
+fake apt-cache 'echo "  Candidate: 4:16.1.0-1"'
+fake apt-get "[[ \$* == *--simulate* ]] || printf '#!/bin/sh\\necho c++ 16.1.0\\n' >'$work/bin/c++'"
+expect "pip does not install a new one" not in_launcher 'ensure_toolchain check'
+expect "the launcher does" in_launcher ensure_toolchain
+expect "as a package" called '--no-remove g++'
+
+for configured in '12.2.0 4 4 anew' '16.2.0 3 25 anew' '16.2.0 4 4 kept'; do
+  read -r gcc major minor outcome <<<"$configured"
+  toolchain "$gcc" 4.4.0
+  mkdir -p "$work/root/build/release"
+  touch "$work/root/build/release/build.ninja"
+  printf '%s\n' "CMAKE_CXX_COMPILER:FILEPATH=$work/bin/c++" "CMAKE_CACHE_MAJOR_VERSION:INTERNAL=$major" \
+    "CMAKE_CACHE_MINOR_VERSION:INTERNAL=$minor" >"$work/root/build/release/CMakeCache.txt"
+  expect "configuring succeeds" in_launcher 'configure release'
+  if [[ $outcome == kept ]]; then
+    expect "a current build folder is kept" not called 'cmake --preset'
+  else
+    expect "a build folder of GCC $gcc and CMake $major.$minor is configured anew" called 'cmake --preset'
+    expect "without its cache" not test -e "$work/root/build/release/CMakeCache.txt"
+  fi
+done
+
 # A fresh checkout, in which ninja makes the program that it is asked for: one that says which it is.
 machine_with 'shift 2; printf "ii  %s\n" "$@"'
 mkdir -p "$work/root/cmake" "$work/root/build/deps/usr/include/"{boost,valijson}
 cp "$project/dwcp" "$work/root/dwcp"
 cp -r "$work/launch" "$work/root/cmake/launch"
 echo '#define BOOST_VERSION 108300' >"$work/root/build/deps/usr/include/boost/version.hpp"
-fake cmake 'touch build/release/build.ninja'
+fake cmake '[[ $1 == --version ]] && echo "cmake version 4.4.0" || touch build/release/build.ninja'
 fake ninja 'folder=$2/cli
   mkdir -p "$folder"; printf "#!/bin/bash\necho %s does \$1\n" "${*: -1}" >"$folder/dwcp"; chmod +x "$folder/dwcp"'
 expect "the first run succeeds" in_launcher '"$root/dwcp" run a.yaml'

@@ -49,7 +49,7 @@ class Rewritten(unittest.TestCase):
         self.assertEqual(rewriting.text().count("\n"), SOURCE.count("\n"))
         with tempfile.TemporaryDirectory() as folder:
             program, marks = Path(folder, "a"), Path(folder, "marks")
-            subprocess.run(["g++", "-std=c++20", "-xc++", "-", "-o", program, f"-I{HERE}"], check=True, text=True,
+            subprocess.run(["g++", "-std=c++23", "-xc++", "-", "-o", program, f"-I{HERE}"], check=True, text=True,
                            input='#include <cstdio>\n#include "switch.hpp"\n' + rewriting.text())
             marks.write_bytes(bytes(100))
 

@@ -2,5 +2,5 @@ add_library(dwcp_tidy STATIC source.cpp include_rules.cpp world_rules.cpp form_r
 dwcp_unity(dwcp_tidy)
 target_link_libraries(dwcp_tidy PUBLIC dwcp_options)
 target_include_directories(dwcp_tidy PUBLIC ${PROJECT_SOURCE_DIR})
-target_compile_features(dwcp_tidy PUBLIC cxx_std_20)
+target_compile_features(dwcp_tidy PUBLIC cxx_std_23)
 dwcp_test(tidy SOURCES rules_test.cpp source_test.cpp tidy_test.cpp LIBS dwcp_tidy LABELS whole_tree)
