@@ -31,6 +31,17 @@ if(TARGET dwcp::allocator)
   target_link_libraries(dwcp_host_program PRIVATE dwcp::allocator)
 endif()
 
+# ---- the compiler's C++ library, which may be newer than the distribution's. A static one would be a second copy in the process,
+# beside the one that ns-3 and yaml-cpp load.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so OUTPUT_VARIABLE cxx_library
+  OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+file(REAL_PATH ${cxx_library} cxx_library)
+set_target_properties(dwcp_host_program PROPERTIES INSTALL_RPATH $ORIGIN/../${CMAKE_INSTALL_LIBEXECDIR}/dwcp)
+set_target_properties(dwcp_program PROPERTIES INSTALL_RPATH $ORIGIN)
+# Otherwise CMake reserves the space in the built programs with empty entries, which stand for the working directory.
+set_target_properties(dwcp_host_program dwcp_program PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH_USE_LINK_PATH ON)
+install(FILES ${cxx_library} DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/dwcp RENAME libstdc++.so.6 COMPONENT host EXCLUDE_FROM_ALL)
+
 # ---- manual pages, of what the program that has all commands says of itself
 set(manual ${CMAKE_CURRENT_BINARY_DIR}/man)
 add_custom_command(OUTPUT ${manual}/host/dwcp.1.gz
@@ -50,7 +61,12 @@ which is under GPL-2.0.
 As a whole it is under GPL-2.0, too: /usr/share/common-licenses/GPL-2. Its own sources are under this licence:
 
 ${licence}")
-install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${data}/doc/dwcp RENAME copyright
+file(CONFIGURE OUTPUT host_copyright @ONLY CONTENT "libstdc++.so.6 is part of GCC (https://gcc.gnu.org), \
+which is under GPL-3.0 with the GCC Runtime Library Exception:
+/usr/share/common-licenses/GPL-3. All else is under this licence:
+
+${licence}")
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/host_copyright DESTINATION ${data}/doc/dwcp RENAME copyright
   COMPONENT host EXCLUDE_FROM_ALL)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/workbench_copyright DESTINATION ${data}/doc/dwcp-workbench RENAME copyright
   COMPONENT workbench EXCLUDE_FROM_ALL)

@@ -15,4 +15,6 @@ set_target_properties(dwcp_python PROPERTIES OUTPUT_NAME _native
   LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/python/dwcp)
 target_include_directories(dwcp_python PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(dwcp_python PRIVATE dwcp_options dwcp::build_info dwcp::hde dwcp::qemu_stream)
+# Another module may already have loaded the distribution's C++ library, which can be older than the compiler's.
+target_link_options(dwcp_python PRIVATE -static-libstdc++ LINKER:--exclude-libs,ALL)
 dwcp_unity(dwcp_python)

@@ -28,6 +28,21 @@ copy_network_settings() {
   echo "deb $mirror $suite main" >"$target/etc/apt/sources.list"
 }
 
+# add_toolchain TARGET: GCC and CMake from conda-forge, because the suite's are too old. Each has a prefix of its own, so that the
+# libraries that CMake brings do not hide the distribution's. The chroot must run `$toolchain_setup` first.
+add_toolchain() {
+  local gcc=/opt/gcc/bin/x86_64-conda-linux-gnu tool
+  command -v micromamba >/dev/null || fail "needs the program micromamba, for GCC and CMake"
+  micromamba create --quiet --yes --always-copy --prefix "$1/opt/gcc" --channel conda-forge gxx_impl_linux-64=16 libstdcxx=16
+  micromamba create --quiet --yes --always-copy --prefix "$1/opt/cmake" --relocate-prefix /opt/cmake --channel conda-forge cmake=4.4
+  for tool in cc c++ gcc g++; do
+    printf '#!/bin/sh\nexec %s --sysroot=/ "$@"\n' "$gcc-$tool" | install /dev/stdin "$1/usr/local/bin/$tool"
+  done
+  ln -s /opt/cmake/bin/{cmake,ctest,cpack} "$1/usr/local/bin"
+  echo /opt/gcc/lib >"$1/etc/ld.so.conf.d/00-gcc.conf"
+}
+toolchain_setup='apt-get -qq update; DEBIAN_FRONTEND=noninteractive apt-get -qq install -y libc6-dev binutils >/dev/null; ldconfig'
+
 # Runs in the mount namespace.
 inside_namespace() {
   local target=$1

@@ -16,7 +16,10 @@ dwcp run --suite internet --jobs "$(nproc)" --quiet | tail -n 3
 cd /usr/share/dwcp/docs/notebooks
 grep -ohE '\.\./\.\./[A-Za-z0-9_./-]+\.yaml' ./*.ipynb | xargs ls >/dev/null
 python3 - <<'PYTHON'
+import ctypes
 import json
+
+ctypes.CDLL("libstdc++.so.6", ctypes.RTLD_GLOBAL)  # the distribution's, as another module may load it first
 
 cells = json.load(open("first-simulation.ipynb"))["cells"]
 code = "".join(next(cell["source"] for cell in cells if cell["cell_type"] == "code"))

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Proves on a machine with nothing installed (a debootstrap chroot) that pip installs the Python module from a local git repository: first
+# Proves on a machine with only GCC and CMake (a debootstrap chroot) that pip installs the Python module from a local git repository: first
 # it names the packages that are missing, and once these are there it compiles the extension. What it needs and takes from the
 # environment: bare_debian.sh.
 #
@@ -9,11 +9,11 @@
 set -euo pipefail
 source "$(dirname "$(readlink -f "$0")")/bare_debian.sh"
 
-fill() { git clone --quiet --bare --no-hardlinks "$source_root" "$1/srv/dwcp.git"; }
+fill() { git clone --quiet --bare --no-hardlinks "$source_root" "$1/srv/dwcp.git" && add_toolchain "$1"; }
 
-commands='cd /root
+commands=$toolchain_setup'
+cd /root
 export DEBIAN_FRONTEND=noninteractive
-apt-get -qq update
 apt-get -qq install -y --no-install-recommends git python3-venv >/dev/null
 python3 -m venv here
 install() { here/bin/pip install "git+file:///srv/dwcp.git#subdirectory=bindings/python"; }
