@@ -13,7 +13,7 @@ def workspace() -> Path:
     """Return a current copy of bindings/typescript with its development dependencies."""
     source, copy = ROOT / "bindings/typescript", TOOLS / "typescript"
     if not shutil.which("npm"):
-        raise SystemExit("npm was not found; install Node.js 20.19 or later")
+        raise SystemExit("npm was not found; install Node.js 26 or later")
     for stale in ("src", "dist"):
         shutil.rmtree(copy / stale, ignore_errors=True)
     shutil.copytree(source, copy, dirs_exist_ok=True, ignore=shutil.ignore_patterns("node_modules"))

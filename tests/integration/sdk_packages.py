@@ -45,7 +45,7 @@ def golang(place):
 
 def typescript(place):
     if not shutil.which("npm"):
-        conda("node", "nodejs=22")
+        conda("node", "nodejs=26")
     tools = workspace()
     run("npm", "run", "lint", cwd=tools)
     package = run("npm", "pack", "--pack-destination", place, cwd=tools).split()[-1]
