@@ -10,7 +10,7 @@ from . import cache
 from .process import run
 
 SOURCES = cache.repository / "tests" / "lab" / "guest"
-COMPILE = ["gcc", "-std=gnu11", "-O2", "-static", "-pthread", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror"]
+COMPILE = [os.environ.get("CC", "cc"), "-std=gnu23", "-O2", "-static", "-pthread", "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror"]
 DIRECTORY, FILE, DEVICE = 0o040755, 0o100755, 0o020600
 
 

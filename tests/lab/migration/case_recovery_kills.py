@@ -31,13 +31,13 @@ static void step(const char* existing) {
   unlinkat(AT_FDCWD, COUNTDOWN, 0);
   raise(SIGKILL);
 }
-#define NEXT(name) ((int (*)())dlsym(RTLD_NEXT, name))
-int rename(const char* from, const char* to) { return step(from), NEXT("rename")(from, to); }
+#define NEXT(name) ((typeof(&name))dlsym(RTLD_NEXT, #name))
+int rename(const char* from, const char* to) { return step(from), NEXT(rename)(from, to); }
 int renameat2(int a, const char* from, int b, const char* to, unsigned flags) {
-  return step(from), NEXT("renameat2")(a, from, b, to, flags);
+  return step(from), NEXT(renameat2)(a, from, b, to, flags);
 }
-int remove(const char* path) { return step(path), NEXT("remove")(path); }
-int unlink(const char* path) { return step(path), NEXT("unlink")(path); }"""
+int remove(const char* path) { return step(path), NEXT(remove)(path); }
+int unlink(const char* path) { return step(path), NEXT(unlink)(path); }"""
 
 
 class Sweep:
@@ -46,7 +46,7 @@ class Sweep:
     def __init__(self, a, b):
         self.here, self.there, self.kills = a, b, dict.fromkeys(("failover", "undo", "commit"), 0)
         self.library = a.lab.folder / "countdown.so"
-        subprocess.run(["cc", "-std=gnu17", "-shared", "-fPIC", f'-DCOUNTDOWN="{COUNTDOWN}"', "-xc", "-", "-o",
+        subprocess.run(["cc", "-std=gnu23", "-shared", "-fPIC", f'-DCOUNTDOWN="{COUNTDOWN}"', "-xc", "-", "-o",
                         self.library, "-ldl"], input=SHIM, text=True, check=True)
         for agent in a, b:
             agent.stop()
