@@ -182,7 +182,7 @@ TEST_F(GateProgram, CompareAndReportMakeTheSamePage) {
   const Ended compared = dwcp("compare {}/a {}/b --html {}/page.html");
   EXPECT_EQ(compared.status, 0) << compared.diagnostics;
   EXPECT_THAT(compared.output, HasSubstr("page.html"));
-  EXPECT_NO_THROW(nlohmann::json::parse(dwcp("compare {}/a {}/b --json --html {}/page.html").output));
+  EXPECT_TRUE(nlohmann::json::accept(dwcp("compare {}/a {}/b --json --html {}/page.html").output));
   EXPECT_EQ(dwcp("report {}/a {}/b").status, 0);
   const std::string page = content_of(folder_ / "page.html");
   EXPECT_THAT(page,

@@ -29,11 +29,11 @@ inline NamedRuns runs_of(const std::string& path, const std::string& metric, con
   return named;
 }
 
-inline const MetricComparison& metric_in(const Comparison& comparison, const std::string& name) {
+inline const MetricComparison& metric_in(const Comparison& comparison, std::string_view name) {
   for (const GroupComparison& group : comparison.groups)
     for (const MetricComparison& metric : group.metrics)
       if (metric.metric == name) return metric;
-  throw std::out_of_range(name);
+  throw std::out_of_range(std::string(name));
 }
 
 }  // namespace dwcp::reports

@@ -1,5 +1,18 @@
 #include "tests/unit/scenarios/format/schema_validator.hpp"
 
+#include <nlohmann/json.hpp>
+
+// std::optional asks whether these classes can be copied, and so whether they convert to JSON, before valijson has defined their
+// iterators. An empty serializer answers no without looking at them.
+namespace valijson::adapters {
+class NlohmannJsonArray;
+class NlohmannJsonObject;
+}  // namespace valijson::adapters
+template <>
+struct nlohmann::adl_serializer<valijson::adapters::NlohmannJsonArray> {};
+template <>
+struct nlohmann::adl_serializer<valijson::adapters::NlohmannJsonObject> {};
+
 #include <valijson/adapters/nlohmann_json_adapter.hpp>
 #include <valijson/schema.hpp>
 #include <valijson/schema_parser.hpp>
