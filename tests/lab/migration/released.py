@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """The program dwcp of a released version, built from this repository's history: released.py [COMMIT...] prints where it is.
 
-It is built as if it stood in this repository's place, in a mount namespace of its own: so the compiler's cache knows most of it.
+It is built with the compiler that it was released with, and in this repository's place, in a mount namespace of its own, so that
+the releases share the compiler cache.
 """
 import argparse
 import os
@@ -12,7 +13,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from hosts import Failed, cache  # noqa: E402
+from hosts import Failed, apt, cache  # noqa: E402
 from hosts.process import run  # noqa: E402
 
 COMMIT = "2d530bf"
@@ -28,7 +29,7 @@ mkdir -p "$2/build/deps" && mkdir -p "$1/build/deps"
 mount --bind "$1/build/deps" "$2/build/deps"
 mount --rbind "$2" "$1"
 cd "$1"
-cmake --preset release -DDWCP_BUILD_TESTS=OFF -DDWCP_BUILD_BENCHES=OFF
+CC=gcc-12 CXX=g++-12 cmake --preset release -DDWCP_BUILD_TESTS=OFF -DDWCP_BUILD_BENCHES=OFF
 ninja -C build/release -j "$3" dwcp_program"""
 
 
@@ -49,6 +50,7 @@ def program(jobs=None, commit: str = COMMIT) -> Path:
     with cache.alone(f"released-{commit}"):
         if not built.exists():
             print(f"lab: building dwcp {commit}; the log is {folder}/build.log", file=sys.stderr, flush=True)
+            apt.install(["g++-12"])
             sources = folder / "sources"
             unpack(sources, commit)
             command = ["unshare", "--mount", "--propagation", "private", "bash", "-c", BUILD, "build", ROOT, sources,
