@@ -33,7 +33,7 @@ bool read_collector_url(const std::string& url, Collector& collector) {
   const bool secure = url.starts_with("https://");
   if ((!secure && !url.starts_with("http://")) || !is_visible_ascii(url)) return false;
   const std::string rest = url.substr(url.find("//") + 2), authority = rest.substr(0, rest.find('/'));
-  const bool has_port = authority.find(':') != std::string::npos && !authority.ends_with(']');
+  const bool has_port = authority.contains(':') && !authority.ends_with(']');
   collector.address = authority + (has_port ? "" : secure ? ":443" : ":80");
   const std::size_t colon = collector.address.rfind(':');
   const auto literal = platform::parse_endpoint(collector.address);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
+#include <format>
 #include <ranges>
 #include <utility>
 
@@ -44,8 +44,7 @@ std::string alternative_rows(const Result& result, const Style& style) {
   std::string text = "\n" + paint(style, Ink::dim, row("", {"time", "ratio", "downtime", "on the wire"}));
   const auto add = [&](const Alternative& one) {
     const bool timed = one.time > Duration(0), comparable = timed && own.time > Duration(0) && one.problem.empty();
-    char ratio[32] = "–";
-    if (comparable) std::snprintf(ratio, sizeof ratio, "%.2f ×", to_seconds(one.time) / to_seconds(own.time));
+    const std::string ratio = comparable ? std::format("{:.2f} ×", to_seconds(one.time) / to_seconds(own.time)) : "–";
     text += row(one.kind == "qemu" ? one.about : one.name,
                 {timed ? dwcp::to_string(one.time) : "–", ratio, timed ? dwcp::to_string(one.downtime) : "–",
                  dwcp::to_string(one.wire)});

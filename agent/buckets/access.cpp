@@ -94,7 +94,7 @@ void apply_connection_string(Access& access) {
   if (endpoint.empty()) endpoint = parts["BlobEndpoint"];
   if (endpoint.empty() && !suffix.empty()) endpoint = "https://" + percent_encoded(account) + ".blob." + suffix;
   check_endpoint(endpoint.substr(0, endpoint.find('?')), "the endpoint in AZURE_STORAGE_CONNECTION_STRING");
-  if (endpoint.find('?') != std::string::npos)
+  if (endpoint.contains('?'))
     throw Error(Errc::bad_value, "BlobEndpoint has a query; put the token into SharedAccessSignature");
 }
 
@@ -116,7 +116,7 @@ Access resolve_access(const Configured& configured, const Environment& environme
 
 bool host_starts_with_bucket(const Location& location) {
   return location.url.provider != archive::Provider::azure &&
-         location.endpoint.find("://" + location.url.bucket + ".") != std::string::npos;
+         location.endpoint.contains("://" + location.url.bucket + ".");
 }
 
 void check_endpoint(const std::string& endpoint, const std::string& subject) {

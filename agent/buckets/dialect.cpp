@@ -2,8 +2,8 @@
 
 #include <openssl/evp.h>
 
-#include <iomanip>
-#include <sstream>
+#include <chrono>
+#include <format>
 
 #include "engine/archive/cipher.hpp"
 #include "engine/base/base64.hpp"
@@ -61,7 +61,7 @@ std::string s3_base_url(const Location& location, const std::string& region) {
   if (location.url.provider == archive::Provider::gcs) return "https://storage.googleapis.com/" + bucket;
   const std::string host = "s3." + region + "." + aws_domain(region);
   // The wildcard certificate does not cover names with dots.
-  return "https://" + (bucket.find('.') == std::string::npos ? bucket + "." + host : host + "/" + bucket);
+  return "https://" + (bucket.contains('.') ? host + "/" + bucket : bucket + "." + host);
 }
 
 // Google's XML API is S3's, except that a conditional write needs an x-goog header, and these do not mix with x-amz.
@@ -103,12 +103,8 @@ ByteVector azure_key(const Credentials& credentials) {
 }
 
 std::string http_date() {
-  const std::time_t now = std::time(nullptr);
-  std::tm utc{};
-  std::ostringstream text;
-  text.imbue(std::locale::classic());
-  text << std::put_time(::gmtime_r(&now, &utc), "%a, %d %b %Y %H:%M:%S GMT");
-  return text.str();
+  using namespace std::chrono;
+  return std::format("{:%a, %d %b %Y %T} GMT", floor<seconds>(system_clock::now()));
 }
 
 // "Authorize with Shared Key" in Azure Storage's REST reference. The URL has no query yet.

@@ -1,7 +1,7 @@
 // Object Lock protects versions, not names: anybody who may write can still hide an object behind a delete marker or a
 // newer version. This store reads past both.
-#include <iomanip>
-#include <sstream>
+#include <chrono>
+#include <format>
 
 #include "agent/buckets/http_store.hpp"
 #include "agent/buckets/replies.hpp"
@@ -11,13 +11,7 @@ namespace {
 
 constexpr std::size_t version_pages_max = 10'000;
 
-std::string utc_text(std::chrono::sys_seconds time) {
-  const std::time_t seconds = time.time_since_epoch().count();
-  std::tm utc{};
-  std::ostringstream text;
-  text << std::put_time(::gmtime_r(&seconds, &utc), "%Y-%m-%dT%H:%M:%S");
-  return text.str();
-}
+std::string utc_text(std::chrono::sys_seconds time) { return std::format("{:%FT%T}", time); }
 
 class PastStore final : public archive::Store {
  public:

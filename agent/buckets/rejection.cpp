@@ -49,9 +49,9 @@ Cause cause_of(long status, const ProviderError& error) {
   std::string words = error.message + " " + error.detail;
   for (char& c : words) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   for (const auto& [cause, phrase] : known_phrases)
-    if (words.find(phrase) != std::string::npos) return cause;
+    if (words.contains(phrase)) return cause;
   for (const auto& [cause, codes] : known_codes)
-    if (codes.find(" " + error.code + " ") != std::string_view::npos) return cause;
+    if (codes.contains(" " + error.code + " ")) return cause;
   if (status == 301 || status == 308) return Cause::wrong_region;
   if (status / 100 == 3) return Cause::redirected;
   if (status == 401) return Cause::credentials;

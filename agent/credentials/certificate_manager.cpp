@@ -73,7 +73,7 @@ std::vector<std::string> CertificateManager::wanted_addresses() const {
   std::vector<std::string> addresses = security::describe(read(files_.certificate)).value().addresses;
   for (const platform::Endpoint& at : node_.config().agent.listen)
     if (const std::string text = at.address.to_string();
-        !at.address.is_unspecified() && text.find('%') == std::string::npos && std::ranges::count(addresses, text) == 0)
+        !at.address.is_unspecified() && !text.contains('%') && !std::ranges::contains(addresses, text))
       addresses.push_back(text);
   return addresses;
 }

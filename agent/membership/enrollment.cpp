@@ -1,5 +1,7 @@
 #include "agent/membership/enrollment.hpp"
 
+#include <algorithm>
+
 #include "agent/membership/admission.hpp"
 #include "agent/membership/join_connection.hpp"
 #include "agent/native/written_files.hpp"
@@ -23,7 +25,7 @@ std::vector<std::string> certificate_addresses(const NewHost& host) {
   constexpr const char* dns_characters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
   const std::string& name = host.node;
   if (name.size() <= 253 && std::isalnum(static_cast<unsigned char>(name[0])) &&
-      name.find_first_not_of(dns_characters) == std::string::npos && std::ranges::count(addresses, name) == 0)
+      name.find_first_not_of(dns_characters) == std::string::npos && !std::ranges::contains(addresses, name))
     addresses.push_back(name);
   return addresses;
 }

@@ -47,7 +47,7 @@ bool claim_libraries(PackageFields& package, std::map<std::string, std::string>&
   std::ifstream list("/var/lib/dpkg/info/" + package["Package"] + suffix + ".list");
   const std::size_t before = libraries.size();
   for (std::string path; std::getline(list, path);)
-    if (path.find(".so") != std::string::npos) libraries.erase(without_usr(path));
+    if (path.contains(".so")) libraries.erase(without_usr(path));
   return libraries.size() < before;
 }
 

@@ -49,7 +49,7 @@ void replace_process(std::vector<std::string> command) {
 void reenter_in_sandbox(const std::filesystem::path& config) {
   if (std::getenv(sandbox_variable) || ::geteuid() != 0 || !std::filesystem::exists("/run/systemd/system")) return;
   const std::string unit = installed_unit(), path = std::filesystem::absolute(config);
-  if (unit.find(path) == std::string::npos) return;  // the unit runs another configuration
+  if (!unit.contains(path)) return;  // the unit runs another configuration
   std::vector<std::string> command = sandbox_properties(unit);
   command.insert(command.begin(), {"systemd-run", "--quiet", "--wait", "--pipe", "--collect",
                                    std::string("--setenv=") + sandbox_variable + "=1"});

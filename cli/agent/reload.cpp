@@ -56,7 +56,7 @@ bool Reload::is_busy(const node::ClusterState& here) {
   if (node.has_registry() && node.registry().restarts().watchdog_armed() && !node.registry().arbiter().can_decide())
     return true;
   return node.jobs()->running() > 0 || !node.agent().incoming().empty() ||
-         std::ranges::count(*here.plans, node::PlanState::running, &node::Plan::state) > 0;
+         std::ranges::contains(*here.plans, node::PlanState::running, &node::Plan::state);
 }
 
 Task<void> Reload::run() {

@@ -108,9 +108,9 @@ ExitCode tell_staged(const Answer<node::Plan>& plan, bool json) {
 
 bool fall_back_to_delay(const Error& refusal, std::string& at) {
   const auto names = [&](const std::string& field) {
-    return refusal.detail().find("unknown field \"" + field + "\"") != std::string::npos;
+    return refusal.detail().contains("unknown field \"" + field + "\"");
   };
-  if (at.find(':') == std::string::npos || !(names("switchover_at") || names("at"))) return false;
+  if (!at.contains(':') || !(names("switchover_at") || names("at"))) return false;
   const auto delay = std::chrono::ceil<std::chrono::seconds>(time_until(at, std::time(nullptr)).value());
   at = std::to_string(delay.count()) + "s";
   std::cerr << "dwcp: warning: the agent is older, so the schedule will not follow corrections of its clock\n";

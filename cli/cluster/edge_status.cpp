@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <iostream>
 
 #include "engine/api/messages/security.hpp"
@@ -79,7 +80,7 @@ ExitCode show_edges(const std::string& socket, bool as_json, bool only_offline) 
 std::string fold_edge_hosts(std::vector<v1::Host>& hosts) {
   std::size_t connected = 0;
   const std::size_t all = std::erase_if(hosts, [&](const v1::Host& host) {
-    const bool is_edge = std::ranges::count(host.figures.place.has, node::edge_label) > 0;
+    const bool is_edge = std::ranges::contains(host.figures.place.has, node::edge_label);
     if (is_edge && host.state == node::Presence::alive) ++connected;
     return is_edge;
   });

@@ -99,7 +99,7 @@ class HostPreparation {
     const fs::path file = at("/etc/sysctl.d/60-dwcp.conf");
     const std::string present = content_of(file);
     const auto set = [&](const std::string& key, const std::string& value, const std::string& why) {
-      if (present.find(key) != std::string::npos) return;
+      if (present.contains(key)) return;
       change(why + ": set " + key + " = " + value + " in " + file.string(), [&] {
         append(file, key + " = " + value + "\n");
         if (is_live_) must_succeed({"sysctl", "--quiet", "--write", key + "=" + value});

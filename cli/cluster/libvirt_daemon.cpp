@@ -38,7 +38,7 @@ std::optional<std::string_view> workers_value(std::string_view text) {
   bool begins_statement = true;
   for (std::size_t at = text.starts_with(byte_order_mark) ? byte_order_mark.size() : 0; at < text.size();
        at = conf_token_end(text, at)) {
-    if (conf_blanks.find(text[at]) != std::string_view::npos) continue;
+    if (conf_blanks.contains(text[at])) continue;
     if (begins_statement && text.substr(at).starts_with(workers_key)) {
       const std::size_t sign = or_end(text, text.find_first_not_of(conf_blanks, at + workers_key.size()));
       if (text.substr(sign).starts_with('=')) {
@@ -73,8 +73,7 @@ std::vector<LibvirtDaemon> libvirt_daemons(const std::filesystem::path& root) {
 }
 
 std::optional<std::uint32_t> configured_workers(const std::string& text) {
-  if (text.find('\0') != std::string::npos)
-    throw Error(Errc::bad_configuration, "it contains NUL bytes; save it as UTF-8");
+  if (text.contains('\0')) throw Error(Errc::bad_configuration, "it contains NUL bytes; save it as UTF-8");
   const std::optional<std::string_view> value = workers_value(text);
   if (!value) return std::nullopt;
   const std::string_view digits = value->substr(value->starts_with('+') ? 1 : 0);
@@ -89,7 +88,7 @@ std::optional<std::uint32_t> configured_workers(const std::string& text) {
 std::string with_workers(std::string text, std::uint32_t workers) {
   if (const std::optional<std::string_view> value = workers_value(text))
     return text.replace(static_cast<std::size_t>(value->data() - text.data()), value->size(), std::to_string(workers));
-  const std::string newline = text.find("\r\n") == std::string::npos ? "\n" : "\r\n";
+  const std::string newline = text.contains("\r\n") ? "\r\n" : "\n";
   if (!text.empty() && !text.ends_with('\n')) text += newline;
   return text + std::string(workers_key) + " = " + std::to_string(workers) + newline;
 }

@@ -13,8 +13,7 @@ namespace {
 v1::RevocationRequest revocation_for(const PkiRequest& request) {
   const std::string& subject = request.subject;
   if (subject.empty()) return {.serial = request.serial};
-  if (subject.find('/') == std::string::npos && !subject.ends_with(".pem") && !subject.ends_with(".crt"))
-    return {.name = subject};
+  if (!subject.contains('/') && !subject.ends_with(".pem") && !subject.ends_with(".crt")) return {.name = subject};
   const auto file =
       std::filesystem::is_directory(subject) ? agent::files_in(subject).certificate : std::filesystem::path(subject);
   const auto facts = security::describe(agent::read_text(file).value());

@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "engine/api/handlers.hpp"
 #include "engine/api/messages/bucket_jobs.hpp"
 #include "engine/api/replication_handlers.hpp"
@@ -83,7 +85,7 @@ Task<Response> get_archives(Service& service, CallTo<v1::list_archives> call) {
       if (call.here && host != service.cluster.name()) continue;
       by_uuid[uuid] = local_archive(service, policy);
       by_uuid[uuid].points.clear();
-      if (std::ranges::count(hosts, host) == 0) hosts.push_back(host);
+      if (!std::ranges::contains(hosts, host)) hosts.push_back(host);
     }
   }
   const archive::IndexedTask ask = [&](std::size_t i) -> Task<void> {

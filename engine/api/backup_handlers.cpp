@@ -73,7 +73,7 @@ class Restoration {
 
   Task<bool> add_rule(std::string text) {
     const node::GuestRules rules = node::rules_in(node_.registry().known());
-    if (std::ranges::count(rules, itp::parse_rule(text).rule.text, &node::GuestRule::text) > 0) co_return false;
+    if (std::ranges::contains(rules, itp::parse_rule(text).rule.text, &node::GuestRule::text)) co_return false;
     node::RuleBook book(node_);
     if (!dry_run_) co_await book.add(std::move(text));
     co_return true;

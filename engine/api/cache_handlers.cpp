@@ -33,7 +33,7 @@ Task<Response> warm_cache(Service& service, CallTo<v1::warm_cache> call) {
   const NodeId sender(call.body.sender.value_or(service.cluster.name()));
   if (sender.text != service.cluster.name()) {
     const node::ClusterStatePtr state = co_await service.cluster.whole();
-    if (std::ranges::count(*state->hosts, sender.text, &node::ClusterHost::name) == 0)
+    if (!std::ranges::contains(*state->hosts, sender.text, &node::ClusterHost::name))
       throw Error(Errc::not_found, "the cluster has no host '" + sender.text + "'; 'dwcp cluster status' lists them");
   }
   const auto attached = required_cache(service);

@@ -45,7 +45,7 @@ Task<Response> get_cpu_baseline(Service& service, CallTo<v1::get_cpu_baseline> c
   std::vector<v1::HostCpu> hosts;
   for (const auto& [host, model] : all.models) {
     hosts.push_back({host, model.name});
-    if (std::ranges::count(definitions, model.definition) == 0) definitions.push_back(model.definition);
+    if (!std::ranges::contains(definitions, model.definition)) definitions.push_back(model.definition);
   }
   if (definitions.size() > 1) common = co_await node.hypervisor().cpu_baseline(definitions);
   const migration::CpuModel model = common.value_or(migration::CpuModel());

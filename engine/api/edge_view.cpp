@@ -1,5 +1,6 @@
 #include "engine/api/edge_view.hpp"
 
+#include <algorithm>
 #include <unordered_set>
 
 #include "engine/api/documents.hpp"
@@ -106,7 +107,7 @@ Task<void> EdgeView::authorize(HttpPeers& peers, std::string host, node::Order o
       throw Error(Errc::unreachable, "edge host '" + entry->record.host.name + "': " + offline_text(entry->record));
   const bool is_relayed = target != nullptr, is_here = order.to == node_.config().agent.node.text;
   if (is_relayed && target->record.host.site == source->record.host.site) co_return;
-  if (!is_relayed && !is_here && std::ranges::count(peers.names(), order.to) == 0)
+  if (!is_relayed && !is_here && !std::ranges::contains(peers.names(), order.to))
     throw Error(Errc::bad_value,
                 "the cluster has no host '" + order.to + "'; a guest of an edge host needs a destination by name");
   // The guest may have arrived so recently that the report lacks it.

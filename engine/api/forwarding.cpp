@@ -13,7 +13,7 @@ bool is_here(const Service& service, const Call& call, const std::string& host) 
 // To the host whose matter it is.
 Task<Response> pass_on(Service& service, const Call& call, std::string host) {
   const node::ClusterStatePtr state = co_await service.cluster.whole();
-  if (std::ranges::find(*state->hosts, host, &node::ClusterHost::name) == state->hosts->end())
+  if (!std::ranges::contains(*state->hosts, host, &node::ClusterHost::name))
     throw Error(Errc::not_found, "the cluster has no host '" + host + "'");
   Answer answer = co_await service.peers.pass_on(host, call.request, call.caller.name);
   if (answer.status == 404)

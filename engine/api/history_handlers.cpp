@@ -1,4 +1,6 @@
 // SLOs, evidence and the history behind them.
+#include <algorithm>
+
 #include "engine/api/audit_log.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/history_service.hpp"
@@ -86,7 +88,7 @@ Task<void> add_host_evidence(Service& service, evidence::Sources& sources) {
   };
   const std::vector<std::string> failed = co_await history_of(service).peers().for_each_peer(ask);
   for (const std::string& reason : failed)
-    if (std::ranges::count(sources.missing, reason) == 0) sources.missing.push_back(reason);
+    if (!std::ranges::contains(sources.missing, reason)) sources.missing.push_back(reason);
   evidence::HostEvidence own = co_await host_evidence(service, sources.query.period);
   sources.hosts[service.cluster.name()] = std::move(own);
 }

@@ -1,5 +1,7 @@
 #include "engine/api/history_peers.hpp"
 
+#include <algorithm>
+
 #include "engine/api/peer_calls.hpp"
 #include "engine/node/view/replications.hpp"
 #include "engine/platform/deadline.hpp"
@@ -81,7 +83,7 @@ Task<history::Time> HistoryPeers::copy_from(std::string host, history::Time sinc
   const v1::HistoryIndex index = co_await fetch_index(host, wanted);
   const std::vector<std::string> members = peers_.names();
   for (const SegmentInfo& info : index.segments) {
-    if (info.host != host && std::ranges::count(members, info.host) > 0) continue;
+    if (info.host != host && std::ranges::contains(members, info.host)) continue;
     if (!store_.would_keep(info, cluster_.time_of_day())) continue;
     history::Segment tail{info, {}};
     if (const std::size_t have = store_.size_of(info.id); have < info.size) tail = co_await fetch(host, info.id, have);
@@ -166,7 +168,7 @@ Task<CollectedHistory> HistoryPeers::collect(history::Interval interval) {
   co_await download(cluster_.name());
   const std::vector<std::string> failed = co_await for_each_peer(download);
   for (const std::string& reason : failed)
-    if (std::ranges::count(collected.missing, reason) == 0) collected.missing.push_back(reason);
+    if (!std::ranges::contains(collected.missing, reason)) collected.missing.push_back(reason);
   std::ranges::sort(collected.segments, {}, [](const history::Segment& one) { return one.info.id; });
   co_return collected;
 }

@@ -1,4 +1,6 @@
 // Maintenance mode: closing and releasing hosts.
+#include <algorithm>
+
 #include "engine/api/documents.hpp"
 #include "engine/api/handlers.hpp"
 #include "engine/api/messages/hosts.hpp"
@@ -66,7 +68,7 @@ Task<bool> may_be_running(Service& service, std::string id) {
   if (is_kept) co_return true;
   if (last_seen && (last_seen->state == node::PlanState::ended || last_seen->state == node::PlanState::cancelled))
     co_return false;
-  if (!is_current) co_return std::ranges::count(*state->hosts, host, &node::ClusterHost::name) > 0;
+  if (!is_current) co_return std::ranges::contains(*state->hosts, host, &node::ClusterHost::name);
   // The registry does not keep every plan.
   co_return last_seen && !last_seen->outlives && !service.cluster.node().registry().known().is_dead(NodeId(host));
 }
@@ -94,7 +96,7 @@ Task<void> release_as_operator(Service& service) {
     }
     if (!stays) ending.push_back(hold);
   }
-  std::function<bool(const Hold&)> ends = [ending](const Hold& hold) { return std::ranges::count(ending, hold) > 0; };
+  std::function<bool(const Hold&)> ends = [ending](const Hold& hold) { return std::ranges::contains(ending, hold); };
   const auto deferred = node.has_registry() ? node.registry().deferred_hold(self) : std::nullopt;
   if (deferred && ends(*deferred)) co_await node.registry().defer_hold(self, std::nullopt);
   co_await node.door().release(std::move(ends));

@@ -84,13 +84,13 @@ Task<std::string> only_copy_reason(Service& service, node::ReplicationPolicy pol
   const bool is_up = co_await host_answers(service, policy.primary.text);
   if (!is_up) co_return "host '" + policy.primary.text + "' is unreachable";
   const node::ClusterStatePtr state = co_await service.cluster.whole();
-  if (std::ranges::count(*state->guests, policy.guest, &node::ClusterGuest::uuid) > 0) co_return "";
+  if (std::ranges::contains(*state->guests, policy.guest, &node::ClusterGuest::uuid)) co_return "";
   co_return "host '" + policy.primary.text + "' does not report the guest";
 }
 
 std::string replica_host(Service& service, const node::ClusterState& state, const node::ClusterGuest& guest,
                          const std::string& to) {
-  if (std::ranges::count(*state.hosts, to, &node::ClusterHost::name) > 0) return to;
+  if (std::ranges::contains(*state.hosts, to, &node::ClusterHost::name)) return to;
   node::Node& node = service.cluster.node();
   const node::PolicyTable& policies = node.replication().policies();
   // Another host of the same site would cost a full copy and all recovery points.

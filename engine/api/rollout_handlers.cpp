@@ -1,4 +1,5 @@
 // Staged rollouts.
+#include <algorithm>
 #include <charconv>
 #include <sstream>
 
@@ -129,7 +130,7 @@ Task<std::string> missing_hook(Service& service, std::string host, const node::R
     co_return "cannot list the hooks of " + host + " (agents before 0.3 are too old for rollouts): " + error.detail();
   }
   for (const std::string* hook : std::array{&spec.hook, &spec.rollback_hook, &spec.check})
-    if (!hook->empty() && std::ranges::count(known.hooks, *hook) == 0)
+    if (!hook->empty() && !std::ranges::contains(known.hooks, *hook))
       co_return "host " + host + " has no hook '" + *hook +
           "'; add it to 'hooks' in its configuration, and restart its agent";
   co_return "";

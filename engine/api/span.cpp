@@ -122,7 +122,7 @@ platform::Fields span_fields(const Span& span) {
 }
 
 std::optional<Span> span_in_event(const std::string& line) {
-  if (line.find(span_record) == std::string::npos) return {};
+  if (!line.contains(span_record)) return {};
   const Json event = Json::parse(line);
   const auto text = [&](const char* key) { return event.at(key).get<std::string>(); };
   if (text("event") != span_record) return {};

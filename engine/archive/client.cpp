@@ -123,7 +123,7 @@ Task<std::vector<std::string>> Client::list(std::string directory, Listing kind)
       if (!key.starts_with(prefix) || key == prefix) continue;
       std::string name = key.substr(prefix.size());
       if (kind == Listing::level) {
-        if (name.find('/') == std::string::npos) continue;
+        if (!name.contains('/')) continue;
         name.resize(name.find('/'));
       }
       if (names.empty() || names.back() != name) names.push_back(std::move(name));

@@ -1,5 +1,7 @@
 #include "engine/archive/maintenance.hpp"
 
+#include <algorithm>
+
 #include "engine/archive/check.hpp"
 #include "engine/archive/claims.hpp"
 #include "engine/archive/guests.hpp"
@@ -55,7 +57,7 @@ class GuestMaintenance {
       if (failure.code != Errc::checksum_mismatch) throw Error(failure);
       const Head now = co_await read_head(repository_);
       const bool has_expired =
-          now.damage.empty() && !now.point.lists(entry.sequence) && std::ranges::count(now.lost, entry.sequence) == 0;
+          now.damage.empty() && !now.point.lists(entry.sequence) && !std::ranges::contains(now.lost, entry.sequence);
       if (has_expired) continue;
       report_.damaged.push_back({entry.sequence, entry.time, failure.detail});
       if (entry.sequence == head_.newest) report_.newest_damaged = true;
@@ -101,7 +103,7 @@ class GuestMaintenance {
     if (doubt.code)
       throw Error(Failure(doubt.code, doubt.detail + ", so nothing is deleted; run 'dwcp archive check'"));
     // The points that the next two steps delete are not counted again.
-    std::erase_if(points, [&](Sequence one) { return point.lists(one) || std::ranges::count(point.unread, one) > 0; });
+    std::erase_if(points, [&](Sequence one) { return point.lists(one) || std::ranges::contains(point.unread, one); });
     if (request_.delete_unreadable) co_await pruner.discard_unread(point);
     co_await pruner.expire(point, expired);
     co_await pruner.sweep(point, points, packs);

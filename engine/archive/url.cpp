@@ -22,7 +22,7 @@ Result<BucketUrl> parse_url(std::string_view text) {
   if (!std::ranges::all_of(path, [](char c) { return c == '/' || is_unreserved(c); }))
     return invalid("only letters, digits and . _ - ~ /");
   for (const char* step : {"//", "/./", "/../"})
-    if (("/" + path).find(step) != std::string::npos) return invalid("a name between any two slashes");
+    if (("/" + path).contains(step)) return invalid("a name between any two slashes");
   const std::size_t slash = path.find('/');
   return BucketUrl{static_cast<Provider>(scheme - schemes.begin()), path.substr(0, slash), path.substr(slash + 1),
                    std::string(*scheme) + path.substr(0, path.size() - 1)};

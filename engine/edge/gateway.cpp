@@ -64,7 +64,7 @@ Task<void> Gateway::maintain(platform::Scope& scope) {
 }
 
 bool Gateway::is_core(const std::string& host) const {
-  return host == name() || std::ranges::count(services_.hosts(), host) > 0;
+  return host == name() || std::ranges::contains(services_.hosts(), host);
 }
 
 void Gateway::refresh() {

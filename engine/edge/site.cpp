@@ -40,7 +40,7 @@ Task<void> Site::update(Roster roster) {
     return peer.name == config_.self->identity.node.text || peer.lan.empty();
   });
   for (const EdgeHost& known : state_.roster.peers)
-    if (std::ranges::count(roster.peers, known.name, &EdgeHost::name) == 0) roster.peers.push_back(known);
+    if (!std::ranges::contains(roster.peers, known.name, &EdgeHost::name)) roster.peers.push_back(known);
   std::ranges::sort(roster.peers, {}, &EdgeHost::name);
   std::ranges::sort(roster.core, {}, &CoreHost::name);
   roster.rotation = {};  // a stored announcement could bring a retired CA back
@@ -63,11 +63,11 @@ std::vector<std::string> Site::peers() const {
 }
 
 bool Site::is_peer(const std::string& host) const {
-  return std::ranges::count(state_.roster.peers, host, &EdgeHost::name) > 0;
+  return std::ranges::contains(state_.roster.peers, host, &EdgeHost::name);
 }
 
 bool Site::is_core(const std::string& host) const {
-  return config_.seeds.contains(host) || std::ranges::count(state_.roster.core, host, &CoreHost::name) > 0;
+  return config_.seeds.contains(host) || std::ranges::contains(state_.roster.core, host, &CoreHost::name);
 }
 
 // Rendezvous hashing spreads the edge hosts evenly, and moves few of them when a gateway is added.
@@ -79,7 +79,7 @@ std::vector<std::string> Site::core_hosts(bool gateways_only) const {
     return security::sha256(config_.self->identity.node.text + "/" + host);
   });
   const auto add = [&](const std::string& host) {
-    if (std::ranges::count(hosts, host) == 0) hosts.push_back(host);
+    if (!std::ranges::contains(hosts, host)) hosts.push_back(host);
   };
   for (const auto& [host, addresses] : config_.seeds) add(host);
   if (!gateways_only) std::ranges::for_each(state_.roster.core, add, &CoreHost::name);
@@ -92,7 +92,7 @@ std::vector<Endpoint> Site::paths(const std::string& host) const {
     return endpoints_of(peer->lan);
   if (const auto core = std::ranges::find(roster.core, host, &CoreHost::name); core != roster.core.end())
     return endpoints_of(core->addresses);
-  if (std::ranges::count(state_.partners, host) > 0) return {tunnel_address(host)};
+  if (std::ranges::contains(state_.partners, host)) return {tunnel_address(host)};
   return {};
 }
 

@@ -62,7 +62,7 @@ Task<LinkPtr> Uplink::dial(std::string core) {
     if (addresses.empty()) addresses = config_.seeds.at(core);
   }
   for (const Endpoint& at : site_.paths(core))
-    if (std::ranges::count(addresses, at) == 0) addresses.push_back(at);
+    if (!std::ranges::contains(addresses, at)) addresses.push_back(at);
   if (reached_at_.contains(core)) std::ranges::rotate(addresses, std::ranges::find(addresses, reached_at_.at(core)));
   LinkPtr link = co_await Link::dial(platform_, config_, core, std::move(addresses));
   reached_at_[core] = link->transport().remote();
@@ -120,8 +120,8 @@ Task<void> Uplink::rebalance() {
     if (gateways().size() < links_wanted) continue;
     std::vector<std::string> preferred = site_.core_hosts(true);
     preferred.resize(links_wanted);
-    const auto misplaced = std::ranges::find_if(
-        slots_, [&](const Slot& slot) { return std::ranges::count(preferred, slot.gateway) == 0; });
+    const auto misplaced =
+        std::ranges::find_if(slots_, [&](const Slot& slot) { return !std::ranges::contains(preferred, slot.gateway); });
     if (misplaced != slots_.end()) misplaced->link->fail("moving to a preferred gateway");
   }
 }
@@ -144,8 +144,8 @@ void Uplink::send_report() {
 
 // Other edge hosts reach this one only if the core has introduced them.
 Task<void> Uplink::answer(DialBack request) {
-  const bool is_allowed = request.requester.empty() || std::ranges::count(site_.partners(), request.requester) > 0;
-  if (!is_allowed || dialling_back_ >= dial_backs_max || std::ranges::count(recent_tokens_, request.token) > 0)
+  const bool is_allowed = request.requester.empty() || std::ranges::contains(site_.partners(), request.requester);
+  if (!is_allowed || dialling_back_ >= dial_backs_max || std::ranges::contains(recent_tokens_, request.token))
     co_return;
   if (recent_tokens_.size() >= recent_tokens_max) recent_tokens_.pop_front();
   recent_tokens_.push_back(request.token);

@@ -12,7 +12,7 @@ namespace {
 std::string markdown_escaped(const std::string& text) {
   std::string escaped;
   for (const char c : printable(text)) {
-    if (std::string_view("\\`*_[]{}<>&~^|").find(c) != std::string_view::npos) escaped += '\\';
+    if (std::string_view("\\`*_[]{}<>&~^|").contains(c)) escaped += '\\';
     escaped += c;
   }
   return escaped;

@@ -124,7 +124,7 @@ class Reader {
     }
     if (!strict_) return;
     for (const auto& member : members)
-      if (std::ranges::count(table.fields(), member.first, &Field::name) == 0) reject_unknown(member.first, table);
+      if (!std::ranges::contains(table.fields(), member.first, &Field::name)) reject_unknown(member.first, table);
   }
 
  private:

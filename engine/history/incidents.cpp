@@ -1,5 +1,6 @@
 #include "engine/history/incidents.hpp"
 
+#include <algorithm>
 #include <span>
 
 namespace dwcp::history {
@@ -97,7 +98,7 @@ void absorb(Incident& into, Incident& other) {
   into.hosts.merge(other.hosts);
   into.guests.merge(other.guests);
   for (auto& step : other.timeline)
-    if (std::ranges::count(into.timeline, step) == 0) into.timeline.push_back(std::move(step));
+    if (!std::ranges::contains(into.timeline, step)) into.timeline.push_back(std::move(step));
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "engine/history/recorder.hpp"
 
+#include <algorithm>
+
 #include "engine/node/archives/recoveries.hpp"
 #include "engine/node/messages/control_reply.hpp"
 #include "engine/node/recovery/service.hpp"
@@ -217,9 +219,9 @@ std::string Recorder::state_of(const std::string& uuid, const migration::Surveye
     return host_stops && guest.cause == StopCause::shut_down ? "host_shutdown" : stop_state(guest.cause);
   if (guest.quarantined) return "quarantined";
   if (!node_.ready()) return "unknown";  // the journal will tell whether a migration has paused it
-  if (std::ranges::count(node_.moving_in(), guest.vm) > 0) return "incoming";
+  if (std::ranges::contains(node_.moving_in(), guest.vm)) return "incoming";
   const bool leaves = guest.awaits_hand_over || jobs_->under_way(guest.vm) ||
-                      std::ranges::count(node_.agent().unsettled(), guest.vm, &migration::HandOver::vm) > 0;
+                      std::ranges::contains(node_.agent().unsettled(), guest.vm, &migration::HandOver::vm);
   return leaves && before != "paused" ? "switchover" : "paused";
 }
 

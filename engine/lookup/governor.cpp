@@ -10,7 +10,6 @@ constexpr double hits_to_start = 0.08, hits_to_go_on = 0.02, hits_expected = 0.5
 constexpr double sample_memory = 128, recent_memory = 2048, lasting_memory = 8192;  // pages
 constexpr double latency_weight = 0.125;
 constexpr Duration interval_least = std::chrono::milliseconds(600), back_off_max = std::chrono::minutes(5);
-constexpr Bytes pending_least = MiB(4);  // of a source that is blocked
 constexpr Duration patience_max = std::chrono::seconds(4);
 constexpr Duration plain_interval = std::chrono::milliseconds(400);
 constexpr int interval_latencies = 3;
@@ -30,7 +29,7 @@ void blend(double& mean, std::size_t pages, std::size_t hits, double memory) {
 
 Duration answer_patience(BitRate plain) {
   if (plain == BitRate(0)) return interval_least;
-  return std::clamp(transfer_time(pending_least, plain), interval_least, patience_max);
+  return std::clamp(transfer_time(backlog_least, plain), interval_least, patience_max);
 }
 
 void Governor::activate(const char* reason, TimePoint now) {

@@ -8,6 +8,9 @@
 
 namespace dwcp::lookup {
 
+// The source may always read this far ahead of the link, so a blocked source has at least this much pending.
+inline constexpr Bytes backlog_least = MiB(4);
+
 // How long the source waits for answers before it judges the destination's storage. Giving up discards the pending
 // lookups, which costs more on a slower link. `plain`: as for Governor::observe.
 Duration answer_patience(BitRate plain);

@@ -127,7 +127,7 @@ Task<void> Indexer::scan(Image& image) {
     image.scan.reset();
     platform_.record("migration.image_indexed", {{"image", layer.identity}, {"bytes", image.digests->scanned}});
     for (auto& [vm, guest] : guests_)
-      if (std::ranges::count(guest.listed.layers, layer.identity, &Layer::identity) > 0) guest.sample_due = {};
+      if (std::ranges::contains(guest.listed.layers, layer.identity, &Layer::identity)) guest.sample_due = {};
   }
   co_await pay_for(read, began);
 }

@@ -166,7 +166,7 @@ class TableLoader {
 std::vector<std::string> disk_names(const IndexableGuest& guest) {
   std::vector<std::string> names;
   for (const Layer& layer : guest.layers)
-    if (std::ranges::count(names, layer.disk) == 0) names.push_back(layer.disk);
+    if (!std::ranges::contains(names, layer.disk)) names.push_back(layer.disk);
   return names;
 }
 

@@ -198,7 +198,7 @@ Task<bool> DigestIndex::read_in_page(std::span<HashedBlock> blocks) {
   Entries entries(blocks);
   co_await read_entries(entries);
   for (HashedBlock& block : blocks) block.digest = entries.get(block.offset);
-  co_return std::ranges::count(blocks, BlockDigest::unknown(), &HashedBlock::digest) == 0;
+  co_return !std::ranges::contains(blocks, BlockDigest::unknown(), &HashedBlock::digest);
 }
 
 Task<void> DigestIndex::store(HashedBlocks blocks) {

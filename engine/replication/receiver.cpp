@@ -1,5 +1,6 @@
 #include "engine/replication/receiver.hpp"
 
+#include <algorithm>
 #include <set>
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/cache_lookup.hpp"
@@ -178,7 +179,7 @@ Task<ByteVector> Receiver::digests(DigestRequest request) {
   DiskView view{images.get(), *existing, disk};
   view.layout.size = std::min(disk.size, base.disks[*existing].size);
   if (round_->base == 0 && round_->departure != 0 && request.tracked_since.value_or(0) == round_->departure &&
-      request.offset == 0 && std::ranges::count(round_->unchanged, disk.name) > 0) {
+      request.offset == 0 && std::ranges::contains(round_->unchanged, disk.name)) {
     co_await first_digests(view.index);  // the scrub that follows the commit computes them
     platform_.record("replication.comparison_skipped", {{"vm", base.vm.text}, {"disk", disk.name}});
     const DigestWindow unchanged{{}, whole.end, false, true};

@@ -1,5 +1,7 @@
 #include "engine/replication/replica.hpp"
 
+#include <algorithm>
+
 #include "engine/base/assert.hpp"
 #include "engine/replication/attempt.hpp"
 
@@ -107,7 +109,7 @@ Task<void> Replica::settle(Mark wanted) {
 // While the images are between two points, no new point can arrive and so no old one expires.
 Task<void> Replica::free_retired_image() {
   if (!index().current || index().promotion || index().rewind_to != 0) co_return;
-  if (std::ranges::count(index().images, 0U, &ImageState::contents) == 0) co_return;
+  if (!std::ranges::contains(index().images, 0U, &ImageState::contents)) co_return;
   ReplicaIndex next = index();
   const auto large = std::ranges::find_if(
       next.retired, [&](const RetiredImage& image) { return image.state.size >= Bytes(next.current->log_size); });
@@ -125,7 +127,7 @@ Task<void> Replica::advance(Mark wanted) {
     const Manifest manifest = co_await files_.manifest(index().current->manifest_hash);
     co_await images_.open(manifest);
     const bool is_applied = index().current->log == 0 && index().required == disk_names(manifest, manifest) &&
-                            std::ranges::count(index().images, 0U, &ImageState::contents) == 0;
+                            !std::ranges::contains(index().images, 0U, &ImageState::contents);
     if (!is_applied)
       co_await apply_current(manifest);
     else if (!index().pending.empty())
@@ -281,7 +283,7 @@ Task<void> Replica::give_up_image(ReplicaIndex& index, std::size_t retired, std:
   for (StoredPoint& stored : index.history) {
     if (stored.lost || index.retired_for(image.state.disk, stored.point.sequence) != &image) continue;
     const Manifest manifest = co_await files_.manifest(stored.manifest_hash);
-    stored.lost = std::ranges::count(manifest.disks, image.state.disk, &DiskLayout::name) > 0;
+    stored.lost = std::ranges::contains(manifest.disks, image.state.disk, &DiskLayout::name);
     count += stored.lost ? 1 : 0;
   }
   platform_.record("replication.points_lost", {{"vm", index.vm.text}, {"count", count}, {"reason", reason}});
@@ -317,7 +319,7 @@ Task<void> Replica::require_intact(Mark point) {
   if (std::ranges::any_of(index().retired, &RetiredImage::suspect)) {
     const Manifest wanted = co_await manifest_of(point);
     for (const RetiredImage& image : index().retired)
-      if (image.suspect && std::ranges::count(wanted.disks, image.name(), &DiskLayout::retired_image) > 0)
+      if (image.suspect && std::ranges::contains(wanted.disks, image.name(), &DiskLayout::retired_image))
         throw Error(Errc::checksum_mismatch, "the image of the former disk " + image.state.disk +
                                                  " may have changed, and its check is not complete yet");
   }

@@ -1,5 +1,7 @@
 #include "engine/replication/replica_files.hpp"
 
+#include <algorithm>
+
 #include "engine/platform/deadline.hpp"
 #include "engine/platform/state_file.hpp"
 #include "engine/replication/digest_upgrade.hpp"
@@ -153,7 +155,7 @@ Task<void> ReplicaFiles::sweep() {
     if (!needed.contains(name)) co_await hypervisor_.spool_storage().remove(directory_ + "/" + name);
   const std::vector<ImageStamp> images = co_await hypervisor_.stamp_replica(index_.uuid);
   for (const ImageStamp& image : images)
-    if (is_retired(image.disk) && std::ranges::count(index_.retired, image.disk, &RetiredImage::name) == 0)
+    if (is_retired(image.disk) && !std::ranges::contains(index_.retired, image.disk, &RetiredImage::name))
       co_await hypervisor_.remove_image(index_.uuid, image.disk);
 }
 

@@ -1,5 +1,7 @@
 #include "engine/replication/replica_images.hpp"
 
+#include <algorithm>
+
 #include "engine/replication/attempt.hpp"
 
 namespace dwcp::replication {
@@ -51,7 +53,7 @@ Task<void> ReplicaImages::inspect() {
   bool must_save = inspect_retired(next, stamps) || next.images.size() != index().images.size();
   std::string missing;
   for (ImageState& image : next.images) {
-    if (std::ranges::count(next.required, image.disk) == 0) continue;
+    if (!std::ranges::contains(next.required, image.disk)) continue;
     const ImageStamp* stamp = find_stamp(stamps, image.disk);
     if (!stamp) missing = image.disk;
     if (!stamp || !((stamp->resized && !next.scrub.suspect) || (image.file != 0 && image.file != stamp->file) ||

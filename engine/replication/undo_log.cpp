@@ -1,5 +1,7 @@
 #include "engine/replication/undo_log.hpp"
 
+#include <algorithm>
+
 #include "engine/replication/attempt.hpp"
 #include "engine/replication/zero_ranges.hpp"
 
@@ -28,7 +30,7 @@ Task<void> read_matching(const CheckedImage& image, HashedBlocks& wanted, std::m
 
 // Replaces lost digests by those of one read, which the next read must then match.
 Task<void> rebuild_lost(const CheckedImage& image, HashedBlocks& blocks) {
-  if (std::ranges::count(blocks, BlockDigest::unknown(), &HashedBlock::digest) == 0) co_return;
+  if (!std::ranges::contains(blocks, BlockDigest::unknown(), &HashedBlock::digest)) co_return;
   Slice bytes = co_await image.view.read(extents_of(blocks));
   const HashedBlocks actual = co_await image.digests->hash(extents_of(blocks), std::move(bytes));
   for (std::size_t i = 0; i < blocks.size(); ++i)
@@ -71,7 +73,7 @@ Task<void> replay_log(platform::Compute& compute, ReplicaFiles& files, StoredPoi
   for (const std::uint64_t offset : offsets) {
     Batch batch = co_await log->read(offset);
     if (!apply || skipped.contains(batch.disk)) continue;
-    if (is_undo && std::ranges::count(manifest.disks, batch.disk, &DiskLayout::name) == 0) continue;
+    if (is_undo && !std::ranges::contains(manifest.disks, batch.disk, &DiskLayout::name)) continue;
     const std::size_t disk = disk_index(manifest, batch.disk);
     const Bytes size = manifest.disks[disk].size, logged_size = is_undo ? DiskLayout::size_max : size;
     std::vector<DiskWrite> writes = co_await decode_batch(compute, std::move(batch), logged_size);

@@ -316,7 +316,7 @@ Task<void> GuestHost::ReplicationPort::promote_copy(Manifest manifest) {
     if (const auto copy = host_->replicas.find(copy_name(manifest.uuid)); copy != host_->replicas.end()) {
       ReplicaImages& images = *copy->second.images;
       std::erase_if(images, [&](const auto& image) {
-        return std::ranges::count(manifest.disks, image.first, &replication::DiskLayout::name) == 0;
+        return !std::ranges::contains(manifest.disks, image.first, &replication::DiskLayout::name);
       });
       for (const replication::DiskLayout& disk : manifest.disks) images.at(disk.name).resize(disk.size);
     }

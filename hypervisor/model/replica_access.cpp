@@ -125,7 +125,7 @@ class ModelDrill final : public ImageWriter<replication::DrillGuest> {
     co_await platform::sleep_for(access().platform, wait);
     if (wait < check_time) throw Error(Errc::hypervisor_failed, "the guest was not ready within " + to_string(timeout));
     for (const auto& entry : booted_)
-      if (std::ranges::count(entry.second.blocks().holds(), DiskImage::torn) > 0)
+      if (std::ranges::contains(entry.second.blocks().holds(), DiskImage::torn))
         throw Error(Errc::hypervisor_failed, "disk '" + entry.first + "' has damaged blocks");
     co_return "the modelled guest has no damaged blocks";
   }

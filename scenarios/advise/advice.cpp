@@ -11,7 +11,7 @@ namespace {
 
 constexpr double helps_from = 0.03;  // a smaller gain is not worth a further step
 
-bool has_lever(const Change& change, Lever lever) { return std::ranges::count(change.levers, lever) > 0; }
+bool has_lever(const Change& change, Lever lever) { return std::ranges::contains(change.levers, lever); }
 auto effort(const Change& change) { return std::tuple(change.levers.back(), change.levers.size(), change.step); }
 double completed(const reports::Result& result) { return result.metric("migrations.completed").value_or(0); }
 

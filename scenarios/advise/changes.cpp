@@ -47,7 +47,7 @@ class Proposer {
   const config::Json& root() const { return scenario_.document->root; }
 
   void set(const std::string& key, const std::string& value) {
-    if (const std::string one = key + "=" + value; std::ranges::count(change_.overrides, one) == 0)
+    if (const std::string one = key + "=" + value; !std::ranges::contains(change_.overrides, one))
       change_.overrides.push_back(one);
   }
 
@@ -74,7 +74,7 @@ class Proposer {
   }
 
   void concurrency() {
-    if (std::ranges::count(base_.limits, "concurrency", &reports::PhaseLimit::limit) == 0) return;
+    if (!std::ranges::contains(base_.limits, "concurrency", &reports::PhaseLimit::limit)) return;
     unsigned per_host = 0;
     for (std::size_t i = 0; i < scenario_.events.size(); ++i) {
       const auto* evacuate = scenario_.events[i].as<scenarios::EvacuateEvent>();
@@ -131,7 +131,7 @@ class Proposer {
   }
 
   void replicas() {
-    if (change_.step > 1 || std::ranges::count(base_.limits, "disk copy", &reports::PhaseLimit::phase) == 0) return;
+    if (change_.step > 1 || !std::ranges::contains(base_.limits, "disk copy", &reports::PhaseLimit::phase)) return;
     change_.title = "replicas at the destinations";
     change_.caveat = "at best: simulated with empty disks; a real migration still reads them to compare";
     change_.upper_bound = true;
@@ -234,7 +234,7 @@ Change combine(const std::vector<Change>& changes) {
     all.title += ", and " + change.title;
     // The short form of an event is expanded once.
     std::ranges::copy_if(change.overrides, std::back_inserter(all.overrides),
-                         [&](const std::string& one) { return std::ranges::count(all.overrides, one) == 0; });
+                         [&](const std::string& one) { return !std::ranges::contains(all.overrides, one); });
     all.caveat += (all.caveat.empty() || change.caveat.empty() ? "" : "; ") + change.caveat;
     all.step = std::max(all.step, change.step);
     all.lead = std::max(all.lead, change.lead);

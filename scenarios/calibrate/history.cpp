@@ -250,7 +250,7 @@ class HistoryReader {
   }
 
   bool is_selected(const std::string& host) const {
-    return options_.hosts.empty() || std::ranges::count(options_.hosts, host) > 0;
+    return options_.hosts.empty() || std::ranges::contains(options_.hosts, host);
   }
 
   PastMigration completed(const Record& record) {

@@ -1,5 +1,6 @@
 #include "scenarios/capacity/capacity.hpp"
 
+#include <algorithm>
 #include <deque>
 
 #include "scenarios/capacity/pools.hpp"
@@ -18,12 +19,12 @@ Drain drain_of(const Pool& pool, const std::string& name, const std::vector<Inde
   const itp::Fleet& fleet = pool.fleet;
   Drain drain{name, pool.name};
   for (const itp::FleetGuest& guest : fleet.guests) {
-    if (std::ranges::count(hosts, guest.host) == 0) continue;
+    if (!std::ranges::contains(hosts, guest.host)) continue;
     ++drain.vms;
     drain.memory += guest.memory;
   }
   for (Index host = 0; host < fleet.hosts.size(); ++host)
-    if (std::ranges::count(hosts, host) == 0 && fleet.hosts[host].objection.empty())
+    if (!std::ranges::contains(hosts, host) && fleet.hosts[host].objection.empty())
       drain.free += *fleet.hosts[host].free;
   drain.staying = plan.stay.size();
   for (const itp::Stay& stay : plan.stay) drain.missing += fleet.guests[stay.guest].memory;

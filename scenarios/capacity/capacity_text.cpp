@@ -126,7 +126,7 @@ std::string capacity_answer(const Capacity& capacity) {
 }
 
 std::string capacity_caveat(const Capacity& capacity) {
-  const auto is_host_memory = [](const std::string& one) { return one.find("of host memory") != std::string::npos; };
+  const auto is_host_memory = [](const std::string& one) { return one.contains("of host memory"); };
   return std::ranges::any_of(capacity.assumptions, is_host_memory)
              ? "The input lacks the memory of hosts, so this rests on an assumption; add it, or pass --host-memory."
              : "";

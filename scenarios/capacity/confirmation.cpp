@@ -1,5 +1,7 @@
 #include "scenarios/capacity/confirmation.hpp"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 
 #include "config/exact.hpp"
@@ -23,7 +25,7 @@ void copy_hosts_and_vms(const scenarios::Scenario& all, const HostDrain& drain, 
   for (const PlannedMigration& migration : drain.migrations) {
     for (const std::string& name : {migration.from, migration.to}) {
       scenarios::Host& host = part.topology.hosts[name] = all.topology.hosts.at(name);
-      if (!host.site.empty() && std::ranges::count(part.topology.sites, host.site) == 0)
+      if (!host.site.empty() && !std::ranges::contains(part.topology.sites, host.site))
         part.topology.sites.push_back(host.site);
     }
     scenarios::Vm& vm = part.vms[migration.vm] = all.vms.at(migration.vm);

@@ -133,7 +133,7 @@ std::uint64_t CellReader::read(const std::string& where, const std::string& cell
       value = marks_.contains('.') ? *point : *comma;
     else if (dimension == Dimension::size && *factor <= 0x1p20)
       value = std::max(*point, *comma);  // inventories count whole MiB
-    else if (separator_ == ';' || parts.number.find(',') != std::string::npos)
+    else if (separator_ == ';' || parts.number.contains(','))
       reject(where,
              shown + " may have a decimal mark or a thousands separator; pass --decimal point or --decimal comma");
   }

@@ -1,5 +1,7 @@
 #include "scenarios/import/columns.hpp"
 
+#include <algorithm>
+
 #include "scenarios/format/column_units.hpp"
 #include "scenarios/import/cells.hpp"
 
@@ -57,7 +59,7 @@ Columns mapped_columns(const SheetRow& header, const Options& options) {
   for (const std::string& mapping : options.columns) {
     const std::size_t equals = mapping.find('=');
     const std::string field = mapping.substr(0, equals);
-    if (equals == std::string::npos || std::ranges::count(fields, field) == 0)
+    if (equals == std::string::npos || !std::ranges::contains(fields, field))
       reject("--column " + mapping,
              "expected FIELD=HEADER or FIELD=HEADER:UNIT; the fields are " + abridged(fields, fields.size()));
     const std::string wanted = mapping.substr(equals + 1);

@@ -20,8 +20,7 @@ std::string with_ascii_lines(std::string_view line) {
 
 bool is_rule(const std::string& line) {
   return line.find_first_not_of("|+-=: ") == std::string::npos &&
-         (line.find("---") != std::string::npos || line.find(":-") != std::string::npos ||
-          line.find("-|-") != std::string::npos || line.find("-:") != std::string::npos);
+         (line.contains("---") || line.contains(":-") || line.contains("-|-") || line.contains("-:"));
 }
 
 std::string without_markup(std::string cell) {
@@ -62,7 +61,7 @@ std::vector<Sheet> parse_drawn_tables(const std::string& file, const std::string
     ++number;
     if (is_rule(line)) {
       has_rule = has_rule || table.rows.size() == 1;
-    } else if (line.find('|') == std::string::npos) {
+    } else if (!line.contains('|')) {
       if (has_rule) tables.push_back(std::move(table));
       table = Sheet{file, '|'};
       has_rule = false;

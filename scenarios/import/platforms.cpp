@@ -161,7 +161,7 @@ void read_devices(const Sheet& sheet, std::size_t header, const Options& options
   for (std::size_t i = header + 1; i < sheet.rows.size(); ++i) {
     const SheetRow& row = sheet.rows[i];
     const std::string& name = row[columns.at("host").index];
-    const bool is_hypervisor = (role && lower_case(row[role->index]).find("hypervisor") != std::string::npos) ||
+    const bool is_hypervisor = (role && lower_case(row[role->index]).contains("hypervisor")) ||
                                (columns.contains("cluster") && !is_blank(row[columns.at("cluster").index]));
     if (is_hypervisor || fleet.hosts.contains(key_of(name)))
       hosts.rows.push_back(row);

@@ -102,7 +102,7 @@ class SourceReader {
     const std::string text = decode_text(source.bytes);
     const std::size_t first = text.find_first_not_of(" \t\r\n");
     if (first == std::string::npos) throw Unrecognised(source.name, "the file is empty");
-    if (text.find('\0') != std::string::npos)
+    if (text.contains('\0'))
       reject(source.name, "this is a binary file; expected .xlsx, CSV, JSON, Markdown, libvirt XML or GraphML");
     if (text[first] == '<') return read_xml(source, text, options_, fleet_);
     const std::size_t object = text[first] == '[' ? text.find_first_not_of("[ \t\r\n", first) : first;

@@ -179,7 +179,7 @@ std::optional<MigrateEvent> MigrationEvents::draw(const ChurnEvent& event) {
     const std::string host = stage_.experiment.host_of(name);
     used[host] += vm.memory;
     if (moving.contains(name) && moving[name] != host) used[moving[name]] += vm.memory;
-    const bool selected = event.vms.empty() || std::ranges::find(event.vms, name) != event.vms.end();
+    const bool selected = event.vms.empty() || std::ranges::contains(event.vms, name);
     if (selected && !moving.contains(name) && !host.empty()) vms.push_back(name);
   }
   if (vms.empty()) return std::nullopt;

@@ -86,7 +86,7 @@ void PlanEvents::evacuate(const EvacuateEvent& event, const std::vector<std::str
     for (const auto& [host, other] : stage_.scenario.topology.hosts) {
       if (!pool.empty() && !other.pool.empty() && other.pool != pool) continue;
       const bool allowed =
-          event.to.empty() ? !is_edge_host(stage_.scenario, host) : std::ranges::find(event.to, host) != event.to.end();
+          event.to.empty() ? !is_edge_host(stage_.scenario, host) : std::ranges::contains(event.to, host);
       if (allowed && !std::ranges::binary_search(event.emptied, host) && reachability_.connected(hosts.front(), host))
         request.to.push_back(host);
     }

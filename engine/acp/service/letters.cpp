@@ -9,8 +9,6 @@ template <class... Cases>
 struct Overloaded : Cases... {
   using Cases::operator()...;
 };
-template <class... Cases>
-Overloaded(Cases...) -> Overloaded<Cases...>;  // clang 14, which builds the fuzz targets, needs the guide
 
 void put(FieldWriter& out, const Membership& who) { out.put(who.registry).put(who.life).put(who.self.value); }
 

@@ -6,18 +6,18 @@
 namespace dwcp::api::v1 {
 
 void HttpCall::add_query(const std::string& parameters) {
-  if (!parameters.empty()) target += (target.find('?') == std::string::npos ? "?" : "&") + parameters;
+  if (!parameters.empty()) target += (target.contains('?') ? "&" : "?") + parameters;
 }
 
 HttpCall call_to(const OperationInfo& operation, std::initializer_list<std::string_view> names) {
   HttpCall call{std::string(operation.method), {}};
   std::string_view rest = operation.path;
   for (const std::string_view name : names) {
-    DWCP_ASSERT(rest.find('{') != std::string_view::npos, operation.id);
+    DWCP_ASSERT(rest.contains('{'), operation.id);
     call.target.append(rest.substr(0, rest.find('{'))).append(percent_encoded(name));
     rest.remove_prefix(rest.find('}') + 1);
   }
-  DWCP_ASSERT(rest.find('{') == std::string_view::npos, operation.id);
+  DWCP_ASSERT(!rest.contains('{'), operation.id);
   call.target += rest;
   return call;
 }

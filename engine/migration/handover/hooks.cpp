@@ -33,7 +33,7 @@ Task<void> Hooks::recover() {
   platform::Storage& storage = agent_.platform.storage();
   const std::vector<std::string> files = co_await storage.list(hook_directory);
   for (const std::string& file : files) {
-    if (file.find('.') != std::string::npos) continue;  // an unfinished write, before any hook has run
+    if (file.contains('.')) continue;  // an unfinished write, before any hook has run
     const std::string name = std::string(hook_directory) + "/" + file;
     try {
       const std::optional<ByteVector> bytes = co_await platform::read_state_file(storage, name, hook_file_version);

@@ -1,5 +1,7 @@
 #include "engine/migration/source/attempt.hpp"
 
+#include <algorithm>
+
 #include "engine/migration/source/convergence/convergence.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -15,7 +17,7 @@ void Attempt::tell(std::string reason) {
 }
 
 void Attempt::warn(const std::string& warning) {
-  if (std::ranges::count(report.warnings, warning) > 0) return;
+  if (std::ranges::contains(report.warnings, warning)) return;
   report.warnings.push_back(warning);
   tell(warning);
 }

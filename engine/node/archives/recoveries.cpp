@@ -1,5 +1,7 @@
 #include "engine/node/archives/recoveries.hpp"
 
+#include <algorithm>
+
 #include "engine/node/replication/drills.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -122,7 +124,7 @@ Task<BucketRecoveryPtr> BucketRecoveries::start(BucketRecoveryRequest request) {
   job->vm = summary.vm;
   if (request.action == RecoveryAction::discard) {
     for (const BucketRecoveryPtr& other : running_) other->cancelled = other->cancelled || other->uuid == job->uuid;
-    while (std::ranges::count(running_, job->uuid, &BucketRecovery::uuid) > 0)
+    while (std::ranges::contains(running_, job->uuid, &BucketRecovery::uuid))
       co_await platform::sleep_for(platform, Restarts::hurry_every);
   } else {
     job->point = archive::choose_point(summary, request.point, request.sequence);

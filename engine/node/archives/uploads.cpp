@@ -1,5 +1,7 @@
 #include "engine/node/archives/uploads.hpp"
 
+#include <algorithm>
+
 #include "engine/archive/keyring.hpp"
 #include "engine/archive/takeover.hpp"
 #include "engine/itp/rule_words.hpp"
@@ -58,7 +60,7 @@ void ArchiveUploads::check_residency(const archive::Bucket& bucket, const VmId& 
   for (const GuestRule& stored : rules_in(context_.registry.known())) {
     const itp::RuleWords words = itp::parse_rule(stored.text);
     if (words.rule.kind == itp::Rule::Kind::keep && words.means(vm.text, guest) &&
-        std::ranges::count(bucket.place, words.rule.place) == 0)
+        !std::ranges::contains(bucket.place, words.rule.place))
       throw Error(ErrorKind::not_permitted, bucket.url.text + " would break the rule '" + stored.text +
                                                 "'; choose another bucket, or add '" + words.rule.place +
                                                 "' to this one's 'place'");

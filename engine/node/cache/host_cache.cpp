@@ -18,13 +18,13 @@ std::string cache_domain_of(LocalHost& node, const NodeId& host) {
   if (!registry->parties) {
     // A stranger may be an edge host that this host has not heard of yet.
     const bool is_member =
-        host == node.config().agent.node || std::ranges::count(node.neighbours().names(), host.text) > 0;
+        host == node.config().agent.node || std::ranges::contains(node.neighbours().names(), host.text);
     return is_member ? "cluster" : "host:" + host.text;
   }
   for (const acp::Elector& voter : registry->parties->voters())
     if (voter.host == host) return "domain:" + voter.domain;
   for (const auto& [domain, hosts] : registry->groups)
-    if (std::ranges::count(hosts, host.text) > 0) return "domain:" + domain;
+    if (std::ranges::contains(hosts, host.text)) return "domain:" + domain;
   return "host:" + host.text;
 }
 

@@ -100,7 +100,7 @@ Findings check_cluster(Node& node, const ClusterState& cluster) {
       error(Finding::Check::split_brain, guest.duplicates.front(), "guest " + guest.name + " has a second copy",
             "run 'virsh destroy " + guest.name + "' on " + guest.duplicates.front() +
                 ", and check the guest's file systems");
-    if (!guest.tie.empty() && std::ranges::count(waiting, guest.uuid, &Restarts::Waiting::guest) == 0)
+    if (!guest.tie.empty() && !std::ranges::contains(waiting, guest.uuid, &Restarts::Waiting::guest))
       error(Finding::Check::protection, guest.host, "protected guest " + guest.name + " cannot restart: " + guest.tie,
             "remove the cause, or run 'dwcp protect " + guest.name + " --off'");
   }

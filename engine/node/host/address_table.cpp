@@ -8,7 +8,7 @@ namespace dwcp::node {
 namespace {
 
 bool has_endpoint(const AddressTable::Endpoints& all, const platform::Endpoint& one) {
-  return std::ranges::find(all, one) != all.end();
+  return std::ranges::contains(all, one);
 }
 
 }  // namespace

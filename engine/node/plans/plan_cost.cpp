@@ -57,7 +57,7 @@ ClusterState with_egress_avoided(ClusterState cluster, const Plan& plan) {
   std::vector<ClusterHost> hosts = *cluster.hosts;
   std::set<EgressZone> sources;
   for (const ClusterHost& host : hosts)
-    if (host.figures && std::ranges::count(plan.moves, host.name, &PlannedMove::from) > 0)
+    if (host.figures && std::ranges::contains(plan.moves, host.name, &PlannedMove::from))
       sources.insert(zone_of(*host.figures));
   for (ClusterHost& host : hosts)
     if (host.figures && !sources.contains(zone_of(*host.figures))) host.figures->takes_guests = false;

@@ -1,5 +1,7 @@
 #include "engine/node/plans/plan_holds.hpp"
 
+#include <algorithm>
+
 #include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -66,7 +68,7 @@ Task<std::vector<std::string>> close_hosts(Cluster& cluster, std::shared_ptr<con
 }
 
 void leave_out(Plan& plan, const std::vector<std::string>& silent) {
-  const auto is_silent = [&silent](const std::string& host) { return std::ranges::count(silent, host) > 0; };
+  const auto is_silent = [&silent](const std::string& host) { return std::ranges::contains(silent, host); };
   std::erase_if(plan.emptied, is_silent);
   plan.silent.insert(plan.silent.end(), silent.begin(), silent.end());
   std::erase_if(plan.moves, [&](const PlannedMove& move) {

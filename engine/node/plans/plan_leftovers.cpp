@@ -14,19 +14,19 @@ constexpr Duration drain_poll_interval = std::chrono::seconds(1);
 std::vector<std::string> unverified_hosts(const ClusterState& cluster, const Plan& plan) {
   std::vector<std::string> names;
   for (const ClusterHost& host : *cluster.hosts)
-    if (!has_current_inventory(host) && std::ranges::count(plan.emptied, host.name) > 0) names.push_back(host.name);
+    if (!has_current_inventory(host) && std::ranges::contains(plan.emptied, host.name)) names.push_back(host.name);
   return names;
 }
 
 bool are_all_dead(const ClusterState& cluster, const std::vector<std::string>& names) {
   return std::ranges::all_of(*cluster.hosts, [&names](const ClusterHost& host) {
-    return host.presence == Presence::dead || std::ranges::count(names, host.name) == 0;
+    return host.presence == Presence::dead || !std::ranges::contains(names, host.name);
   });
 }
 
 void leave_behind(Plan& plan, const ClusterState& cluster, const std::string& name) {
   for (const ClusterGuest& guest : *cluster.guests)
-    if (guest.name == name && std::ranges::count(plan.emptied, guest.host) > 0)
+    if (guest.name == name && std::ranges::contains(plan.emptied, guest.host))
       plan.stay.push_back({guest.name, guest.uuid, "it arrived too late; evacuate the host again", guest.host});
 }
 
@@ -35,7 +35,7 @@ void forget_departed(Plan& plan, const ClusterState& cluster) {
   std::erase_if(plan.stay, [&](const StayingGuest& staying) {
     const auto guest = std::ranges::find(*cluster.guests, staying.uuid, &ClusterGuest::uuid);
     return guest != cluster.guests->end() && guest->duplicates.empty() &&
-           std::ranges::count(plan.emptied, staying.host) > 0 && std::ranges::count(plan.emptied, guest->host) == 0;
+           std::ranges::contains(plan.emptied, staying.host) && !std::ranges::contains(plan.emptied, guest->host);
   });
 }
 
@@ -44,8 +44,8 @@ std::string first_unblocked(const ClusterState& cluster, const Plan& plan, const
   for (const PlannedMove& move : rest.moves) {
     const auto host = std::ranges::find(*cluster.hosts, move.from, &ClusterHost::name);
     const bool is_held = host != cluster.hosts->end() && host->figures && !host->figures->takes_guests;
-    if (is_held && std::ranges::count(plan.emptied, move.from) > 0 &&
-        std::ranges::count(plan.stay, move.uuid, &StayingGuest::uuid) > 0)
+    if (is_held && std::ranges::contains(plan.emptied, move.from) &&
+        std::ranges::contains(plan.stay, move.uuid, &StayingGuest::uuid))
       return move.guest;
   }
   return "";
@@ -58,7 +58,7 @@ Task<bool> Plans::include_late_arrivals(RunPtr run) {
   const PlanPtr plan = find(run->id);
   if (plan->emptied.empty()) co_return false;
   // A move that failed has already waited for its host.
-  const bool has_failed = std::ranges::count(plan->moves, MoveState::failed, &PlannedMove::state) > 0;
+  const bool has_failed = std::ranges::contains(plan->moves, MoveState::failed, &PlannedMove::state);
   const TimePoint deadline = node_.platform().now() + (has_failed ? Duration(0) : host_outage_max);
   ClusterStatePtr state;
   for (;;) {

@@ -14,7 +14,7 @@ namespace dwcp::node {
 
 void check_names(const ClusterState& cluster, const PlanOptions& options) {
   const auto check_host = [&](const std::string& host) {
-    if (std::ranges::find(*cluster.hosts, host, &ClusterHost::name) == cluster.hosts->end())
+    if (!std::ranges::contains(*cluster.hosts, host, &ClusterHost::name))
       throw Error(Errc::not_found, "the cluster has no host '" + host + "'; 'dwcp cluster status' lists its hosts");
   };
   std::ranges::for_each(options.hosts, check_host);
@@ -101,7 +101,7 @@ ClusterState with_offline_guests(ClusterState cluster, const PlanOptions& option
   if (!order_for({}, options).offline) return cluster;
   std::vector<ClusterGuest> guests = *cluster.guests;
   for (ClusterGuest& guest : guests)
-    if (guest.state == Running::off && std::ranges::count(hosts, guest.host) > 0) guest.state = Running::paused;
+    if (guest.state == Running::off && std::ranges::contains(hosts, guest.host)) guest.state = Running::paused;
   cluster.guests = share(std::move(guests));
   return cluster;
 }

@@ -70,7 +70,7 @@ void name_staged_arrivals(Plan& plan, const ClusterState& cluster, const GuestRu
   const auto add = [&plan](const std::string& text) { plan.summary += (plan.summary.empty() ? "" : "; ") + text; };
   std::size_t count = 0;
   for (const ClusterMigration& one : *cluster.migrations) {
-    if (one.state == JobState::ended || std::ranges::count(plan.emptied, one.to) == 0 || staging_of(one).empty() ||
+    if (one.state == JobState::ended || !std::ranges::contains(plan.emptied, one.to) || staging_of(one).empty() ||
         ++count > named_max)
       continue;
     const NextHost next = other_destination(cluster, rules, one.uuid.empty() ? one.guest : one.uuid, plan.emptied);

@@ -15,7 +15,7 @@ struct PortLoad {
 };
 
 bool goes_first(const PlannedMove& move, const Turns& turns) {
-  return std::ranges::count(turns.first, move.uuid) + std::ranges::count(turns.first, move.guest) > 0;
+  return std::ranges::contains(turns.first, move.uuid) || std::ranges::contains(turns.first, move.guest);
 }
 
 }  // namespace

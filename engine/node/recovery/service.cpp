@@ -1,5 +1,7 @@
 #include "engine/node/recovery/service.hpp"
 
+#include <algorithm>
+
 #include "engine/node/archives/recoveries.hpp"
 #include "engine/node/ha/fence_timing.hpp"
 #include "engine/node/host/edge_hosts.hpp"
@@ -20,7 +22,7 @@ void check_replication_request(ReplicationContext& context, const NodeId& to, co
   if (edge_site_of(context.node, to.text))
     throw Error(ErrorKind::not_supported,
                 "'" + to.text + "' is an edge host, which holds no replicas; choose a core host");
-  if (std::ranges::count(context.node.neighbours().names(), to.text) == 0)
+  if (!std::ranges::contains(context.node.neighbours().names(), to.text))
     throw Error(Errc::bad_value,
                 "'" + to.text + "' is not another host of this cluster; 'dwcp cluster status' lists them");
   const Duration least = settings.rpo + time_to_confirm_death(*context.node.config().registry);

@@ -1,5 +1,7 @@
 #include "engine/node/replication/context.hpp"
 
+#include <algorithm>
+
 #include "engine/platform/deadline.hpp"
 
 namespace dwcp::node {
@@ -68,8 +70,7 @@ bool ReplicationContext::owns(const std::string& guest) const {
 
 bool ReplicationContext::is_migrating(const VmId& vm) const {
   const JobPtr job = node.jobs()->under_way(vm);
-  return (job && job->state == JobState::running && !is_dormant(*job)) ||
-         std::ranges::count(node.moving_in(), vm) > 0 ||
+  return (job && job->state == JobState::running && !is_dormant(*job)) || std::ranges::contains(node.moving_in(), vm) ||
          std::ranges::any_of(node.agent().unsettled(),
                              [&](const migration::HandOver& over) { return over.vm == vm && over.decided; });
 }

@@ -1,5 +1,7 @@
 #include "engine/node/replication/failovers.hpp"
 
+#include <algorithm>
+
 #include "engine/migration/restarting.hpp"
 #include "engine/node/ha/doubt.hpp"
 #include "engine/node/replication/preflight.hpp"
@@ -82,7 +84,7 @@ Task<void> ReplicaFailovers::check_point(HostedReplicaPtr hosted, Promotion prom
   if (!promotion.accept_damage) co_await check_images(context_, hosted, check_time);
   if (!promotion.accept_damage || !hosted->replica.checks().missing().empty())
     co_await require_undamaged(hosted, target);
-  if (std::ranges::count(index.pending, target, &replication::StoredPoint::mark) == 0)
+  if (!std::ranges::contains(index.pending, target, &replication::StoredPoint::mark))
     co_await hosted->replica.undo(nullptr, target);
   if (promotion.copy_time != unlimited_copy_time || !promotion.replaces) co_return;
   const std::string obstacle = co_await context_.hypervisor().copy_obstacle(index.uuid);

@@ -1,5 +1,7 @@
 #include "engine/node/replication/sources.hpp"
 
+#include <algorithm>
+
 #include "engine/migration/path/link_shares.hpp"
 #include "engine/migration/path/peer_paths.hpp"
 #include "engine/platform/deadline.hpp"
@@ -180,7 +182,7 @@ void ReplicationSources::share_bandwidth(const NodeId& host, replication::Link& 
   cap(context_.node.config().agent.session.rate_limit);
   // Shares adapt within seconds, and a round may be shorter than that.
   for (const auto& [name, shared] : context_.node.config().agent.links)
-    if (shared.to.empty() || std::ranges::count(shared.to, host.text) > 0) cap(shared.rate - shared.reserve);
+    if (shared.to.empty() || std::ranges::contains(shared.to, host.text)) cap(shared.rate - shared.reserve);
   if (session->rate() != rate) session->set_rate(rate);
 }
 

@@ -1,5 +1,7 @@
 #include "engine/node/rollout/context.hpp"
 
+#include <algorithm>
+
 #include "engine/node/registry/registry.hpp"
 #include "engine/platform/deadline.hpp"
 
@@ -43,7 +45,7 @@ Task<RolloutView> view_for_rollout(Cluster& cluster) {
   }
   // After an upgrade from 0.1, an agent has no address of a member that it has not heard from yet.
   for (const NodeId& host : registered)
-    if (std::ranges::count(hosts, host.text, &ClusterHost::name) == 0) hosts.push_back({host.text});
+    if (!std::ranges::contains(hosts, host.text, &ClusterHost::name)) hosts.push_back({host.text});
   std::ranges::sort(hosts, {}, &ClusterHost::name);
   view.cluster.hosts = share(std::move(hosts));
   co_return view;

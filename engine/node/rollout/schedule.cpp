@@ -50,7 +50,7 @@ ClusterState after_moves(ClusterState cluster, const std::vector<PlannedMove>& m
 std::string quorum_obstacle(const RolloutView& view, const Names& hosts) {
   std::size_t leaving = 0, left = 0;
   for (const std::string& voter : view.voters) {
-    if (std::ranges::count(hosts, voter) > 0)
+    if (std::ranges::contains(hosts, voter))
       ++leaving;
     else if (view.figures(voter))
       ++left;
@@ -103,7 +103,7 @@ std::string place_guests(const RolloutView& view, const Rollout& rollout, const 
   const std::string site = site_of_host(view, hosts.front());
   Names others, allowed, done;
   for (const ClusterHost& host : *view.cluster.hosts) {
-    if (std::ranges::count(hosts, host.name) > 0) continue;
+    if (std::ranges::contains(hosts, host.name)) continue;
     others.push_back(host.name);
     if (avoided.contains(host.name)) continue;
     allowed.push_back(host.name);
@@ -224,7 +224,7 @@ std::vector<ClusterGuest> trial_guests(const RolloutView& view, const Rollout& r
     if (guest.state != Running::running || !home.objection.empty() || (!chosen.empty() && guest.uuid != chosen))
       continue;
     const bool precious =
-        guest.restarts || std::ranges::count(*view.cluster.replications, guest.uuid, &ClusterReplication::uuid) > 0;
+        guest.restarts || std::ranges::contains(*view.cluster.replications, guest.uuid, &ClusterReplication::uuid);
     ranked.emplace(std::tuple(home.site != site, !will_be_drained(rollout, guest.host), precious, guest.memory), row);
   }
   std::vector<ClusterGuest> guests;

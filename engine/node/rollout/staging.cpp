@@ -63,7 +63,7 @@ Task<void> stage_next_batch(StepContext& context) {
   co_await context.cluster.node().platform().compute().run("plan", std::move(job));
   for (const PlannedMove& move : next->moves) {
     const bool is_on_trial = move.uuid == rollout.spec.trial_guest ||
-                             std::ranges::count(rollout.batch, name_fingerprint(move.uuid), &BatchHost::guest) > 0;
+                             std::ranges::contains(rollout.batch, name_fingerprint(move.uuid), &BatchHost::guest);
     if (move.wave > 1 || is_on_trial) continue;
     Order order = order_for(move, {.migration = rollout.spec.migration});
     order.asked_by = stager_name(rollout) + " of " + rollout.asked_by;

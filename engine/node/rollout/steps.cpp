@@ -260,7 +260,7 @@ Task<void> reverse_batch(StepContext& context) {
 // Such a refusal says nothing about the release.
 bool was_refused_for_maintenance(const ClusterMigration& move) {
   const std::string objection = maintenance_objection(move.to, {});
-  return move.reason.find(objection.substr(0, objection.find(';'))) != std::string::npos;
+  return move.reason.contains(objection.substr(0, objection.find(';')));
 }
 
 Task<StageEvidence> gather_evidence(StepContext& context) {
@@ -268,7 +268,7 @@ Task<StageEvidence> gather_evidence(StepContext& context) {
   std::vector<std::string> upgraded;
   for (const RolloutHost& host : context.rollout.hosts)
     if (host.has_release()) upgraded.push_back(host.name);
-  const auto is_upgraded = [&](const std::string& host) { return std::ranges::count(upgraded, host) > 0; };
+  const auto is_upgraded = [&](const std::string& host) { return std::ranges::contains(upgraded, host); };
   const auto error = co_await lasting_error(context, upgraded, health_grace);
   const RolloutView view = co_await view_for_rollout(context.cluster);
   StageEvidence evidence;

@@ -133,8 +133,7 @@ Result<MaintenanceWindow> parse_window(const std::string& text) {
   if (window.length < minutes(0)) window.length += whole_day;
   window.zone = zone;
   if (zone.empty()) window.utc_offset = scanner.zone();
-  if (scanner.valid && has_end && scanner.rest.empty() && window.length > minutes(0) &&
-      zone.find('.') == std::string::npos)
+  if (scanner.valid && has_end && scanner.rest.empty() && window.length > minutes(0) && !zone.contains('.'))
     return window;
   return Failure(Errc::bad_value, "the window is '" + text +
                                       "'; expected [DAYS] FROM-TO [OFFSET or ZONE], such as '22:00-04:00 +02:00' or "

@@ -118,7 +118,7 @@ Description without_copied_disks(virConnectPtr connection, Calls& calls, const H
                                  const migration::GuestOffer& offer, const std::vector<std::string>& own_rules) {
   Description description = admit_guest(connection, calls, vm, offer, own_rules);
   const Agreement agreed = disks.check(connection, vm, description, offer.options.copy_disks);
-  std::erase_if(description.disks, [&](const Disk& disk) { return std::ranges::count(agreed.copy, disk.target) > 0; });
+  std::erase_if(description.disks, [&](const Disk& disk) { return std::ranges::contains(agreed.copy, disk.target); });
   return description;
 }
 

@@ -29,7 +29,7 @@ std::string host_model(virConnectPtr connection) {
 std::string expanded_host_cpu(virConnectPtr connection, const DomainFacts& guest) {
   if (guest.arch != "x86_64" && guest.arch != "i686") return {};
   const std::string model = host_model_in(machine_capabilities(connection, guest));
-  if (model.find("<model") == std::string::npos) return {};
+  if (!model.contains("<model")) return {};
   const char* cpu = model.c_str();
   std::string xml = text_of(virConnectBaselineHypervisorCPU(
       connection, guest.emulator.c_str(), guest.arch.c_str(), guest.machine.c_str(), guest.virt_type.c_str(), &cpu, 1,
@@ -49,7 +49,7 @@ bool knows_cpu_feature(virConnectPtr connection, const DomainFacts& guest, const
   const int result =
       virConnectCompareHypervisorCPU(connection, guest.emulator.c_str(), guest.arch.c_str(), guest.machine.c_str(),
                                      guest.virt_type.c_str(), serialized(document).c_str(), 0);
-  return result != VIR_CPU_COMPARE_ERROR || last_error().message.find(name) == std::string::npos;
+  return result != VIR_CPU_COMPARE_ERROR || !last_error().message.contains(name);
 }
 
 migration::CpuModel cpu_baseline_of(virConnectPtr connection, std::vector<std::string> definitions) {

@@ -78,7 +78,7 @@ JobSight see_migration(virConnectPtr connection, const VmId& vm, const std::vect
 Refusal start_post_copy(virDomainPtr domain) { return refusal_of(virDomainMigrateStartPostCopy(domain, 0)); }
 
 bool is_caused_by_stale_mirror(std::string_view failure) {
-  return failure.find("Duplicate nodes with node-name='migration-") != std::string_view::npos;
+  return failure.contains("Duplicate nodes with node-name='migration-");
 }
 
 void remove_stale_mirrors(virDomainPtr domain, const std::vector<std::string>& disks) {
@@ -88,8 +88,7 @@ void remove_stale_mirrors(virDomainPtr domain, const std::vector<std::string>& d
       const nlohmann::json request{{"execute", "blockdev-del"},
                                    {"arguments", {{"node-name", "migration-" + disk + layer}}}};
       const std::string reply = monitor_command(domain, request.dump(), "removing a stale block node");
-      if (reply.find(R"("error")") != std::string::npos && reply.find("find node") == std::string::npos)
-        refusals += reply;
+      if (reply.contains(R"("error")") && !reply.contains("find node")) refusals += reply;
     }
   if (!refusals.empty()) throw Error(Errc::hypervisor_failed, "QEMU keeps a stale block node: " + refusals);
 }

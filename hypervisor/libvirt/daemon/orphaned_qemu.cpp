@@ -50,7 +50,7 @@ std::vector<GuestProcess> scan_processes() {
     if (std::from_chars(name.data(), name.data() + name.size(), id).ec != std::errc()) continue;
     // Reading the arguments waits for a process that is stuck in a page fault. Its name does not.
     const std::string program = read_process_file(id, "comm");
-    if (program.find("qemu") == std::string::npos && program.find("kvm") == std::string::npos) continue;
+    if (!program.contains("qemu") && !program.contains("kvm")) continue;
     if (auto process = inspect_process(id); process && !is_in_other_namespace(entry.path()))
       found.push_back(std::move(*process));
   }

@@ -129,7 +129,7 @@ void GuestHistory::end_migration(const std::string& name) {
 
 void GuestHistory::set_migrating(const VmId& vm, bool migrating) {
   const std::string& name = vm.text;
-  if (name.empty() || name.starts_with('.') || name.find('/') != std::string::npos) return;  // a peer chooses the name
+  if (name.empty() || name.starts_with('.') || name.contains('/')) return;  // a peer chooses the name
   const std::lock_guard lock(mutex_);
   end_migration(name);
   if (migrating) std::ofstream(directory_ / "migrating" / name).flush();

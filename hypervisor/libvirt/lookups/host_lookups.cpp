@@ -1,5 +1,7 @@
 #include "hypervisor/libvirt/lookups/host_lookups.hpp"
 
+#include <algorithm>
+
 #include <sys/stat.h>
 
 #include "hypervisor/libvirt/daemon/pool_volumes.hpp"
@@ -124,7 +126,7 @@ std::shared_ptr<lookup::Disks> HostLookups::disks_for_lookups(const std::string&
   std::vector<ReadableDisk> all;
   for (const Disk& disk : disks) {
     const Bytes allocated = disk.beneath.empty() ? disk.allocation : disk.capacity;  // backing files are not counted
-    const bool is_copied = std::ranges::count(copied, disk.target) > 0;
+    const bool is_copied = std::ranges::contains(copied, disk.target);
     all.push_back(
         {{disk.target + " " + disk.path, disk.capacity, allocated, is_copied, disk.target}, {disk.path, disk.format}});
   }

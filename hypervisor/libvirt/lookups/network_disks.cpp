@@ -68,7 +68,7 @@ BlockOptions iscsi_options(const pugi::xml_node& source, const std::string& user
     refuse_disk("no LUN in its name '" + name + "'");
   const BlockOptions server = server_of(source.child("host"), "3260");
   const std::string host = server["host"], port = server["port"];
-  const std::string portal = (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
+  const std::string portal = (host.contains(':') ? "[" + host + "]" : host) + ":" + port;
   BlockOptions options{{"transport", "tcp"}, {"portal", portal}, {"target", name.substr(0, slash)}, {"lun", lun}};
   if (const std::string initiator = value_of(source.child("initiator").child("iqn"), "name"); !initiator.empty())
     options["initiator-name"] = initiator;

@@ -11,7 +11,7 @@ namespace {
 std::string attribute(pugi::xml_node node, const char* name) { return node.attribute(name).value(); }
 
 bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 void set_attribute(pugi::xml_node node, const char* name, const std::string& value) {
@@ -147,9 +147,9 @@ std::string Definition::replication_obstacle() const {
 void Definition::match_disks(const Definition& live) {
   const std::vector<Disk> defined = writable_disks(), attached = live.writable_disks();
   for (const Disk& disk : defined)
-    if (std::ranges::count(attached, disk.target, &Disk::target) == 0) remove_disk(disk.target);
+    if (!std::ranges::contains(attached, disk.target, &Disk::target)) remove_disk(disk.target);
   for (const Disk& disk : attached) {
-    if (std::ranges::count(defined, disk.target, &Disk::target) > 0) continue;
+    if (std::ranges::contains(defined, disk.target, &Disk::target)) continue;
     remove_disk(disk.target);
     // Another device may have taken these in the persistent definition.
     remove_named(devices().append_copy(live.disk_element(disk.target)), {"address", "alias", "boot"});
@@ -196,7 +196,7 @@ void Definition::isolate(const std::string& name, const std::string& uuid, const
   domain().child("uuid").text() = uuid.c_str();
   remove_children_if(domain(), [](pugi::xml_node child) {
     const std::string_view element = child.name();
-    return element.find(':') != std::string_view::npos || element == "metadata";  // qemu:commandline and the like
+    return element.contains(':') || element == "metadata";  // qemu:commandline and the like
   });
   for (const pugi::xml_node& sysinfo : domain().children("sysinfo"))
     sysinfo.child("system").find_child_by_attribute("entry", "name", "uuid").text() = uuid.c_str();

@@ -80,8 +80,7 @@ void remove_unmanaged_backup(virDomainPtr domain, const std::string& scratch_pre
   for (int attempt = 0; attempt < removal_attempts_max; ++attempt) {
     std::vector<std::string> scratch_nodes;
     for (const json& node : qmp(domain, "query-named-block-nodes", {{"flat", true}}))
-      if (node.value("file", "").find(scratch_prefix) != std::string::npos)
-        scratch_nodes.push_back(node.at("node-name"));
+      if (node.value("file", "").contains(scratch_prefix)) scratch_nodes.push_back(node.at("node-name"));
     if (scratch_nodes.empty()) return;
     if (attempt > 0) std::this_thread::sleep_for(removal_interval);
     if (end_backup_jobs(domain)) continue;

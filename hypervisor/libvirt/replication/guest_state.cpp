@@ -65,12 +65,12 @@ ReplicatedGuest decode_manifest(const Manifest& manifest) {
   const Definition definition(guest.definition);
   require_valid(is_uuid(manifest.uuid) && definition.uuid() == manifest.uuid, "wrong UUID");
   const std::string& name = manifest.vm.text;
-  require_valid(!name.empty() && name.find('/') == std::string::npos && definition.name() == name, "wrong guest name");
+  require_valid(!name.empty() && !name.contains('/') && definition.name() == name, "wrong guest name");
   const std::vector<Disk> writable = definition.writable_disks();
   require_valid(!writable.empty() && writable.size() == manifest.disks.size() && writable.size() <= Manifest::disks_max,
                 "wrong number of disks");
   for (const replication::DiskLayout& layout : manifest.disks) {
-    require_valid(is_disk_name(layout.name) && std::ranges::count(guest.disks, layout.name, &Disk::target) == 0,
+    require_valid(is_disk_name(layout.name) && !std::ranges::contains(guest.disks, layout.name, &Disk::target),
                   "a disk name is invalid or repeated");
     const auto disk = std::ranges::find(writable, layout.name, &Disk::target);
     require_valid(disk != writable.end() && is_encrypted(*disk) == layout.encrypted,

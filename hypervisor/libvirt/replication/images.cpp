@@ -62,7 +62,7 @@ void throw_server_error(Tool& server) {
   try {
     server.wait();
   } catch (const Error& error) {
-    if (error.detail().find("Is another process using the image") == std::string::npos) throw;
+    if (!error.detail().contains("Is another process using the image")) throw;
     throw Error(Errc::refused, error.detail());
   }
 }
@@ -83,7 +83,7 @@ void create_image(const Context& context, const Image& image, Bytes size) {
       return;
     } catch (const Error& error) {
       remove_file(image.path);
-      if (attempt == benchmark_attempts_max || error.detail().find("CPU usage") == std::string::npos) throw;
+      if (attempt == benchmark_attempts_max || !error.detail().contains("CPU usage")) throw;
     }
   }
 }

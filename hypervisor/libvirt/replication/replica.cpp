@@ -1,5 +1,6 @@
 #include "hypervisor/libvirt/replication/replica.hpp"
 
+#include <algorithm>
 #include <thread>
 
 #include "engine/base/checksum.hpp"
@@ -143,7 +144,7 @@ std::vector<std::shared_ptr<OpenImage>> Replica::open(const Manifest& manifest,
   const ReplicatedGuest guest = localize(context_, manifest);
   std::vector<std::string> passphrases;
   for (std::size_t i = 0; i < guest.disks.size(); ++i) {
-    if (std::ranges::count(required, manifest.disks[i].name) > 0) existing(manifest.disks[i]);
+    if (std::ranges::contains(required, manifest.disks[i].name)) existing(manifest.disks[i]);
     passphrases.push_back(matching_passphrase(connection_, context_, manifest, guest.disks[i]));
   }
   remove_unlisted(manifest, Retired::keep);

@@ -36,7 +36,7 @@ SpoolStorage::SpoolStorage(Context& context)
 Task<std::shared_ptr<platform::File>> SpoolStorage::open(std::string name, platform::OpenMode mode) {
   auto file = co_await files_.open(name, mode);
   // An index is small, and the engine must write it to free space or to fail over.
-  if (name.find("index") != std::string::npos) co_return file;
+  if (name.contains("index")) co_return file;
   co_return std::make_shared<SpoolFile>(context_, (root_ / name).parent_path(), std::move(file));
 }
 

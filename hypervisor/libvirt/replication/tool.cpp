@@ -68,7 +68,7 @@ void Tool::wait() {
   std::ranges::replace(message, '\n', ' ');
   message.resize(message.find_last_not_of(' ') + 1);
   if (message.starts_with("setpriv: failed to execute")) message += "; install the package qemu-utils";
-  throw Error(message.find("No space left") == std::string::npos ? Errc::storage_failed : Errc::storage_full, message);
+  throw Error(message.contains("No space left") ? Errc::storage_full : Errc::storage_failed, message);
 }
 
 }  // namespace dwcp::libvirt::replicas

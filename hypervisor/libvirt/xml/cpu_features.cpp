@@ -34,7 +34,7 @@ std::string cpu_objection(const CpuFeatures& used, const CpuFeatures& own,
   std::string text;
   std::size_t missing = 0;
   for (const std::string& name : used.names) {
-    if (std::ranges::count(own.names, name) > 0 || !is_known(name)) continue;
+    if (std::ranges::contains(own.names, name) || !is_known(name)) continue;
     if (++missing > listed_max) return text + " and more";
     text += (missing == 1 ? "this host's CPU lacks " : ", ") + name;
   }

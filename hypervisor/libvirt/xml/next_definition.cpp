@@ -121,8 +121,7 @@ std::string without_disks(const std::string& domain_xml, const std::vector<std::
   pugi::xml_document document;
   if (!load_untrusted(document, domain_xml)) return {};
   for (const auto& part : parts_of_domain(document.child("domain")))
-    if (is_element(part, "disk") && std::ranges::count(targets, disk_target(part)) > 0)
-      part.parent().remove_child(part);
+    if (is_element(part, "disk") && std::ranges::contains(targets, disk_target(part))) part.parent().remove_child(part);
   return serialized(document);
 }
 

@@ -9,7 +9,7 @@
 namespace dwcp::migration {
 namespace {
 
-constexpr Bytes unresolved_max = MiB(64), backlog_least = MiB(4);
+constexpr Bytes unresolved_max = MiB(64);
 constexpr std::size_t queued_batches_max = 256, joined_batches_max = 1024, ready_batches_max = 4;
 constexpr Duration backlog_long = std::chrono::seconds(2);
 constexpr Duration backlog_time = std::chrono::milliseconds(300);  // beyond the latency, so that the link stays busy
@@ -131,7 +131,7 @@ bool LookupQueue::is_looking_up() const {
 
 // It shrinks towards the end of the round: QEMU throttles a guest whose second round is not read.
 Bytes LookupQueue::backlog_max() const {
-  return std::max({backlog_least, bytes_in(backlog_time + governor_.latency(), plain_),
+  return std::max({lookup::backlog_least, bytes_in(backlog_time + governor_.latency(), plain_),
                    is_first_round_ ? std::min(backlog_allowed_, unread_ / 4) : Bytes(0)});
 }
 
@@ -144,7 +144,7 @@ Bytes LookupQueue::resolved_lately() const {
 bool LookupQueue::has_room() const {
   if (!is_looking_up()) return empty();
   // A hypervisor that switches by itself may pause the guest after any read, and unresolved pages become downtime.
-  if (backlog_allowed_ == Bytes(0) && unresolved_ >= backlog_least + resolved_lately()) return false;
+  if (backlog_allowed_ == Bytes(0) && unresolved_ >= lookup::backlog_least + resolved_lately()) return false;
   return items_.size() < queued_batches_max && joined_.size() < joined_batches_max && unresolved_ < unresolved_max &&
          to_send() < backlog_max();
 }
