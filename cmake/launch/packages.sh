@@ -143,7 +143,7 @@ ensure_tool() {
   at_least "$found" "$3" || fail "$1 is ${found:+version }${found:-missing}, but dwcp needs $2 $3 or newer; $4"
 }
 
-# ensure_toolchain [check]
+# ensure_toolchain install|check
 ensure_toolchain() {
   ensure_tool "${CXX:-c++}" g++ "$gcc_version_min" "put it first on the PATH, or set CC and CXX" "$@"
   ensure_tool cmake cmake "$cmake_version_min" "put it first on the PATH" "$@"
@@ -162,11 +162,11 @@ list_needs() {
 ensure_packages() {
   if ! has_apt; then
     # Whoever installed everything by hand can go on; CMake names the first thing that is missing.
-    command -v cmake >/dev/null && command -v ninja >/dev/null && ensure_toolchain && return 0
+    command -v cmake >/dev/null && command -v ninja >/dev/null && ensure_toolchain install && return 0
     list_needs
     exit 1
   fi
-  [[ " $* " != *" program "* ]] || ensure_toolchain
+  [[ " $* " != *" program "* ]] || ensure_toolchain install
   local wanted=()
   for purpose in "$@"; do
     local -n of_purpose=${purpose}_packages
