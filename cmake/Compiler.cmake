@@ -11,6 +11,8 @@ set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and scanned sources are left out of unity builds
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+# std::format uses arithmetic routines that an older distribution's libgcc_s lacks. This links them statically; the unwinder stays shared.
+string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " -lgcc")
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()

@@ -35,12 +35,13 @@ endif()
 # beside the one that ns-3 and yaml-cpp load.
 execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so OUTPUT_VARIABLE cxx_library
   OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
-file(REAL_PATH ${cxx_library} cxx_library)
+execute_process(COMMAND ${CMAKE_STRIP} --strip-unneeded -o ${CMAKE_CURRENT_BINARY_DIR}/libstdc++.so.6 ${cxx_library}
+  COMMAND_ERROR_IS_FATAL ANY)
 set_target_properties(dwcp_host_program PROPERTIES INSTALL_RPATH $ORIGIN/../${CMAKE_INSTALL_LIBEXECDIR}/dwcp)
 set_target_properties(dwcp_program PROPERTIES INSTALL_RPATH $ORIGIN)
 # Otherwise CMake reserves the space in the built programs with empty entries, which stand for the working directory.
 set_target_properties(dwcp_host_program dwcp_program PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH_USE_LINK_PATH ON)
-install(FILES ${cxx_library} DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/dwcp RENAME libstdc++.so.6 COMPONENT host EXCLUDE_FROM_ALL)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/libstdc++.so.6 DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/dwcp COMPONENT host EXCLUDE_FROM_ALL)
 
 # ---- manual pages, of what the program that has all commands says of itself
 set(manual ${CMAKE_CURRENT_BINARY_DIR}/man)
