@@ -19,6 +19,11 @@ endif()
 set(settings CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros)
 # By default ccache identifies a compiler by its file's size and time, which say nothing about the compiler behind a wrapper script.
 list(APPEND settings "CCACHE_COMPILERCHECK=%compiler% -v")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # ccache cannot tell that from the name `c++`. With an unknown compiler, it reuses a precompiled header only if its inputs have the
+  # same modification times, so every new checkout would compile all tests.
+  list(APPEND settings CCACHE_COMPILERTYPE=gcc)
+endif()
 if(NOT "$ENV{CCACHE_DIR}" STREQUAL "")
   list(APPEND settings "CCACHE_DIR=$ENV{CCACHE_DIR}")  # the user's own cache keeps its own limit
 else()
