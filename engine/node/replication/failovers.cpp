@@ -265,7 +265,7 @@ Task<void> ReplicaFailovers::complete(HostedReplicaPtr hosted) {
   const std::optional<Promotion>& undo = hosted->index().promotion;
   if (!undo || !hosted->index().kept || undo->defined) throw Error(failure);
   // A promotion changes nothing if it finds the guest active. After any other failure it may be half done.
-  if (kind_of(failure.code) == kind_of(code_of(ErrorKind::still_active)))
+  if (dwcp::kind_of(failure.code) == dwcp::kind_of(code_of(ErrorKind::still_active)))
     co_return co_await roll_back(hosted, started_meanwhile);
   if (undo->restored || hosted->index().rewind_to != 0) throw Error(failure);
   co_await roll_back(hosted, failure.detail);
