@@ -63,6 +63,14 @@ for part in "${parts[@]}"; do
   expect "it fails where this fails: $part" not ci "$part"
   expect "and does not say that tests passed" not grep -q 'tests passed' "$work/said"
 done
+late_ci() { env SECONDS=2900 PATH="$work/bin:$PATH" "$work/.ci/run" >"$work/said" 2>"$work/errors"; }
+: >"$work/fails"
+: >"$work/calls"
+expect "a late run passes" late_ci
+expect "without the samples" not grep -qE -e '--sanitize|--lab stress' "$work/calls"
+expect "and says so" grep -q '^sanitizers: SKIPPED' "$work/said"
+echo "test --suites" >"$work/fails"
+expect "but still fails with the other parts" not late_ci
 expect "a lint finding fails it" not ci "lint "
 expect "a gate that fails" not ci "test --suites"
 expect "says why" says "gate: all is well"
