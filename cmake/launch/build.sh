@@ -45,7 +45,7 @@ first_build_minutes() {
   echo "$(((18 + jobs - 1) / jobs)) to $(((40 + jobs - 1) / jobs + 1))"
 }
 
-# CMake keeps the compiler that it found first, and its own path. Succeeds if either is too old in this build folder.
+# CMake keeps the compiler that it found first, and its own path. Succeeds if either is too old in this build directory.
 has_old_toolchain() {
   local cache=$1/CMakeCache.txt compiler version
   [[ -f $cache ]] || return 1
@@ -61,7 +61,7 @@ configure() {
   local preset=$1 folder=$root/build/$1 definition wanted=()
   shift
   if has_old_toolchain "$folder"; then
-    say "build/$preset was configured with an older compiler or CMake; configuring it anew, with default options"
+    say "build/$preset was configured with an older compiler or CMake; reconfiguring it with default options"
     rm -rf "$folder"/{CMakeCache.txt,CMakeFiles,build.ninja}
   fi
   for definition in "$@"; do

@@ -164,7 +164,7 @@ expect "pip does not install a new one" not in_launcher 'ensure_toolchain check'
 expect "the launcher does" in_launcher ensure_toolchain
 expect "as a package" called '--no-remove g++'
 
-for configured in '12.2.0 4 4 anew' '16.2.0 3 25 anew' '16.2.0 4 4 kept'; do
+for configured in '12.2.0 4 4 reconfigured' '16.2.0 3 25 reconfigured' '16.2.0 4 4 kept'; do
   read -r gcc major minor outcome <<<"$configured"
   toolchain "$gcc" 4.4.0
   mkdir -p "$work/root/build/release"
@@ -173,9 +173,9 @@ for configured in '12.2.0 4 4 anew' '16.2.0 3 25 anew' '16.2.0 4 4 kept'; do
     "CMAKE_CACHE_MINOR_VERSION:INTERNAL=$minor" >"$work/root/build/release/CMakeCache.txt"
   expect "configuring succeeds" in_launcher 'configure release'
   if [[ $outcome == kept ]]; then
-    expect "a current build folder is kept" not called 'cmake --preset'
+    expect "a current build directory is kept" not called 'cmake --preset'
   else
-    expect "a build folder of GCC $gcc and CMake $major.$minor is configured anew" called 'cmake --preset'
+    expect "a build directory of GCC $gcc and CMake $major.$minor is reconfigured" called 'cmake --preset'
     expect "without its cache" not test -e "$work/root/build/release/CMakeCache.txt"
   fi
 done
