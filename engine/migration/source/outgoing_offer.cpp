@@ -18,7 +18,6 @@ Task<void> Handshake::connect() {
   attempt_.session = co_await amst::connect(platform, attempt_.request.destination, attempt_.agent->self(), config,
                                             attempt_.request.destination_node);
   attempt_.entry.partner = attempt_.session->peer().node;
-  // Named, here and below: g++ 12 destroys an aggregate twice that is made within a co_await expression.
   attempt_.pipes = std::make_shared<PipeBoard>(platform, attempt_.session, true);
   attempt_.agent->scope.spawn(lend_to_pipes(attempt_.session, attempt_.pipes));
 }
