@@ -72,7 +72,10 @@ def failures(short):
             else:
                 agents[lab.a].command("cancel", guest.name).communicate(timeout=60)
             migration.communicate(timeout=120)
-            expect_restored(guest, lab.a)
+            # If the source had chosen pass-through, it retries once after the destination's restart.
+            retried = victim is lab.b and '"migration.begins_anew"' in agents[lab.a].log()
+            expect((migration.returncode == 0) == retried, f"dwcp migrate exited with {migration.returncode}")
+            expect_restored(guest, lab.b if retried else lab.a)
         return "restored after a cancellation, and after a crash of either agent"
 
 
