@@ -116,22 +116,33 @@ Task<Bytes> Balloons::wait_for_size(VmId vm, Bytes target, Duration patience) {
   }
 }
 
+// An earlier migration's deflate() would remove a new record, and the guest's unused memory is still growing.
+Task<void> Balloons::wait_until_deflated(VmId vm) {
+  const auto is_owed = [vm, this](virConnectPtr connection) {
+    return std::filesystem::exists(folder_ / uuid_of(must_find(connection, vm).get()));
+  };
+  for (const TimePoint end = platform_.now() + inflate_patience;;) {
+    const bool owed = co_await calls_.run(is_owed);
+    if (!owed) co_return;
+    if (platform_.now() >= end)
+      throw Error(Errc::timed_out, "the guest has not yet got its memory back after an earlier migration");
+    co_await platform::sleep_for(platform_, balloon_poll);
+  }
+}
+
 Task<void> Balloons::inflate(VmId vm, Bytes size) {
   if (!reclaims_ || size == Bytes(0)) co_return;
   try {
+    co_await wait_until_deflated(vm);
     const Bytes unused = co_await unused_memory(vm);
     const Bytes target = balloon_target(size, unused);
+    if (target == size) co_return;
     const auto begin = [vm, size, target, this](virConnectPtr connection) {
       const Domain domain = must_find(connection, vm);
-      const std::string uuid = uuid_of(domain.get());
-      // An earlier migration's deflate() would remove the new record.
-      if (target == size || std::filesystem::exists(folder_ / uuid)) return false;
-      record(vm, uuid, size);
+      record(vm, uuid_of(domain.get()), size);
       set_balloon(domain.get(), target);
-      return true;
     };
-    const bool began = co_await calls_.run(begin);
-    if (!began) co_return;
+    co_await calls_.run(begin);
     const Bytes reached = co_await wait_for_size(vm, target, inflate_patience);
     platform_.record("libvirt.balloon_inflated", {{"vm", vm.text}, {"bytes", size - std::min(size, reached)}});
   } catch (const Error& error) {

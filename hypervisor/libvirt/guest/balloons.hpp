@@ -26,6 +26,7 @@ class Balloons {
   Task<void> deflate(VmId vm);
 
  private:
+  Task<void> wait_until_deflated(VmId vm);
   Task<Bytes> unused_memory(VmId vm);
   Task<Bytes> wait_for_size(VmId vm, Bytes target, Duration patience);
 

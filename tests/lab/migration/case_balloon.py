@@ -3,6 +3,7 @@ import contextlib
 import re
 import shutil
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from agents import Agents
@@ -31,17 +32,21 @@ def expect_restored(guest, host):
 
 
 @contextlib.contextmanager
-def ballooned():
+def ballooned(count=1):
     with Lab(Veth("200mbit")) as lab, Agents(lab, "libvirt: {reclaim_free_memory: true}\n") as agents:
-        guest = Guest(lab, memory=MEMORY_MIB, load=Load(fill=96, dirty=1, working_set=4))
-        guest.balloon, guest.initramfs = True, initramfs_with_driver()
-        guest.start(lab.a)
-        guest.wait_filled()
-        lab.a.virsh("setmem", guest.name, f"{SIZE_MIB}M", "--live")
-        expect_restored(guest, lab.a)
-        yield guest, agents
-        health = guest.check()
-        expect(health.whole, f"the guest was damaged: {health}")
+        load = Load(fill=96, dirty=1, working_set=4)
+        guests = [Guest(lab, name=f"guest{n}", memory=MEMORY_MIB, load=load) for n in range(count)]
+        image = initramfs_with_driver()
+        for guest in guests:
+            guest.balloon, guest.initramfs = True, image
+            guest.start(lab.a)
+            guest.wait_filled()
+            lab.a.virsh("setmem", guest.name, f"{SIZE_MIB}M", "--live")
+            expect_restored(guest, lab.a)
+        yield guests, agents
+        for guest in guests:
+            health = guest.check()
+            expect(health.whole, f"{guest.name} was damaged: {health}")
 
 
 def begin(guest, agents):
@@ -52,7 +57,7 @@ def begin(guest, agents):
 
 
 def there_and_back(short):
-    with ballooned() as (guest, agents):
+    with ballooned() as ([guest], agents):
         lab = guest.lab
         begin(guest, agents).communicate(timeout=120)
         expect_restored(guest, lab.b)
@@ -62,7 +67,7 @@ def there_and_back(short):
 
 
 def failures(short):
-    with ballooned() as (guest, agents):
+    with ballooned() as ([guest], agents):
         lab = guest.lab
         for victim in (None, lab.a, lab.b):
             migration = begin(guest, agents)
@@ -80,7 +85,7 @@ def failures(short):
 
 
 def destination_dies_as_owner(short):
-    with ballooned() as (guest, agents):
+    with ballooned() as ([guest], agents):
         lab = guest.lab
         migration = begin(guest, agents)
         wait_until(lambda: '"migration.owner"' in agents[lab.b].log(), 60, "the switchover", step=0.001)
@@ -91,4 +96,34 @@ def destination_dies_as_owner(short):
         return "restored by the restarted agent"
 
 
-CASES = [there_and_back, failures, destination_dies_as_owner]
+def right_after_a_cancellation(short):
+    """The next migration starts while the balloon still deflates, as a retry does."""
+    rounds = 2 if short else 6
+    with ballooned(4) as (guests, agents):
+        lab = guests[0].lab
+        source = agents[lab.a]
+
+        def events(name, guest):
+            return sum(f'"{name}"' in line and f'"{guest.name}"' in line for line in source.log().splitlines())
+
+        def reports(guest):
+            return events("libvirt.balloon_inflated", guest) + events("libvirt.balloon_failed", guest)
+
+        def repeat(guest):
+            for done in range(rounds):
+                migration = source.begin(guest.name, lab.b)
+                wait_until(lambda done=done: reports(guest) > done, 30,
+                           f"migration {done + 1} of {guest.name} to report its balloon")
+                source.command("cancel", guest.name).communicate(timeout=60)
+                migration.communicate(timeout=120)
+
+        with ThreadPoolExecutor(len(guests)) as pool:
+            list(pool.map(repeat, guests))
+        for guest in guests:
+            expect_restored(guest, lab.a)
+        inflated = [events("libvirt.balloon_inflated", guest) for guest in guests]
+        expect(min(inflated) > 1, f"a balloon was never inflated again: {inflated}")
+        return f"inflated in {sum(inflated)} of {rounds * len(guests)} migrations"
+
+
+CASES = [there_and_back, failures, destination_dies_as_owner, right_after_a_cancellation]
